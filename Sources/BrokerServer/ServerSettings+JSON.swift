@@ -5,7 +5,7 @@ import Sockets
 extension ServerSettings {
   private static let members = [
     "name", "listen", "peerListen", "peers", "data", "control", "netTick", "user", "password",
-    "segmentSize", "plantedBugs",
+    "segmentSize", "memoryLimit", "logs", "plantedBugs",
   ]
 
   /// The settings as the file of `--config` has them; times are nanoseconds.
@@ -21,6 +21,8 @@ extension ServerSettings {
       "user": .string(user),
       "password": .string(password),
       "segmentSize": .integer(Int64(segmentSize)),
+      "memoryLimit": memoryLimit.map { .integer(Int64($0)) } ?? .null,
+      "logs": logs.json,
       "plantedBugs": .array(planted.names.map { .string($0) }),
     ]
   }
@@ -43,8 +45,12 @@ extension ServerSettings {
     if let value = try file.optional("user") { user = try value.string() }
     if let value = try file.optional("password") { password = try value.string() }
     if let value = try file.optional("segmentSize") {
-      segmentSize = try value.integer(in: 1 << 16...1 << 31)
+      segmentSize = try value.integer(in: Self.segmentSizes)
     }
+    if let value = try file.optional("memoryLimit") {
+      memoryLimit = try value.integer(in: Self.memoryLimits)
+    }
+    if let value = try file.optional("logs") { try logs.read(value) }
     if let value = try file.optional("plantedBugs") {
       planted = []
       for bug in try value.array() {
@@ -52,6 +58,21 @@ extension ServerSettings {
           throw bug.mismatch(expected: "one of " + PlantedBugs.allNames.joined(separator: ", "))
         }
         planted.insert(found)
+      }
+    }
+  }
+}
+
+extension LogLimits {
+  fileprivate var json: JSONValue {
+    .object(LogLimit.allCases.map { JSONMember($0.rawValue, .integer(Int64(self[$0]))) })
+  }
+
+  fileprivate mutating func read(_ file: JSONReader) throws(JSONError) {
+    try file.rejectUnknownMembers(allowed: LogLimit.allNames)
+    for limit in LogLimit.allCases {
+      if let value = try file.optional(limit.rawValue) {
+        self[limit] = try value.integer(in: limit.range)
       }
     }
   }

@@ -1,4 +1,5 @@
 package import Broker
+import Glibc
 package import Sockets
 
 /// How one node of the broker runs on a machine.
@@ -40,8 +41,23 @@ package struct ServerSettings: Hashable, Sendable {
   package var password = "guest"
   /// The size at which the journal begins another file, in bytes.
   package var segmentSize = 64 << 20
+  /// How many bytes its queues may hold before publishers have to wait; nil for two fifths of the
+  /// machine's memory.
+  package var memoryLimit: Int?
+  /// How long the logs of quorum queues become, and the messages between nodes.
+  package var logs = LogLimits()
   /// The mistakes that it makes on purpose.
   package var planted: PlantedBugs = []
+
+  /// What `segmentSize` may be.
+  package static let segmentSizes = 1 << 16...1 << 31
+  /// What `memoryLimit` may be.
+  package static let memoryLimits = 1 << 20...1 << 50
+
+  /// What the machine has, in bytes.
+  private static var machineMemory: Int {
+    sysconf(Int32(_SC_PHYS_PAGES)) * sysconf(Int32(_SC_PAGESIZE))
+  }
 
   /// One node on 127.0.0.1:5672.
   package init() {}
@@ -54,6 +70,8 @@ package struct ServerSettings: Hashable, Sendable {
     configuration.password = password
     configuration.netTick = netTick
     configuration.segmentSize = segmentSize
+    configuration.memoryLimit = memoryLimit ?? Self.machineMemory / 5 * 2
+    configuration.logs = logs
     configuration.planted = planted
     return configuration
   }

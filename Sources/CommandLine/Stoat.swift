@@ -19,6 +19,7 @@ import Glibc
       Compare.self, Test.self, Replay.self, Simulate.self, Plan.self, ScenarioListing.self,
       Check.self,
       ReportAgain.self, Verify.self, Bundle.self, Export.self, Heal.self, Doctor.self, Bench.self,
+      BrokerStart.self,
     ])
 
   static func main() async {

@@ -6,13 +6,51 @@ import Sockets
 extension Invocation {
   private static let brokerOptions = [
     "--config", "--name", "--listen", "--peer-listen", "--peer", "--data", "--control",
-    "--net-tick", "--plant-bug",
+    "--net-tick", "--user", "--password", "--segment-size", "--memory-limit", "--log-limit",
+    "--plant-bug",
   ]
+
+  /// The options of `stoat-node broker`, for people.
+  static let brokerOptionsText = """
+      --name NAME              the node's name in its cluster, default n1
+      --listen ADDRESS:PORT    where clients connect, default 127.0.0.1:5672
+      --peer-listen ADDRESS:PORT
+                               where the other nodes connect
+      --peer NAME=ADDRESS:PORT another node and where it is reached; once for each of them
+      --data PATH              the directory of what it keeps, default ./stoat-data
+      --control PATH           the unix socket on which it answers questions
+      --net-tick TIME          how long another node may be silent, default 5s
+      --user NAME              the user that a new cluster begins with, default guest
+      --password TEXT          that user's password, default guest; everybody on this machine can
+                               read options, but not a file that is yours alone
+      --segment-size BYTES     the size at which the journal begins another file, default 67108864
+      --memory-limit BYTES     what its queues may hold before publishers have to wait
+      --log-limit NAME=NUMBER  when logs of quorum queues are shortened, and what one message to
+                               another node has; may be repeated. The names are
+                               \(LogLimit.allNames.prefix(3).joined(separator: ", ")),
+                               \(LogLimit.allNames.dropFirst(3).joined(separator: ", "))
+      --config PATH            a JSON file with any of these settings; options outrank it
+      --plant-bug NAME         make this mistake on purpose, for tests of checkers
+    """
+
+  /// What `stoat-node broker --help` says.
+  static let brokerHelpText = """
+    usage: stoat-node broker [options], or stoat broker [options]
+
+    Serves AMQP 0-9-1, alone or as one node of a cluster.
+
+    \(brokerOptionsText)
+
+    It ends in order with SIGTERM or SIGINT.
+    Exit codes: 0 ended in order, 64 bad usage, 70 could not start or go on.
+    """
 
   /// What the options of `stoat-node broker` ask for. Those of the command line outrank the file of
   /// `--config`.
   static func broker(_ arguments: [String]) throws(UsageError) -> Invocation {
-    guard let values = try values(of: brokerOptions, in: arguments) else { return .help }
+    guard let values = try values(of: brokerOptions, in: arguments) else {
+      return .help(brokerHelpText)
+    }
     var settings = ServerSettings()
     if let path = values["--config"]?.last {
       do throws(SystemFailure) {
@@ -24,6 +62,8 @@ extension Invocation {
     settings.name = values["--name"]?.last ?? settings.name
     settings.directory = values["--data"]?.last ?? settings.directory
     settings.controlPath = values["--control"]?.last ?? settings.controlPath
+    settings.user = values["--user"]?.last ?? settings.user
+    settings.password = values["--password"]?.last ?? settings.password
     if let text = values["--listen"]?.last { settings.listen = try endpoint(text, "--listen") }
     if let text = values["--peer-listen"]?.last {
       settings.peerListen = try endpoint(text, "--peer-listen")
@@ -35,6 +75,7 @@ extension Invocation {
       }
       settings.netTick = time
     }
+    try setSizes(values, of: &settings)
     for name in values["--plant-bug"] ?? [] {
       guard let bug = PlantedBugs(named: name) else {
         throw UsageError(message: unknown("bug", name, among: PlantedBugs.allNames))
@@ -43,6 +84,36 @@ extension Invocation {
     }
     if let problem = settings.problem { throw UsageError(message: problem) }
     return .broker(settings)
+  }
+
+  private static func setSizes(
+    _ values: [String: [String]], of settings: inout ServerSettings
+  ) throws(UsageError) {
+    if let text = values["--segment-size"]?.last {
+      settings.segmentSize = try number(text, "--segment-size", in: ServerSettings.segmentSizes)
+    }
+    if let text = values["--memory-limit"]?.last {
+      settings.memoryLimit = try number(text, "--memory-limit", in: ServerSettings.memoryLimits)
+    }
+    for text in values["--log-limit"] ?? [] {
+      let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+      guard parts.count == 2 else {
+        throw UsageError(message: "--log-limit takes NAME=NUMBER, not '\(text)'")
+      }
+      guard let limit = LogLimit(rawValue: String(parts[0])) else {
+        throw UsageError(message: unknown("limit", String(parts[0]), among: LogLimit.allNames))
+      }
+      settings.logs[limit] = try number(
+        String(parts[1]), "--log-limit \(limit.rawValue)", in: limit.range)
+    }
+  }
+
+  private static func number(
+    _ text: String, _ option: String, in range: ClosedRange<Int>
+  ) throws(UsageError) -> Int {
+    if let number = Int(text), range.contains(number) { return number }
+    throw UsageError(
+      message: "\(option) takes \(range.lowerBound) to \(range.upperBound), not '\(text)'")
   }
 
   private static func peer(_ text: String) throws(UsageError) -> ServerSettings.Peer {

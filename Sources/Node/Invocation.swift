@@ -20,7 +20,8 @@ enum Invocation {
     var lock: String?
   }
 
-  case help
+  /// To say this.
+  case help(String)
   case version
   case relay(Relay)
   case agent(Agent)
@@ -46,20 +47,11 @@ enum Invocation {
       --lock PATH              serve only if no other agent has locked this file
 
     options of broker
-      --name NAME              the node's name in its cluster, default n1
-      --listen ADDRESS:PORT    where clients connect, default 127.0.0.1:5672
-      --peer-listen ADDRESS:PORT
-                               where the other nodes connect
-      --peer NAME=ADDRESS:PORT another node and where it is reached; once for each of them
-      --data PATH              the directory of what it keeps, default ./stoat-data
-      --control PATH           the unix socket on which it answers questions
-      --net-tick TIME          how long another node may be silent, default 5s
-      --config PATH            a JSON file with any of these settings, and more
-      --plant-bug NAME         make this mistake on purpose, for tests of checkers
+    \(brokerOptionsText)
 
     The relay keeps its state when its controller ends; SIGTERM, SIGINT or the command 'shutdown'
-    end it. The agent ends with its input; the daemons that it has started go on. The broker's first
-    user is guest with the password guest; SIGTERM or SIGINT end it in order.
+    end it. The agent ends with its input; the daemons that it has started go on. The broker
+    ends in order with SIGTERM or SIGINT.
     Exit codes: 0 ended in order, 64 bad usage, 70 could not start or go on.
     """
 
@@ -71,7 +63,7 @@ enum Invocation {
   init(_ arguments: [String]) throws(UsageError) {
     guard let command = arguments.first else { throw UsageError(message: "a command is missing") }
     switch command {
-    case "--help", "-h", "help": self = .help
+    case "--help", "-h", "help": self = .help(Self.helpText)
     case "--version": self = .version
     case "relay": self = try Self.relay(Array(arguments.dropFirst()))
     case "agent": self = try Self.agent(Array(arguments.dropFirst()))
@@ -82,7 +74,7 @@ enum Invocation {
 
   private static func relay(_ arguments: [String]) throws(UsageError) -> Invocation {
     guard let values = try values(of: ["--control", "--max-lifetime"], in: arguments) else {
-      return .help
+      return .help(helpText)
     }
     guard let path = values["--control"]?.last, !path.isEmpty else {
       throw UsageError(message: "relay needs --control PATH, the unix socket for its commands")
@@ -94,7 +86,7 @@ enum Invocation {
 
   private static func agent(_ arguments: [String]) throws(UsageError) -> Invocation {
     guard let values = try values(of: ["--directory", "--lock"], in: arguments) else {
-      return .help
+      return .help(helpText)
     }
     guard let path = values["--directory"]?.last, !path.isEmpty else {
       throw UsageError(message: "agent needs --directory PATH, where it keeps its files")

@@ -20,8 +20,8 @@ import Glibc
 
   private static func perform(_ invocation: Invocation) async -> Int32 {
     switch invocation {
-    case .help:
-      print(Invocation.helpText)
+    case .help(let text):
+      print(text)
       return ExitCode.success
     case .version:
       print("stoat-node \(AgentProgram.version)")

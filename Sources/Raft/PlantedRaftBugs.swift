@@ -27,10 +27,14 @@ package struct PlantedRaftBugs: OptionSet, Hashable, Sendable {
   /// A new leader removes from its log the commands that it does not know to be committed.
   package static let leaderTruncates = Self(rawValue: 1 << 7)
 
+  /// A follower takes entries though the one before them is another one than the leader's.
+  package static let appendWithoutMatch = Self(rawValue: 1 << 8)
+
   /// Every mistake, with its name for command lines and reports.
   package static let named: [(name: String, bug: PlantedRaftBugs)] = [
     ("M3", .voteNotPersisted), ("M4", .twoVotesInTerm), ("M5", .logNotCompared),
     ("M6", .olderTermsByCounting), ("M7", .commitWithoutMatch), ("M19", .readWithoutQuorum),
     ("early-answer", .answerBeforePersisted), ("leader-truncates", .leaderTruncates),
+    ("no-match", .appendWithoutMatch),
   ]
 }

@@ -54,7 +54,10 @@ extension RaftNode {
       place = committed - previous
       if end <= committed { return .matches(upTo: end) }
       previous = committed
-    } else if log.term(at: previous) != append.previous.term {
+    } else if previous > log.lastIndex
+      || log.term(at: previous) != append.previous.term
+        && !settings.planted.contains(.appendWithoutMatch)
+    {
       let retry = previous > log.lastIndex ? log.lastIndex : log.lastIndex(beforeTermOf: previous)
       return .differs(previous: previous, retryAfter: max(committed, retry))
     }

@@ -1,12 +1,15 @@
 import AMQP
 @testable import AMQPServer
 import Environment
+import Glibc
 import Testing
 
 /// Clients that send rubbish: an answer by the protocol or an end, never a trap, never a heap.
 @Suite struct MutationTests {
-  /// How many damaged frames are sent.
-  private static let rounds = 20_000
+  /// How many damaged frames are sent, and how many handshakes tried; `STOAT_MUTATIONS` makes it a
+  /// soak.
+  private static let rounds =
+    getenv("STOAT_MUTATIONS").flatMap { Int(String(cString: $0)) } ?? 20_000
 
   /// What clients send on a channel.
   private static let methods: [Method] = [
@@ -152,7 +155,7 @@ import Testing
       ]
     var generator = SeededGenerator(seed: 0xBAD2)
     var opened = 0
-    for _ in 0..<20_000 {
+    for _ in 0..<Self.rounds {
       var bench = ServerBench()
       for piece in handshake {
         var piece = piece
@@ -166,7 +169,7 @@ import Testing
       #expect(bench.closes <= 1)
       #expect(bench.broker.closings == 1)
     }
-    #expect(opened > 5000 && opened < 17_000)
+    #expect(opened > Self.rounds / 4 && opened < Self.rounds * 17 / 20)
   }
 
   /// Flips, overwrites, inserts, removes, doubles or cuts.

@@ -1,11 +1,13 @@
 import AMQP
 import Environment
+import Glibc
 import Testing
 
 /// Frames with random damage: an error or a frame, never a trap, never a heap of memory.
 @Suite struct MutationTests {
-  /// A million in all, over the two tests.
-  private static let count = 500_000
+  /// A million in all, over the two tests; `STOAT_MUTATIONS` says how many in each.
+  private static let count =
+    getenv("STOAT_MUTATIONS").flatMap { Int(String(cString: $0)) } ?? 500_000
 
   @Test func mutatedFramesThroughTheDecoder() throws {
     var values = RandomValues(seed: 0xBAD)
@@ -51,7 +53,7 @@ import Testing
       bench.feed(.bytes(Self.mutate(frames[values.below(UInt64(frames.count))], &values)))
       completed += Self.completions(bench.take())
     }
-    #expect(reopened > 1000)
+    #expect(reopened > Self.count / 500)
   }
 
   @Test func mutatedHandshakes() throws {
@@ -60,7 +62,8 @@ import Testing
       Script.greeting, Script.tune(heartbeat: 10), .connection(.openOk),
     ]
     var opened = 0
-    for _ in 0..<50_000 {
+    let handshakes = Self.count / 10
+    for _ in 0..<handshakes {
       var machine = ConnectionMachine(SessionConfiguration())
       _ = machine.receive(.connected, at: .zero)
       var ends = 0
@@ -72,7 +75,7 @@ import Testing
       #expect(ends <= 1)
       if machine.phase == .open { opened += 1 }
     }
-    #expect(opened > 5000 && opened < 45_000)
+    #expect(opened > handshakes / 10 && opened < handshakes * 9 / 10)
   }
 
   private static func completions(_ actions: [SessionAction]) -> Int {

@@ -36,9 +36,12 @@ import Testing
     settings.peers = [.init(name: "n2", endpoint: .loopback(port: 7))]
     settings.controlPath = "/tmp/x"
     settings.planted = PlantedBugs.named.first?.bug ?? []
+    settings.memoryLimit = 1 << 30
+    for (number, limit) in LogLimit.allCases.enumerated() { settings.logs[limit] = 5_000 + number }
     var read = ServerSettings()
     try read.read(JSONReader(JSONValue(parsing: settings.json.text()), path: "settings"))
     #expect(read == settings)
+    #expect(read.configuration.logs == settings.logs)
   }
 
   @Test func `settings that cannot be right are told`() {

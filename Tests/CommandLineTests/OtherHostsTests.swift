@@ -58,6 +58,40 @@ import Testing
     expectNothingLeft(on: servers)
   }
 
+  /// Our own broker comes with the program that hosts are given: nothing is installed there.
+  @Test func ourOwnBrokerLosesNothingOnThreeHosts() async throws {
+    var servers: [SSHServer] = []
+    for number in 1...3 { try await servers.append(SSHServer(at: "127.0.0.\(number)")) }
+    let schedule = try scratch.write(
+      "short.yaml",
+      """
+      name: short
+      summary: Isolate the leader for a moment, then kill it.
+      net-tick: 1s
+      tail: 3s
+      steps:
+        - {at: 1s, fault: isolate, target: leader}
+        - {after: 4s, fault: heal}
+        - {after: 1s, fault: kill, target: step 0}
+        - {after: 1s, fault: start, target: step 0}
+      """)
+    let words = [
+      "compare", "--system", "embedded", "--schedule", schedule, "--kinds", "quorum",
+      "--no-control",
+    ]
+    let result = try await StoatProgram.run(
+      words + options(for: servers), in: scratch.path, timeout: .seconds(300))
+    #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
+    let faults = try JournalFile.read(run().faults).lines
+    #expect(faults.count { $0.contains("\"proved\"") } == 4, "\(faults)")
+    let directory = try run().path
+    for node in 1...3 {
+      let logs = host.directoryEntries("\(directory)/nodes/n\(node)/logs")
+      #expect(logs.contains("stdout.log"), "\(logs)")
+    }
+    expectNothingLeft(on: servers)
+  }
+
   private func rules(in namespace: String) async throws -> String {
     let command = TestNetwork.command(["nft", "list", "ruleset"], in: namespace)
     return try await host.run(command, timeout: .seconds(20)).output

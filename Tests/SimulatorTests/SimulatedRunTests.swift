@@ -69,13 +69,13 @@ import Testing
     #expect(try outcome.ending.get().warnings == [] && outcome.violations == [])
   }
 
-  /// In two parts, so that all cores have something to do; more seeds are for `stoat simulate`.
-  @Test(arguments: 0..<2 as Range<UInt64>)
+  /// In parts, so that all cores have something to do; more seeds are for `stoat simulate`.
+  @Test(arguments: 0..<4 as Range<UInt64>)
   func seedsShowNothingWrong(part: UInt64) throws {
     var options = PlanOptions()
     options.kinds = [.plain, .quorum]
     options.load = .seconds(12)
-    for seed in (part * 15)..<(part * 15 + 15) {
+    for seed in (part * 75)..<(part * 75 + 75) {
       let plan = options.simulatedPlan(seed: seed, drawsFaults: true)
       let trial = try SeedTrial(plan, settings: SimulationSettings(plan))
       #expect(trial.complaints == [], "seed \(seed)")

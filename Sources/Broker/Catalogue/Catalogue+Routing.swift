@@ -36,25 +36,38 @@ extension Catalogue.Exchange {
     switch declaration.type {
     case "fanout": true
     case "topic":
-      Self.matches(
-        binding.key.split(separator: ".", omittingEmptySubsequences: false)[...],
-        message.routingKey.split(separator: ".", omittingEmptySubsequences: false)[...])
+      Self.matches(Self.words(of: binding.key), Self.words(of: message.routingKey))
     case "headers": Self.matches(binding.arguments, message.properties.headers ?? [:])
     default: binding.key == message.routingKey
     }
   }
 
+  private static func words(of key: String) -> [Substring] {
+    key.isEmpty ? [] : key.split(separator: ".", omittingEmptySubsequences: false)
+  }
+
   /// `*` stands for one word, `#` for any number of them.
-  private static func matches(
-    _ pattern: ArraySlice<Substring>, _ key: ArraySlice<Substring>
-  ) -> Bool {
-    guard let first = pattern.first else { return key.isEmpty }
-    if first == "#" {
-      return matches(pattern.dropFirst(), key)
-        || !key.isEmpty && matches(pattern, key.dropFirst())
+  ///
+  /// Only the last `#` that was met can have to take another word: whatever an earlier one took
+  /// instead, the later one could take as well. So the time is at most that of the two multiplied.
+  private static func matches(_ pattern: [Substring], _ key: [Substring]) -> Bool {
+    var (next, word) = (0, 0)
+    var last: (next: Int, word: Int)?
+    while word < key.count {
+      if next < pattern.count, pattern[next] == "#" {
+        next += 1
+        last = (next, word)
+      } else if next < pattern.count, pattern[next] == "*" || pattern[next] == key[word] {
+        next += 1
+        word += 1
+      } else if let before = last {
+        last = (before.next, before.word + 1)
+        (next, word) = (before.next, before.word + 1)
+      } else {
+        return false
+      }
     }
-    guard let word = key.first, first == "*" || first == word else { return false }
-    return matches(pattern.dropFirst(), key.dropFirst())
+    return pattern[next...].allSatisfy { $0 == "#" }
   }
 
   private static func matches(_ wanted: FieldTable, _ headers: FieldTable) -> Bool {

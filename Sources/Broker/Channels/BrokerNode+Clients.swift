@@ -18,7 +18,7 @@ extension BrokerNode {
     clients.insert(
       Client(link: link, identity: identity, connection: connection),
       at: clients.firstPlace { $0.link.number < link.number })
-    if isDiskFull { say(.blocked(reason: "low on disk"), to: link) }
+    if let alarm { say(.blocked(reason: alarm.words), to: link) }
   }
 
   /// Lets a connection do something, and does what it wants.

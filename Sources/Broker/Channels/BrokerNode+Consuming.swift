@@ -103,6 +103,7 @@ extension BrokerNode {
       }
       send(session, link)
     case .resend: stall(session, link)
+    case .unknown: loseSession(session, link)
     case .accepts(_, let isAccepting): sessions[session].links[link].isRefusing = !isAccepting
     case .consuming(let id):
       if let question = takeConsume(id, session, link) { answer(question, .done) }
@@ -179,7 +180,7 @@ extension BrokerNode {
     sessions[session].links[link].isOpen = true
     for purpose in sessions[session].links[link].finish(numbers) {
       switch purpose {
-      case .nothing, .open: break
+      case .nothing, .open, .close: break
       case .publish(let sequence):
         if let sequence { settle(sequence, isAccepted: true, of: session) }
       case .consume(let question, _): answer(question, .done)

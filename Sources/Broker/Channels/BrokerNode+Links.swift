@@ -32,12 +32,14 @@ extension BrokerNode {
     if let link = sessions[session].link(to: id) { return link }
     guard let queue = catalogue.queue(id) else { return nil }
     if !queue.isQuorum, leader(of: id) == nil { return nil }
-    var link = QueueLink(queue: id, home: queue.isQuorum ? nil : queue.nodes.first)
+    var link = QueueLink(queue: id)
     if queue.isQuorum {
       let session = sessions[session].id
       link.append(.open, at: now) {
         QueueOrder.bytes(.open(session), correlation: $0)
       }
+    } else {
+      link = QueueLink(queue: id, home: queue.nodes.first, after: sessions[session].pastLinks)
     }
     sessions[session].links.append(link)
     return sessions[session].links.count - 1
@@ -108,6 +110,28 @@ extension BrokerNode {
     wake(at: due)
   }
 
+  /// A quorum queue does not know the session. Either it never heard of it, or it took its node
+  /// for gone: then nobody can tell what became of the rest, and the client has to begin anew.
+  mutating func loseSession(_ session: Int, _ link: Int) {
+    guard sessions[session].links[link].isOpen else { return stall(session, link) }
+    guard let client = sessions[session].client else {
+      // Dead letters that did not arrive are sent again, on a new way.
+      return end(link, of: session, isAccepted: false, nil)
+    }
+    sessions[session].links[link].forgetAll()
+    if !sessions[session].isClosed, !sessions[session].isRefused {
+      sessions[session].isRefused = true
+      let queue = ResourceName.queue(name(of: sessions[session].links[link].queue), in: "/")
+      say(
+        .refused(
+          sessions[session].channel, number: 0,
+          .internalError("\(queue) has given up the channel, whose node it could not reach")),
+        to: client)
+    }
+    send(session, link)
+    removeIfDone(session)
+  }
+
   mutating func resendStalled() {
     nextResend = nil
     for session in sessions.indices {
@@ -145,7 +169,7 @@ extension BrokerNode {
       if leader(of: sessions[session].links[link].queue) == nil {
         sessions[session].links[link].forgetPublishes()
       }
-      order(.close(id), .nothing, session, link)
+      order(.close(id), .close, session, link)
     }
     removeIfDone(session)
   }
@@ -183,10 +207,11 @@ extension BrokerNode {
     _ place: Int, of session: Int, isAccepted: Bool, _ refusal: Refusal?
   ) {
     let link = sessions[session].links.remove(at: place)
+    sessions[session].pastLinks.note(link)
     sessions[session].backlog.removeAll { $0.queue == link.queue }
     for order in link.all {
       switch order.purpose {
-      case .nothing, .open: break
+      case .nothing, .open, .close: break
       case .publish(let sequence):
         if let sequence { settle(sequence, isAccepted: isAccepted, of: session) }
       case .cancel(let question, _): answer(question, .done)
@@ -206,7 +231,7 @@ extension QueueLink.Purpose {
   /// The question that waits for the order.
   var question: Question? {
     switch self {
-    case .nothing, .open, .publish: nil
+    case .nothing, .open, .close, .publish: nil
     case .consume(let question, _), .cancel(let question, _), .get(let question, _, _),
       .purge(let question):
       question

@@ -14,7 +14,10 @@ extension BrokerNode {
       throw .internalExchange(.exchange(name, in: "/"))
     }
     // A plain queue whose home is down takes nothing, and nobody is told, as in RabbitMQ.
-    let queues = all.filter { link(to: $0, of: session) != nil }
+    let isLetter = sessions[session].client == nil
+    let queues = all.filter {
+      !(isLetter && goesInCircles(message, to: $0)) && link(to: $0, of: session) != nil
+    }
     if queues.isEmpty {
       if isMandatory, let client = sessions[session].client {
         say(.returned(sessions[session].channel, message), to: client)

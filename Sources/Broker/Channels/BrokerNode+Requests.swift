@@ -147,6 +147,7 @@ extension BrokerNode {
     if name.isEmpty {
       declaration.queue = "amq.gen-\(String(generator.next(), radix: 36))"
     }
+    try declaration.checkArguments()
     var owner: SessionID?
     if declaration.exclusive, let client = place(of: question.client) {
       owner = clients[client].identity

@@ -35,6 +35,7 @@ struct ChannelSession: Sendable {
   let client: ClientLink?
   let channel: ChannelID
   var links: [QueueLink] = []
+  var pastLinks = PastLinks()
   var backlog: Deque<Waiting> = []
   var spread: [UInt64: Spread] = [:]
   var commit: Commit?

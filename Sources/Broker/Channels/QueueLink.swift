@@ -10,6 +10,8 @@ struct QueueLink: Sendable {
   enum Purpose: Sendable {
     case nothing
     case open
+    /// The end of the session, after which the queue knows nothing of it.
+    case close
     /// A publish by the channel's number, if its client waits for that.
     case publish(UInt64?)
     case consume(Question, consumer: UInt32)
@@ -58,9 +60,20 @@ struct QueueLink: Sendable {
   /// Whether the queue could not take something, and all will be sent again after a while.
   var isStalled = false
 
-  init(queue: UInt32, home: UInt32?) {
+  /// The way to a quorum queue.
+  init(queue: UInt32) {
+    self.queue = queue
+    home = nil
+  }
+
+  /// The way to a plain queue. Numbers go on after those of the session's earlier ways to plain
+  /// queues: what a client or a queue still says of one must not be taken for this one's.
+  init(queue: UInt32, home: UInt32?, after past: PastLinks) {
     self.queue = queue
     self.home = home
+    lastNumber = past.lastNumber
+    lastConsumer = past.lastConsumer
+    sentUpTo = lastNumber
   }
 
   /// Whether nothing waits for the queue.
@@ -88,11 +101,14 @@ struct QueueLink: Sendable {
   mutating func next() -> [UInt8]? {
     guard !isStalled, inFlight < Self.window else { return nil }
     while sentUpTo < lastNumber {
-      sentUpTo += 1
-      if let order = orders[sentUpTo] {
+      if let order = orders[sentUpTo + 1] {
+        // What would have to be sent again after the end would come from nobody.
+        if case .close = order.purpose, orders.count > 1 { return nil }
         inFlight += 1
+        sentUpTo += 1
         return order.bytes
       }
+      sentUpTo += 1
     }
     return nil
   }
@@ -127,6 +143,14 @@ struct QueueLink: Sendable {
     }
   }
 
+  /// Forgets all orders but the end of the session: the queue knows nothing of it any more.
+  mutating func forgetAll() {
+    for order in all {
+      if case .close = order.purpose { continue }
+      _ = finish(order.number...order.number)
+    }
+  }
+
   /// The first order that is meant, if it waits.
   func first(where isMeant: (Order) -> Bool) -> Order? {
     for (_, order) in orders.elements() where isMeant(order) { return order }
@@ -135,4 +159,17 @@ struct QueueLink: Sendable {
 
   /// All that waits.
   var all: [Order] { orders.elements().map(\.element) }
+}
+
+/// How far the numbers of a session's ways to plain queues have come that are no longer there.
+struct PastLinks: Sendable {
+  private(set) var lastNumber: UInt64 = 0
+  private(set) var lastConsumer: UInt32 = 0
+
+  /// Notes that a way has ended.
+  mutating func note(_ link: QueueLink) {
+    guard link.home != nil else { return }
+    lastNumber = max(lastNumber, link.lastNumber)
+    lastConsumer = max(lastConsumer, link.lastConsumer)
+  }
 }

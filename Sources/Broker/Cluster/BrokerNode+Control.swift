@@ -11,6 +11,7 @@ extension BrokerNode {
     tendLinks()
     tendLetters()
     writeDisks()
+    weigh()
     for id in led {
       guard let queue = catalogue.queue(id), let place = place(ofReplica: id) else { continue }
       let wanted = queue.nodes.filter { $0 < catalogue.nodes.count }

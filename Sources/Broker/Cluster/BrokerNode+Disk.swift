@@ -46,10 +46,10 @@ extension BrokerNode {
       case .stopWriters:
         isDiskFull = true
         log(.error, "the disk is full: publishers have to wait")
-        tellClients(.blocked(reason: "low on disk"))
+        reviewAlarm()
       case .resumeWriters:
         isDiskFull = false
-        tellClients(.unblocked)
+        reviewAlarm()
       case .stop(let damage): log(.error, "\(damage)")
       default: break
       }
@@ -93,6 +93,15 @@ extension BrokerNode {
   }
 }
 
+extension RecoveredGroup {
+  /// Whether these are the messages of a plain queue. A log without a vote and without a snapshot
+  /// is one that was just founded, by an entry that names the members.
+  var isPlain: Bool {
+    state == nil && snapshot == nil
+      && records.first.map { !($0.index == 1 && JournalRecord.isMembership($0)) } ?? true
+  }
+}
+
 extension JournalRecord {
   /// The tag's upper byte says what the entry is; the rest is its term.
   private static let kindShift: UInt64 = 56
@@ -113,6 +122,10 @@ extension JournalRecord {
     var writer = WireWriter()
     writer.membership(membership)
     return writer.take()
+  }
+
+  fileprivate static func isMembership(_ record: RecoveredGroup.Record) -> Bool {
+    record.tag >> kindShift == 2
   }
 
   /// The term of the entry in a record.

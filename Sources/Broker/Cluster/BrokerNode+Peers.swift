@@ -25,6 +25,7 @@ extension BrokerNode {
     peers[place].isConnected = false
     peers[place].hello = nil
     peers[place].outgoing = []
+    hear(nil, of: node)
     guard wasUp, let replica else { return }
     log(.warning, "\(peers[place].name) is down or cannot be reached")
     tellGroups(.disconnected(MemberID(replica)))
@@ -63,7 +64,7 @@ extension BrokerNode {
     for place in peers.indices where !peers[place].outgoing.isEmpty {
       let frame = PeerFrame(end: journal.durableEnd, messages: peers[place].outgoing)
       peers[place].outgoing.removeAll(keepingCapacity: true)
-      output.append(.sendToPeer(peers[place].name, frame.bytes))
+      for part in frame.parts { output.append(.sendToPeer(peers[place].name, part)) }
     }
   }
 
@@ -90,6 +91,7 @@ extension BrokerNode {
     case .counted(let question, let messages, let consumers):
       hearCount(question, messages: messages, consumers: consumers)
     case .handOver(let queue, let heir): handOver(queue, to: heir)
+    case .short(let shortage): hear(shortage, of: node)
     }
   }
 }
@@ -163,6 +165,7 @@ extension BrokerNode {
     tellGroups(.connected(MemberID(hello.replica)))
     post(.catalogueApplied(catalogueApplied), to: UInt32(place))
     tellLeadership(to: UInt32(place))
+    if let toldShortage { post(.short(toldShortage), to: UInt32(place)) }
     tendSessions()
   }
 
@@ -186,15 +189,18 @@ extension BrokerNode {
   }
 
   /// The disk has lost something that others count on: its replicas are gone for the groups, and
-  /// come back as new ones.
+  /// come back as new ones. Plain queues keep what there is: nobody else has any of it.
   private mutating func renew() {
     log(.error, "the disk has lost what it had written: this node begins anew")
-    for group in recovered.map(\.group) + replicas.map(\.id) + [Self.councilGroup]
-    where group != Self.ownGroup && place(ofHome: group) == nil {
+    let plain = recovered.filter { $0.group >= Catalogue.firstQueue && $0.isPlain }
+    let lost = recovered.map(\.group).filter { group in
+      group != Self.ownGroup && !plain.contains { $0.group == group }
+    }
+    for group in lost + replicas.map(\.id) + [Self.councilGroup] {
       _ = journal.append(JournalRecord(group: group, .removal))
     }
     for replica in replicas { leaders[replica.id] = nil }
-    (recovered, replicas, dirtyReplicas) = ([], [], [])
+    (recovered, replicas, dirtyReplicas) = (plain, [], [])
     own.replica = generator.next() | 1
     own.isBlank = true
     _ = writeIdentity()

@@ -13,6 +13,8 @@ struct Peer: Sendable {
   var isTrusting = false
   /// Up to where it has applied the catalogue's log.
   var catalogueApplied: UInt64 = 0
+  /// What it is short of, as long as it can be reached.
+  var shortage: Shortage?
   /// What it will be told at the end of the turn.
   var outgoing: [PeerMessage] = []
 

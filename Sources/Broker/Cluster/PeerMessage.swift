@@ -26,6 +26,8 @@ enum PeerMessage: Sendable {
   case counted(question: UInt64, messages: UInt32, consumers: UInt32)
   /// Let another node lead a queue.
   case handOver(queue: UInt32, to: UInt32)
+  /// What the sender is short of, or that it no longer is.
+  case short(Shortage?)
 }
 
 /// How a node introduces itself.
@@ -48,6 +50,8 @@ enum SessionEvent: Hashable, Sendable {
   case refused(SessionID, UInt64)
   /// Something was not taken: the session has to send all again that is not done.
   case resend(SessionID)
+  /// The queue does not know the session, or no longer.
+  case unknown(SessionID)
   /// The queue is too long for more publishes, or no longer.
   case accepts(SessionID, Bool)
   /// A consumer is there.
@@ -69,6 +73,7 @@ enum SessionEvent: Hashable, Sendable {
   var session: SessionID {
     switch self {
     case .applied(let session, _), .refused(let session, _), .resend(let session),
+      .unknown(let session),
       .accepts(let session, _), .purged(let session, _):
       session
     case .consuming(let id), .consumeRefused(let id), .deliver(let id, _), .held(let id, _),

@@ -59,6 +59,9 @@ extension WireWriter {
       octet(11)
       long(queue)
       long(node)
+    case .short(let shortage):
+      octet(12)
+      octet(shortage?.rawValue ?? 0)
     }
   }
 
@@ -111,6 +114,9 @@ extension WireWriter {
     case .consumeRefused(let id):
       octet(10)
       consumer(id)
+    case .unknown(let id):
+      octet(11)
+      session(id)
     }
   }
 }
@@ -160,6 +166,7 @@ extension WireReader {
     case 11:
       let queue = try long()
       return .handOver(queue: queue, to: try long())
+    case 12: return .short(Shortage(rawValue: try octet()))
     case let kind: throw .unknownFieldType(kind)
     }
   }
@@ -199,6 +206,7 @@ extension WireReader {
       let id = try session()
       return .accepts(id, try flag())
     case 10: return .consumeRefused(try consumer())
+    case 11: return .unknown(try session())
     case let kind: throw .unknownFieldType(kind)
     }
   }

@@ -11,15 +11,30 @@ struct PeerFrame {
   var end: FilePlace
   var messages: [PeerMessage]
 
-  /// The frame as bytes.
-  var bytes: [UInt8] {
+  /// So many bytes go at once; what follows them goes in a frame of its own. Links refuse frames
+  /// beyond any sense, and a reader wants to begin before all has come.
+  static let worthSending = 4 << 20
+
+  /// The messages as one frame, or as several if they are long.
+  var parts: [[UInt8]] {
+    var parts: [[UInt8]] = []
     var writer = WireWriter()
-    writer.octet(Self.version)
-    writer.long(0)
-    writer.place(end)
-    for message in messages { writer.peer(message) }
-    var bytes = writer.take()
-    let sum = Self.checksum(bytes)
+    for message in messages {
+      if writer.isEmpty {
+        writer.octet(Self.version)
+        writer.long(0)
+        writer.place(end)
+      }
+      writer.peer(message)
+      if writer.count >= Self.worthSending { parts.append(Self.sealed(writer.take())) }
+    }
+    if !writer.isEmpty { parts.append(Self.sealed(writer.take())) }
+    return parts
+  }
+
+  /// With the checksum in its place.
+  private static func sealed(_ bytes: consuming [UInt8]) -> [UInt8] {
+    let sum = checksum(bytes)
     for place in 0..<4 { bytes[1 + place] = UInt8(truncatingIfNeeded: sum >> (24 - 8 * place)) }
     return bytes
   }

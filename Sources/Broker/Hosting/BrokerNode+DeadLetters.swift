@@ -25,12 +25,25 @@ extension BrokerNode {
   mutating func forward(_ delivery: Delivery, from queue: UInt32) {
     guard !letters.contains(where: { $0.queue == queue && $0.number == delivery.number }),
       let letter = letter(delivery.message, from: queue),
-      catalogue.route(letter, through: letter.exchange)?.isEmpty == false
+      let queues = catalogue.route(letter, through: letter.exchange),
+      !queues.allSatisfy({ goesInCircles(letter, to: $0) })
     else { return }
     let clerk = clerk()
     let sequence = newNumber()
     letters.append(PendingLetter(sequence: sequence, queue: queue, number: delivery.number))
     try? publish(letter, sequence, false, from: clerk)
+  }
+
+  /// Whether a dead letter comes back to a queue without anybody having rejected it on the way: it
+  /// would go round for ever, as fast as the node can.
+  func goesInCircles(_ letter: BrokerMessage, to queue: UInt32) -> Bool {
+    let name = name(of: queue)
+    guard case .array(let deaths)? = letter.properties.headers?["x-death"] else { return false }
+    for case .table(let death) in deaths {
+      if death["reason"]?.text == DropReason.rejected.text { return false }
+      if death["queue"]?.text == name { return true }
+    }
+    return false
   }
 
   mutating func settleLetter(_ sequence: UInt64, isAccepted: Bool) {

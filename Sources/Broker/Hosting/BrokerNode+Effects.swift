@@ -40,8 +40,8 @@ extension BrokerNode {
     switch effect {
     case .opened(let session, let isAccepting):
       if !isAccepting { post(.accepts(session, false), of: queue) }
-    case .unknownSession(let session), .missingPublishes(let session, _),
-      .missingConsumers(let session, _):
+    case .unknownSession(let session): post(.unknown(session), of: queue)
+    case .missingPublishes(let session, _), .missingConsumers(let session, _):
       post(.resend(session), of: queue)
     case .confirm(let session, let sequence):
       // Those of quorum queues are told with all other orders.

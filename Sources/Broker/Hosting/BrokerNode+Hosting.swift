@@ -16,7 +16,8 @@ extension BrokerNode {
 
   /// Makes the part of a queue that belongs here, from what the disk had of it.
   mutating func host(_ queue: Catalogue.Queue) {
-    guard queue.nodes.contains(number) else { return }
+    let isPlanted = !queue.isQuorum && configuration.planted.contains(.homeEverywhere)
+    guard queue.nodes.contains(number) || isPlanted else { return }
     let found = recovered.firstIndex { $0.group == queue.id }.map { recovered.remove(at: $0) }
     let limits = QueueLimits(queue.declaration.arguments)
     let isSingle = queue.declaration.arguments["x-single-active-consumer"] == true

@@ -106,12 +106,13 @@ extension BrokerNode {
     for id in led { tendSessions(of: id) }
   }
 
-  /// Tells a queue which of its sessions' nodes are there, and ends those of earlier lives.
+  /// Tells a queue which of its sessions' nodes are there, and ends those of earlier lives. Of a
+  /// node that cannot be reached nobody knows here whether it has started again meanwhile.
   private mutating func tendSessions(of queue: UInt32) {
     guard let place = place(ofReplica: queue) else { return }
     var seen: UInt32?
     for session in replicas[place].queue.openSessions where session.node < peers.count {
-      let life = session.node == number ? own.life : peers[Int(session.node)].lastLife
+      let life = session.node == number ? own.life : peers[Int(session.node)].hello?.life
       if let life, session.number >> 28 != life {
         propose(.close(session), to: queue)
       } else if session.node != seen {
@@ -144,7 +145,16 @@ extension BrokerNode {
     from first: UInt64, by id: ConsumerID, of queue: UInt32, for node: UInt32
   ) {
     guard let place = place(ofReplica: queue), replicas[place].office != nil else { return }
-    let held = replicas[place].queue.deliveries(to: id, from: first).map { HandedMessage($0) }
-    post(.event(queue: queue, .held(id, held)), to: node)
+    // In parts, so that none is too long for the way.
+    var part: [HandedMessage] = []
+    var bytes = 0
+    for delivery in replicas[place].queue.deliveries(to: id, from: first) {
+      part.append(HandedMessage(delivery))
+      bytes += delivery.message.payload.count
+      guard bytes >= PeerFrame.worthSending else { continue }
+      post(.event(queue: queue, .held(id, part)), to: node)
+      (part, bytes) = ([], 0)
+    }
+    post(.event(queue: queue, .held(id, part)), to: node)
   }
 }

@@ -40,6 +40,13 @@ package struct BrokerNode: Sendable {
   var recovered: [RecoveredGroup]
   var isDiskFull = false
 
+  // What publishers wait for.
+  var isMemoryFull = false
+  /// What this node was short of when it told others last.
+  var toldShortage: Shortage?
+  /// What clients were told last.
+  var alarm: Shortage?
+
   // The cluster.
   var own: PeerHello
   var peers: [Peer]

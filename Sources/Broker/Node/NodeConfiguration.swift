@@ -13,6 +13,8 @@ package struct NodeConfiguration: Sendable {
   package var netTick = Duration.seconds(5)
   /// The size at which the journal begins another file, in bytes.
   package var segmentSize = 64 << 20
+  /// How many bytes the queues of this node may hold before publishers have to wait.
+  package var memoryLimit = Int.max
   /// How long the logs of groups become, and their messages.
   package var logs = LogLimits()
   /// The mistakes that are made on purpose, to see whether somebody finds them.

@@ -17,10 +17,14 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
   /// M8: snapshots lack what consumers hold.
   package static let snapshotWithoutHeld = Self(rawValue: 1 << 18)
 
+  /// Every node keeps every plain queue.
+  package static let homeEverywhere = Self(rawValue: 1 << 19)
+
   /// Every mistake with its name, for command lines and reports, the short names first.
   package static let named: [(name: String, bug: PlantedBugs)] = {
     let own: [(name: String, bug: PlantedBugs)] = [
       ("M1", .confirmBeforeCommit), ("M2", .confirmBeforeSync), ("M8", .snapshotWithoutHeld),
+      ("any-home", .homeEverywhere),
     ]
     // The broker reads nothing behind a barrier, so that nobody could notice its lack.
     let ofRaft = PlantedRaftBugs.named.filter { $0.bug != .readWithoutQuorum }.map {

@@ -112,6 +112,8 @@ extension PlainQueue {
   package var readyCount: Int { ready.count }
   /// How many bytes the payloads of waiting messages have.
   package var readyBytes: Int { ready.bytes }
+  /// How many bytes the payloads of all messages have, those of consumers included.
+  package var bytes: Int { ready.bytes + consumers.heldBytes }
   /// How many messages consumers hold.
   package var heldCount: Int { consumers.heldCount }
   /// How many consumers there are.

@@ -18,6 +18,8 @@ struct Consumers: Sendable {
 
   /// How many messages they hold.
   var heldCount: Int { members.reduce(0) { $0 + $1.held.count } }
+  /// How many bytes the payloads of these messages have.
+  var heldBytes: Int { members.reduce(0) { $0 + $1.held.bytes } }
   /// How many consumers there are, those of lost nodes included.
   var count: Int { members.count { $0.status != .cancelled } }
 

@@ -97,9 +97,10 @@ extension QuorumQueue {
       consumers.updateLine(of: id)
     }
     chooseActive(&effects)
-    // Those that were away may have missed it.
-    for session in sessions where session.id.node == node && isRefusing {
-      effects.append(.acceptPublishes(session.id, false))
+    // Those that were away may have missed what was said last.
+    guard limits.overflow == .rejectPublish || isRefusing else { return }
+    for session in sessions where session.id.node == node {
+      effects.append(.acceptPublishes(session.id, !isRefusing))
     }
   }
 }

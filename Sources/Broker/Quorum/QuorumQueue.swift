@@ -84,6 +84,8 @@ extension QuorumQueue {
   package var readyCount: Int { ready.count }
   /// How many bytes the payloads of waiting messages have.
   package var readyBytes: Int { ready.bytes }
+  /// How many bytes the payloads of all messages have, those of consumers and dead letters included.
+  package var bytes: Int { ready.bytes + consumers.heldBytes + deadLetters.bytes }
   /// How many messages consumers hold.
   package var heldCount: Int { consumers.heldCount }
   /// How many dropped messages have not reached all their queues.

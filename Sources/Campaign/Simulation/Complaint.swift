@@ -22,6 +22,8 @@ package struct Complaint: Hashable, Sendable, CustomStringConvertible {
       case "M5", "M6", "leader-truncates": self = .invariant(.leaderCompleteness)
       case "M7": self = .invariant(.commitSafety)
       case "M8": self = .invariant(.equalReplicas)
+      case "no-match": self = .invariant(.logMatching)
+      case "any-home": self = .invariant(.oneHome)
       default: return nil
       }
     }

@@ -12,9 +12,18 @@ struct ModelDisk {
   private var files: [File] = []
   /// How many bytes were synced.
   private(set) var syncedBytes = 0
+  /// Whether there is no room for what is written.
+  var isFull = false
 
   /// How many bytes there are.
   var size: Int { files.reduce(0) { $0 + $1.bytes.count } }
+
+  /// Whether a file has these bytes in a row.
+  func contains(_ bytes: [UInt8]) -> Bool {
+    files.contains { file in
+      file.bytes.indices.contains { file.bytes[$0...].starts(with: bytes) }
+    }
+  }
 
   /// Does what the journal wants; gives back what happens when it is done, if anything does.
   mutating func perform(_ action: JournalAction) -> JournalEvent? {
@@ -25,8 +34,9 @@ struct ModelDisk {
     case .write(let place, let bytes):
       guard let file = files.firstIndex(where: { $0.number == place.file }) else { return nil }
       files[file].bytes.removeLast(max(0, files[file].bytes.count - place.offset))
-      files[file].bytes += bytes
-    case .sync(let number): return .synced(number)
+      // Some of it still finds room.
+      files[file].bytes += isFull ? bytes.prefix(bytes.count / 2) : bytes[...]
+    case .sync(let number): return isFull ? .noSpace(number) : .synced(number)
     case .read(let place, let count):
       let bytes = files.first { $0.number == place.file }?.bytes ?? []
       return .read(place, Array(bytes.dropFirst(place.offset).prefix(count)))

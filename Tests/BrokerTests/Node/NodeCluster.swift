@@ -51,8 +51,15 @@ struct NodeCluster {
   private var lastConnection = 0
   private var cuts: Set<Int> = []
   private(set) var logs: [String] = []
+  /// Of each node, in bytes.
+  private let memoryLimit: Int
+  /// How many bytes the longest message between nodes had.
+  private(set) var longestFrame = 0
 
-  init(_ count: Int = 3, seed: UInt64 = 1, planted: PlantedBugs = []) throws {
+  init(
+    _ count: Int = 3, seed: UInt64 = 1, planted: PlantedBugs = [], memoryLimit: Int = .max
+  ) throws {
+    self.memoryLimit = memoryLimit
     seats = (1...count).map { Seat(name: "n\($0)") }
     generator = SeededGenerator(seed: seed)
     for seat in seats.indices { try start(seat, planted) }
@@ -64,6 +71,7 @@ struct NodeCluster {
     var configuration = NodeConfiguration(name: seats[seat].name, cluster: seats.map(\.name))
     configuration.planted = planted
     configuration.segmentSize = 1 << 20
+    configuration.memoryLimit = memoryLimit
     seats[seat].life += 1
     var actions: [NodeAction] = []
     let own = SeededGenerator(seed: generator.next())
@@ -143,6 +151,7 @@ struct NodeCluster {
       case .closeClient(let link):
         if let guest = guest(of: link, seat) { later(.closed(guest: guest, link: link.number)) }
       case .sendToPeer(let name, let bytes):
+        longestFrame = max(longestFrame, bytes.count)
         guard let other = seats.firstIndex(where: { $0.name == name }),
           let connection = connections[pair(seat, other)]
         else { continue }
@@ -244,6 +253,13 @@ struct NodeCluster {
   func deliveries(_ guest: Int) -> [ChannelDelivery] {
     guests[guest].events.compactMap {
       if case .delivered(let delivery) = $0 { delivery } else { nil }
+    }
+  }
+
+  /// What a client has got by asking, in that order.
+  func fetched(_ guest: Int) -> [DeliveryReference] {
+    guests[guest].outcomes.sorted { $0.key < $1.key }.compactMap {
+      if case .ok(.message(let message)) = $0.value { message.reference } else { nil }
     }
   }
 

@@ -1,0 +1,117 @@
+import AMQP
+import AMQPServer
+
+/// What a new queue may be asked for. What is wrong is told in the words of RabbitMQ 3.10, as
+/// Erlang writes them: clients and their tests read them.
+extension QueueDeclaration {
+  /// The arguments that mean something, in the order in which they are looked at.
+  private static let knownArguments = [
+    "x-queue-type", "x-expires", "x-message-ttl", "x-dead-letter-routing-key",
+    "x-dead-letter-strategy", "x-max-length", "x-max-length-bytes", "x-max-priority", "x-overflow",
+    "x-single-active-consumer", "x-quorum-initial-group-size", "x-delivery-limit",
+  ]
+
+  /// What only queues of other types can be asked for.
+  private static let notForPlainQueues = [
+    "x-dead-letter-strategy", "x-quorum-initial-group-size", "x-delivery-limit",
+    "x-queue-leader-locator", "x-max-in-memory-length", "x-max-in-memory-bytes", "x-max-age",
+    "x-stream-max-segment-size-bytes", "x-initial-cluster-size",
+  ]
+  private static let notForQuorumQueues = [
+    "x-max-priority", "x-queue-mode", "x-queue-version", "x-queue-master-locator", "x-max-age",
+    "x-stream-max-segment-size-bytes", "x-initial-cluster-size",
+  ]
+
+  /// Ten years, in milliseconds.
+  private static let longestTime: Int64 = 315_360_000_000
+
+  /// Throws unless a queue can be made with these arguments.
+  func checkArguments() throws(Refusal) {
+    let resource = ResourceName.queue(queue, in: "/")
+    if let type = arguments["x-dead-letter-exchange"]?.typeName, type != "longstr" {
+      throw Refusal(
+        ReplyCode.preconditionFailed,
+        "invalid type '\(type)' for arg 'x-dead-letter-exchange' in \(resource)")
+    }
+    let isQuorum = arguments["x-queue-type"]?.text == "quorum"
+    let foreign = isQuorum ? Self.notForQuorumQueues : Self.notForPlainQueues
+    for name in Self.knownArguments where !foreign.contains(name) {
+      guard let value = arguments[name], let words = problem(of: value, as: name) else { continue }
+      throw Refusal(
+        ReplyCode.preconditionFailed, "invalid arg '\(name)' for \(resource): \(words)")
+    }
+    if let entry = arguments.entries.first(where: { foreign.contains($0.name) }) {
+      throw Refusal(
+        ReplyCode.preconditionFailed,
+        "invalid arg '\(entry.name)' for \(resource) of queue type "
+          + (isQuorum ? "rabbit_quorum_queue" : "rabbit_classic_queue"))
+    }
+  }
+
+  /// What is wrong with an argument; nil if nothing is.
+  private func problem(of value: FieldValue, as name: String) -> String? {
+    switch name {
+    case "x-queue-type":
+      return value.problem(
+        unlessIn: ["classic", "quorum"], "\"unsupported queue type '\(value.text ?? "")'\"")
+    case "x-expires": return value.problem(unlessIn: 1...Self.longestTime)
+    case "x-message-ttl": return value.problem(unlessIn: 0...Self.longestTime)
+    case "x-dead-letter-routing-key":
+      if let problem = value.problem(unlessOf: "longstr") { return problem }
+      return arguments["x-dead-letter-exchange"] == nil ? "routing_key_but_no_dlx_defined" : nil
+    case "x-dead-letter-strategy":
+      return value.problem(unlessIn: ["at-most-once", "at-least-once"], "invalid_dlx_strategy")
+    case "x-max-priority": return value.problem(unlessIn: 0...255, beyond: "max_value_exceeded")
+    case "x-overflow":
+      return value.problem(
+        unlessIn: ["drop-head", "reject-publish", "reject-publish-dlx"], "invalid_overflow")
+    case "x-single-active-consumer": return value.problem(unlessOf: "bool")
+    case "x-quorum-initial-group-size": return value.problem(unlessIn: 1...Int64.max)
+    // RabbitMQ takes any delivery limit, and below zero drops what comes back once.
+    default: return value.problem(unlessIn: 0...Int64.max)
+    }
+  }
+}
+
+extension FieldValue {
+  fileprivate func problem(unlessOf type: String) -> String? {
+    typeName == type ? nil : "{unacceptable_type,\(typeName)}"
+  }
+
+  fileprivate func problem(unlessIn known: [String], _ problem: String) -> String? {
+    if let wrongType = self.problem(unlessOf: "longstr") { return wrongType }
+    return known.contains(text ?? "") ? nil : problem
+  }
+
+  fileprivate func problem(
+    unlessIn range: ClosedRange<Int64>, beyond: String = "value_too_large"
+  ) -> String? {
+    guard let integer else { return "\"expected integer, got \(typeName)\"" }
+    if range.contains(integer) { return nil }
+    if integer < 0 { return "{value_negative,\(integer)}" }
+    return integer == 0 ? "{value_zero,0}" : "{\(beyond),\(integer)}"
+  }
+
+  /// What Erlang calls the type.
+  fileprivate var typeName: String {
+    switch self {
+    case .boolean: "bool"
+    case .int8: "byte"
+    case .uint8: "unsignedbyte"
+    case .int16: "short"
+    case .uint16: "unsignedshort"
+    case .int32: "signedint"
+    case .uint32: "unsignedint"
+    case .int64, .uint64: "long"
+    case .float: "float"
+    case .double: "double"
+    case .decimal: "decimal"
+    case .longString: "longstr"
+    case .array: "array"
+    case .timestamp: "timestamp"
+    case .table: "table"
+    case .void: "void"
+    case .bytes: "binary"
+    }
+  }
+}

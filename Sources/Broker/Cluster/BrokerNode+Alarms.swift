@@ -1,0 +1,55 @@
+import AMQPServer
+
+/// What a node has too little of.
+enum Shortage: UInt8, Sendable {
+  case memory = 1
+  case disk = 2
+
+  /// As RabbitMQ tells clients.
+  var words: String {
+    switch self {
+    case .memory: "low on memory"
+    case .disk: "low on disk"
+    }
+  }
+}
+
+/// Publishers wait while any node is short of something, since their messages may go to any.
+extension BrokerNode {
+  /// What this node itself is short of.
+  private var shortage: Shortage? { isDiskFull ? .disk : isMemoryFull ? .memory : nil }
+
+  /// Looks whether the queues here hold more than they may; publishers go on when a fifth is free.
+  mutating func weigh() {
+    let held =
+      replicas.reduce(0) { $0 + $1.queue.bytes } + homes.reduce(0) { $0 + $1.queue.bytes }
+    let limit = configuration.memoryLimit
+    let isFull = held > (isMemoryFull ? limit - limit / 5 : limit)
+    guard isFull != isMemoryFull else { return }
+    isMemoryFull = isFull
+    log(
+      isFull ? .warning : .info,
+      isFull
+        ? "queues hold \(held) bytes here, more than \(limit): publishers have to wait"
+        : "there is memory again")
+    reviewAlarm()
+  }
+
+  /// Tells other nodes and clients if something has changed.
+  mutating func reviewAlarm() {
+    if shortage != toldShortage {
+      toldShortage = shortage
+      postToAll(.short(shortage))
+    }
+    let alarm = shortage ?? peers.lazy.compactMap(\.shortage).first
+    guard alarm != self.alarm else { return }
+    self.alarm = alarm
+    tellClients(alarm.map { .blocked(reason: $0.words) } ?? .unblocked)
+  }
+
+  /// Another node is short of something, or no longer.
+  mutating func hear(_ shortage: Shortage?, of node: UInt32) {
+    peers[Int(node)].shortage = shortage
+    reviewAlarm()
+  }
+}

@@ -1,0 +1,120 @@
+import AMQP
+import Broker
+import Environment
+import Testing
+
+/// What is left of a channel once its client, its node or the way to its queue is gone.
+@Suite struct SessionEndTests {
+  private static let quorum = FirstDayTests.quorum
+  private static let plain = QueueDeclaration(queue: "q", durable: true)
+
+  private static func publication(_ byte: UInt8) -> Publication {
+    Publication(routingKey: "q", mandatory: false, body: [byte])
+  }
+
+  /// The last index of the queue's log on a node that runs.
+  private func lastIndex(_ cluster: NodeCluster) -> Int {
+    let node = cluster.seats.lazy.compactMap(\.node).first
+    return node?.members.last?.last ?? 0
+  }
+
+  /// The leader dies at some time after a client has published and left.
+  @Test(arguments: Array(stride(from: 0, through: 6_000, by: 250)))
+  func `what a client published before it left is in the queue once, and nobody goes on about it`(
+    microseconds: Int
+  ) throws {
+    var cluster = try NodeCluster()
+    let maker = cluster.addGuest(at: 0)
+    #expect(cluster.perform(maker, .declare(Self.quorum)) != nil)
+    let leaver = cluster.addGuest(at: 1)
+    _ = cluster.submit(leaver, .publish(Self.publication(1)))
+    cluster.feed(leaver, .stop)
+    cluster.run(for: .microseconds(microseconds))
+    cluster.kill(0)
+    cluster.run(for: .seconds(8))
+    let ready = try #require(cluster.report("q", 1)?.replica?.ready)
+    #expect(ready <= 1)
+    let before = lastIndex(cluster)
+    cluster.run(for: .seconds(2))
+    #expect(lastIndex(cluster) - before < 5)
+  }
+
+  @Test func `an acknowledgement from before a plain queue's home came back settles nothing`()
+    throws
+  {
+    var cluster = try NodeCluster()
+    let home = cluster.addGuest(at: 0)
+    #expect(cluster.perform(home, .declare(Self.plain)) != nil)
+    let guest = cluster.addGuest(at: 1)
+    for byte in 1...2 as ClosedRange<UInt8> {
+      #expect(cluster.perform(guest, .publish(Self.publication(byte))) == .ok(.confirmed))
+    }
+    // The first of these two is never acknowledged in time.
+    for _ in 0..<2 { _ = cluster.perform(guest, .get(queue: "q", noAck: false)) }
+    cluster.run(for: .seconds(1))
+    cluster.kill(0)
+    try cluster.start(0)
+    cluster.run(for: .seconds(3))
+    #expect(cluster.report("q", 0)?.replica?.ready == 2)
+    for _ in 0..<2 { _ = cluster.perform(guest, .get(queue: "q", noAck: false)) }
+    #expect(cluster.report("q", 0)?.replica?.held == 2)
+    let old = cluster.fetched(guest)
+    try #require(old.count == 4)
+    _ = cluster.perform(guest, .ack(old[1], multiple: true))
+    cluster.run(for: .seconds(1))
+    #expect(cluster.report("q", 0)?.replica?.held == 2)
+    _ = cluster.perform(guest, .ack(old[3], multiple: true))
+    cluster.run(for: .seconds(1))
+    #expect(cluster.report("q", 0)?.replica?.held == 0)
+  }
+
+  /// A disk that is slow, and a link that is reset meanwhile.
+  @Test func `a confirm from before a link was reset does not count for what came after`() throws {
+    var cluster = try NodeCluster()
+    let home = cluster.addGuest(at: 0)
+    #expect(cluster.perform(home, .declare(Self.plain)) != nil)
+    var configuration = SessionConfiguration()
+    configuration.operationTimeout = .seconds(30)
+    let guest = cluster.addGuest(at: 1, configuration)
+    cluster.run(for: .seconds(1))
+    cluster.syncTime = .milliseconds(500)
+    _ = cluster.submit(guest, .publish(Self.publication(1)))
+    cluster.run(for: .milliseconds(10))
+    cluster.cut(0, 1)
+    cluster.heal()
+    cluster.run(for: .milliseconds(10))
+    let second = cluster.submit(guest, .publish(Self.publication(2)))
+    cluster.run(for: .seconds(5)) { $0.guests[guest].outcomes[second] != nil }
+    #expect(cluster.guests[guest].outcomes[second] == .ok(.confirmed))
+    cluster.kill(0)
+    try cluster.start(0)
+    cluster.run(for: .seconds(3))
+    let ready = try #require(cluster.report("q", 0)?.replica?.ready)
+    #expect(ready == 2)
+  }
+
+  /// The node that leads next was cut off when the client's node started again.
+  @Test func `a channel lives on although a new leader knows its node by an earlier start`() throws {
+    var cluster = try NodeCluster()
+    let maker = cluster.addGuest(at: 0)
+    #expect(cluster.perform(maker, .declare(Self.quorum)) != nil)
+    cluster.cut(1, 2)
+    cluster.kill(2)
+    try cluster.start(2)
+    cluster.run(for: .seconds(3))
+    let guest = cluster.addGuest(at: 2)
+    #expect(cluster.perform(guest, .publish(Self.publication(1))) == .ok(.confirmed))
+    let consumed = cluster.perform(guest, .consume(ConsumeRequest(queue: "q", consumerTag: "c")))
+    #expect(consumed == .ok(.consuming(consumerTag: "c")))
+    cluster.give(0, .control(ControlNumber(9), .transferLeader(queue: "q", to: "n2")))
+    cluster.run(for: .seconds(5)) { $0.report("q", 1)?.leader == "n2" }
+    #expect(cluster.report("q", 1)?.leader == "n2")
+    cluster.run(for: .seconds(2))
+    cluster.heal()
+    cluster.run(for: .seconds(3))
+    #expect(cluster.perform(guest, .publish(Self.publication(2))) == .ok(.confirmed))
+    cluster.run(for: .seconds(1))
+    #expect(cluster.deliveries(guest).last?.body == [2])
+    #expect(cluster.guests[guest].session.isOpen)
+  }
+}
