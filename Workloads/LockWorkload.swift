@@ -20,6 +20,10 @@ public struct LockWorkload: Workload {
   /// The one message.
   public static let minimumConfirmed = 1
 
+  /// More often than contenders can give the message back in any run. Without a limit of its own
+  /// a quorum queue of RabbitMQ 4.0 drops the message when it comes back for the 21st time.
+  private static let deliveryLimit = 1_000_000_000
+
   private let seed: UInt64
   private let settings: WorkloadSettings
 
@@ -27,6 +31,17 @@ public struct LockWorkload: Workload {
   public init(seed: UInt64, parameters: WorkloadSettings) {
     self.seed = seed
     settings = parameters
+  }
+
+  /// The queues, which take the message back however often it comes.
+  public static func queues(
+    _ queues: [QueuePlan], parameters: WorkloadSettings
+  ) -> [QueuePlan] {
+    queues.map { queue in
+      var queue = queue
+      queue.options.deliveryLimit = deliveryLimit
+      return queue
+    }
   }
 
   /// One publisher of one message a queue, and contenders on every node.

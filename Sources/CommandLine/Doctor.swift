@@ -64,8 +64,8 @@ struct Doctor: AsyncParsableCommand {
       let kinds = found.kinds.map(\.rawValue).joined(separator: ", ")
       return Finding(
         isGood: true,
-        text: "RabbitMQ \(found.version) on Erlang \(found.erlangVersion), with \(kinds) queues"
-          + (name.map { " (\($0))" } ?? ""))
+        text: "RabbitMQ \(found.version) on Erlang \(found.erlangVersion), with \(kinds) queues; "
+          + found.features.summary + (name.map { " (\($0))" } ?? ""))
     } catch {
       return Finding(isGood: false, text: CommandFailure(error).message)
     }

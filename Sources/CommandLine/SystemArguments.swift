@@ -241,11 +241,12 @@ struct SystemArguments: ParsableArguments {
     _ kinds: [QueueKind], on installation: RabbitMQInstallation
   ) throws {
     guard let missing = kinds.first(where: { !installation.kinds.contains($0) }) else { return }
+    let end = RabbitMQFeatures.endOfMirrors
     throw CommandFailure(
       ExitStatus.usage,
-      "RabbitMQ \(installation.version) has no \(missing.rawValue) queues, which 4.0 has removed: "
-        + "use --kinds \(installation.kinds.map(\.rawValue).joined(separator: ",")), or a version "
-        + "before 4.0")
+      "RabbitMQ \(installation.version) has no \(missing.rawValue) queues, which \(end) has "
+        + "removed: use --kinds \(installation.kinds.map(\.rawValue).joined(separator: ",")), or a "
+        + "version before \(end)")
   }
 
   /// The RabbitMQ of each host, looked for on all of them at the same time.

@@ -24,6 +24,9 @@ extension QueueDeclaration {
     }
     if queue.kind == .quorum {
       arguments["x-queue-type"] = "quorum"
+      if queue.options.deliveryLimit > 0 {
+        arguments["x-delivery-limit"] = .int64(Int64(queue.options.deliveryLimit))
+      }
       if queue.groupSize > 0 {
         arguments["x-quorum-initial-group-size"] = .int32(Int32(queue.groupSize))
       }

@@ -70,7 +70,8 @@ struct PlanDigests {
     "mirrors-under-load": 0x07e5c9a7657ac86e,
   ]
 
-  /// Plans say what queues claim.
+  /// Plans say what queues claim. Those of the lock were changed once within the version, to have a
+  /// delivery limit: without it RabbitMQ 4.0 drops the lock after some seconds.
   private static let two = PlanDigests(
     version: 2, losing: losingOfTwo, scenarios: scenariosOfTwo, everyStep: 0xd4fb1dcc26104d36)
 
@@ -96,9 +97,9 @@ struct PlanDigests {
       0x8c3b7ad01b6ec510, 0xfb6524998bb9504a,
     ],
     "lock": [
-      0xcbd1cd6f86286e01, 0x2d5ebae141193d42, 0x4940382ea82650e9, 0x13601d9dee341d8e,
-      0x7a263b1bb6b161a8, 0x2786b4304bf6ec1a, 0xe2ebe80465ca19ea, 0xee558b822cd11373,
-      0xcd53672841c9a787, 0x736962e3c9482529,
+      0xe9334d43703e44ca, 0xe8afa54057307761, 0x6d038ba39d39f3b6, 0xcf88e465e800ae59,
+      0x2786735c166980a3, 0x8e75a0fba2b22495, 0x026cf6fee553ead5, 0x3c3f9d0a5ad14e48,
+      0x1f454b6a058fb810, 0x1aff2352520124aa,
     ],
   ]
 

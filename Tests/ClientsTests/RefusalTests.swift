@@ -69,6 +69,8 @@ import Testing
     .test(options: QueueOptions(singleActiveConsumer: true)),
     .test(options: QueueOptions(deadLetters: QueueID(1))),
     .test(.quorum, options: QueueOptions(singleActiveConsumer: true)),
+    .test(.quorum, options: QueueOptions(deliveryLimit: 1_000_000_000)),
+    .test(options: QueueOptions(deliveryLimit: 1_000_000_000)),
     .test(
       .quorum, groupSize: 1,
       options: QueueOptions(

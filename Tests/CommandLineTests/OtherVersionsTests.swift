@@ -29,4 +29,14 @@ import Testing
       ["compare", "--rabbitmq", "4.9.9"], in: scratch.path, environment: environment)
     #expect(absent.ending == .exited(69) && absent.errors.contains("scripts/rabbitmq 4.9.9"))
   }
+
+  /// From the installed RabbitMQ, which is older than 3.13.
+  @Test func upgradesThatRabbitMQDoesNotAllowAreRefusedBeforeAnythingStarts() async throws {
+    let result = try await StoatProgram.run(
+      ["compare", "--upgrade-to", "4.0.5", "--schedule", "rolling-upgrade"], in: scratch.path,
+      environment: environment)
+    #expect(result.ending == .exited(64), "\(result.output)\(result.errors)")
+    #expect(result.errors.contains("-> 3.13 -> 4.0.5"), "\(result.errors)")
+    #expect(!LocalHost().isDirectory(scratch.file("runs")))
+  }
 }

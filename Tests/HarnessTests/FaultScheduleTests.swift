@@ -52,7 +52,7 @@ import Testing
     var plan = Samples.plan
     plan.queues[0].options = QueueOptions(
       messageTTL: .seconds(2), deadLetters: QueueID(1), deadLettersSurely: true,
-      singleActiveConsumer: true)
+      singleActiveConsumer: true, deliveryLimit: 30)
     #expect(try TestPlan(parsing: plan.canonicalText) == plan)
     #expect(plan.queueDescriptions[0].deadLetters == QueueID(1))
     plan.queues[0].options.deadLetters = QueueID(3)

@@ -9,13 +9,14 @@ import Testing
   private let layout = RabbitMQLayout(
     NodeLayout(octet: 1, nodeCount: 3, directory: "/run"))
   private let query = QueueQuery(names: ["plain", "mirrored", "gone"])
+  private let speaker = "n1 (RabbitMQ 4.9.0)"
 
   @Test func answer() throws {
     let answer = try query.answer(
       [
         "q 0 r2@n2", "r 0 r2@n2 1", "q 1 -", "r 1 r1@n1 1", "r 1 r3@n3 0", "l 0 4 1 5",
         "l 1 - - 7",
-      ], layout)
+      ], layout, from: speaker)
     let plain = try #require(answer.views[0])
     #expect(plain.leader == NodeID(2))
     #expect(plain.replicas.map(\.node) == [NodeID(2)])
@@ -30,14 +31,18 @@ import Testing
 
   @Test(arguments: ["", "x", "q 0", "q 3 -", "q -1 -", "r 0 other@n1 1", "l 0 1 2", "z 0 1 2"])
   func anythingElseIsRefused(line: String) {
-    #expect(throws: SystemFailure.self) { try query.answer([line], layout) }
+    let failure = #expect(throws: SystemFailure.self) {
+      try query.answer([line], layout, from: speaker)
+    }
+    #expect(failure?.description.hasPrefix(speaker) == true)
   }
 
   @Test func errorOfTheNodeIsPassedOn() {
     let failure = #expect(throws: SystemFailure.self) {
-      try query.answer(["q 0 -", "e {badmatch,none}"], layout)
+      try query.answer(["q 0 -", "e {badmatch,none}"], layout, from: speaker)
     }
-    #expect(failure?.description.contains("{badmatch,none}") == true)
+    #expect(
+      failure?.description == "\(speaker) could not describe its queues: {badmatch,none}")
   }
 
   @Test func namesAreNotErlang() {

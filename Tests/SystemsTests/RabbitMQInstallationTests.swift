@@ -72,7 +72,7 @@ import Testing
 
   @Test(arguments: [
     ("3.8.9", "3.10.8", true), ("3.10.8", "3.8.9", false), ("3.10.8", "3.10.8", false),
-    ("4.0.5", "4.3.6", true), ("4.2.1", "4.3.6", true), ("3.10.8", "4.0.5", false),
+    ("4.0.5", "4.3.6", false), ("4.2.1", "4.3.6", true), ("3.10.8", "4.0.5", false),
     ("3.13.7", "4.0.5", true),
   ])
   func upgradesThatAreKnownToBeRefused(from: String, to: String, isPossible: Bool) async throws {

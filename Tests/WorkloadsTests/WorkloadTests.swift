@@ -159,6 +159,18 @@ import Testing
     #expect(LockWorkload.minimumConfirmed == 1)
   }
 
+  /// The lock is given back for ever, which RabbitMQ 4 does not allow by default. Other plans leave
+  /// that to the broker: in RabbitMQ 3 a limit changes where a queue puts what comes back.
+  @Test func onlyALockSetsADeliveryLimit() {
+    let longestRun = 24 * 3_600 * 10_000
+    for workload in WorkloadCatalogue.all {
+      for limit in Self.queues(workload).map(\.options.deliveryLimit) {
+        #expect(
+          workload.name == LockWorkload.name ? limit > longestRun : limit == 0, "\(workload.name)")
+      }
+    }
+  }
+
   @Test func oneActiveConsumerIsAnOptionOfTheQueue() {
     #expect(
       Self.queues(SingleActiveConsumerWorkload.self).allSatisfy { $0.options.singleActiveConsumer })

@@ -14,7 +14,7 @@ public enum RequeuePolicy: String, Hashable, Sendable, CaseIterable {
   ///
   /// Classic queues put it where it was. Quorum queues put it to the back if they have no delivery
   /// limit, which ours have not; since 4.0 they have one by default, and with one they put it to
-  /// the front.
+  /// the front. (The table of RabbitMQ's versions in Systems says so too; a test compares them.)
   public static func declared(by kind: QueueKind, of system: String) -> RequeuePolicy {
     switch kind {
     case .plain, .mirrored: .original

@@ -94,17 +94,21 @@ public struct QueueOptions: Hashable, Sendable {
   public var singleActiveConsumer: Bool
   /// After how long without consumers the broker may delete it; zero for never.
   public var expiry: Duration
+  /// How often a quorum queue takes a message back before it drops it (`x-delivery-limit`); zero
+  /// for as often as the broker does by itself. Other kinds have no such limit.
+  public var deliveryLimit: Int
 
   /// Options.
   public init(
     messageTTL: Duration = .zero, deadLetters: QueueID? = nil, deadLettersSurely: Bool = false,
-    singleActiveConsumer: Bool = false, expiry: Duration = .zero
+    singleActiveConsumer: Bool = false, expiry: Duration = .zero, deliveryLimit: Int = 0
   ) {
     self.messageTTL = messageTTL
     self.deadLetters = deadLetters
     self.deadLettersSurely = deadLettersSurely
     self.singleActiveConsumer = singleActiveConsumer
     self.expiry = expiry
+    self.deliveryLimit = deliveryLimit
   }
 }
 

@@ -93,17 +93,18 @@ extension QueueOptions {
   init(_ reader: JSONReader, queues: Int) throws(JSONError) {
     try reader.rejectUnknownMembers(allowed: [
       "message_ttl_ns", "dead_letters", "dead_letters_surely", "single_active_consumer",
-      "expiry_ns",
+      "expiry_ns", "delivery_limit",
     ])
     var target: QueueID?
     if let given = try reader.optional("dead_letters") {
       target = QueueID(try given.integer(in: 0...UInt32(queues - 1)))
     }
+    let limit: Int? = try reader.optional("delivery_limit")?.integer(in: 1...Int.max)
     try self.init(
       messageTTL: reader.duration("message_ttl_ns"), deadLetters: target,
       deadLettersSurely: reader.bool("dead_letters_surely"),
       singleActiveConsumer: reader.bool("single_active_consumer"),
-      expiry: reader.duration("expiry_ns"))
+      expiry: reader.duration("expiry_ns"), deliveryLimit: limit ?? 0)
   }
 }
 

@@ -69,12 +69,18 @@ extension Mirroring {
 
 extension QueueOptions {
   var json: JSONValue {
-    [
-      "message_ttl_ns": .nanoseconds(messageTTL),
-      "dead_letters": deadLetters.map { .integer(Int64($0.rawValue)) } ?? .null,
-      "dead_letters_surely": .bool(deadLettersSurely),
-      "single_active_consumer": .bool(singleActiveConsumer), "expiry_ns": .nanoseconds(expiry),
+    var members = [
+      JSONMember("message_ttl_ns", .nanoseconds(messageTTL)),
+      JSONMember("dead_letters", deadLetters.map { .integer(Int64($0.rawValue)) } ?? .null),
+      JSONMember("dead_letters_surely", .bool(deadLettersSurely)),
+      JSONMember("single_active_consumer", .bool(singleActiveConsumer)),
+      JSONMember("expiry_ns", .nanoseconds(expiry)),
     ]
+    // Most plans leave it to the broker.
+    if deliveryLimit > 0 {
+      members.append(JSONMember("delivery_limit", .integer(Int64(deliveryLimit))))
+    }
+    return .object(members)
   }
 }
 

@@ -26,10 +26,8 @@ struct ErlangCall: Sendable {
     let host = hosts[layout.places.sitePlace(of: node)]
     let name = names.take()
     defer { names.giveBack(name) }
-    let isUpgraded = upgraded.contains(node)
-    let installation = isUpgraded ? host.next ?? host.installation : host.installation
     let command = Command(
-      installation.erlCall,
+      installation(of: node).erlCall,
       // Erlang drops the older of two connections with one name, so that calls at the same time
       // need different ones; every name costs the node an atom for ever, so they are used again.
       [
@@ -47,6 +45,15 @@ struct ErlangCall: Sendable {
     if result.succeeded, let lines = Self.strings(in: result.output) { return lines }
     throw failure(result, node, subject, timeout)
   }
+
+  /// What the node runs.
+  private func installation(of node: NodeID) -> RabbitMQInstallation {
+    let host = hosts[layout.places.sitePlace(of: node)]
+    return upgraded.contains(node) ? host.next ?? host.installation : host.installation
+  }
+
+  /// The node with the version that it runs, for people: `n1 (RabbitMQ 4.0.5)`.
+  func title(of node: NodeID) -> String { "\(node) (RabbitMQ \(installation(of: node).version))" }
 
   /// The expression with its binary cut into a list of lines: `erl_call` prints only the first
   /// thirty bytes of a binary, but the whole of a list of strings.
@@ -84,13 +91,14 @@ struct ErlangCall: Sendable {
   ) -> SystemFailure {
     if result.ending == .timedOut {
       return SystemFailure(
-        .timedOut, "\(node) did not say \(subject) within \(timeout.components.seconds) s")
+        .timedOut,
+        "\(title(of: node)) did not say \(subject) within \(timeout.components.seconds) s")
     }
     let answer = (result.errors + result.output)
       .split(whereSeparator: \.isNewline).joined(separator: " ").prefix(300)
     return SystemFailure(
       .failed,
-      "asked \(node) for \(subject): \(result.ending), '\(answer)'. "
+      "asked \(title(of: node)) for \(subject): \(result.ending), '\(answer)'. "
         + "See \(layout.keptLogFile(of: node)).")
   }
 }

@@ -41,40 +41,52 @@ struct QueueQuery {
   static let processTimeout = 1000
 
   /// Reads the answer's lines: `q QUEUE LEADER|-`, `r QUEUE NODE SYNCHRONISED`,
-  /// `l QUEUE READY UNACKNOWLEDGED DEPTH`, where `-` means no answer, and `e ERROR`.
-  func answer(_ lines: [String], _ layout: RabbitMQLayout) throws(SystemFailure) -> Answer {
+  /// `l QUEUE READY UNACKNOWLEDGED DEPTH`, where `-` means no answer, and `e ERROR`. Failures name
+  /// `speaker`, the node with its version.
+  func answer(
+    _ lines: [String], _ layout: RabbitMQLayout, from speaker: String
+  ) throws(SystemFailure) -> Answer {
     var answer = Answer()
     for line in lines {
-      if line.hasPrefix("e ") { throw failed(line.dropFirst(2)) }
+      if line.hasPrefix("e ") { throw failed(line.dropFirst(2), speaker) }
       let words = line.split(separator: " ")
       guard words.count >= 3, let place = Int(words[1]), names.indices.contains(place) else {
-        throw unreadable(line)
+        throw unreadable(line, speaker)
       }
       switch (words[0], words.count) {
       case ("q", 3):
         answer.views[place, default: View()].leader = layout.node(named: words[2])
       case ("r", 4):
-        guard let node = layout.node(named: words[2]) else { throw unreadable(line) }
+        guard let node = layout.node(named: words[2]) else { throw unreadable(line, speaker) }
         answer.views[place, default: View()].replicas.append((node, words[3] == "1"))
       case ("l", 5):
         answer.locals[place] = Local(
           ready: Int(words[2]), unacknowledged: Int(words[3]), depth: Int(words[4]))
-      default: throw unreadable(line)
+      default: throw unreadable(line, speaker)
       }
     }
     return answer
   }
 
-  private func failed(_ reason: Substring) -> SystemFailure {
-    SystemFailure(.failed, "a node could not describe its queues: \(reason.prefix(300))")
+  private func failed(_ reason: Substring, _ speaker: String) -> SystemFailure {
+    SystemFailure(.failed, "\(speaker) could not describe its queues: \(reason.prefix(300))")
   }
 
-  private func unreadable(_ line: String) -> SystemFailure {
+  private func unreadable(_ line: String, _ speaker: String) -> SystemFailure {
     SystemFailure(
       .failed,
-      "a node described its queues with '\(line.prefix(100))', which cannot be read: this RabbitMQ "
-        + "is of a version that the harness does not know")
+      "\(speaker) described its queues with '\(line.prefix(100))', which cannot be read: the "
+        + "harness does not know this version")
   }
+
+  /// Names the functions by which `expression` counts the messages of quorum queues and which the
+  /// node's version lacks, one a line: without them all counts are unknown.
+  static let missingFunctions = """
+    _ = code:ensure_loaded(rabbit_fifo),
+    iolist_to_binary([io_lib:format("rabbit_fifo:~s/1~n", [F])
+      || F <- [query_messages_ready, query_messages_checked_out],
+        not erlang:function_exported(rabbit_fifo, F, 1)])
+    """
 
   /// The Erlang expression.
   ///
@@ -82,7 +94,8 @@ struct QueueQuery {
   /// the table of durable queues knows it. A mirror has no call that tells what it
   /// holds; its backing queue can be handed a function, which must neither fail nor change it. A
   /// quorum member answers a local query from its own state machine, and names the leader that it
-  /// knows; dead letters that wait for their new queue's confirm count as ready.
+  /// knows; dead letters that wait for their new queue's confirm count as ready. While versions are
+  /// mixed its state may be one that the node's own code cannot count: that is unknown, no failure.
   var expression: String {
     let places = names.enumerated().map { "{\($0.offset),\($0.element.erlangBinary)}" }
     return """

@@ -36,10 +36,25 @@ extension RabbitMQSystem: QueueInspection {
         yes -> <<"Mnesia">>;
         _ -> <<"Khepri; cluster_partition_handling has no effect">> end
       """
+    return await firstAnswer(expression, asking: "where its metadata are")?.first
+  }
+
+  /// Why nobody can say how many messages quorum queues hold, as the first node says that answers;
+  /// nil if nothing is known against it.
+  func obstacleToCounting() async -> String? {
+    let missing = await firstAnswer(
+      QueueQuery.missingFunctions, asking: "how it counts messages of quorum queues")
+    guard let missing, !missing.isEmpty else { return nil }
+    return "unknown: RabbitMQ \(hosts[0].installation.version) has no "
+      + missing.joined(separator: " and no ")
+  }
+
+  /// The lines of the first node that answers; nil if none does.
+  private func firstAnswer(_ expression: String, asking subject: String) async -> [String]? {
     for node in nodes {
       let lines = try? await call.lines(
-        expression, on: node, asking: "where its metadata are", timeout: Self.questionTimeout)
-      if let line = lines?.first { return line }
+        expression, on: node, asking: subject, timeout: Self.questionTimeout)
+      if let lines { return lines }
     }
     return nil
   }
@@ -76,7 +91,8 @@ extension RabbitMQSystem: QueueInspection {
             let lines = try await self.call.lines(
               query.expression, on: node, asking: "what its queues hold",
               timeout: Self.questionTimeout)
-            return (node, .success(try query.answer(lines, self.layout)))
+            let speaker = self.call.title(of: node)
+            return (node, .success(try query.answer(lines, self.layout, from: speaker)))
           } catch {
             return (node, .failure(error))
           }

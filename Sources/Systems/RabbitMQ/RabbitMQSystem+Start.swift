@@ -39,7 +39,8 @@ extension RabbitMQSystem {
       throw SystemFailure(
         .unavailable,
         "RabbitMQ \(hosts[0].installation.version) does not move its metadata to Khepri, which it "
-          + "can since 4.0: \(refused.joined(separator: " ").prefix(200))")
+          + "can since \(RabbitMQFeatures.firstWithKhepri): "
+          + "\(refused.joined(separator: " ").prefix(200))")
     }
   }
 

@@ -35,22 +35,19 @@ extension RabbitMQSystem: Upgrades {
 }
 
 extension RabbitMQInstallation {
-  /// Why nodes of this version cannot go on with the data of another; nil if nothing is known
-  /// against it.
+  /// Why nodes of this version are not to go on with the data of another, and which way RabbitMQ
+  /// allows; nil if nothing is known against it.
   ///
-  /// RabbitMQ refuses to go back, and 4.0 does not boot on data from before 3.13. That its notes
-  /// for 4.3.0 allow to come from 4.2 only, no program checks: 4.3.6 boots on data of 4.0.5.
+  /// RabbitMQ refuses to go back, and 4.0 does not boot on data from before 3.13. That only 4.2 can
+  /// be upgraded to 4.3 is said in the notes for 4.3.0, and no program checks it.
   package func refusal(ofDataFrom earlier: RabbitMQInstallation) -> String? {
-    let (from, to) = (earlier.release, release)
-    if to.lexicographicallyPrecedes(from) || to == from {
+    guard earlier.release.lexicographicallyPrecedes(release) else {
       return "RabbitMQ \(version) does not come after \(earlier.version)"
     }
-    if !to.lexicographicallyPrecedes([4, 0]), from.lexicographicallyPrecedes([3, 13]) {
-      return "RabbitMQ \(version) takes over no data from \(earlier.version), only from 3.13 on"
-    }
-    return nil
+    let stops = RabbitMQFeatures.stops(from: earlier.release, to: release)
+    if stops.isEmpty { return nil }
+    let way = [earlier.version] + stops + [version]
+    return "RabbitMQ allows no upgrade from \(earlier.version) to \(version) in one step, only "
+      + way.joined(separator: " -> ")
   }
-
-  /// The numbers of the version.
-  private var release: [Int] { version.split(separator: ".").map { Int($0) ?? 0 } }
 }

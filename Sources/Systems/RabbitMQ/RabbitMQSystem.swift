@@ -113,6 +113,9 @@ package final class RabbitMQSystem: SilencedSystem, Sendable {
       Setting("addresses", layout.places.addresses),
     ]
     if let store = await metadataStore() { settings.append(Setting("metadata store", store)) }
+    if let obstacle = await obstacleToCounting() {
+      settings.append(Setting("messages of quorum queues", obstacle))
+    }
     if let next = hosts[0].next {
       settings.append(
         Setting("upgraded to", "\(next.version) on Erlang \(next.erlangVersion)"))

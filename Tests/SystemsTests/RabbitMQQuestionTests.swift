@@ -1,0 +1,70 @@
+import Environment
+import Hosts
+import Operations
+import Testing
+
+@testable import Systems
+
+/// Questions that fail, asked by an `erl_call` that is a shell script.
+@Suite struct RabbitMQQuestionTests {
+  private let tree = FakeTree()
+
+  /// Nodes of 4.8.0 that can be upgraded to 4.9.0.
+  private func call(_ script: String) async throws -> ErlangCall {
+    try tree.erlang(erlCall: script)
+    for version in ["4.8.0", "4.9.0"] { try tree.rabbitMQ(version, version: version) }
+    let place = NodeHost(
+      host: LocalHost(), address: NodeLayout.ownAddress, directory: tree.path, nodeExecutable: "")
+    var host = RabbitMQHost(place, try await tree.find(home: "4.8.0"))
+    host.next = try await tree.find(home: "4.9.0")
+    let layout = NodeLayout(octet: 1, nodeCount: 3, directory: tree.path)
+    return ErlangCall(hosts: [host], layout: RabbitMQLayout(layout), token: "questions")
+  }
+
+  private func failure(
+    _ call: ErlangCall, _ node: NodeID, timeout: Duration = .seconds(60)
+  ) async throws -> SystemFailure {
+    try #require(
+      await #expect(throws: SystemFailure.self) {
+        try await call.lines("<<>>", on: node, asking: "what its queues hold", timeout: timeout)
+      })
+  }
+
+  @Test func aRefusalSaysWhatWasAskedOfWhichVersion() async throws {
+    let call = try await call("cat >/dev/null; echo '{error,undef}'")
+    call.upgraded.insert(NodeID(2))
+    for (node, version) in [(NodeID(1), "4.8.0"), (NodeID(2), "4.9.0")] {
+      let text = try await failure(call, node).description
+      #expect(text.hasPrefix("asked \(node) (RabbitMQ \(version)) for what its queues hold: "))
+      #expect(text.contains("{error,undef}"))
+    }
+  }
+
+  @Test func silenceEndsAndSaysTheSame() async throws {
+    let failure = try await failure(
+      call("exec sleep 300"), NodeID(1), timeout: .seconds(1))
+    #expect(failure.kind == .timedOut)
+    #expect(
+      failure.description == "n1 (RabbitMQ 4.8.0) did not say what its queues hold within 1 s")
+  }
+
+  /// The installed version has all functions that count; an Erlang without RabbitMQ has none.
+  @Test(needsRabbitMQ) func missingFunctionsAreNamed() async throws {
+    let installation = try #require(await realInstallation())
+    let version = installation.version
+    let code =
+      RabbitMQInstallation.packagedHome
+      + "/lib/rabbitmq_server-\(version)/plugins/rabbit-\(version)/ebin"
+    let names = ["query_messages_ready", "query_messages_checked_out"]
+    for (path, missing) in [(code, []), (tree.path, names)] as [(String, [String])] {
+      let result = try await LocalHost().run(
+        Command(
+          "\(installation.erlangRoot)/bin/erl",
+          [
+            "-noshell", "-pa", path, "-eval",
+            "io:put_chars(begin \(QueueQuery.missingFunctions) end), halt().",
+          ], environment: ["PATH": "/usr/bin:/bin", "HOME": "/tmp"]), timeout: .seconds(60))
+      #expect(result.output == missing.map { "rabbit_fifo:\($0)/1\n" }.joined())
+    }
+  }
+}
