@@ -5,11 +5,19 @@ public enum WorkloadCatalogue {
   /// The workloads in the order in which help lists them.
   public static let all: [any Workload.Type] = [
     QueueWorkload.self, RequeueWorkload.self, DeadLetterWorkload.self,
-    SingleActiveConsumerWorkload.self, LockWorkload.self,
+    SingleActiveConsumerWorkload.self, LockWorkload.self, TasksWorkload.self,
   ]
 
   /// The workload with this name.
   public static func named(_ name: String) -> (any Workload.Type)? {
     all.first { $0.name == name }
+  }
+}
+
+extension TestPlan {
+  /// The clients of its workload; nil if there is no workload of that name.
+  public var clients: [ClientPlan]? {
+    WorkloadCatalogue.named(workload.name)?.init(seed: seed, parameters: workload.settings)
+      .clients(nodes: nodes, queues: queueDescriptions)
   }
 }

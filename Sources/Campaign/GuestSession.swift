@@ -19,6 +19,10 @@ final class GuestSession: BrokerSession {
   func submit(_ command: SessionCommand) {
     base.submit(guest.own(command))
   }
+
+  func addSession(report: @escaping (SessionEvent) -> Void) -> (any BrokerSession)? {
+    base.addSession(report: report).map { GuestSession($0, as: guest) }
+  }
 }
 
 extension GuestQueues {

@@ -28,7 +28,7 @@ extension MachineInput: ShellInput {}
 final class SessionShell<Machine: ShelledMachine> {
   let loop: any EventLoop
   let clock: MonotonicClock
-  fileprivate(set) var machine: Machine
+  var machine: Machine
   fileprivate var batch = CommandBatch()
   fileprivate var timer: Scheduled<Void>?
   fileprivate var inputs: [Machine.Input] = []

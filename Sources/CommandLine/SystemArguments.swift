@@ -10,6 +10,7 @@ import Operations
 import RemoteHosts
 import Systems
 import TLS
+import Workloads
 
 /// The options that choose and configure the system under test.
 struct SystemArguments: ParsableArguments {
@@ -115,6 +116,14 @@ struct SystemArguments: ParsableArguments {
   /// Throws if the plan has a fault that cannot be done on these hosts, before anything is started.
   func check(_ plan: TestPlan, on hosts: ReachedHosts?) async throws {
     try checkAttached(plan)
+    if try clientKind() != .stoat,
+      plan.clients?.contains(where: { $0.connectionOwner != nil }) == true
+    {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "only --client stoat has several channels a connection: take it, or "
+          + "--set channels-per-connection=1")
+    }
     if upgradeTo == nil,
       let step = plan.schedule.steps.first(where: { $0.fault.kind == .upgrade })
     {

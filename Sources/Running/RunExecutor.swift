@@ -54,11 +54,10 @@ package struct RunExecutor: Sendable {
 
   /// The clients of the plan's workload; throws if the plan names a workload that is not there.
   package func clients() throws(SystemFailure) -> [ClientPlan] {
-    guard let type = WorkloadCatalogue.named(plan.workload.name) else {
+    guard let clients = plan.clients else {
       throw SystemFailure(.failed, "the plan's workload \(plan.workload.name) does not exist")
     }
-    return type.init(seed: plan.seed, parameters: plan.workload.settings)
-      .clients(nodes: plan.nodes, queues: plan.queueDescriptions)
+    return clients
   }
 
   /// Runs the plan and records it. What goes wrong without making the run worthless is returned as

@@ -14,7 +14,7 @@ package import Harness
 ///       case .write(let bytes): …  // in order; on the transport that is up
 ///       case .disconnect: …        // after what was written; feed nothing more from there
 ///       case .setTimer(let at): …  // feed .timer at that instant; replaces the one before
-///       case .event(let event): …  // for the client
+///       case .event(let event, _): …  // for the client
 ///       }
 ///     }
 ///
@@ -44,6 +44,8 @@ package struct SessionDriver: Sendable {
     case timer
     /// Do these, in order; the bytes of what lies between two `drop`s leave in one write.
     case submit([SessionCommand])
+    /// Do this for the client of a lane that was added.
+    case submitOnLane(Int, SessionCommand)
     /// End for good: close in order.
     case stop
   }
@@ -58,18 +60,25 @@ package struct SessionDriver: Sendable {
     case disconnect
     /// Feed `timer` at this instant; replaces the instant asked for before.
     case setTimer(Instant)
-    /// Tell the client.
-    case event(SessionEvent)
+    /// Tell the client of a lane.
+    case event(SessionEvent, lane: Int = 0)
   }
 
   private var machine: SessionMachine
-  private var translation: SessionTranslation
+  /// By lane.
+  private var translations: [SessionTranslation]
   private var actions: [Action] = []
 
   /// A session that waits for `start`.
   package init(_ settings: SessionSettings) {
     machine = SessionMachine(settings.configuration)
-    translation = SessionTranslation(body: settings.body)
+    translations = [SessionTranslation(body: settings.body)]
+  }
+
+  /// Gives another client a channel on the connection, before `start`; returns its lane.
+  package mutating func addLane() -> Int {
+    translations.append(translations[0])
+    return machine.addLane()
   }
 
   /// Whether commands are taken now; else they fail at once, because nothing of them was written.
@@ -87,26 +96,27 @@ package struct SessionDriver: Sendable {
     case .bytes(let bytes): feed(.bytes(bytes), at: now)
     case .connectionClosed(let why): feed(.connectionClosed(why), at: now)
     case .timer: feed(.timer, at: now)
-    case .submit(let commands): submit(commands, at: now)
+    case .submit(let commands): submit(commands, on: 0, at: now)
+    case .submitOnLane(let lane, let command): submit([command], on: lane, at: now)
     case .stop: feed(.stop, at: now)
     }
     defer { actions = [] }
     return actions
   }
 
-  private mutating func submit(_ commands: [SessionCommand], at now: Instant) {
+  private mutating func submit(_ commands: [SessionCommand], on lane: Int, at now: Instant) {
     var translated: [ChannelCommand] = []
     translated.reserveCapacity(commands.count)
     for command in commands {
       if case .drop = command {
-        feed(.submitAll(translated), at: now)
+        feed(.submitAll(translated, lane: lane), at: now)
         translated.removeAll()
         feed(.drop, at: now)
       } else {
-        translation.translate(command, into: &translated)
+        translations[lane].translate(command, into: &translated)
       }
     }
-    if !translated.isEmpty { feed(.submitAll(translated), at: now) }
+    if !translated.isEmpty { feed(.submitAll(translated, lane: lane), at: now) }
   }
 
   private mutating func feed(_ input: SessionInput, at now: Instant) {
@@ -116,8 +126,9 @@ package struct SessionDriver: Sendable {
       case .write(let bytes): actions.append(.write(bytes))
       case .disconnect: actions.append(.disconnect)
       case .setTimer(let instant): actions.append(.setTimer(instant))
-      case .event(let event):
-        if let told = translation.event(for: event) { actions.append(.event(told)) }
+      case .event(let event, let lane):
+        guard let told = translations[lane].event(for: event) else { continue }
+        actions.append(.event(told, lane: lane))
       }
     }
   }

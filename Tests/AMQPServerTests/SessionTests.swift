@@ -56,7 +56,7 @@ import Testing
             }
           case .disconnect: bench.disconnect()
           case .setTimer: break
-          case .event(let event): events.append(event)
+          case .event(let event, _): events.append(event)
           }
         }
       }

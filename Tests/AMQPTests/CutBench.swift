@@ -96,7 +96,7 @@ struct CutBench {
     case .write(let bytes): if isUp { try carry(bytes) }
     case .disconnect: if isUp { hangUp() }
     case .setTimer(let instant): timer = instant
-    case .event(let event): events.append(event)
+    case .event(let event, _): events.append(event)
     }
   }
 

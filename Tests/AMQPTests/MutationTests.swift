@@ -80,7 +80,7 @@ import Testing
 
   private static func completions(_ actions: [SessionAction]) -> Int {
     var count = 0
-    for case .event(.completed) in actions { count += 1 }
+    for case .event(.completed, _) in actions { count += 1 }
     return count
   }
 

@@ -58,7 +58,7 @@ struct SessionBench {
   /// The events since the last `take`.
   var events: [ChannelEvent] {
     actions.compactMap {
-      if case .event(let event) = $0 { return event }
+      if case .event(let event, _) = $0 { return event }
       return nil
     }
   }

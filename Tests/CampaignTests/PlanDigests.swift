@@ -101,6 +101,11 @@ struct PlanDigests {
       0x2786735c166980a3, 0x8e75a0fba2b22495, 0x026cf6fee553ead5, 0x3c3f9d0a5ad14e48,
       0x1f454b6a058fb810, 0x1aff2352520124aa,
     ],
+    "tasks": [
+      0xb0f9f489b8b40bc2, 0xa06d67e7fb5f6a67, 0xdea1c84d00ba3066, 0x27b215cb835eb2f7,
+      0x94825007b02d55c3, 0xab98ff76a5367fab, 0xac39cd6578824a1d, 0x808d9a1f520b4fd6,
+      0x7d49551de18f1128, 0x6b0141444ce88e42,
+    ],
   ]
 
   private static let scenariosOfTwo: [String: UInt64] = [
@@ -117,6 +122,7 @@ struct PlanDigests {
     "rolling-upgrade": 0x321755f962199a19,
     "cold-upgrade": 0x0cf3f37bcaabdc08,
     "flapping": 0x80b296a4fa2c7c3e,
+    "flapping-elections": 0x718225111262c9d6,
     "leader-change-while-down": 0x2a343e1931350e4f,
     "kill-host": 0x04dc355fc5641729,
     "one-way": 0xd7995628646b7ff1,

@@ -17,7 +17,8 @@ import Workloads
         "kill-leader", "kill-all", "restart-leader", "rolling-upgrade", "cold-upgrade",
         "kill-host", "one-way", "slow-links",
         "halves-5", "bridge-5", "ring-5", "reset-clients", "cut-clients", "transfer-leader",
-        "mirrors-under-load", "named-mirrors", "flapping", "leader-change-while-down",
+        "mirrors-under-load", "named-mirrors", "flapping", "flapping-elections",
+        "leader-change-while-down",
       ])
     for name in names { #expect(ScenarioLibrary.named(name)?.name == name) }
     #expect(ScenarioLibrary.named("nothing") == nil)

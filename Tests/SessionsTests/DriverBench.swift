@@ -74,7 +74,7 @@ struct DriverBench {
   /// The events since the last `take`.
   var events: [SessionEvent] {
     actions.compactMap {
-      if case .event(let event) = $0 { return event }
+      if case .event(let event, _) = $0 { return event }
       return nil
     }
   }

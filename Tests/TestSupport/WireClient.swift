@@ -122,10 +122,10 @@ package final class WireClient {
         }
       case .disconnect: disconnect()
       case .setTimer(let instant): timer = instant
-      case .event(.completed(let token, let outcome)): outcomes[token] = outcome
-      case .event(.delivered(let delivery)): deliveries.append(delivery)
-      case .event(.opened): openings += 1
-      case .event(.consumerCancelled): endedConsumers += 1
+      case .event(.completed(let token, let outcome), _): outcomes[token] = outcome
+      case .event(.delivered(let delivery), _): deliveries.append(delivery)
+      case .event(.opened, _): openings += 1
+      case .event(.consumerCancelled, _): endedConsumers += 1
       case .event: break
       }
     }

@@ -30,6 +30,16 @@ import Testing
       .clients(nodes: nodes, queues: queues(workload).map(\.description))
   }
 
+  @Test func workersOfOneNodeShareConnections() {
+    let clients = Self.clients(TasksWorkload.self) { $0["channels-per-connection"] = 4 }
+    let connections = Dictionary(grouping: clients) { $0.connectionOwner ?? $0.description.id }
+    let shared = connections.values.filter { $0.count > 1 }.map { $0.map(\.description) }
+    #expect(shared.map(\.count).sorted() == [2, 2, 2, 4, 4, 4])
+    for users in shared {
+      #expect(users.allSatisfy { $0.role == .consumer && $0.node == users[0].node })
+    }
+  }
+
   @Test func namesAreUniqueAndDefaultsAreAllowed() {
     let names = WorkloadCatalogue.all.map { $0.name }
     #expect(Set(names).count == names.count)

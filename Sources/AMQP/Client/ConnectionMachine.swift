@@ -81,7 +81,7 @@ package struct ConnectionMachine: Sendable {
   /// The instant at which the connection wants `timer`, nil if never.
   package var nextDeadline: Instant? {
     guard heartbeats else { return deadline }
-    let next = min(lastRead + interval * 2, lastWrite + interval / 2)
+    let next = min(silenceLimit, nextHeartbeat)
     return min(next, deadline ?? next)
   }
 
@@ -111,7 +111,9 @@ package struct ConnectionMachine: Sendable {
     limits.heartbeat > 0 && phase == .open
   }
 
-  private var interval: Duration { .seconds(Int64(limits.heartbeat)) }
+  /// Two intervals after the last read, and half an interval after the last write.
+  private var silenceLimit: Instant { lastRead + .seconds(Int64(limits.heartbeat) * 2) }
+  private var nextHeartbeat: Instant { lastWrite + .milliseconds(Int64(limits.heartbeat) * 500) }
 
   private mutating func greet(at now: Instant, _ actions: inout [ConnectionAction]) {
     guard phase == .idle else { return }
@@ -197,8 +199,8 @@ package struct ConnectionMachine: Sendable {
       return finish(.handshakeTimeout, &actions)
     }
     guard heartbeats else { return }
-    if now >= lastRead + interval * 2 { return finish(.heartbeatMissed, &actions) }
-    if now >= lastWrite + interval / 2 {
+    if now >= silenceLimit { return finish(.heartbeatMissed, &actions) }
+    if now >= nextHeartbeat {
       var writer = WireWriter()
       writer.heartbeat()
       write(writer.take(), at: now, &actions)

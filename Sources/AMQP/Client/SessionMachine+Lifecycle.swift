@@ -18,7 +18,7 @@ extension SessionMachine {
   mutating func transportClosed(_ why: String, at now: Instant) {
     switch phase {
     case .connecting: lose(.connectFailed(why), at: now, disconnecting: false)
-    case .handshaking, .openingChannel, .open, .closing, .stopping:
+    case .handshaking, .open, .closing, .stopping:
       lose(.transportClosed(why), at: now, disconnecting: false)
     case .idle, .waiting, .stopped: break
     }
@@ -28,7 +28,6 @@ extension SessionMachine {
   mutating func expire(at now: Instant) {
     switch phase {
     case .connecting: lose(.connectTimeout, at: now, disconnecting: true)
-    case .openingChannel: lose(.handshakeTimeout, at: now, disconnecting: true)
     case .waiting: connect(at: now)
     case .idle, .handshaking, .open, .closing, .stopping, .stopped: break
     }
@@ -48,8 +47,8 @@ extension SessionMachine {
     case .connecting:
       actions.append(.disconnect)
       finish()
-    case .handshaking, .openingChannel, .open, .closing:
-      endIncarnation(.stopped, at: now)
+    case .handshaking, .open, .closing:
+      endIncarnations(.stopped, at: now)
       phase = .stopping
       deadline = nil
       run(connection.receive(.close, at: now), at: now)
@@ -61,34 +60,37 @@ extension SessionMachine {
     for action in wanted where hasTransport {
       switch action {
       case .write(let bytes): output.writer.octets(bytes)
-      case .opened: openChannel(at: now)
+      case .opened:
+        phase = .open
+        for lane in lanes.indices { openChannel(of: lane, at: now) }
       case .frame(let frame):
-        guard phase == .open || phase == .openingChannel else { continue }
-        channel?.receive(.frame(frame), at: now, into: &output)
-        runChannel(at: now)
-      case .blocked(let reason): tell(.blocked(reason: reason))
-      case .unblocked: tell(.unblocked)
+        guard phase == .open else { continue }
+        // The last lane objects to a frame that is for none.
+        run(.frame(frame), on: min(Int(frame.channel), lanes.count) - 1, at: now)
+      case .blocked(let reason): tellAll(.blocked(reason: reason))
+      case .unblocked: tellAll(.unblocked)
       case .closed(let reason): lose(reason, at: now, disconnecting: true)
       }
     }
   }
 
-  /// Carries out what the channel wants.
-  mutating func runChannel(at now: Instant) {
+  /// Gives the channel of a lane an input, and carries out what it wants.
+  mutating func run(_ input: ChannelInput, on lane: Int, at now: Instant) {
+    lanes[lane].channel?.receive(input, at: now, into: &output)
     var index = 0
     while index < output.actions.count {
       let action = output.actions[index]
       index += 1
       switch action {
       case .opened:
-        phase = .open
-        deadline = nil
-        incarnation += 1
-        failures = 0
-        opened = now
-        tell(.opened(incarnation: incarnation))
-      case .event(let event): tell(event)
-      case .closed(let reason): channelClosed(reason, at: now)
+        lanes[lane].isOpen = true
+        lanes[lane].deadline = nil
+        lanes[lane].incarnation += 1
+        lanes[lane].opened = now
+        if isOpen { failures = 0 }
+        tell(.opened(incarnation: lanes[lane].incarnation), lane)
+      case .event(let event): tell(event, lane)
+      case .closed(let reason): channelClosed(reason, on: lane, at: now)
       case .outOfStep: lose(.commandTimeout, at: now, disconnecting: true)
       case .violation(let error): close(because: error, at: now)
       }
@@ -96,36 +98,38 @@ extension SessionMachine {
     output.actions.removeAll(keepingCapacity: true)
   }
 
-  private mutating func openChannel(at now: Instant) {
-    phase = .openingChannel
-    deadline = now + configuration.handshakeTimeout
+  private mutating func openChannel(of lane: Int, at now: Instant) {
     var fresh = ChannelMachine(
-      number: Self.channelNumber, incarnation: incarnation + 1, frameMax: connection.frameMax,
-      configuration: configuration)
+      number: UInt16(lane + 1), incarnation: lanes[lane].incarnation + 1,
+      frameMax: connection.frameMax, configuration: configuration)
     fresh.receive(.open, at: now, into: &output)
-    channel = fresh
+    lanes[lane].channel = fresh
+    lanes[lane].deadline = now + configuration.handshakeTimeout
   }
 
-  /// The broker closed the channel: a fresh one on the same connection, unless this one never
+  /// The broker closed a channel: a fresh one on the same connection, unless this one never
   /// opened or one after another is closed at once; then the connection is given up as well, so
   /// that the pause grows and nobody is asked without end.
-  private mutating func channelClosed(_ reason: LossReason, at now: Instant) {
-    channel = nil
-    if phase == .open {
-      tell(.lost(incarnation: incarnation, reason: reason))
-      shortLives = now - opened < configuration.reconnectMinimum ? shortLives + 1 : 0
-      if shortLives < 2 { return openChannel(at: now) }
-      failures = shortLives - 2
-    } else {
-      tell(.attemptFailed(reason: reason))
+  private mutating func channelClosed(_ reason: LossReason, on lane: Int, at now: Instant) {
+    let wasOpen = lanes[lane].isOpen
+    // It has said what became of its commands.
+    lanes[lane].channel = nil
+    endIncarnation(of: lane, reason, at: now)
+    if wasOpen {
+      let isShort = now - lanes[lane].opened < configuration.reconnectMinimum
+      lanes[lane].shortLives = isShort ? lanes[lane].shortLives + 1 : 0
+      if lanes[lane].shortLives < 2 { return openChannel(of: lane, at: now) }
+      failures = lanes[lane].shortLives - 2
+    }
+    for other in lanes.indices where other != lane {
+      endIncarnation(of: other, .transportClosed("given up for another of its channels"), at: now)
     }
     phase = .closing
-    deadline = nil
     run(connection.receive(.close, at: now), at: now)
   }
 
   private mutating func close(because error: WireError, at now: Instant) {
-    endIncarnation(.protocolViolation(error), at: now)
+    endIncarnations(.protocolViolation(error), at: now)
     phase = .closing
     deadline = nil
     run(connection.receive(.fail(error), at: now), at: now)
@@ -133,7 +137,7 @@ extension SessionMachine {
 
   /// The connection is gone, or given up: settles everything and pauses before the next attempt.
   mutating func lose(_ reason: LossReason, at now: Instant, disconnecting: Bool) {
-    if phase != .closing, phase != .stopping { endIncarnation(reason, at: now) }
+    endIncarnations(reason, at: now)
     let isLast = phase == .stopping
     if disconnecting {
       flush(at: now)
@@ -141,31 +145,39 @@ extension SessionMachine {
     } else {
       _ = output.writer.take()
     }
-    channel = nil
     if isLast { return finish() }
     phase = .waiting
     deadline = now + configuration.backoff(failures: failures)
     failures += 1
   }
 
-  /// Tells the owner once that the incarnation, or the attempt at one, is over, and settles its
-  /// commands.
-  private mutating func endIncarnation(_ reason: LossReason, at now: Instant) {
+  /// Tells each owner once that the incarnation, or the attempt at one, is over.
+  private mutating func endIncarnations(_ reason: LossReason, at now: Instant) {
     switch phase {
-    case .open: tell(.lost(incarnation: incarnation, reason: reason))
-    case .connecting, .handshaking, .openingChannel:
-      if reason != .stopped { tell(.attemptFailed(reason: reason)) }
-    case .idle, .closing, .waiting, .stopping, .stopped: return
+    case .connecting, .handshaking, .open:
+      for lane in lanes.indices { endIncarnation(of: lane, reason, at: now) }
+    case .idle, .closing, .waiting, .stopping, .stopped: break
+    }
+  }
+
+  /// Tells the owner of a lane so, and settles its commands.
+  private mutating func endIncarnation(of lane: Int, _ reason: LossReason, at now: Instant) {
+    if lanes[lane].isOpen {
+      tell(.lost(incarnation: lanes[lane].incarnation, reason: reason), lane)
+    } else if reason != .stopped {
+      tell(.attemptFailed(reason: reason), lane)
     }
     var last = ChannelOutput()
-    channel?.receive(.abandon(reason), at: now, into: &last)
-    channel = nil
-    for case .event(let event) in last.actions { tell(event) }
+    lanes[lane].channel?.receive(.abandon(reason), at: now, into: &last)
+    lanes[lane].channel = nil
+    lanes[lane].isOpen = false
+    lanes[lane].deadline = nil
+    for case .event(let event) in last.actions { tell(event, lane) }
   }
 
   private mutating func finish() {
     phase = .stopped
     deadline = nil
-    tell(.stopped)
+    tellAll(.stopped)
   }
 }

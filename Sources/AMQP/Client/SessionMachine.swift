@@ -16,8 +16,8 @@ package enum SessionInput: Hashable, Sendable {
   case timer
   /// Do this.
   case submit(ChannelCommand)
-  /// Do these, in order; their bytes leave in one write.
-  case submitAll([ChannelCommand])
+  /// Do these on a lane, in order; their bytes leave in one write.
+  case submitAll([ChannelCommand], lane: Int = 0)
   /// Drop the connection without a word, as a client that dies does, and begin anew.
   case drop
   /// End for good: close in an orderly manner, or abruptly after `closeTimeout`.
@@ -34,11 +34,11 @@ package enum SessionAction: Hashable, Sendable {
   case disconnect
   /// Call with `timer` at this instant; replaces the instant asked for before.
   case setTimer(Instant)
-  /// Tell the owner.
-  case event(ChannelEvent)
+  /// Tell the owner of a lane.
+  case event(ChannelEvent, lane: Int = 0)
 }
 
-/// One connection with one channel that a workload's client owns, reopened whenever it is lost.
+/// One connection with a channel for each client that uses it, reopened whenever it is lost.
 ///
 /// The session is a value: a shell feeds it inputs and carries out the actions.
 ///
@@ -62,6 +62,10 @@ package enum SessionAction: Hashable, Sendable {
 /// Every opened channel is an *incarnation*, numbered from 1 without gaps. Delivery tags and
 /// confirms mean nothing outside theirs, so a tag of an earlier incarnation is never sent.
 ///
+/// A *lane* is what one client has of the connection: a channel number, and the incarnations of
+/// that channel. There is one unless more are added. *openingChannel* and *open* are states of each
+/// lane; whatever costs one of them the connection costs all.
+///
 /// Outcomes: `ok` is a positive answer. `failed` is certain: nothing was written, or the broker
 /// returned the message and then confirmed it. Everything else is `indefinite`: a nack, a timeout,
 /// any loss after writing, a channel closed by the broker (its code and words are in the reason).
@@ -80,7 +84,6 @@ package struct SessionMachine: Sendable {
     case idle
     case connecting
     case handshaking
-    case openingChannel
     case open
     case closing
     case waiting
@@ -88,22 +91,27 @@ package struct SessionMachine: Sendable {
     case stopped
   }
 
-  /// The number of the session's only channel.
-  package static let channelNumber: UInt16 = 1
+  /// Its channel's number is its place plus one.
+  struct Lane: Sendable {
+    var channel: ChannelMachine?
+    var isOpen = false
+    var incarnation: UInt32 = 0
+    /// When the channel was opened last.
+    var opened = Instant.zero
+    /// How many channels in a row the broker closed right after their opening.
+    var shortLives = 0
+    /// Until when the channel may take to open.
+    var deadline: Instant?
+  }
 
   /// The parameters.
   package let configuration: SessionConfiguration
   var phase = Phase.idle
   var connection: ConnectionMachine
-  var channel: ChannelMachine?
+  var lanes = [Lane()]
   var output = ChannelOutput()
   var actions: [SessionAction] = []
-  var incarnation: UInt32 = 0
   var failures = 0
-  /// When the channel was opened last.
-  var opened = Instant.zero
-  /// How many channels in a row the broker closed right after their opening.
-  var shortLives = 0
   var deadline: Instant?
   var armed: Instant?
 
@@ -113,8 +121,15 @@ package struct SessionMachine: Sendable {
     connection = ConnectionMachine(configuration)
   }
 
-  /// Whether commands are taken now.
-  package var isOpen: Bool { phase == .open }
+  /// Adds a lane, before `start`, and returns its place.
+  package mutating func addLane() -> Int {
+    precondition(phase == .idle, "lanes are added before the session starts")
+    lanes.append(Lane())
+    return lanes.count - 1
+  }
+
+  /// Whether commands are taken now, on all lanes.
+  package var isOpen: Bool { lanes.allSatisfy(\.isOpen) }
 
   /// Whether it has ended for good: nothing will be wanted any more.
   package var isStopped: Bool { phase == .stopped }
@@ -133,8 +148,9 @@ package struct SessionMachine: Sendable {
       if hasTransport { run(connection.receive(.bytes(bytes), at: now), at: now) }
     case .connectionClosed(let why): transportClosed(why, at: now)
     case .timer: tick(at: now)
-    case .submit(let command): submit(command, at: now)
-    case .submitAll(let commands): for command in commands { submit(command, at: now) }
+    case .submit(let command): submit(command, on: 0, at: now)
+    case .submitAll(let commands, let lane):
+      for command in commands { submit(command, on: lane, at: now) }
     case .drop: drop(at: now)
     case .stop: stop(at: now)
     }
@@ -146,17 +162,16 @@ package struct SessionMachine: Sendable {
 
   var hasTransport: Bool {
     switch phase {
-    case .handshaking, .openingChannel, .open, .closing, .stopping: true
+    case .handshaking, .open, .closing, .stopping: true
     case .idle, .connecting, .waiting, .stopped: false
     }
   }
 
-  private mutating func submit(_ command: ChannelCommand, at now: Instant) {
-    guard phase == .open else {
-      return tell(.completed(token: command.token, outcome: .failed(.notWritten(.notOpen))))
+  private mutating func submit(_ command: ChannelCommand, on lane: Int, at now: Instant) {
+    guard lanes[lane].isOpen else {
+      return tell(.completed(token: command.token, outcome: .failed(.notWritten(.notOpen))), lane)
     }
-    channel?.receive(.submit(command), at: now, into: &output)
-    runChannel(at: now)
+    run(.submit(command), on: lane, at: now)
   }
 
   private mutating func tick(at now: Instant) {
@@ -165,15 +180,19 @@ package struct SessionMachine: Sendable {
       self.deadline = nil
       expire(at: now)
     }
-    if hasTransport { run(connection.receive(.timer, at: now), at: now) }
-    if phase == .open {
-      channel?.receive(.timer, at: now, into: &output)
-      runChannel(at: now)
+    if lanes.contains(where: { $0.deadline.map { $0 <= now } ?? false }) {
+      lose(.handshakeTimeout, at: now, disconnecting: true)
     }
+    if hasTransport { run(connection.receive(.timer, at: now), at: now) }
+    for lane in lanes.indices where lanes[lane].isOpen { run(.timer, on: lane, at: now) }
   }
 
-  mutating func tell(_ event: ChannelEvent) {
-    actions.append(.event(event))
+  mutating func tell(_ event: ChannelEvent, _ lane: Int) {
+    actions.append(.event(event, lane: lane))
+  }
+
+  mutating func tellAll(_ event: ChannelEvent) {
+    for lane in lanes.indices { tell(event, lane) }
   }
 
   /// Turns what was written since the last flush into one action.
@@ -188,7 +207,9 @@ package struct SessionMachine: Sendable {
   private mutating func arm() {
     var next = deadline
     if hasTransport { next = Self.earlier(next, connection.nextDeadline) }
-    if phase == .open { next = Self.earlier(next, channel?.earliestDeadline) }
+    for lane in lanes.indices {
+      next = Self.earlier(next, lanes[lane].deadline ?? lanes[lane].channel?.earliestDeadline)
+    }
     guard let next, armed.map({ next < $0 }) ?? true else { return }
     armed = next
     actions.append(.setTimer(next))

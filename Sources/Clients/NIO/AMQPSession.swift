@@ -12,7 +12,8 @@ package import Sessions
 package final class AMQPSession: BrokerSession, ShelledSession {
   let shell: SessionShell<SessionDriver>
   private let endpoint: Endpoint
-  private let report: (SessionEvent) -> Void
+  /// By lane.
+  private var reports: [(SessionEvent) -> Void]
   private var channel: (any Channel)?
   private var transport = 0
   private var hasWritten = false
@@ -24,7 +25,7 @@ package final class AMQPSession: BrokerSession, ShelledSession {
   ) {
     shell = SessionShell(SessionDriver(settings), loop: loop, clock: clock)
     self.endpoint = endpoint
-    self.report = report
+    reports = [report]
   }
 
   /// Begins to connect.
@@ -43,6 +44,13 @@ package final class AMQPSession: BrokerSession, ShelledSession {
     feed(.stop)
   }
 
+  /// A session with a channel of its own on this connection.
+  package func addSession(report: @escaping (SessionEvent) -> Void) -> (any BrokerSession)? {
+    let lane = shell.machine.addLane()
+    reports.append(report)
+    return AddedSession { [self] in feed(.submitOnLane(lane, $0)) }
+  }
+
   func perform(_ action: SessionDriver.Action) {
     switch action {
     case .connect: connect()
@@ -51,7 +59,7 @@ package final class AMQPSession: BrokerSession, ShelledSession {
       hasWritten = true
     case .disconnect: disconnect()
     case .setTimer(let instant): setTimer(instant)
-    case .event(let event): report(event)
+    case .event(let event, let lane): reports[lane](event)
     }
   }
 

@@ -11,6 +11,14 @@ package protocol BrokerSession: AnyObject {
   func submit(_ command: SessionCommand)
   /// Closes the connection in order, within the session's own deadline.
   func stop()
+  /// A session for another client, with a channel of its own on this connection; nil if the client
+  /// library has one channel a connection. To be asked for before `start`.
+  func addSession(report: @escaping (SessionEvent) -> Void) -> (any BrokerSession)?
+}
+
+extension BrokerSession {
+  /// One channel a connection.
+  package func addSession(report: @escaping (SessionEvent) -> Void) -> (any BrokerSession)? { nil }
 }
 
 /// What a client asks of its session.

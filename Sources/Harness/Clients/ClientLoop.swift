@@ -32,11 +32,12 @@ package final class ClientLoop {
     interpreter = Interpreter(clients: clients, queues: queues)
     for client in clients {
       let id = client.description.id
-      sessions.append(
-        connect(client.description) { [weak self] event in
-          // A session may outlive the run by the time that its orderly close takes.
-          self?.post(.session(id, event))
-        })
+      // A session may outlive the run by the time that its orderly close takes.
+      let report: (SessionEvent) -> Void = { [weak self] in self?.post(.session(id, $0)) }
+      let added = client.connectionOwner.flatMap {
+        sessions[Int($0.rawValue)].addSession(report: report)
+      }
+      sessions.append(added ?? connect(client.description, report))
     }
   }
 

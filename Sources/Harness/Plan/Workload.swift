@@ -107,6 +107,9 @@ public struct ClientPlan: Sendable {
   public var description: ClientDescription
   /// What it does.
   public var behaviour: ClientBehaviour
+  /// An earlier client of the same node, with a connection of its own, on which this one has its
+  /// channel; nil if it has its own.
+  public var connectionOwner: ClientID?
 
   /// A client.
   public init(_ description: ClientDescription, _ behaviour: ClientBehaviour) {

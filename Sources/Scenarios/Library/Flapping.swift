@@ -13,7 +13,20 @@ extension ScenarioLibrary {
       set: {publish-interval: 400ms, prefetch: 40, hold: 1500ms}
     tail: 25s
     steps:
-    \(flappingSteps.joined(separator: "\n"))
+    \(flappingSteps(electing: false).joined(separator: "\n"))
+    expect: "quorum:valid"
+    """,
+    """
+    name: flapping-elections
+    summary: The cuts of flapping, with kills and transfers between them, and shared connections.
+    partition-handling: pause_minority
+    queues: 10
+    workload:
+      name: tasks
+      set: {publish-interval: 400ms, consumers-per-node: 1}
+    tail: 25s
+    steps:
+    \(flappingSteps(electing: true).joined(separator: "\n"))
     expect: "quorum:valid"
     """,
     """
@@ -39,9 +52,13 @@ extension ScenarioLibrary {
     ("isolate", "leader"), ("one-way", "random"), ("isolate", "random"), ("one-way", "leader"),
   ]
 
-  private static var flappingSteps: [String] {
+  private static func flappingSteps(electing: Bool) -> [String] {
     var steps: [String] = []
     func add(_ beginning: String, _ fault: String) { steps.append("  - {\(beginning), \(fault)}") }
+    func killLeader() {
+      add("after: 3s..4s", "fault: kill, target: leader")
+      add("after: 2s..4s", "fault: start, target: step \(steps.count - 1)")
+    }
     for round in 0..<12 {
       let (fault, target) = cuts[round % cuts.count]
       add(round == 0 ? "at: 6s..8s" : "after: 3s..5s", "fault: \(fault), target: \(target)")
@@ -51,11 +68,16 @@ extension ScenarioLibrary {
         add("after: 2s..4s", "fault: slow-links, target: random, conditions: {delay: 80ms}")
         add("after: 3s..5s", "fault: heal")
       case 2: add("after: 3s..4s", "fault: reset-clients, target: random")
+      case 3 where electing && round < 11:
+        killLeader()
+        // Who has just come back leads nothing, so that every queue moves.
+        add(
+          "after: 25s..27s",
+          "fault: transfer-leader, queues: quorum, target: step \(steps.count - 2)")
       default: break
       }
     }
-    add("after: 3s..4s", "fault: kill, target: leader")
-    add("after: 2s..4s", "fault: start, target: step \(steps.count - 1)")
+    killLeader()
     return steps
   }
 }

@@ -9,7 +9,8 @@ final class SimulatedSession: BrokerSession {
   /// Not held: the cluster's connections hold their sessions, also after a run.
   private unowned let cluster: SimulatedCluster
   private let node: NodeID
-  private let report: (SessionEvent) -> Void
+  /// By lane.
+  private var reports: [(SessionEvent) -> Void]
   private var driver: SessionDriver
   private var batch = CommandBatch()
   private var timer: UInt64?
@@ -24,7 +25,7 @@ final class SimulatedSession: BrokerSession {
   ) {
     self.cluster = cluster
     self.node = node
-    self.report = report
+    reports = [report]
     driver = SessionDriver(settings)
   }
 
@@ -38,6 +39,12 @@ final class SimulatedSession: BrokerSession {
   func stop() {
     submitBatch()
     feed(.stop)
+  }
+
+  func addSession(report: @escaping (SessionEvent) -> Void) -> (any BrokerSession)? {
+    let lane = driver.addLane()
+    reports.append(report)
+    return AddedSession { [self] in feed(.submitOnLane(lane, $0)) }
   }
 
   private func submitBatch() {
@@ -68,7 +75,7 @@ final class SimulatedSession: BrokerSession {
       if let connection { cluster.disconnect(connection) }
       connection = nil
     case .setTimer(let instant): setTimer(instant)
-    case .event(let event): report(event)
+    case .event(let event, let lane): reports[lane](event)
     }
   }
 

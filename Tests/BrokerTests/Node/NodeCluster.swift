@@ -14,6 +14,8 @@ struct NodeCluster {
     var answers: [UInt64: ControlAnswer] = [:]
     /// The connections that the node does not want to be read.
     var paused: Set<ClientLink> = []
+    /// What has come on them meanwhile.
+    var unread: [ClientLink: [UInt8]] = [:]
   }
 
   struct Guest {
@@ -165,7 +167,10 @@ struct NodeCluster {
       case .log(_, let words):
         logs.append("\(now.nanoseconds / 1_000) \(seats[seat].name): \(words)")
       case .pauseClient(let link): seats[seat].paused.insert(link)
-      case .resumeClient(let link): seats[seat].paused.remove(link)
+      case .resumeClient(let link):
+        seats[seat].paused.remove(link)
+        guard let bytes = seats[seat].unread.removeValue(forKey: link) else { continue }
+        later(.input(seat: seat, life: life, .clientSent(link, bytes)))
       }
     }
   }
@@ -218,6 +223,10 @@ struct NodeCluster {
       case .connect: later(.connected(guest: guest))
       case .write(let bytes):
         guard let link = guests[guest].link else { continue }
+        if seats[seat].paused.contains(ClientLink(link.number)) {
+          seats[seat].unread[ClientLink(link.number), default: []] += bytes
+          continue
+        }
         later(
           .input(seat: seat, life: link.life, .clientSent(ClientLink(link.number), bytes)))
       case .disconnect:
@@ -225,7 +234,7 @@ struct NodeCluster {
         guests[guest].link = nil
         later(.input(seat: seat, life: link.life, .clientLost(ClientLink(link.number))))
       case .setTimer(let instant): guests[guest].timer = instant
-      case .event(let event):
+      case .event(let event, _):
         guests[guest].events.append(event)
         if case .completed(let token, let outcome) = event {
           guests[guest].outcomes[token] = outcome
@@ -248,6 +257,15 @@ struct NodeCluster {
     let token = submit(guest, operation)
     run(for: limit) { $0.guests[guest].outcomes[token] != nil }
     return guests[guest].outcomes[token]
+  }
+
+  /// Declares a queue; anything but declare-ok fails the test.
+  mutating func declare(
+    _ queue: QueueDeclaration, by guest: Int, sourceLocation: SourceLocation = #_sourceLocation
+  ) {
+    let outcome = perform(guest, .declare(queue))
+    if case .ok(.declared)? = outcome { return }
+    Issue.record("\(queue.queue): \(String(describing: outcome))", sourceLocation: sourceLocation)
   }
 
   func deliveries(_ guest: Int) -> [ChannelDelivery] {

@@ -1,0 +1,47 @@
+public import Harness
+public import Operations
+
+/// Workers as task queues have them: each takes many messages ahead, works on one for seconds, and
+/// shares its connection with the workers of other queues, so that they are lost together.
+public struct TasksWorkload: Workload {
+  /// The name on the command line.
+  public static let name = "tasks"
+  /// One sentence for help.
+  public static let summary = "slow workers with a long prefetch, several channels a connection"
+  /// The parameters and their defaults.
+  public static let parameters =
+    Publishing.parameters + [
+      WorkloadParameter("consumers-per-node", 2, in: 1...32, "workers a node and queue"),
+      WorkloadParameter("prefetch", 40, in: 1...10_000, "most unacknowledged messages of each"),
+      WorkloadParameter(
+        "hold-ns", 1_500_000_000, in: 0...3_600_000_000_000,
+        "how long a worker works on a message before it acknowledges it"),
+      WorkloadParameter(
+        "channels-per-connection", 5, in: 1...1_000,
+        "how many workers of a node share a connection, each with a channel of its own"),
+    ]
+
+  private let publishing: Publishing
+
+  /// The workload with these parameters.
+  public init(seed: UInt64, parameters: WorkloadSettings) {
+    publishing = Publishing(seed: seed, settings: parameters)
+  }
+
+  /// Publishers with connections of their own, and workers that share them, on every node.
+  public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
+    let settings = publishing.settings
+    var clients = publishing.clients(
+      nodes: nodes, queues: queues,
+      consuming: Consumption(
+        prefetch: Int(settings["prefetch"]), hold: .nanoseconds(settings["hold-ns"])))
+    let channels = Int(settings["channels-per-connection"])
+    for node in nodes {
+      let workers = clients.map(\.description).filter { $0.node == node && $0.role == .consumer }
+      for (place, worker) in workers.enumerated() where place % channels > 0 {
+        clients[Int(worker.id.rawValue)].connectionOwner = workers[place - place % channels].id
+      }
+    }
+    return clients
+  }
+}
