@@ -48,39 +48,14 @@ package struct Comparison: Sendable {
   {
     let clock = MonotonicClock()
     let lifetime = try RunLength([control, plan].compactMap(\.self)).relayLifetime()
-    let directory = try RunDirectory.create(
-      under: base, name: plan.name, seed: plan.seed,
-      unixSeconds: Int(WallClock.unixNanoseconds() / 1_000_000_000))
-    tell(.directory(directory.path))
-    let journal = UndoLog(try JournalFile(directory.undo))
-    let token = "stoat-\(WallClock.unixNanoseconds())-\(String(plan.seed, radix: 16))"
-    let machine = machine
-    let surroundings = await onOwnThread { Surroundings(of: machine, directory: directory.path) }
-    var stages: [RunStage] = []
-    if let control {
-      let nested = try RunDirectory.nested(in: directory, name: "control")
-      stages.append(
-        RunStage(
-          plan: control, directory: nested, machine: machine, client: client,
-          surroundings: surroundings))
-    }
-    stages.append(
-      RunStage(
-        plan: plan, directory: directory, machine: machine, client: client,
-        surroundings: surroundings))
-    for stage in stages {
-      try stage.directory.write(Array(stage.plan.canonicalText.utf8), to: stage.directory.plan)
-    }
-    let system = try await make(
-      SystemRequest(
-        cluster: plan.cluster, directory: directory.path, journal: journal, token: token,
-        relayLifetime: lifetime))
+    let (directory, stages) = try await prepare(withControl: true, tell: tell)
+    let system = try await make(in: directory, relayLifetime: lifetime)
     tell(.system(system))
     let finished: [FinishedStage]
     do {
       tell(.boot)
       try await system.start()
-      finished = try await run(stages, on: system, clock: clock, tell: tell)
+      finished = try await run(stages, on: system, tell: tell)
     } catch {
       tell(.teardown)
       let left = await system.stop()
@@ -92,7 +67,88 @@ package struct Comparison: Sendable {
     return try conclude(finished, left: left, duration: clock.now() - .zero)
   }
 
-  private func make(_ request: SystemRequest) async throws -> any Harness.System {
+  /// The same on a cluster that other runs use before and after; the control is run only if the
+  /// cluster has had none of this workload.
+  package func run(
+    on shared: SharedCluster, tell: @escaping @Sendable (ComparisonSignal) -> Void
+  ) async throws -> CompareResult {
+    let clock = MonotonicClock()
+    let standing = await shared.fitting(plan.cluster)
+    var (directory, stages) = try await prepare(
+      withControl: standing?.controlled.contains(plan.workload) != true, tell: tell)
+    var result: CompareResult
+    do {
+      let cluster = if let standing { standing } else { try await boot(shared, tell: tell) }
+      for place in stages.indices {
+        stages[place].settings = [
+          Setting("shared cluster", cluster.directory),
+          Setting("earlier runs in the cluster", "\(cluster.runs)"),
+        ]
+      }
+      let finished = try await run(stages, on: cluster.system, tell: tell)
+      // Nodes that were being ended under it say nothing of the broker.
+      if await shared.isOver { throw CancellationError() }
+      tell(.check)
+      result = try conclude(finished, left: [], duration: clock.now() - .zero)
+    } catch {
+      await shared.handOn(after: [], in: directory, result: nil)
+      throw error as? ComparisonFailure
+        ?? ComparisonFailure(cause: error, directory: directory.path, left: [])
+    }
+    await shared.handOn(after: stages.map(\.plan), in: directory, result: result)
+    result.run.warnings += await shared.takeLeft().map { RunWarning(.leftovers, $0) }
+    return result
+  }
+
+  private func boot(
+    _ shared: SharedCluster, tell: (ComparisonSignal) -> Void
+  ) async throws -> SharedCluster.Standing {
+    let directory = try makeDirectory(named: "cluster")
+    let cluster = SharedCluster.Standing(
+      system: try await make(in: directory, relayLifetime: shared.relayLifetime),
+      plan: plan.cluster, directory: directory.path)
+    try await shared.adopt(cluster)
+    tell(.clusterDirectory(directory.path))
+    tell(.boot)
+    try await cluster.system.start()
+    return cluster
+  }
+
+  private func makeDirectory(named name: String) throws -> RunDirectory {
+    try RunDirectory.create(
+      under: base, name: name, seed: plan.seed,
+      unixSeconds: Int(WallClock.unixNanoseconds() / 1_000_000_000))
+  }
+
+  /// Makes the run's directory, with the plans in it.
+  private func prepare(
+    withControl: Bool, tell: (ComparisonSignal) -> Void
+  ) async throws -> (RunDirectory, [RunStage]) {
+    let directory = try makeDirectory(named: plan.name)
+    tell(.directory(directory.path))
+    let machine = machine
+    let surroundings = await onOwnThread { Surroundings(of: machine, directory: directory.path) }
+    var places = [(plan, directory)]
+    if withControl, let control {
+      places.insert((control, try RunDirectory.nested(in: directory, name: "control")), at: 0)
+    }
+    let stages = try places.map { plan, directory in
+      try directory.write(Array(plan.canonicalText.utf8), to: directory.plan)
+      return RunStage(
+        plan: plan, directory: directory, machine: machine, client: client,
+        surroundings: surroundings)
+    }
+    return (directory, stages)
+  }
+
+  private func make(
+    in directory: RunDirectory, relayLifetime: Duration
+  ) async throws -> any Harness.System {
+    let request = SystemRequest(
+      cluster: plan.cluster, directory: directory.path,
+      journal: UndoLog(try JournalFile(directory.undo)),
+      token: "stoat-\(WallClock.unixNanoseconds())-\(String(plan.seed, radix: 16))",
+      relayLifetime: relayLifetime)
     do {
       return try await makeSystem(request)
     } catch {
@@ -101,7 +157,7 @@ package struct Comparison: Sendable {
   }
 
   private func run(
-    _ stages: [RunStage], on system: any Harness.System, clock: MonotonicClock,
+    _ stages: [RunStage], on system: any Harness.System,
     tell: @escaping @Sendable (ComparisonSignal) -> Void
   ) async throws -> [FinishedStage] {
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
@@ -168,6 +224,8 @@ package struct SystemRequest: Sendable {
 package enum ComparisonSignal: Sendable {
   /// The run's directory was made.
   case directory(String)
+  /// The directory of a cluster that several runs share was made.
+  case clusterDirectory(String)
   /// The system was made; it has to be stopped if the program ends early.
   case system(any Harness.System)
   /// The cluster boots.

@@ -17,6 +17,8 @@ struct RunStage: Sendable {
   var machine: LocalHost
   var client = ClientKind.stoat
   var surroundings: Surroundings
+  /// What is to be said of the system besides what it says itself.
+  var settings: [Setting] = []
 
   /// Runs the plan on a system that is up, and records.
   func execute(
@@ -26,7 +28,7 @@ struct RunStage: Sendable {
     let clock = MonotonicClock()
     let origin = WallClock.unixNanoseconds()
     var description = await system.describe()
-    description.settings.append(Setting("client", client.description))
+    description.settings += settings + [Setting("client", client.description)]
     if system is any QueueInspection {
       description.settings.append(
         Setting(

@@ -34,20 +34,42 @@ struct Compare: AsyncParsableCommand {
       """)
   var seeds: SeedList?
 
+  @Flag(
+    help: """
+      Several runs use one cluster of RabbitMQ on this machine, each with fresh queues, after one \
+      control. Another one is booted after a run that is not valid.
+      """)
+  var oneCluster = false
+
+  @Option(help: "Of several runs no other begins after so long, e.g. 6h.")
+  var budget: TimeSpan?
+
   func run() async throws {
+    if oneCluster,
+      try system.system != "rabbitmq" || !system.addresses().isEmpty
+        || system.hosts.inventory() != nil
+    {
+      throw CommandFailure(
+        ExitStatus.usage, "--one-cluster is for a RabbitMQ that is started on this machine")
+    }
+    if oneCluster, output.expect?.contains("control:") == true {
+      throw CommandFailure(
+        ExitStatus.usage, "with --one-cluster not every run has a control to expect something of")
+    }
     let plans = try series()
     if plans.count == 1, let plan = plans.first {
       return try await job(plan, reproduction: Reproduction(arguments: words)).run()
     }
-    let varied: Set<String> = ["--repeat", "--seeds", "--seed", "--schedule"]
+    let varied: Set<String> = ["--repeat", "--seeds", "--seed", "--schedule", "--budget"]
+    let alone = words.filter { $0 != "--one-cluster" }
     var jobs: [Job] = []
     for plan in plans {
-      var reproduction = Reproduction(arguments: words, isPlan: true, without: varied)
+      var reproduction = Reproduction(arguments: alone, isPlan: true, without: varied)
       reproduction.add("--schedule", plan.schedule ?? ScenarioLibrary.losing.name)
       reproduction.add("--seed", "\(plan.seed.value)")
       jobs.append(try await job(plan, reproduction: reproduction))
     }
-    try await JobSeries(jobs: jobs, output: output).run()
+    try await JobSeries(jobs: jobs, sharesCluster: oneCluster, budget: budget?.duration).run()
   }
 
   /// The arguments of every run.

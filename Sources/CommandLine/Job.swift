@@ -55,8 +55,8 @@ struct Job {
     Glibc.exit(ending.exitCode)
   }
 
-  /// Runs, judges and writes the files.
-  func carryOut() async throws -> Ending {
+  /// Runs, judges and writes the files. Whoever shares a cluster has to end it, also on a signal.
+  func carryOut(in shared: SharedCluster? = nil) async throws -> Ending {
     Self.doubt(plan)
     try Self.ensureDescriptors(for: [plan] + (control.map { [$0] } ?? []))
     let expectation = try output.expectation(ofScenario: scenarioExpectation)
@@ -65,7 +65,7 @@ struct Job {
     var result: CompareResult
     do {
       try await system.check(plan, on: hosts)
-      result = try await compare(on: hosts)
+      result = try await compare(on: hosts, in: shared)
     } catch {
       await hosts?.close()
       throw error
@@ -82,7 +82,9 @@ struct Job {
     return Ending(result: result, usual: usual, files: files, trouble: trouble)
   }
 
-  private func compare(on hosts: ReachedHosts?) async throws -> CompareResult {
+  private func compare(
+    on hosts: ReachedHosts?, in shared: SharedCluster?
+  ) async throws -> CompareResult {
     var chosen = Comparison(
       plan: plan, control: control, base: Paths.absolute(output.runsDirectory),
       reproduce: reproduce, machine: HostsAtHand.controller,
@@ -92,6 +94,7 @@ struct Job {
     let comparison = chosen
     let desk = ProgressDesk(plan: plan, isQuiet: output.quiet)
     defer { desk.finish() }
+    if let shared { return try await comparison.run(on: shared, tell: { desk.hear($0) }) }
     return try await InterruptWatch.run {
       try await comparison.run(tell: { desk.hear($0) })
     } end: {
@@ -113,9 +116,7 @@ struct Job {
   ) throws(SystemFailure) {
     var most = 0
     for plan in plans {
-      guard let type = WorkloadCatalogue.named(plan.workload.name) else { continue }
-      let clients = type.init(seed: plan.seed, parameters: plan.workload.settings)
-        .clients(nodes: plan.nodes, queues: plan.queueDescriptions).count
+      guard let clients = plan.clients?.count else { continue }
       let nodes = plan.cluster.nodes
       most = max(most, clients + 16 * nodes + 128, 2 * clients + 4 * nodes * nodes + 64)
     }

@@ -38,6 +38,8 @@ final class ProgressDesk: Sendable {
     state.withLock { state in
       switch signal {
       case .directory(let path): state.writer.message("the run's files: \(path)")
+      case .clusterDirectory(let path):
+        state.writer.message("the cluster's logs, and its undos for stoat heal: \(path)")
       case .system(let system): state.system = system
       case .boot: state.writer.message(Self.beginning(state))
       case .teardown: state.writer.message(Self.ending(state))

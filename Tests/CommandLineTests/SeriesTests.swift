@@ -44,10 +44,38 @@ import Testing
     #expect(try runs.count == 4)
   }
 
+  /// Its workers share a connection, too.
+  @Test func runsShareOneRabbitMQAfterOneControl() async throws {
+    let series = try await StoatProgram.run(
+      ["compare", "--one-cluster", "--seeds", "1..2", "--schedule", "none", "--load", "5s"]
+        + ["--nodes", "1", "--kinds", "plain,quorum", "--workload", "tasks", "--quiet"]
+        + ["--runs-directory", scratch.file("runs")], timeout: .seconds(300))
+    #expect(series.ending == .exited(0), "\(series.output)\(series.errors)")
+    let clusters = try runs.filter { $0.contains("-cluster-") }
+    #expect(clusters.count == 1)
+    for seed in 1...2 {
+      let run = scratch.file(
+        "runs/" + (try #require(try runs.first { $0.hasSuffix("none-\(seed)") })))
+      let environment = try #require(LocalHost().readText(run + "/environment.json"))
+      #expect(environment.contains("\"earlier runs in the cluster\": \"\(seed - 1)\""))
+      #expect(FileManager.default.fileExists(atPath: run + "/control") == (seed == 1))
+      #expect(try await StoatProgram.run(["verify", run]).ending == .exited(0))
+    }
+  }
+
+  @Test func noRunBeginsOnceTheBudgetIsSpent() async throws {
+    let series = try await StoatProgram.run(
+      ["compare", "--schedule", "none", "--load", "4s", "--seeds", "1..3", "--no-control"] + system
+        + ["--budget", "1s", "--runs-directory", scratch.file("runs")], timeout: .seconds(180))
+    #expect(series.ending == .exited(0), "\(series.output)\(series.errors)")
+    #expect(series.output.contains("the budget is spent: 1 of 3 runs were begun"))
+  }
+
   @Test(
     arguments: [
       (["--seeds", "5..4"], "--seeds"), (["--seeds", "1,1"], "--seeds"),
       (["--repeat", "0"], "--repeat takes 1 to 1000"),
+      (["--one-cluster"], "--one-cluster is for a RabbitMQ"),
     ])
   func whatIsNoSeriesIsRefused(options: [String], reason: String) async throws {
     let run = try await StoatProgram.run(

@@ -115,6 +115,12 @@ package protocol QueueInspection: System {
   func clusterView(of node: NodeID) async throws(SystemFailure) -> ClusterView
 }
 
+/// A system whose queues can be deleted, so that one cluster serves run after run.
+package protocol QueueRemoval: System {
+  /// Deletes these queues with all that they hold.
+  func remove(_ queues: [QueuePlan]) async throws(SystemFailure)
+}
+
 /// A queue as one node sees it.
 package struct QueueState: Hashable, Sendable {
   /// The queue's name.
@@ -146,17 +152,21 @@ package struct ReplicaState: Hashable, Sendable {
   package var node: NodeID
   /// Whether its process runs.
   package var online: Bool
-  /// Whether it has everything that the leader has (mirrors); true for quorum members.
+  /// Whether it has everything that the leader has (mirrors); of quorum members false only if one
+  /// is known to hold something else than the leader at the same index.
   package var synchronised: Bool
   /// How many messages it holds, where the system can tell without asking the leader.
   package var depth: Int?
+  /// A digest of all that it holds, where the system has told one.
+  package var digest: UInt64?
 
   /// A replica.
-  package init(node: NodeID, online: Bool, synchronised: Bool, depth: Int?) {
+  package init(node: NodeID, online: Bool, synchronised: Bool, depth: Int?, digest: UInt64? = nil) {
     self.node = node
     self.online = online
     self.synchronised = synchronised
     self.depth = depth
+    self.digest = digest
   }
 }
 

@@ -94,3 +94,15 @@ extension RabbitMQSystem: QueueAdministration {
     throw last
   }
 }
+
+extension RabbitMQSystem: QueueRemoval {
+  /// Deletes the queues, through the first node that answers.
+  package func remove(_ queues: [QueuePlan]) async throws(SystemFailure) {
+    let expression = """
+      [{ok, _} = rabbit_amqqueue:delete(Q, false, false, <<"stoat">>)
+        || N <- [\(queues.map(\.name.erlangBinary).joined(separator: ","))],
+          {ok, Q} <- [rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, N))]], <<>>
+      """
+    _ = try await onAnyNode(expression, asking: "that the queues are deleted")
+  }
+}
