@@ -45,7 +45,8 @@ let package = Package(
     .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
   ],
   targets: [
-    module("Environment"),
+    .target(name: "CChecksum"),
+    module("Environment", ["CChecksum"]),
     module("Locks"),
     .target(name: "CLinux"),
     .systemLibrary(name: "CLibSSH", pkgConfig: "libssh", providers: [.apt(["libssh-dev"])]),

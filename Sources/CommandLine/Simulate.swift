@@ -5,6 +5,7 @@ import Campaign
 import Harness
 import Hosts
 import Operations
+import Scenarios
 import Simulator
 
 /// `stoat simulate`: many seeds in virtual time.
@@ -32,6 +33,9 @@ struct Simulate: AsyncParsableCommand {
   @Option(help: "A mistake that the nodes make on purpose; may be repeated. \(Self.bugNames)")
   var plantBug: [String] = []
 
+  @Option(help: "A node, e.g. n3, whose host comes back with an empty disk after each kill-host.")
+  var loseDisk: String?
+
   @Flag(
     help: """
       Stop at the first seed in which the planted mistake is found by the checker that has to find \
@@ -48,7 +52,10 @@ struct Simulate: AsyncParsableCommand {
       throw CommandFailure(
         ExitStatus.usage, "--seeds takes 1 to 10000000 and --jobs 1 to 1024")
     }
-    let options = try plan.options(attachedTo: [], available: [.plain, .quorum])
+    // Faults that are drawn fit into any load.
+    var arguments = plan
+    arguments.schedule = plan.schedule ?? ScenarioLibrary.none.name
+    let options = try arguments.options(attachedTo: [], available: [.plain, .quorum])
     guard !options.kinds.contains(.mirrored) else {
       throw CommandFailure(ExitStatus.usage, "our own broker has no mirrored queues yet")
     }
@@ -57,14 +64,25 @@ struct Simulate: AsyncParsableCommand {
       planted.insert(
         try known("planted bug", name, among: PlantedBugs.allNames) { PlantedBugs(named: $0) })
     }
+    if let loseDisk {
+      let nodes = options.plan().nodes.map(\.description)
+      _ = try known("node", loseDisk, among: nodes) { nodes.firstIndex(of: $0) }
+    }
     let chosenSeeds = (0..<UInt64(seeds)).map { plan.seed.value &+ $0 }
     if untilFound { return try await hunt(through: chosenSeeds, options, planted) }
-    var (failed, pace) = (0, Pace())
+    var (failed, unknown, pace) = (0, 0, Pace())
     await run(chosenSeeds, options, planted) { seed, result in
-      failed += tell(seed, result) ? 0 : 1
+      let isClean = tell(seed, result)
+      failed += isClean ? 0 : 1
+      unknown += isClean && (try? result.get())?.verdict != .valid ? 1 : 0
       pace.add(result)
     }
     Terminal.say("\(seeds - failed) of \(seeds) seeds showed nothing wrong; \(pace.words)")
+    if unknown > 0 {
+      Terminal.say(
+        "in \(unknown) of those the verdict is unknown, as when a fault meets a node that is down "
+          + "already; all their confirmed messages are accounted for")
+    }
     if failed > 0 { throw ExitCode(1) }
   }
 
@@ -72,11 +90,12 @@ struct Simulate: AsyncParsableCommand {
     _ seeds: [UInt64], _ options: PlanOptions, _ planted: PlantedBugs,
     take: (UInt64, Result<SeedTrial, any Error>) -> Void
   ) async {
-    let drawsFaults = plan.schedule == nil
+    let (drawsFaults, loseDisk) = (plan.schedule == nil, loseDisk)
     await ParallelWork(seeds, jobs: jobs).forEach { seed in
       let plan = options.simulatedPlan(seed: seed, drawsFaults: drawsFaults)
       var settings = SimulationSettings(plan)
       settings.planted = planted
+      if let loseDisk { settings.diskLoser = plan.nodes.first { $0.description == loseDisk } }
       let chosen = settings
       return await onOwnThread { (seed, Result { try SeedTrial(plan, settings: chosen) }) }
     } take: { seed, result in

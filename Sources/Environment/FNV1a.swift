@@ -17,8 +17,7 @@ package enum FNV1a {
   }
 
   /// The hash with 32 bits of some bytes.
-  @inlinable
-  package static func hash32(_ bytes: some Sequence<UInt8>) -> UInt32 {
+  package static func hash32(_ bytes: ArraySlice<UInt8>) -> UInt32 {
     bytes.reduce(start32) { ($0 ^ UInt32($1)) &* 0x0100_0193 }
   }
 }

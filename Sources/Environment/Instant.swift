@@ -6,15 +6,15 @@ public struct Instant: Hashable, Comparable, Sendable {
   public var nanoseconds: Int64
 
   /// The origin of the run's clock.
-  public static let zero = Instant(nanoseconds: 0)
+  @inlinable public static var zero: Instant { Instant(nanoseconds: 0) }
 
   /// An instant `nanoseconds` after the origin.
-  public init(nanoseconds: Int64) {
+  @inlinable public init(nanoseconds: Int64) {
     self.nanoseconds = nanoseconds
   }
 
   /// Earlier on the same clock.
-  public static func < (lhs: Instant, rhs: Instant) -> Bool {
+  @inlinable public static func < (lhs: Instant, rhs: Instant) -> Bool {
     lhs.nanoseconds < rhs.nanoseconds
   }
 
@@ -35,6 +35,8 @@ public struct Instant: Hashable, Comparable, Sendable {
 extension Duration {
   /// The duration in nanoseconds, saturating at the range of `Int64` (292 years).
   public var nanoseconds: Int64 {
+    // Up to 78 minutes it takes no division of 128 bits: a billion is 2^9 times 5^9.
+    if let short = Int64(exactly: self.attoseconds >> 9), short >= 0 { return short / 1_953_125 }
     let (seconds, attoseconds) = components
     let (whole, overflow) = seconds.multipliedReportingOverflow(by: 1_000_000_000)
     if overflow { return seconds < 0 ? .min : .max }

@@ -5,7 +5,12 @@ package import Environment
 /// `RaftNode` is generic over the command, and so ten times as slow where it is used from another
 /// module; here the compiler knows the command and makes the code special for it.
 package struct ByteRaftNode: Sendable {
-  private var node: RaftNode<[UInt8]>
+  private var node: RaftNode<[UInt8]> {
+    didSet { nextTick = node.nextTick }
+  }
+  /// When `tick` is due. It is asked after every step, and to compute it for another module the
+  /// whole member would be copied.
+  package private(set) var nextTick: Instant
 
   /// The member `id` as `recovered` from its disk; see `RaftNode`.
   package init(
@@ -14,6 +19,7 @@ package struct ByteRaftNode: Sendable {
   ) {
     node = RaftNode(
       id: id, recovered: recovered, settings: settings, generator: generator, at: now)
+    nextTick = node.nextTick
   }
 
   /// Which member this is.
@@ -32,8 +38,6 @@ package struct ByteRaftNode: Sendable {
   package var lastInSnapshot: EntryID { node.lastInSnapshot }
   /// The membership in force here.
   package var membership: Membership { node.membership }
-  /// When `tick` is due.
-  package var nextTick: Instant { node.nextTick }
   /// The snapshot that stands for the beginning of the log.
   package var snapshot: RaftSnapshot { node.snapshot }
   /// The entry at `index`; nil if a snapshot stands for it, or if there is none.

@@ -9,7 +9,8 @@ import HeapModule
 struct VirtualTimers {
   /// What happens when the time has come.
   enum Wake {
-    case task(CheckedContinuation<Void, any Error>)
+    /// In a box: the size of a continuation is not known here, which would slow every timer.
+    indirect case task(CheckedContinuation<Void, any Error>)
     case call(() -> Void)
   }
 

@@ -97,6 +97,11 @@ import Testing
     reader.send(
       try RawClient.frame(
         .basic(.consume(ConsumeRequest(queue: "q", consumerTag: "c", noAck: true)))))
+    let isServed = try await eventually {
+      guard case .queues(let reports) = try await node.ask(.queues(["q"])) else { return false }
+      return reports.first?.replica?.ready != 64
+    }
+    #expect(isServed)
     for _ in 0..<20 { try await work(client) }
     #expect(node.memory < before + 32 << 20)
   }

@@ -10,7 +10,7 @@ final class QueueLoad {
   private let queue: QueueDeclaration
   private let publisher: WireClient
   private let consumer: WireClient
-  private var draws: SeededGenerator
+  private let seed = UInt64.random(in: 0 ... .max)
   /// Publishes whose outcome is not known yet.
   private var open: [UInt64: Int] = [:]
   private var published = 0
@@ -18,6 +18,8 @@ final class QueueLoad {
   /// Messages in the order in which each of them came first.
   private var delivered: [Int] = []
   private var seen: Set<Int> = []
+  /// How many deliveries were not, byte for byte, something that was published.
+  private var invented = 0
   /// What the consumer had gone through when it asked last; nil if it has to ask again.
   private var consumingSince: Int?
   private var consumeToken: UInt64 = 0
@@ -37,9 +39,16 @@ final class QueueLoad {
       queue: type, durable: true, arguments: ["x-queue-type": .longString(LongString(type))])
     publisher = WireClient(publishing, configuration)
     consumer = WireClient(consuming, configuration)
-    draws = SeededGenerator(seed: .random(in: 0 ... .max))
     let outcome = try await publisher.perform(.declare(queue))
     try #require(outcome == .ok(.declared(queue: type, messageCount: 0, consumerCount: 0)))
+  }
+
+  /// Its number, and up to 1,500 bytes that follow from it.
+  private func body(of number: Int) -> [UInt8] {
+    var draws = SeededGenerator(seed: seed, stream: UInt64(number))
+    let first = draws.index(of: 256)
+    let rest = (0..<draws.index(of: 1_500)).map { UInt8(truncatingIfNeeded: first + $0) }
+    return Array("\(number) ".utf8) + rest
   }
 
   /// Does what can be done without waiting.
@@ -54,8 +63,7 @@ final class QueueLoad {
       confirmed.count < seen.count + Self.mostWaiting
     {
       published += 1
-      let text = "\(published) " + String(repeating: "x", count: draws.index(of: 1_500))
-      let publication = Publication(routingKey: queue.queue, body: Array(text.utf8))
+      let publication = Publication(routingKey: queue.queue, body: body(of: published))
       open[publisher.submit(.publish(publication))] = published
     }
     consumer.turn()
@@ -66,8 +74,12 @@ final class QueueLoad {
     }
     for delivery in consumer.takeDeliveries() {
       let number = delivery.body.prefix { $0 != UInt8(ascii: " ") }
-      if let number = Int(String(decoding: number, as: UTF8.self)), seen.insert(number).inserted {
-        delivered.append(number)
+      if let number = Int(String(decoding: number, as: UTF8.self)), number > 0, number <= published,
+        delivery.body == body(of: number)
+      {
+        if seen.insert(number).inserted { delivered.append(number) }
+      } else {
+        invented += 1
       }
       _ = consumer.submit(.ack(delivery.reference, multiple: false))
     }
@@ -87,7 +99,7 @@ final class QueueLoad {
     let lost = confirmed.filter { !seen.contains($0) }
     #expect(
       lost.isEmpty, "\(queue.queue): \(lost.count) of \(confirmed.count) lost: \(lost.prefix(9))")
-    #expect(delivered.allSatisfy { 1...published ~= $0 }, "\(queue.queue)")
+    #expect(invented == 0, "\(queue.queue)")
     let early = delivered.indices.dropFirst().filter { delivered[$0 - 1] > delivered[$0] }
     #expect(early.isEmpty, "\(queue.queue): out of order at \(early.map { delivered[$0] })")
     #expect(!confirmed.isEmpty)
@@ -98,7 +110,10 @@ extension [QueueLoad] {
   /// Lets all go on until each has had something confirmed.
   func awaitConfirms() async throws {
     let before = map(\.confirmed.count)
-    try await run(for: .seconds(20)) { zip(self, before).allSatisfy { $0.confirmed.count > $1 } }
+    func hasGoneOn() -> Bool { zip(self, before).allSatisfy { $0.confirmed.count > $1 } }
+    try await run(for: .seconds(120)) { hasGoneOn() }
+    let isUnderLoad = hasGoneOn()
+    try #require(isUnderLoad, "nothing more is confirmed after \(before)")
   }
 
   /// Lets all go on for a while, or until something holds.

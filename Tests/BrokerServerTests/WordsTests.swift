@@ -7,9 +7,11 @@ import Testing
 
 /// What is written for others to read: requests, settings, greetings, frames, the log.
 @Suite struct WordsTests {
+  static let policy = Policy(name: "p", pattern: "^a", priority: -2, definition: #"{"a":1}"#)
+
   @Test(arguments: [
     ControlRequest.queues(nil), .queues(["a", "b"]), .cluster, .shutDown,
-    .transferLeader(queue: "q", to: "n2"),
+    .transferLeader(queue: "q", to: "n2"), .policies, .setPolicy(policy), .clearPolicy("p"),
   ])
   func `requests come back`(_ request: ControlRequest) throws {
     let text = request.json.text()
@@ -18,6 +20,7 @@ import Testing
 
   @Test(arguments: [
     ControlAnswer.cluster(running: ["n1"]), .done, .refused("why"), .queues([]),
+    .policies([policy]),
     .queues([
       QueueReport(
         name: "q", isQuorum: true, leader: nil, members: ["n1", "n2"],

@@ -7,12 +7,15 @@ import Testing
   @Test func `four scenarios are valid, side by side`() async throws {
     let scratch = try ScratchDirectory()
     try await withThrowingTaskGroup(of: (String, CommandResult).self) { group in
-      for scenario in ["kill-leader", "kill-all", "pause-leader", "one-way"] {
+      for (scenario, nodes) in [
+        ("kill-leader", 5), ("kill-all", 3), ("pause-leader", 3), ("one-way", 3),
+      ] {
         group.addTask {
           let result = try await StoatProgram.run(
             [
               "compare", "--system", "embedded", "--no-control", "--schedule", scenario,
-              "--net-tick", "2s", "--runs-directory", scratch.file(scenario), "--quiet",
+              "--nodes", "\(nodes)", "--net-tick", "2s", "--runs-directory", scratch.file(scenario),
+              "--quiet",
             ], timeout: .seconds(300))
           return (scenario, result)
         }

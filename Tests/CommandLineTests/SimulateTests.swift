@@ -11,8 +11,8 @@ import Testing
     scratch = try ScratchDirectory()
   }
 
-  /// All hosts lose their power, and with it what they had not synced; then a node restarts, and
-  /// another one is cut off.
+  /// All hosts lose their power, and with it what they had not synced (one its whole disk); then a
+  /// node restarts, and another one is cut off.
   private static let powerLoss = """
     name: power-loss
     summary: All hosts lose their power, a node restarts, another one is cut off.
@@ -59,13 +59,19 @@ import Testing
     var digests: Set<String> = []
     for _ in 0..<10 {
       let run = try await StoatProgram.run(
-        ["simulate", "--seed", "7", "--schedule", path, "--digest"], timeout: .seconds(300))
+        ["simulate", "--seed", "7", "--schedule", path, "--lose-disk", "n3", "--digest"],
+        timeout: .seconds(300))
       #expect(run.ending == .exited(0), "\(run.output)\(run.errors)")
       let line = try #require(run.output.split(separator: "\n").first { $0.hasPrefix("seed 7: ") })
       #expect(line.count == "seed 7: ".count + 64)
       digests.insert(String(line))
     }
     #expect(digests.count == 1)
+  }
+
+  @Test func faultsAreDrawnForAShortLoad() async throws {
+    let run = try await StoatProgram.run(["simulate", "--load", "5s"], timeout: .seconds(120))
+    #expect(run.ending == .exited(0), "\(run.output)\(run.errors)")
   }
 
   /// The simulator runs what real processes run: one mistake in it shows in both.

@@ -88,7 +88,11 @@ import Testing
     #expect(
       broken(
         member(1, term: 1, leads: true, log: [1, 1], committed: 2),
-        member(2, term: 1, log: [1, 1], committed: 2, other: 1)) == [.commitSafety])
+        member(2, term: 1, log: [1, 1], committed: 2, other: 1)) == [.commitSafety, .logMatching])
+    #expect(
+      broken(
+        member(1, term: 1, leads: true, log: [1, 1], committed: 2),
+        member(2, term: 1, log: [1, 1], committed: 2, other: 2)) == [.commitSafety])
   }
 
   @Test func logsThatDifferBelowAnEqualEntryAreSeen() {

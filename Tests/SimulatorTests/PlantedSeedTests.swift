@@ -9,7 +9,8 @@ import Testing
 @Suite struct PlantedSeedTests {
   /// docs/planted-bugs.md has the same seeds.
   static let finds: [(bug: String, seed: UInt64)] = [
-    ("M1", 1), ("M2", 1), ("M3", 1), ("M4", 5), ("M5", 1), ("M6", 2), ("M7", 2), ("M8", 1),
+    ("M1", 1), ("M2", 1), ("M3", 1), ("M4", 5), ("M5", 1), ("M6", 3), ("M7", 3), ("M8", 1),
+    ("no-match", 25), ("any-home", 1), ("early-answer", 1),
   ]
 
   private func complaints(_ seed: UInt64, _ planted: PlantedBugs) throws -> [Complaint] {
@@ -26,6 +27,10 @@ import Testing
     let planted = try #require(PlantedBugs.named.first { $0.name == bug }?.bug)
     #expect(try complaints(seed, planted).contains { $0.finder == finder })
     #expect(try complaints(seed, []) == [])
+  }
+
+  @Test(arguments: Invariant.allCases) func someMistakeTrips(invariant: Invariant) {
+    #expect(Self.finds.contains { Complaint.Finder(ofPlanted: $0.bug) == .invariant(invariant) })
   }
 
   /// Nobody is asked to find what is not there, and nothing is planted that nobody has to find.

@@ -4,6 +4,7 @@ import Harness
 import Operations
 import Running
 import Testing
+import Workloads
 
 @testable import Simulator
 
@@ -69,12 +70,40 @@ import Testing
     #expect(try outcome.ending.get().warnings == [] && outcome.violations == [])
   }
 
+  @Test func aNodeComesBackWithAnEmptyDiskAndWorkersShareConnections() throws {
+    var options = PlanOptions()
+    options.kinds = [.quorum]
+    options.load = .seconds(18)
+    options.use(TasksWorkload.self)
+    var plan = options.plan()
+    plan.schedule = FaultSchedule(name: "power-loss", steps: Self.faults)
+    plan.queues[0].requirements = .usual(of: .quorum, isFaulted: true)
+    var settings = SimulationSettings(plan)
+    let kept = try SeedTrial(plan, settings: settings)
+    settings.diskLoser = NodeID(3)
+    let lost = try SeedTrial(plan, settings: settings)
+    #expect(kept.complaints == [] && lost.complaints == [])
+    #expect(lost.verdict == .valid && lost.digest != kept.digest)
+  }
+
+  /// A node was ended between a write and its sync, and on its return vouched for those entries
+  /// before they were on its disk.
+  @Test(arguments: [500, 1383] as [UInt64])
+  func whoComesBackSyncsBeforeItAnswers(seed: UInt64) throws {
+    var options = PlanOptions()
+    options.kinds = [.quorum]
+    options.load = .seconds(10)
+    let plan = options.simulatedPlan(seed: seed, drawsFaults: true)
+    #expect(try SeedTrial(plan, settings: SimulationSettings(plan)).complaints == [])
+  }
+
   /// In parts, so that all cores have something to do; more seeds are for `stoat simulate`.
   @Test(arguments: 0..<4 as Range<UInt64>)
   func seedsShowNothingWrong(part: UInt64) throws {
     var options = PlanOptions()
     options.kinds = [.plain, .quorum]
     options.load = .seconds(12)
+    if part == 3 { options.cluster.nodes = 5 }
     for seed in (part * 75)..<(part * 75 + 75) {
       let plan = options.simulatedPlan(seed: seed, drawsFaults: true)
       let trial = try SeedTrial(plan, settings: SimulationSettings(plan))

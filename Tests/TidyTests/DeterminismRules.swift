@@ -125,8 +125,8 @@ extension Rule {
     guard file.isDeterministic else { return [] }
     let pure = MappedModule.own.filter { $0.kind == "pure" }.map(\.name)
     let allowed = Set(pure).union(["DequeModule", "HeapModule", "OrderedCollections"])
-    // Digests are a function of their bytes, whoever computes them.
-    let digests = file.module == "Digests" ? "CCrypto" : ""
+    // Digests and checksums are a function of their bytes, whoever computes them.
+    let digests = ["Digests": "CCrypto", "Environment": "CChecksum"][file.module]
     return file.imports.compactMap { line, name in
       if name == "Yams", file.module == "YAMLDocuments" { return nil }
       return allowed.contains(name) || name == digests ? nil : (line, "import \(name)")

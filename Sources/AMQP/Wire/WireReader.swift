@@ -29,22 +29,22 @@ package struct WireReader {
   }
 
   /// The next big-endian 16 bits.
-  package mutating func short() throws(WireError) -> UInt16 {
-    guard remaining >= 2 else { throw .truncated }
-    defer { position += 2 }
-    return UInt16(bytes[position]) << 8 | UInt16(bytes[position + 1])
-  }
+  package mutating func short() throws(WireError) -> UInt16 { try integer() }
 
   /// The next big-endian 32 bits.
-  package mutating func long() throws(WireError) -> UInt32 {
-    let high = try short()
-    return UInt32(high) << 16 | UInt32(try short())
-  }
+  package mutating func long() throws(WireError) -> UInt32 { try integer() }
 
   /// The next big-endian 64 bits.
-  package mutating func longLong() throws(WireError) -> UInt64 {
-    let high = try long()
-    return UInt64(high) << 32 | UInt64(try long())
+  package mutating func longLong() throws(WireError) -> UInt64 { try integer() }
+
+  private mutating func integer<Word: FixedWidthInteger & BitwiseCopyable>() throws(WireError)
+    -> Word
+  {
+    guard remaining >= MemoryLayout<Word>.size else { throw .truncated }
+    let start = position
+    position += MemoryLayout<Word>.size
+    return Word(
+      bigEndian: bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: start, as: Word.self) })
   }
 
   /// Text of at most 255 octets, which must be UTF-8.

@@ -10,6 +10,9 @@ package struct WireWriter: Sendable {
   /// An empty writer.
   package init() {}
 
+  /// An empty writer with room for so many bytes.
+  package init(capacity: Int) { bytes.reserveCapacity(capacity) }
+
   /// The number of bytes written and not yet taken.
   package var count: Int { bytes.count }
 

@@ -14,8 +14,8 @@ extension ServerConnection {
     }
     guard phase == .open else { return next }
     if heartbeat > .zero {
-      next = Self.earlier(next, context.lastWrite + heartbeat / 2)
-      if !isPaused { next = Self.earlier(next, lastRead + heartbeat * 2) }
+      next = Self.earlier(next, context.lastWrite + .nanoseconds(heartbeat.nanoseconds / 2))
+      if !isPaused { next = Self.earlier(next, lastRead + heartbeat + heartbeat) }
     }
     if context.unacknowledged > 0, configuration.acknowledgementTimeout > .zero {
       next = Self.earlier(next, nextAcknowledgementCheck)
@@ -39,8 +39,10 @@ extension ServerConnection {
     }
     guard phase == .open else { return }
     if heartbeat > .zero {
-      if !isPaused, now >= lastRead + heartbeat * 2 { return leave() }
-      if now >= context.lastWrite + heartbeat / 2 { context.sendHeartbeat() }
+      if !isPaused, now >= lastRead + heartbeat + heartbeat { return leave() }
+      if now >= context.lastWrite + .nanoseconds(heartbeat.nanoseconds / 2) {
+        context.sendHeartbeat()
+      }
     }
     if now >= nextAcknowledgementCheck {
       nextAcknowledgementCheck = now + Self.acknowledgementCheckPeriod

@@ -13,6 +13,8 @@ struct CatalogueChange: Sendable {
     /// The queue was there before.
     case declaredAgain(Question)
     case deleted(Question, count: UInt32)
+    /// It was asked for beside AMQP.
+    case controlled(ControlNumber)
   }
 
   /// How long a client waits for a majority.
@@ -180,6 +182,7 @@ extension BrokerNode {
     guard isKnownEverywhere(outcome.index) || isLate else { return false }
     switch change.sequel {
     case .nothing: break
+    case .controlled(let number): output.append(.answer(number, .done))
     case .done(let question): answer(question, .done)
     case .deleted(let question, let count): answer(question, .count(count))
     case .declared(let question):
@@ -209,7 +212,10 @@ extension BrokerNode {
     let all = changes
     changes = []
     for change in all {
-      if change.deadline > now || change.sequel.question == nil && change.outcome == nil {
+      if change.deadline <= now, case .controlled(let number) = change.sequel {
+        output.append(
+          .answer(number, .refused("no majority of nodes answered; it may yet be done")))
+      } else if change.deadline > now || change.sequel.question == nil && change.outcome == nil {
         changes.append(change)
         if change.outcome == nil { submit(change) }
       } else if let question = change.sequel.question {
@@ -256,7 +262,7 @@ extension CatalogueChange.Sequel {
   /// The question that waits for it.
   var question: Question? {
     switch self {
-    case .nothing: nil
+    case .nothing, .controlled: nil
     case .done(let question), .declared(let question), .declaredAgain(let question),
       .deleted(let question, _):
       question

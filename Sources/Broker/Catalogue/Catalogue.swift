@@ -1,8 +1,8 @@
 import AMQP
 import AMQPServer
 
-/// What all nodes agree on beside the contents of queues: nodes, users, exchanges, bindings and
-/// queues.
+/// What all nodes agree on beside the contents of queues: nodes, users, policies, exchanges,
+/// bindings and queues.
 ///
 /// Every node has the same one, made by the same commands in the same order. All lists are in an
 /// order that is the same everywhere.
@@ -60,6 +60,8 @@ struct Catalogue: Sendable {
 
   var nodes: [Node] = []
   var users: [User] = []
+  /// By name.
+  var policies: [Policy] = []
   /// By name.
   var exchanges: [Exchange] = []
   /// By id.

@@ -23,6 +23,8 @@ enum CatalogueCommand: Hashable, Sendable {
   case unbindQueue(QueueBinding)
   case bindExchange(ExchangeBinding)
   case unbindExchange(ExchangeBinding)
+  case setPolicy(Policy)
+  case clearPolicy(String)
 }
 
 /// What a change came to.
@@ -79,6 +81,10 @@ extension Catalogue {
       exchanges.removeAll { $0.name == name }
       unbind { $0.target == .exchange(name) }
     case .bindQueue, .unbindQueue, .bindExchange, .unbindExchange: try bind(command)
+    case .setPolicy(let policy):
+      policies.removeAll { $0.name == policy.name }
+      policies.insert(policy, at: policies.firstPlace { $0.name < policy.name })
+    case .clearPolicy(let name): policies.removeAll { $0.name == name }
     }
     return .done
   }

@@ -159,7 +159,8 @@ extension BrokerNode {
   }
 
   /// Where a queue is to live: here, and a quorum queue on as many others as it wants, first those
-  /// that can be reached.
+  /// that can be reached. The first of them leads: this one, or if the queue asks for balance the
+  /// one that leads the fewest.
   private func nodes(for declaration: QueueDeclaration) -> [UInt32] {
     guard declaration.arguments["x-queue-type"]?.text == "quorum" else { return [number] }
     let size = declaration.arguments["x-quorum-initial-group-size"]?.integer.map { Int($0) }
@@ -167,7 +168,13 @@ extension BrokerNode {
       (number + UInt32($0)) % UInt32(max(1, peers.count))
     }
     let ordered = others.filter { isUp($0) } + others.filter { !isUp($0) }
-    return [number] + ordered.prefix(max(1, size ?? peers.count) - 1)
+    let members = [number] + ordered.prefix(max(1, size ?? peers.count) - 1)
+    guard declaration.arguments["x-queue-leader-locator"]?.text == "balanced" else {
+      return members
+    }
+    func load(_ node: UInt32) -> Int { catalogue.queues.count { leader(of: $0.id) == node } }
+    let first = members.filter { isUp($0) }.min { load($0) < load($1) } ?? number
+    return [first] + members.filter { $0 != first }
   }
 
   // MARK: - Counts

@@ -32,6 +32,9 @@ extension BrokerNode {
       output.append(.answer(number, .cluster(running: running)))
     case .transferLeader(let name, let heir):
       output.append(.answer(number, transfer(name, to: heir)))
+    case .policies: output.append(.answer(number, .policies(catalogue.policies)))
+    case .setPolicy(let policy): change(.setPolicy(policy), then: .controlled(number))
+    case .clearPolicy(let name): change(.clearPolicy(name), then: .controlled(number))
     case .shutDown: stop(number)
     }
   }

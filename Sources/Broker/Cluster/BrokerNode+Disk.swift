@@ -9,6 +9,7 @@ extension BrokerNode {
     journal.receive(event, into: &actions)
     carryOut(actions)
     durable.release(upTo: journal.durable, into: &released)
+    if !isReady { hearTrust() }
   }
 
   /// Keeps something back until the journal is durable up to `mark`.

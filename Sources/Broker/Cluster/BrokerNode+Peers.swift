@@ -62,9 +62,9 @@ extension BrokerNode {
 
   mutating func sendFrames() {
     for place in peers.indices where !peers[place].outgoing.isEmpty {
-      let frame = PeerFrame(end: journal.durableEnd, messages: peers[place].outgoing)
+      let parts = PeerFrame(end: journal.durableEnd, messages: peers[place].outgoing).parts
       peers[place].outgoing.removeAll(keepingCapacity: true)
-      for part in frame.parts { output.append(.sendToPeer(peers[place].name, part)) }
+      for part in parts { output.append(.sendToPeer(peers[place].name, part)) }
     }
   }
 
@@ -179,9 +179,13 @@ extension BrokerNode {
   }
 
   /// A node that comes back takes no part before a majority, itself included, knows its disk: until
-  /// then it cannot tell whether it lost something that others count on.
-  private mutating func hearTrust() {
-    guard council == nil, peers.count(where: \.isTrusting) + 1 > peers.count / 2 else { return }
+  /// then it cannot tell whether it lost something that others count on. Nor before its first sync:
+  /// members vouch for all that they find in their logs, and the last batch of an earlier life may
+  /// be in the system's memory only.
+  mutating func hearTrust() {
+    guard council == nil, journal.durable != nil,
+      peers.count(where: \.isTrusting) + 1 > peers.count / 2
+    else { return }
     let group = recovered.first { $0.group == Self.councilGroup }
     startCouncil(group.map { RaftState($0) } ?? RaftState())
     restoreCouncil()

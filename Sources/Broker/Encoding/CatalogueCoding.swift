@@ -26,6 +26,13 @@ extension WireWriter {
     longString(user.password)
   }
 
+  private mutating func policy(_ policy: Policy) {
+    text(policy.name)
+    text(policy.pattern)
+    long(UInt32(bitPattern: policy.priority))
+    text(policy.definition)
+  }
+
   private mutating func owner(_ owner: SessionID?) {
     session(owner ?? .none)
   }
@@ -54,6 +61,12 @@ extension WireWriter {
     case .withdrawQueue(let change):
       octet(6)
       longLong(change)
+    case .setPolicy(let policy):
+      octet(7)
+      self.policy(policy)
+    case .clearPolicy(let name):
+      octet(8)
+      text(name)
     default:
       octet(5)
       method(command.method)
@@ -87,6 +100,7 @@ extension WireWriter {
         writer.method(.queue(.bind(method)))
       }
     }
+    list(catalogue.policies) { $0.policy($1) }
   }
 }
 
@@ -102,7 +116,8 @@ extension CatalogueCommand {
     case .unbindQueue(let binding): .queue(.unbind(binding))
     case .bindExchange(let binding): .exchange(.bind(binding))
     case .unbindExchange(let binding): .exchange(.unbind(binding))
-    case .found, .admit, .ended, .declareQueue, .withdrawQueue, .leave: .queue(.bindOk)
+    case .found, .admit, .ended, .declareQueue, .withdrawQueue, .leave, .setPolicy, .clearPolicy:
+      .queue(.bindOk)
     }
   }
 
@@ -132,6 +147,11 @@ extension WireReader {
     return Catalogue.User(name: name, password: try longString())
   }
 
+  private mutating func policy() throws(WireError) -> Policy {
+    try Policy(
+      name: text(), pattern: text(), priority: Int32(bitPattern: long()), definition: text())
+  }
+
   private mutating func owner() throws(WireError) -> SessionID? {
     let owner = try session()
     return owner == .none ? nil : owner
@@ -159,6 +179,8 @@ extension WireReader {
       return .declareQueue(try queueDeclaration(), nodes: nodes, owner: owner)
     case 4: return .leave(try session())
     case 6: return .withdrawQueue(change: try longLong())
+    case 7: return .setPolicy(try policy())
+    case 8: return .clearPolicy(try text())
     default:
       guard let command = CatalogueCommand(try Method(from: &self)) else { throw .truncated }
       return command
@@ -176,6 +198,10 @@ extension WireReader {
     }
     catalogue.lastQueue = lastQueue
     catalogue.exchanges = try list { (reader) throws(WireError) in try reader.exchange() }
+    // Snapshots from before policies end here.
+    if remaining > 0 {
+      catalogue.policies = try list { (reader) throws(WireError) in try reader.policy() }
+    }
     return catalogue
   }
 

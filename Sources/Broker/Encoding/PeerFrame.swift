@@ -1,4 +1,5 @@
 import AMQP
+import Environment
 
 /// All that one node has to tell another at one time, as it travels:
 ///
@@ -18,7 +19,7 @@ struct PeerFrame {
   /// The messages as one frame, or as several if they are long.
   var parts: [[UInt8]] {
     var parts: [[UInt8]] = []
-    var writer = WireWriter()
+    var writer = WireWriter(capacity: 256)
     for message in messages {
       if writer.isEmpty {
         writer.octet(Self.version)
@@ -59,6 +60,6 @@ struct PeerFrame {
   }
 
   private static func checksum(_ bytes: [UInt8]) -> UInt32 {
-    bytes.withUnsafeBytes { CRC32C.checksum(UnsafeRawBufferPointer(rebasing: $0[headSize...])) }
+    bytes.withUnsafeBytes { Checksum.of(UnsafeRawBufferPointer(rebasing: $0[headSize...])) }
   }
 }

@@ -69,7 +69,7 @@ struct QueueOrder {
   private static func head(
     _ kind: Kind, _ session: SessionID, _ correlation: UInt64
   ) -> WireWriter {
-    var writer = WireWriter()
+    var writer = WireWriter(capacity: 64)
     writer.longLong(0)
     writer.octet(kind.rawValue)
     writer.session(session)

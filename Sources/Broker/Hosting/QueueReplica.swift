@@ -31,7 +31,7 @@ struct QueueReplica: Sendable {
   /// The queue's time at an instant of the node.
   func time(at now: Instant) -> Instant { now + clockOffset }
 
-  var nextTick: Instant {
+  @inline(__always) var nextTick: Instant {
     guard office != nil, !isTimeoutAsked, let due = queue.nextTimeout else { return raft.nextTick }
     return min(raft.nextTick, due + (.zero - clockOffset))
   }

@@ -59,14 +59,15 @@ struct BatchHead: Hashable, Sendable {
 
   /// The head as it lies in the file.
   var bytes: [UInt8] {
-    let words = [UInt64(previous.file), UInt64(previous.offset), UInt64(oldestFile), 0]
-    let payload = words.flatMap { word in
-      (0..<8).map { UInt8(truncatingIfNeeded: word >> (8 * $0)) }
-    }
+    let words = (
+      UInt64(previous.file).littleEndian, UInt64(previous.offset).littleEndian,
+      UInt64(oldestFile).littleEndian, UInt64(0)
+    )
     var bytes: [UInt8] = []
+    bytes.reserveCapacity(Self.size)
     let head = JournalFrame.Head(
       code: Self.code, group: place.file, index: UInt64(place.offset), tag: identity)
-    JournalFrame.append(head, payload: payload, to: &bytes)
+    withUnsafeBytes(of: words) { _ = JournalFrame.append(head, payload: $0, to: &bytes) }
     return bytes
   }
 

@@ -1,3 +1,5 @@
+import Environment
+
 /// A record or the head of a batch as it lies in a file, in little endian:
 ///
 ///     checksum of the rest (4) | length of the payload (4) | code (1) and zeros (3)
@@ -31,7 +33,7 @@ struct JournalFrame {
       code: load(8, as: UInt8.self), group: load(12, as: UInt32.self),
       index: load(16, as: UInt64.self), tag: load(24, as: UInt64.self))
     let checked = UnsafeRawBufferPointer(rebasing: bytes[offset + 4..<payload.upperBound])
-    guard CRC32C.checksum(checked) == load(0, as: UInt32.self) else { return nil }
+    guard Checksum.of(checked) == load(0, as: UInt32.self) else { return nil }
   }
 
   /// Writes a frame behind what is in `buffer`, and says how long it is.
@@ -59,7 +61,7 @@ struct JournalFrame {
       frame.storeBytes(of: head.group.littleEndian, toByteOffset: 12, as: UInt32.self)
       frame.storeBytes(of: head.index.littleEndian, toByteOffset: 16, as: UInt64.self)
       frame.storeBytes(of: head.tag.littleEndian, toByteOffset: 24, as: UInt64.self)
-      let crc = CRC32C.checksum(UnsafeRawBufferPointer(rebasing: frame[4...]))
+      let crc = Checksum.of(UnsafeRawBufferPointer(rebasing: frame[4...]))
       frame.storeBytes(of: crc.littleEndian, toByteOffset: 0, as: UInt32.self)
     }
     return headSize + payload.count

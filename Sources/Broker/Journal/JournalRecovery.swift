@@ -19,7 +19,7 @@ package struct JournalRecovery: Sendable {
   /// Nothing is read yet.
   package init() {}
 
-  /// Reads the next file.
+  /// Reads the next file, or what was added to the last one.
   package mutating func read(file: UInt32, _ bytes: [UInt8]) throws(JournalDamage) {
     let result = bytes.withUnsafeBytes { bytes in
       Result { () throws(JournalDamage) in try read(file: file, bytes) }
@@ -29,18 +29,34 @@ package struct JournalRecovery: Sendable {
 
   /// What there is, after the last file.
   package consuming func finish() throws(JournalDamage) -> RecoveredJournal {
-    if let oldest = lastHead?.oldestFile, let first = files.first?.number, oldest < first {
-      throw JournalDamage(place: FilePlace(file: oldest), reason: "the file is missing")
-    }
+    try checkOldestFile()
     found.groups = groups.compactMap { Self.contents(of: $0.records, group: $0.id) }
     found.ledger = JournalLedger(
       files: files, groups: groups.map { ($0.id, $0.records.map(\.place)) })
     return found
   }
 
+  /// Throws if the files that were read need an earlier one.
+  func checkOldestFile() throws(JournalDamage) {
+    if let oldest = lastHead?.oldestFile, let first = files.first?.number, oldest < first {
+      throw JournalDamage(place: FilePlace(file: oldest), reason: "the file is missing")
+    }
+  }
+
+  /// What a record of this kind has left in a group so far, if it is still needed.
+  func record(_ kind: JournalRecord.Kind, of group: UInt32) -> RecoveredGroup.Record? {
+    groups.firstIndex { $0.id == group }.flatMap { groups[$0].records.element(of: kind)?.record }
+  }
+
+  /// The index of the group's last snapshot so far; 0 if it has none.
+  func snapshotIndex(of group: UInt32) -> UInt64 {
+    groups.firstIndex { $0.id == group }.flatMap { groups[$0].records.snapshot?.index } ?? 0
+  }
+
   private mutating func read(
     file: UInt32, _ bytes: UnsafeRawBufferPointer
   ) throws(JournalDamage) {
+    if files.last?.number == file { return try readRecords(from: found.end, bytes) }
     let start = FilePlace(file: file)
     guard let frame = JournalFrame(in: bytes, at: 0),
       let head = BatchHead(frame, in: bytes, at: start)
@@ -51,6 +67,12 @@ package struct JournalRecovery: Sendable {
     try checkOrder(head)
     found.identity = head.identity
     files.append(JournalLedger.File(number: file))
+    try readRecords(from: start, bytes)
+  }
+
+  private mutating func readRecords(
+    from start: FilePlace, _ bytes: UnsafeRawBufferPointer
+  ) throws(JournalDamage) {
     var place = start
     while let frame = JournalFrame(in: bytes, at: place.offset) {
       if let head = BatchHead(frame, in: bytes, at: place) {

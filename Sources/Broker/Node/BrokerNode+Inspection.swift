@@ -105,7 +105,7 @@ extension LogEntry<[UInt8]> {
   fileprivate var digest: UInt64 {
     switch content {
     case .command(let bytes):
-      UInt64(bytes.withUnsafeBytes { CRC32C.checksum($0) }) << 32 | UInt64(bytes.count)
+      UInt64(bytes.withUnsafeBytes { Checksum.of($0) }) << 32 | UInt64(bytes.count)
     case .noOperation: 1
     case .membership(let membership):
       (membership.voters + [MemberID(0)] + membership.learners).reduce(FNV1a.start64) {
@@ -118,24 +118,28 @@ extension LogEntry<[UInt8]> {
 /// The logs of groups as a disk has them, for whoever wants to know what a node could forget.
 package struct LogsOnDisk: Sendable {
   /// The member that the disk stands for in all groups; nil for an empty disk.
-  package let member: UInt64?
-  private let logs: [RecoveredGroup]
+  package private(set) var member: UInt64?
+  private var identity: [UInt8]?
+  private var recovery = JournalRecovery()
 
-  /// The logs of these groups in a journal.
-  package init(of groups: [UInt32], in journal: RecoveredJournal) {
-    let own = journal.groups.first { $0.group == BrokerNode.ownGroup }
-    member = own?.state.flatMap { NodeIdentity($0.payload) }?.replica
-    logs = journal.groups.filter { groups.contains($0.group) }
+  /// Nothing is read yet.
+  package init() {}
+
+  /// Reads the next file, or what was added to the last one, as a node does that starts.
+  package mutating func read(file: UInt32, _ bytes: [UInt8], isLast: Bool) throws(JournalDamage) {
+    try recovery.read(file: file, bytes)
+    if isLast { try recovery.checkOldestFile() }
+    let written = recovery.record(.state, of: BrokerNode.ownGroup)?.payload
+    if written == identity { return }
+    identity = written
+    member = written.flatMap { NodeIdentity($0) }?.replica
   }
 
   /// Whether an entry is there, or a snapshot that stands for it.
   package func holds(_ index: Int, term: Int, of group: UInt32) -> Bool {
-    guard let log = logs.first(where: { $0.group == group }) else { return false }
-    if let snapshot = log.snapshot, index <= snapshot.index { return true }
-    // The entries of a log have no gaps.
-    guard let first = log.records.first, index >= first.index,
-      index - Int(first.index) < log.records.count
-    else { return false }
-    return JournalRecord.term(of: log.records[index - Int(first.index)]).number == term
+    guard let entry = recovery.record(.entry(index: UInt64(index)), of: group) else {
+      return index <= recovery.snapshotIndex(of: group)
+    }
+    return JournalRecord.term(of: entry).number == term
   }
 }

@@ -7,6 +7,13 @@ package enum ControlRequest: Hashable, Sendable {
   case cluster
   /// Make this node lead a quorum queue: answered by `done` once it was asked for, or by `refused`.
   case transferLeader(queue: String, to: String)
+  /// The policies that this node knows: answered by `policies`.
+  case policies
+  /// Keep a policy in place of one of its name: answered by `done` once the nodes that can be
+  /// reached know it, or by `refused` if no majority answers; it may come to pass even then.
+  case setPolicy(Policy)
+  /// Forget the policy of this name, if there is one: answered like `setPolicy`.
+  case clearPolicy(String)
   /// End in order: hand over what is led, seal the journal; answered by `done`, after which the
   /// node wants nothing more.
   case shutDown
@@ -18,6 +25,8 @@ package enum ControlAnswer: Hashable, Sendable {
   case queues([QueueReport])
   /// The nodes of the cluster that it sees, itself included.
   case cluster(running: [String])
+  /// The policies, by name.
+  case policies([Policy])
   /// It was done.
   case done
   /// It cannot be done, and why.
@@ -69,5 +78,11 @@ package struct ReplicaReport: Hashable, Sendable {
     self.ready = ready
     self.held = held
     self.digest = digest
+  }
+
+  /// Whether the two are known to have applied the same entries and to hold something else.
+  package func contradicts(_ other: ReplicaReport?) -> Bool {
+    guard let digest, let other, let theirs = other.digest else { return false }
+    return applied == other.applied && digest != theirs
   }
 }

@@ -33,6 +33,11 @@ struct NumberedDeque<Element: Sendable>: Sendable {
   /// and near an end.
   @discardableResult
   mutating func put(_ element: Element, at number: UInt64) -> Element? {
+    if slots.isEmpty || slots[slots.count - 1].number < number {
+      slots.append(Slot(number: number, element: element))
+      count += 1
+      return nil
+    }
     let place = position(of: number)
     if place < slots.count, slots[place].number == number {
       let old = slots[place].element

@@ -84,7 +84,7 @@ extension QuorumQueue {
   package var readyCount: Int { ready.count }
   /// How many bytes the payloads of waiting messages have.
   package var readyBytes: Int { ready.bytes }
-  /// How many bytes the payloads of all messages have, those of consumers and dead letters included.
+  /// How many bytes the payloads of all messages have, with those of consumers and dead letters.
   package var bytes: Int { ready.bytes + consumers.heldBytes + deadLetters.bytes }
   /// How many messages consumers hold.
   package var heldCount: Int { consumers.heldCount }

@@ -7,6 +7,9 @@ extension ControlRequest {
     case queues
     case cluster
     case transferLeader = "transfer-leader"
+    case policies
+    case setPolicy = "set-policy"
+    case clearPolicy = "clear-policy"
     case shutDown = "shut-down"
   }
 
@@ -21,6 +24,9 @@ extension ControlRequest {
     case .cluster: ["ask": "cluster"]
     case .transferLeader(let queue, let node):
       ["ask": "transfer-leader", "queue": .string(queue), "to": .string(node)]
+    case .policies: ["ask": "policies"]
+    case .setPolicy(let policy): ["ask": "set-policy", "policy": policy.json]
+    case .clearPolicy(let name): ["ask": "clear-policy", "name": .string(name)]
     case .shutDown: ["ask": "shut-down"]
     }
   }
@@ -35,6 +41,9 @@ extension ControlRequest {
     case .cluster: self = .cluster
     case .transferLeader:
       self = .transferLeader(queue: try request.string("queue"), to: try request.string("to"))
+    case .policies: self = .policies
+    case .setPolicy: self = .setPolicy(try Policy(request.member("policy")))
+    case .clearPolicy: self = .clearPolicy(try request.string("name"))
     case .shutDown: self = .shutDown
     }
   }
@@ -47,6 +56,7 @@ extension ControlAnswer {
     switch self {
     case .queues(let reports): ["queues": .array(reports.map(\.json))]
     case .cluster(let running): ["running": .array(running.map { .string($0) })]
+    case .policies(let policies): ["policies": .array(policies.map(\.json))]
     case .done: ["done": true]
     case .refused(let reason): ["refused": .string(reason)]
     }
@@ -60,12 +70,33 @@ extension ControlAnswer {
       self = .queues(queues)
     } else if let nodes = try answer.optional("running") {
       self = .cluster(running: try nodes.strings())
+    } else if let policies = try answer.optional("policies") {
+      self = .policies(try policies.array().map { (one) throws(JSONError) in try Policy(one) })
     } else if let reason = try answer.optional("refused") {
       self = .refused(try reason.string())
     } else {
       _ = try answer.bool("done")
       self = .done
     }
+  }
+}
+
+extension Policy {
+  fileprivate var json: JSONValue {
+    [
+      "name": .string(name), "pattern": .string(pattern), "priority": .integer(Int64(priority)),
+      "definition": (try? JSONValue(parsing: definition)) ?? .null,
+    ]
+  }
+
+  fileprivate init(_ policy: JSONReader) throws(JSONError) {
+    try policy.rejectUnknownMembers(allowed: ["name", "pattern", "priority", "definition"])
+    let definition = try policy.member("definition")
+    guard case .object = definition.value else { throw definition.mismatch(expected: "an object") }
+    self.init(
+      name: try policy.string("name"), pattern: try policy.string("pattern"),
+      priority: try policy.optional("priority")?.integer(in: Int32.min...Int32.max) ?? 0,
+      definition: definition.value.text())
   }
 }
 

@@ -57,6 +57,12 @@ package struct SeedTrial: Sendable {
               + (finding.witnesses.first.map { ", first: \($0.text)" } ?? "")))
       }
     }
+    // Checkers accuse nobody of what they cannot tell; here all can be told, and has to be.
+    for queue in judged.run.queues where complaints.isEmpty && queue.totals?.undrainedConfirmed != 0
+    {
+      complaints.append(
+        Complaint(.run, "\(queue.description.name): not all confirmed messages are accounted for"))
+    }
     processorTime = Duration.ofThread - start
     if !complaints.isEmpty { story = Self.story(of: outcome) }
   }

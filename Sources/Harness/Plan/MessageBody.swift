@@ -33,7 +33,7 @@ package struct MessageBody: Hashable, Sendable {
     Self.append(message.rawValue, width: 8, to: &body)
     Self.append(UInt64(UInt32(truncatingIfNeeded: size)), width: 4, to: &body)
     Self.append(UInt64(filler.withUnsafeBytes { Checksum.of($0) }), width: 4, to: &body)
-    Self.append(UInt64(FNV1a.hash32(body)), width: 4, to: &body)
+    Self.append(UInt64(FNV1a.hash32(body[...])), width: 4, to: &body)
     body.append(contentsOf: filler)
     return body
   }

@@ -6,17 +6,16 @@ import Operations
 extension SimulatedCluster {
   /// How often replicas of a queue are compared while its log goes on.
   private static let comparisonInterval = Duration.seconds(1)
-  /// After how many looks at all nodes their disks are read: it takes more time than all the rest.
-  private static let looksPerDiskCheck = 3
 
   /// Looks at a node after a step in which its members came to something.
   func lookAtMembers(of host: SimulatedNode) {
     guard let process = host.process, process.node.memberChanges != host.seenChanges else { return }
     host.seenChanges = process.node.memberChanges
     for member in process.ask({ $0.members }) where invariants.isNews(member, of: host.id) {
-      let sight = sight(of: member, on: host, withVoters: true)
+      let sight = sight(of: member, on: host, withVoters: member.isLeader)
       let news = invariants.look(at: sight)
       if news.isCommit {
+        checkDisks(of: member.group)
         invariants.lookForRivals(of: sight, among: others(than: host, in: member.group))
       }
       if news.isElection { mute(host) }
@@ -75,9 +74,8 @@ extension SimulatedCluster {
 
   /// Looks at all nodes, and again a second later.
   func lookAtAll() {
-    looks += 1
     compareLogs()
-    if looks % Self.looksPerDiskCheck == 0 { checkDisks() }
+    for node in ids { readLogs(of: host(node)) }
     checkHomes()
     tellBroken()
     executor.schedule(at: executor.now + .seconds(1)) { [self] in lookAtAll() }
@@ -108,24 +106,27 @@ extension SimulatedCluster {
     for (name, nodes) in homes { invariants.checkHomes(of: name, nodes) }
   }
 
-  /// What the recovery of each node would read if every host lost its power now, and everything
-  /// that was not synced.
-  private func checkDisks() {
-    let groups = invariants.groups
-    let disks = ids.compactMap { node -> LogsOnDisk? in
-      var recovery = JournalRecovery()
-      do throws(JournalDamage) {
-        for file in host(node).disk.synced { try recovery.read(file: file.number, file.bytes) }
-        return LogsOnDisk(of: groups, in: try recovery.finish())
-      } catch {
-        violate("\(node) could not read its journal after a loss of power: \(error.description)")
-        return nil
-      }
+  /// Reads what the recovery of a node would if its host lost its power now, and everything that
+  /// was not synced.
+  func readLogs(of host: SimulatedNode) {
+    do throws(JournalDamage) {
+      try host.disk.readLogs()
+    } catch {
+      violate("\(host.id) could not read its journal after a loss of power: \(error.description)")
     }
-    for group in groups {
-      invariants.checkDisks(group) { member, index, term in
-        disks.contains { $0.member == member && $0.holds(index, term: term, of: group) }
+  }
+
+  /// In the very step in which a leader commits, and so before any confirm arrives anywhere.
+  private func checkDisks(of group: UInt32) {
+    invariants.checkDisks(group) { member, index, term in
+      for node in ids {
+        let host = host(node)
+        if host.disk.logs.member ?? member == member { readLogs(of: host) }
+        if host.disk.logs.member == member {
+          return host.disk.logs.holds(index, term: term, of: group)
+        }
       }
+      return lostDisks.contains { $0.member == member && $0.holds(index, term: term, of: group) }
     }
   }
 }

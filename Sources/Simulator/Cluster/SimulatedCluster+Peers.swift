@@ -25,7 +25,7 @@ extension SimulatedCluster {
     let now = executor.now
     if let connection = peer.connection {
       if now - peer.lastHeard > settings.netTick { return drop(other, of: host) }
-      pass(0, from: host, to: other, on: connection) { _ in }
+      pass(nil, from: host, to: other, on: connection)
     } else if host.id < other.id,
       peer.attempt.map({ now - $0.since > settings.netTick }) ?? true
     {
@@ -69,18 +69,14 @@ extension SimulatedCluster {
 
   func send(_ message: [UInt8], from host: SimulatedNode, to other: SimulatedNode) {
     guard let connection = host.peers[place(of: other)].connection else { return }
-    let name = host.name
-    pass(message.count, from: host, to: other, on: connection) { [self] other in
-      feed(.peerSent(name, message), to: other)
-    }
+    pass(message, from: host, to: other, on: connection)
   }
 
-  /// Sends a piece over a connection; who no longer has it says so.
+  /// Sends a message, or a mere sign of life, over a connection; who no longer has it says so.
   private func pass(
-    _ bytes: Int, from host: SimulatedNode, to other: SimulatedNode, on connection: UInt64,
-    _ arrive: @escaping (SimulatedNode) -> Void
+    _ message: [UInt8]?, from host: SimulatedNode, to other: SimulatedNode, on connection: UInt64
   ) {
-    network.way(from: host.id, to: other.id).send(Self.overhead + bytes) { [self] in
+    network.way(from: host.id, to: other.id).send(Self.overhead + (message?.count ?? 0)) { [self] in
       guard other.isUp else { return hangUp(on: host, from: other, connection) }
       other.reach(life: other.lives) { [self] in
         let place = place(of: host)
@@ -88,7 +84,7 @@ extension SimulatedCluster {
           return hangUp(on: host, from: other, connection)
         }
         other.peers[place].lastHeard = executor.now
-        arrive(other)
+        if let message { feed(.peerSent(host.name, message), to: other) }
       }
     }
   }

@@ -61,6 +61,10 @@ extension SimulatedCluster {
     network.silence(node, true)
     if host.isUp { end(host) }
     host.disk.losePower(&generator)
+    guard node == settings.diskLoser else { return }
+    readLogs(of: host)
+    lostDisks.append(host.disk.logs)
+    host.disk = SimulatedDisk()
   }
 
   private func end(_ host: SimulatedNode) {

@@ -15,6 +15,7 @@ final class SimulatedCluster {
   let ids: [NodeID]
   /// By number; the first stands for nobody.
   private let hosts: [SimulatedNode]
+  private let names: [String]
   var generator: SeededGenerator
   var trace = SimulationTrace()
   private var lastConnection: UInt64 = 0
@@ -33,8 +34,10 @@ final class SimulatedCluster {
   var isUnderLoad = false
   /// Whether nodes take no more steps.
   private var isHalted = false
-  /// How often all nodes were looked at.
-  var looks = 0
+  /// The memory of the last step's actions, to be used again.
+  private var spareActions: [NodeAction] = []
+  /// What disks had when they were lost; others may have counted on it.
+  var lostDisks: [LogsOnDisk] = []
   /// When the replicas of each group may be compared again.
   var nextComparisons: [UInt32: Instant] = [:]
 
@@ -49,6 +52,7 @@ final class SimulatedCluster {
       executor: executor, nodes: settings.nodes, latency: settings.latency, seed: settings.seed)
     ids = (1...UInt32(settings.nodes)).map { NodeID($0) }
     hosts = (0...UInt32(settings.nodes)).map { SimulatedNode(NodeID($0), of: settings.nodes) }
+    names = hosts.map(\.name)
     resets = Array(repeating: 0, count: settings.nodes + 1)
     generator = SeededGenerator(seed: settings.seed, stream: Self.stream)
   }
@@ -94,8 +98,11 @@ final class SimulatedCluster {
     let now = executor.now
     trace.note(input, of: host.id, at: now)
     var actions: [NodeAction] = []
+    swap(&actions, &spareActions)
     process.node.receive(input, at: now, into: &actions)
     perform(actions, of: host)
+    actions.removeAll(keepingCapacity: true)
+    swap(&actions, &spareActions)
     wake(host)
     lookAtMembers(of: host)
   }
@@ -137,7 +144,7 @@ final class SimulatedCluster {
   }
 
   func node(named name: String) -> SimulatedNode? {
-    hosts.first { $0.name == name }
+    names.firstIndex(of: name).map { hosts[$0] }
   }
 
   // MARK: - Questions

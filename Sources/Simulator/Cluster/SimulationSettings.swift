@@ -1,6 +1,7 @@
 package import Broker
 import Environment
 package import Harness
+package import Operations
 
 /// What a simulated cluster is like.
 package struct SimulationSettings: Sendable {
@@ -22,6 +23,8 @@ package struct SimulationSettings: Sendable {
   package var logs = LogLimits()
   /// Whether every other member that is elected under load is not heard by other nodes for a while.
   package var mutesElected = false
+  /// The node whose host gets an empty disk whenever it is killed.
+  package var diskLoser: NodeID?
   /// The mistakes that nodes make on purpose.
   package var planted: PlantedBugs = []
 
@@ -50,5 +53,7 @@ package struct SimulationSettings: Sendable {
     latency = .milliseconds([1, 1, 1, 1, 5, 20, 80][draws.index(of: 7)])
     // A term that ends before its first entry is anywhere else needs a fault at that very moment.
     mutesElected = draws.draw(below: 4) == 0
+    // One node only, so that a majority keeps what it has; plain queues live on the first.
+    if nodes >= 3, draws.draw(below: 2) == 0 { diskLoser = NodeID(UInt32(nodes)) }
   }
 }

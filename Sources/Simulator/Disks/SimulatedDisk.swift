@@ -29,6 +29,10 @@ struct SimulatedDisk {
   /// What only the system has, in the order in which it came.
   private var pending: [(number: Int, change: Change)] = []
   private var changes = 0
+  /// What a loss of power would spare at least, as of the last `readLogs`.
+  private(set) var logs = LogsOnDisk()
+  /// Up to where that has read.
+  private var logsEnd = FilePlace()
 
   /// All that was written, whether synced or not: what a process reads.
   var files: [File] {
@@ -55,10 +59,30 @@ struct SimulatedDisk {
     for one in before {
       let written = one.change.written
       if one.number <= number, written == nil || written == file {
-        synced.apply(one.change)
+        keep(one.change)
       } else {
         pending.append(one)
       }
+    }
+  }
+
+  private mutating func keep(_ change: Change) {
+    synced.apply(change)
+    switch change {
+    case .written(let place, _) where place >= logsEnd: break
+    case .created(let file) where file > logsEnd.file: break
+    default: (logs, logsEnd) = (LogsOnDisk(), FilePlace())
+    }
+  }
+
+  /// Brings `logs` up to date; it begins anew only if something was changed that it has read.
+  mutating func readLogs() throws(JournalDamage) {
+    let last = synced.lastIndex { !$0.bytes.isEmpty }
+    for (place, file) in synced.enumerated() where !file.bytes.isEmpty {
+      let end = FilePlace(file: file.number, offset: file.bytes.count)
+      if end <= logsEnd { continue }
+      logsEnd = end
+      try logs.read(file: file.number, file.bytes, isLast: place == last)
     }
   }
 
@@ -76,17 +100,11 @@ struct SimulatedDisk {
       guard isSpared else { continue }
       if case .written(let place, let bytes) = pending.change, generator.draw(below: 4) == 0 {
         let kept = Array(bytes.prefix(generator.index(of: bytes.count + 1)))
-        synced.apply(.written(place, kept))
+        keep(.written(place, kept))
       } else {
-        synced.apply(pending.change)
+        keep(pending.change)
       }
     }
-    pending = []
-  }
-
-  /// Everything is gone, as when a host gets a new disk.
-  mutating func wipe() {
-    synced = []
     pending = []
   }
 }

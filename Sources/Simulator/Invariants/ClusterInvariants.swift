@@ -66,9 +66,20 @@ struct ClusterInvariants {
     var terms: [Int] = []
     /// Up to where those were found on the disks of a majority.
     var durable = 0
+    /// Whose majority counted when a leader committed last, and the time before: it may commit and
+    /// change the members in one step.
     var voters: [UInt64] = []
-    /// What was seen of each node last.
-    var seen: [NodeID: Seen] = [:]
+    var formerVoters: [UInt64] = []
+    /// What was seen of each node last, by its number.
+    private var seen: [Seen?] = []
+
+    subscript(node: NodeID) -> Seen? {
+      get { node.rawValue < seen.count ? seen[Int(node.rawValue)] : nil }
+      set {
+        while seen.count <= node.rawValue { seen.append(nil) }
+        seen[Int(node.rawValue)] = newValue
+      }
+    }
   }
   private struct Seen: Equatable {
     var term: Int
@@ -77,7 +88,8 @@ struct ClusterInvariants {
     var snapshot: Int
   }
 
-  private var agreements: [UInt32: Agreement] = [:]
+  /// By the numbers of groups, which are small.
+  private var agreements: [Agreement] = []
   /// What replicas of queues held at an index, by the name and the index.
   private var contents: [String: [Int: UInt64]] = [:]
   /// What did not hold, since it was asked for last.
@@ -95,15 +107,16 @@ struct ClusterInvariants {
 
   /// A node has started again, and may know less of what is committed than before.
   mutating func forget(_ node: NodeID) {
-    for group in groups { agreements[group]?.seen[node] = nil }
+    for group in agreements.indices { agreements[group][node] = nil }
   }
 
   /// Whether a member is at something else than when it was looked at last.
   func isNews(_ member: MemberReport, of node: NodeID) -> Bool {
-    agreements[member.group]?.seen[node]
-      != Seen(
-        term: member.term, isLeader: member.isLeader, committed: member.committed,
-        snapshot: member.snapshot)
+    member.group >= agreements.count
+      || agreements[Int(member.group)][node]
+        != Seen(
+          term: member.term, isLeader: member.isLeader, committed: member.committed,
+          snapshot: member.snapshot)
   }
 
   /// What else there is to look at after `look(at:)`.
@@ -122,8 +135,9 @@ struct ClusterInvariants {
     let seen = Seen(
       term: member.term, isLeader: member.isLeader, committed: member.committed,
       snapshot: member.snapshot)
-    let before = agreements[member.group]?.seen[member.node]
-    agreements[member.group, default: Agreement()].seen[member.node] = seen
+    while agreements.count <= member.group { agreements.append(Agreement()) }
+    let before = agreements[Int(member.group)][member.node]
+    agreements[Int(member.group)][member.node] = seen
     let isElection = member.isLeader && (before?.isLeader != true || before?.term != member.term)
     if isElection { lookAtLeader(member) }
     let known = before?.committed ?? 0
@@ -153,16 +167,16 @@ struct ClusterInvariants {
 
   /// The nodes whose members were seen last to have committed this much.
   func nodes(at committed: Int, in group: UInt32, among nodes: [NodeID]) -> [NodeID] {
-    nodes.filter { agreements[group]?.seen[$0]?.committed == committed }
+    nodes.filter { agreements[Int(group)][$0]?.committed == committed }
   }
 
   private mutating func lookAtLeader(_ member: MemberSight) {
-    guard let agreement = agreements[member.group] else { return }
+    let agreement = agreements[Int(member.group)]
     let name = "group \(member.group), term \(member.term)"
     if let other = agreement.leaders[member.term], other != member.node {
       fail(.electionSafety, "\(name): \(other) and \(member.node) lead")
     }
-    agreements[member.group]?.leaders[member.term] = member.node
+    agreements[Int(member.group)].leaders[member.term] = member.node
     // Votes may come so late that others have committed something in a later term, also entries
     // that are older than this one.
     let known = agreement.terms.indices.last {
@@ -174,23 +188,30 @@ struct ClusterInvariants {
   }
 
   private mutating func lookAtCommits(_ member: MemberSight, after known: Int) {
-    var committed = agreements[member.group]?.committed ?? []
-    // Taken out, so that it is changed in place.
-    agreements[member.group]?.committed = []
+    let group = Int(member.group)
+    var different: Int?
     for index in (known + 1)...member.committed {
       let mark = member.entry(index)
-      if index > committed.count {
-        let count = index - committed.count
-        committed += repeatElement(nil, count: count - 1) + [mark]
-        agreements[member.group]?.terms += repeatElement(member.term, count: count)
-      } else if let mark, let agreed = committed[index - 1], agreed != mark {
+      if index > agreements[group].committed.count {
+        agreements[group].committed.append(mark)
+        agreements[group].terms.append(member.term)
+      } else if let mark, let agreed = agreements[group].committed[index - 1], agreed != mark {
+        different = index
         fail(
           .commitSafety,
           "group \(member.group): \(member.node) commits another entry \(index) than others")
+      } else if let mark, agreements[group].committed[index - 1] == mark,
+        let earlier = different.take()
+      {
+        fail(
+          .logMatching,
+          "group \(member.group): \(member.node) has entry \(index) like others, not \(earlier)"
+        )
       }
     }
-    agreements[member.group]?.committed = committed
-    agreements[member.group]?.voters = member.voters
+    guard member.isLeader else { return }
+    agreements[group].formerVoters = agreements[group].voters
+    agreements[group].voters = member.voters
   }
 
   /// Compares the logs of all members of one group, apart from what all know to be committed.
@@ -219,11 +240,14 @@ extension ClusterInvariants {
   mutating func checkDisks(
     _ group: UInt32, holds: (_ member: UInt64, _ index: Int, _ term: Int) -> Bool
   ) {
-    guard let agreement = agreements[group] else { return }
+    let agreement = agreements[Int(group)]
     for index in agreement.durable..<agreement.committed.count {
       guard let mark = agreement.committed[index] else { continue }
       let count = agreement.voters.count { holds($0, index + 1, mark.term) }
-      if count <= agreement.voters.count / 2 {
+      if count <= agreement.voters.count / 2,
+        agreement.formerVoters.count(where: { holds($0, index + 1, mark.term) })
+          <= agreement.formerVoters.count / 2
+      {
         fail(
           .durability,
           "group \(group): entry \(index + 1) is committed, and on \(count) of "
@@ -231,11 +255,13 @@ extension ClusterInvariants {
         break
       }
     }
-    agreements[group]?.durable = agreement.committed.count
+    agreements[Int(group)].durable = agreement.committed.count
   }
 
   /// The groups that have committed something, by number.
-  var groups: [UInt32] { agreements.keys.sorted() }
+  var groups: [UInt32] {
+    agreements.indices.filter { !agreements[$0].committed.isEmpty }.map { UInt32($0) }
+  }
 
   /// Compares what a replica of a queue holds with what others held at the same index.
   mutating func compare(_ mark: ContentMark, on node: NodeID) {

@@ -18,12 +18,13 @@ struct SimulationTrace {
 
   mutating func note(_ input: NodeInput, of node: NodeID, at now: Instant) {
     steps += 1
-    add(UInt64(bitPattern: now.nanoseconds))
-    add(UInt64(node.rawValue))
+    add(UInt64(bitPattern: now.nanoseconds), UInt64(node.rawValue))
     switch input {
     case .clientConnected(let link): add(1, link.number)
     case .clientSent(let link, let bytes): add(2, link.number, bytes)
-    case .clientTook(let link, let count): add(3, link.number, UInt64(count))
+    case .clientTook(let link, let count):
+      add(3, link.number)
+      add(UInt64(count))
     case .clientLost(let link): add(4, link.number)
     case .peerConnected(let name): add(5, 0, Array(name.utf8))
     case .peerSent(let name, let bytes): add(6, UInt64(name.utf8.last ?? 0), bytes)
@@ -50,12 +51,14 @@ struct SimulationTrace {
 
   private mutating func add(_ kind: UInt64, _ number: UInt64, _ bytes: [UInt8]) {
     add(kind, number)
-    add(UInt64(bytes.withUnsafeBytes { CRC32C.checksum($0) }) << 32 | UInt64(bytes.count))
+    add(UInt64(bytes.withUnsafeBytes { Checksum.of($0) }) << 32 | UInt64(bytes.count))
   }
 
-  private mutating func add(_ words: UInt64...) {
-    for word in words {
-      withUnsafeBytes(of: word.littleEndian) { block.append(contentsOf: $0) }
-    }
+  private mutating func add(_ kind: UInt64, _ number: UInt64) {
+    withUnsafeBytes(of: (kind.littleEndian, number.littleEndian)) { block.append(contentsOf: $0) }
+  }
+
+  private mutating func add(_ word: UInt64) {
+    withUnsafeBytes(of: word.littleEndian) { block.append(contentsOf: $0) }
   }
 }

@@ -7,14 +7,19 @@ package import Operations
 extension EmbeddedSystem: QueueInspection {
   /// How long a node may take to answer.
   private static let questionTimeout = Duration.seconds(2)
+  /// Up to so many messages on a node it is asked for digests, for which it reads all of them.
+  private static let mostDigested = 1_000
 
   /// The queues as `node` sees them. What the replicas hold is asked from the nodes where they are,
   /// whatever the links do; a replica whose node does not answer is offline and of unknown depth.
   package func queueStates(
     _ names: [String], on node: NodeID
   ) async throws(SystemFailure) -> [QueueState] {
-    let results = await atOnce(nodes) { (node) async throws(SystemFailure) in
-      try await self.reports(names, of: node)
+    let results = await atOnce(nodes) { (node) async throws(SystemFailure) -> [QueueReport] in
+      let reports = try await self.reports(names, of: node, withDigests: false)
+      let messages = reports.compactMap(\.replica).reduce(0) { $0 + $1.ready + $1.held }
+      if messages > Self.mostDigested { return reports }
+      return try await self.reports(names, of: node, withDigests: true)
     }
     let answers = Dictionary(
       zip(nodes, results), uniquingKeysWith: { first, _ in first })
@@ -36,11 +41,11 @@ extension EmbeddedSystem: QueueInspection {
   }
 
   private func reports(
-    _ names: [String], of node: NodeID
+    _ names: [String], of node: NodeID, withDigests: Bool
   ) async throws(SystemFailure) -> [QueueReport] {
     guard
       case .queues(let reports) = try await control(of: node).ask(
-        .queues(names), timeout: Self.questionTimeout)
+        .queues(names, withDigests: withDigests), timeout: Self.questionTimeout)
     else { throw SystemFailure(.failed, "\(node) did not say what its queues hold") }
     return reports
   }
@@ -55,8 +60,8 @@ extension EmbeddedSystem: QueueInspection {
       replicas: report.members.compactMap(named).map { node in
         let held = replica(node)
         return ReplicaState(
-          node: node, online: held != nil, synchronised: true,
-          depth: held.map { $0.ready + $0.held })
+          node: node, online: held != nil, synchronised: held?.contradicts(figures) != true,
+          depth: held.map { $0.ready + $0.held }, digest: held?.digest)
       },
       ready: figures?.ready, unacknowledged: figures?.held)
   }

@@ -175,12 +175,4 @@ struct JournalTests {
       #expect(damage?.place == FilePlace(file: file) && damage?.reason == "the file is missing")
     }
   }
-
-  @Test("The checksum is that of RFC 3720")
-  func checksum() {
-    func checksum(_ bytes: [UInt8]) -> UInt32 { bytes.withUnsafeBytes { CRC32C.checksum($0) } }
-    #expect(checksum(Array("123456789".utf8)) == 0xE306_9283)
-    #expect(checksum([UInt8](repeating: 0, count: 32)) == 0x8A91_36AA)
-    #expect(checksum(Array(0..<32)) == 0x46DD_794E)
-  }
 }

@@ -47,8 +47,8 @@ import Testing
     let wait: FieldTable = [
       "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "work", "x-message-ttl": 100,
     ]
-    #expect(cluster.perform(guest, .declare(Self.queue("work", work))) != nil)
-    #expect(cluster.perform(guest, .declare(Self.queue("wait", wait))) != nil)
+    cluster.declare(Self.queue("work", work), by: guest)
+    cluster.declare(Self.queue("wait", wait), by: guest)
     #expect(cluster.perform(guest, .publish(Self.publication("work"))) == .ok(.confirmed))
     _ = cluster.perform(guest, .consume(ConsumeRequest(queue: "work", consumerTag: "c")))
     for round in 1...3 {
@@ -72,7 +72,7 @@ import Testing
       ("#.*", "a", true), ("*.#", "a.b.c", true), ("a.#", "b.a", false), ("#.a", "a.b", false),
     ]
     for (pattern, key, isMatch) in cases {
-      #expect(cluster.perform(guest, .declare(Self.queue("q", [:]))) != nil)
+      cluster.declare(Self.queue("q", [:]), by: guest)
       let binding = QueueBinding(queue: "q", exchange: "t", routingKey: pattern)
       #expect(cluster.perform(guest, .bind(binding)) != nil)
       var publication = Self.publication(key)
@@ -87,7 +87,7 @@ import Testing
   @Test func `what a client holds is told again in pieces`() throws {
     var cluster = try NodeCluster()
     let maker = cluster.addGuest(at: 0)
-    #expect(cluster.perform(maker, .declare(FirstDayTests.quorum)) != nil)
+    cluster.declare(FirstDayTests.quorum, by: maker)
     let body = Array(repeating: 7 as UInt8, count: 1 << 20)
     for _ in 0..<12 {
       #expect(cluster.perform(maker, .publish(Self.publication("q", body))) == .ok(.confirmed))
@@ -103,14 +103,15 @@ import Testing
     var configuration = SessionConfiguration()
     configuration.operationTimeout = .seconds(30)
     let guest = cluster.addGuest(at: 1, configuration)
-    #expect(cluster.perform(guest, .declare(Self.queue("q", [:]))) != nil)
+    cluster.declare(Self.queue("q", [:]), by: guest)
     let publication = Self.publication("q", Array(repeating: 7, count: 100_000))
     for _ in 0..<11 { _ = cluster.perform(guest, .publish(publication)) }
     // A publisher at any node.
     let other = cluster.addGuest(at: 2, configuration)
     cluster.run(for: .seconds(2))
-    var last: UInt64 = 0
-    for _ in 0..<3 { last = cluster.submit(other, .publish(publication)) }
+    // By its first publish the node knows it for one.
+    _ = cluster.perform(other, .publish(publication))
+    let last = cluster.submit(other, .publish(publication))
     cluster.run(for: .seconds(5))
     #expect(cluster.guests[other].outcomes[last] == nil)
     #expect(cluster.guests[other].events.contains { if case .blocked = $0 { true } else { false } })

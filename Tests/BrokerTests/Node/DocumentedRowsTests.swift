@@ -14,8 +14,8 @@ import Testing
     let home = cluster.addGuest(at: 0)
     let others = [cluster.addGuest(at: 1), cluster.addGuest(at: 2)]
     let plain = QueueDeclaration(queue: "p", durable: true)
-    #expect(cluster.perform(home, .declare(plain)) != nil)
-    #expect(cluster.perform(home, .declare(FirstDayTests.quorum)) != nil)
+    cluster.declare(plain, by: home)
+    cluster.declare(FirstDayTests.quorum, by: home)
     let bodies = ["p", "q"].map { Array("what was published to \($0)".utf8) }
     for guest in others {
       for (key, body) in zip(["p", "q"], bodies) {
@@ -62,7 +62,7 @@ import Testing
   private func pause(seed: UInt64) throws -> Duration {
     var cluster = try NodeCluster(seed: seed)
     let founder = cluster.addGuest(at: 0)
-    #expect(cluster.perform(founder, .declare(FirstDayTests.quorum)) != nil)
+    cluster.declare(FirstDayTests.quorum, by: founder)
     let publisher = cluster.addGuest(at: 1)
     let consumer = cluster.addGuest(at: 2)
     _ = cluster.perform(consumer, .consume(ConsumeRequest(queue: "q", consumerTag: "c")))

@@ -24,7 +24,7 @@ import Testing
     try cluster.start(2)
     cluster.run(for: .seconds(10))
     #expect(cluster.report("q", 0) == nil)
-    #expect(cluster.perform(guest, .declare(Self.quorum)) != nil)
+    cluster.declare(Self.quorum, by: guest)
     cluster.run(for: .seconds(10))
     #expect(cluster.report("q", 1)?.members.count == 3)
   }
@@ -49,7 +49,7 @@ import Testing
   @Test func `a disk that went back in time is noticed although all nodes were away`() throws {
     var cluster = try NodeCluster()
     let guest = cluster.addGuest(at: 0)
-    #expect(cluster.perform(guest, .declare(Self.quorum)) != nil)
+    cluster.declare(Self.quorum, by: guest)
     cluster.run(for: .seconds(1))
     let old = cluster.seats[2].disk
     let body = Array(repeating: 7 as UInt8, count: 100_000)
@@ -71,7 +71,7 @@ import Testing
     var configuration = SessionConfiguration()
     configuration.confirms = false
     let guest = cluster.addGuest(at: 0, configuration)
-    #expect(cluster.perform(guest, .declare(Self.quorum)) != nil)
+    cluster.declare(Self.quorum, by: guest)
     let publication = Publication(
       routingKey: "q", mandatory: false, body: Array(repeating: 7, count: 1 << 20))
     _ = cluster.submit(guest, .publish(publication))

@@ -29,7 +29,7 @@ import Testing
     configuration.confirmTimeout = .seconds(60)
     let publisher = cluster.addGuest(at: 0, configuration)
     let consumer = cluster.addGuest(at: 0)
-    #expect(cluster.perform(publisher, .declare(Self.plain)) != nil)
+    cluster.declare(Self.plain, by: publisher)
     for byte in 1...3 as ClosedRange<UInt8> {
       #expect(cluster.perform(publisher, publish(byte)) == .ok(.confirmed))
     }
@@ -66,7 +66,7 @@ import Testing
   func `a node that dies without room has what was confirmed`(losesPower: Bool) throws {
     var cluster = try NodeCluster(1)
     let guest = cluster.addGuest(at: 0)
-    #expect(cluster.perform(guest, .declare(Self.plain)) != nil)
+    cluster.declare(Self.plain, by: guest)
     for byte in 1...3 as ClosedRange<UInt8> {
       #expect(cluster.perform(guest, publish(byte)) == .ok(.confirmed))
     }
@@ -84,7 +84,7 @@ import Testing
   @Test func `consumers of a quorum queue are served although its leader has no room`() throws {
     var cluster = try NodeCluster()
     let publisher = cluster.addGuest(at: 0)
-    #expect(cluster.perform(publisher, .declare(FirstDayTests.quorum)) != nil)
+    cluster.declare(FirstDayTests.quorum, by: publisher)
     for byte in 1...5 as ClosedRange<UInt8> {
       #expect(cluster.perform(publisher, publish(byte)) == .ok(.confirmed))
     }

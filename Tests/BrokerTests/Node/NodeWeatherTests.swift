@@ -24,7 +24,7 @@ import Testing
       var configuration = SessionConfiguration()
       configuration.prefetch = 5
       let founder = cluster.addGuest(at: 0)
-      #expect(cluster.perform(founder, .declare(queue)) != nil)
+      cluster.declare(queue, by: founder)
       publishers = [cluster.addGuest(at: 1), cluster.addGuest(at: 2)]
       published = [[:], [:]]
       counts = [0, 0]

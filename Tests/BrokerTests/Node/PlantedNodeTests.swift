@@ -10,7 +10,7 @@ import Testing
   private func cluster(_ planted: PlantedBugs) throws -> NodeCluster {
     var cluster = try NodeCluster(planted: planted)
     let guest = cluster.addGuest(at: 0)
-    #expect(cluster.perform(guest, .declare(FirstDayTests.quorum)) != nil)
+    cluster.declare(FirstDayTests.quorum, by: guest)
     // A queue that has heard of the channel, and is on all disks.
     #expect(cluster.perform(guest, .publish(Self.publication)) == .ok(.confirmed))
     #expect(cluster.perform(guest, .purge(queue: "q")) == .ok(.purged(messageCount: 1)))
@@ -56,7 +56,7 @@ import Testing
     for planted in [[], .snapshotWithoutHeld] as [PlantedBugs] {
       var cluster = try NodeCluster(1, planted: planted)
       let guest = cluster.addGuest(at: 0)
-      #expect(cluster.perform(guest, .declare(FirstDayTests.quorum)) != nil)
+      cluster.declare(FirstDayTests.quorum, by: guest)
       #expect(cluster.perform(guest, .publish(Self.publication)) == .ok(.confirmed))
       _ = cluster.perform(guest, .get(queue: "q", noAck: false))
       #expect(cluster.report("q", 0)?.replica?.held == 1)

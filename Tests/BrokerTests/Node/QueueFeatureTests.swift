@@ -106,7 +106,7 @@ import Testing
       [
         "x-message-ttl": 1_000, "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead",
       ])
-    #expect(cluster.perform(0, .declare(Self.declaration("dead", isQuorum))) != nil)
+    cluster.declare(Self.declaration("dead", isQuorum), by: 0)
     publish(&cluster, 1, 2)
     #expect(cluster.report("q", 0)?.replica?.ready == 2)
     cluster.run(for: .seconds(3))
@@ -129,7 +129,7 @@ import Testing
     _ = cluster.perform(0, .reject(cluster.deliveries(0)[0].reference, requeue: false))
     cluster.run(for: .seconds(3))
     // There is no such queue yet.
-    #expect(cluster.perform(0, .declare(Self.declaration("dead", true))) != nil)
+    cluster.declare(Self.declaration("dead", true), by: 0)
     cluster.run(for: .seconds(3))
     #expect(cluster.report("dead", 0)?.replica?.ready == 1)
   }
@@ -143,7 +143,7 @@ import Testing
         "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead",
         "x-dead-letter-strategy": "at-least-once", "x-overflow": "reject-publish",
       ])
-    #expect(cluster.perform(0, .declare(Self.declaration("dead", true))) != nil)
+    cluster.declare(Self.declaration("dead", true), by: 0)
     for byte in 0..<200 as Range<UInt8> { publish(&cluster, byte) }
     consume(&cluster)
     #expect(cluster.deliveries(0).count == 200)
@@ -192,7 +192,7 @@ import Testing
     var cluster = try NodeCluster(1)
     let guest = cluster.addGuest(at: 0)
     let declaration = QueueDeclaration(queue: "q", autoDelete: true)
-    #expect(cluster.perform(guest, .declare(declaration)) != nil)
+    cluster.declare(declaration, by: guest)
     consume(&cluster, "q", "a")
     consume(&cluster, "q", "b")
     _ = cluster.perform(guest, .cancel(consumerTag: "a"))

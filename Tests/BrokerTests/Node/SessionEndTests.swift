@@ -25,7 +25,7 @@ import Testing
   ) throws {
     var cluster = try NodeCluster()
     let maker = cluster.addGuest(at: 0)
-    #expect(cluster.perform(maker, .declare(Self.quorum)) != nil)
+    cluster.declare(Self.quorum, by: maker)
     let leaver = cluster.addGuest(at: 1)
     _ = cluster.submit(leaver, .publish(Self.publication(1)))
     cluster.feed(leaver, .stop)
@@ -44,7 +44,7 @@ import Testing
   {
     var cluster = try NodeCluster()
     let home = cluster.addGuest(at: 0)
-    #expect(cluster.perform(home, .declare(Self.plain)) != nil)
+    cluster.declare(Self.plain, by: home)
     let guest = cluster.addGuest(at: 1)
     for byte in 1...2 as ClosedRange<UInt8> {
       #expect(cluster.perform(guest, .publish(Self.publication(byte))) == .ok(.confirmed))
@@ -72,7 +72,7 @@ import Testing
   @Test func `a confirm from before a link was reset does not count for what came after`() throws {
     var cluster = try NodeCluster()
     let home = cluster.addGuest(at: 0)
-    #expect(cluster.perform(home, .declare(Self.plain)) != nil)
+    cluster.declare(Self.plain, by: home)
     var configuration = SessionConfiguration()
     configuration.operationTimeout = .seconds(30)
     let guest = cluster.addGuest(at: 1, configuration)
@@ -94,10 +94,11 @@ import Testing
   }
 
   /// The node that leads next was cut off when the client's node started again.
-  @Test func `a channel lives on although a new leader knows its node by an earlier start`() throws {
+  @Test func `a channel lives on although a new leader knows its node by an earlier start`() throws
+  {
     var cluster = try NodeCluster()
     let maker = cluster.addGuest(at: 0)
-    #expect(cluster.perform(maker, .declare(Self.quorum)) != nil)
+    cluster.declare(Self.quorum, by: maker)
     cluster.cut(1, 2)
     cluster.kill(2)
     try cluster.start(2)

@@ -154,8 +154,9 @@ extension ReferenceQueue {
     }
     updateWaiting()
     chooseActive()
-    for session in sessions where session.id.node == node && isRefusing {
-      effects.append(.acceptPublishes(session.id, false))
+    let mayHaveRefused = isRefusing || limits.overflow == .rejectPublish
+    for session in sessions where session.id.node == node && mayHaveRefused {
+      effects.append(.acceptPublishes(session.id, !isRefusing))
     }
   }
 

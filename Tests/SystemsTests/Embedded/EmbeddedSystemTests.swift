@@ -95,6 +95,7 @@ import Testing
       try await eventually {
         let replicas = try await state(system, on: nodes[2])?.replicas ?? []
         return replicas.map(\.depth) == [2, 2, 2]
+          && replicas.allSatisfy { $0.digest != nil && $0.digest == replicas[0].digest }
       })
   }
 }

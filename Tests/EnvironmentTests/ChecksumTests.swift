@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Operations
+@testable import Environment
 
 @Suite struct ChecksumTests {
   /// The check value of the catalogue of parametrised CRC algorithms, and RFC 3720, B.4.
@@ -16,13 +16,13 @@ import Testing
     #expect(bytes.withUnsafeBytes { Checksum.of($0) } == expected)
   }
 
-  @Test func piecesGiveTheSameAsTheWhole() {
+  @Test func piecesGiveTheSameAsTheWholeByInstructionOrTables() {
     let bytes = (0..<1_000).map { UInt8(truncatingIfNeeded: $0 * 7 + $0 / 13) }
     let whole = bytes.withUnsafeBytes { Checksum.of($0) }
     for cut in 0...bytes.count {
       var checksum = Checksum()
       Array(bytes[..<cut]).withUnsafeBytes { checksum.add($0) }
-      Array(bytes[cut...]).withUnsafeBytes { checksum.add($0) }
+      Array(bytes[cut...]).withUnsafeBytes { checksum.addByTables($0) }
       #expect(checksum.value == whole)
     }
   }

@@ -1,4 +1,7 @@
-/// CRC-32C (Castagnoli, reflected polynomial 0x82F63B78), sixteen bytes a step (slicing-by-16).
+import CChecksum
+
+/// CRC-32C (Castagnoli, reflected polynomial 0x82F63B78): by the processor's own instruction, or
+/// else by tables, sixteen bytes a step (slicing-by-16).
 package struct Checksum: Sendable {
   private var state: UInt32 = .max
 
@@ -17,6 +20,10 @@ package struct Checksum: Sendable {
 
   /// Adds `bytes` behind what was added before.
   package mutating func add(_ bytes: UnsafeRawBufferPointer) {
+    if stoat_advance_crc32c(&state, bytes.baseAddress, bytes.count) == 0 { addByTables(bytes) }
+  }
+
+  mutating func addByTables(_ bytes: UnsafeRawBufferPointer) {
     state = Self.tables.withUnsafeBufferPointer { Self.advance(state, over: bytes, $0) }
   }
 
