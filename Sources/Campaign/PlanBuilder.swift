@@ -106,9 +106,16 @@ package struct PlanOptions: Sendable {
     plan(of: scenario, name: scenario.name, load: load)
   }
 
-  /// The plan of the control run: the same clients, no fault, a short load.
+  /// The plan of the control run: the same clients, no fault, a short load. Slow publishers get the
+  /// time for half as much again as has to be confirmed, up to that of the run with faults.
   package func controlPlan() -> TestPlan {
-    plan(of: ScenarioLibrary.none, name: "control", load: nil)
+    var control = plan(of: ScenarioLibrary.none, name: "control", load: nil)
+    let interval = control.workload.settings.entries.first { $0.name == "publish-interval-ns" }
+    let needed =
+      Duration.nanoseconds(interval?.value ?? 0)
+      * (workload.minimumConfirmed * 3 / 2 / cluster.nodes)
+    control.load = max(control.load, min(needed, plan().load))
+    return control
   }
 
   /// A plan with default requirements for a history of which no plan is known, in which there were

@@ -39,10 +39,12 @@ import Testing
     let settings = try NodeProcess.cluster(1, in: directory)[0]
     let node = try await NodeProcess(settings, in: directory)
     let client = try await honest(node)
-    let silent = (0..<Self.connections).map { place in
-      let silent = RawClient(settings.listen)
-      silent.send(Array(ProtocolHeader.bytes.prefix(place % 9)))
-      return silent
+    var silent: [RawClient] = []
+    for place in 0..<Self.connections {
+      silent.append(RawClient(settings.listen))
+      silent[place].send(Array(ProtocolHeader.bytes.prefix(place % 9)))
+      // Also meanwhile: it sends its heartbeats only when it is given a turn.
+      if place % 200 == 0 { try await work(client) }
     }
     for _ in 0..<20 { try await work(client) }
     #expect(node.memory < 200 << 20)

@@ -74,6 +74,12 @@ import Workloads
     #expect(five.workload.settings["hold-ns"] == 130_000_000)
   }
 
+  /// In 10 s three of them publish 75 messages, and the control could never be valid.
+  @Test func slowPublishersGetALongerControl() throws {
+    let options = try PlanOptions(#require(ScenarioLibrary.named("flapping")))
+    #expect(options.controlPlan().load == .seconds(20))
+  }
+
   @Test func theUserOverridesTheScenario() throws {
     var options = try PlanOptions(#require(ScenarioLibrary.named("halves-5")))
     options.set(.init("hold-ns", 7))
