@@ -131,9 +131,12 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
       "RABBITMQ_ENABLED_PLUGINS_FILE": "\(config)/enabled_plugins",
       "RABBITMQ_PID_FILE": "\(data)/pid",
       "RABBITMQ_CONF_ENV_FILE": "/dev/null",
+      // RabbitMQ binds its first scheduler to the first core, which all nodes of a host would
+      // then share; and 3.8.9 lets schedulers spin while they wait.
+      "RABBITMQ_SCHEDULER_BIND_TYPE": "u",
       "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS":
         "-kernel inet_dist_use_interface \(Self.erlangTuple(address(of: node))) +S 1:1 "
-        + "-noinput",
+        + "+sbwt none +sbwtdcpu none +sbwtdio none -noinput",
     ]
   }
 }
