@@ -51,6 +51,17 @@ import VirtualWorld
     Case(fault: .transferLeader(.mirrored, n2), method: "transferLeader"),
   ]
 
+  /// Mirrors that were killed after their master had confirmed messages in between.
+  @Test(arguments: [Fault.kill(.all), .killHost(.all)])
+  func noKillWaitsForAnother(fault: Fault) throws {
+    var script = Script()
+    script.dying = .seconds(1)
+    let changes = try outcome(of: [fault], script: script).changes
+    let began = try #require(changes.first { $0.event.stage == .began })
+    let proved = try #require(changes.first { $0.event.stage == .proved })
+    #expect((.seconds(1) ..< .seconds(2)).contains(proved.at - began.at))
+  }
+
   /// What became of the last of some faults, one every second, on a cluster of five.
   private func outcome(
     of faults: [Fault], script: Script = Script()

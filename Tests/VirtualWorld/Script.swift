@@ -6,6 +6,8 @@ package import Operations
 package struct Script: Sendable {
   /// How long a node takes from its start until it serves clients.
   package var boot = Duration.seconds(3)
+  /// How long it takes until a process that was killed is known to be gone.
+  package var dying: Duration?
   /// How many boots of a node hang for ever, beginning with the first start after the run began.
   package var hangingBoots: [NodeID: Int] = [:]
   /// Nodes that report a partition for ever.

@@ -101,6 +101,10 @@ extension ScriptedSystem: ProcessFaults, HostFaults {
   /// Kills the node.
   package func kill(_ node: NodeID) async throws(SystemFailure) {
     try act("kill") { $0.kill(node) }
+    await awaitDeath()
+  }
+  private func awaitDeath() async {
+    if let dying = script.dying { try? await executor.sleep(until: executor.now + dying) }
   }
   /// Ends the node.
   package func shutDown(_ node: NodeID) async throws(SystemFailure) {
@@ -172,6 +176,7 @@ extension ScriptedSystem: ProcessFaults, HostFaults {
       cluster.states[node]?.isSilent = true
       cluster.kill(node)
     }
+    await awaitDeath()
   }
   /// Whether the node is silent.
   package func isSilent(_ node: NodeID) async throws(SystemFailure) -> Bool {

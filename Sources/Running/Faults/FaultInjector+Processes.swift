@@ -6,7 +6,9 @@ extension FaultInjector {
   func kill(_ nodes: [NodeID]) async throws(SystemFailure) -> Proof {
     let processes: any ProcessFaults = try capability("killing processes")
     let before = try await incarnations(of: nodes, processes)
-    for node in nodes { try await processes.kill(node) }
+    try await together(nodes) { (node) async throws(SystemFailure) in
+      try await processes.kill(node)
+    }
     return { await lookForDeath(of: nodes, before, processes) }
   }
 
@@ -20,7 +22,9 @@ extension FaultInjector {
   func killHosts(_ nodes: [NodeID]) async throws(SystemFailure) -> Proof {
     let hosts: any HostFaults = try capability("taking hosts off the network")
     let before = try await incarnations(of: nodes, hosts)
-    for node in nodes { try await hosts.killHost(node) }
+    try await together(nodes) { (node) async throws(SystemFailure) in
+      try await hosts.killHost(node)
+    }
     return {
       var seen = await lookForDeath(of: nodes, before, hosts)
       var silent: [NodeID] = []
@@ -35,6 +39,23 @@ extension FaultInjector {
       seen.words += "; silent on every link: \(silent)"
       return seen
     }
+  }
+
+  /// Ends the nodes at the same time: whoever outlived the death of another would take over from
+  /// it, and that is another fault. All are tried; throws the failure that came first.
+  private func together(
+    _ nodes: [NodeID], _ end: @escaping @Sendable (NodeID) async throws(SystemFailure) -> Void
+  ) async throws(SystemFailure) {
+    let failure = await withTaskGroup(of: SystemFailure?.self) { group in
+      for node in nodes {
+        group.addTask {
+          do throws(SystemFailure) { try await end(node) } catch { return error }
+          return nil
+        }
+      }
+      return await group.reduce(nil) { $0 ?? $1 }
+    }
+    if let failure { throw failure }
   }
 
   /// Another step may have started some of them: what counts is that all run in the end. If none
