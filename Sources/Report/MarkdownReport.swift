@@ -34,10 +34,8 @@ package struct MarkdownReport {
   }
 
   private var opening: String {
-    let kinds = Readable.list(run.queues.map { run.label(of: $0) })
     let title =
-      "# \(kinds.isEmpty ? "No" : Readable.sentence(MarkdownText.plain(kinds))) queues of "
-      + "\(MarkdownText.plain(run.identity.system)) under the schedule "
+      "# \(run.queuesInTitle) of \(MarkdownText.plain(run.identity.system)) under the schedule "
       + MarkdownText.code(run.schedule.name)
     return [
       title, "**Verdict: \(result.verdict.rawValue).** " + MarkdownText.plain(summary),

@@ -26,10 +26,10 @@ struct PlainSummary {
       let (mine, other) = (a.element.losses?.total ?? 0, b.element.losses?.total ?? 0)
       return mine == other ? a.offset < b.offset : mine > other
     }
-    guard !order.isEmpty else { return "No queue was judged." }
+    guard let worst = order.first?.element else { return "No queue was judged." }
     var unit = " confirmed messages"
     let clauses = order.map { clause(about: $0.element, unit: &unit) }
-    return Readable.sentence(clauses.joined(separator: "; ")) + "."
+    return run.sentence(clauses.joined(separator: "; "), about: worst) + "."
   }
 
   /// What one queue lost; the unit is said once.

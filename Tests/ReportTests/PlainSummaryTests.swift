@@ -20,6 +20,15 @@ import Testing
     return PlainSummary(result)
   }
 
+  @Test func severalQueuesOfAKindAreCountedAndKeepTheirNames() {
+    var result = SampleResult.compare
+    result.run.queues[1].description.name = "orders"
+    result.run.queues.append(result.run.queues[1])
+    #expect(result.run.queuesInTitle == "1 plain, 2 mirrored and 1 quorum queues")
+    #expect(PlainSummary(result).losses.hasPrefix("orders lost "))
+    #expect(PlainSummary(SampleResult.compare).losses.hasPrefix("Mirrored lost "))
+  }
+
   @Test func whatCannotBeToldIsNoneOfTheUnmarked() {
     #expect(
       Self.sample([(1, .whole(.undecided), .count(3)), (2, .whole(.undecided), .count(61))])

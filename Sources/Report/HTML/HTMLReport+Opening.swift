@@ -6,9 +6,7 @@ import Operations
 extension HTMLReport {
   /// What the report is about, in a line.
   var title: String {
-    let kinds = Readable.list(run.queues.map { run.label(of: $0) })
-    return "\(kinds.isEmpty ? "No" : Readable.sentence(kinds)) queues of "
-      + "\(run.identity.system) under the schedule “\(run.schedule.name)”"
+    "\(run.queuesInTitle) of \(run.identity.system) under the schedule “\(run.schedule.name)”"
   }
 
   /// The verdict, and in plain words what was tested, what came out, what that does not prove.

@@ -15,7 +15,7 @@ extension HTMLReport {
       "div", ["class": "pictures"], fates,
       Markup(
         joining: ranked.map { picture in
-          let label = Readable.sentence(run.label(of: picture.queue))
+          let label = run.sentence(run.label(of: picture.queue), about: picture.queue)
           let title = "\(label) queue: who led it, what was confirmed, what was lost"
           if picture.isTelling {
             return paragraph("\(title)", "picture-title") + content(of: picture)
