@@ -48,7 +48,9 @@ package struct ScheduleDoubts {
     let candidates = lasting.filter { $0.kind.endedBy == kind }
     if let one = step.ends { return candidates.map(\.step.id).filter { $0 == one } }
     if kind == .heal { return candidates.map(\.step.id) }
-    let exact = candidates.filter { $0.step.target == step.target }
+    let exact = candidates.filter {
+      step.target == $0.step.target || step.target == FaultTarget.sameAs($0.step.id).words
+    }
     return (exact.isEmpty ? candidates : exact).map(\.step.id)
   }
 

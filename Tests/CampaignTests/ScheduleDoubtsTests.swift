@@ -41,6 +41,17 @@ struct ScheduleDoubtsTests {
     #expect(doubts.count == 1 && doubts[0].hasPrefix("step 0 (kill n1) is never undone"))
   }
 
+  @Test func aStartThatNamesAKillUndoesNoOther() throws {
+    let steps = """
+        - {at: 5s, fault: kill, target: n3}
+        - {at: 6s, fault: kill, target: leader}
+        - {at: 9s, fault: start, target: step 1}
+
+      """
+    #expect(try doubts(steps).first?.hasPrefix("step 0 (kill n3) is never undone") == true)
+    #expect(try doubts(steps + "  - {at: 12s, fault: start, target: step 0}") == [])
+  }
+
   @Test func aStartWithoutAKill() throws {
     #expect(
       try doubts("  - {at: 5s, fault: start, target: n1}") == [
