@@ -26,10 +26,10 @@ struct PlainSummary {
       let (mine, other) = (a.element.losses?.total ?? 0, b.element.losses?.total ?? 0)
       return mine == other ? a.offset < b.offset : mine > other
     }
-    guard let worst = order.first?.element else { return "No queue was judged." }
+    guard !order.isEmpty else { return "No queue was judged." }
     var unit = " confirmed messages"
     let clauses = order.map { clause(about: $0.element, unit: &unit) }
-    return run.sentence(clauses.joined(separator: "; "), about: worst) + "."
+    return run.sentence(clauses.joined(separator: "; ")) + "."
   }
 
   /// What one queue lost; the unit is said once.
@@ -164,7 +164,7 @@ struct PlainSummary {
   }
 
   /// Why the verdict is what it is, as a sentence of its own.
-  var verdictReason: String { Readable.sentence(reason.clause) + "." }
+  var verdictReason: String { run.sentence(reason.clause) + "." }
 
   /// The same as a part of a sentence, and what links it to the verdict.
   private var reason: (link: String, clause: String) {

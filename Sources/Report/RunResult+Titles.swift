@@ -12,10 +12,13 @@ extension RunResult {
     return Readable.sentence(Readable.list(words)) + " queues"
   }
 
-  /// `text` with a capital first letter, unless it begins with the name of `queue`, which has to
+  /// `text` with a capital first letter, unless it begins with the name of a queue, which has to
   /// stay what the broker knows.
-  func sentence(_ text: String, about queue: QueueResult) -> String {
-    let label = label(of: queue)
-    return label != queue.kind.rawValue && text.hasPrefix(label) ? text : Readable.sentence(text)
+  func sentence(_ text: String) -> String {
+    let beginsWithName = queues.contains { queue in
+      text.hasPrefix(Readable.printable(queue.description.name))
+        && label(of: queue) != queue.kind.rawValue
+    }
+    return beginsWithName ? text : Readable.sentence(text)
   }
 }

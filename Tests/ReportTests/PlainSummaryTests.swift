@@ -26,6 +26,7 @@ import Testing
     result.run.queues.append(result.run.queues[1])
     #expect(result.run.queuesInTitle == "1 plain, 2 mirrored and 1 quorum queues")
     #expect(PlainSummary(result).losses.hasPrefix("orders lost "))
+    #expect(PlainSummary(result).verdictReason.hasPrefix("orders "))
     #expect(PlainSummary(SampleResult.compare).losses.hasPrefix("Mirrored lost "))
   }
 

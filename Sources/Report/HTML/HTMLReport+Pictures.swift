@@ -15,7 +15,8 @@ extension HTMLReport {
       "div", ["class": "pictures"], fates,
       Markup(
         joining: ranked.map { picture in
-          let label = run.sentence(run.label(of: picture.queue), about: picture.queue)
+          let name = run.label(of: picture.queue)
+          let label = name == picture.queue.kind.rawValue ? Readable.sentence(name) : name
           let title = "\(label) queue: who led it, what was confirmed, what was lost"
           if picture.isTelling {
             return paragraph("\(title)", "picture-title") + content(of: picture)
