@@ -1,20 +1,20 @@
 extension SourceText {
   /// Whether the file must behave the same for the same seed, in any process: its module is `pure`
-  /// in the map of docs/architecture.md.
+  /// in Package.swift.
   var isDeterministic: Bool {
-    isSwift && (isSource || path.hasPrefix("Tests/Mutations/")) && kind == "pure"
+    isSwift && target?.kind == .pure
       && path != "Sources/Environment/MonotonicClock.swift"
       && path != "Sources/Harness/Systems/RunClock.swift"
   }
 
   /// Whether the file is a procedure that runs in real and in virtual time: its module is one in
-  /// the map, or it supervises nodes. The executor and the real clock are what they run on.
+  /// Package.swift, or it supervises nodes. The executor and the real clock are what they run on.
   var isProcedure: Bool {
     let exceptions = [
       "Sources/Simulator/VirtualExecutor.swift",
       "Sources/Systems/Nodes/MonotonicClock+RunClock.swift",
     ]
-    return isSwift && (kind == "procedure" || path.hasPrefix("Sources/Systems/Nodes/"))
+    return isSwift && (target?.kind == .procedure || path.hasPrefix("Sources/Systems/Nodes/"))
       && !exceptions.contains(path)
   }
 
@@ -26,8 +26,6 @@ extension SourceText {
       return (tokens[index].line, name)
     }
   }
-
-  private var kind: String? { MappedModule.own.first { $0.name == module }?.kind }
 }
 
 extension Rule {
@@ -123,7 +121,7 @@ extension Rule {
     ]
   ) { file in
     guard file.isDeterministic else { return [] }
-    let pure = MappedModule.own.filter { $0.kind == "pure" }.map(\.name)
+    let pure = Manifest.own.targets.filter { $0.kind == .pure }.map(\.name)
     let allowed = Set(pure).union(["DequeModule", "HeapModule", "OrderedCollections"])
     // Digests and checksums are a function of their bytes, whoever computes them.
     let digests = ["Digests": "CCrypto", "Environment": "CChecksum"][file.module]

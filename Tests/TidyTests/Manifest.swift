@@ -1,50 +1,63 @@
 /// What Package.swift says about the package's own targets, read from its text.
 ///
 /// Asking SwiftPM would start it within itself, where it waits for its own lock for ever.
-struct Manifest {
+struct Manifest: Sendable {
+  /// What a target's code may do; Package.swift defines the first three.
+  enum Kind: String, CaseIterable {
+    case pure, procedure, shell, c, test
+  }
+
   /// One target; `dependencies` are the package's own, `products` all the others.
   struct Target: Equatable {
     let name: String
-    let isTest: Bool
-    let path: String?
-    let dependencies: [String]
-    let products: [String]
+    let kind: Kind
+    /// Its folder, relative to the root of the package.
+    let path: String
+    var dependencies: [String] = []
+    var products: [String] = []
   }
+
+  /// The manifest of this checkout.
+  static let own = Manifest(Checkout.text("Package.swift") ?? "")
 
   /// The targets in the order of the manifest.
   let targets: [Target]
   /// Calls among the targets that this reader does not understand.
   let unknown: [String]
 
-  /// Reads the `targets:` of the call of `Package(`.
+  /// Reads the list `let targets: [Target]`.
   init(_ text: String) {
     let source = SourceText("Package.swift", text)
     let literals = Self.literals(of: text)
-    var calls: [(function: String, arguments: Range<Int>)] = []
+    var found: [Target] = []
+    var unknown: [String] = []
     if let list = Self.targetList(in: source) {
       var index = list.lowerBound
       while index < list.upperBound {
         if source.token(index) == "(" {
-          let close = source.closing(index)
-          calls.append((source.token(index - 1), index + 1..<close))
-          index = close
+          if let target = Self.target(at: index, of: source, literals: literals) {
+            found.append(target)
+          } else {
+            unknown.append(source.token(index - 1))
+          }
+          index = source.closing(index)
         }
         index += 1
       }
     }
-    let kinds: Set<String> = [
-      "module", "target", "executableTarget", "systemLibrary", "tests", "testTarget",
-    ]
-    unknown = calls.map(\.function).filter { !kinds.contains($0) }
-    let known = calls.filter { kinds.contains($0.function) }
-    let raw = known.map { Self.read($0.arguments, of: source, literals: literals) }
-    let names = Set(raw.map(\.name))
-    targets = zip(known, raw).map { call, target in
+    let names = Set(found.map(\.name))
+    self.unknown = unknown
+    targets = found.map { target in
       Target(
-        name: target.name, isTest: call.function.hasPrefix("test"), path: target.path,
+        name: target.name, kind: target.kind, path: target.path,
         dependencies: target.dependencies.filter(names.contains),
         products: target.dependencies.filter { !names.contains($0) })
     }
+  }
+
+  /// The target whose folder holds the file at `path`.
+  func target(containing path: String) -> Target? {
+    targets.first { path.hasPrefix($0.path + "/") }
   }
 
   /// The target `name` and all that it depends on, directly or not.
@@ -61,43 +74,41 @@ struct Manifest {
     return seen
   }
 
-  /// The tokens between the brackets after `targets:` in the call of `Package(`.
+  /// The tokens between the brackets of the list of targets.
   private static func targetList(in source: SourceText) -> Range<Int>? {
-    guard let call = source.places(of: "Package(").last(where: { source.token($0 - 1) == "=" })
+    guard let name = source.places(of: "targets").first(where: { source.token($0 - 1) == "let" }),
+      let sign = source.tokens[name...].firstIndex(where: { $0.text == "=" })
     else { return nil }
-    let end = source.closing(call + 1)
-    var index = call + 2
-    while index < end {
-      if source.token(index) == "targets", source.token(index + 2) == "[" {
-        return index + 3..<source.closing(index + 2)
-      }
-      index = ["(", "["].contains(source.token(index)) ? source.closing(index) + 1 : index + 1
-    }
-    return nil
+    return sign + 2..<source.closing(sign + 1)
   }
 
-  /// Name, path and dependencies of one target; a dependency is a literal or a constant's name.
-  private static func read(
-    _ arguments: Range<Int>, of source: SourceText, literals: [String]
-  ) -> (name: String, path: String?, dependencies: [String]) {
-    var name = ""
+  /// The target of the call whose arguments begin at `open`; nil without a kind or a folder.
+  private static func target(at open: Int, of source: SourceText, literals: [String]) -> Target? {
+    let kinds: [String: Kind] = [
+      "target": .c, "systemLibrary": .c, "executableTarget": .shell, "tests": .test,
+    ]
+    let function = source.token(open - 1)
+    let kind = function == "module" ? Kind(rawValue: source.token(open + 2)) : kinds[function]
+    var name: String?
     var path: String?
     var dependencies: [String] = []
     var label = ""
     var depth = 0
-    for index in arguments {
+    for index in open + 1..<source.closing(open) {
       let token = source.tokens[index]
-      let value = token.text == "\"" ? literals[source.quotes(before: index)] : token.text
-      let isValue = token.text == "\"" || (token.isWord && source.token(index + 1) != ":")
+      let literal = token.text == "\"" ? literals[source.quotes(before: index)] : nil
       if ["(", "["].contains(token.text) { depth += 1 }
       if [")", "]"].contains(token.text) { depth -= 1 }
       if depth == 0, source.token(index + 1) == ":" { label = token.text }
       if depth == 0, token.text == "," { label = "" }
-      if depth == 0, isValue, label == "path" { path = value }
-      if depth == 0, isValue, name.isEmpty, ["", "name"].contains(label) { name = value }
-      if depth == 1, isValue, ["", "dependencies"].contains(label) { dependencies.append(value) }
+      if depth == 0, let literal, label == "name" { name = literal }
+      if depth == 0, let literal, ["", "path"].contains(label) { path = literal }
+      if depth == 1, literal != nil || token.isWord, ["", "dependencies"].contains(label) {
+        dependencies.append(literal ?? token.text)
+      }
     }
-    return (name, path, dependencies)
+    guard let kind, let path, let folder = path.split(separator: "/").last else { return nil }
+    return Target(name: name ?? String(folder), kind: kind, path: path, dependencies: dependencies)
   }
 
   /// What stands in the string literals, in order; the manifest has only plain ones.

@@ -34,12 +34,10 @@ struct SourceText: Sendable {
     isSwift && ["Sources/", "Workloads/", "Checkers/"].contains { path.hasPrefix($0) }
   }
 
-  /// The folder of its module: `Harness` for Sources/Harness/X.swift, `Workloads`, `TidyTests`.
-  var module: String {
-    let parts = path.split(separator: "/").map(String.init)
-    guard let first = parts.first, parts.count > 1 else { return "" }
-    return first == "Sources" || first == "Tests" ? parts[1] : first
-  }
+  /// The target of Package.swift whose folder holds it.
+  var target: Manifest.Target? { Manifest.own.target(containing: path) }
+  /// The name of that target; empty outside of all targets.
+  var module: String { target?.name ?? "" }
 
   /// The name of the file without folder and extension.
   var baseName: String {
