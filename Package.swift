@@ -46,94 +46,100 @@ func tests(
 }
 
 let targets: [Target] = [
-  .target(name: "CChecksum", path: "Sources/CChecksum"),
-  module(.pure, "Sources/Environment", ["CChecksum"]),
-  module(.shell, "Sources/Locks"),
-  .target(name: "CLinux", path: "Sources/CLinux"),
+  .target(name: "CChecksum", path: "Sources/Base/C/CChecksum"),
+  module(.pure, "Sources/Base/Environment", ["CChecksum"]),
+  module(.shell, "Sources/Base/Locks"),
+  .target(name: "CLinux", path: "Sources/Base/C/CLinux"),
   .systemLibrary(
-    name: "CLibSSH", path: "Sources/CLibSSH", pkgConfig: "libssh", providers: [.apt(["libssh-dev"])]
+    name: "CLibSSH", path: "Sources/Base/C/CLibSSH", pkgConfig: "libssh",
+    providers: [.apt(["libssh-dev"])]
   ),
-  module(.shell, "Sources/SSH", ["Environment", "Locks", "CLibSSH"]),
-  module(.shell, "Sources/Hosts", ["Environment", "Locks", "CLinux"]),
-  module(.pure, "Sources/CanonicalJSON"),
+  module(.shell, "Sources/Cluster/SSH", ["Environment", "Locks", "CLibSSH"]),
+  module(.shell, "Sources/Cluster/Hosts", ["Environment", "Locks", "CLinux"]),
+  module(.pure, "Sources/Base/CanonicalJSON"),
   .systemLibrary(
-    name: "CCrypto", path: "Sources/CCrypto", pkgConfig: "libcrypto",
+    name: "CCrypto", path: "Sources/Base/C/CCrypto", pkgConfig: "libcrypto",
     providers: [.apt(["libssl-dev"])]),
-  module(.pure, "Sources/Digests", ["CCrypto"]),
-  module(.pure, "Sources/Operations", ["Environment", "CanonicalJSON", "Digests"]),
-  module(.pure, "Sources/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
-  module(.pure, "Sources/Linearizability", ["Environment", "Operations"]),
+  module(.pure, "Sources/Base/Digests", ["CCrypto"]),
+  module(.pure, "Sources/Core/Operations", ["Environment", "CanonicalJSON", "Digests"]),
+  module(
+    .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
+  module(.pure, "Sources/Analysis/Linearizability", ["Environment", "Operations"]),
   module(.pure, "Workloads", ["Environment", "Operations", "Harness"]),
   module(.pure, "Checkers", ["Environment", "Operations", "Harness"]),
-  module(.pure, "Sources/YAMLDocuments", ["CanonicalJSON", yams]),
+  module(.pure, "Sources/Base/YAMLDocuments", ["CanonicalJSON", yams]),
   module(
-    .pure, "Sources/Scenarios",
+    .pure, "Sources/Core/Scenarios",
     ["Environment", "CanonicalJSON", "Operations", "Harness", "YAMLDocuments"]),
-  module(.pure, "Sources/Inventory", ["CanonicalJSON", "YAMLDocuments"]),
-  module(.pure, "Sources/AMQP", ["Environment", deque]),
-  module(.pure, "Sources/AMQPServer", ["Environment", "AMQP", deque]),
-  module(.pure, "Sources/Raft", ["Environment"]),
-  module(.pure, "Sources/Broker", ["Environment", "AMQP", "AMQPServer", "Raft", deque]),
-  module(.pure, "Sources/Sessions", ["Environment", "Operations", "Harness", "AMQP"]),
+  module(.pure, "Sources/Cluster/Inventory", ["CanonicalJSON", "YAMLDocuments"]),
+  module(.pure, "Sources/Protocol/AMQP", ["Environment", deque]),
+  module(.pure, "Sources/Protocol/AMQPServer", ["Environment", "AMQP", deque]),
+  module(.pure, "Sources/Embedded/Raft", ["Environment"]),
+  module(.pure, "Sources/Embedded/Broker", ["Environment", "AMQP", "AMQPServer", "Raft", deque]),
+  module(.pure, "Sources/Protocol/Sessions", ["Environment", "Operations", "Harness", "AMQP"]),
   .systemLibrary(
-    name: "CRabbitMQ", path: "Sources/CRabbitMQ", pkgConfig: "librabbitmq",
+    name: "CRabbitMQ", path: "Sources/Base/C/CRabbitMQ", pkgConfig: "librabbitmq",
     providers: [.apt(["librabbitmq-dev"])]),
   module(
-    .shell, "Sources/Clients",
+    .shell, "Sources/Cluster/Clients",
     [
       "Environment", "Locks", "Hosts", "Operations", "Harness", "AMQP", "Sessions", "CRabbitMQ",
       deque,
       nioCore, nioPosix,
     ]),
-  module(.shell, "Sources/Sockets", ["Environment", "Hosts", "CLinux"]),
-  module(.shell, "Sources/Relays", ["Environment", "Hosts", "CLinux", "Sockets"]),
-  module(.shell, "Sources/Agent", ["Environment", "Locks", "Hosts"]),
+  module(.shell, "Sources/Cluster/Sockets", ["Environment", "Hosts", "CLinux"]),
+  module(.shell, "Sources/Cluster/Relays", ["Environment", "Hosts", "CLinux", "Sockets"]),
+  module(.shell, "Sources/Cluster/Agent", ["Environment", "Locks", "Hosts"]),
   module(
-    .shell, "Sources/RemoteHosts",
+    .shell, "Sources/Cluster/RemoteHosts",
     ["Environment", "Locks", "Digests", "Hosts", "Inventory", "Agent", "SSH"]),
   module(
-    .shell, "Sources/BrokerServer",
+    .shell, "Sources/Embedded/BrokerServer",
     ["Environment", "Locks", "Hosts", "CanonicalJSON", "Broker", "Sockets"]),
   .systemLibrary(
-    name: "CLibSSL", path: "Sources/CLibSSL", pkgConfig: "libssl", providers: [.apt(["libssl-dev"])]
+    name: "CLibSSL", path: "Sources/Base/C/CLibSSL", pkgConfig: "libssl",
+    providers: [.apt(["libssl-dev"])]
   ),
-  module(.shell, "Sources/TLS", ["Environment", "Locks", "Hosts", "Sockets", "CLibSSL"]),
+  module(.shell, "Sources/Cluster/TLS", ["Environment", "Locks", "Hosts", "Sockets", "CLibSSL"]),
   module(
-    .shell, "Sources/Systems",
+    .shell, "Sources/Cluster/Systems",
     [
       "Environment", "Locks", "Hosts", "CanonicalJSON", "Operations", "Harness", "AMQP", "Broker",
       "Sockets", "Relays", "BrokerServer", "TLS",
     ]),
-  module(.shell, "Sources/Store", ["Environment", "Locks", "Hosts", "Digests", "Operations"]),
   module(
-    .procedure, "Sources/Running", ["Environment", "Locks", "Operations", "Harness", "Workloads"]),
+    .shell, "Sources/Analysis/Store", ["Environment", "Locks", "Hosts", "Digests", "Operations"]),
   module(
-    .procedure, "Sources/Simulator",
+    .procedure, "Sources/Core/Running",
+    ["Environment", "Locks", "Operations", "Harness", "Workloads"]),
+  module(
+    .procedure, "Sources/Embedded/Simulator",
     [
       "Environment", "Locks", "Digests", "Operations", "Harness", "Broker", "Sessions", "Running",
       deque, heap,
     ]),
   module(
-    .pure, "Sources/Judging",
+    .pure, "Sources/Analysis/Judging",
     [
       "Environment", "CanonicalJSON", "Operations", "Harness", "Linearizability", "Checkers",
     ]),
   .systemLibrary(
-    name: "CZlib", path: "Sources/CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
+    name: "CZlib", path: "Sources/Base/C/CZlib", pkgConfig: "zlib",
+    providers: [.apt(["zlib1g-dev"])]),
   module(
-    .shell, "Sources/Report",
+    .shell, "Sources/Analysis/Report",
     [
       "Environment", "CanonicalJSON", "Operations", "Harness", "Linearizability", "Checkers",
       "Judging", "CZlib",
     ]),
   module(
-    .shell, "Sources/Campaign",
+    .shell, "Sources/App/Campaign",
     [
       "Environment", "Hosts", "CanonicalJSON", "Operations", "Harness", "Linearizability",
       "Workloads", "Checkers", "YAMLDocuments", "Scenarios", "Sessions", "Clients", "Relays",
       "Systems", "Store", "Running", "Simulator", "Judging", "Report", nioCore, nioPosix,
     ]),
-  .target(name: "CNode", path: "Sources/CNode"),
+  .target(name: "CNode", path: "Sources/Base/C/CNode"),
   .executableTarget(
     name: "stoat",
     dependencies: [
@@ -145,96 +151,99 @@ let targets: [Target] = [
       "Report",
       "Campaign", "CNode", argumentParser,
     ],
-    path: "Sources/CommandLine", swiftSettings: strict),
+    path: "Sources/App/CommandLine", swiftSettings: strict),
   .executableTarget(
     name: "stoat-node",
     dependencies: [
       "Environment", "Broker", "Sockets", "Relays", "BrokerServer", "Agent", "CNode",
     ],
-    path: "Sources/Node", swiftSettings: strict,
+    path: "Sources/App/Node", swiftSettings: strict,
     // No test depends on it: the flag would link the tests like that. Every build builds it.
     linkerSettings: isSanitized ? [] : [.unsafeFlags(["-static-executable"])]),
   module(
-    .shell, "Tests/TestSupport",
+    .shell, "Tests/Support/TestSupport",
     ["Environment", "Locks", "Hosts", "CanonicalJSON", "Harness", "AMQP", "Sockets"]),
-  module(.pure, "Tests/Mutations", ["Environment", "Operations", "Harness", "Checkers"]),
+  module(.pure, "Tests/Support/Mutations", ["Environment", "Operations", "Harness", "Checkers"]),
   module(
-    .procedure, "Tests/VirtualWorld",
+    .procedure, "Tests/Support/VirtualWorld",
     ["Environment", "Locks", "Operations", "Harness", "Running", "Simulator", deque]),
   module(
-    .shell, "Tests/Liar",
+    .shell, "Tests/Support/Liar",
     ["Environment", "Locks", "Operations", "Harness", "AMQP", "Sessions", nioCore, nioPosix]),
   tests(
-    "Tests/SimulatorTests",
+    "Tests/Embedded/SimulatorTests",
     [
       "Environment", "Locks", "Operations", "Harness", "Workloads", "AMQP", "Broker", "Running",
       "Simulator", "Campaign",
     ]),
-  tests("Tests/EnvironmentTests", ["Environment"]),
-  tests("Tests/CanonicalJSONTests", ["CanonicalJSON"]),
-  tests("Tests/DigestsTests", ["Digests"]),
+  tests("Tests/Base/EnvironmentTests", ["Environment"]),
+  tests("Tests/Base/CanonicalJSONTests", ["CanonicalJSON"]),
+  tests("Tests/Base/DigestsTests", ["Digests"]),
   tests(
-    "Tests/OperationsTests",
+    "Tests/Core/OperationsTests",
     ["Environment", "CanonicalJSON", "Digests", "Operations", "TestSupport"],
     exclude: ["FirstFormat"]),
-  tests("Tests/HarnessTests", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
-  tests("Tests/LinearizabilityTests", ["Environment", "Linearizability"]),
+  tests("Tests/Core/HarnessTests", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
+  tests("Tests/Analysis/LinearizabilityTests", ["Environment", "Linearizability"]),
   tests(
-    "Tests/ScenariosTests",
+    "Tests/Core/ScenariosTests",
     [
       "Environment", "CanonicalJSON", "Operations", "Harness", "Workloads", "YAMLDocuments",
       "Scenarios", "TestSupport",
     ]),
-  tests("Tests/InventoryTests", ["CanonicalJSON", "YAMLDocuments", "Inventory", "TestSupport"]),
-  tests("Tests/WorkloadsTests", ["Environment", "Operations", "Harness", "Workloads"]),
-  tests("Tests/AMQPTests", ["Environment", "AMQP", "CRabbitMQ"]),
-  tests("Tests/BrokerTests", ["Environment", "AMQP", "Broker"]),
   tests(
-    "Tests/BrokerServerTests",
+    "Tests/Cluster/InventoryTests", ["CanonicalJSON", "YAMLDocuments", "Inventory", "TestSupport"]),
+  tests("Tests/WorkloadsTests", ["Environment", "Operations", "Harness", "Workloads"]),
+  tests("Tests/Protocol/AMQPTests", ["Environment", "AMQP", "CRabbitMQ"]),
+  tests("Tests/Embedded/BrokerTests", ["Environment", "AMQP", "Broker"]),
+  tests(
+    "Tests/Embedded/BrokerServerTests",
     [
       "Environment", "Hosts", "CanonicalJSON", "AMQP", "Broker", "Sockets", "BrokerServer",
       "TestSupport",
     ]),
-  tests("Tests/RaftTests", ["Environment", "Raft"]),
-  tests("Tests/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"]),
-  tests("Tests/SessionsTests", ["Environment", "Operations", "Harness", "AMQP", "Sessions"]),
+  tests("Tests/Embedded/RaftTests", ["Environment", "Raft"]),
+  tests("Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"]),
   tests(
-    "Tests/ClientsTests",
+    "Tests/Protocol/SessionsTests", ["Environment", "Operations", "Harness", "AMQP", "Sessions"]),
+  tests(
+    "Tests/Cluster/ClientsTests",
     [
       "Environment", "Locks", "Hosts", "Operations", "Harness", "AMQP", "Sessions", "CRabbitMQ",
       "Clients",
       "Systems", "TestSupport", nioCore, nioPosix,
     ]),
   tests(
-    "Tests/RunningTests",
+    "Tests/Core/RunningTests",
     [
       "Environment", "Locks", "Operations", "Harness", "Workloads", "Scenarios", "Running",
       "Simulator",
       "Judging", "Campaign", "VirtualWorld",
     ]),
   tests(
-    "Tests/CampaignTests",
+    "Tests/App/CampaignTests",
     [
       "Environment", "Hosts", "CanonicalJSON", "Operations", "Harness", "Linearizability",
       "Workloads", "Checkers", "YAMLDocuments", "Scenarios", "Store", "Judging", "Report",
       "Campaign", "TestSupport",
     ]),
-  tests("Tests/RelaysTests", ["Environment", "Locks", "Hosts", "CLinux", "Sockets", "Relays"]),
-  tests("Tests/HostsTests", ["Environment", "Hosts", "Sockets", "Relays", "Agent"]),
-  tests("Tests/SSHTests", ["Environment", "Locks", "Hosts", "SSH", "TestSupport"]),
   tests(
-    "Tests/RemoteHostsTests",
+    "Tests/Cluster/RelaysTests", ["Environment", "Locks", "Hosts", "CLinux", "Sockets", "Relays"]),
+  tests("Tests/Cluster/HostsTests", ["Environment", "Hosts", "Sockets", "Relays", "Agent"]),
+  tests("Tests/Cluster/SSHTests", ["Environment", "Locks", "Hosts", "SSH", "TestSupport"]),
+  tests(
+    "Tests/Cluster/RemoteHostsTests",
     [
       "Environment", "Hosts", "Inventory", "SSH", "Agent", "RemoteHosts", "TestSupport",
     ]),
-  tests("Tests/AgentTests", ["Environment", "Locks", "Hosts", "Agent", "TestSupport"]),
+  tests("Tests/Cluster/AgentTests", ["Environment", "Locks", "Hosts", "Agent", "TestSupport"]),
   tests(
-    "Tests/SystemsTests",
+    "Tests/Cluster/SystemsTests",
     [
       "Environment", "Locks", "Hosts", "Operations", "Harness", "AMQP", "Sockets", "Relays",
       "Systems", "TestSupport",
     ]),
-  tests("Tests/StoreTests", ["Environment", "Locks", "Hosts", "Operations", "Store"]),
+  tests("Tests/Analysis/StoreTests", ["Environment", "Locks", "Hosts", "Operations", "Store"]),
   tests(
     "Tests/CheckersTests",
     [
@@ -242,27 +251,27 @@ let targets: [Target] = [
       "Scenarios", "Running", "Judging", "Campaign", "Mutations", "VirtualWorld",
     ], exclude: ["Cases", "Truth"]),
   tests(
-    "Tests/ReportTests",
+    "Tests/Analysis/ReportTests",
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Linearizability",
       "Checkers",
       "Judging", "CZlib", "Report", "TestSupport",
     ]),
   tests(
-    "Tests/ClusterTests",
+    "Tests/App/ClusterTests",
     [
       "Environment", "Locks", "Hosts", "CanonicalJSON", "Operations", "Harness", "Workloads",
       "Systems",
       "Store", "Running", "Campaign", "TestSupport", nioCore, nioPosix,
     ]),
   tests(
-    "Tests/CommandLineTests",
+    "Tests/App/CommandLineTests",
     [
       "Environment", "Hosts", "CanonicalJSON", "Operations", "Harness", "Systems", "Store",
       "Campaign", "stoat", "TestSupport",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
-    "Tests/LiarTests",
+    "Tests/App/LiarTests",
     [
       "Environment", "Hosts", "CanonicalJSON", "Operations", "Harness", "Workloads", "Scenarios",
       "Systems", "Store", "Judging", "Campaign", "TestSupport", "Liar",

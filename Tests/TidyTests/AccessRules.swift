@@ -46,11 +46,12 @@ extension Rule {
   static let publicModules = Rule(
     "Public declarations only where a workload or checker needs them",
     samples: [
-      .bad("Sources/Running/B.swift", "let a = 1\npublic struct B {}", line: 2),
-      .bad("Sources/Store/B.swift", "struct B {\n  public private(set) var a = 1\n}", line: 2),
-      .good("Sources/Harness/B.swift", "public struct B {}"),
-      .good("Sources/Running/B.swift", "public import Harness\npackage struct B {}"),
-      .good("Sources/Running/B.swift", "// public struct B {}\nlet a = \"public\""),
+      .bad("Sources/Core/Running/B.swift", "let a = 1\npublic struct B {}", line: 2),
+      .bad(
+        "Sources/Analysis/Store/B.swift", "struct B {\n  public private(set) var a = 1\n}", line: 2),
+      .good("Sources/Core/Harness/B.swift", "public struct B {}"),
+      .good("Sources/Core/Running/B.swift", "public import Harness\npackage struct B {}"),
+      .good("Sources/Core/Running/B.swift", "// public struct B {}\nlet a = \"public\""),
     ]
   ) { file in
     let modules: Set<String> = [
@@ -70,7 +71,7 @@ extension Rule {
     "Every public or package declaration has a doc comment",
     samples: [
       .bad("Sources/A/B.swift", "package struct B {}"),
-      .bad("Sources/Harness/B.swift", "// no doc comment\npublic static func a() {}", line: 2),
+      .bad("Sources/Core/Harness/B.swift", "// no doc comment\npublic static func a() {}", line: 2),
       .bad("Sources/A/B.swift", "/// A.\n\npackage let a = 1", line: 3),
       .bad("Sources/A/B.swift", "/// P.\npackage protocol P {\n  func a()\n}", line: 3),
       .good("Sources/A/B.swift", "/// A.\n@frozen\npackage struct A {\n  let b = 1\n}"),

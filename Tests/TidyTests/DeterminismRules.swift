@@ -3,18 +3,19 @@ extension SourceText {
   /// in Package.swift.
   var isDeterministic: Bool {
     isSwift && target?.kind == .pure
-      && path != "Sources/Environment/MonotonicClock.swift"
-      && path != "Sources/Harness/Systems/RunClock.swift"
+      && path != "Sources/Base/Environment/MonotonicClock.swift"
+      && path != "Sources/Core/Harness/Systems/RunClock.swift"
   }
 
   /// Whether the file is a procedure that runs in real and in virtual time: its module is one in
   /// Package.swift, or it supervises nodes. The executor and the real clock are what they run on.
   var isProcedure: Bool {
     let exceptions = [
-      "Sources/Simulator/VirtualExecutor.swift",
-      "Sources/Systems/Nodes/MonotonicClock+RunClock.swift",
+      "Sources/Embedded/Simulator/VirtualExecutor.swift",
+      "Sources/Cluster/Systems/Nodes/MonotonicClock+RunClock.swift",
     ]
-    return isSwift && (target?.kind == .procedure || path.hasPrefix("Sources/Systems/Nodes/"))
+    return isSwift
+      && (target?.kind == .procedure || path.hasPrefix("Sources/Cluster/Systems/Nodes/"))
       && !exceptions.contains(path)
   }
 
@@ -33,18 +34,18 @@ extension Rule {
   static let determinism = Rule(
     "Deterministic modules use no clock, task, process, or randomness of their own",
     samples: [
-      .bad("Sources/Harness/B.swift", "func a() {\n  let now = Date()\n}", line: 2),
+      .bad("Sources/Core/Harness/B.swift", "func a() {\n  let now = Date()\n}", line: 2),
       .bad("Workloads/B.swift", "let a = Int.random(in: 0..<3)"),
       .bad("Checkers/B.swift", "let a = b.shuffled()"),
-      .bad("Sources/AMQP/B.swift", "func a() async {}"),
-      .bad("Sources/Harness/B.swift", "func a() { Task { b() } }"),
-      .bad("Sources/Operations/B.swift", "let a = ContinuousClock.now"),
-      .bad("Sources/Environment/B.swift", "let a = b.hashValue"),
-      .good("Sources/Harness/B.swift", "protocol P {\n  func boot() async throws\n}"),
+      .bad("Sources/Protocol/AMQP/B.swift", "func a() async {}"),
+      .bad("Sources/Core/Harness/B.swift", "func a() { Task { b() } }"),
+      .bad("Sources/Core/Operations/B.swift", "let a = ContinuousClock.now"),
+      .bad("Sources/Base/Environment/B.swift", "let a = b.hashValue"),
+      .good("Sources/Core/Harness/B.swift", "protocol P {\n  func boot() async throws\n}"),
       .good("Workloads/B.swift", "let a = Int.random(in: 0..<3, using: &generator)"),
-      .good("Sources/AMQP/B.swift", "// Date()\nlet a = \"Task {\"\nlet b = updateDate()"),
-      .good("Sources/Store/B.swift", "let a = Date()"),
-      .good("Sources/Environment/MonotonicClock.swift", "let a = ContinuousClock.now"),
+      .good("Sources/Protocol/AMQP/B.swift", "// Date()\nlet a = \"Task {\"\nlet b = updateDate()"),
+      .good("Sources/Analysis/Store/B.swift", "let a = Date()"),
+      .good("Sources/Base/Environment/MonotonicClock.swift", "let a = ContinuousClock.now"),
     ]
   ) { file in
     guard file.isDeterministic else { return [] }
@@ -69,21 +70,23 @@ extension Rule {
     "Procedures know the time they are given, and stay on the executor that runs them",
     samples: [
       .bad(
-        "Sources/Running/B.swift", "func a() async {\n  try? await Task.sleep(for: b)\n}", line: 2),
-      .bad("Sources/Running/B.swift", "func a() { Task { b() } }"),
-      .bad("Sources/Running/B.swift", "let a = Task.detached { b() }"),
-      .bad("Sources/Systems/Nodes/B.swift", "@MainActor func a() {}"),
-      .bad("Sources/Running/B.swift", "let a = ContinuousClock.now"),
-      .bad("Sources/Running/B.swift", "import NIOCore"),
-      .bad("Sources/Running/B.swift", "import Glibc"),
-      .bad("Tests/VirtualWorld/B.swift", "let a = MonotonicClock()"),
-      .bad("Sources/Simulator/B.swift", "final class B: TaskExecutor {}"),
-      .bad("Sources/Running/B.swift", "actor B { nonisolated var unownedExecutor: C { c } }"),
-      .bad("Sources/Systems/Nodes/B.swift", "let a = Date()"),
-      .good("Sources/Running/B.swift", "func a() async throws { try await clock.sleep(for: b) }"),
-      .good("Sources/Running/B.swift", "let a = Task.isCancelled\nawait Task.yield()"),
-      .good("Sources/Systems/RabbitMQ/B.swift", "try await Task.sleep(for: a)"),
-      .good("Sources/Simulator/VirtualExecutor.swift", "final class A: TaskExecutor {}"),
+        "Sources/Core/Running/B.swift", "func a() async {\n  try? await Task.sleep(for: b)\n}",
+        line: 2),
+      .bad("Sources/Core/Running/B.swift", "func a() { Task { b() } }"),
+      .bad("Sources/Core/Running/B.swift", "let a = Task.detached { b() }"),
+      .bad("Sources/Cluster/Systems/Nodes/B.swift", "@MainActor func a() {}"),
+      .bad("Sources/Core/Running/B.swift", "let a = ContinuousClock.now"),
+      .bad("Sources/Core/Running/B.swift", "import NIOCore"),
+      .bad("Sources/Core/Running/B.swift", "import Glibc"),
+      .bad("Tests/Support/VirtualWorld/B.swift", "let a = MonotonicClock()"),
+      .bad("Sources/Embedded/Simulator/B.swift", "final class B: TaskExecutor {}"),
+      .bad("Sources/Core/Running/B.swift", "actor B { nonisolated var unownedExecutor: C { c } }"),
+      .bad("Sources/Cluster/Systems/Nodes/B.swift", "let a = Date()"),
+      .good(
+        "Sources/Core/Running/B.swift", "func a() async throws { try await clock.sleep(for: b) }"),
+      .good("Sources/Core/Running/B.swift", "let a = Task.isCancelled\nawait Task.yield()"),
+      .good("Sources/Cluster/Systems/RabbitMQ/B.swift", "try await Task.sleep(for: a)"),
+      .good("Sources/Embedded/Simulator/VirtualExecutor.swift", "final class A: TaskExecutor {}"),
     ]
   ) { file in
     guard file.isProcedure else { return [] }
@@ -97,7 +100,7 @@ extension Rule {
       file.places(of: pattern).map { (file.tokens[$0].line, pattern) }
     }
     // The numbers of signals are Glibc's, whatever host they are sent on.
-    let isAboutSignals = file.path.hasPrefix("Sources/Systems/Nodes/")
+    let isAboutSignals = file.path.hasPrefix("Sources/Cluster/Systems/Nodes/")
     let foreign = file.imports.filter {
       $0.module == "Foundation" || $0.module.hasPrefix("NIO")
         || $0.module == "Glibc" && !isAboutSignals
@@ -109,14 +112,14 @@ extension Rule {
   static let imports = Rule(
     "Deterministic modules import only each other and plain containers",
     samples: [
-      .bad("Sources/Harness/B.swift", "import Harness\npublic import Foundation", line: 2),
+      .bad("Sources/Core/Harness/B.swift", "import Harness\npublic import Foundation", line: 2),
       .bad("Checkers/B.swift", "@preconcurrency import Glibc"),
       .bad("Workloads/B.swift", "import struct NIOCore.ByteBuffer"),
       .bad("Workloads/B.swift", "import Store"),
-      .bad("Sources/Harness/B.swift", "import Yams"),
-      .good("Sources/YAMLDocuments/B.swift", "import Yams"),
-      .good("Sources/AMQP/B.swift", "package import Environment\nimport DequeModule"),
-      .good("Sources/Store/B.swift", "import Foundation"),
+      .bad("Sources/Core/Harness/B.swift", "import Yams"),
+      .good("Sources/Base/YAMLDocuments/B.swift", "import Yams"),
+      .good("Sources/Protocol/AMQP/B.swift", "package import Environment\nimport DequeModule"),
+      .good("Sources/Analysis/Store/B.swift", "import Foundation"),
       .good("Checkers/B.swift", "public import Operations\n// import Foundation"),
     ]
   ) { file in

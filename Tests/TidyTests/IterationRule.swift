@@ -18,7 +18,7 @@ extension Rule {
       .good("Workloads/B.swift", "var a: [Int]\nfor b in a { c(b) }"),
       .good("Workloads/B.swift", "// order-free: a sum\nlet a = b.values.reduce(0, +)"),
       .good("Workloads/B.swift", "var a: [Int: Int] = [:]\na[1] = 2\nlet b = a.count"),
-      .good("Sources/Store/B.swift", "for a in b.values { c(a) }"),
+      .good("Sources/Analysis/Store/B.swift", "for a in b.values { c(a) }"),
     ]
   ) { file in
     guard file.isDeterministic else { return [] }

@@ -22,10 +22,11 @@ extension Rule {
   static let moduleNames = Rule(
     "No type shares its module's name",
     samples: [
-      .bad("Sources/Relays/B.swift", "\npublic enum Relays {}", line: 2),
+      .bad("Sources/Cluster/Relays/B.swift", "\npublic enum Relays {}", line: 2),
       .bad("Checkers/B.swift", "struct A { struct Checkers {} }"),
-      .good("Sources/Relays/B.swift", "enum Relay {}\nextension Relays {}\n// enum Relays {}"),
-      .good("Sources/Store/B.swift", "enum Relays {}"),
+      .good(
+        "Sources/Cluster/Relays/B.swift", "enum Relay {}\nextension Relays {}\n// enum Relays {}"),
+      .good("Sources/Analysis/Store/B.swift", "enum Relays {}"),
     ]
   ) { file in
     file.types.filter { $0.name == file.module }

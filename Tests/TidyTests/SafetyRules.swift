@@ -81,7 +81,9 @@ extension Rule {
     ]
   ) { file in
     // The executor of virtual runs has to begin with one task, which it runs to its end itself.
-    guard file.isSource, file.path != "Sources/Simulator/VirtualExecutor.swift" else { return [] }
+    guard file.isSource, file.path != "Sources/Embedded/Simulator/VirtualExecutor.swift" else {
+      return []
+    }
     let patterns = ["Task {", "Task(", "Task.detached", "Task.immediate", "Task<"]
     return patterns.flatMap { pattern in
       file.places(of: pattern).filter { file.token($0 - 1) != "." }

@@ -1,5 +1,6 @@
 import Foundation
 import Harness
+import TestSupport
 import YAMLDocuments
 
 @testable import Scenarios
@@ -22,9 +23,7 @@ enum Sample {
 
   /// A file of the project's documents.
   static func document(_ name: String) throws -> String {
-    let root = URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
-      .deletingLastPathComponent().deletingLastPathComponent()
-    return try String(contentsOf: root.appending(path: "docs/\(name)"), encoding: .utf8)
+    try ProjectFiles.text("docs/\(name)")
   }
 
   /// A fault of this kind with what it needs.

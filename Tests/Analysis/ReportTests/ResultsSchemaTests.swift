@@ -41,7 +41,7 @@ import Testing
   }
 
   @Test func resultsOfRealRunsAreValid() throws {
-    let runs = "Tests/CommandLineTests/Runs"
+    let runs = "Tests/App/CommandLineTests/Runs"
     let names = ProjectFiles.names(in: runs)
     #expect(names.count > 5)
     for name in names {

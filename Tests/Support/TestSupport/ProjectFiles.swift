@@ -7,7 +7,8 @@ package enum ProjectFiles {
     var path: String
   }
 
-  private static let root = #filePath.split(separator: "/").dropLast(3).map { "/\($0)" }.joined()
+  /// The root of the project.
+  package static let root = #filePath.split(separator: "/").dropLast(4).map { "/\($0)" }.joined()
 
   /// The text of a file, by its path from the root of the project.
   package static func text(_ path: String) throws -> String {

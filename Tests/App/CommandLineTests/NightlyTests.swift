@@ -20,8 +20,7 @@ import Testing
   private func run(_ arguments: [String]) async throws -> CommandResult {
     let program = scratch.file("stoat")
     try Self.stub.write(toFile: program, atomically: true, encoding: .utf8)
-    let script = URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
-      .deletingLastPathComponent().deletingLastPathComponent().appending(path: "scripts/nightly")
+    let script = URL(filePath: ProjectFiles.root + "/scripts/nightly")
     try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: program)
     return try await LocalHost().run(
       Command(

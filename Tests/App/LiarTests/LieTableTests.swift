@@ -1,6 +1,6 @@
 import Harness
-import Hosts
 import Liar
+import TestSupport
 import Testing
 
 /// docs/adversary.md tells of every lie what finds it, and where it is told.
@@ -15,8 +15,7 @@ import Testing
   }
 
   @Test func theTableIsTrue() throws {
-    let root = #filePath.split(separator: "/").dropLast(3).map { "/\($0)" }.joined()
-    let page = try #require(LocalHost().readText(root + "/docs/adversary.md"))
+    let page = try ProjectFiles.text("docs/adversary.md")
     let rows = Self.rows(page)
     #expect(rows.map { $0[0] } == Lie.allCases.map { "`\($0.rawValue)`" })
     for (row, lie) in zip(rows, Lie.allCases) {

@@ -89,10 +89,7 @@ struct InventoryReadingTests {
   }
 
   @Test func theFileIsWhatTheProgramPrints() throws {
-    let root = URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
-      .deletingLastPathComponent().deletingLastPathComponent()
-    let file = try String(
-      contentsOf: root.appending(path: "docs/hosts.schema.json"), encoding: .utf8)
+    let file = try ProjectFiles.text("docs/hosts.schema.json")
     #expect(file == InventorySchema.text)
   }
 

@@ -13,9 +13,7 @@ struct InstallTests {
 
   init() throws {
     scratch = try ScratchDirectory()
-    root =
-      URL(filePath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
-      .deletingLastPathComponent().deletingLastPathComponent().path
+    root = ProjectFiles.root
   }
 
   private func run(
@@ -49,7 +47,7 @@ struct InstallTests {
     chmod(jail + "/stoat", 0o755)
     let stored = scratch.file("stored")
     try FileManager.default.copyItem(
-      atPath: root + "/Tests/CommandLineTests/Runs/lost-unproved", toPath: stored)
+      atPath: root + "/Tests/App/CommandLineTests/Runs/lost-unproved", toPath: stored)
     _ = try await StoatProgram.run(["check", "--update", stored])
     let packed = try await StoatProgram.run(["bundle", stored, jail + "/run.tar.gz"])
     #expect(packed.ending == .exited(0), "\(packed.errors)")

@@ -24,8 +24,7 @@ import Testing
   }
 
   private func recount(_ arguments: [String]) async throws -> CommandResult {
-    let script = Self.folder.deletingLastPathComponent().deletingLastPathComponent()
-      .appending(path: "scripts/recount").path
+    let script = ProjectFiles.root + "/scripts/recount"
     let environment = [
       "PATH": "/usr/local/bin:/usr/bin:/bin", "STOAT": StoatProgram.path("stoat"),
     ]

@@ -30,7 +30,7 @@ import Testing
   }
 
   @Test func linesOfTheFirstFormatAreValid() throws {
-    let text = try ProjectFiles.text("Tests/OperationsTests/FirstFormat/run.jsonl")
+    let text = try ProjectFiles.text("Tests/Core/OperationsTests/FirstFormat/run.jsonl")
     let values = try values(Array(text.utf8))
     #expect(values.count > 30)
     for value in values { #expect(try validator.accepts(value), "\(value.text())") }

@@ -47,8 +47,7 @@ import Testing
 
   /// The arguments with which `make demo` calls the program.
   private func demo() throws -> [String] {
-    let root = #filePath.split(separator: "/").dropLast(3).map { "/\($0)" }.joined()
-    let makefile = try #require(host.readText(root + "/Makefile"))
+    let makefile = try ProjectFiles.text("Makefile")
     let lines = makefile.split(separator: "\n")
     try #require(lines.contains("SEED = 1"))
     let rule = try #require(lines.firstIndex { $0.hasPrefix("demo:") })
