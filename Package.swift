@@ -38,7 +38,7 @@ func module(_: Kind, _ path: String, _ dependencies: [Target.Dependency] = []) -
 }
 
 func tests(
-  _ path: String, _ dependencies: [Target.Dependency], exclude: [String] = []
+  _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []
 ) -> Target {
   .testTarget(
     name: name(of: path), dependencies: dependencies, path: path, exclude: exclude,
@@ -46,237 +46,112 @@ func tests(
 }
 
 let targets: [Target] = [
+  // Base
   .target(name: "CChecksum", path: "Sources/Base/C/CChecksum"),
-  module(.pure, "Sources/Base/Environment", ["CChecksum"]),
-  module(.shell, "Sources/Base/Locks"),
   .target(name: "CLinux", path: "Sources/Base/C/CLinux"),
-  .systemLibrary(
-    name: "CLibSSH", path: "Sources/Base/C/CLibSSH", pkgConfig: "libssh",
-    providers: [.apt(["libssh-dev"])]
-  ),
-  module(.shell, "Sources/Cluster/SSH", ["Environment", "Locks", "CLibSSH"]),
-  module(.shell, "Sources/Cluster/Hosts", ["Environment", "Locks", "CLinux"]),
-  module(.pure, "Sources/Base/CanonicalJSON"),
-  .systemLibrary(
-    name: "CCrypto", path: "Sources/Base/C/CCrypto", pkgConfig: "libcrypto",
-    providers: [.apt(["libssl-dev"])]),
-  module(.pure, "Sources/Base/Digests", ["CCrypto"]),
-  module(.pure, "Sources/Core/Operations", ["Environment", "CanonicalJSON", "Digests"]),
-  module(
-    .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
-  module(.pure, "Sources/Analysis/Linearizability", ["Environment", "Operations"]),
-  module(.pure, "Workloads", ["Environment", "Operations", "Harness"]),
-  module(.pure, "Checkers", ["Environment", "Operations", "Harness"]),
-  module(.pure, "Sources/Base/YAMLDocuments", ["CanonicalJSON", yams]),
-  module(
-    .pure, "Sources/Core/Scenarios",
-    ["Environment", "CanonicalJSON", "Operations", "Harness", "YAMLDocuments"]),
-  module(.pure, "Sources/Cluster/Inventory", ["CanonicalJSON", "YAMLDocuments"]),
-  module(.pure, "Sources/Protocol/AMQP", ["Environment", deque]),
-  module(.pure, "Sources/Protocol/AMQPServer", ["Environment", "AMQP", deque]),
-  module(.pure, "Sources/Embedded/Raft", ["Environment"]),
-  module(.pure, "Sources/Embedded/Broker", ["Environment", "AMQP", "AMQPServer", "Raft", deque]),
-  module(.pure, "Sources/Protocol/Sessions", ["Environment", "Operations", "Harness", "AMQP"]),
-  .systemLibrary(
-    name: "CRabbitMQ", path: "Sources/Base/C/CRabbitMQ", pkgConfig: "librabbitmq",
-    providers: [.apt(["librabbitmq-dev"])]),
-  module(
-    .shell, "Sources/Cluster/Clients",
-    [
-      "Environment", "Locks", "Hosts", "Operations", "Harness", "AMQP", "Sessions", "CRabbitMQ",
-      deque,
-      nioCore, nioPosix,
-    ]),
-  module(.shell, "Sources/Cluster/Sockets", ["Environment", "Hosts", "CLinux"]),
-  module(.shell, "Sources/Cluster/Relays", ["Environment", "Hosts", "CLinux", "Sockets"]),
-  module(.shell, "Sources/Cluster/Agent", ["Environment", "Locks", "Hosts"]),
-  module(
-    .shell, "Sources/Cluster/RemoteHosts",
-    ["Environment", "Locks", "Digests", "Hosts", "Inventory", "Agent", "SSH"]),
-  module(
-    .shell, "Sources/Embedded/BrokerServer",
-    ["Environment", "Locks", "Hosts", "CanonicalJSON", "Broker", "Sockets"]),
-  .systemLibrary(
-    name: "CLibSSL", path: "Sources/Base/C/CLibSSL", pkgConfig: "libssl",
-    providers: [.apt(["libssl-dev"])]
-  ),
-  module(.shell, "Sources/Cluster/TLS", ["Environment", "Locks", "Hosts", "Sockets", "CLibSSL"]),
-  module(
-    .shell, "Sources/Cluster/Systems",
-    [
-      "Environment", "Locks", "Hosts", "CanonicalJSON", "Operations", "Harness", "AMQP", "Broker",
-      "Sockets", "Relays", "BrokerServer", "TLS",
-    ]),
-  module(
-    .shell, "Sources/Analysis/Store", ["Environment", "Locks", "Hosts", "Digests", "Operations"]),
-  module(
-    .procedure, "Sources/Core/Running",
-    ["Environment", "Locks", "Operations", "Harness", "Workloads"]),
-  module(
-    .procedure, "Sources/Embedded/Simulator",
-    [
-      "Environment", "Locks", "Digests", "Operations", "Harness", "Broker", "Sessions", "Running",
-      deque, heap,
-    ]),
-  module(
-    .pure, "Sources/Analysis/Judging",
-    [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "Linearizability", "Checkers",
-    ]),
-  .systemLibrary(
-    name: "CZlib", path: "Sources/Base/C/CZlib", pkgConfig: "zlib",
-    providers: [.apt(["zlib1g-dev"])]),
-  module(
-    .shell, "Sources/Analysis/Report",
-    [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "Linearizability", "Checkers",
-      "Judging", "CZlib",
-    ]),
-  module(
-    .shell, "Sources/App/Campaign",
-    [
-      "Environment", "Hosts", "CanonicalJSON", "Operations", "Harness", "Linearizability",
-      "Workloads", "Checkers", "YAMLDocuments", "Scenarios", "Sessions", "Clients", "Relays",
-      "Systems", "Store", "Running", "Simulator", "Judging", "Report", nioCore, nioPosix,
-    ]),
   .target(name: "CNode", path: "Sources/Base/C/CNode"),
-  .executableTarget(
-    name: "stoat",
-    dependencies: [
-      "Environment", "Locks", "Hosts", "CanonicalJSON", "Operations", "Harness",
-      "Linearizability",
-      "Workloads", "Checkers", "YAMLDocuments", "Scenarios", "Inventory", "SSH", "RemoteHosts",
-      "Clients", "Broker", "BrokerServer", "TLS", "Systems", "Store", "Running", "Simulator",
-      "Judging",
-      "Report",
-      "Campaign", "CNode", argumentParser,
-    ],
-    path: "Sources/App/CommandLine", swiftSettings: strict),
+  .systemLibrary(name: "CCrypto", path: "Sources/Base/C/CCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
+  .systemLibrary(name: "CLibSSH", path: "Sources/Base/C/CLibSSH", pkgConfig: "libssh", providers: [.apt(["libssh-dev"])]),
+  .systemLibrary(name: "CLibSSL", path: "Sources/Base/C/CLibSSL", pkgConfig: "libssl", providers: [.apt(["libssl-dev"])]),
+  .systemLibrary(name: "CRabbitMQ", path: "Sources/Base/C/CRabbitMQ", pkgConfig: "librabbitmq", providers: [.apt(["librabbitmq-dev"])]),
+  .systemLibrary(name: "CZlib", path: "Sources/Base/C/CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
+  module(.pure, "Sources/Base/Environment"),
+  module(.shell, "Sources/Base/Locks"),
+  module(.pure, "Sources/Base/Digests"),
+  module(.pure, "Sources/Base/CanonicalJSON"),
+  module(.pure, "Sources/Base/YAMLDocuments"),
+
+  // Core
+  module(.pure, "Sources/Core/Operations"),
+  module(.pure, "Sources/Core/HistoryFormats"),
+  module(.pure, "Sources/Core/Harness"),
+  module(.pure, "Sources/Core/Scenarios"),
+  module(.procedure, "Sources/Core/Running"),
+
+  // The extension points
+  module(.pure, "Workloads"),
+  module(.pure, "Checkers"),
+
+  // Protocol
+  module(.pure, "Sources/Protocol/AMQP"),
+  module(.pure, "Sources/Protocol/AMQPServer"),
+  module(.pure, "Sources/Protocol/Sessions"),
+
+  // Cluster
+  module(.shell, "Sources/Cluster/Hosts"),
+  module(.shell, "Sources/Cluster/Sockets"),
+  module(.shell, "Sources/Cluster/Relays"),
+  module(.shell, "Sources/Cluster/Agent"),
+  module(.shell, "Sources/Cluster/SSH"),
+  module(.shell, "Sources/Cluster/RemoteHosts"),
+  module(.shell, "Sources/Cluster/Systems"),
+  module(.shell, "Sources/Cluster/Clients"),
+
+  // Embedded
+  module(.pure, "Sources/Embedded/Raft"),
+  module(.pure, "Sources/Embedded/Broker"),
+  module(.shell, "Sources/Embedded/BrokerServer"),
+  module(.shell, "Sources/Embedded/EmbeddedCluster"),
+  module(.procedure, "Sources/Embedded/Simulator"),
+
+  // Analysis
+  module(.shell, "Sources/Analysis/Store"),
+  module(.pure, "Sources/Analysis/Linearizability"),
+  module(.pure, "Sources/Analysis/Judging"),
+  module(.shell, "Sources/Analysis/Report"),
+
+  // App
+  module(.shell, "Sources/App/Campaign"),
+  module(.shell, "Sources/App/StoatCLI"),
+  .executableTarget(name: "stoat", dependencies: [], path: "Sources/App/stoat", swiftSettings: strict),
   .executableTarget(
     name: "stoat-node",
-    dependencies: [
-      "Environment", "Broker", "Sockets", "Relays", "BrokerServer", "Agent", "CNode",
-    ],
+    dependencies: [],
     path: "Sources/App/Node", swiftSettings: strict,
-    // No test depends on it: the flag would link the tests like that. Every build builds it.
+    // No test depends on it: the flag would link the tests like that.
     linkerSettings: isSanitized ? [] : [.unsafeFlags(["-static-executable"])]),
-  module(
-    .shell, "Tests/Support/TestSupport",
-    ["Environment", "Locks", "Hosts", "CanonicalJSON", "Harness", "AMQP", "Sockets"]),
-  module(.pure, "Tests/Support/Mutations", ["Environment", "Operations", "Harness", "Checkers"]),
-  module(
-    .procedure, "Tests/Support/VirtualWorld",
-    ["Environment", "Locks", "Operations", "Harness", "Running", "Simulator", deque]),
-  module(
-    .shell, "Tests/Support/Liar",
-    ["Environment", "Locks", "Operations", "Harness", "AMQP", "Sessions", nioCore, nioPosix]),
-  tests(
-    "Tests/Embedded/SimulatorTests",
-    [
-      "Environment", "Locks", "Operations", "Harness", "Workloads", "AMQP", "Broker", "Running",
-      "Simulator", "Campaign",
-    ]),
-  tests("Tests/Base/EnvironmentTests", ["Environment"]),
-  tests("Tests/Base/CanonicalJSONTests", ["CanonicalJSON"]),
-  tests("Tests/Base/DigestsTests", ["Digests"]),
-  tests(
-    "Tests/Core/OperationsTests",
-    ["Environment", "CanonicalJSON", "Digests", "Operations", "TestSupport"],
-    exclude: ["FirstFormat"]),
-  tests("Tests/Core/HarnessTests", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
-  tests("Tests/Analysis/LinearizabilityTests", ["Environment", "Linearizability"]),
-  tests(
-    "Tests/Core/ScenariosTests",
-    [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "Workloads", "YAMLDocuments",
-      "Scenarios", "TestSupport",
-    ]),
-  tests(
-    "Tests/Cluster/InventoryTests", ["CanonicalJSON", "YAMLDocuments", "Inventory", "TestSupport"]),
-  tests("Tests/WorkloadsTests", ["Environment", "Operations", "Harness", "Workloads"]),
-  tests("Tests/Protocol/AMQPTests", ["Environment", "AMQP", "CRabbitMQ"]),
-  tests("Tests/Embedded/BrokerTests", ["Environment", "AMQP", "Broker"]),
-  tests(
-    "Tests/Embedded/BrokerServerTests",
-    [
-      "Environment", "Hosts", "CanonicalJSON", "AMQP", "Broker", "Sockets", "BrokerServer",
-      "TestSupport",
-    ]),
-  tests("Tests/Embedded/RaftTests", ["Environment", "Raft"]),
-  tests("Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"]),
-  tests(
-    "Tests/Protocol/SessionsTests", ["Environment", "Operations", "Harness", "AMQP", "Sessions"]),
-  tests(
-    "Tests/Cluster/ClientsTests",
-    [
-      "Environment", "Locks", "Hosts", "Operations", "Harness", "AMQP", "Sessions", "CRabbitMQ",
-      "Clients",
-      "Systems", "TestSupport", nioCore, nioPosix,
-    ]),
-  tests(
-    "Tests/Core/RunningTests",
-    [
-      "Environment", "Locks", "Operations", "Harness", "Workloads", "Scenarios", "Running",
-      "Simulator",
-      "Judging", "Campaign", "VirtualWorld",
-    ]),
-  tests(
-    "Tests/App/CampaignTests",
-    [
-      "Environment", "Hosts", "CanonicalJSON", "Operations", "Harness", "Linearizability",
-      "Workloads", "Checkers", "YAMLDocuments", "Scenarios", "Store", "Judging", "Report",
-      "Campaign", "TestSupport",
-    ]),
-  tests(
-    "Tests/Cluster/RelaysTests", ["Environment", "Locks", "Hosts", "CLinux", "Sockets", "Relays"]),
-  tests("Tests/Cluster/HostsTests", ["Environment", "Hosts", "Sockets", "Relays", "Agent"]),
-  tests("Tests/Cluster/SSHTests", ["Environment", "Locks", "Hosts", "SSH", "TestSupport"]),
-  tests(
-    "Tests/Cluster/RemoteHostsTests",
-    [
-      "Environment", "Hosts", "Inventory", "SSH", "Agent", "RemoteHosts", "TestSupport",
-    ]),
-  tests("Tests/Cluster/AgentTests", ["Environment", "Locks", "Hosts", "Agent", "TestSupport"]),
-  tests(
-    "Tests/Cluster/SystemsTests",
-    [
-      "Environment", "Locks", "Hosts", "Operations", "Harness", "AMQP", "Sockets", "Relays",
-      "Systems", "TestSupport",
-    ]),
-  tests("Tests/Analysis/StoreTests", ["Environment", "Locks", "Hosts", "Operations", "Store"]),
-  tests(
-    "Tests/CheckersTests",
-    [
-      "Environment", "Operations", "Harness", "Linearizability", "Workloads", "Checkers",
-      "Scenarios", "Running", "Judging", "Campaign", "Mutations", "VirtualWorld",
-    ], exclude: ["Cases", "Truth"]),
-  tests(
-    "Tests/Analysis/ReportTests",
-    [
-      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Linearizability",
-      "Checkers",
-      "Judging", "CZlib", "Report", "TestSupport",
-    ]),
-  tests(
-    "Tests/App/ClusterTests",
-    [
-      "Environment", "Locks", "Hosts", "CanonicalJSON", "Operations", "Harness", "Workloads",
-      "Systems",
-      "Store", "Running", "Campaign", "TestSupport", nioCore, nioPosix,
-    ]),
-  tests(
-    "Tests/App/CommandLineTests",
-    [
-      "Environment", "Hosts", "CanonicalJSON", "Operations", "Harness", "Systems", "Store",
-      "Campaign", "stoat", "TestSupport",
-    ], exclude: ["PublicCases", "Runs", "Verdicts"]),
-  tests(
-    "Tests/App/LiarTests",
-    [
-      "Environment", "Hosts", "CanonicalJSON", "Operations", "Harness", "Workloads", "Scenarios",
-      "Systems", "Store", "Judging", "Campaign", "TestSupport", "Liar",
-    ]),
-  tests("Tests/TidyTests", []),
+
+  // Test support
+  module(.shell, "Tests/Support/TestSupport"),
+  module(.pure, "Tests/Support/Stories"),
+  module(.pure, "Tests/Support/Mutations"),
+  module(.procedure, "Tests/Support/VirtualWorld"),
+  module(.shell, "Tests/Support/Liar"),
+
+  // Tests
+  tests("Tests/Base/EnvironmentTests"),
+  tests("Tests/Base/DigestsTests"),
+  tests("Tests/Base/CanonicalJSONTests"),
+  tests("Tests/Core/HistoryFormatsTests", exclude: ["FirstFormat"]),
+  tests("Tests/Core/HarnessTests"),
+  tests("Tests/Core/ScenariosTests"),
+  tests("Tests/Core/RunningTests"),
+  tests("Tests/WorkloadsTests"),
+  tests("Tests/CheckersTests", exclude: ["Cases", "Truth"]),
+  tests("Tests/Protocol/AMQPTests"),
+  tests("Tests/Protocol/AMQPServerTests"),
+  tests("Tests/Protocol/SessionsTests"),
+  tests("Tests/Cluster/HostsTests"),
+  tests("Tests/Cluster/RelaysTests"),
+  tests("Tests/Cluster/AgentTests"),
+  tests("Tests/Cluster/SSHTests"),
+  tests("Tests/Cluster/RemoteHostsTests"),
+  tests("Tests/Cluster/SystemsTests"),
+  tests("Tests/Cluster/ClientsTests"),
+  tests("Tests/Embedded/RaftTests"),
+  tests("Tests/Embedded/BrokerTests"),
+  tests("Tests/Embedded/BrokerServerTests"),
+  tests("Tests/Embedded/EmbeddedClusterTests"),
+  tests("Tests/Embedded/SimulatorTests"),
+  tests("Tests/Analysis/StoreTests"),
+  tests("Tests/Analysis/LinearizabilityTests"),
+  tests("Tests/Analysis/ReportTests"),
+  tests("Tests/App/CampaignTests"),
+  tests("Tests/App/ClusterTests"),
+  tests("Tests/App/LiarTests"),
+  tests("Tests/App/CommandLineTests", ["stoat"], exclude: ["PublicCases", "Runs", "Verdicts"]),
+  tests("Tests/TutorialTests"),
+  tests("Tests/TidyTests"),
 ]
 
 let package = Package(
