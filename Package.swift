@@ -50,107 +50,262 @@ let targets: [Target] = [
   .target(name: "CChecksum", path: "Sources/Base/C/CChecksum"),
   .target(name: "CLinux", path: "Sources/Base/C/CLinux"),
   .target(name: "CNode", path: "Sources/Base/C/CNode"),
-  .systemLibrary(name: "CCrypto", path: "Sources/Base/C/CCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
-  .systemLibrary(name: "CLibSSH", path: "Sources/Base/C/CLibSSH", pkgConfig: "libssh", providers: [.apt(["libssh-dev"])]),
-  .systemLibrary(name: "CLibSSL", path: "Sources/Base/C/CLibSSL", pkgConfig: "libssl", providers: [.apt(["libssl-dev"])]),
-  .systemLibrary(name: "CRabbitMQ", path: "Sources/Base/C/CRabbitMQ", pkgConfig: "librabbitmq", providers: [.apt(["librabbitmq-dev"])]),
-  .systemLibrary(name: "CZlib", path: "Sources/Base/C/CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
-  module(.pure, "Sources/Base/Environment"),
+  .systemLibrary(
+    name: "CCrypto", path: "Sources/Base/C/CCrypto", pkgConfig: "libcrypto",
+    providers: [.apt(["libssl-dev"])]),
+  .systemLibrary(
+    name: "CLibSSH", path: "Sources/Base/C/CLibSSH", pkgConfig: "libssh",
+    providers: [.apt(["libssh-dev"])]),
+  .systemLibrary(
+    name: "CLibSSL", path: "Sources/Base/C/CLibSSL", pkgConfig: "libssl",
+    providers: [.apt(["libssl-dev"])]),
+  .systemLibrary(
+    name: "CRabbitMQ", path: "Sources/Base/C/CRabbitMQ", pkgConfig: "librabbitmq",
+    providers: [.apt(["librabbitmq-dev"])]),
+  .systemLibrary(
+    name: "CZlib", path: "Sources/Base/C/CZlib", pkgConfig: "zlib",
+    providers: [.apt(["zlib1g-dev"])]),
+  module(.pure, "Sources/Base/Environment", ["CChecksum"]),
   module(.shell, "Sources/Base/Locks"),
-  module(.pure, "Sources/Base/Digests"),
+  module(.pure, "Sources/Base/Digests", ["CCrypto"]),
   module(.pure, "Sources/Base/CanonicalJSON"),
-  module(.pure, "Sources/Base/YAMLDocuments"),
+  module(.pure, "Sources/Base/YAMLDocuments", ["CanonicalJSON", yams]),
 
   // Core
-  module(.pure, "Sources/Core/Operations"),
-  module(.pure, "Sources/Core/HistoryFormats"),
-  module(.pure, "Sources/Core/Harness"),
-  module(.pure, "Sources/Core/Scenarios"),
-  module(.procedure, "Sources/Core/Running"),
+  module(.pure, "Sources/Core/Operations", ["Environment"]),
+  module(
+    .pure, "Sources/Core/HistoryFormats", ["Environment", "Digests", "CanonicalJSON", "Operations"]),
+  module(
+    .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
+  module(
+    .pure, "Sources/Core/Scenarios",
+    ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
+  module(.procedure, "Sources/Core/Running", ["Environment", "Locks", "Operations", "Harness"]),
 
   // The extension points
-  module(.pure, "Workloads"),
-  module(.pure, "Checkers"),
+  module(.pure, "Workloads", ["Environment", "Operations", "Harness"]),
+  module(.pure, "Checkers", ["Environment", "Operations", "Harness"]),
 
   // Protocol
-  module(.pure, "Sources/Protocol/AMQP"),
-  module(.pure, "Sources/Protocol/AMQPServer"),
-  module(.pure, "Sources/Protocol/Sessions"),
+  module(.pure, "Sources/Protocol/AMQP", ["Environment", deque]),
+  module(.pure, "Sources/Protocol/AMQPServer", ["Environment", "AMQP", deque]),
+  module(.pure, "Sources/Protocol/Sessions", ["Environment", "Operations", "Harness", "AMQP"]),
 
   // Cluster
-  module(.shell, "Sources/Cluster/Hosts"),
-  module(.shell, "Sources/Cluster/Sockets"),
-  module(.shell, "Sources/Cluster/Relays"),
-  module(.shell, "Sources/Cluster/Agent"),
-  module(.shell, "Sources/Cluster/SSH"),
-  module(.shell, "Sources/Cluster/RemoteHosts"),
-  module(.shell, "Sources/Cluster/Systems"),
-  module(.shell, "Sources/Cluster/Clients"),
+  module(.shell, "Sources/Cluster/Hosts", ["CLinux", "Environment", "Locks"]),
+  module(.shell, "Sources/Cluster/Sockets", ["CLinux", "Environment", "Hosts"]),
+  module(.shell, "Sources/Cluster/Relays", ["CLinux", "Environment", "Hosts", "Sockets"]),
+  module(.shell, "Sources/Cluster/Agent", ["Environment", "Locks", "Hosts"]),
+  module(.shell, "Sources/Cluster/SSH", ["CLibSSH", "Environment", "Locks"]),
+  module(
+    .shell, "Sources/Cluster/RemoteHosts",
+    ["Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments", "Hosts", "Agent", "SSH"]),
+  module(
+    .shell, "Sources/Cluster/Systems",
+    [
+      "CLibSSL", "Environment", "Locks", "Operations", "Harness", "AMQP", "Hosts", "Sockets",
+      "Relays",
+    ]),
+  module(
+    .shell, "Sources/Cluster/Clients",
+    [
+      "CRabbitMQ", "Environment", "Locks", "Operations", "Harness", "AMQP", "Sessions", "Hosts",
+      deque, nioCore, nioPosix,
+    ]),
 
   // Embedded
-  module(.pure, "Sources/Embedded/Raft"),
-  module(.pure, "Sources/Embedded/Broker"),
-  module(.shell, "Sources/Embedded/BrokerServer"),
-  module(.shell, "Sources/Embedded/EmbeddedCluster"),
-  module(.procedure, "Sources/Embedded/Simulator"),
+  module(.pure, "Sources/Embedded/Raft", ["Environment"]),
+  module(.pure, "Sources/Embedded/Broker", ["Environment", "AMQP", "AMQPServer", "Raft", deque]),
+  module(
+    .shell, "Sources/Embedded/BrokerServer",
+    ["Environment", "Locks", "CanonicalJSON", "Hosts", "Sockets", "Broker"]),
+  module(
+    .shell, "Sources/Embedded/EmbeddedCluster",
+    [
+      "Environment", "CanonicalJSON", "Operations", "Harness", "Hosts", "Sockets", "Systems",
+      "Broker", "BrokerServer",
+    ]),
+  module(
+    .procedure, "Sources/Embedded/Simulator",
+    [
+      "Environment", "Locks", "Digests", "Operations", "HistoryFormats", "Harness", "Running",
+      "Workloads", "Sessions", "Broker", deque, heap,
+    ]),
 
   // Analysis
-  module(.shell, "Sources/Analysis/Store"),
-  module(.pure, "Sources/Analysis/Linearizability"),
-  module(.pure, "Sources/Analysis/Judging"),
-  module(.shell, "Sources/Analysis/Report"),
+  module(
+    .shell, "Sources/Analysis/Store",
+    ["Environment", "Locks", "Digests", "Operations", "HistoryFormats", "Hosts"]),
+  module(
+    .pure, "Sources/Analysis/Linearizability", ["Environment", "Operations", "HistoryFormats"]),
+  module(
+    .pure, "Sources/Analysis/Judging",
+    [
+      "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Checkers",
+      "Linearizability",
+    ]),
+  module(
+    .shell, "Sources/Analysis/Report",
+    [
+      "CZlib", "Environment", "CanonicalJSON", "Operations", "Harness", "Checkers",
+      "Linearizability", "Judging",
+    ]),
 
   // App
-  module(.shell, "Sources/App/Campaign"),
-  module(.shell, "Sources/App/StoatCLI"),
-  .executableTarget(name: "stoat", dependencies: [], path: "Sources/App/stoat", swiftSettings: strict),
+  module(
+    .shell, "Sources/App/Campaign",
+    [
+      "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats", "Harness",
+      "Scenarios", "Running", "Workloads", "Checkers", "Sessions", "Hosts", "Relays", "Systems",
+      "Clients", "Simulator", "Store", "Linearizability", "Judging", "Report", nioCore, nioPosix,
+    ]),
+  module(
+    .shell, "Sources/App/StoatCLI",
+    [
+      "CNode", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness",
+      "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH", "RemoteHosts", "Systems",
+      "Clients", "Broker", "BrokerServer", "Simulator", "Store", "Linearizability", "Judging",
+      "Report", "Campaign", argumentParser,
+    ]),
+  .executableTarget(
+    name: "stoat", dependencies: ["StoatCLI"], path: "Sources/App/stoat", swiftSettings: strict),
   .executableTarget(
     name: "stoat-node",
-    dependencies: [],
+    dependencies: ["CNode", "Environment", "Sockets", "Relays", "Agent", "Broker", "BrokerServer"],
     path: "Sources/App/Node", swiftSettings: strict,
     // No test depends on it: the flag would link the tests like that.
     linkerSettings: isSanitized ? [] : [.unsafeFlags(["-static-executable"])]),
 
   // Test support
-  module(.shell, "Tests/Support/TestSupport"),
-  module(.pure, "Tests/Support/Stories"),
-  module(.pure, "Tests/Support/Mutations"),
-  module(.procedure, "Tests/Support/VirtualWorld"),
-  module(.shell, "Tests/Support/Liar"),
+  module(
+    .shell, "Tests/Support/TestSupport",
+    ["Environment", "Locks", "CanonicalJSON", "Harness", "AMQP", "Hosts", "Sockets"]),
+  module(
+    .pure, "Tests/Support/Stories", ["Environment", "Operations", "Harness", "Checkers", "Judging"]),
+  module(.pure, "Tests/Support/Mutations", ["Environment", "Operations", "Harness", "Checkers"]),
+  module(
+    .procedure, "Tests/Support/VirtualWorld",
+    ["Environment", "Locks", "Operations", "Harness", "Running", "Workloads", "Simulator", deque]),
+  module(
+    .shell, "Tests/Support/Liar",
+    ["Environment", "Locks", "Operations", "Harness", "AMQP", "Sessions", nioCore, nioPosix]),
 
   // Tests
-  tests("Tests/Base/EnvironmentTests"),
-  tests("Tests/Base/DigestsTests"),
-  tests("Tests/Base/CanonicalJSONTests"),
-  tests("Tests/Core/HistoryFormatsTests", exclude: ["FirstFormat"]),
-  tests("Tests/Core/HarnessTests"),
-  tests("Tests/Core/ScenariosTests"),
-  tests("Tests/Core/RunningTests"),
-  tests("Tests/WorkloadsTests"),
-  tests("Tests/CheckersTests", exclude: ["Cases", "Truth"]),
-  tests("Tests/Protocol/AMQPTests"),
-  tests("Tests/Protocol/AMQPServerTests"),
-  tests("Tests/Protocol/SessionsTests"),
-  tests("Tests/Cluster/HostsTests"),
-  tests("Tests/Cluster/RelaysTests"),
-  tests("Tests/Cluster/AgentTests"),
-  tests("Tests/Cluster/SSHTests"),
-  tests("Tests/Cluster/RemoteHostsTests"),
-  tests("Tests/Cluster/SystemsTests"),
-  tests("Tests/Cluster/ClientsTests"),
-  tests("Tests/Embedded/RaftTests"),
-  tests("Tests/Embedded/BrokerTests"),
-  tests("Tests/Embedded/BrokerServerTests"),
-  tests("Tests/Embedded/EmbeddedClusterTests"),
-  tests("Tests/Embedded/SimulatorTests"),
-  tests("Tests/Analysis/StoreTests"),
-  tests("Tests/Analysis/LinearizabilityTests"),
-  tests("Tests/Analysis/ReportTests"),
-  tests("Tests/App/CampaignTests"),
-  tests("Tests/App/ClusterTests"),
-  tests("Tests/App/LiarTests"),
-  tests("Tests/App/CommandLineTests", ["stoat"], exclude: ["PublicCases", "Runs", "Verdicts"]),
-  tests("Tests/TutorialTests"),
+  tests("Tests/Base/EnvironmentTests", ["Environment"]),
+  tests("Tests/Base/DigestsTests", ["Digests"]),
+  tests("Tests/Base/CanonicalJSONTests", ["CanonicalJSON"]),
+  tests(
+    "Tests/Core/HistoryFormatsTests",
+    ["Environment", "Digests", "CanonicalJSON", "Operations", "HistoryFormats", "TestSupport"],
+    exclude: ["FirstFormat"]),
+  tests("Tests/Core/HarnessTests", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
+  tests(
+    "Tests/Core/ScenariosTests",
+    [
+      "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness", "Scenarios",
+      "Workloads", "TestSupport",
+    ]),
+  tests(
+    "Tests/Core/RunningTests",
+    [
+      "Environment", "Locks", "Operations", "HistoryFormats", "Harness", "Scenarios", "Running",
+      "Workloads", "Simulator", "Judging", "Campaign", "VirtualWorld",
+    ]),
+  tests("Tests/WorkloadsTests", ["Environment", "Operations", "Harness", "Workloads"]),
+  tests(
+    "Tests/CheckersTests",
+    [
+      "Environment", "Operations", "HistoryFormats", "Harness", "Running", "Checkers",
+      "Linearizability", "Judging", "Stories", "Mutations",
+    ], exclude: ["Cases", "Truth"]),
+  tests("Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP"]),
+  tests("Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"]),
+  tests(
+    "Tests/Protocol/SessionsTests", ["Environment", "Operations", "Harness", "AMQP", "Sessions"]),
+  tests("Tests/Cluster/HostsTests", ["Environment", "Hosts", "Sockets", "Relays", "Agent"]),
+  tests(
+    "Tests/Cluster/RelaysTests", ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays"]),
+  tests("Tests/Cluster/AgentTests", ["Environment", "Locks", "Hosts", "Agent", "TestSupport"]),
+  tests("Tests/Cluster/SSHTests", ["Environment", "Locks", "Hosts", "SSH", "TestSupport"]),
+  tests(
+    "Tests/Cluster/RemoteHostsTests",
+    [
+      "Environment", "CanonicalJSON", "YAMLDocuments", "Hosts", "Agent", "SSH", "RemoteHosts",
+      "TestSupport",
+    ]),
+  tests(
+    "Tests/Cluster/SystemsTests",
+    [
+      "Environment", "Locks", "Operations", "Harness", "Hosts", "Sockets", "Relays", "Systems",
+      "TestSupport",
+    ]),
+  tests(
+    "Tests/Cluster/ClientsTests",
+    [
+      "CRabbitMQ", "Environment", "Locks", "Operations", "Harness", "AMQP", "Sessions", "Hosts",
+      "Systems", "Clients", "TestSupport", nioCore, nioPosix,
+    ]),
+  tests("Tests/Embedded/RaftTests", ["Environment", "Raft"]),
+  tests("Tests/Embedded/BrokerTests", ["Environment", "AMQP", "Broker"]),
+  tests(
+    "Tests/Embedded/BrokerServerTests",
+    [
+      "Environment", "CanonicalJSON", "AMQP", "Hosts", "Sockets", "Broker", "BrokerServer",
+      "TestSupport",
+    ]),
+  tests(
+    "Tests/Embedded/EmbeddedClusterTests",
+    [
+      "Environment", "Operations", "Harness", "AMQP", "Hosts", "Sockets", "Systems",
+      "EmbeddedCluster", "TestSupport",
+    ]),
+  tests(
+    "Tests/Embedded/SimulatorTests",
+    [
+      "Environment", "Locks", "Operations", "Harness", "Running", "Workloads", "AMQP", "Broker",
+      "Simulator", "Campaign",
+    ]),
+  tests(
+    "Tests/Analysis/StoreTests",
+    ["Environment", "Locks", "Operations", "HistoryFormats", "Hosts", "Store"]),
+  tests("Tests/Analysis/LinearizabilityTests", ["Environment", "Linearizability"]),
+  tests(
+    "Tests/Analysis/ReportTests",
+    [
+      "CZlib", "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
+      "Checkers", "Linearizability", "Judging", "Report", "TestSupport",
+    ]),
+  tests(
+    "Tests/App/CampaignTests",
+    [
+      "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats", "Harness",
+      "Scenarios", "Workloads", "Checkers", "Hosts", "Store", "Linearizability", "Judging",
+      "Report", "Campaign", "TestSupport",
+    ]),
+  tests(
+    "Tests/App/ClusterTests",
+    [
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Running", "Workloads",
+      "Hosts", "Systems", "Store", "Campaign", "TestSupport", nioCore, nioPosix,
+    ]),
+  tests(
+    "Tests/App/LiarTests",
+    [
+      "Environment", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Workloads", "Hosts",
+      "Systems", "Store", "Judging", "Campaign", "TestSupport", "Liar",
+    ]),
+  tests(
+    "Tests/App/CommandLineTests",
+    [
+      "Environment", "CanonicalJSON", "Operations", "Harness", "Hosts", "Systems", "Store",
+      "Campaign", "stoat", "TestSupport",
+    ], exclude: ["PublicCases", "Runs", "Verdicts"]),
+  tests(
+    "Tests/TutorialTests",
+    [
+      "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Checkers", "Judging",
+      "Campaign", "Stories", "VirtualWorld",
+    ]),
   tests("Tests/TidyTests"),
 ]
 

@@ -1,3 +1,4 @@
+package import Environment
 public import Harness
 
 /// All workloads, by name.
@@ -19,5 +20,13 @@ extension TestPlan {
   public var clients: [ClientPlan]? {
     WorkloadCatalogue.named(workload.name)?.init(seed: seed, parameters: workload.settings)
       .clients(nodes: nodes, queues: queueDescriptions)
+  }
+
+  /// The same; throws if there is no workload of that name.
+  package func requireClients() throws(SystemFailure) -> [ClientPlan] {
+    guard let clients else {
+      throw SystemFailure(.failed, "the plan's workload \(workload.name) does not exist")
+    }
+    return clients
   }
 }

@@ -1,6 +1,7 @@
 import Checkers
 import Harness
 @testable import Judging
+import HistoryFormats
 import Operations
 import Testing
 

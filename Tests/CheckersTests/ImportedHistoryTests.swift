@@ -1,6 +1,8 @@
 import Checkers
 import Harness
 @testable import Judging
+@testable import Stories
+import HistoryFormats
 import Operations
 import Testing
 

@@ -2,6 +2,7 @@ import Checkers
 import Environment
 import Harness
 @testable import Judging
+@testable import Stories
 import Operations
 import Testing
 

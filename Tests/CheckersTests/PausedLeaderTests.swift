@@ -4,6 +4,8 @@ import Judging
 import Operations
 import Testing
 
+@testable import Stories
+
 /// A leader that was paused wakes up, does not know that it was replaced, and delivers again what
 /// another one has delivered meanwhile.
 @Suite struct PausedLeaderTests {

@@ -1,6 +1,8 @@
 import Environment
 import Operations
 
+@testable import Stories
+
 /// Draws histories of a broker that does anything whatever, legal or not.
 ///
 /// The clients keep to the rules of a history (every operation ends at most once, tags grow, only

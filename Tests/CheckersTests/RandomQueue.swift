@@ -1,4 +1,5 @@
 import Environment
+import HistoryFormats
 import Operations
 
 /// Draws Jepsen histories of a queue that keeps its promises, or that loses some messages.

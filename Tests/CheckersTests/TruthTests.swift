@@ -3,6 +3,7 @@ import Environment
 import Foundation
 import Harness
 @testable import Judging
+import HistoryFormats
 import Operations
 import Testing
 

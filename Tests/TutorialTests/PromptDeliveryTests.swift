@@ -9,6 +9,8 @@ import Testing
 import VirtualWorld
 import Workloads
 
+@testable import Stories
+
 @Suite struct PromptDeliveryTests {
   private func finding(_ history: History, queue: UInt32 = 0) throws -> Finding {
     let report = CheckerSuite.check(

@@ -12,14 +12,14 @@ import Testing
   }
 
   private static func text(_ path: String) throws -> String {
-    let root = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in
+    let root = (0..<3).reduce(URL(filePath: #filePath)) { url, _ in
       url.deletingLastPathComponent()
     }
     return try String(contentsOf: root.appending(path: path), encoding: .utf8)
   }
 
   private static func tested(_ name: String) throws -> String {
-    try text("Tests/CheckersTests/Tutorial/\(name)")
+    try text("Tests/TutorialTests/\(name)")
   }
 
   /// The blocks of a language that have a path.

@@ -1,3 +1,4 @@
+import HistoryFormats
 import Operations
 
 /// The entries of a Jepsen history in EDN; what is no client's is left out.

@@ -1,3 +1,4 @@
+import HistoryFormats
 import Operations
 
 /// What processes did to a thing, from the file of another program.

@@ -1,3 +1,4 @@
+import HistoryFormats
 import Operations
 
 /// A line of a history in whatever format: that a process invoked something, or how it ended.

@@ -1,3 +1,4 @@
+import HistoryFormats
 import Operations
 
 /// The lines of a text that have something in them.

@@ -1,3 +1,4 @@
+import HistoryFormats
 import Operations
 
 /// A model whose operations can be read from histories and told to people.

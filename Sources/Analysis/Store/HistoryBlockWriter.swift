@@ -1,4 +1,5 @@
 import Digests
+import HistoryFormats
 import Operations
 import Synchronization
 

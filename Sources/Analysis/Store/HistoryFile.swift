@@ -1,3 +1,4 @@
+package import HistoryFormats
 package import Operations
 
 /// History files of all formats.

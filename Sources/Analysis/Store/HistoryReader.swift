@@ -1,3 +1,4 @@
+package import HistoryFormats
 package import Operations
 
 /// Reads a history from a file of any format: binary and JSONL in bounded memory, Jepsen EDN, whose

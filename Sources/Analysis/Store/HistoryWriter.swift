@@ -1,4 +1,5 @@
 import Digests
+import HistoryFormats
 package import Operations
 import Synchronization
 

@@ -1,4 +1,5 @@
 import Dispatch
+import HistoryFormats
 import Operations
 import Locks
 

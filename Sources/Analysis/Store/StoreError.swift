@@ -1,4 +1,5 @@
 import Glibc
+import HistoryFormats
 package import Operations
 
 /// Why something of a run could not be stored or read back.

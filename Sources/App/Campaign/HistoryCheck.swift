@@ -1,5 +1,6 @@
 import Environment
 package import Harness
+import HistoryFormats
 package import Judging
 import Operations
 import Store

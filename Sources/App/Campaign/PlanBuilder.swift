@@ -1,5 +1,6 @@
 import Environment
 package import Harness
+import HistoryFormats
 import Judging
 package import Operations
 package import Scenarios

@@ -9,6 +9,7 @@ import Running
 import Sessions
 import Store
 import Systems
+import Workloads
 
 /// One run of a comparison: a plan and where its files go.
 struct RunStage: Sendable {
@@ -45,7 +46,7 @@ struct RunStage: Sendable {
           loop: loop, clock: clock, clients: clients, queues: queues, connect: connect, sink: sink)
       },
       machine: { SelfWatch.machine(since: figures, now: machine.figures()) }, watch: watch)
-    let clients = try executor.clients()
+    let clients = try plan.requireClients()
     let header = executor.header(
       origin: origin, clients: clients, system: "\(description.name) \(description.version)")
     let recorder = RunRecorder(try HistorySink(path: directory.history, header: header))

@@ -2,8 +2,8 @@ import ArgumentParser
 import Campaign
 import Environment
 import Hosts
-import Inventory
 import Operations
+import RemoteHosts
 import Systems
 
 /// `stoat doctor`: what this machine and others support, and how to get the rest.

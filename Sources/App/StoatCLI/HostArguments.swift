@@ -1,7 +1,6 @@
 import ArgumentParser
 import Environment
 import Hosts
-import Inventory
 import RemoteHosts
 import SSH
 import YAMLDocuments

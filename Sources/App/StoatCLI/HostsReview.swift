@@ -1,7 +1,6 @@
 import Environment
 import Harness
 import Hosts
-import Inventory
 import Judging
 import RemoteHosts
 import Report

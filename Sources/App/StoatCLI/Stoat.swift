@@ -3,8 +3,11 @@ import Campaign
 import CanonicalJSON
 import Glibc
 
+/// Runs the command that the process was started with; an error ends the process.
+package func runCommandLine() async { await Stoat.main() }
+
 /// The controller's command line.
-@main struct Stoat: AsyncParsableCommand {
+struct Stoat: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "stoat",
     abstract: "Finds out what a message broker's queues lose under faults, and proves it.",

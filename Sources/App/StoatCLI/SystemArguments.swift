@@ -5,11 +5,9 @@ import Clients
 import Environment
 import Glibc
 import Harness
-import Inventory
 import Operations
 import RemoteHosts
 import Systems
-import TLS
 import Workloads
 
 /// The options that choose and configure the system under test.

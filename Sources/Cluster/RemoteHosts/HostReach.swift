@@ -1,6 +1,5 @@
 package import Agent
 package import Environment
-package import Inventory
 import Locks
 package import SSH
 

@@ -1,7 +1,6 @@
 package import Agent
 package import Environment
 package import Hosts
-package import Inventory
 package import SSH
 
 /// A host of an inventory that has its program, and an agent when one is needed.

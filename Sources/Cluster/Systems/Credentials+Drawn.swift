@@ -2,7 +2,7 @@ import Harness
 
 extension Credentials {
   /// What only a run's own clients know, from the kernel's random numbers.
-  static func drawn() -> Credentials {
+  package static func drawn() -> Credentials {
     Credentials(user: "stoat-\(word().prefix(8))", password: word())
   }
 

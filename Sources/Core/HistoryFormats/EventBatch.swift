@@ -1,3 +1,5 @@
+package import Operations
+
 /// Events on their way from a file to those who want them: some at a time, because a call for each
 /// event costs more than most of them do with it.
 package struct EventBatch: Sendable {

@@ -1,3 +1,5 @@
+import Operations
+
 /// Turns the prose by which format 1 told evidence into values, where it can be read exactly;
 /// everything else stays unknown.
 ///

@@ -1,4 +1,5 @@
 import Environment
+package import Operations
 
 /// Looks for what no recording can hold, whatever clients and brokers did: times that go back,
 /// operations that end without having begun, ids that are used twice or stand for nothing.

@@ -1,7 +1,6 @@
 package import Environment
 package import Harness
 package import Operations
-import Workloads
 
 /// Runs one plan on a system that is up: declaration, phases, clients, faults, monitor, drain.
 ///
@@ -50,14 +49,6 @@ package struct RunExecutor: Sendable {
     HistoryHeader(
       name: plan.name, seed: plan.seed, system: system, originUnixNanoseconds: origin,
       nodes: plan.nodes, queues: plan.queueDescriptions, clients: clients.map(\.description))
-  }
-
-  /// The clients of the plan's workload; throws if the plan names a workload that is not there.
-  package func clients() throws(SystemFailure) -> [ClientPlan] {
-    guard let clients = plan.clients else {
-      throw SystemFailure(.failed, "the plan's workload \(plan.workload.name) does not exist")
-    }
-    return clients
   }
 
   /// Runs the plan and records it. What goes wrong without making the run worthless is returned as

@@ -3,6 +3,7 @@ import BrokerServer
 package import Environment
 package import Harness
 package import Operations
+import Systems
 
 extension EmbeddedSystem: QueueAdministration {
   private static let commandTimeout = Duration.seconds(30)

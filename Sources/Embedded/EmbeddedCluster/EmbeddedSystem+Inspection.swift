@@ -3,6 +3,7 @@ import BrokerServer
 package import Environment
 package import Harness
 package import Operations
+import Systems
 
 extension EmbeddedSystem: QueueInspection {
   /// How long a node may take to answer.

@@ -3,6 +3,7 @@ package import Environment
 package import Harness
 package import Hosts
 package import Operations
+package import Systems
 
 /// A cluster of nodes of our own broker, each a process `stoat-node broker`.
 ///
@@ -98,7 +99,7 @@ package final class EmbeddedSystem: SilencedSystem, Sendable {
   }
 
   /// What results call our own broker.
-  package static let name = "stoat-node"
+  package static let name = BrokerGreeting.embeddedProduct
 
   /// Starts the relay of each host and then all nodes, and waits until all see each other. The undo
   /// of each process is in the journal before the next on its host is started.

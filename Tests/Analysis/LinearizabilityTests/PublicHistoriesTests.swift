@@ -6,7 +6,7 @@ import Testing
 @Suite struct PublicHistoriesTests {
   private static let folder = URL(filePath: #filePath).resolvingSymlinksInPath()
     .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+    .deletingLastPathComponent().deletingLastPathComponent()
     .appending(components: "shared", "data")
 
   static var isThere: Bool { FileManager.default.fileExists(atPath: folder.path()) }

@@ -1,6 +1,7 @@
 import Environment
 import Harness
 @testable import Judging
+import HistoryFormats
 import Operations
 import Testing
 

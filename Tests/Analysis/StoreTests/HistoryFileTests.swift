@@ -1,4 +1,5 @@
 import Glibc
+import HistoryFormats
 import Operations
 import Testing
 

@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Harness
+import HistoryFormats
 import Operations
 import Report
 import Scenarios

@@ -1,6 +1,7 @@
 import Environment
 import Foundation
 import Glibc
+import HistoryFormats
 import Judging
 import Linearizability
 import Operations

@@ -1,6 +1,7 @@
 import Environment
 import Foundation
 import Harness
+import HistoryFormats
 import Operations
 import Store
 import TestSupport

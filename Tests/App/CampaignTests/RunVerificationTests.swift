@@ -2,6 +2,7 @@ import CanonicalJSON
 import Environment
 import Foundation
 import Harness
+import HistoryFormats
 import Hosts
 import Operations
 import Store

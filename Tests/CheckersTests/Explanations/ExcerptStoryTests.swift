@@ -2,6 +2,8 @@ import Checkers
 import Environment
 import Harness
 @testable import Judging
+@testable import Stories
+import HistoryFormats
 import Operations
 import Testing
 

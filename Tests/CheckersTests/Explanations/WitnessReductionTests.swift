@@ -3,6 +3,7 @@ import Environment
 import Foundation
 import Harness
 @testable import Judging
+@testable import Stories
 import Mutations
 import Operations
 import Testing

@@ -1,6 +1,8 @@
 import Environment
 import Operations
 
+@testable import Stories
+
 /// Draws histories of one correct queue under every legal misfortune: sessions that die at the
 /// broker long before the client learns of it, buffers that are read late, acks and confirms that
 /// are lost on the way, requeues, and a proof of emptiness at the end.

@@ -1,6 +1,8 @@
 import Environment
 import Operations
 
+@testable import Stories
+
 /// Writes random histories of a correct queue from which consumers get messages one by one.
 ///
 /// What a consumer got is lent to its session. It goes back to any place of the queue when the

@@ -4,6 +4,7 @@ import Operations
 import Testing
 
 @testable import Checkers
+@testable import Stories
 
 /// Of queues that are not judged nothing is kept that grows with their messages.
 @Suite struct PolledQueueTests {

@@ -3,6 +3,8 @@ import Environment
 import Foundation
 import Harness
 @testable import Judging
+@testable import Stories
+import HistoryFormats
 import Operations
 import Testing
 

@@ -2,6 +2,7 @@ import Checkers
 import Environment
 import Harness
 @testable import Judging
+@testable import Stories
 import Mutations
 import Operations
 import Testing

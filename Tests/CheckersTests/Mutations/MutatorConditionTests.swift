@@ -5,6 +5,8 @@ import Mutations
 import Operations
 import Testing
 
+@testable import Stories
+
 /// A mutator applies where its result is illegal, and nowhere else.
 @Suite struct MutatorConditionTests {
   /// A history and whether a mutator applies to it.

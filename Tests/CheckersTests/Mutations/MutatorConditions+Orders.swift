@@ -1,6 +1,8 @@
 import Environment
 import Operations
 
+@testable import Stories
+
 /// The conditions of what concerns order, answers and limits.
 extension MutatorConditions {
   static let orders = [

@@ -1,6 +1,8 @@
 import Environment
 import Operations
 
+@testable import Stories
+
 /// The conditions of what concerns redelivery, effects and replicas.
 extension MutatorConditions {
   static let redelivery = holds + ready + returned + effects + replicas + promotions

@@ -1,6 +1,8 @@
 import Environment
 import Operations
 
+@testable import Stories
+
 /// The conditions of what breaks the protocol of a session, and of wrong flags and answers.
 extension MutatorConditions {
   static let sessions = [

@@ -1,6 +1,8 @@
 import Environment
 import Operations
 
+@testable import Stories
+
 /// For each mutator the smallest histories to which it applies, and some to which it just does not.
 enum MutatorConditions {
   typealias Case = MutatorConditionTests.Case

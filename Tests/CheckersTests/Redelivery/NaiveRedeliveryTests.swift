@@ -4,6 +4,7 @@ import Operations
 import Testing
 
 @testable import Checkers
+@testable import Stories
 
 /// The checker against the definitions, on histories of brokers that do anything.
 @Suite struct NaiveRedeliveryTests {

@@ -5,6 +5,8 @@ import Harness
 import Operations
 import Testing
 
+@testable import Stories
+
 /// A correct broker is never accused, whatever happens to its sessions; a broken one is.
 @Suite struct RedeliveryPropertyTests {
   /// How many histories of each kind are tried; `STOAT_REDELIVERY_HISTORIES` makes it a soak.

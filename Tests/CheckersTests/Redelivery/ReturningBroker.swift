@@ -3,6 +3,8 @@ import Environment
 import Harness
 import Operations
 
+@testable import Stories
+
 /// Writes random histories of one queue whose consumers give much back: by nack, by the loss of
 /// sessions and, once something has disturbed the brokers, because these take it back.
 ///

@@ -2,7 +2,6 @@ import Agent
 import Environment
 import Glibc
 import Hosts
-import Inventory
 import SSH
 import TestSupport
 import Testing

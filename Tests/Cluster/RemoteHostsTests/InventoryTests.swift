@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import YAMLDocuments
 
-@testable import Inventory
+@testable import RemoteHosts
 
 struct InventoryReadingTests {
   private func read(_ yaml: String) throws(DocumentError) -> HostInventory {

@@ -1,7 +1,6 @@
 import Environment
 import Glibc
 import Hosts
-import Inventory
 import SSH
 import TestSupport
 import Testing

@@ -1,6 +1,5 @@
 import Environment
 import Hosts
-import Inventory
 import RemoteHosts
 import SSH
 import TestSupport

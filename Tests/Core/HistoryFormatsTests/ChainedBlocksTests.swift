@@ -2,6 +2,7 @@ import Digests
 import Environment
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 /// Each block holds the digest of the block before, so that none can be changed, left out or put

@@ -2,6 +2,7 @@ import Digests
 import Environment
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 @Suite struct DamagedHistoryTests {

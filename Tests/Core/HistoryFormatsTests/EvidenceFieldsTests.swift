@@ -2,6 +2,7 @@ import CanonicalJSON
 import Environment
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 /// The lists of fields in which evidence is written: what a later program adds is skipped, and what

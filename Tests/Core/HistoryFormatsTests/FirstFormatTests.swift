@@ -3,6 +3,7 @@ import Environment
 import Glibc
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 /// Files that the last program of format 1 wrote, in both of its forms: what happened in a run, and

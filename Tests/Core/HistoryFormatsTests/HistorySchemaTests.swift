@@ -3,6 +3,7 @@ import Environment
 import TestSupport
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 /// docs/history.schema.json describes the lines of a history: all of them, and nothing else.
@@ -30,7 +31,7 @@ import Testing
   }
 
   @Test func linesOfTheFirstFormatAreValid() throws {
-    let text = try ProjectFiles.text("Tests/Core/OperationsTests/FirstFormat/run.jsonl")
+    let text = try ProjectFiles.text("Tests/Core/HistoryFormatsTests/FirstFormat/run.jsonl")
     let values = try values(Array(text.utf8))
     #expect(values.count > 30)
     for value in values { #expect(try validator.accepts(value), "\(value.text())") }

@@ -1,6 +1,7 @@
 import Environment
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 @Suite struct HistoryValidatorTests {

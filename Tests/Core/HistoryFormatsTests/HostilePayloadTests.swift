@@ -1,6 +1,7 @@
 import Environment
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 /// Payloads whose checksums are good and whose content is not.

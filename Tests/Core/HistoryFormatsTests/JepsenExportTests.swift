@@ -1,6 +1,7 @@
 import Environment
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 /// What Stoat's histories look like to Jepsen.

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 /// The order of a Jepsen history and the rules of its processes.

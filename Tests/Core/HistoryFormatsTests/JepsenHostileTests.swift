@@ -1,6 +1,7 @@
 import Environment
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 /// Input that is no history must end in an error that says where, soon, and in bounded memory.

@@ -1,6 +1,7 @@
 import Environment
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 /// What a Jepsen history of a queue becomes.

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 /// What Jepsen and Knossos write, and what people write by hand.

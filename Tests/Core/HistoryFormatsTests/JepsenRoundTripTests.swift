@@ -1,6 +1,7 @@
 import Environment
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 /// Draws Jepsen histories of any kind that keep the rules of processes.

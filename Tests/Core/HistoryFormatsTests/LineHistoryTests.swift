@@ -2,6 +2,7 @@ import CanonicalJSON
 import Environment
 import Testing
 
+@testable import HistoryFormats
 @testable import Operations
 
 @Suite struct LineHistoryTests {

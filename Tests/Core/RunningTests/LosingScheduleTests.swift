@@ -1,5 +1,6 @@
 import Environment
 import Harness
+import HistoryFormats
 import Operations
 import Scenarios
 import Simulator

@@ -1,4 +1,5 @@
 import AMQP
+import EmbeddedCluster
 import Environment
 import Harness
 import Hosts

@@ -4,6 +4,7 @@ package import Operations
 package import Running
 package import Simulator
 import Locks
+import Workloads
 
 /// A run of a plan on a scripted cluster in virtual time.
 package struct VirtualRun {
@@ -61,7 +62,7 @@ package struct VirtualRun {
         pools.set(pool)
         return pool
       }, watch: watch)
-    let clients = try workload.map { self.clients(of: $0) } ?? runner.clients()
+    let clients = try workload.map { self.clients(of: $0) } ?? plan.requireClients()
     let header = runner.header(origin: 0, clients: clients, system: "scripted 1")
     let recorder = RunRecorder(memory)
     let ending: Result<RunOutcome, any Error>

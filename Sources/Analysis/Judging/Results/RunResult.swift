@@ -1,5 +1,6 @@
 import Environment
 package import Harness
+import HistoryFormats
 import Operations
 
 /// Everything that people are told about one run, as plain values.

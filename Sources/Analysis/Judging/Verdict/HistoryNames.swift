@@ -1,4 +1,5 @@
 package import Harness
+package import HistoryFormats
 package import Operations
 
 /// What the parts of a history are called where people read of them: in an imported one what its

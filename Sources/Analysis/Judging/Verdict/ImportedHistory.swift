@@ -1,5 +1,6 @@
 import Checkers
 package import Harness
+import HistoryFormats
 package import Operations
 
 /// What checkers can make of a history that another program has recorded.

@@ -4,7 +4,6 @@ package import Harness
 import Relays
 import Sockets
 package import Operations
-package import TLS
 
 /// A cluster that already runs, and that belongs to somebody else.
 ///

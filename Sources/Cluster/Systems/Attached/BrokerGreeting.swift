@@ -45,6 +45,9 @@ package struct BrokerGreeting: Hashable, Sendable {
       .unavailable, "no broker that speaks AMQP 0-9-1 answers at \(broker): \(why)")
   }
 
+  /// The product name under which results record the embedded broker.
+  package static let embeddedProduct = "stoat-node"
+
   /// The greeting in the first bytes of a connection; nil if they do not hold a whole one.
   static func read(_ bytes: [UInt8]) -> BrokerGreeting? {
     var decoder = FrameDecoder(frameMax: mostBytes)
@@ -55,7 +58,7 @@ package struct BrokerGreeting: Hashable, Sendable {
     let properties = greeting.serverProperties
     // Ours behaves like RabbitMQ for its clients, and does not hide who it is.
     if properties["platform"]?.text == "Stoat" {
-      return BrokerGreeting(product: EmbeddedSystem.name, version: "")
+      return BrokerGreeting(product: embeddedProduct, version: "")
     }
     return BrokerGreeting(
       product: properties["product"]?.text ?? "unknown",

@@ -3,7 +3,7 @@ import Environment
 /// Does `work` for all items at the same time, and returns what came of each in their order.
 ///
 /// Hosts are asked like that: what takes one of them a while does not add up.
-func atOnce<Item: Sendable, Value: Sendable>(
+package func atOnce<Item: Sendable, Value: Sendable>(
   _ items: [Item], _ work: @escaping @Sendable (Item) async throws(SystemFailure) -> Value
 ) async -> [Result<Value, SystemFailure>] {
   await withTaskGroup(of: (Int, Result<Value, SystemFailure>).self) { group in

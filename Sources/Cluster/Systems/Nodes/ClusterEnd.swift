@@ -4,7 +4,7 @@ import Hosts
 import Operations
 
 /// How a cluster that a run has started goes: its processes, and what it has on its hosts.
-struct ClusterEnd: Sendable {
+package struct ClusterEnd: Sendable {
   let network: ClusterNetwork
   let places: [NodeHost]
   let processes: NodeProcesses
@@ -13,10 +13,23 @@ struct ClusterEnd: Sendable {
   let options: ClusterOptions
   let files: DistantFiles
 
+  package init(
+    network: ClusterNetwork, places: [NodeHost], processes: NodeProcesses, filter: PacketFilter?,
+    disorder: PacketDisorder?, options: ClusterOptions, files: DistantFiles
+  ) {
+    self.network = network
+    self.places = places
+    self.processes = processes
+    self.filter = filter
+    self.disorder = disorder
+    self.options = options
+    self.files = files
+  }
+
   /// Ends all, at any time and again. Returns what still runs, and which files could not be brought
   /// from other hosts or removed there. Databases are deleted unless they are to be kept or
   /// something still runs.
-  func stop() async -> [String] {
+  package func stop() async -> [String] {
     // Nodes that do not see each other may wait with their end.
     var left = await filter?.stop() ?? []
     left += await disorder?.stop() ?? []

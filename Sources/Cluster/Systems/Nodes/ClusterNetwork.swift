@@ -5,20 +5,20 @@ import Operations
 import Relays
 
 /// The addresses and links of a run that starts nodes of its own, on one host or on several.
-struct ClusterNetwork {
+package struct ClusterNetwork {
   /// Where everything is.
-  let layout: NodeLayout
+  package let layout: NodeLayout
   /// What keeps other runs off, on every host.
   let claim: AddressClaim
   /// The relays, none of which is started yet.
-  let relays: LinkRelays
+  package let relays: LinkRelays
   /// All hosts with processes of the run; the controller's machine carries the links of clients.
-  let hosts: [any Host]
+  package let hosts: [any Host]
   /// The nodes, each alone on its host; empty if that was not asked for.
   let packetSites: [PacketFilter.Site]
 
   /// What is known before.
-  struct Request {
+  package struct Request {
     var nodes: Int
     /// The hosts over which the nodes are spread in turn.
     var places: [NodeHost]
@@ -36,7 +36,7 @@ struct ClusterNetwork {
   }
 
   /// Claims a block of addresses on every host.
-  init(_ request: Request, clock: any RunClock) async throws(SystemFailure) {
+  package init(_ request: Request, clock: any RunClock) async throws(SystemFailure) {
     try request.check()
     let places = request.places
     let others = places.contains(where: \.isController) ? [] : [request.controller]
@@ -64,7 +64,7 @@ struct ClusterNetwork {
 
 extension ClusterNetwork {
   /// What cuts the links between nodes instead of relays, if anything is to.
-  func filter(
+  package func filter(
     _ options: ClusterOptions, token: String, clock: any RunClock
   ) -> PacketFilter? {
     options.cutsPackets
@@ -72,13 +72,13 @@ extension ClusterNetwork {
   }
 
   /// What kernels do to packets between nodes, if anything is to be done.
-  func disorder(_ options: ClusterOptions, journal: any UndoJournal) -> PacketDisorder? {
+  package func disorder(_ options: ClusterOptions, journal: any UndoJournal) -> PacketDisorder? {
     options.disordersPackets ? PacketDisorder(packetSites, journal: journal) : nil
   }
 }
 
 extension ClusterNetwork.Request {
-  init(
+  package init(
     nodes: Int, places: [NodeHost], controller: LocalHost, directory: String, token: String,
     hasPortMapper: Bool, options: ClusterOptions
   ) {

@@ -13,7 +13,7 @@ package final class NodeProcesses: Sendable {
   /// The nodes in order.
   package let nodes: [NodeID]
   let clock: any RunClock
-  let journal: any UndoJournal
+  package let journal: any UndoJournal
   let bootDeadline: Duration
   let state: Lock<State>
   private let hosts: [any Host]

@@ -43,7 +43,7 @@ package final class PacketFilter: Sendable {
   }
 
   /// Makes the table of each host, which counts and drops nothing yet.
-  func start(journal: any UndoJournal) async throws(SystemFailure) {
+  package func start(journal: any UndoJournal) async throws(SystemFailure) {
     try await atOnce(sites) { [self] (site) async throws(SystemFailure) in
       let rules = FilterRules(of: site, among: sites, table: table).beginning
       try journal.add(.removeFilter(table: table, host: site.host.name))

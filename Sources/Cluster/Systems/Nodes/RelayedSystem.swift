@@ -20,6 +20,8 @@ package protocol RelayedSystem: LinkFaults, LinkWatch {
 package final class PassedBytes: Sendable {
   private let bytes = Lock<[Direction: UInt64]>([:])
 
+  package init() {}
+
   /// What had passed `direction`; 0 if it was never restored.
   func before(_ direction: Direction) -> UInt64 { bytes.withLock { $0[direction] ?? 0 } }
 
@@ -153,7 +155,7 @@ extension RelayedSystem {
 
   /// Starts the relays among the auxiliaries of `processes`, and makes the links of each once it
   /// answers.
-  func startRelays(in processes: NodeProcesses) async throws(SystemFailure) {
+  package func startRelays(in processes: NodeProcesses) async throws(SystemFailure) {
     try await atOnce(relays.parts) { (part) async throws(SystemFailure) in
       let relay = part.relay
       let process = try await relay.start(in: processes)

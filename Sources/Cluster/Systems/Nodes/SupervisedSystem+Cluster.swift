@@ -4,7 +4,7 @@ import Operations
 
 extension SupervisedSystem where Self: QueueInspection {
   /// Waits until every node sees all nodes; `log` says for people where a node has logged.
-  func awaitCluster(
+  package func awaitCluster(
     within timeout: Duration, log: (NodeID) -> String
   ) async throws(SystemFailure) {
     let deadline = processes.clock.now() + timeout

@@ -1,7 +1,7 @@
 /// The time at the beginning of a line of RabbitMQ's log, by the node's own clock: since 3.9 with
 /// its offset from UTC, `2026-12-01 13:27:18.123456+01:00 [error] <0.1.0> …`, before in UTC, as our
 /// nodes are told to, `2026-12-01 13:27:18.123 [error] <0.1.0> …`.
-enum RabbitMQLogTime {
+package enum RabbitMQLogTime {
   private static let length = 32
   /// What stands between the numbers, by its place.
   private static let marks: [(place: Int, mark: UInt8)] = [
@@ -11,7 +11,7 @@ enum RabbitMQLogTime {
   ]
 
   /// The time in nanoseconds since 1970 (UTC); nil for a line that does not begin with one.
-  static func unixNanoseconds(of line: Substring) -> Int64? {
+  package static func unixNanoseconds(of line: Substring) -> Int64? {
     let bytes = Array((withOffset(line) ?? line).utf8.prefix(length))
     guard bytes.count == length, marks.allSatisfy({ bytes[$0.place] == $0.mark }),
       let year = number(bytes[0..<4]), let month = number(bytes[5..<7], 1...12),

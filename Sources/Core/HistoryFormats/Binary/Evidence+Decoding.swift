@@ -1,4 +1,5 @@
 import Environment
+import Operations
 
 extension PayloadInput {
   /// The event behind a tag whose fields are a list; nil if there is no such tag.

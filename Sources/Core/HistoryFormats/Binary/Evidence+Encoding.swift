@@ -1,4 +1,5 @@
 import Environment
+import Operations
 
 extension FieldList {
   /// The fields of a fault event.

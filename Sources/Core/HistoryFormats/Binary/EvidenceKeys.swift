@@ -1,3 +1,5 @@
+import Operations
+
 /// The keys of the fields of events; see `FieldList`. A key is never used for anything else later.
 ///
 /// Even ones are numbers, odd ones are texts and lists.

@@ -1,3 +1,5 @@
+import Operations
+
 /// Fields of an event that may get more of them later: each is a key and a value, so that a reader
 /// skips those that it does not know.
 ///

@@ -1,3 +1,5 @@
+import Operations
+
 /// Reads the events that format 1 wrote otherwise than today: faults and broker events, whose
 /// evidence was prose.
 extension PayloadInput {

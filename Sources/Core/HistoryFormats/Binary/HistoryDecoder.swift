@@ -1,4 +1,5 @@
 import Environment
+package import Operations
 
 /// Where the bytes of a history come from: memory, or a file.
 package protocol HistorySource {

@@ -1,5 +1,6 @@
 package import Digests
 import Environment
+package import Operations
 
 /// Builds the bytes of binary histories out of blocks; see `HistoryFormat`.
 package enum HistoryEncoder {

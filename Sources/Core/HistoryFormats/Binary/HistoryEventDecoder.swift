@@ -1,4 +1,5 @@
 import Environment
+package import Operations
 
 /// That bytes are not what the format says; the offset is in the payload.
 package struct MalformedPayload: Error, Hashable, Sendable {

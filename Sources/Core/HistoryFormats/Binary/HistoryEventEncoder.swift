@@ -1,4 +1,5 @@
 import Environment
+package import Operations
 
 /// Writes events in the binary form of `HistoryFormat`, one behind the other into memory.
 ///

@@ -1,3 +1,5 @@
+import Operations
+
 /// History v2 on disk: the constants of the format, and here its description.
 ///
 /// All fixed-width numbers are little-endian. A *varint* is LEB128 of at most 64 bits: seven bits a

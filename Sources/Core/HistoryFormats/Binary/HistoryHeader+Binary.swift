@@ -1,3 +1,5 @@
+import Operations
+
 extension HistoryHeader {
   /// The payload of block 0; throws if it is longer than the format allows.
   var payload: [UInt8] {

@@ -1,3 +1,5 @@
+package import Operations
+
 /// How much a history says that another program has recorded, or that is a copy of one of our own.
 ///
 /// It goes with every copy of the history: it is what the header calls the system.

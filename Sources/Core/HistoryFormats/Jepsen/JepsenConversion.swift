@@ -1,4 +1,5 @@
 import Environment
+import Operations
 
 /// Turns the operations of a Jepsen history into events, one by one: everything that has to be
 /// known before is found out once, so that the events can be made as often as they are wanted.

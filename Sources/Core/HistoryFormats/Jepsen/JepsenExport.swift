@@ -1,4 +1,5 @@
 import Environment
+package import Operations
 
 /// Collects what a history says of one queue and makes a Jepsen history of it.
 ///

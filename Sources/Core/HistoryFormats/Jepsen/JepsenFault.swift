@@ -1,3 +1,5 @@
+import Operations
+
 /// Faults as Jepsen histories hold them:
 ///
 ///     {:process :nemesis, :type :info, :f :kill,

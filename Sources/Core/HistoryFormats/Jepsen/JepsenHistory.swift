@@ -1,3 +1,5 @@
+import Operations
+
 /// A Jepsen history: operations in the order of their `:index`, each with the one that ends it.
 package struct JepsenHistory: Sendable {
   /// What stands in `partners` where there is none.

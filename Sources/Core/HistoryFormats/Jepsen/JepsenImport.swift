@@ -1,4 +1,5 @@
 import Environment
+package import Operations
 
 /// A history of Stoat's, made of the Jepsen history of one queue.
 ///

@@ -1,3 +1,5 @@
+import Operations
+
 /// Finds for each operation of a history the one that ends it, and checks the rules of processes.
 ///
 /// A process does one thing after another, and nothing after an `:info`. There is one exception:

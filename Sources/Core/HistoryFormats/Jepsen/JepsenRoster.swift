@@ -1,3 +1,5 @@
+import Operations
+
 /// Gives the processes of a Jepsen history sessions and clients.
 ///
 /// Each process is a session. A client is what Jepsen calls a thread: when an `:info` has retired

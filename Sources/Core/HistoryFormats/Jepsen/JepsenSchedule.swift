@@ -1,3 +1,5 @@
+import Operations
+
 /// Who does things one after the other, so that the order of them means something: a session, or
 /// where the history does not say which, what a client does between two losses of sessions.
 enum JepsenLane: Hashable, Sendable {

@@ -1,3 +1,5 @@
+import Operations
+
 /// Follows sessions to tell from when on the broker can have sent what they received.
 ///
 /// That is the latest of: the start of the consumer, the publish of the message, the ack that made

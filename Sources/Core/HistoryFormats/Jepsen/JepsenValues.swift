@@ -1,3 +1,5 @@
+import Operations
+
 /// What a queue's history enqueues, dequeues and drains, by value.
 enum JepsenKey: Hashable, Sendable {
   case integer(Int64)

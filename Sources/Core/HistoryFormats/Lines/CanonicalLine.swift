@@ -1,4 +1,5 @@
 import Environment
+import Operations
 
 /// Reads lines that are written exactly as `HistoryLines` writes them, which is many times as
 /// fast as reading any JSON; whatever looks different in the least is left to the other reader.

@@ -1,4 +1,5 @@
 import CanonicalJSON
+package import Operations
 
 /// Lines of a JSONL history in memory, until they are written or copied elsewhere.
 package struct HistoryLineBuffer: ~Copyable {

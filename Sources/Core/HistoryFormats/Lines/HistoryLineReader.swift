@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Environment
+package import Operations
 
 /// Reads a JSONL history chunk by chunk, in memory of one line and one chunk.
 package struct HistoryLineReader: Sendable {

@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Environment
+import Operations
 
 extension HistoryLines {
   /// The header that the first line holds.

@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Environment
+package import Operations
 
 /// History v2 as JSONL, for exchange with other programs: the header, then one event a line.
 ///

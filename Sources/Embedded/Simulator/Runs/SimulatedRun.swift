@@ -1,10 +1,12 @@
 import Digests
 import Environment
 package import Harness
+import HistoryFormats
 import Locks
 package import Operations
 package import Running
 import Sessions
+import Workloads
 
 /// A run of a plan on a simulated cluster: a function of the plan alone.
 ///
@@ -61,7 +63,7 @@ package struct SimulatedRun {
           system.cluster.isUnderLoad = phase == .load
         }
       })
-    let clients = try runner.clients()
+    let clients = try plan.requireClients()
     let header = runner.header(origin: 0, clients: clients, system: "simulated 1")
     let recorder = RunRecorder(memory)
     let ending = Result {

@@ -1,0 +1,5 @@
+import StoatCLI
+
+@main enum Program {
+  static func main() async { await runCommandLine() }
+}
