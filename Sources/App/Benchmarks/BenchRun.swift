@@ -1,3 +1,4 @@
+import Clients
 import Environment
 import Harness
 import NIOCore

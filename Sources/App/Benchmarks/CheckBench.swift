@@ -1,10 +1,10 @@
+import Campaign
 import Checkers
 import Environment
 import Glibc
 import Harness
 import Judging
 import Operations
-import Report
 import Store
 
 /// What `CheckBench` measured of one length of history; times are medians over the rounds.

@@ -1,3 +1,4 @@
+package import Clients
 import Glibc
 package import Harness
 package import NIOCore

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Campaign
+import Benchmarks
 import Environment
 import Judging
 import Report
