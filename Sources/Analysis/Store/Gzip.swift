@@ -1,121 +1,75 @@
-/// Unpacks gzip (RFC 1952, RFC 1951), whole files of it in memory.
-///
-/// No library is linked for it: files are unpacked only so that nobody has to do it by hand.
+import CZlib
+
+/// Decompresses gzip files (RFC 1952) in memory, with zlib.
 enum Gzip {
-  /// What is wrong with a packed file.
+  /// Why a file could not be decompressed.
   enum Fault: Error, Hashable {
-    /// It is cut, or no gzip.
+    /// It is truncated, corrupt or not gzip.
     case damaged(String)
-    /// It unpacks to more bytes than so many.
+    /// Its content exceeds this limit, in bytes.
     case tooLarge(Int)
   }
 
-  /// The first bytes of what it unpacks.
   static let magic: [UInt8] = [0x1F, 0x8B]
+  /// The largest window (15), plus 16 to accept the gzip format only.
+  private static let windowBits: Int32 = 15 + 16
 
-  /// The content of all members of a packed file.
+  /// The concatenated content of all members. Trailing bytes that start no member are ignored.
   static func unpack(_ bytes: [UInt8], limit: Int) throws(Fault) -> [UInt8] {
+    // zlib requires a stream to keep its address.
+    let stream = UnsafeMutablePointer<z_stream>.allocate(capacity: 1)
+    defer { stream.deallocate() }
+    stream.initialize(to: z_stream())
+    let size = Int32(MemoryLayout<z_stream>.size)
+    guard inflateInit2_(stream, windowBits, zlibVersion(), size) == Z_OK else {
+      throw .damaged("zlib could not be initialized")
+    }
+    defer { inflateEnd(stream) }
+
     var content: [UInt8] = []
-    var input = BitInput(bytes)
-    repeat {
-      try skipHeader(&input)
-      let start = content.count
-      // Not two of them, which would be copied.
-      var inflation = Inflation(input, consume content, limit: limit)
-      try inflation.run()
-      (input, content) = (inflation.input, inflation.output)
-      input.alignToByte()
-      let sum = try input.number(bytes: 4)
-      let length = try input.number(bytes: 4)
-      guard length == UInt32(truncatingIfNeeded: content.count - start),
-        sum == CRC32.sum(content[start...])
-      else { throw .damaged("its check sum is another one") }
-    } while input.goesOn(with: magic)
-    return content
-  }
-
-  private static func skipHeader(_ input: inout BitInput) throws(Fault) {
-    guard try input.byte() == magic[0], try input.byte() == magic[1], try input.byte() == 8 else {
-      throw .damaged("it is no gzip file")
+    var chunk = [UInt8](repeating: 0, count: 64 << 10)
+    var rest = bytes[...]
+    while true {
+      // zlib counts bytes in 32 bits.
+      let input = rest.prefix(1 << 30)
+      let status = step(stream, from: input, into: &chunk)
+      rest = rest.dropFirst(input.count - Int(stream.pointee.avail_in))
+      let produced = chunk.count - Int(stream.pointee.avail_out)
+      guard produced <= limit - content.count else { throw .tooLarge(limit) }
+      content.append(contentsOf: chunk[..<produced])
+      if status == Z_STREAM_END {
+        guard rest.starts(with: magic) else { return content }
+        inflateReset(stream)
+      } else if status != Z_OK {
+        throw .damaged(problem(status, message: stream.pointee.msg))
+      }
     }
-    let flags = try input.byte()
-    try input.skip(6)
-    if flags & 4 != 0 {
-      let low = try input.byte()
-      let high = try input.byte()
-      try input.skip(Int(low) | Int(high) << 8)
+  }
+
+  private static func step(
+    _ stream: UnsafeMutablePointer<z_stream>, from input: ArraySlice<UInt8>,
+    into output: inout [UInt8]
+  ) -> Int32 {
+    input.withUnsafeBufferPointer { source -> Int32 in
+      output.withUnsafeMutableBufferPointer { target -> Int32 in
+        stream.pointee.next_in = UnsafeMutablePointer<UInt8>(mutating: source.baseAddress)
+        stream.pointee.avail_in = UInt32(source.count)
+        stream.pointee.next_out = target.baseAddress
+        stream.pointee.avail_out = UInt32(target.count)
+        return inflate(stream, Z_NO_FLUSH)
+      }
     }
-    // A name and a comment, each of which ends with a zero.
-    for flag in [8, 16] as [UInt8] where flags & flag != 0 {
-      while try input.byte() != 0 {}
+  }
+
+  private static func problem(_ status: Int32, message: UnsafeMutablePointer<CChar>?) -> String {
+    // There is always room for output, so zlib can only be waiting for input.
+    if status == Z_BUF_ERROR { return "it is cut off" }
+    guard let message else { return "zlib error \(status)" }
+    let text = String(cString: message)
+    switch text {
+    case "incorrect header check", "unknown compression method": return "it is no gzip file"
+    case "incorrect data check", "incorrect length check": return "its check sum is another one"
+    default: return text
     }
-    if flags & 2 != 0 { try input.skip(2) }
-  }
-}
-
-/// Bits of bytes, the lowest first.
-struct BitInput {
-  private let bytes: [UInt8]
-  private var place = 0
-  private var bits: UInt32 = 0
-  private var count = 0
-
-  init(_ bytes: [UInt8]) {
-    self.bytes = bytes
-  }
-
-  func goesOn(with word: [UInt8]) -> Bool { bytes[min(place, bytes.count)...].starts(with: word) }
-
-  mutating func bit() throws(Gzip.Fault) -> Int {
-    if count == 0 {
-      bits = UInt32(try byte())
-      count = 8
-    }
-    defer {
-      bits >>= 1
-      count -= 1
-    }
-    return Int(bits & 1)
-  }
-
-  mutating func number(bits width: Int) throws(Gzip.Fault) -> Int {
-    var number = 0
-    for place in 0..<width { number |= try bit() << place }
-    return number
-  }
-
-  /// Leaves the rest of a byte.
-  mutating func alignToByte() { count = 0 }
-
-  /// The next whole byte; only where no byte has been begun.
-  mutating func byte() throws(Gzip.Fault) -> UInt8 {
-    guard place < bytes.count else { throw .damaged("it is cut off") }
-    place += 1
-    return bytes[place - 1]
-  }
-
-  mutating func number(bytes width: Int) throws(Gzip.Fault) -> UInt32 {
-    var number: UInt32 = 0
-    for place in 0..<width { number |= UInt32(try byte()) << UInt32(place * 8) }
-    return number
-  }
-
-  mutating func skip(_ count: Int) throws(Gzip.Fault) {
-    guard bytes.count - place >= count else { throw .damaged("it is cut off") }
-    place += count
-  }
-}
-
-/// The check sum of gzip.
-enum CRC32 {
-  private static let table: [UInt32] = (0..<256).map { number in
-    (0..<8).reduce(UInt32(number)) { sum, _ in sum & 1 == 1 ? sum >> 1 ^ 0xEDB8_8320 : sum >> 1 }
-  }
-
-  static func sum(_ bytes: ArraySlice<UInt8>) -> UInt32 {
-    let table = table
-    var sum = UInt32.max
-    for byte in bytes { sum = sum >> 8 ^ table[Int(UInt8(truncatingIfNeeded: sum) ^ byte)] }
-    return ~sum
   }
 }

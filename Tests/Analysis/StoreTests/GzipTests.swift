@@ -21,6 +21,21 @@ import Testing
     #expect(throws: Gzip.Fault.tooLarge(17)) { try Gzip.unpack(Self.hello, limit: 17) }
   }
 
+  @Test func trailingBytesAreIgnoredUnlessTheyStartAMember() throws {
+    #expect(try Gzip.unpack(Self.hello + [0, 0, 0], limit: 18).count == 18)
+    #expect(throws: Gzip.Fault.damaged("it is cut off")) {
+      try Gzip.unpack(Self.hello + Gzip.magic, limit: 100)
+    }
+  }
+
+  @Test func aWrongChecksumIsReported() {
+    var bytes = Self.hello
+    bytes[bytes.count - 8] ^= 1
+    #expect(throws: Gzip.Fault.damaged("its check sum is another one")) {
+      try Gzip.unpack(bytes, limit: 100)
+    }
+  }
+
   /// Whatever is changed or missing is noticed, and nothing worse happens.
   @Test func damageIsNoticed() {
     for length in 0..<Self.hello.count {
