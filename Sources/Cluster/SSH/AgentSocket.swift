@@ -1,4 +1,5 @@
 import Glibc
+import Hosts
 
 /// A connection to ssh-agent that is cut when the time for the login is up: libssh would wait for
 /// its answers for ever.

@@ -1,6 +1,7 @@
 import CLibSSH
 import Environment
 import Glibc
+import Hosts
 
 extension ChannelPump {
   /// What came of a step towards the beginning.

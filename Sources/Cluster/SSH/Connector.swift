@@ -1,5 +1,6 @@
 import Environment
 import Glibc
+import Hosts
 import Locks
 
 /// Makes TCP connections without waiting for longer than allowed.

@@ -1,6 +1,7 @@
 import CLibSSH
 import Environment
 import Glibc
+import Hosts
 
 /// How one host is logged in to: it is connected to, its key is checked, the user proves who he is.
 struct Login {

@@ -1,4 +1,5 @@
 import Glibc
+import Hosts
 
 /// Small files that people write: configuration, known hosts.
 enum TextFile {
@@ -45,9 +46,4 @@ enum TextFile {
     guard glob(pattern, 0, nil, &found) == 0, let paths = found.gl_pathv else { return [] }
     return (0..<Int(found.gl_pathc)).compactMap { paths[$0].map { String(cString: $0) } }
   }
-}
-
-/// What the C library says about `code`, for messages.
-func systemMessage(_ code: Int32 = errno) -> String {
-  String(cString: strerror(code))
 }
