@@ -40,17 +40,10 @@ struct JournalBench {
 
   private mutating func perform(_ action: JournalAction) -> JournalEvent? {
     switch action {
-    case .create(let file): disk.create(file)
-    case .write(let place, let bytes): disk.write(place, bytes)
-    case .sync(let file):
-      disk.sync(file)
-      return .synced(file)
-    case .read(let place, let count): return .read(place, disk.read(place, count: count))
-    case .delete(let file):
-      disk.delete(file)
-      return .deleted(file)
+    case .sync(let file): disk.sync(file)
     case .stopWriters, .resumeWriters, .stop: Issue.record("\(action)")
+    case .create, .write, .read, .delete: break
     }
-    return nil
+    return disk.perform(action)
   }
 }

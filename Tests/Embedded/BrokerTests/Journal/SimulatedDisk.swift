@@ -16,10 +16,39 @@ struct SimulatedDisk {
   }
 
   private var files: [File] = []
+  /// Makes `perform` write only half of each batch and answer syncs with `noSpace`.
+  var isFull = false
 
   /// The files as a process finds them.
   var contents: [(file: UInt32, bytes: [UInt8])] {
     files.filter { !$0.isDeleted }.map { ($0.number, $0.visible) }
+  }
+
+  var size: Int { contents.reduce(0) { $0 + $1.bytes.count } }
+
+  func contains(_ bytes: [UInt8]) -> Bool {
+    contents.contains { file in
+      file.bytes.indices.contains { file.bytes[$0...].starts(with: bytes) }
+    }
+  }
+
+  /// Starts a journal action and returns its completion event, if it has one. The caller calls
+  /// `sync` when it delivers a `synced` event.
+  mutating func perform(_ action: JournalAction) -> JournalEvent? {
+    switch action {
+    case .create(let number):
+      files.removeAll { $0.number == number }
+      create(number)
+    case .write(let place, let bytes):
+      write(place, bytes.prefix(isFull ? bytes.count / 2 : bytes.count))
+    case .sync(let number): return isFull ? .noSpace(number) : .synced(number)
+    case .read(let place, let count): return .read(place, read(place, count: count))
+    case .delete(let number):
+      files.removeAll { $0.number == number }
+      return .deleted(number)
+    case .stopWriters, .resumeWriters, .stop: break
+    }
+    return nil
   }
 
   mutating func create(_ number: UInt32) {
@@ -80,6 +109,16 @@ struct SimulatedDisk {
   mutating func flipBit(_ bit: Int, at place: FilePlace) {
     for file in files.indices where files[file].number == place.file {
       files[file].visible[place.offset] ^= 1 << UInt8(bit)
+    }
+  }
+
+  /// A power loss that keeps the synced length of each file plus at most `torn` bytes.
+  mutating func crash(keeping torn: Int) {
+    files.removeAll { !$0.isDurable }
+    for file in files.indices {
+      let kept = files[file].durable.count + torn
+      files[file].visible = Array(files[file].visible.prefix(kept))
+      files[file].writes = []
     }
   }
 

@@ -8,7 +8,7 @@ struct NodeCluster {
   struct Seat {
     let name: String
     var node: BrokerNode?
-    var disk = ModelDisk()
+    var disk = SimulatedDisk()
     /// Counts its starts; what belongs to an earlier one gets lost.
     var life = 0
     var answers: [UInt64: ControlAnswer] = [:]
@@ -99,7 +99,7 @@ struct NodeCluster {
 
   /// The node begins without anything.
   mutating func wipe(_ seat: Int) {
-    seats[seat].disk = ModelDisk()
+    seats[seat].disk = SimulatedDisk()
   }
 
   mutating func cut(_ first: Int, _ second: Int) {
@@ -343,7 +343,7 @@ struct NodeCluster {
         happenings.removeFirst()
         inputs.append(other)
       }
-      for case .disk(.synced(let file)) in inputs { seats[seat].disk.finishSync(file) }
+      for case .disk(.synced(let file)) in inputs { seats[seat].disk.sync(file) }
       give(seat, inputs)
     case .peer(let from, let to, let connection, let bytes):
       if connections[pair(from, to)] == connection { give(to, .peerSent(seats[from].name, bytes)) }
