@@ -12,7 +12,7 @@ package struct Orphans: Checker {
   package static let guarantees: [Guarantee] = [.noOrphans]
 
   /// How long nothing must have happened to a queue before its count is compared with the hands.
-  package static let quiet = ReplicaAgreement.quiet
+  package static let quiet = QueueActivity.quiet
   /// How long a broker may take to notice that a connection is gone: two heartbeats, and what it
   /// needs to give the messages back.
   package static let forgetting = Duration.seconds(45)
@@ -24,34 +24,23 @@ package struct Orphans: Checker {
     case failed(at: Instant, since: Instant, UnacknowledgedCount, held: Int, doubt: String?)
   }
   private struct QueueState: Sendable {
-    var confirmed = 0
-    var received = 0
     /// How many unsettled deliveries live sessions have.
     var held = 0
     var givenBack = 0
-    var lastMove = Instant.zero
     var attempt: Attempt?
   }
-  private struct OpenOperation: Sendable {
-    var queue: Int
-    /// Whether what comes has to be acknowledged.
-    var isLent: Bool
-  }
 
-  private let index: HistoryIndex
+  private var activity: QueueActivity
   private let criteria: Criteria
   private var vacuity: VacuityGuard
   private var queues: [QueueState]
-  private var operations = OperationWindow<OpenOperation>()
   /// By number: what each session has not settled; nil for one that is lost.
   private var sessions: [HeldTags?] = []
-  private var lastSettlement: Instant?
   private var lastLoss: Instant?
-  private var lag = HarnessLag()
 
   /// A checker for one history.
   package init(header: HistoryHeader, criteria: Criteria) {
-    index = HistoryIndex(header: header)
+    activity = QueueActivity(header: header)
     self.criteria = criteria
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { _ in QueueState() }
@@ -61,29 +50,12 @@ package struct Orphans: Checker {
   @inline(__always)
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
+    if let arrival = try activity.observe(event) { try receive(arrival) }
     switch event.event {
-    case .invoked(let invocation):
-      let queue = try index.place(of: invocation.queue)
-      let isLent = if case .get = invocation.action { true } else { false }
-      try operations.open(invocation.operation, OpenOperation(queue: queue, isLent: isLent))
-      queues[queue].lastMove = event.at
-    case .completed(let operation, let outcome):
-      let open = try operations.close(operation)
-      queues[open.queue].lastMove = event.at
-      if outcome.isConfirmed { queues[open.queue].confirmed += 1 }
-      guard case .ok(.message(let receipt)) = outcome else { break }
-      try receive(receipt, from: open.queue, isLent: open.isLent)
-    case .delivered(let delivery):
-      let queue = try index.place(of: delivery.queue)
-      queues[queue].lastMove = event.at
-      try receive(delivery.receipt, from: queue, isLent: true)
-    case .settled(let settlement):
-      lastSettlement = event.at
-      try settle(settlement)
+    case .settled(let settlement): try settle(settlement)
     case .sessionLost(let session, _):
       lastLoss = event.at
       try lose(session)
-    case .watched(let watch): lag.observe(watch, at: event.at)
     case .broker(let found): try learn(found, at: event.at)
     default: break
     }
@@ -91,9 +63,8 @@ package struct Orphans: Checker {
 
   /// What was found; called once, after the last event.
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
-    try index.validate()
-    return CheckerReport(
-      findings: zip(index.header.queues, queues).map { finding($0, $1) }, measures: [])
+    try activity.index.validate()
+    return CheckerReport(findings: queues.indices.map { finding(of: $0) }, measures: [])
   }
 
   private mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {
@@ -108,14 +79,11 @@ package struct Orphans: Checker {
     return place
   }
 
-  private mutating func receive(
-    _ receipt: Receipt, from queue: Int, isLent: Bool
-  ) throws(CheckerFailure) {
-    queues[queue].received += 1
-    let place = try place(of: receipt.session)
-    guard isLent, sessions[place] != nil else { return }
-    sessions[place]?.append(HeldTag(tag: receipt.tag, slot: .none, queue: queue))
-    queues[queue].held += 1
+  private mutating func receive(_ arrival: QueueActivity.Arrival) throws(CheckerFailure) {
+    let place = try place(of: arrival.receipt.session)
+    guard arrival.needsAck, sessions[place] != nil else { return }
+    sessions[place]?.append(HeldTag(tag: arrival.receipt.tag, slot: .none, queue: arrival.queue))
+    queues[arrival.queue].held += 1
   }
 
   private mutating func settle(_ settlement: Settlement) throws(CheckerFailure) {
@@ -146,19 +114,21 @@ package struct Orphans: Checker {
     guard let queue = event.queue else {
       throw CheckerFailure("a drained or undrained event at \(at.text) names no queue")
     }
-    let place = try index.place(of: queue)
+    let place = try activity.index.place(of: queue)
     queues[place].attempt =
       event.kind == .drained
       ? .proved
       : .failed(
-        at: at, since: max(queues[place].lastMove, lastLoss ?? .zero),
+        at: at, since: max(activity.queues[place].lastMove ?? .zero, lastLoss ?? .zero),
         UnacknowledgedCount(event.emptiness), held: queues[place].held,
         doubt: haste(of: place, at: at))
   }
 
   /// What may still be on its way, to the broker or back.
   private func haste(of queue: Int, at: Instant) -> String? {
-    let moves = [queues[queue].lastMove, lastSettlement ?? .zero]
+    let moves: [Instant] = [
+      activity.queues[queue].lastMove ?? .zero, activity.lastSettlement ?? .zero,
+    ]
     if moves.contains(where: { at - $0 < Self.quiet }) {
       return "something had moved less than \(Self.quiet.text) before the messages were counted"
     }
@@ -167,7 +137,8 @@ package struct Orphans: Checker {
       + "counted"
   }
 
-  private func finding(_ description: QueueDescription, _ queue: QueueState) -> Finding {
+  private func finding(of place: Int) -> Finding {
+    let (description, queue) = (activity.index.header.queues[place], queues[place])
     var log = ViolationLog(limit: criteria.witnessLimit)
     var untested: String?
     var doubt: String?
@@ -175,9 +146,7 @@ package struct Orphans: Checker {
     case nil: untested = "nobody counted what is unacknowledged"
     case .proved: break
     case .failed(let at, let since, let count, let held, let haste):
-      let quietSince = Instant(nanoseconds: at.nanoseconds - Self.quiet.nanoseconds)
-      doubt =
-        count.shortcoming ?? haste ?? lag.doubt(from: quietSince, to: at, unseen: Self.quiet)
+      doubt = count.shortcoming ?? haste ?? activity.lagDoubt(before: at)
       guard doubt == nil, count.messages > held else { break }
       let witness = Witness(
         from: since, to: at,
@@ -187,12 +156,11 @@ package struct Orphans: Checker {
             + since.text))
       for _ in held..<count.messages { log.add(log.count == 0 ? witness : nil) }
     }
-    // A queue of dead letters need not have publishers of its own.
-    let letters = index.receivesDeadLetters(description.id) ? queue.received : 0
     return vacuity.finding(
-      .noOrphans, of: description.id, log, confirmed: queue.confirmed + letters,
+      .noOrphans, of: description.id, log, confirmed: activity.messageCount(of: place),
       exercises: [
-        Exercise(.deliveries, queue.received), Exercise(.deliveriesGivenBack, queue.givenBack),
+        Exercise(.deliveries, activity.queues[place].received),
+        Exercise(.deliveriesGivenBack, queue.givenBack),
       ], untested: untested, doubt: doubt)
   }
 }

@@ -13,34 +13,28 @@ package struct ReplicaAgreement: Checker {
   package static let guarantees: [Guarantee] = [.replicasAgree]
 
   /// How long nothing must have happened to a queue before its replicas are compared.
-  package static let quiet = Duration.seconds(5)
+  package static let quiet = QueueActivity.quiet
 
   private enum Attempt: Sendable {
     case proved(ReplicaCounts)
     case failed(at: Instant, isQuiet: Bool, counts: ReplicaCounts, lackingSince: Instant?)
   }
   private struct QueueState: Sendable {
-    var confirmed = 0
-    var received = 0
     var attempt: Attempt?
-    var lastMove: Instant?
     /// Since when a replica has been known to lack messages.
     var lackingSince: Instant?
   }
 
-  private let index: HistoryIndex
+  private var activity: QueueActivity
   private let criteria: Criteria
   private var vacuity: VacuityGuard
   private var queues: [QueueState]
-  private var operations = OperationWindow<Int>()
-  private var lastSettlement: Instant?
   /// When a node came back, or the cluster, which may bring replicas that have yet to catch up.
   private var lastReturn: Instant?
-  private var lag = HarnessLag()
 
   /// A checker for one history.
   package init(header: HistoryHeader, criteria: Criteria) {
-    index = HistoryIndex(header: header)
+    activity = QueueActivity(header: header)
     self.criteria = criteria
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { _ in QueueState() }
@@ -50,32 +44,14 @@ package struct ReplicaAgreement: Checker {
   @inline(__always)
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
-    switch event.event {
-    case .invoked(let invocation):
-      let queue = try index.place(of: invocation.queue)
-      try operations.open(invocation.operation, queue)
-      queues[queue].lastMove = event.at
-    case .completed(let operation, let outcome):
-      let queue = try operations.close(operation)
-      if outcome.isConfirmed { queues[queue].confirmed += 1 }
-      if case .ok(.message) = outcome { queues[queue].received += 1 }
-      queues[queue].lastMove = event.at
-    case .delivered(let delivery):
-      let queue = try index.place(of: delivery.queue)
-      queues[queue].received += 1
-      queues[queue].lastMove = event.at
-    case .watched(let watch): lag.observe(watch, at: event.at)
-    case .settled: lastSettlement = event.at
-    case .broker(let found): try learn(found, at: event.at)
-    default: break
-    }
+    _ = try activity.observe(event)
+    if case .broker(let found) = event.event { try learn(found, at: event.at) }
   }
 
   /// What was found; called once, after the last event.
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
-    try index.validate()
-    return CheckerReport(
-      findings: zip(index.header.queues, queues).map { finding($0, $1) }, measures: [])
+    try activity.index.validate()
+    return CheckerReport(findings: queues.indices.map { finding(of: $0) }, measures: [])
   }
 
   private mutating func learn(_ event: BrokerEvent, at: Instant) throws(CheckerFailure) {
@@ -87,7 +63,7 @@ package struct ReplicaAgreement: Checker {
     guard let queue = event.queue else {
       throw CheckerFailure("an event about the replicas of a queue names no queue")
     }
-    let place = try index.place(of: queue)
+    let place = try activity.index.place(of: queue)
     switch event.kind {
     // The protocol alone says nothing of replicas.
     case .drained:
@@ -102,12 +78,13 @@ package struct ReplicaAgreement: Checker {
   }
 
   private func isQuiet(_ queue: Int, at: Instant) -> Bool {
-    [queues[queue].lastMove, lastSettlement, lastReturn].allSatisfy { last in
+    [activity.queues[queue].lastMove, activity.lastSettlement, lastReturn].allSatisfy { last in
       last.map { at - $0 >= Self.quiet } ?? true
     }
   }
 
-  private func finding(_ description: QueueDescription, _ queue: QueueState) -> Finding {
+  private func finding(of place: Int) -> Finding {
+    let (description, queue) = (activity.index.header.queues[place], queues[place])
     var log = ViolationLog(limit: criteria.witnessLimit)
     var untested: String?
     var doubt: String?
@@ -129,20 +106,19 @@ package struct ReplicaAgreement: Checker {
         log.add(witness)
       } else if counts.replicas.count == 1 {
         untested = "the queue had one replica"
-      } else if index.header.format < 2 {
+      } else if activity.index.header.format < 2 {
         doubt = "replicas that held nothing were not recorded"
       }
     }
     if description.kind == .plain { untested = "a plain queue has one replica" }
-    if untested == nil, queue.confirmed + queue.received == 0 {
+    if untested == nil, activity.queues[place].confirmed + activity.queues[place].received == 0 {
       untested = "no message was ever in the queue"
     }
-    // A queue of dead letters need not have publishers of its own.
-    let letters = index.receivesDeadLetters(description.id) ? queue.received : 0
     return vacuity.finding(
       .replicasAgree, of: description.id,
       description.kind == .plain ? ViolationLog(limit: 0) : log,
-      confirmed: queue.confirmed + letters, exercises: exercises, untested: untested, doubt: doubt)
+      confirmed: activity.messageCount(of: place), exercises: exercises, untested: untested,
+      doubt: doubt)
   }
 
   private func doubt(_ counts: ReplicaCounts, isQuiet: Bool, at: Instant) -> String? {
@@ -151,9 +127,7 @@ package struct ReplicaAgreement: Checker {
       return "something had moved less than \(Self.quiet.text) before the replicas were counted"
     }
     if !counts.areSteady { return "what a replica held changed while it was counted" }
-    // What nobody read meanwhile may have moved.
-    let quietSince = Instant(nanoseconds: at.nanoseconds - Self.quiet.nanoseconds)
-    return lag.doubt(from: quietSince, to: at, unseen: Self.quiet)
+    return activity.lagDoubt(before: at)
   }
 
   private func witness(
