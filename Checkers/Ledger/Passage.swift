@@ -40,12 +40,6 @@ struct Passage: Sendable {
     return state?.isSeen == true ? state : nil
   }
 
-  /// The consumers are done with it where it was received last, by discarding it.
-  var isDiscardedLast: Bool {
-    guard let lastHop, let state = self[lastHop] else { return false }
-    return state.flags.contains(.discarded)
-  }
-
   /// The consumers are done with it where it was received last.
   var isFinishedLast: Bool {
     guard let lastHop, let state = self[lastHop] else { return false }

@@ -102,13 +102,6 @@ package struct LedgerTotals: Hashable, Sendable {
     self[.unflagged].deliveries + self[.deadLetteredAgain].deliveries
   }
 
-  /// Confirmed messages that are surely gone though no consumer was done with them: never
-  /// delivered, given back and gone, or discarded from this queue and gone on the way to that of
-  /// its dead letters. No message is in two of these.
-  package var surelyGone: Int {
-    self[.lost] + self[.droppedUnacknowledged].messages + self[.lostDeadLetter].messages
-  }
-
   /// Checks that the totals agree with one another; a disagreement is a bug of the ledger.
   package func reconcile() throws(CheckerFailure) {
     let fateSum = Fate.allCases.reduce(0) { $0 + self[$1] }

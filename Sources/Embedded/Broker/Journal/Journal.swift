@@ -74,8 +74,6 @@ package struct Journal: Sendable {
       place: start, bytes: recovered.lastBatch, mark: .recovered, oldestFile: 0, beginsFile: false)
   }
 
-  /// How many bytes wait to be written. Who sees too many should take in less.
-  package var waitingBytes: Int { buffer.count }
   /// How many bytes of records the files have, and how many of them are needed.
   package var usage: (size: Int, live: Int) { (ledger.size, ledger.live) }
 
