@@ -2,21 +2,6 @@ import Environment
 
 /// What a leader keeps while it leads; knows nothing of what the entries say.
 struct Leadership: Sendable {
-  /// A read that waits for a proof of leadership.
-  struct Waiting: Sendable {
-    let barrier: ReadBarrier
-    /// What has to be committed before the state machine may be asked.
-    let index: LogIndex
-  }
-
-  /// One proof for all barriers that were there when it began. The next ones wait for the next
-  /// round, so that reads cost no more messages the more there are.
-  struct Round: Sendable {
-    let count: Int
-    /// A majority has to answer messages with greater numbers than this one.
-    let number: Int
-  }
-
   /// A member that is to lead next.
   struct Successor: Sendable {
     let id: MemberID
@@ -30,8 +15,6 @@ struct Leadership: Sendable {
   var members: [Progress] = []
   /// The number of the last message.
   private(set) var lastNumber = 0
-  var barriers: [Waiting] = []
-  private(set) var round: Round?
   var successor: Successor?
   private(set) var heartbeatDue: Instant
   /// When those are told of a commitment that have not heard of it by then; nil if all have.
@@ -109,23 +92,6 @@ struct Leadership: Sendable {
   /// Whether a majority has answered since `instant`.
   func isHeard(since instant: Instant) -> Bool {
     isMajority { $0.heard > instant }
-  }
-
-  /// Takes out the barriers whose round has proved that the leader still leads, and begins a round
-  /// for the others.
-  mutating func passedBarriers(
-    committed: LogIndex, planted: PlantedRaftBugs
-  ) -> [ReadBarrier] {
-    if barriers.isEmpty { return [] }
-    let round = self.round ?? Round(count: barriers.count, number: lastNumber)
-    self.round = round
-    guard barriers[round.count - 1].index <= committed,
-      isMajority({ $0.answered > round.number }) || planted.contains(.readWithoutQuorum)
-    else { return [] }
-    let passed = barriers[..<round.count].map(\.barrier)
-    barriers.removeFirst(round.count)
-    self.round = barriers.isEmpty ? nil : Round(count: barriers.count, number: lastNumber)
-    return passed
   }
 
   private func isMajority(_ condition: (Progress) -> Bool) -> Bool {

@@ -22,8 +22,6 @@ package struct PlantedRaftBugs: OptionSet, Hashable, Sendable {
   package static let olderTermsByCounting = Self(rawValue: 1 << 4)
   /// M7: a follower applies what the leader has committed though its own log differs.
   package static let commitWithoutMatch = Self(rawValue: 1 << 5)
-  /// M19: a leader lets reads pass without asking whether it still leads.
-  package static let readWithoutQuorum = Self(rawValue: 1 << 6)
   /// A new leader removes from its log the commands that it does not know to be committed.
   package static let leaderTruncates = Self(rawValue: 1 << 7)
 
@@ -33,7 +31,7 @@ package struct PlantedRaftBugs: OptionSet, Hashable, Sendable {
   /// Every mistake, with its name for command lines and reports.
   package static let named: [(name: String, bug: PlantedRaftBugs)] = [
     ("M3", .voteNotPersisted), ("M4", .twoVotesInTerm), ("M5", .logNotCompared),
-    ("M6", .olderTermsByCounting), ("M7", .commitWithoutMatch), ("M19", .readWithoutQuorum),
+    ("M6", .olderTermsByCounting), ("M7", .commitWithoutMatch),
     ("early-answer", .answerBeforePersisted), ("leader-truncates", .leaderTruncates),
     ("no-match", .appendWithoutMatch),
   ]

@@ -24,10 +24,6 @@ package enum RaftAction<Command: Sendable & Equatable>: Equatable, Sendable {
   case restore(RaftSnapshot)
   /// The member has another role, term or leader than last said.
   case standing(RaftStanding)
-  /// The reads behind the barrier may look at the state machine as it is now.
-  case barrierPassed(ReadBarrier)
-  /// Another member may lead by now: ask there.
-  case barrierFailed(ReadBarrier)
   /// The member lacks entries that it had reported as being on disk. It gets nothing more from this
   /// leader: remove it, and add its replica again, empty and under a new id.
   case lostEntries(MemberID)
@@ -53,12 +49,6 @@ package enum RaftRole: Equatable, Sendable {
   case candidate
   /// Decides on the order of entries.
   case leader
-}
-
-/// The reads that wait for one proof that the leader still leads.
-package struct ReadBarrier: Hashable, Sendable {
-  /// Counts the barriers of a member since it started.
-  package let number: Int
 }
 
 /// Why a request was not taken. Nothing of it has happened, and nothing will.

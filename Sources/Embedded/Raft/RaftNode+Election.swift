@@ -47,10 +47,8 @@ extension RaftNode {
   }
 
   /// Goes on to a later term as a follower that has not voted.
-  mutating func enter(
-    _ term: Term, at now: Instant, into actions: inout [RaftAction<Command>]
-  ) {
-    if role == .leader { resign(at: now, into: &actions) }
+  mutating func enter(_ term: Term, at now: Instant) {
+    if role == .leader { resign(at: now) }
     self.term = term
     vote = nil
     isVoteWritten = false
@@ -61,8 +59,7 @@ extension RaftNode {
   }
 
   /// Leads no more. What was proposed may still be committed by another leader.
-  mutating func resign(at now: Instant, into actions: inout [RaftAction<Command>]) {
-    for waiting in leadership.barriers { actions.append(.barrierFailed(waiting.barrier)) }
+  mutating func resign(at now: Instant) {
     leadership = Leadership(first: .zero, at: now)
     role = .follower
     leader = nil
@@ -83,7 +80,7 @@ extension RaftNode {
   mutating func stand(
     _ kind: VoteRequest.Kind, at now: Instant, into actions: inout [RaftAction<Command>]
   ) {
-    enter(term.next, at: now, into: &actions)
+    enter(term.next, at: now)
     restartClock(at: now)
     role = .candidate
     vote = id

@@ -3,9 +3,6 @@ import Environment
 extension RaftNode {
   /// Sends what each member lacks, as far as the bounds allow, and sees what has come of it.
   mutating func lead(at now: Instant, into actions: inout [RaftAction<Command>]) {
-    for barrier in leadership.passedBarriers(committed: committed, planted: settings.planted) {
-      actions.append(.barrierPassed(barrier))
-    }
     if !isIdle { leadership.wake(at: now, due: now + settings.heartbeatInterval) }
     for place in leadership.members.indices where leadership.members[place].id != id {
       feed(place, at: now, into: &actions)
@@ -28,12 +25,12 @@ extension RaftNode {
   private mutating func leave(at now: Instant, into actions: inout [RaftAction<Command>]) {
     let next = memberships.latest.voters.first { has($0, log.lastIndex) }
     if let next { actions.append(.send(message(.standForElection, to: next))) }
-    resign(at: now, into: &actions)
+    resign(at: now)
   }
 
   /// Whether there is nothing that others would have to hear of.
   private var isIdle: Bool {
-    committed == log.lastIndex && leadership.barriers.isEmpty && leadership.successor == nil
+    committed == log.lastIndex && leadership.successor == nil
   }
 
   /// Everybody gets a message, and what may have been lost is sent again.
@@ -68,14 +65,13 @@ extension RaftNode {
     if hasSent { return }
     let member = leadership.members[place]
     if case .lost = member.pace { return }
-    let proves = leadership.round.map { member.lastSent <= $0.number } ?? false
     // Commitment travels with the next entries; a member that waits for none is told by itself.
     let isBehind = member.toldCommitted < committed && member.match == log.lastIndex
     if isBehind, leadership.commitDue == nil {
       leadership.commitDue = now + settings.commitDelay
     }
     let isToBeTold = isBehind && leadership.commitDue.map { $0 <= now } ?? false
-    if member.isDue || proves || isToBeTold { send([], to: place, into: &actions) }
+    if member.isDue || isToBeTold { send([], to: place, into: &actions) }
   }
 
   /// Sends one more message with something new; false when there is none, or it has to wait.

@@ -54,21 +54,6 @@ extension RaftNode {
     flush(at: now, into: &actions)
   }
 
-  /// Begins a proof that this member still leads. What the state machine says once the barrier is
-  /// passed is no older than this moment (dissertation, 6.4).
-  package mutating func readBarrier() throws(RaftRejection) -> ReadBarrier {
-    guard role == .leader else { throw .notLeader(leader) }
-    guard leadership.barriers.count < settings.maximumUncommittedEntries else {
-      throw .isOverloaded
-    }
-    barrierCount += 1
-    let barrier = ReadBarrier(number: barrierCount)
-    leadership.barriers.append(
-      Leadership.Waiting(
-        barrier: barrier, index: max(committed, leadership.first)))
-    return barrier
-  }
-
   /// Up to where each member has the log on disk, as far as this leader knows; empty elsewhere.
   package var progress: [(member: MemberID, index: LogIndex)] {
     role == .leader ? leadership.members.map { ($0.id, $0.match) } : []

@@ -41,7 +41,6 @@ package struct RaftNode<Command: Sendable & Equatable>: Sendable {
   var votes: [MemberID] = []
   var leadership: Leadership
   var incoming: IncomingSnapshot?
-  var barrierCount = 0
   private var announced: RaftStanding
 
   /// The member `id` as `recovered` from its disk. The state machine must be in the state of the
@@ -126,7 +125,7 @@ package struct RaftNode<Command: Sendable & Equatable>: Sendable {
     _ message: RaftMessage<Command>, at now: Instant, into actions: inout [RaftAction<Command>]
   ) {
     if message.term > term, !isDisregarded(message, at: now) {
-      enter(message.term, at: now, into: &actions)
+      enter(message.term, at: now)
     }
     switch message.body {
     case .voteRequest(let request): answer(request, of: message, at: now, into: &actions)
@@ -152,7 +151,7 @@ package struct RaftNode<Command: Sendable & Equatable>: Sendable {
       beat(at: now)
     } else {
       // Whoever asks a leader without followers must not wait for it (dissertation, 6.2).
-      resign(at: now, into: &actions)
+      resign(at: now)
     }
   }
 }

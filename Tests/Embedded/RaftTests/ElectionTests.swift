@@ -100,14 +100,14 @@ struct ElectionTests {
   func checkQuorum() throws {
     var group = Group(3)
     group.elect(0)
-    group.readBarrier(0)
+    // An uncommitted entry keeps the leader from resting.
+    try group.propose(1, at: 0)
     let start = group.now
     while group.node(0)?.role == .leader, group.now < start + .seconds(60) {
       group.beat(0, without: [1, 2])
     }
     #expect(group.now - start <= group.settings.electionTimeout + group.settings.heartbeatInterval)
     #expect(group.node(0)?.leader == nil)
-    #expect(group.passedBarriers == 0)
     #expect(throws: RaftRejection.notLeader(nil)) { try group.propose(1, at: 0) }
   }
 

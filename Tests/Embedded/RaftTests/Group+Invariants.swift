@@ -16,8 +16,6 @@ enum Invariant: CaseIterable {
   case durability
   /// A member votes for one candidate in a term.
   case oneVote
-  /// A read shows all that was applied anywhere when it was asked for.
-  case freshReads
   /// With everybody up and nothing lost, commands are applied.
   case progress
 }

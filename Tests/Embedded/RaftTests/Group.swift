@@ -41,8 +41,6 @@ struct Group {
   private(set) var truth: [(entry: LogEntry<Int>, term: Term, digest: UInt64)] = []
   var leaders: [Term: MemberID] = [:]
   var grants: [Term: [MemberID: MemberID]] = [:]
-  private var barriers: [MemberID: [ReadBarrier: Int]] = [:]
-  private(set) var passedBarriers = 0
   private(set) var restores = 0
   /// How many messages were sent, lost or not.
   private(set) var sent = 0
@@ -122,13 +120,6 @@ struct Group {
     perform(at: place)
   }
 
-  /// Asks for a proof that `place` leads, and notes what its state machine must have by then.
-  mutating func readBarrier(_ place: Int) {
-    guard let barrier = try? replicas[place].node?.readBarrier() else { return }
-    barriers[replicas[place].id, default: [:]][barrier] = truth.count
-    flush(place)
-  }
-
   mutating func takeSnapshot(_ place: Int) {
     let replica = replicas[place]
     var state = withUnsafeBytes(of: replica.digest.littleEndian) { Array($0) }
@@ -154,11 +145,6 @@ struct Group {
       case .apply(let first, let entries): apply(entries, from: first, at: place)
       case .restore(let snapshot): restore(snapshot, at: place)
       case .standing(let standing): check(standing, at: place)
-      case .barrierPassed(let barrier):
-        passedBarriers += 1
-        let seen = barriers[replicas[place].id]?[barrier] ?? .max
-        if replicas[place].applied.number < seen { fail(.freshReads, "\(barrier) shows the past") }
-      case .barrierFailed: break
       case .lostEntries(let id): fail(.durability, "\(id) lost entries")
       }
     }

@@ -23,18 +23,4 @@ struct PlantedBugTests {
     }
     Issue.record("\(name) was never seen in \(invariant)")
   }
-
-  @Test("Who leads no more answers a read, if it does not ask (M19)", arguments: [false, true])
-  func staleRead(isPlanted: Bool) throws {
-    var settings = RaftSettings()
-    if isPlanted { settings.planted = .readWithoutQuorum }
-    var group = Group(3, settings: settings)
-    group.elect(0)
-    group.elect(1, without: [0])
-    try group.propose(1, at: 1)
-    group.settle(without: [0])
-    #expect(group.node(0)?.role == .leader)
-    group.readBarrier(0)
-    #expect((group.violations[.freshReads] != nil) == isPlanted)
-  }
 }

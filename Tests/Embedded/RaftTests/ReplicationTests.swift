@@ -150,26 +150,6 @@ struct ReplicationTests {
     #expect(group.replicas.map(\.applied.number) == [7, 7, 7])
   }
 
-  @Test("A read waits until a majority has said that the leader still leads")
-  func barriers() throws {
-    var group = Group(3)
-    group.elect(0)
-    group.readBarrier(0)
-    #expect(group.passedBarriers == 0)
-    group.settle(without: [1, 2])
-    #expect(group.passedBarriers == 0)
-    group.beat(0, without: [2])
-    #expect(group.passedBarriers == 1)
-    // Those that come during a round share the next one.
-    for _ in 0..<5 { group.readBarrier(0) }
-    #expect(group.network.count == 2)
-    group.settle()
-    #expect(group.passedBarriers == 6)
-    #expect(throws: RaftRejection.notLeader(MemberID(1))) {
-      try group.replicas[1].node?.readBarrier()
-    }
-  }
-
   @Test("What is on disk is the state after its writes")
   func recovery() {
     var state = RaftState<Int>()

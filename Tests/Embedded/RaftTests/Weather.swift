@@ -89,7 +89,6 @@ struct Weather {
       lastCommand += 1
       _ = try? group.replicas[place].node?.propose(lastCommand, size: 8)
     }
-    if draw(4) == 0 { group.readBarrier(place) }
     if draw(4) > 0 { group.flush(place) }
   }
 

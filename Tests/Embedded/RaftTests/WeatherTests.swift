@@ -10,7 +10,7 @@ struct WeatherTests {
 
   @Test("The guarantees of Raft hold whatever happens", arguments: [3, 5])
   func holds(members: Int) {
-    var (entries, changes, barriers, restores, terms) = (0, 0, 0, 0, 0)
+    var (entries, changes, restores, terms) = (0, 0, 0, 0)
     for seed in 1...(Self.seeds ?? 50) {
       var weather = Weather(members: members, seed: seed)
       weather.blow(steps: 10_000)
@@ -18,13 +18,10 @@ struct WeatherTests {
       #expect(weather.group.violation == nil, "seed \(seed)")
       entries += weather.group.truth.count
       changes += weather.changes
-      barriers += weather.group.passedBarriers
       restores += weather.group.restores
       terms += weather.group.leaders.count
     }
-    print(
-      members, "entries", entries, "changes", changes, "barriers", barriers, "restores", restores,
-      "terms", terms)
-    #expect(entries > 1_000 && changes > 10 && barriers > 10 && restores > 10 && terms > 10)
+    print(members, "entries", entries, "changes", changes, "restores", restores, "terms", terms)
+    #expect(entries > 1_000 && changes > 10 && restores > 10 && terms > 10)
   }
 }

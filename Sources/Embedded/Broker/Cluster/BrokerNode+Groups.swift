@@ -79,7 +79,6 @@ extension BrokerNode {
         guard let node = node(of: member) else { continue }
         log(.warning, "\(peers[Int(node)].name) has lost what it had written, and begins anew")
         post(.verdict(replica: member.number, isTrusted: false), to: node)
-      case .barrierPassed, .barrierFailed: break
       }
     }
   }

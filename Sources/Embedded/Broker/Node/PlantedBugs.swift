@@ -26,8 +26,7 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
       ("M1", .confirmBeforeCommit), ("M2", .confirmBeforeSync), ("M8", .snapshotWithoutHeld),
       ("any-home", .homeEverywhere),
     ]
-    // The broker reads nothing behind a barrier, so that nobody could notice its lack.
-    let ofRaft = PlantedRaftBugs.named.filter { $0.bug != .readWithoutQuorum }.map {
+    let ofRaft = PlantedRaftBugs.named.map {
       (name: $0.name, bug: Self(rawValue: UInt32($0.bug.rawValue)))
     }
     return (own + ofRaft).sorted { ($0.name.count, $0.name) < ($1.name.count, $1.name) }
