@@ -4,6 +4,7 @@ import Glibc
 import Hosts
 import Relays
 import Sockets
+import TestSupport
 import Testing
 
 /// The program that is copied to hosts needs nothing of theirs: it runs where nothing else is.

@@ -2,6 +2,7 @@ import Agent
 import Environment
 import Glibc
 import Hosts
+import TestSupport
 
 /// Every kind of host; the tests of what a `Host` does are done on each of them.
 ///

@@ -1,3 +1,4 @@
+package import Agent
 import Environment
 import Glibc
 import Hosts
