@@ -16,7 +16,7 @@ demo: build
 
 build: bootstrap
 	swift build $(SWIFT_FLAGS) $(BUILD_FLAGS)
-	@scripts/note-commit $(STOAT)
+	@scripts/build/note-commit $(STOAT)
 
 # For everybody on the machine, or below PREFIX; without Swift to run it.
 PREFIX = /usr/local
@@ -37,18 +37,18 @@ test-build: bootstrap-tests
 # The tables of docs/results.md, and the controller killed in the middle of each fault, our own
 # broker through 20,000 seeds: some hours.
 soak: test-build
-	scripts/soak-checkers
+	scripts/soak/checkers
 	STOAT_RANDOM_RUNS=1000 swift test $(SWIFT_FLAGS) --skip-build --disable-xctest \
 	  --filter 'CampaignTests\.RouteAgreementTests'
-	scripts/soak-sanitizers
-	scripts/soak-liars
-	scripts/soak-clients
-	scripts/soak
-	scripts/soak-scenarios
-	scripts/soak-heal
-	scripts/soak-hosts
-	scripts/soak-broker
-	scripts/soak-simulator
+	scripts/soak/sanitizers
+	scripts/soak/liars
+	scripts/soak/clients
+	scripts/soak/losing
+	scripts/soak/scenarios
+	scripts/soak/heal
+	scripts/soak/hosts
+	scripts/soak/broker
+	scripts/soak/simulator
 
 # Ratios measured side by side: recording against a plain write, checking against a plain pass, our
 # client against rabbitmq-c, our SSH sessions against OpenSSH's.
@@ -57,7 +57,7 @@ bench: test-build
 	$(STOAT) bench check
 	$(STOAT) bench check --crashed 20 --operations 1000000
 	$(STOAT) bench client
-	scripts/bench-ssh
+	scripts/bench/ssh
 
 format: bootstrap
 	swift format format --in-place --parallel --recursive $(SWIFT_CODE)

@@ -9,7 +9,7 @@ let strict: [SwiftSetting] = [
   .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
 ]
 
-/// A program that is linked statically cannot have a sanitizer; see scripts/soak-sanitizers.
+/// A program that is linked statically cannot have a sanitizer; see scripts/soak/sanitizers.
 let isSanitized = Context.environment["STOAT_SANITIZED"] != nil
 
 let argumentParser = Target.Dependency.product(

@@ -2,7 +2,7 @@ import Hosts
 import TestSupport
 import Testing
 
-/// Our own broker is judged like any other; scripts/soak-broker does it with all scenarios.
+/// Our own broker is judged like any other; scripts/soak/broker does it with all scenarios.
 @Suite struct EmbeddedBrokerTests {
   @Test func `four scenarios are valid, side by side`() async throws {
     let scratch = try ScratchDirectory()

@@ -41,7 +41,7 @@ import Testing
     }
   }
 
-  /// What scripts/hunt looks for is found if it is there: on one node, and in `make soak` under the
+  /// What scripts/investigate/hunt looks for is found if it is there: on one node, and in `make soak` under the
   /// faults of the hunt, too.
   @Test func orphansAreFound() async throws {
     var trials = [

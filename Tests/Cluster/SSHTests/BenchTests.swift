@@ -5,7 +5,7 @@ import SSH
 import TestSupport
 import Testing
 
-/// Our sessions and OpenSSH's programs do the same in turns. scripts/bench-ssh asks for many rounds
+/// Our sessions and OpenSSH's programs do the same in turns. scripts/bench/ssh asks for many rounds
 /// and shows what they took; otherwise one small round shows that both do it.
 @Suite("Beside OpenSSH", .serialized)
 struct BenchTests {

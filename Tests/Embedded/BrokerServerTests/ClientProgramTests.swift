@@ -6,7 +6,7 @@ import Testing
 
 /// Programs whose authors never heard of this broker; `scripts/bootstrap --tests` installs them.
 @Suite struct ClientProgramTests {
-  private static let script = ProjectFiles.root + "/scripts/try-pika"
+  private static let script = ProjectFiles.root + "/scripts/test/try-pika"
 
   @Test func `applications written with pika go on when their node dies`() async throws {
     let directory = try ScratchDirectory()

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 /// Clients that mean harm, or know no better: the others go on, and the node's memory is bounded.
-/// scripts/soak-broker asks for more of them.
+/// scripts/soak/broker asks for more of them.
 @Suite struct HostileClientTests {
   private static let connections =
     getenv("STOAT_HALF_OPEN").flatMap { Int(String(cString: $0)) } ?? 1_000

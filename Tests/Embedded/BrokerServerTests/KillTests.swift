@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// Nodes that are killed at any moment: while they write, while they begin a file or empty one,
-/// while they read what they have. scripts/soak-broker asks for many kills.
+/// while they read what they have. scripts/soak/broker asks for many kills.
 @Suite struct KillTests {
   private static let kills =
     getenv("STOAT_KILLS").flatMap { Int(String(cString: $0)) } ?? 20

@@ -8,7 +8,7 @@ import Testing
 /// Nodes that get next to no processor time, as on a machine that builds something.
 @Suite struct StarvedNodeTests {
   private static let messages = 5_000
-  /// scripts/soak-broker asks for 19.
+  /// scripts/soak/broker asks for 19.
   private static let niceness =
     getenv("STOAT_NICENESS").flatMap { Int(String(cString: $0)) } ?? 10
 
