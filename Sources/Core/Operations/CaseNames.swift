@@ -5,66 +5,6 @@ package protocol NamedCase: CaseIterable {
   var name: String { get }
 }
 
-/// The words for the cases of `Event`.
-enum EventName: String, NamedCase {
-  case invoked
-  case written
-  case completed
-  case delivered
-  case settled
-  case answered
-  case returned
-  case sessionOpened = "session-opened"
-  case sessionLost = "session-lost"
-  case fault
-  case broker
-  case watched
-  case phase
-
-  var name: String { rawValue }
-}
-
-/// The words for the cases of `Action`.
-enum ActionName: String, NamedCase {
-  case publish
-  case get
-  case consume
-  case take
-  case drain
-
-  var name: String { rawValue }
-}
-
-/// The words for the cases of `Outcome`.
-enum OutcomeName: String, NamedCase {
-  case ok
-  case fail
-  case info
-
-  var name: String { rawValue }
-}
-
-/// The words for the cases of `Answer`.
-enum AnswerName: String, NamedCase {
-  case confirmed
-  case message
-  case empty
-  case accepted
-
-  var name: String { rawValue }
-}
-
-/// The words for the cases of `Doubt`.
-enum DoubtName: String, NamedCase {
-  case timeout
-  case connectionLost = "connection-lost"
-  case channelClosed = "channel-closed"
-  case nacked
-  case runEnded = "run-ended"
-
-  var name: String { rawValue }
-}
-
 extension QueueKind: NamedCase {
   /// The word in files and reports.
   package var name: String { rawValue }
@@ -87,7 +27,7 @@ extension Failure: NamedCase {
 
 extension SettlementKind: NamedCase {
   /// The word in files and reports.
-  package var name: String {
+  @inlinable package var name: String {
     switch self {
     case .ack: "ack"
     case .requeue: "requeue"

@@ -11,7 +11,7 @@ public struct TimedEvent: Hashable, Sendable {
   public var event: Event
 
   /// An event at an instant.
-  public init(at: Instant, _ event: Event) {
+  @inlinable public init(at: Instant, _ event: Event) {
     self.at = at
     self.event = event
   }
@@ -65,10 +65,10 @@ public struct Invocation: Hashable, Sendable {
     set { lateMilliseconds = newValue.wholeMilliseconds }
   }
   /// The same as a history keeps it.
-  private(set) var lateMilliseconds: UInt32
+  @usableFromInline package var lateMilliseconds: UInt32
 
   /// An invocation.
-  public init(
+  @inlinable public init(
     operation: OperationID, client: ClientID, queue: QueueID, action: Action,
     late: Duration = .zero
   ) {
@@ -81,7 +81,7 @@ public struct Invocation: Hashable, Sendable {
   }
 
   /// An invocation as a history keeps it, so many milliseconds late.
-  init(
+  @inlinable package init(
     operation: OperationID, client: ClientID, queue: QueueID, action: Action,
     lateMilliseconds: UInt32
   ) {
@@ -95,7 +95,7 @@ public struct Invocation: Hashable, Sendable {
 
 extension Duration {
   /// Rounded down, within what a history can hold.
-  var wholeMilliseconds: UInt32 {
+  @usableFromInline var wholeMilliseconds: UInt32 {
     let (seconds, attoseconds) = components
     if seconds > Int64(UInt32.max) / 1_000 { return .max }
     return UInt32(clamping: seconds * 1_000 + attoseconds / 1_000_000_000_000_000)
@@ -129,7 +129,7 @@ public struct Written: Hashable, Sendable {
   public var sequence: UInt64
 
   /// A written operation.
-  public init(operation: OperationID, session: SessionID, sequence: UInt64) {
+  @inlinable public init(operation: OperationID, session: SessionID, sequence: UInt64) {
     self.operation = operation
     self.session = session
     self.sequence = sequence
@@ -144,7 +144,7 @@ public struct Delivery: Hashable, Sendable {
   public var receipt: Receipt
 
   /// A pushed message.
-  public init(queue: QueueID, receipt: Receipt) {
+  @inlinable public init(queue: QueueID, receipt: Receipt) {
     self.queue = queue
     self.receipt = receipt
   }
@@ -162,7 +162,7 @@ public struct Settlement: Hashable, Sendable {
   public var kind: SettlementKind
 
   /// A settlement.
-  public init(session: SessionID, tag: UInt64, multiple: Bool, kind: SettlementKind) {
+  @inlinable public init(session: SessionID, tag: UInt64, multiple: Bool, kind: SettlementKind) {
     self.session = session
     self.tag = tag
     self.multiple = multiple
@@ -197,7 +197,7 @@ public struct ConfirmAnswer: Hashable, Sendable {
   public var positive: Bool
 
   /// An answer to one or more publishes.
-  public init(session: SessionID, sequence: UInt64, multiple: Bool, positive: Bool) {
+  @inlinable public init(session: SessionID, sequence: UInt64, multiple: Bool, positive: Bool) {
     self.session = session
     self.sequence = sequence
     self.multiple = multiple

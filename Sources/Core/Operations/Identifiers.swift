@@ -18,7 +18,7 @@ public struct NodeID: DenseIdentifier {
   /// The number.
   public let rawValue: UInt32
   /// The identifier with this number.
-  public init(_ rawValue: UInt32) { self.rawValue = rawValue }
+  @inlinable public init(_ rawValue: UInt32) { self.rawValue = rawValue }
   /// `n` and the number.
   public var description: String { "n\(rawValue)" }
 }
@@ -28,7 +28,7 @@ public struct QueueID: DenseIdentifier {
   /// The number.
   public let rawValue: UInt32
   /// The identifier with this number.
-  public init(_ rawValue: UInt32) { self.rawValue = rawValue }
+  @inlinable public init(_ rawValue: UInt32) { self.rawValue = rawValue }
 }
 
 /// A client of the workload: one publisher or one consumer, over all its sessions.
@@ -36,7 +36,7 @@ public struct ClientID: DenseIdentifier {
   /// The number.
   public let rawValue: UInt32
   /// The identifier with this number.
-  public init(_ rawValue: UInt32) { self.rawValue = rawValue }
+  @inlinable public init(_ rawValue: UInt32) { self.rawValue = rawValue }
 }
 
 /// One open channel of a client, from its opening until it is lost; never reused in a run.
@@ -44,7 +44,7 @@ public struct SessionID: DenseIdentifier {
   /// The number.
   public let rawValue: UInt32
   /// The identifier with this number.
-  public init(_ rawValue: UInt32) { self.rawValue = rawValue }
+  @inlinable public init(_ rawValue: UInt32) { self.rawValue = rawValue }
 }
 
 /// One operation, in order of invocation.
@@ -52,7 +52,7 @@ public struct OperationID: DenseIdentifier {
   /// The number.
   public let rawValue: UInt32
   /// The identifier with this number.
-  public init(_ rawValue: UInt32) { self.rawValue = rawValue }
+  @inlinable public init(_ rawValue: UInt32) { self.rawValue = rawValue }
 }
 
 /// One fault of the schedule, by its place there.
@@ -60,7 +60,7 @@ public struct FaultID: DenseIdentifier {
   /// The number.
   public let rawValue: UInt32
   /// The identifier with this number.
-  public init(_ rawValue: UInt32) { self.rawValue = rawValue }
+  @inlinable public init(_ rawValue: UInt32) { self.rawValue = rawValue }
 }
 
 /// A published message: the publishing client and its how-manieth message it is, from zero.
@@ -73,7 +73,7 @@ public struct MessageID: Hashable, Comparable, Sendable, CustomStringConvertible
   public let sequence: UInt32
 
   /// Message `sequence` of `client`.
-  public init(client: ClientID, sequence: UInt32) {
+  @inlinable public init(client: ClientID, sequence: UInt32) {
     self.client = client
     self.sequence = sequence
   }
@@ -82,7 +82,7 @@ public struct MessageID: Hashable, Comparable, Sendable, CustomStringConvertible
   public static let foreign = MessageID(rawValue: .max)
 
   /// The client in the upper and the sequence in the lower 32 bits.
-  public var rawValue: UInt64 { UInt64(client.rawValue) << 32 | UInt64(sequence) }
+  @inlinable public var rawValue: UInt64 { UInt64(client.rawValue) << 32 | UInt64(sequence) }
 
   /// The message whose packed form is `rawValue`.
   public init(rawValue: UInt64) {

@@ -62,7 +62,7 @@ public struct Receipt: Hashable, Sendable {
   public var defects: MessageDefects
 
   /// A received message.
-  public init(
+  @inlinable public init(
     session: SessionID, tag: UInt64, message: MessageID, redelivered: Bool,
     defects: MessageDefects = []
   ) {
@@ -83,7 +83,7 @@ public struct MessageDefects: OptionSet, Hashable, Sendable {
   public var rawValue: UInt8
 
   /// Those of these bits.
-  public init(rawValue: UInt8) { self.rawValue = rawValue }
+  @inlinable public init(rawValue: UInt8) { self.rawValue = rawValue }
 
   /// The body is shorter or longer than it says that it was.
   public static let length = MessageDefects(rawValue: 1)
@@ -102,7 +102,4 @@ public struct MessageDefects: OptionSet, Hashable, Sendable {
   public var names: [String] {
     Self.named.filter { contains($0.defect) }.map(\.name)
   }
-
-  /// All bits that mean something.
-  static let all = named.reduce(into: MessageDefects()) { $0.formUnion($1.defect) }
 }

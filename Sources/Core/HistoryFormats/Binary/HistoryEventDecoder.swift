@@ -280,3 +280,8 @@ extension HistoryContext {
     received = try input.number()
   }
 }
+
+extension MessageDefects {
+  /// All bits that mean something.
+  static let all = named.reduce(into: MessageDefects()) { $0.formUnion($1.defect) }
+}

@@ -96,7 +96,7 @@ package struct HistoryEventEncoder {
     case .take: return EventTag.take
     case .drain: return EventTag.drain
     case .publish(let message):
-      let own = message.client == invocation.client
+      let own = message.client.rawValue == invocation.client.rawValue
       if !own { out.small(message.client.rawValue) }
       out.varint(zigzag(Int64(message.sequence) - Int64(context.published)))
       context.published = message.sequence
@@ -192,8 +192,9 @@ extension HistoryEventEncoder {
   private mutating func short(
     _ invocation: Invocation, _ at: Int64, _ start: UnsafeMutablePointer<UInt8>
   ) -> Int? {
-    guard case .publish(let message) = invocation.action, message.client == invocation.client,
-      invocation.lateMilliseconds == 0
+    // Compares raw values because a synthesized `==` is not inlinable across modules.
+    guard case .publish(let message) = invocation.action,
+      message.client.rawValue == invocation.client.rawValue, invocation.lateMilliseconds == 0
     else { return nil }
     var form = ShortForm(EventTag.publish, at: at, after: context.at)
     let operation = form.change(invocation.operation.rawValue, from: context.operation)

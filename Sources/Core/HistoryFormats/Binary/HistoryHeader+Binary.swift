@@ -39,20 +39,19 @@ extension HistoryHeader {
     payload: UnsafeRawBufferPointer, format: Int = HistoryFormat.version
   ) throws(MalformedPayload) {
     var input = PayloadInput(bytes: payload)
-    self.format = format
-    name = try input.string()
-    seed = try input.fixed()
-    system = try input.string()
-    originUnixNanoseconds = Int64(bitPattern: try input.fixed())
-    nodes = []
+    let name = try input.string()
+    let seed = try input.fixed()
+    let system = try input.string()
+    let origin = Int64(bitPattern: try input.fixed())
+    var nodes: [NodeID] = []
     for _ in 0..<(try input.count(atMost: payload.count)) {
       nodes.append(NodeID(try input.number()))
     }
-    queues = []
+    var queues: [QueueDescription] = []
     for _ in 0..<(try input.count(atMost: payload.count)) {
       queues.append(try QueueDescription(decoding: &input))
     }
-    clients = []
+    var clients: [ClientDescription] = []
     for _ in 0..<(try input.count(atMost: payload.count)) {
       clients.append(try ClientDescription(decoding: &input))
     }
@@ -62,6 +61,9 @@ extension HistoryHeader {
     guard input.isAtEnd else {
       throw MalformedPayload(offset: input.offset, problem: "bytes behind the end of the header")
     }
+    self.init(
+      name: name, seed: seed, system: system, originUnixNanoseconds: origin, nodes: nodes,
+      queues: queues, clients: clients, format: format)
   }
 }
 

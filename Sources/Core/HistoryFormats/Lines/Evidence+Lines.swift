@@ -1,5 +1,5 @@
 package import CanonicalJSON
-import Operations
+package import Operations
 
 /// An object with the members that are not nil.
 private func object(_ members: [(name: String, value: JSONValue?)]) -> JSONValue {

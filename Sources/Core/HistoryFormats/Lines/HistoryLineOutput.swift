@@ -104,7 +104,8 @@ struct HistoryLineOutput {
 
   mutating func member(_ key: StaticString, _ value: MessageID) {
     raw(key)
-    if value == .foreign { return raw("\"foreign\"") }
+    // Equivalent to `value == .foreign`, without two calls into another module.
+    if value.rawValue == UInt64.max { return raw("\"foreign\"") }
     raw("\"")
     decimal(UInt64(value.client.rawValue))
     raw(".")

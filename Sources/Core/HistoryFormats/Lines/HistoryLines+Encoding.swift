@@ -160,7 +160,7 @@ extension HistoryLineOutput {
     case .publish(let message):
       member(",\"action\":", ActionName.publish)
       member(",\"message\":", message)
-      let late = invocation.late.wholeMilliseconds
+      let late = invocation.lateMilliseconds
       if late > 0 { member(",\"late_ms\":", late) }
     case .get: member(",\"action\":", ActionName.get)
     case .consume(let prefetch):
