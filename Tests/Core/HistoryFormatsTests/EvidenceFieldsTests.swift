@@ -270,3 +270,23 @@ import Testing
     }
   }
 }
+
+/// Keys of stored histories, restated here so that a change to `EvidenceTable` fails the tests.
+extension FieldKey {
+  fileprivate enum Probe {
+    static let figure: UInt64 = 3
+  }
+
+  fileprivate enum Figure {
+    static let name: UInt64 = 2
+    static let value: UInt64 = 6
+  }
+
+  fileprivate enum Emptiness {
+    static let looks: UInt64 = 2
+    static let isOpen: UInt64 = 4
+    static let unasked: UInt64 = 8
+    static let queue: UInt64 = 13
+    static let replica: UInt64 = 15
+  }
+}

@@ -72,9 +72,9 @@ import Operations
 ///
 /// A *list of fields* is a varint of its length in bytes and then fields, each a varint key and a
 /// value: a varint if the key is even, otherwise a varint of a length and so many bytes, which are
-/// a string or another list of fields. The keys are in `FieldKey`. What is not there is unknown, or
-/// an empty list. A reader skips keys that it does not know, so that events can get more fields
-/// without a new version of the format; a key is never used for anything else.
+/// a string or another list of fields. The keys are in `FieldKey` and `EvidenceTable`. What is not
+/// there is unknown, or an empty list. A reader skips keys that it does not know, so that events
+/// can get more fields without a new version of the format; a key is never used for anything else.
 ///
 /// The events of every publish, `10 20 30 40 41 50...57 58...5B`, have a *short form* too, with bit
 /// 7 of the tag set, in which the time takes 24 bits and every field 16 bits, unsigned; a

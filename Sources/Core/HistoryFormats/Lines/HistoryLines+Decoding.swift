@@ -95,7 +95,7 @@ extension HistoryLines {
     case .broker: return .broker(try broker(line))
     case .watched:
       try line.allow(["watch"])
-      return .watched(try line.member("watch").watch())
+      return .watched(try EvidenceTable.watch.parse(try line.member("watch")))
     case .phase:
       try line.allow(["phase"])
       return .phase(try line.member("phase").named())
@@ -190,7 +190,9 @@ extension HistoryLines {
     return FaultEvent(
       fault: FaultID(try line.integer("fault")), name: try line.string("name"),
       stage: try line.member("stage").named(), nodes: nodes, detail: try line.string("detail"),
-      evidence: try line.optional("evidence")?.faultEvidence())
+      evidence: try line.optional("evidence").map { (evidence) throws(JSONError) in
+        try EvidenceTable.fault.parse(evidence)
+      })
   }
 
   private static func broker(_ line: JSONReader) throws(JSONError) -> BrokerEvent {

@@ -12,7 +12,7 @@ package import Operations
 ///
 /// `fault` and `broker` events may have an object `evidence`, and `watched` events have an object
 /// `watch`. What those do not have is unknown, and members of theirs that a reader does not know
-/// are skipped; see `Evidence+Lines.swift`. In version 1 there were neither.
+/// are skipped; see `EvidenceTable`. In version 1 there were neither.
 ///
 /// A header with `"ended":true` promises a last line `{"end":N}` with the number of events, without
 /// which the file is truncated. Who writes histories by hand may leave out both.
@@ -144,7 +144,7 @@ extension HistoryLineOutput {
       if let evidence = broker.evidence { member(",\"evidence\":", evidence.line) }
     case .watched(let watch):
       raw(",\"event\":\"watched\"")
-      member(",\"watch\":", watch.line)
+      member(",\"watch\":", EvidenceTable.watch.json(watch))
     case .phase(let phase):
       raw(",\"event\":\"phase\"")
       member(",\"phase\":", phase)
