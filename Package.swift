@@ -96,7 +96,7 @@ let targets: [Target] = [
   module(.shell, "Sources/Cluster/Sockets", ["CLinux", "Environment", "Hosts"]),
   module(.shell, "Sources/Cluster/Relays", ["CLinux", "Environment", "Hosts", "Sockets"]),
   module(.shell, "Sources/Cluster/Agent", ["Environment", "Locks", "Hosts"]),
-  module(.shell, "Sources/Cluster/SSH", ["CLibSSH", "Environment", "Locks"]),
+  module(.shell, "Sources/Cluster/SSH", ["CLibSSH", "Environment", "Locks", "Hosts"]),
   module(
     .shell, "Sources/Cluster/RemoteHosts",
     ["Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments", "Hosts", "Agent", "SSH"]),
@@ -135,7 +135,7 @@ let targets: [Target] = [
   // Analysis
   module(
     .shell, "Sources/Analysis/Store",
-    ["Environment", "Locks", "Digests", "Operations", "HistoryFormats", "Hosts"]),
+    ["CZlib", "Environment", "Locks", "Digests", "Operations", "HistoryFormats", "Hosts"]),
   module(
     .pure, "Sources/Analysis/Linearizability", ["Environment", "Operations", "HistoryFormats"]),
   module(
@@ -155,17 +155,24 @@ let targets: [Target] = [
   module(
     .shell, "Sources/App/Campaign",
     [
-      "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats", "Harness",
-      "Scenarios", "Running", "Workloads", "Checkers", "Sessions", "Hosts", "Relays", "Systems",
-      "Clients", "Simulator", "Store", "Linearizability", "Judging", "Report", nioCore, nioPosix,
+      "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats",
+      "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Sessions", "Hosts", "Relays",
+      "SSH", "RemoteHosts", "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster",
+      "Simulator", "Store", "Linearizability", "Judging", "Report", nioCore, nioPosix,
+    ]),
+  module(
+    .shell, "Sources/App/Benchmarks",
+    [
+      "Environment", "Operations", "Harness", "Checkers", "Sessions", "Clients", "Store", "Judging",
+      "Campaign", nioCore, nioPosix,
     ]),
   module(
     .shell, "Sources/App/StoatCLI",
     [
       "CNode", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness",
-      "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH", "RemoteHosts", "Systems",
-      "Clients", "Broker", "BrokerServer", "Simulator", "Store", "Linearizability", "Judging",
-      "Report", "Campaign", argumentParser,
+      "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "RemoteHosts", "Systems", "Clients",
+      "Broker", "BrokerServer", "EmbeddedCluster", "Simulator", "Store", "Linearizability",
+      "Judging", "Report", "Campaign", "Benchmarks", argumentParser,
     ]),
   .executableTarget(
     name: "stoat", dependencies: ["StoatCLI"], path: "Sources/App/stoat", swiftSettings: strict),
@@ -179,7 +186,7 @@ let targets: [Target] = [
   // Test support
   module(
     .shell, "Tests/Support/TestSupport",
-    ["Environment", "Locks", "CanonicalJSON", "Harness", "AMQP", "Hosts", "Sockets"]),
+    ["Environment", "Locks", "CanonicalJSON", "Harness", "AMQP", "Hosts", "Sockets", "Agent"]),
   module(
     .pure, "Tests/Support/Stories", ["Environment", "Operations", "Harness", "Checkers", "Judging"]),
   module(.pure, "Tests/Support/Mutations", ["Environment", "Operations", "Harness", "Checkers"]),
@@ -222,7 +229,9 @@ let targets: [Target] = [
   tests("Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"]),
   tests(
     "Tests/Protocol/SessionsTests", ["Environment", "Operations", "Harness", "AMQP", "Sessions"]),
-  tests("Tests/Cluster/HostsTests", ["Environment", "Hosts", "Sockets", "Relays", "Agent"]),
+  tests(
+    "Tests/Cluster/HostsTests",
+    ["Environment", "Hosts", "Sockets", "Relays", "Agent", "TestSupport"]),
   tests(
     "Tests/Cluster/RelaysTests", ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays"]),
   tests("Tests/Cluster/AgentTests", ["Environment", "Locks", "Hosts", "Agent", "TestSupport"]),
@@ -279,14 +288,15 @@ let targets: [Target] = [
     "Tests/App/CampaignTests",
     [
       "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats", "Harness",
-      "Scenarios", "Workloads", "Checkers", "Hosts", "Store", "Linearizability", "Judging",
-      "Report", "Campaign", "TestSupport",
+      "Scenarios", "Workloads", "Checkers", "Hosts", "RemoteHosts", "Systems", "Clients", "Store",
+      "Linearizability", "Judging", "Report", "Campaign", "TestSupport",
     ]),
   tests(
     "Tests/App/ClusterTests",
     [
-      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Running", "Workloads",
-      "Hosts", "Systems", "Store", "Campaign", "TestSupport", nioCore, nioPosix,
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Running",
+      "Workloads", "Hosts", "Systems", "Store", "Judging", "Campaign", "TestSupport", nioCore,
+      nioPosix,
     ]),
   tests(
     "Tests/App/LiarTests",

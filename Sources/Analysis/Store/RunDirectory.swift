@@ -32,6 +32,8 @@ package struct RunDirectory: Hashable, Sendable {
 
   /// The plan of the run.
   package var plan: String { path + "/plan.json" }
+  /// The plans and the system that the run was started with.
+  package var spec: String { path + "/spec.json" }
   /// Versions, machine and configuration digests.
   package var environment: String { path + "/environment.json" }
   /// The recorded history.

@@ -1,4 +1,5 @@
-package import Clients
+import CanonicalJSON
+import Clients
 import Environment
 package import Harness
 package import Hosts
@@ -13,31 +14,22 @@ import Store
 /// The main job: boots one cluster, runs a control without faults and the plan with them in it,
 /// ends the cluster, checks both histories.
 package struct Comparison: Sendable {
-  /// The plan with faults.
-  package var plan: TestPlan
-  /// The plan of the control run that precedes it; nil for none.
-  package var control: TestPlan?
-  /// Which client library speaks to the broker.
-  package var client = ClientKind.stoat
+  private let spec: RunSpec
   /// Where the run's directory is to be made.
-  package var base: String
+  private let base: String
   /// The command that does the same again.
-  package var reproduce: String
-  /// The machine whose figures are recorded.
-  package var machine: LocalHost
+  private let reproduce: String
   /// Makes the system; called once the run's directory and its undo journal exist.
-  package var makeSystem: @Sendable (SystemRequest) async throws -> any Harness.System
+  private let makeSystem: SystemFactory
 
-  /// A comparison.
+  private var plan: TestPlan { spec.plan }
+
   package init(
-    plan: TestPlan, control: TestPlan?, base: String, reproduce: String, machine: LocalHost,
-    makeSystem: @escaping @Sendable (SystemRequest) async throws -> any Harness.System
+    _ spec: RunSpec, base: String, reproduce: String, makeSystem: @escaping SystemFactory
   ) {
-    self.plan = plan
-    self.control = control
+    self.spec = spec
     self.base = base
     self.reproduce = reproduce
-    self.machine = machine
     self.makeSystem = makeSystem
   }
 
@@ -47,7 +39,7 @@ package struct Comparison: Sendable {
     -> CompareResult
   {
     let clock = MonotonicClock()
-    let lifetime = try RunLength([control, plan].compactMap(\.self)).relayLifetime()
+    let lifetime = try RunLength(spec.plans).relayLifetime()
     let (directory, stages) = try await prepare(withControl: true, tell: tell)
     let system = try await make(in: directory, relayLifetime: lifetime)
     tell(.system(system))
@@ -120,22 +112,23 @@ package struct Comparison: Sendable {
       unixSeconds: Int(WallClock.unixNanoseconds() / 1_000_000_000))
   }
 
-  /// Makes the run's directory, with the plans in it.
+  /// Makes the run's directory, with the spec and the plans in it.
   private func prepare(
     withControl: Bool, tell: (ComparisonSignal) -> Void
   ) async throws -> (RunDirectory, [RunStage]) {
     let directory = try makeDirectory(named: plan.name)
     tell(.directory(directory.path))
-    let machine = machine
+    let machine = HostsAtHand.controller
     let surroundings = await onOwnThread { Surroundings(of: machine, directory: directory.path) }
+    try directory.write(Array(spec.json.text(pretty: true).utf8), to: directory.spec)
     var places = [(plan, directory)]
-    if withControl, let control {
+    if withControl, let control = spec.control {
       places.insert((control, try RunDirectory.nested(in: directory, name: "control")), at: 0)
     }
     let stages = try places.map { plan, directory in
       try directory.write(Array(plan.canonicalText.utf8), to: directory.plan)
       return RunStage(
-        plan: plan, directory: directory, machine: machine, client: client,
+        plan: plan, directory: directory, machine: machine, client: spec.system.client,
         surroundings: surroundings)
     }
     return (directory, stages)

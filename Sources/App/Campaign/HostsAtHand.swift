@@ -1,8 +1,8 @@
-import Hosts
+package import Hosts
 
-/// Where the controller's own machine enters the program; `HostArguments` brings the others.
-enum HostsAtHand {
+/// Where the controller's own machine enters the program; `HostsSpec` brings the others.
+package enum HostsAtHand {
   /// The machine of the controller itself, whose figures each run records, and where systems are
   /// started unless other hosts are named.
-  static let controller = LocalHost()
+  package static let controller = LocalHost()
 }

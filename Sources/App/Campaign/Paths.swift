@@ -1,29 +1,29 @@
 import Glibc
-import Store
+package import Store
 
-/// What the command line asks of the file system.
-enum Paths {
+/// What commands ask of the file system.
+package enum Paths {
   /// Whether there is a directory at `path`.
-  static func isDirectory(_ path: String) -> Bool {
+  package static func isDirectory(_ path: String) -> Bool {
     var status = stat()
     return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
   }
 
   /// Whether there is anything but a directory at `path`.
-  static func isFile(_ path: String) -> Bool {
+  package static func isFile(_ path: String) -> Bool {
     var status = stat()
     return stat(path, &status) == 0 && status.st_mode & S_IFMT != S_IFDIR
   }
 
   /// Makes a directory, unless it is there.
-  static func makeDirectory(_ path: String) throws(StoreError) {
+  package static func makeDirectory(_ path: String) throws(StoreError) {
     if mkdir(path, 0o777) != 0, errno != EEXIST || !isDirectory(path) {
       throw .system(action: "create", path: path, code: errno)
     }
   }
 
   /// `path` from the root: what a run starts has working directories of its own.
-  static func absolute(_ path: String) -> String {
+  package static func absolute(_ path: String) -> String {
     if path.hasPrefix("/") { return path }
     guard let here = getcwd(nil, 0) else { return path }
     defer { free(here) }
@@ -31,7 +31,7 @@ enum Paths {
   }
 
   /// The text of a small file; a missing file is bad usage, one that is no text is corrupt.
-  static func text(of path: String) throws -> String {
+  package static func text(of path: String) throws -> String {
     let bytes: [UInt8]
     do throws(StoreError) {
       bytes = try SmallFile.read(path)
@@ -45,7 +45,7 @@ enum Paths {
   }
 
   /// The names in a directory, sorted; nil if it cannot be read, for the reason in `errno`.
-  static func readableEntries(of path: String) -> [String]? {
+  package static func readableEntries(of path: String) -> [String]? {
     guard let directory = opendir(path) else { return nil }
     defer { closedir(directory) }
     var names: [String] = []
@@ -56,5 +56,22 @@ enum Paths {
       if name != ".", name != ".." { names.append(name) }
     }
     return names.sorted()
+  }
+
+  /// The path of stoat-node, which lies beside this program.
+  package static func nodeExecutable() throws -> String {
+    var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
+    let length = readlink("/proc/self/exe", &buffer, buffer.count - 1)
+    let own = String(
+      decoding: buffer.prefix(max(0, length)).map { UInt8(bitPattern: $0) }, as: UTF8.self)
+    let directory = own.lastIndex(of: "/").map { String(own[..<$0]) } ?? "."
+    let path = directory + "/stoat-node"
+    guard access(path, X_OK) == 0 else {
+      throw CommandFailure(
+        ExitStatus.unavailable,
+        "the program stoat-node is missing: it has to lie beside stoat, at \(path); make build "
+          + "makes both")
+    }
+    return path
   }
 }

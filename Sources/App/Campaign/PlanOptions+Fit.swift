@@ -1,4 +1,3 @@
-import Campaign
 import Harness
 import Judging
 import Operations
@@ -7,7 +6,7 @@ import Scenarios
 extension PlanOptions {
   /// Throws if the scenario cannot be carried out with these nodes, queues and times, or if
   /// something is required that no queue can be judged by.
-  func checkFit() throws {
+  package func checkFit() throws {
     let plan = plan()
     _ = try RunLength([controlPlan(), plan]).relayLifetime()
     guard cluster.nodes >= scenario.fewestNodes else {

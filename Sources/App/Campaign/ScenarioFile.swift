@@ -1,12 +1,11 @@
-import Campaign
-import Operations
-import Scenarios
+package import Operations
+package import Scenarios
 import YAMLDocuments
 
 /// Scenarios as the command line names them.
-enum ScenarioFile {
+package enum ScenarioFile {
   /// What shells offer for a schedule: the library, and the YAML files that are at hand.
-  static var offers: [String] {
+  package static var offers: [String] {
     ScenarioLibrary.all.map(\.name)
       + (Paths.readableEntries(of: ".") ?? []).filter {
         $0.hasSuffix(".yaml") || $0.hasSuffix(".yml")
@@ -15,7 +14,7 @@ enum ScenarioFile {
 
   /// The scenario of the library with this name, or the one in this file: whatever ends in `.yaml`
   /// or `.yml` or has a slash is a file.
-  static func find(_ name: String) throws -> Scenario {
+  package static func find(_ name: String) throws -> Scenario {
     guard name.hasSuffix(".yaml") || name.hasSuffix(".yml") || name.contains("/") else {
       return try known(
         "schedule", name, among: ScenarioLibrary.all.map(\.name), ScenarioLibrary.named)
@@ -25,7 +24,7 @@ enum ScenarioFile {
   }
 
   /// The options that a scenario makes, aimed at a queue of one of these kinds.
-  static func options(
+  package static func options(
     of scenario: Scenario, aimedAtOneOf kinds: [QueueKind] = QueueKind.allCases
   ) throws -> PlanOptions {
     try readable { () throws(DocumentError) in

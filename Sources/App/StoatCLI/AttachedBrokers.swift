@@ -1,4 +1,4 @@
-import ArgumentParser
+import Campaign
 import Environment
 import Glibc
 import Systems
@@ -29,18 +29,8 @@ struct AttachedBrokers {
         origin: "--attach-file \(file)", texts: words.flatMap { split(String($0)) })
     }
     guard let value = getenv(variable) else { return nil }
-    return AttachedBrokers(
-      origin: variable, texts: split(String(cString: value)), isEnvironment: true)
+    return AttachedBrokers(origin: variable, texts: split(String(cString: value)))
   }
-
-  private init(origin: String, texts: [String], isEnvironment: Bool = false) {
-    self.origin = origin
-    self.texts = texts
-    self.isEnvironment = isEnvironment
-  }
-
-  /// Whether the environment says so, and not the command.
-  let isEnvironment: Bool
 
   private static func split(_ text: String) -> [String] {
     text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)

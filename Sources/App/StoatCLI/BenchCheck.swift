@@ -1,5 +1,6 @@
 import ArgumentParser
 import Benchmarks
+import Campaign
 import Environment
 import Judging
 import Report

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Benchmarks
 import Campaign
 import Clients
 import Harness
@@ -64,7 +65,8 @@ struct BenchClient: AsyncParsableCommand {
   }
 
   private func makeSystem() async throws -> any Harness.System {
-    guard try system.hosts.inventory() == nil else {
+    let system = try system.spec()
+    guard system.hosts == nil else {
       throw CommandFailure(
         ExitStatus.usage, "both clients are on this machine: leave out --hosts and --host")
     }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Campaign
 import Glibc
 
 /// `stoat broker`: a node of our own broker, by the program that lies beside this one.
@@ -15,7 +16,7 @@ struct BrokerStart: ParsableCommand {
   var options: [String] = []
 
   func run() throws {
-    let program = try SystemArguments.nodeExecutable()
+    let program = try Paths.nodeExecutable()
     InterruptWatch.forgetAll()
     var words: [UnsafeMutablePointer<CChar>?] = ([program, "broker"] + options).map { strdup($0) }
     words.append(nil)

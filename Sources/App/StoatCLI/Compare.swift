@@ -1,6 +1,7 @@
 import ArgumentParser
 import Campaign
 import CanonicalJSON
+import Glibc
 import Harness
 import Report
 import Scenarios
@@ -45,10 +46,8 @@ struct Compare: AsyncParsableCommand {
   var budget: TimeSpan?
 
   func run() async throws {
-    if oneCluster,
-      try system.system != "rabbitmq" || !system.addresses().isEmpty
-        || system.hosts.inventory() != nil
-    {
+    let spec = try system.spec()
+    if oneCluster, spec.broker != .rabbitmq || spec.hosts != nil {
       throw CommandFailure(
         ExitStatus.usage, "--one-cluster is for a RabbitMQ that is started on this machine")
     }
@@ -57,8 +56,22 @@ struct Compare: AsyncParsableCommand {
         ExitStatus.usage, "with --one-cluster not every run has a control to expect something of")
     }
     let plans = try series()
+    let kinds = try await spec.availableKinds()
+    func job(_ plan: PlanArguments, _ reproduction: Reproduction) throws -> Job {
+      let options = try plan.options(attachedTo: spec.addresses, available: kinds)
+      // What the library expects is what RabbitMQ was seen to do; it excuses no other broker.
+      let isForeign =
+        spec.broker == .attached
+        && ScenarioLibrary.all.contains { $0.yaml == options.scenario.yaml }
+      return try output.job(
+        RunSpec(
+          plan: options.plan(), control: noControl ? nil : options.controlPlan(), system: spec),
+        reproduce: system.reproductionPrefix(for: spec) + "stoat compare " + reproduction.text,
+        scenario: isForeign ? nil : options.expectation)
+    }
+    let console = JobConsole(output)
     if plans.count == 1, let plan = plans.first {
-      return try await job(plan, reproduction: Reproduction(arguments: words)).run()
+      Glibc.exit(try await console.run(job(plan, Reproduction(arguments: words))).exitCode)
     }
     let varied: Set<String> = ["--repeat", "--seeds", "--seed", "--schedule", "--budget"]
     let alone = words.filter { $0 != "--one-cluster" }
@@ -67,9 +80,9 @@ struct Compare: AsyncParsableCommand {
       var reproduction = Reproduction(arguments: alone, isPlan: true, without: varied)
       reproduction.add("--schedule", plan.schedule ?? ScenarioLibrary.losing.name)
       reproduction.add("--seed", "\(plan.seed.value)")
-      jobs.append(try await job(plan, reproduction: reproduction))
+      jobs.append(try job(plan, reproduction))
     }
-    try await JobSeries(jobs: jobs, sharesCluster: oneCluster, budget: budget?.duration).run()
+    Glibc.exit(try await console.run(jobs, sharingCluster: oneCluster, budget: budget?.duration))
   }
 
   /// The arguments of every run.
@@ -95,20 +108,6 @@ struct Compare: AsyncParsableCommand {
     }
   }
 
-  private func job(_ plan: PlanArguments, reproduction: Reproduction) async throws -> Job {
-    let addresses = try system.addresses()
-    let options = try plan.options(
-      attachedTo: addresses, available: try await system.availableKinds())
-    // What the library expects is what RabbitMQ was seen to do; it excuses no other broker.
-    let isForeign =
-      !addresses.isEmpty && ScenarioLibrary.all.contains { $0.yaml == options.scenario.yaml }
-    return Job(
-      plan: options.plan(), control: noControl ? nil : options.controlPlan(),
-      reproduce: try system.reproductionPrefix() + "stoat compare " + reproduction.text,
-      system: system, output: output,
-      scenarioExpectation: isForeign ? nil : options.expectation)
-  }
-
   /// What the user has written behind `compare`.
   private var words: [String] { ProgramArguments.ofCommand }
 }
@@ -125,14 +124,11 @@ struct Test: AsyncParsableCommand {
   @OptionGroup(title: "Output") var output: OutputArguments
 
   func run() async throws {
-    let plan = try PlanFile.read(planFile)
-    try await Job(
-      plan: plan, control: nil,
-      reproduce: system.reproductionPrefix() + "stoat test "
-        + Reproduction(
-          arguments: ProgramArguments.ofCommand, isPlan: true
-        ).text, system: system, output: output
-    ).run()
+    let spec = try RunSpec(plan: PlanFile.read(planFile), system: system.spec())
+    let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
+    let job = try output.job(
+      spec, reproduce: system.reproductionPrefix(for: spec.system) + "stoat test " + words)
+    Glibc.exit(try await JobConsole(output).run(job).exitCode)
   }
 }
 
@@ -151,10 +147,11 @@ struct Plan: AsyncParsableCommand {
   var rabbitmq: String?
 
   func run() async throws {
-    let options = try plan.options(
-      attachedTo: [], available: try await SystemArguments.availableKinds(version: rabbitmq))
+    var system = SystemSpec(.rabbitmq)
+    system.version = rabbitmq
+    let options = try plan.options(attachedTo: [], available: try await system.availableKinds())
     let resolved = control ? options.controlPlan() : options.plan()
-    Job.doubt(resolved)
+    JobConsole.warn(about: resolved)
     Terminal.say(resolved.canonicalText)
   }
 }

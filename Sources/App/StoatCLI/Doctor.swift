@@ -25,8 +25,8 @@ struct Doctor: AsyncParsableCommand {
   func run() async throws {
     if hostsSchema { return Terminal.say(String(InventorySchema.text.dropLast())) }
     if initHosts { return Terminal.say(HostInventory.example) }
-    if let inventory = try hosts.inventory() {
-      let missing = try await HostsReview(arguments: hosts, inventory: inventory).run()
+    if let spec = try hosts.spec() {
+      let missing = try await HostsReview(spec: spec).run()
       for text in missing { Terminal.say("missing  \(Terminal.printable(text))") }
       if !missing.isEmpty { throw ExitCode(ExitStatus.unavailable) }
       return
@@ -60,7 +60,7 @@ struct Doctor: AsyncParsableCommand {
 
   private func rabbitMQ(home: String?, name: String? = nil) async -> Finding {
     do {
-      let found = try await SystemArguments.installation(home: home)
+      let found = try await RabbitMQInstallation.local(home: home)
       let kinds = found.kinds.map(\.rawValue).joined(separator: ", ")
       return Finding(
         isGood: true,
@@ -73,7 +73,7 @@ struct Doctor: AsyncParsableCommand {
 
   private func nodeProgram() -> Finding {
     do {
-      return Finding(isGood: true, text: "stoat-node at \(try SystemArguments.nodeExecutable())")
+      return Finding(isGood: true, text: "stoat-node at \(try Paths.nodeExecutable())")
     } catch {
       return Finding(isGood: false, text: CommandFailure(error).message)
     }
@@ -81,12 +81,12 @@ struct Doctor: AsyncParsableCommand {
 
   private func openFiles() -> Finding {
     let usual = PlanOptions().plan()
-    do throws(SystemFailure) {
-      try Job.ensureDescriptors(for: [usual], called: "the usual comparison")
+    do {
+      try JobRunner.ensureDescriptors(for: [usual], called: "the usual comparison")
       return Finding(
         isGood: true, text: "open files: as many as the usual clients and links need")
     } catch {
-      return Finding(isGood: false, text: error.description)
+      return Finding(isGood: false, text: CommandFailure(error).message)
     }
   }
 

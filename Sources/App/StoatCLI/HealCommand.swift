@@ -38,7 +38,7 @@ struct Heal: AsyncParsableCommand {
   @OptionGroup(title: "Hosts") var hosts: HostArguments
 
   func run() async throws {
-    let reached = try await hosts.reached(isAlone: !force)
+    let reached = try await hosts.spec()?.reach(isAlone: !force)
     do {
       try await heal(reached?.hosts ?? [])
       if purge {

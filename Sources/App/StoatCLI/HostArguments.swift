@@ -1,8 +1,6 @@
 import ArgumentParser
-import Environment
-import Hosts
+import Campaign
 import RemoteHosts
-import SSH
 import YAMLDocuments
 
 /// The options that name other hosts, for whatever is started, looked at or healed there.
@@ -27,7 +25,7 @@ struct HostArguments: ParsableArguments {
   var acceptNewHostKeys = false
 
   /// The hosts; nil if none are named.
-  func inventory() throws -> HostInventory? {
+  private func inventory() throws -> HostInventory? {
     if hosts != nil, host != nil {
       throw CommandFailure(ExitStatus.usage, "name hosts by --hosts or by --host, not by both")
     }
@@ -55,23 +53,11 @@ struct HostArguments: ParsableArguments {
     }
   }
 
-  /// Reaches all named hosts, which are given `stoat-node`; nil if none are named. With `isAlone`
-  /// those that another run uses are refused.
-  func reached(isAlone: Bool = true) async throws -> ReachedHosts? {
-    guard let inventory = try inventory() else { return nil }
-    return try await ReachedHosts(
-      inventory, options: options(),
-      program: NodeProgramFile(path: SystemArguments.nodeExecutable()), isAlone: isAlone)
-  }
-
-  /// How to log in to all of them.
-  func options() -> SSHOptions {
-    var options = SSHOptions()
-    if let sshConfig { options.config = SSHConfig(files: [sshConfig]) }
-    options.identityFiles = identity
-    options.acceptNewHostKeys = acceptNewHostKeys
-    options.passphrase = SSHOptions.question()
-    options.password = options.passphrase
-    return options
+  /// The hosts and how to log in to them; nil if none are named.
+  func spec() throws -> HostsSpec? {
+    try inventory().map {
+      HostsSpec(
+        $0, identities: identity, sshConfig: sshConfig, acceptsNewHostKeys: acceptNewHostKeys)
+    }
   }
 }

@@ -1,3 +1,4 @@
+import Campaign
 import Environment
 import Harness
 import Hosts
@@ -23,15 +24,14 @@ struct HostsReview {
     "RabbitMQ", "Erlang", "root", "cuts by nft", "packet faults",
   ]
 
-  let arguments: HostArguments
-  let inventory: HostInventory
+  let spec: HostsSpec
 
   /// Visits all hosts at the same time, prints a table, and returns what is missing.
   func run() async throws -> [String] {
-    let program = try NodeProgramFile(path: SystemArguments.nodeExecutable())
+    let program = try NodeProgramFile(path: Paths.nodeExecutable())
     let results = try await ReachedHosts.tried(
-      inventory, options: arguments.options(), program: program)
-    let columns = await columns(Array(zip(inventory.hosts, results)))
+      spec.inventory, options: spec.options, program: program)
+    let columns = await columns(Array(zip(spec.inventory.hosts, results)))
     let reached = columns.filter { !$0.cells.isEmpty }
     if !reached.isEmpty {
       let rows = Self.labels.indices.map { row in

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Campaign
 import CanonicalJSON
 import Harness
 import Judging
@@ -22,19 +23,18 @@ struct OutputArguments: ParsableArguments {
   @Flag(name: .shortAndLong, help: "No progress.")
   var quiet = false
 
-  /// The parsed expectation, nil if there is none; `scenario` is what the scenario expects.
-  func expectation(ofScenario scenario: String? = nil) throws -> Expectation? {
-    if expect == "verdict" { return nil }
-    guard expect == "scenario" else { return try Self.expectation(expect) }
-    guard let scenario else {
+  /// The job of a spec, judged as `--expect` says; `scenario` is what its scenario expects.
+  func job(_ spec: RunSpec, reproduce: String, scenario: String? = nil) throws -> Job {
+    var job = Job(spec, reproduce: reproduce)
+    switch expect {
+    case nil: job.scenarioExpectation = try Self.expectation(scenario)
+    case "verdict": break
+    case "scenario" where scenario == nil:
       throw CommandFailure(ExitStatus.usage, "--expect scenario: the schedule expects nothing")
+    case "scenario": job.expectation = try Self.expectation(scenario)
+    default: job.expectation = try Self.expectation(expect)
     }
-    return try Self.expectation(scenario)
-  }
-
-  /// What the scenario expects, where the user has said nothing of it.
-  func usualExpectation(ofScenario scenario: String?) throws -> Expectation? {
-    expect == nil ? try Self.expectation(scenario) : nil
+    return job
   }
 
   /// Parses an expectation; nil if there is none.

@@ -134,7 +134,7 @@ struct PlanArguments: ParsableArguments {
   private var chosenKinds: [QueueKind]? {
     get throws {
       try kinds?.split(whereSeparator: { $0 == "," || $0 == " " }).map {
-        try Self.choice("queue kind", String($0))
+        try known("queue kind", String($0))
       }
     }
   }
@@ -147,9 +147,9 @@ struct PlanArguments: ParsableArguments {
       let parts = word.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
       let name = String(parts.last ?? "")
       let kind: QueueKind? =
-        parts.count == 2 ? try choice("queue kind", String(parts[0])) : nil
+        parts.count == 2 ? try known("queue kind", String(parts[0])) : nil
       return RequirementChange(
-        kind: kind, guarantee: try choice("guarantee", name), isRequired: isRequired)
+        kind: kind, guarantee: try known("guarantee", name), isRequired: isRequired)
     }
   }
 
@@ -161,7 +161,7 @@ struct PlanArguments: ParsableArguments {
       options.cluster.nodes = nodes
     }
     if let partitionHandling {
-      options.cluster.partitionHandling = try Self.choice("partition handling", partitionHandling)
+      options.cluster.partitionHandling = try known("partition handling", partitionHandling)
     }
     if let netTick {
       options.cluster.netTick = try Self.atLeastOneSecond("--net-tick", netTick)
@@ -186,9 +186,9 @@ struct PlanArguments: ParsableArguments {
         ExitStatus.usage, "\(name) takes 0 to the number of nodes (\(nodes)), not \(value)")
     }
     if let mirrors { options.mirroring.replicas = mirrors }
-    if let syncMode { options.mirroring.syncMode = try Self.choice("sync mode", syncMode) }
+    if let syncMode { options.mirroring.syncMode = try known("sync mode", syncMode) }
     if let promoteOnFailure {
-      options.mirroring.promoteOnFailure = try Self.choice("promotion", promoteOnFailure)
+      options.mirroring.promoteOnFailure = try known("promotion", promoteOnFailure)
     }
     if let groupSize { options.groupSize = groupSize }
     if let queues {
@@ -213,11 +213,5 @@ struct PlanArguments: ParsableArguments {
         throw CommandFailure(ExitStatus.usage, error.description)
       }
     }
-  }
-
-  private static func choice<Choice: RawRepresentable<String> & CaseIterable>(
-    _ what: String, _ name: String
-  ) throws -> Choice {
-    try known(what, name, among: Choice.allCases.map(\.rawValue)) { Choice(rawValue: $0) }
   }
 }

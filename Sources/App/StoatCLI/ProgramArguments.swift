@@ -1,4 +1,5 @@
 import CNode
+import Campaign
 import Judging
 
 /// The words behind the program's name on the command line.

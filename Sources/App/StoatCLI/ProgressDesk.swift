@@ -55,14 +55,11 @@ final class ProgressDesk: Sendable {
     state.withLock { $0.writer.finish() }
   }
 
-  /// Takes down what the run started, as far as it has come.
-  func interrupt() async {
-    let system = state.withLock { state in
+  /// Says that the run is being taken down.
+  func noteInterrupt() {
+    state.withLock { state in
       state.writer.message("interrupted: \(Self.ending(state)); a report needs a whole run")
-      return state.system
     }
-    for left in await system?.stop() ?? [] { Terminal.complain("still there: \(left)") }
-    finish()
   }
 
   private static func beginning(_ state: State) -> String {

@@ -1,5 +1,4 @@
 import ArgumentParser
-import CanonicalJSON
 import Environment
 import Scenarios
 
@@ -91,15 +90,4 @@ struct Assignment: ExpressibleByArgument {
     guard parts.count == 2 else { return nil }
     choice = ParameterChoice(parts[0], parts[1])
   }
-}
-
-/// Looks a name up among the known ones; the error names the nearest.
-func known<Value>(
-  _ what: String, _ name: String, among names: [String], _ find: (String) -> Value?
-) throws -> Value {
-  if let value = find(name) { return value }
-  throw CommandFailure(
-    ExitStatus.usage,
-    "there is no \(what) \"\(name)\"\(NearestName.suggestion(for: name, among: names)); "
-      + "known: \(names.joined(separator: ", "))")
 }

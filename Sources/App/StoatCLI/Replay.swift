@@ -1,5 +1,6 @@
 import ArgumentParser
 import Campaign
+import EmbeddedCluster
 import Environment
 import Glibc
 import Harness
@@ -7,7 +8,6 @@ import Judging
 import Operations
 import Report
 import Store
-import Systems
 
 /// `stoat replay`: the plan of a run once more, and what came out then and now.
 struct Replay: AsyncParsableCommand {
@@ -31,24 +31,23 @@ struct Replay: AsyncParsableCommand {
   func run() async throws {
     let before = try ReportAgain.read(directory)
     let control = RunDirectory(existing: directory + "/control")
-    let job = Job(
-      plan: try PlanFile.read(directory),
-      control: noControl || !Paths.isFile(control.plan) ? nil : try PlanFile.read(control.path),
-      reproduce: before.run.reproduce, system: try system(of: before.run),
-      output: output, scenarioExpectation: before.expectation?.text)
-    let ending = try await job.carryOut()
-    try ending.tell()
-    job.conclude(ending)
-    tell(before, ending.result)
-    Glibc.exit(ending.exitCode)
+    let spec = try RunSpec(
+      plan: PlanFile.read(directory),
+      control: noControl || !Paths.isFile(control.plan) ? nil : PlanFile.read(control.path),
+      system: system(of: before.run))
+    let outcome = try await JobConsole(output).run(
+      output.job(spec, reproduce: before.run.reproduce, scenario: before.expectation?.text))
+    tell(before, outcome.result)
+    Glibc.exit(outcome.exitCode)
   }
 
-  /// The options, with what the run had where they say nothing.
-  private func system(of run: RunResult) throws -> SystemArguments {
-    var chosen = system
+  /// The options, with what the run had where they say nothing. Hosts, addresses and paths are never
+  /// taken from the run: its directory may come from somebody else.
+  private func system(of run: RunResult) throws -> SystemSpec {
+    var chosen = try system.spec()
     let identity = run.identity
-    guard try system.addresses().isEmpty, system.rabbitmq == nil, system.rabbitmqHome == nil,
-      try system.hosts.inventory() == nil, !ProgramArguments.all.contains("--system")
+    guard chosen.broker != .attached, chosen.version == nil, chosen.home == nil,
+      chosen.hosts == nil, !ProgramArguments.all.contains("--system")
     else { return chosen }
     let name = identity.systemName == EmbeddedSystem.name ? "embedded" : identity.systemName
     guard !run.isAttached, SystemArguments.systems.contains(name) else {
@@ -58,8 +57,14 @@ struct Replay: AsyncParsableCommand {
           + "--attach-file"
       )
     }
-    chosen.system = name
-    if chosen.system == "rabbitmq" { chosen.rabbitmq = identity.systemVersion }
+    chosen.broker = try known("system", name)
+    if chosen.broker == .rabbitmq { chosen.version = identity.systemVersion }
+    guard let stored = try RunSpec(in: RunDirectory(existing: directory))?.system else {
+      return chosen
+    }
+    if chosen.plantedBugs.isEmpty { chosen.plantedBugs = stored.plantedBugs }
+    chosen.upgradeTo = chosen.upgradeTo ?? stored.upgradeTo
+    chosen.usesKhepri = chosen.usesKhepri || stored.usesKhepri
     return chosen
   }
 

@@ -1,3 +1,4 @@
+import Campaign
 import Store
 
 /// The runs that a user means by some paths: run directories, and directories full of them.

@@ -33,7 +33,7 @@ struct ScenarioListing: ParsableCommand {
       Terminal.say(String(ScenarioSchema.text.dropLast()))
     } else if let scenario {
       let found = try ScenarioFile.find(scenario)
-      Job.doubt(try ScenarioFile.options(of: found).plan())
+      JobConsole.warn(about: try ScenarioFile.options(of: found).plan())
       Terminal.say(found.yaml)
     } else {
       for scenario in ScenarioLibrary.all {

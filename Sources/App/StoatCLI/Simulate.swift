@@ -3,7 +3,6 @@ import Broker
 import BrokerServer
 import Campaign
 import Harness
-import Hosts
 import Operations
 import Scenarios
 import Simulator
@@ -59,19 +58,19 @@ struct Simulate: AsyncParsableCommand {
     guard !options.kinds.contains(.mirrored) else {
       throw CommandFailure(ExitStatus.usage, "our own broker has no mirrored queues yet")
     }
-    var planted: PlantedBugs = []
-    for name in plantBug {
-      planted.insert(
-        try known("planted bug", name, among: PlantedBugs.allNames) { PlantedBugs(named: $0) })
-    }
+    var system = SystemSpec(.simulated)
+    _ = try PlantedBugs(names: plantBug)
+    system.plantedBugs = plantBug
     if let loseDisk {
-      let nodes = options.plan().nodes.map(\.description)
-      _ = try known("node", loseDisk, among: nodes) { nodes.firstIndex(of: $0) }
+      let nodes = options.plan().nodes
+      system.diskLoser = try known("node", loseDisk, among: nodes.map(\.description)) { name in
+        nodes.first { $0.description == name }
+      }
     }
     let chosenSeeds = (0..<UInt64(seeds)).map { plan.seed.value &+ $0 }
-    if untilFound { return try await hunt(through: chosenSeeds, options, planted) }
+    if untilFound { return try await hunt(through: chosenSeeds, options, system) }
     var (failed, unknown, pace) = (0, 0, Pace())
-    await run(chosenSeeds, options, planted) { seed, result in
+    await run(chosenSeeds, options, system) { seed, result in
       let isClean = tell(seed, result)
       failed += isClean ? 0 : 1
       unknown += isClean && (try? result.get())?.verdict != .valid ? 1 : 0
@@ -87,17 +86,18 @@ struct Simulate: AsyncParsableCommand {
   }
 
   private func run(
-    _ seeds: [UInt64], _ options: PlanOptions, _ planted: PlantedBugs,
+    _ seeds: [UInt64], _ options: PlanOptions, _ system: SystemSpec,
     take: (UInt64, Result<SeedTrial, any Error>) -> Void
   ) async {
-    let (drawsFaults, loseDisk) = (plan.schedule == nil, loseDisk)
-    await ParallelWork(seeds, jobs: jobs).forEach { seed in
+    let drawsFaults = plan.schedule == nil
+    await ParallelWork(seeds, jobs: jobs).forEach {
+      seed -> (UInt64, Result<SeedTrial, any Error>) in
       let plan = options.simulatedPlan(seed: seed, drawsFaults: drawsFaults)
-      var settings = SimulationSettings(plan)
-      settings.planted = planted
-      if let loseDisk { settings.diskLoser = plan.nodes.first { $0.description == loseDisk } }
-      let chosen = settings
-      return await onOwnThread { (seed, Result { try SeedTrial(plan, settings: chosen) }) }
+      do {
+        return (seed, .success(try await JobRunner.simulate(RunSpec(plan: plan, system: system))))
+      } catch {
+        return (seed, .failure(error))
+      }
     } take: { seed, result in
       take(seed, result)
     }
@@ -105,7 +105,7 @@ struct Simulate: AsyncParsableCommand {
 
   /// Goes through seeds until the planted mistake is found by whom it has to be found.
   private func hunt(
-    through seeds: [UInt64], _ options: PlanOptions, _ planted: PlantedBugs
+    through seeds: [UInt64], _ options: PlanOptions, _ system: SystemSpec
   ) async throws {
     guard plantBug.count == 1, let finder = Complaint.Finder(ofPlanted: plantBug[0]) else {
       throw CommandFailure(ExitStatus.usage, "--until-found needs one --plant-bug")
@@ -113,7 +113,7 @@ struct Simulate: AsyncParsableCommand {
     let batch = Self.batch * ParallelWork(seeds, jobs: jobs).atATime
     for start in stride(from: 0, to: seeds.count, by: batch) {
       var found: UInt64?
-      await run(Array(seeds[start...].prefix(batch)), options, planted) { seed, result in
+      await run(Array(seeds[start...].prefix(batch)), options, system) { seed, result in
         let complaints = (try? result.get())?.complaints ?? []
         if found == nil, complaints.contains(where: { $0.finder == finder }) { found = seed }
       }

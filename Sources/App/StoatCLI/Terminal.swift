@@ -1,3 +1,4 @@
+import Campaign
 import Glibc
 import Judging
 import Report

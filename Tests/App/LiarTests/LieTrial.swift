@@ -86,7 +86,7 @@ struct LieTrial {
   ) async throws -> LieTrial {
     _ = ignoresPipes
     let comparison = Comparison(
-      plan: plan, control: nil, base: directory, reproduce: "", machine: LocalHost(),
+      RunSpec(plan: plan, system: SystemSpec(.rabbitmq)), base: directory, reproduce: "",
       makeSystem: { _ in system })
     let run = try await comparison.run { _ in }.run
     let violated = run.queues.flatMap(\.findings).filter { $0.judgement == .violated }

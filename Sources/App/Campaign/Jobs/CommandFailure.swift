@@ -1,4 +1,3 @@
-import Campaign
 import CanonicalJSON
 import Environment
 import Glibc
@@ -6,33 +5,33 @@ import Store
 
 /// Exit codes; the verdicts' are `Verdict.exitCode`. No error has 1, which says that a guarantee is
 /// violated, or that an expectation is not met.
-enum ExitStatus {
+package enum ExitStatus {
   /// Something required could not be judged.
-  static let unknown: Int32 = 2
+  package static let unknown: Int32 = 2
   /// The command line asks for something that cannot be.
-  static let usage: Int32 = 64
+  package static let usage: Int32 = 64
   /// A file is not what it should be.
-  static let corrupt: Int32 = 65
+  package static let corrupt: Int32 = 65
   /// Something that has to be there is missing on this machine.
-  static let unavailable: Int32 = 69
+  package static let unavailable: Int32 = 69
   /// The program, or the system under test, failed in a way that says nothing about guarantees.
-  static let failure: Int32 = 70
+  package static let failure: Int32 = 70
   /// Interrupted by Ctrl-C, SIGTERM or SIGHUP (128 + SIGINT for all of them).
-  static let interrupted: Int32 = 130
+  package static let interrupted: Int32 = 130
 }
 
-/// An error that ends the program with a message for people.
-struct CommandFailure: Error {
-  var status: Int32
-  var message: String
+/// An error with the exit code that it stands for.
+package struct CommandFailure: Error {
+  package var status: Int32
+  package var message: String
 
-  init(_ status: Int32, _ message: String) {
+  package init(_ status: Int32, _ message: String) {
     self.status = status
     self.message = message
   }
 
   /// What any error of the program's modules means for whoever called it.
-  init(_ error: any Error) {
+  package init(_ error: any Error) {
     self = error as? CommandFailure ?? CommandFailure(Self.status(of: error), "\(error)")
   }
 
@@ -66,4 +65,22 @@ struct CommandFailure: Error {
       return [EMFILE, ENFILE].contains(code) ? ExitStatus.unavailable : ExitStatus.failure
     }
   }
+}
+
+/// Looks a name up among the known ones; the error names the nearest.
+package func known<Value>(
+  _ what: String, _ name: String, among names: [String], _ find: (String) -> Value?
+) throws -> Value {
+  if let value = find(name) { return value }
+  throw CommandFailure(
+    ExitStatus.usage,
+    "there is no \(what) \"\(name)\"\(NearestName.suggestion(for: name, among: names)); "
+      + "known: \(names.joined(separator: ", "))")
+}
+
+/// Looks a name up among the cases of an enum.
+package func known<Choice: RawRepresentable<String> & CaseIterable>(
+  _ what: String, _ name: String
+) throws -> Choice {
+  try known(what, name, among: Choice.allCases.map(\.rawValue)) { Choice(rawValue: $0) }
 }

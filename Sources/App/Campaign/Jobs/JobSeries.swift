@@ -1,91 +1,73 @@
-import ArgumentParser
-import Campaign
 import Environment
-import Glibc
-import Harness
-import Judging
+package import Judging
 import Report
 import Store
 
-/// Comparisons one after the other, and what they say together.
-struct JobSeries {
-  var jobs: [Job]
-  /// Whether a run takes over the cluster of the one before, or boots its own.
-  var sharesCluster = false
-  /// After how long no other run begins.
-  var budget: Duration?
-
-  /// Runs them, a line each, and ends the program: 1 if one came out invalid or not as expected,
-  /// else 2 if one could not decide, else as the first one that could not be carried out, else 0.
-  func run() async throws {
-    guard sharesCluster else { Glibc.exit(try await carryOut(in: nil)) }
-    let shared = try SharedCluster(for: jobs.flatMap { [$0.control, $0.plan].compactMap(\.self) })
-    let end: @Sendable () async -> Void = {
-      await shared.end()
-      for left in await shared.takeLeft() { Terminal.complain("still there: \(left)") }
-    }
-    let code = try await InterruptWatch.run {
-      do {
-        let code = try await carryOut(in: shared)
-        await end()
-        return code
-      } catch {
-        await end()
-        throw error
-      }
-    } end: {
-      Terminal.complain("interrupted: taking the cluster down; finished runs have their results")
-      await end()
-    }
-    Glibc.exit(code)
+/// Jobs that run one after the other.
+package struct JobSeries: Sendable {
+  /// What the series reports between its jobs; `index` is a position in `jobs`.
+  package enum Event: Sendable {
+    case finished(index: Int, Job.Outcome)
+    case failed(index: Int, CommandFailure)
+    /// This job and those after it are not started.
+    case budgetSpent(index: Int)
   }
 
-  private func carryOut(in shared: SharedCluster?) async throws -> Int32 {
+  /// What the jobs produced together.
+  package struct Outcome: Sendable {
+    package var results: [CompareResult]
+    /// 1 if a run was invalid or not as expected, else 2 if one was undecided, else that of the
+    /// first error, else 0.
+    package var exitCode: Int32
+
+    /// Writes the page about all runs beside the first one and returns its path; nil without runs.
+    package func writePage() throws -> String? {
+      guard let result = results.first else { return nil }
+      let first = RunDirectory(existing: result.run.identity.directory)
+      let path = first.path + "-and-\(results.count - 1)-more.html"
+      let page = CampaignPage(results, lost: LostMessages.ofRepeats(in: results)).text
+      try first.write(Array(page.utf8), to: path)
+      return path
+    }
+  }
+
+  private let jobs: [Job]
+  private let budget: Duration?
+
+  /// No job but the first starts after `budget`.
+  package init(_ jobs: [Job], budget: Duration? = nil) {
+    self.jobs = jobs
+    self.budget = budget
+  }
+
+  /// Throws only if the runner is stopped.
+  package func run(
+    with runner: JobRunner, observe: (Event) -> Void = { _ in }
+  ) async throws(CancellationError) -> Outcome {
     let clock = MonotonicClock()
     var results: [CompareResult] = []
     var codes: Set<Int32> = []
-    var failure: Int32?
-    for (place, job) in jobs.enumerated() {
-      if let budget, place > 0, clock.now() - .zero >= budget {
-        Terminal.say("the budget is spent: \(place) of \(jobs.count) runs were begun")
+    var firstError: Int32?
+    for (index, job) in jobs.enumerated() {
+      if let budget, index > 0, clock.now() - .zero >= budget {
+        observe(.budgetSpent(index: index))
         break
       }
-      let schedule = job.plan.schedule.name
-      let name = "run \(place + 1) of \(jobs.count): \(schedule), seed \(job.plan.seed)"
       do {
-        let ending = try await job.carryOut(in: shared)
-        results.append(ending.result)
-        codes.insert(ending.trouble == nil ? ending.exitCode : ExitStatus.failure)
-        Terminal.say("\(name): \(Self.words(ending)) \(ending.result.run.identity.directory)")
-        if let trouble = ending.trouble { Terminal.complain("not all reports: \(trouble)") }
+        let outcome = try await runner.run(job)
+        results.append(outcome.result)
+        codes.insert(outcome.writeError == nil ? outcome.exitCode : ExitStatus.failure)
+        observe(.finished(index: index, outcome))
       } catch {
-        if await shared?.isOver == true { return ExitStatus.interrupted }
-        let reason = CommandFailure(error)
-        Terminal.complain("\(name): \(reason.message)")
-        failure = failure ?? reason.status
-        // What this machine or the command line lacks, the next run lacks as well.
-        if [ExitStatus.usage, ExitStatus.unavailable].contains(reason.status) { break }
+        if runner.isStopped { throw CancellationError() }
+        let failure = CommandFailure(error)
+        observe(.failed(index: index, failure))
+        firstError = firstError ?? failure.status
+        // The next job would lack the same option or program.
+        if [ExitStatus.usage, ExitStatus.unavailable].contains(failure.status) { break }
       }
-      if await shared?.isOver == true { return ExitStatus.interrupted }
     }
-    if !results.isEmpty { try tell(results) }
-    return codes.contains(1) ? 1 : codes.subtracting([0]).min() ?? failure ?? 0
-  }
-
-  private static func words(_ ending: Job.Ending) -> String {
-    let verdict = ending.result.verdict.rawValue
-    guard let outcomes = ending.result.outcomes else { return "\(verdict)." }
-    return outcomes.allSatisfy(\.isMet)
-      ? "\(verdict), as expected." : "\(verdict), not as expected."
-  }
-
-  /// Prints the table and writes the page about all runs.
-  private func tell(_ results: [CompareResult]) throws {
-    Terminal.say("\n" + CampaignTable(results).text)
-    let first = RunDirectory(existing: results[0].run.identity.directory)
-    let path = first.path + "-and-\(results.count - 1)-more.html"
-    let page = CampaignPage(results, lost: LostMessages.ofRepeats(in: results)).text
-    try first.write(Array(page.utf8), to: path)
-    Terminal.say("Read   \(Readable.printable(path)), in a browser")
+    let code = codes.contains(1) ? 1 : codes.subtracting([0]).min() ?? firstError ?? 0
+    return Outcome(results: results, exitCode: code)
   }
 }

@@ -2,7 +2,7 @@ import Environment
 import Glibc
 
 /// The RabbitMQs that scripts/rabbitmq has unpacked beside the installed one.
-enum UnpackedRabbitMQ {
+package enum UnpackedRabbitMQ {
   private static let prefix = "rabbitmq-"
 
   private static var cache: String {
@@ -11,14 +11,14 @@ enum UnpackedRabbitMQ {
   }
 
   /// Their versions, in alphabetical order.
-  static var versions: [String] {
+  package static var versions: [String] {
     (Paths.readableEntries(of: cache) ?? []).filter { $0.hasPrefix(prefix) }
       .filter { Paths.readableEntries(of: "\(cache)/\($0)")?.contains("packages") ?? false }
       .map { String($0.dropFirst(prefix.count)) }.sorted()
   }
 
   /// The directory of a version; throws if it is not there.
-  static func home(_ version: String) throws -> String {
+  package static func home(_ version: String) throws -> String {
     if versions.contains(version) { return "\(cache)/\(prefix)\(version)/home" }
     let others = versions.isEmpty ? "none" : versions.joined(separator: ", ")
     throw CommandFailure(

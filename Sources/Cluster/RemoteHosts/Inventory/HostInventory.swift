@@ -7,7 +7,7 @@ package struct HostInventory: Hashable, Sendable {
   package let hosts: [HostEntry]
 
   /// An inventory whose hosts are known to differ.
-  init(hosts: [HostEntry]) {
+  package init(hosts: [HostEntry]) {
     self.hosts = hosts
   }
 

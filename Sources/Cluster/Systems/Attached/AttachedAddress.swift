@@ -53,6 +53,11 @@ package struct AttachedAddress: Hashable, Sendable {
       virtualHost: try path.map { (path) throws(SystemFailure) in try Self.decoded(path) } ?? "/")
   }
 
+  /// Its URI without credentials and virtual host; `login` goes before the host.
+  package func uri(login: String = "") -> String {
+    "amqp\(isEncrypted ? "s" : "")://\(login)\(host):\(port)"
+  }
+
   private static func decoded(_ text: Substring) throws(SystemFailure) -> String {
     var bytes: [UInt8] = []
     var rest = text.utf8[...]

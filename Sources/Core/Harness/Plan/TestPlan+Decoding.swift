@@ -7,7 +7,7 @@ extension TestPlan {
     try self.init(JSONReader(JSONValue(parsing: text), path: "plan"))
   }
 
-  init(_ plan: JSONReader) throws(JSONError) {
+  package init(_ plan: JSONReader) throws(JSONError) {
     try plan.rejectUnknownMembers(allowed: [
       "format_version", "generator_version", "name", "seed", "cluster", "leader", "queues",
       "workload", "schedule", "load_ns", "deadlines", "criteria",

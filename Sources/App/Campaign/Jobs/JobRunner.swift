@@ -1,0 +1,140 @@
+package import Broker
+import BrokerServer
+import Environment
+package import Harness
+import Hosts
+import Judging
+import Locks
+import RemoteHosts
+import Simulator
+import Workloads
+
+/// Executes specs, one at a time: reaches the hosts, runs the plans, checks the histories and writes
+/// the run directory. It never prints and never ends the process.
+package final class JobRunner: Sendable {
+  /// What the runner reports while it works, from any thread.
+  package enum Event: Sendable {
+    /// The plan will probably not do what its author means.
+    case warning(String)
+    /// The run of this plan is about to boot.
+    case began(TestPlan)
+    case progress(ComparisonSignal)
+    /// The run is over, with or without a result.
+    case ended
+  }
+
+  /// What `stop` has to end.
+  private struct State {
+    var system: (any Harness.System)?
+    var hosts: ReachedHosts?
+    var isStopped = false
+  }
+
+  private let runsDirectory: String
+  private let shared: SharedCluster?
+  private let observe: @Sendable (Event) -> Void
+  private let state = Lock(State())
+
+  /// With `shared`, runs reuse one cluster, which lives until `stop`.
+  package init(
+    runsDirectory: String, shared: SharedCluster? = nil,
+    observe: @escaping @Sendable (Event) -> Void = { _ in }
+  ) {
+    self.runsDirectory = Paths.absolute(runsDirectory)
+    self.shared = shared
+    self.observe = observe
+  }
+
+  package var isStopped: Bool { state.withLock { $0.isStopped } }
+
+  /// Runs a job on real nodes. Throws `CancellationError` if `stop` is called before it is judged.
+  package func run(_ job: Job) async throws -> Job.Outcome {
+    if isStopped { throw CancellationError() }
+    let doubts = ScheduleDoubts(job.spec.plan).sentences
+    for doubt in doubts { observe(.warning(doubt)) }
+    try Self.ensureDescriptors(for: job.spec.plans)
+    let hosts = try await job.spec.system.hosts?.reach()
+    state.withLock { $0.hosts = hosts }
+    let comparison: Result<CompareResult, any Error>
+    do {
+      comparison = .success(try await compare(job, on: hosts))
+    } catch {
+      comparison = .failure(error)
+    }
+    // Nodes that were stopped under the run say nothing about the broker.
+    if isStopped { throw CancellationError() }
+    state.withLock { ($0.system, $0.hosts) = (nil, nil) }
+    await hosts?.close()
+
+    var result = try comparison.get()
+    result.expectation = job.expectation
+    if let expected = job.scenarioExpectation, expected.accounts(for: result) {
+      result.expectation = expected
+    }
+    result.run.warnings += doubts.map { RunWarning(.other, $0) }
+    let (files, error) = ResultFiles(result).write()
+    if let error { result.run.warnings.append(RunWarning(.historyWrite, error)) }
+    return Job.Outcome(result: result, files: files, writeError: error)
+  }
+
+  /// Ends all that the runner has started, also in the middle of a job, and refuses further jobs.
+  /// Returns what could not be ended.
+  package func stop() async -> [String] {
+    let (system, hosts) = state.withLock { state in
+      state.isStopped = true
+      return (state.system, state.hosts)
+    }
+    await shared?.end()
+    let left = await (system?.stop() ?? []) + (shared?.takeLeft() ?? [])
+    await hosts?.close()
+    return left
+  }
+
+  private func compare(_ job: Job, on hosts: ReachedHosts?) async throws -> CompareResult {
+    let spec = job.spec
+    try await spec.system.check(spec.plan, on: hosts)
+    let comparison = Comparison(
+      spec, base: runsDirectory, reproduce: job.reproduce,
+      makeSystem: try await spec.system.factory(on: hosts, for: spec.plan))
+    observe(.began(spec.plan))
+    defer { observe(.ended) }
+    let tell: @Sendable (ComparisonSignal) -> Void = { [self] signal in
+      if case .system(let system) = signal { state.withLock { $0.system = system } }
+      observe(.progress(signal))
+    }
+    if let shared { return try await comparison.run(on: shared, tell: tell) }
+    return try await comparison.run(tell: tell)
+  }
+
+  /// Runs a spec in the simulator, on a thread of its own. Any number may run at the same time.
+  package static func simulate(_ spec: RunSpec) async throws -> SeedTrial {
+    var settings = SimulationSettings(spec.plan)
+    settings.planted = try PlantedBugs(names: spec.system.plantedBugs)
+    if let node = spec.system.diskLoser { settings.diskLoser = node }
+    return try await onOwnThread { [settings] in try SeedTrial(spec.plan, settings: settings) }
+  }
+
+  /// Raises the limit of open files for these plans. The relay needs two for each connection of a
+  /// client or between nodes; the controller one for each client, and pipes to query the nodes.
+  package static func ensureDescriptors(
+    for plans: [TestPlan], called name: String = "this plan"
+  ) throws {
+    var most = 0
+    for plan in plans {
+      guard let clients = plan.clients?.count else { continue }
+      let nodes = plan.cluster.nodes
+      most = max(most, clients + 16 * nodes + 128, 2 * clients + 4 * nodes * nodes + 64)
+    }
+    try OpenFileLimit.raise(to: most, for: name)
+  }
+}
+
+extension PlantedBugs {
+  /// Throws if a name is unknown.
+  package init(names: [String]) throws {
+    self = []
+    for name in names {
+      insert(try known("planted bug", name, among: Self.allNames) { PlantedBugs(named: $0) })
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package import CanonicalJSON
+package import Harness
+package import Store
+
+/// A run as a value: what to do, and on which system. A run stores it as spec.json.
+package struct RunSpec: Hashable, Sendable {
+  private static let format = "stoat-spec"
+  private static let version: Int64 = 1
+
+  package var plan: TestPlan
+  /// The plan of the control run without faults that comes first; nil for none.
+  package var control: TestPlan?
+  package var system: SystemSpec
+
+  package init(plan: TestPlan, control: TestPlan? = nil, system: SystemSpec) {
+    self.plan = plan
+    self.control = control
+    self.system = system
+  }
+
+  /// The plans in the order in which they run.
+  package var plans: [TestPlan] { [control, plan].compactMap(\.self) }
+
+  /// The contents of spec.json. It holds no credentials.
+  package var json: JSONValue {
+    [
+      "format": .string(Self.format), "version": .integer(Self.version), "system": system.json,
+      "plan": plan.json, "control": control?.json ?? .null,
+    ]
+  }
+
+  package init(_ reader: JSONReader) throws(JSONError) {
+    let (format, version) = (try reader.member("format"), try reader.member("version"))
+    guard format.value == .string(Self.format) else {
+      throw format.mismatch(expected: "\"\(Self.format)\"")
+    }
+    guard version.value == .integer(Self.version) else {
+      throw version.mismatch(expected: "\(Self.version), the only version that this program reads")
+    }
+    plan = try TestPlan(reader.object("plan"))
+    control = try reader.optional("control").map(TestPlan.init)
+    system = try SystemSpec(reader.object("system"))
+  }
+
+  /// The spec of a stored run; nil if the run has no spec.json.
+  package init?(in directory: RunDirectory) throws {
+    guard Paths.isFile(directory.spec) else { return nil }
+    let text = try Paths.text(of: directory.spec)
+    do throws(JSONError) {
+      try self.init(JSONReader(JSONValue(parsing: text), path: "spec"))
+    } catch {
+      throw PlanError(description: "\(directory.spec): \(error.description)")
+    }
+  }
+}

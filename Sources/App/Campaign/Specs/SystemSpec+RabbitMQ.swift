@@ -1,0 +1,104 @@
+import Environment
+import Harness
+import Hosts
+import Operations
+import RemoteHosts
+package import Systems
+
+extension SystemSpec {
+  /// Finds the RabbitMQ of this machine or of each host, and says how to make a cluster of it.
+  func rabbitMQ(
+    _ chosen: ClusterOptions, on hosts: ReachedHosts?, for plan: TestPlan?
+  ) async throws -> SystemFactory {
+    guard plantedBugs.isEmpty else {
+      throw CommandFailure(
+        ExitStatus.usage, "--plant-bug is for the embedded broker: add --system embedded")
+    }
+    let installation =
+      hosts == nil ? try await RabbitMQInstallation.local(home: resolvedHome()) : nil
+    let next =
+      if hosts == nil, let upgradeTo {
+        try await RabbitMQInstallation.local(home: Self.home(of: upgradeTo))
+      } else { RabbitMQInstallation?.none }
+    let places = if let hosts { try await installations(on: hosts) } else { [RabbitMQHost]() }
+    if let plan, let found = installation ?? places.first?.installation {
+      try found.checkQueueTypes(of: plan)
+      if let next = next ?? places.first?.next {
+        if let refusal = next.refusal(ofDataFrom: found) {
+          throw CommandFailure(ExitStatus.usage, "--upgrade-to: \(refusal)")
+        }
+        try next.checkQueueTypes(of: plan)
+      }
+    }
+    return { request in
+      var options = chosen
+      options.relayLifetime = request.relayLifetime
+      guard let installation else {
+        return try await RabbitMQSystem(
+          on: places, from: HostsAtHand.controller, plan: request.cluster,
+          directory: request.directory, journal: request.journal, token: request.token,
+          options: options)
+      }
+      return try await RabbitMQSystem(
+        installation: installation, on: HostsAtHand.controller, plan: request.cluster,
+        directory: request.directory, journal: request.journal, token: request.token,
+        options: options, next: next)
+    }
+  }
+
+  /// The directory of the chosen RabbitMQ; nil for the installed one.
+  func resolvedHome() async throws -> String? {
+    guard let version else { return home }
+    guard home == nil else {
+      throw CommandFailure(
+        ExitStatus.usage, "choose a RabbitMQ by --rabbitmq or by --rabbitmq-home, not by both")
+    }
+    return try await Self.home(of: version)
+  }
+
+  /// The directory of a version that scripts/rabbitmq has unpacked; nil if it is the installed one.
+  private static func home(of version: String) async throws -> String? {
+    if !UnpackedRabbitMQ.versions.contains(version),
+      (try? await RabbitMQInstallation.local(home: nil))?.version == version
+    {
+      return nil
+    }
+    return try UnpackedRabbitMQ.home(version)
+  }
+
+  /// The RabbitMQ of each host, looked for on all of them at the same time.
+  private func installations(on hosts: ReachedHosts) async throws -> [RabbitMQHost] {
+    let home = try await resolvedHome()
+    let upgraded: String?? = if let upgradeTo { try await Self.home(of: upgradeTo) } else { nil }
+    return try await atOnce(hosts.hosts) { (host) async throws(SystemFailure) in
+      let installation = try await RabbitMQInstallation.find(
+        home: host.reach.entry.rabbitmqHome ?? home, on: host.host)
+      var found = RabbitMQHost(host.nodeHost, installation)
+      if let upgraded {
+        found.next = try await RabbitMQInstallation.find(home: upgraded, on: host.host)
+      }
+      return found
+    }.map { try $0.get() }
+  }
+}
+
+extension RabbitMQInstallation {
+  /// The RabbitMQ in a directory of this machine, or the installed one; throws if it is not there.
+  package static func local(home: String?) async throws -> RabbitMQInstallation {
+    if home?.isEmpty == true {
+      throw CommandFailure(
+        ExitStatus.usage, "--rabbitmq-home is empty: name a directory, or leave it out")
+    }
+    // Nodes have another working directory.
+    return try await find(home: home.map(Paths.absolute), on: HostsAtHand.controller)
+  }
+
+  fileprivate func checkQueueTypes(of plan: TestPlan) throws {
+    guard let missing = plan.queues.first(where: { !kinds.contains($0.kind) })?.kind else { return }
+    let end = RabbitMQFeatures.endOfMirrors
+    throw CommandFailure(
+      ExitStatus.usage,
+      "RabbitMQ \(version) has no \(missing.rawValue) queues, which \(end) has removed: use "
+        + "--kinds \(kinds.map(\.rawValue).joined(separator: ",")), or a version before \(end)")
+  }
+}

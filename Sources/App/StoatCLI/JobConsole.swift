@@ -1,0 +1,130 @@
+import Campaign
+import Harness
+import Judging
+import Locks
+import Report
+import Store
+
+/// Shows jobs on the terminal: progress, results, and what an interrupt does to them.
+final class JobConsole: Sendable {
+  private let output: OutputArguments
+  /// The progress of the run that is going on.
+  private let desk = Lock<ProgressDesk?>(nil)
+
+  init(_ output: OutputArguments) {
+    self.output = output
+  }
+
+  /// Runs a job and prints its report.
+  func run(_ job: Job) async throws -> Job.Outcome {
+    let outcome = try await withRunner(shared: nil) { try await $0.run(job) }
+    let style = TerminalStyle(colour: Terminal.hasColour, width: Terminal.width)
+    Terminal.say(TerminalReport(outcome.result, style: style, files: outcome.files).text)
+    if let error = outcome.writeError {
+      throw CommandFailure(ExitStatus.failure, "not all reports: \(error)")
+    }
+    Self.conclude(outcome.result, scenarioExpectation: job.scenarioExpectation)
+    return outcome
+  }
+
+  /// Runs jobs, prints a line for each and a table of all, and returns the exit code.
+  func run(_ jobs: [Job], sharingCluster: Bool, budget: Duration?) async throws -> Int32 {
+    let shared = sharingCluster ? try SharedCluster(for: jobs.flatMap(\.spec.plans)) : nil
+    let outcome = try await withRunner(shared: shared) { runner in
+      try await JobSeries(jobs, budget: budget).run(with: runner) { Self.show($0, of: jobs) }
+    }
+    if !outcome.results.isEmpty { Terminal.say("\n" + CampaignTable(outcome.results).text) }
+    if let path = try outcome.writePage() {
+      Terminal.say("Read   \(Readable.printable(path)), in a browser")
+    }
+    return outcome.exitCode
+  }
+
+  /// Prints what in a plan will probably not do what its author means.
+  static func warn(about plan: TestPlan) {
+    for doubt in ScheduleDoubts(plan).sentences { Terminal.complain("warning: \(doubt)") }
+  }
+
+  /// Calls `body` with a runner that is stopped afterwards, or when a signal arrives.
+  private func withRunner<Value: Sendable>(
+    shared: SharedCluster?, _ body: @escaping @Sendable (JobRunner) async throws -> Value
+  ) async throws -> Value {
+    let runner = JobRunner(runsDirectory: output.runsDirectory, shared: shared) { self.show($0) }
+    let stop: @Sendable () async -> Void = {
+      for left in await runner.stop() { Terminal.complain("still there: \(left)") }
+    }
+    return try await InterruptWatch.run {
+      let value = try await body(runner)
+      await stop()
+      return value
+    } end: {
+      let desk = self.desk.withLock { $0 }
+      if shared == nil {
+        desk?.noteInterrupt()
+      } else {
+        Terminal.complain("interrupted: taking the cluster down; finished runs have their results")
+      }
+      await stop()
+      desk?.finish()
+    }
+  }
+
+  private func show(_ event: JobRunner.Event) {
+    switch event {
+    case .warning(let text): Terminal.complain("warning: \(text)")
+    case .began(let plan): desk.withLock { $0 = ProgressDesk(plan: plan, isQuiet: output.quiet) }
+    case .progress(let signal): desk.withLock { $0 }?.hear(signal)
+    case .ended: desk.withLock { $0.take() }?.finish()
+    }
+  }
+
+  private static func show(_ event: JobSeries.Event, of jobs: [Job]) {
+    func name(_ index: Int) -> String {
+      let plan = jobs[index].spec.plan
+      return "run \(index + 1) of \(jobs.count): \(plan.schedule.name), seed \(plan.seed)"
+    }
+    switch event {
+    case .finished(let index, let outcome):
+      let result = outcome.result
+      let expected = result.outcomes.map {
+        $0.allSatisfy(\.isMet) ? ", as expected" : ", not as expected"
+      }
+      let directory = result.run.identity.directory
+      Terminal.say("\(name(index)): \(result.verdict.rawValue)\(expected ?? ""). \(directory)")
+      if let error = outcome.writeError { Terminal.complain("not all reports: \(error)") }
+    case .failed(let index, let failure): Terminal.complain("\(name(index)): \(failure.message)")
+    case .budgetSpent(let index):
+      Terminal.say("the budget is spent: \(index) of \(jobs.count) runs were begun")
+    }
+  }
+
+  /// Prints whether the run came out as expected.
+  private static func conclude(_ result: CompareResult, scenarioExpectation: Expectation?) {
+    guard let outcomes = result.outcomes else {
+      guard let expected = scenarioExpectation else { return }
+      for outcome in expected.outcomes(for: result) { Terminal.say(outcome.line) }
+      return Terminal.say(
+        expected.isMet(by: result)
+          ? "The scenario expects that, but not all that keeps the run from being valid."
+          : "That is not what the scenario expects.")
+    }
+    guard outcomes.allSatisfy(\.isMet) else { return }
+    let directory = RunDirectory(existing: result.run.identity.directory)
+    let path = Readable.printable(directory.path)
+    let program = ProgramArguments.program
+    let isViolated = result.run.queues.flatMap(\.findings).contains { $0.judgement == .violated }
+    Terminal.say(
+      """
+      As expected: \(result.expectation?.text ?? ""). So the exit code is 0; the verdict stays \
+      \(result.verdict.rawValue).
+
+      Read   \(Readable.printable(directory.page)), in a browser
+      """)
+    if isViolated { Terminal.say("Then   \(program) check --explain \(path)") }
+    Terminal.say(
+      """
+      \(isViolated ? "      " : "Then  ") \(program) scenarios, and compare with --schedule NAME \
+      or another --seed
+      """)
+  }
+}

@@ -1,0 +1,70 @@
+import Campaign
+import Harness
+import Hosts
+import Judging
+import Operations
+import Scenarios
+import Store
+import TestSupport
+import Testing
+
+/// Jobs run as a library: in this process, on the embedded broker, without the command line.
+@Suite struct JobRunnerTests {
+  private let scratch: ScratchDirectory
+
+  init() throws {
+    scratch = try ScratchDirectory()
+  }
+
+  private func job(
+    seed: UInt64 = 1, kinds: [QueueKind] = [.quorum], load: Duration = .seconds(4)
+  ) throws -> Job {
+    var options = try PlanOptions(ScenarioLibrary.none)
+    (options.seed, options.kinds, options.load) = (seed, kinds, load)
+    return Job(RunSpec(plan: options.plan(), system: SystemSpec(.embedded)), reproduce: "")
+  }
+
+  @Test func aSeriesStoresTheSpecOfEachRunAndKeepsToItsBudget() async throws {
+    let jobs = try [job(seed: 4), job(seed: 5)]
+    var skipped: [Int] = []
+    let runner = JobRunner(runsDirectory: scratch.path)
+    let outcome = try await JobSeries(jobs, budget: .seconds(1)).run(with: runner) { event in
+      if case .budgetSpent(let index) = event { skipped.append(index) }
+    }
+    #expect(outcome.exitCode == 0)
+    #expect(outcome.results.map(\.verdict) == [.valid])
+    #expect(skipped == [1])
+    let directory = try #require(outcome.results.first).run.identity.directory
+    #expect(try RunSpec(in: RunDirectory(existing: directory)) == jobs[0].spec)
+    #expect(try RunVerification(of: directory).isGood == true)
+  }
+
+  @Test func aUsageErrorEndsASeriesBeforeAnythingStarts() async throws {
+    var failed: [Int] = []
+    let series = JobSeries(try [job(kinds: [.mirrored]), job()])
+    let outcome = try await series.run(with: JobRunner(runsDirectory: scratch.path)) { event in
+      if case .failed(let index, _) = event { failed.append(index) }
+    }
+    #expect(outcome.exitCode == ExitStatus.usage)
+    #expect(failed == [0])
+    #expect(LocalHost().directoryEntries(scratch.path) == [])
+  }
+
+  @Test func aStoppedRunnerEndsItsNodesAndWritesNoResults() async throws {
+    let (booting, continuation) = AsyncStream<Void>.makeStream()
+    let runner = JobRunner(runsDirectory: scratch.path) { event in
+      if case .progress(.boot) = event { continuation.finish() }
+    }
+    let series = JobSeries(try [job(seed: 1), job(seed: 2)])
+    async let left: [String] = {
+      for await _ in booting {}
+      return await runner.stop()
+    }()
+    await #expect(throws: CancellationError.self) { try await series.run(with: runner) }
+    continuation.finish()
+    #expect(await left == [])
+    let runs = LocalHost().directoryEntries(scratch.path)
+    #expect(runs.count == 1)
+    #expect(!runs.contains { Paths.isFile(scratch.file("\($0)/results.json")) })
+  }
+}
