@@ -66,13 +66,14 @@ extension Rule {
     .map { (file.tokens[$0].line, "\(file.token($0)) \(file.token($0 + 1))") }
   }
 
-  /// A reader of another module has only the comment.
+  /// On other `package` declarations a mandatory comment would only repeat the name.
   static let documentation = Rule(
-    "Every public or package declaration has a doc comment",
+    "Public declarations, package types and protocol requirements have a doc comment",
     samples: [
       .bad("Sources/A/B.swift", "package struct B {}"),
       .bad("Sources/Core/Harness/B.swift", "// no doc comment\npublic static func a() {}", line: 2),
-      .bad("Sources/A/B.swift", "/// A.\n\npackage let a = 1", line: 3),
+      .bad("Sources/A/B.swift", "/// A.\n\npackage final class A {}", line: 3),
+      .good("Sources/A/B.swift", "package let a = 1\npackage static func b() {}"),
       .bad("Sources/A/B.swift", "/// P.\npackage protocol P {\n  func a()\n}", line: 3),
       .good("Sources/A/B.swift", "/// A.\n@frozen\npackage struct A {\n  let b = 1\n}"),
       .good("Sources/A/B.swift", "/// P.\npackage protocol P {\n  /// A.\n  func a()\n}"),
@@ -84,7 +85,9 @@ extension Rule {
     var found: [(line: Int, what: String)] = []
     for index in file.exposures where file.token(index + 1) != "extension" {
       let line = file.tokens[index].line
-      if !file.isDocumented(line) {
+      let isType = ["struct", "class", "enum", "actor", "protocol", "final", "indirect"]
+        .contains(file.token(index + 1))
+      if isType || file.token(index) != "package", !file.isDocumented(line) {
         found.append((line, "no doc comment: \(file.lines[line - 1].prefix(60))"))
       }
       guard file.token(index + 1) == "protocol" else { continue }
