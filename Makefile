@@ -7,7 +7,7 @@ STOAT = .build/release/stoat
 SEED = 1
 SWIFT_CODE = Package.swift Sources Workloads Checkers Tests
 
-.PHONY: demo build install test test-build soak bench format lint clean bootstrap bootstrap-tests
+.PHONY: demo build install check test test-build soak bench format lint clean bootstrap bootstrap-tests
 .DEFAULT_GOAL := demo
 
 # Plain, mirrored and quorum queues of a real RabbitMQ under the same faults: about four minutes.
@@ -15,7 +15,7 @@ demo: build
 	$(STOAT) compare --system rabbitmq --schedule losing --seed $(SEED)
 
 build: bootstrap
-	swift build $(SWIFT_FLAGS) $(BUILD_FLAGS)
+	STOAT_TARGETS='stoat stoat-node' swift build $(SWIFT_FLAGS) $(BUILD_FLAGS)
 	@scripts/build/note-commit $(STOAT)
 
 # For everybody on the machine, or below PREFIX; without Swift to run it.
@@ -23,13 +23,16 @@ PREFIX = /usr/local
 install: build
 	scripts/install $(abspath $(PREFIX))
 
-# All tests. Those that start processes, with a real RabbitMQ cluster among them, come second and
-# one at a time: they share the machine with nothing else, and exit tests cannot stand foreign
-# children in their process.
-PROCESS_TESTS = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|Systems|Relays|Cluster|Clients|CommandLine|Liar)Tests\.
+# Tests that start processes run one at a time within a lane, because exit tests cannot stand other
+# children in their process. There are two lanes: with more, RabbitMQ boots time out on two cores.
+PROCESS_TESTS = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Systems|Relays|Cluster|Clients|CommandLine|Liar)Tests\.
+SECOND_LANE = ^CommandLineTests\.
 test: test-build
-	swift test $(SWIFT_FLAGS) --skip-build --disable-xctest --skip '$(PROCESS_TESTS)'
-	swift test $(SWIFT_FLAGS) --skip-build --disable-xctest --filter '$(PROCESS_TESTS)' --no-parallel
+	@scripts/test/all '$(PROCESS_TESTS)' '$(SECOND_LANE)'
+
+# One test target and only what it depends on: make check T=Broker, or with a filter F=Journal.
+check: bootstrap-tests
+	@scripts/test/one '$(T)' '$(F)' '$(PROCESS_TESTS)' $(SWIFT_FLAGS) $(BUILD_FLAGS)
 
 test-build: bootstrap-tests
 	swift build $(SWIFT_FLAGS) $(BUILD_FLAGS) --build-tests
@@ -62,8 +65,10 @@ bench: test-build
 format: bootstrap
 	swift format format --in-place --parallel --recursive $(SWIFT_CODE)
 
-lint: bootstrap
+lint:
+	@scripts/bootstrap --lint
 	swift format lint --strict --parallel --recursive $(SWIFT_CODE)
+	scripts/lint/scripts
 
 # Runs are evidence: they stay until you remove them.
 clean:

@@ -37,12 +37,29 @@ func module(_: Kind, _ path: String, _ dependencies: [Target.Dependency] = []) -
   .target(name: name(of: path), dependencies: dependencies, path: path, swiftSettings: strict)
 }
 
+/// Test code compiles faster without optimisation. Targets that spend their time in their own loops
+/// (random and brute-force tests) are `optimized`.
 func tests(
-  _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []
+  _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [],
+  optimized: Bool = false
 ) -> Target {
   .testTarget(
     name: name(of: path), dependencies: dependencies, path: path, exclude: exclude,
-    swiftSettings: strict)
+    swiftSettings: strict + (optimized ? [] : [.unsafeFlags(["-Onone"])]))
+}
+
+/// The targets that STOAT_TARGETS names, with their dependencies; all if it is not set. This is how
+/// `make build` and `make check` compile only what they need, in the same build folder.
+func selection(of all: [Target]) -> [Target] {
+  guard let wanted = Context.environment["STOAT_TARGETS"] else { return all }
+  var pending = wanted.split(separator: " ").map(String.init)
+  var names: Set<String> = []
+  while let next = pending.popLast() {
+    guard names.insert(next).inserted else { continue }
+    let dependencies = all.first { $0.name == next }?.dependencies ?? []
+    for case .byNameItem(let name, _) in dependencies { pending.append(name) }
+  }
+  return all.filter { names.contains($0.name) }
 }
 
 let targets: [Target] = [
@@ -302,7 +319,7 @@ let targets: [Target] = [
     "Tests/App/LiarTests",
     [
       "Environment", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Workloads", "Hosts",
-      "Systems", "Store", "Judging", "Campaign", "TestSupport", "Liar",
+      "Systems", "EmbeddedCluster", "Store", "Judging", "Campaign", "TestSupport", "Liar",
     ]),
   tests(
     "Tests/App/CommandLineTests",
@@ -319,18 +336,19 @@ let targets: [Target] = [
   tests("Tests/TidyTests"),
 ]
 
+let selected = selection(of: targets)
+
 let package = Package(
   name: "stoat",
-  products: [
-    .executable(name: "stoat", targets: ["stoat"]),
-    .executable(name: "stoat-node", targets: ["stoat-node"]),
-  ],
+  products: selected.filter { $0.type == .executable }.map {
+    .executable(name: $0.name, targets: [$0.name])
+  },
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
     .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
   ],
-  targets: targets,
+  targets: selected,
   swiftLanguageModes: [.v6]
 )
