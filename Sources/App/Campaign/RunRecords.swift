@@ -1,4 +1,5 @@
 import CanonicalJSON
+import HistoryFormats
 import Hosts
 import Environment
 import Harness
