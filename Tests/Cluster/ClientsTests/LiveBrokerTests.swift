@@ -1,0 +1,4 @@
+import Testing
+
+/// Parent of the suites that need a RabbitMQ node, so that they share one boot.
+@Suite(SharedBroker()) struct LiveBrokerTests {}
