@@ -1,5 +1,6 @@
 import Glibc
 import CanonicalJSON
+import EmbeddedCluster
 import Environment
 import Harness
 import Hosts
@@ -48,15 +49,35 @@ struct LieTrial {
     }
   }
 
-  /// Runs a comparison on a cluster of its own, of one node, whose endpoint is the liar's.
+  /// Runs a comparison on a cluster of its own, of one node, whose endpoint is the liar's. The node
+  /// is the embedded broker, which boots at once, and RabbitMQ in `make soak`.
   static func own(
     _ broker: LyingBroker, settings: LieSettings, in scratch: ScratchDirectory
   ) async throws -> LieTrial {
-    let real = try await LoneBroker.system(in: scratch)
-    let endpoint = real.endpoint(of: NodeID(1))
+    defer { withExtendedLifetime(scratch) {} }
     let (directory, plan) = (scratch.file("own"), settings.plan)
+    if LyingBrokerTests.areAll {
+      let real = try await LoneBroker.system(in: scratch)
+      return try await proxied(broker, before: real, .rabbitmq, plan: plan, directory: directory)
+    }
+    let (host, cluster) = (LocalHost(), scratch.file("cluster"))
+    let options = ClusterOptions(nodeExecutable: StoatProgram.path("stoat-node"))
+    let place = NodeHost(
+      host: host, address: NodeLayout.ownAddress, directory: cluster,
+      nodeExecutable: options.nodeExecutable)
+    let real = try await EmbeddedSystem(
+      on: [place], from: host, plan: plan.cluster, directory: cluster, journal: RecordingJournal(),
+      token: "liar-\(UInt64.random(in: 0 ... .max))", options: EmbeddedSystem.Options(options))
+    return try await proxied(broker, before: real, .embedded, plan: plan, directory: directory)
+  }
+
+  private static func proxied(
+    _ broker: LyingBroker, before real: some QueueInspection, _ kind: SystemSpec.Broker,
+    plan: TestPlan, directory: String
+  ) async throws -> LieTrial {
+    let endpoint = real.endpoint(of: NodeID(1))
     return try await LyingProxy.run(broker, before: endpoint.host, port: endpoint.port) { proxy in
-      try await judge(plan, on: LyingSystem(real, behind: [proxy]), directory) { proxy.lies }
+      try await judge(plan, on: LyingSystem(real, behind: [proxy]), kind, directory) { proxy.lies }
     }
   }
 
@@ -72,7 +93,7 @@ struct LieTrial {
       in: scratch, home: TestedRabbitMQ.home(of: "4.0.5"), plan: plan.cluster, usesKhepri: true)
     let places = real.nodes.map { real.endpoint(of: $0) }
     return try await LyingProxy.run(lie, period: period, before: places) { proxies in
-      try await judge(plan, on: LyingSystem(real, behind: proxies), directory) {
+      try await judge(plan, on: LyingSystem(real, behind: proxies), .rabbitmq, directory) {
         proxies.reduce(0) { $0 + $1.lies }
       }
     }
@@ -82,11 +103,12 @@ struct LieTrial {
   private static let ignoresPipes: Void = { signal(SIGPIPE, SIG_IGN) }()
 
   private static func judge(
-    _ plan: TestPlan, on system: some QueueInspection, _ directory: String, lies: () -> Int
+    _ plan: TestPlan, on system: some QueueInspection, _ kind: SystemSpec.Broker,
+    _ directory: String, lies: () -> Int
   ) async throws -> LieTrial {
     _ = ignoresPipes
     let comparison = Comparison(
-      RunSpec(plan: plan, system: SystemSpec(.rabbitmq)), base: directory, reproduce: "",
+      RunSpec(plan: plan, system: SystemSpec(kind)), base: directory, reproduce: "",
       makeSystem: { _ in system })
     let run = try await comparison.run { _ in }.run
     let violated = run.queues.flatMap(\.findings).filter { $0.judgement == .violated }
@@ -124,6 +146,8 @@ struct LieSettings {
   var workload: any Workload.Type = QueueWorkload.self
   var parameters: [(name: String, value: Int64)] = []
   var seed: UInt64 = 1
+  /// The drain deadline on a cluster of our own.
+  var drain = Duration.seconds(30)
   /// How long the load is, in seconds.
   static let load = 5
 
@@ -139,7 +163,7 @@ struct LieSettings {
     options.cluster.nodes = 1
     options.load = .seconds(Self.load)
     // What is not empty by then never is.
-    options.deadlines.drain = .seconds(30)
+    options.deadlines.drain = drain
     options.use(workload)
     for (name, value) in parameters { options.set(WorkloadSettings.Entry(name, value)) }
     return options.plan()
@@ -173,6 +197,8 @@ extension Lie {
     case .forgetsDeadLetter: LieSettings(workload: DeadLetterWorkload.self)
     case .sharesHeld:
       LieSettings(parameters: LieSettings.usual.parameters + [("consumers-per-node", 2)])
+    // The drain always times out; `no-orphans` needs five seconds without activity.
+    case .ignoresAcks: LieSettings(parameters: LieSettings.usual.parameters, drain: .seconds(10))
     default: .usual
     }
   }

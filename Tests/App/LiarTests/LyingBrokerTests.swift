@@ -9,7 +9,7 @@ import Systems
 import TestSupport
 import Testing
 
-/// The whole program against brokers that lie, each in one way: the real RabbitMQ behind a proxy.
+/// The whole program against brokers that lie, each in one way: a real broker behind a proxy.
 @Suite(.serialized) struct LyingBrokerTests {
   /// Those of CI; `make soak` sets STOAT_ALL_LIES and has them all told on every route.
   static let attached: [Lie] = [
@@ -20,18 +20,6 @@ import Testing
   static let own: [Lie] = [.emptyWhileReady, .resurrects, .ignoresAcks]
   static var areAll: Bool { getenv("STOAT_ALL_LIES") != nil }
 
-  @Test func liesAreFoundOnAClusterOfOthers() async throws {
-    let scratch = try ScratchDirectory()
-    try await LoneBroker.run(in: scratch) { broker in
-      for lie in Self.areAll ? Lie.allCases : Self.attached {
-        let trial = try await LieTrial.attached(
-          LyingBroker(lie, period: lie.period), settings: lie.settings, to: broker, in: scratch)
-        expectFound(lie, in: trial)
-        #expect(trial.words.contains(lie.guarantee.rawValue), "\(lie): \(trial.words)")
-      }
-    }
-  }
-
   @Test func liesAreFoundOnAClusterOfOurOwn() async throws {
     // `orphansAreFound` tells that one.
     for lie in Self.areAll ? Lie.allCases : Self.own where lie != .ignoresAcks {
@@ -41,8 +29,8 @@ import Testing
     }
   }
 
-  /// What scripts/investigate/hunt looks for is found if it is there: on one node, and in `make soak` under the
-  /// faults of the hunt, too.
+  /// What scripts/investigate/hunt looks for is found if it is there: on one node, and in `make
+  /// soak` under the faults of the hunt, too.
   @Test func orphansAreFound() async throws {
     var trials = [
       try await LieTrial.own(
@@ -61,39 +49,25 @@ import Testing
     }
   }
 
-  private func expectFound(_ lie: Lie, in trial: LieTrial) {
-    #expect(trial.lies > 0, "\(lie) was never told: \(trial.words)")
-    #expect(
-      trial.violated.contains(lie.guarantee.rawValue), "\(lie): \(trial.violated) \(trial.words)")
-    guard let ending = trial.ending else { return }
-    if trial.isDecisive {
-      #expect(ending == .exited(1), "\(lie): \(trial.words)")
-    } else {
-      #expect(ending == .exited(0), "\(lie): \(trial.words)")
-      #expect(trial.words.contains("though nothing requires it"), "\(lie): \(trial.words)")
-    }
-  }
-
-  @Test func anHonestProxyIsNeverAccused() async throws {
-    let scratch = try ScratchDirectory()
-    try await LoneBroker.run(in: scratch) { broker in
-      for seed in 1...(Self.areAll ? 20 : 1) as ClosedRange<UInt64> {
-        var settings = [.requeuing, .usual, .getting][Int(seed) % 3] as LieSettings
-        settings.seed = seed
-        let trial = try await LieTrial.attached(
-          LyingBroker(nil), settings: settings, to: broker, in: scratch)
-        #expect(trial.violated == [], "\(trial.words)")
-        #expect(trial.ending == .exited(0), "\(trial.words)")
-      }
-    }
-  }
-
   /// A lie that is armed and never told is not found.
   @Test func aLieThatIsNeverToldIsNotFound() async throws {
     let trial = try await LieTrial.own(
       LyingBroker(.dropsConfirmed, period: 1_000_000), settings: .usual, in: ScratchDirectory())
     #expect(trial.lies == 0)
     #expect(trial.violated == [], "\(trial.words)")
+  }
+}
+
+func expectFound(_ lie: Lie, in trial: LieTrial) {
+  #expect(trial.lies > 0, "\(lie) was never told: \(trial.words)")
+  #expect(
+    trial.violated.contains(lie.guarantee.rawValue), "\(lie): \(trial.violated) \(trial.words)")
+  guard let ending = trial.ending else { return }
+  if trial.isDecisive {
+    #expect(ending == .exited(1), "\(lie): \(trial.words)")
+  } else {
+    #expect(ending == .exited(0), "\(lie): \(trial.words)")
+    #expect(trial.words.contains("though nothing requires it"), "\(lie): \(trial.words)")
   }
 }
 
