@@ -24,9 +24,21 @@ import Workloads
   private static let narrow = LinkConditions(
     bandwidth: 50_000, stallEvery: .seconds(1), stallFor: .milliseconds(200))
 
-  /// The faults with the seconds that each follows the one before. Partitions are shorter than the
-  /// net-tick, so that the cluster stays whole.
-  private static let faults: [(after: Int, fault: Fault)] = [
+  /// Faults, each with its delay in seconds after the previous one.
+  private typealias Faults = [(after: Int, fault: Fault)]
+
+  /// One run each, on the same cluster. Each ends with a boot: a run waits for its last fault and
+  /// for a healthy cluster, so no schedule has to guess how long a boot takes.
+  private static let runs: [Faults] = [
+    firstRun,
+    [(2, .kill(n3)), (3, .start(n3))],
+    [(2, .killHost(n3)), (8, .start(n3))],
+    [(2, .restart(n3))],
+    [(2, .kill(.all)), (3, .start(.all))],
+  ]
+
+  /// Partitions are shorter than the net-tick, so that the cluster stays connected.
+  private static let firstRun: Faults = [
     (3, .resetClients(n2)),
     (2, .slowLinks(n3, slow)), (1, .partition(.isolate(n3))), (2, .heal(FaultID(2))),
     (2, .heal(FaultID(1))),
@@ -39,16 +51,15 @@ import Workloads
     (3, .setMirroring(everywhere)), (3, .synchronise),
     (6, .transferLeader(.mirrored, n2)), (2, .transferLeader(.quorum, n2)),
     (4, .stop(n3)), (8, .start(.sameAs(FaultID(21)))),
-    (22, .kill(n3)), (3, .start(n3)),
-    (22, .killHost(n3)), (8, .start(n3)),
-    (22, .restart(n3)),
-    (30, .kill(.all)), (3, .start(.all)),
   ]
 
   private static func plan(_ name: String, _ steps: [FaultStep], load: Duration) -> TestPlan {
     let mirroring = Mirroring(replicas: 2, syncMode: .manual, promoteOnFailure: .always)
     let cluster = ClusterPlan(
       nodes: 3, partitionHandling: .ignore, netTick: .seconds(5), bootDeadline: .seconds(120))
+    // Only the faults are checked, so the backlog may stay in the queues.
+    var deadlines = PlanOptions().deadlines
+    deadlines.drain = .seconds(1)
     return TestPlan(
       name: name, seed: 5, cluster: cluster, leader: NodeID(1),
       queues: QueueKind.allCases.enumerated().map { index, kind in
@@ -59,10 +70,10 @@ import Workloads
       workload: WorkloadPlan(
         name: "queue", settings: WorkloadSettings(defaultsOf: QueueWorkload.parameters)),
       schedule: FaultSchedule(name: name, steps: steps), load: load,
-      deadlines: PlanOptions().deadlines, criteria: PlanOptions().criteria)
+      deadlines: deadlines, criteria: PlanOptions().criteria)
   }
 
-  private static var steps: [FaultStep] {
+  private static func steps(of faults: Faults) -> [FaultStep] {
     var at = Duration.zero
     return faults.enumerated().map { index, next in
       at += .seconds(next.after)
@@ -103,7 +114,9 @@ import Workloads
     do {
       try await system.start()
       try await Self.expectPretendedOnesNoticed(system)
-      try await Self.expectDoneOnesProved(system)
+      for (index, faults) in Self.runs.enumerated() {
+        try await Self.expectDoneOnesProved(faults, name: "done-\(index + 1)", on: system)
+      }
     } catch {
       _ = await system.stop()
       throw error
@@ -113,10 +126,14 @@ import Workloads
 
   /// All at once: nothing happens anyway.
   private static func expectPretendedOnesNoticed(_ system: RabbitMQSystem) async throws {
-    let steps = steps.map { FaultStep(id: $0.id, at: .seconds(2), fault: $0.fault) }
-    let events = try await run(
-      plan("pretended", steps, load: .seconds(5)), on: DoNothingSystem(real: system),
-      in: ScratchDirectory())
+    let faults: Faults = runs.flatMap { $0 }
+    let steps = Self.steps(of: faults).map {
+      FaultStep(id: $0.id, at: .seconds(2), fault: $0.fault)
+    }
+    var plan = Self.plan("pretended", steps, load: .seconds(5))
+    // The injector looks for evidence for 2 to 12 net-ticks of the plan; the nodes keep theirs.
+    plan.cluster.netTick = .seconds(1)
+    let events = try await run(plan, on: DoNothingSystem(real: system), in: ScratchDirectory())
     #expect(events.count == steps.count)
     for event in events {
       // A heal that has nothing to heal says so, and a cut of a link that is cut otherwise; all
@@ -127,14 +144,16 @@ import Workloads
     }
   }
 
-  private static func expectDoneOnesProved(_ system: RabbitMQSystem) async throws {
-    let steps = steps
+  private static func expectDoneOnesProved(
+    _ faults: Faults, name: String, on system: RabbitMQSystem
+  ) async throws {
+    let steps = Self.steps(of: faults)
     let load = (steps.last?.trigger.latest ?? .zero) + .seconds(5)
-    let events = try await run(plan("done", steps, load: load), on: system, in: ScratchDirectory())
+    let events = try await run(plan(name, steps, load: load), on: system, in: ScratchDirectory())
     #expect(events.count == steps.count)
     for event in events {
       #expect(event.stage == .proved, "\(event.name) \(event.stage): \(event.detail)")
-      print("fault \(event.fault) \(event.name): \(event.detail)")
+      print("\(name), fault \(event.fault) \(event.name): \(event.detail)")
     }
   }
 }
