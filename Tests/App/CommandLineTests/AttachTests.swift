@@ -12,9 +12,13 @@ import Testing
     let scratch = try ScratchDirectory()
     try await attach(to: nil, in: scratch) { login, endpoint, uri in
       try await expectRefusalsEndAtOnce(login, endpoint, scratch)
-      try await expectClientFaultsProved(uri, scratch)
-      try await expectMoreThanThatNotExercised(uri, scratch)
-      try await expectTLSIsSpoken(login, endpoint, scratch)
+      // Each run has its own queues, relay and directory.
+      try await withThrowingTaskGroup(of: Void.self) { group in
+        group.addTask { try await expectClientFaultsProved(uri, scratch) }
+        group.addTask { try await expectMoreThanThatNotExercised(uri, scratch) }
+        group.addTask { try await expectTLSIsSpoken(login, endpoint, scratch) }
+        try await group.waitForAll()
+      }
     }
   }
 

@@ -120,12 +120,13 @@ import Testing
   }
 
   /// Ctrl-C, and the end of the session in which the run was started.
-  @Test(arguments: [SIGINT, SIGHUP]) func aSignalLeavesNothing(signal: Int32) async throws {
+  @Test(arguments: [(SIGINT, "rabbitmq"), (SIGHUP, "embedded")] as [(Int32, String)])
+  func aSignalLeavesNothing(signal: Int32, system: String) async throws {
     let output = scratch.file("output")
     let stoat = try StoatProgram.start(
       [
         "compare", "--nodes", "1", "--kinds", "plain", "--schedule", "none", "--no-control",
-        "--load", "24h", "--runs-directory", "runs",
+        "--load", "24h", "--runs-directory", "runs", "--system", system,
       ], in: scratch.path, output: output)
     let runs = await eventually(within: .seconds(120)) {
       host.readText(output)?.contains("none load") == true || !host.isAlive(stoat)
@@ -184,7 +185,7 @@ import Testing
           "-c", "\"$0\" \"$@\" & echo $! > \(pid); wait $!; echo $? > \(status)",
           StoatProgram.path("stoat"), "compare", "--nodes", "1", "--kinds", "plain,quorum",
           "--schedule", "none", "--no-control", "--load", "6s", "--runs-directory", runsDirectory,
-          "--expect", "run:unknown",
+          "--expect", "run:unknown", "--system", "embedded",
         ], environment: ["PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": "/tmp"],
         workingDirectory: scratch.path, output: output))
     let boots = await eventually(within: .seconds(120)) {

@@ -98,6 +98,7 @@ import Testing
   }
 
   /// Packets are dropped by the kernels of three machines, whose other rules stay as they are.
+  /// scripts/soak/hosts cuts RabbitMQ's links in the same way.
   @Test func packetsAreDroppedBetweenThreeMachines() async throws {
     let network = try await TestNetwork(3)
     var servers: [SSHServer] = []
@@ -117,19 +118,19 @@ import Testing
       """
       name: isolate
       summary: Isolate the leader for a while.
-      partition-handling: pause_minority
-      tail: 8s
+      net-tick: 4s
+      tail: 3s
       steps:
-        - at: 6s
+        - at: 2s
           fault: isolate
           target: leader of quorum
-        - after: 12s
+        - after: 6s
           fault: heal
       """)
     let words = [
       StoatProgram.path("stoat"), "compare", "--schedule", schedule, "--kinds", "quorum",
       "--no-control", "--cuts", "nft", "--runs-directory", scratch.file("runs"), "--expect",
-      "quorum:valid",
+      "quorum:valid", "--system", "embedded",
     ]
     let result = try await host.run(
       TestNetwork.command(words + options(for: servers), in: network.hub), timeout: .seconds(500))

@@ -6,7 +6,10 @@ import Testing
 /// Several runs in one command, and an earlier run once more.
 @Suite(.serialized) struct SeriesTests {
   private let scratch: ScratchDirectory
-  private let system = ["--system", "embedded", "--nodes", "1", "--quiet"]
+  /// A valid run needs 100 confirms per queue, which this rate gives in one second.
+  private let system = [
+    "--system", "embedded", "--nodes", "1", "--quiet", "--set", "publish-interval-ns=10000000",
+  ]
 
   init() throws { scratch = try ScratchDirectory() }
 
@@ -19,7 +22,7 @@ import Testing
   @Test func seedsRunOneAfterTheOtherAndARunAgain() async throws {
     let output = ["--runs-directory", scratch.file("runs")]
     let series = try await StoatProgram.run(
-      ["compare", "--schedule", "none", "--load", "3s", "--seeds", "4..5", "--no-control"] + system
+      ["compare", "--schedule", "none", "--load", "2s", "--seeds", "4..5", "--no-control"] + system
         + output, timeout: .seconds(180))
     #expect(series.ending == .exited(0), "\(series.output)\(series.errors)")
     #expect(series.output.contains("run 2 of 2: none, seed 5: valid"), "\(series.output)")
@@ -65,7 +68,7 @@ import Testing
 
   @Test func noRunBeginsOnceTheBudgetIsSpent() async throws {
     let series = try await StoatProgram.run(
-      ["compare", "--schedule", "none", "--load", "4s", "--seeds", "1..3", "--no-control"] + system
+      ["compare", "--schedule", "none", "--load", "2s", "--seeds", "1..3", "--no-control"] + system
         + ["--budget", "1s", "--runs-directory", scratch.file("runs")], timeout: .seconds(180))
     #expect(series.ending == .exited(0), "\(series.output)\(series.errors)")
     #expect(series.output.contains("the budget is spent: 1 of 3 runs were begun"))
