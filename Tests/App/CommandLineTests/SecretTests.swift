@@ -24,10 +24,12 @@ import Testing
         secrets = self.secrets(of: directory)
       }
       for name in host.directoryEntries("/proc") where Int32(name) != nil {
+        // Other runs on this machine have the same programs; ours write into the run directory.
+        let isOurs = host.resolvedPath("/proc/\(name)/fd/1")?.contains(runs) == true
         for file in ["cmdline", "environ"] {
           let text = host.readText("/proc/\(name)/\(file)", limit: 1 << 20) ?? ""
-          if text.contains("epmd") { seen.insert("epmd") }
-          if text.contains("beam.smp") { seen.insert("beam") }
+          if isOurs, text.contains("epmd") { seen.insert("epmd") }
+          if isOurs, text.contains("beam.smp") { seen.insert("beam") }
           if text.contains("erl_call") { seen.insert("erl_call") }
           for secret in secrets where text.contains(secret) {
             Issue.record("process \(name) shows a secret in its \(file)")

@@ -119,10 +119,11 @@ package final class SSHServer: Sendable {
     }
   }
 
-  /// Ports below those that the system gives to clients.
+  /// Picks a port below the ephemeral range and above those of runs (`NodeLayout`) and of
+  /// `SocketTests`: a concurrent run needs its ports to stay free while a node is down.
   private static func freePort(at address: String) throws(SystemFailure) -> Int {
     for _ in 0..<200 {
-      let port = Int.random(in: 20_000..<32_000)
+      let port = Int.random(in: 31_200..<32_700)
       if (try? LocalHost().checkFree(address, port: port)) != nil { return port }
     }
     throw SystemFailure(.addressInUse, "no port is free at \(address)")

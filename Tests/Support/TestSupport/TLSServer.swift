@@ -45,7 +45,13 @@ package struct TLSServer {
             + "cert=\(certificate),key=\(ownKey)",
           "TCP:\(target.host):\(target.port)",
         ], environment: [:], workingDirectory: "/", output: scratch.file("socat.log")))
-    return TLSServer(port: Int(free.port), authority: authority, process: process)
+    let server = TLSServer(port: Int(free.port), authority: authority, process: process)
+    guard await eventually({ LocalHost().listener(at: "127.0.0.1", port: server.port) != nil })
+    else {
+      server.stop()
+      throw SystemFailure(.timedOut, "socat does not listen on port \(server.port)")
+    }
+    return server
   }
 
   /// Ends it.
