@@ -41,8 +41,8 @@ struct Replay: AsyncParsableCommand {
     Glibc.exit(outcome.exitCode)
   }
 
-  /// The options, with what the run had where they say nothing. Hosts, addresses and paths are never
-  /// taken from the run: its directory may come from somebody else.
+  /// The options, with what the run had where they say nothing. Hosts, addresses and paths are
+  /// never taken from the run: its directory may come from somebody else.
   private func system(of run: RunResult) throws -> SystemSpec {
     var chosen = try system.spec()
     let identity = run.identity

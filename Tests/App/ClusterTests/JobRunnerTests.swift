@@ -1,4 +1,5 @@
 import Campaign
+import Glibc
 import Harness
 import Hosts
 import Judging
@@ -13,6 +14,8 @@ import Testing
   private let scratch: ScratchDirectory
 
   init() throws {
+    // As in `stoat`: a stopped node leaves sockets that nobody reads.
+    signal(SIGPIPE, SIG_IGN)
     scratch = try ScratchDirectory()
   }
 

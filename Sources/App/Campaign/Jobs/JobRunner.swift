@@ -9,8 +9,8 @@ import RemoteHosts
 import Simulator
 import Workloads
 
-/// Executes specs, one at a time: reaches the hosts, runs the plans, checks the histories and writes
-/// the run directory. It never prints and never ends the process.
+/// Executes specs, one at a time: reaches the hosts, runs the plans, checks the histories and
+/// writes the run directory. It never prints and never ends the process.
 package final class JobRunner: Sendable {
   /// What the runner reports while it works, from any thread.
   package enum Event: Sendable {
