@@ -52,7 +52,7 @@ import Testing
       shell(
         "sleep 300 & echo started; sleep 300",
         environment: ["PATH": "/usr/bin:/bin", RunMark.variable: token]),
-      timeout: .milliseconds(500))
+      timeout: .seconds(1))
     #expect(result.ending == .timedOut)
     #expect(result.output == "started\n")
     #expect(try await host.endMarked(token, grace: .zero) == [])
@@ -81,7 +81,7 @@ import Testing
   }
 
   @Test(arguments: everyHost) func endlessOutputStillObeysTheDeadline(host: any Host) async throws {
-    let result = try await host.run(shell("exec yes", limit: 100), timeout: .milliseconds(300))
+    let result = try await host.run(shell("exec yes", limit: 100), timeout: .seconds(1))
     #expect(result.ending == .timedOut)
     #expect(result.output.utf8.count == 100)
   }

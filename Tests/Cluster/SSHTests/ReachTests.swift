@@ -18,7 +18,8 @@ struct ReachTests {
 
   /// A port on which somebody listens who never takes a connection, or on which nobody does.
   private func claim() throws -> (claim: AddressClaim, port: Int) {
-    for port in 20_000..<32_000 {
+    // Between the ports of SocketTests and those of SSHServer, above those of runs.
+    for port in 31_100..<31_200 {
       if let claim = try? LocalHost().claim(Self.address, port: port) { return (claim, port) }
     }
     throw SystemFailure(.addressInUse, "no port is free")
