@@ -48,7 +48,7 @@ extension Rule {
     samples: [
       .bad("Sources/Core/Running/B.swift", "let a = 1\npublic struct B {}", line: 2),
       .bad(
-        "Sources/Analysis/Store/B.swift", "struct B {\n  public private(set) var a = 1\n}", line: 2),
+        "Sources/App/Node/B.swift", "struct B {\n  public private(set) var a = 1\n}", line: 2),
       .good("Sources/Core/Harness/B.swift", "public struct B {}"),
       .good("Sources/Core/Running/B.swift", "public import Harness\npackage struct B {}"),
       .good("Sources/Core/Running/B.swift", "// public struct B {}\nlet a = \"public\""),

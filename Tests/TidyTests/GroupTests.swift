@@ -63,6 +63,14 @@ struct GroupTests {
     #expect(Manifest.own.targets.contains { $0.name == other })
   }
 
+  @Test("The rules about determinism apply to files that exist, and C targets hold no Swift")
+  func rulesFindTheirFiles() {
+    let swift = Checkout.texts.filter(\.isSwift)
+    #expect(swift.contains { $0.module == "Systems" && $0.isProcedure })
+    #expect(swift.contains { $0.module == "Broker" && $0.isDeterministic })
+    #expect(swift.filter { $0.target?.kind == .c }.map(\.path) == [])
+  }
+
   @Test("docs/architecture.md has a line for every Swift module")
   func documented() throws {
     let page = try #require(Checkout.text("docs/architecture.md"))

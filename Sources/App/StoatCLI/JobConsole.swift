@@ -30,14 +30,15 @@ final class JobConsole: Sendable {
   /// Runs jobs, prints a line for each and a table of all, and returns the exit code.
   func run(_ jobs: [Job], sharingCluster: Bool, budget: Duration?) async throws -> Int32 {
     let shared = sharingCluster ? try SharedCluster(for: jobs.flatMap(\.spec.plans)) : nil
-    let outcome = try await withRunner(shared: shared) { runner in
-      try await JobSeries(jobs, budget: budget).run(with: runner) { Self.show($0, of: jobs) }
+    return try await withRunner(shared: shared) { runner in
+      let series = JobSeries(jobs, budget: budget)
+      let outcome = try await series.run(with: runner) { Self.show($0, of: jobs) }
+      if !outcome.results.isEmpty { Terminal.say("\n" + CampaignTable(outcome.results).text) }
+      if let path = try outcome.writePage() {
+        Terminal.say("Read   \(Readable.printable(path)), in a browser")
+      }
+      return outcome.exitCode
     }
-    if !outcome.results.isEmpty { Terminal.say("\n" + CampaignTable(outcome.results).text) }
-    if let path = try outcome.writePage() {
-      Terminal.say("Read   \(Readable.printable(path)), in a browser")
-    }
-    return outcome.exitCode
   }
 
   /// Prints what in a plan will probably not do what its author means.
@@ -54,9 +55,15 @@ final class JobConsole: Sendable {
       for left in await runner.stop() { Terminal.complain("still there: \(left)") }
     }
     return try await InterruptWatch.run {
-      let value = try await body(runner)
-      await stop()
-      return value
+      do {
+        let value = try await body(runner)
+        await stop()
+        return value
+      } catch {
+        // An interrupt is already stopping it.
+        if !runner.isStopped { await stop() }
+        throw error
+      }
     } end: {
       let desk = self.desk.withLock { $0 }
       if shared == nil {

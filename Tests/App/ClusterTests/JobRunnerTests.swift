@@ -19,11 +19,9 @@ import Testing
     scratch = try ScratchDirectory()
   }
 
-  private func job(
-    seed: UInt64 = 1, kinds: [QueueKind] = [.quorum], load: Duration = .seconds(4)
-  ) throws -> Job {
+  private func job(seed: UInt64 = 1, kinds: [QueueKind] = [.quorum]) throws -> Job {
     var options = try PlanOptions(ScenarioLibrary.none)
-    (options.seed, options.kinds, options.load) = (seed, kinds, load)
+    (options.seed, options.kinds, options.load) = (seed, kinds, .seconds(4))
     return Job(RunSpec(plan: options.plan(), system: SystemSpec(.embedded)), reproduce: "")
   }
 
@@ -53,9 +51,12 @@ import Testing
     #expect(LocalHost().directoryEntries(scratch.path) == [])
   }
 
-  @Test func aStoppedRunnerEndsItsNodesAndWritesNoResults() async throws {
+  /// `.began` comes before the system exists, `.boot` after it.
+  @Test(arguments: [false, true])
+  func aStoppedRunnerEndsItsNodesAndWritesNoResults(isBooting: Bool) async throws {
     let (booting, continuation) = AsyncStream<Void>.makeStream()
     let runner = JobRunner(runsDirectory: scratch.path) { event in
+      if case .began = event, !isBooting { continuation.finish() }
       if case .progress(.boot) = event { continuation.finish() }
     }
     let series = JobSeries(try [job(seed: 1), job(seed: 2)])

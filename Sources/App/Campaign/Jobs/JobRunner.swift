@@ -24,7 +24,7 @@ package final class JobRunner: Sendable {
   }
 
   /// What `stop` has to end.
-  private struct State {
+  private struct State: Sendable {
     var system: (any Harness.System)?
     var hosts: ReachedHosts?
     var isStopped = false
@@ -54,7 +54,10 @@ package final class JobRunner: Sendable {
     for doubt in doubts { observe(.warning(doubt)) }
     try Self.ensureDescriptors(for: job.spec.plans)
     let hosts = try await job.spec.system.hosts?.reach()
-    state.withLock { $0.hosts = hosts }
+    guard adopt({ $0.hosts = hosts }) else {
+      await hosts?.close()
+      throw CancellationError()
+    }
     let comparison: Result<CompareResult, any Error>
     do {
       comparison = .success(try await compare(job, on: hosts))
@@ -93,17 +96,27 @@ package final class JobRunner: Sendable {
   private func compare(_ job: Job, on hosts: ReachedHosts?) async throws -> CompareResult {
     let spec = job.spec
     try await spec.system.check(spec.plan, on: hosts)
-    let comparison = Comparison(
-      spec, base: runsDirectory, reproduce: job.reproduce,
-      makeSystem: try await spec.system.factory(on: hosts, for: spec.plan))
+    let factory = try await spec.system.factory(on: hosts, for: spec.plan)
+    let comparison = Comparison(spec, base: runsDirectory, reproduce: job.reproduce) { request in
+      let system = try await factory(request)
+      // A shared cluster ends its own system.
+      if self.shared != nil || self.adopt({ $0.system = system }) { return system }
+      _ = await system.stop()
+      throw CancellationError()
+    }
     observe(.began(spec.plan))
     defer { observe(.ended) }
-    let tell: @Sendable (ComparisonSignal) -> Void = { [self] signal in
-      if case .system(let system) = signal { state.withLock { $0.system = system } }
-      observe(.progress(signal))
-    }
+    let tell: @Sendable (ComparisonSignal) -> Void = { self.observe(.progress($0)) }
     if let shared { return try await comparison.run(on: shared, tell: tell) }
     return try await comparison.run(tell: tell)
+  }
+
+  /// Records something that `stop` has to end; false if `stop` came first.
+  private func adopt(_ record: (inout State) -> Void) -> Bool {
+    state.withLock { state in
+      if !state.isStopped { record(&state) }
+      return !state.isStopped
+    }
   }
 
   /// Runs a spec in the simulator, on a thread of its own. Any number may run at the same time.
