@@ -1,4 +1,5 @@
 import Environment
+import Glibc
 import Hosts
 import TestSupport
 import Testing
@@ -9,6 +10,8 @@ import Testing
 /// was not.
 @Suite(.timeLimit(.minutes(10))) struct CutTests {
   private let agent = StoatProgram.path("stoat-node")
+  /// The number of trials with random cuts; `make soak` asks for more.
+  private let trials = getenv("STOAT_CUTS").flatMap { Int(String(cString: $0)) } ?? 10
 
   /// Lets a host append lines to a file, by commands and by daemons, and compares what it says with
   /// what is in the file.
@@ -84,7 +87,7 @@ import Testing
   @Test func atRandomPlaces() async throws {
     let counts = try await perform([]).line.counts
     var draws = SeededGenerator(seed: 1)
-    for _ in 0..<40 {
+    for _ in 0..<trials {
       let cuts = (0...draws.index(of: 3)).map { _ -> CutLine.Cut in
         let (way, count) =
           draws.chance(Ratio(1, in: 2)) ? (CutLine.Cut.Way.up, counts.up) : (.down, counts.down)

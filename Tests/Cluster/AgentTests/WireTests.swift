@@ -1,4 +1,5 @@
 import Environment
+import Glibc
 import TestSupport
 import Testing
 
@@ -94,7 +95,11 @@ import Testing
     #expect(next.contains(2))
   }
 
-  @Test(arguments: 0..<200 as Range<UInt64>) func damageIsSeen(seed: UInt64) {
+  /// `make soak` asks for more.
+  private static let seeds: Range<UInt64> =
+    0..<(getenv("STOAT_DAMAGED_FRAMES").flatMap { UInt64(String(cString: $0)) } ?? 30)
+
+  @Test(arguments: seeds) func damageIsSeen(seed: UInt64) {
     let bytes = sent(messages)
     var draws = SeededGenerator(seed: seed)
     var damaged = bytes

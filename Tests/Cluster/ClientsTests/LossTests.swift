@@ -1,5 +1,6 @@
 import AMQP
 import Clients
+import Glibc
 import Harness
 import Operations
 import Testing
@@ -64,11 +65,16 @@ extension LiveBrokerTests {
 
     /// Where a connection is cut: by bytes of either side, from the first greeting to the last
     /// confirm. About 700 bytes come from the broker until the channel is open, and 400 go to it.
-    private static let cuts: [FaultyServer.Plan] =
+    private static let allCuts: [FaultyServer.Plan] =
       [0, 1, 7, 8, 200, 500, 515, 530, 545, 560, 575, 590, 610, 640, 700, 800, 1_000, 1_300]
       .map { .cutAnswers(after: $0) }
       + [0, 4, 8, 100, 300, 350, 380, 400, 420, 450, 500, 600, 800, 1_500, 3_000, 9_000]
       .map { .cutRequests(after: $0) }
+
+    /// Every third of them, unless `make soak` asks for all.
+    private static let cuts: [FaultyServer.Plan] = stride(
+      from: 0, to: allCuts.count, by: getenv("STOAT_ALL_CUTS") == nil ? 3 : 1
+    ).map { allCuts[$0] }
 
     @Test(arguments: ClientKind.allCases, cuts)
     func aConnectionThatIsCutAnywhere(_ kind: ClientKind, cut: FaultyServer.Plan) async throws {

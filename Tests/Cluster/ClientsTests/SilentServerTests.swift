@@ -115,8 +115,15 @@ extension LiveBrokerTests {
       try await server.stop()
     }
 
-    @Test(arguments: ClientKind.allCases)
-    func heartbeatsKeepAQuietConnectionAndMissADeadOne(_ kind: ClientKind) async throws {
+    /// Both clients at once, because the test mostly waits.
+    @Test func heartbeatsKeepAQuietConnectionAndMissADeadOne() async throws {
+      try await withThrowingTaskGroup(of: Void.self) { group in
+        for kind in ClientKind.allCases { group.addTask { try await expectHeartbeats(kind) } }
+        try await group.waitForAll()
+      }
+    }
+
+    private func expectHeartbeats(_ kind: ClientKind) async throws {
       // A broker that hears nothing for six seconds closes the connection, and so do we; a machine
       // that others use may well take more than two to get to it.
       let quiet = try await LiveSession.start(
@@ -129,12 +136,12 @@ extension LiveBrokerTests {
       let quietSince = ContinuousClock.now
       // The heartbeats of the broker are the bytes that the stall begins after.
       try await dead.wait("the loss") { !$0.losses.isEmpty }
-      #expect(dead.events.losses.first?.contains("heartbeat") == true)
+      #expect(dead.events.losses.first?.contains("heartbeat") == true, "\(kind)")
       try await dead.waitUntilOpen(2)
       // More than three heartbeat intervals, part of which has passed while waiting for the loss.
       try await Task.sleep(until: quietSince + .seconds(10), clock: .continuous)
       try await expectToWorkAgain(quiet)
-      #expect(quiet.events.losses == [])
+      #expect(quiet.events.losses == [], "\(kind)")
       for session in [quiet, dead] { try await session.stop() }
       try await server.stop()
     }

@@ -9,10 +9,11 @@ import Testing
 /// while they read what they have. scripts/soak/broker asks for many kills.
 @Suite struct KillTests {
   private static let kills =
-    getenv("STOAT_KILLS").flatMap { Int(String(cString: $0)) } ?? 20
+    getenv("STOAT_KILLS").flatMap { Int(String(cString: $0)) } ?? 10
 
   private let directory: ScratchDirectory
-  private var draws = SeededGenerator(seed: .random(in: 0 ... .max))
+  private var draws = SeededGenerator(
+    seed: getenv("STOAT_KILLS") == nil ? 1 : UInt64.random(in: 0 ... .max))
 
   init() throws { directory = try ScratchDirectory() }
 
