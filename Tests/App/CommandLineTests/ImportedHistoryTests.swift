@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Glibc
 import Hosts
 import Testing
 import TestSupport
@@ -104,7 +105,9 @@ import TestSupport
 
   /// Every value is an operation of its own, and all of them are open at the same time.
   @Test func aDrainMayTakeVeryMuch() async throws {
-    let numbers = 0..<200_000
+    // The short form still exceeds 16 bits; `make soak` runs the long one.
+    let thousands = getenv("STOAT_LONG_DRAIN") == nil ? 70 : 200
+    let numbers = 0..<thousands * 1000
     let enqueues = numbers.flatMap { number in
       ["invoke", "ok"].map { "{:process 0 :type :\($0) :f :enqueue :value \(number)}\n" }
     }
@@ -115,7 +118,7 @@ import TestSupport
         + "{:process 1 :type :ok :f :drain :value [\(values)]}\n")
     let result = try await StoatProgram.run(["check", path])
     #expect(result.ending == .exited(0), "\(result.errors)")
-    #expect(result.output.contains("lost none of 200,000 confirmed"), "\(result.output)")
+    #expect(result.output.contains("lost none of \(thousands),000 confirmed"), "\(result.output)")
   }
 
   @Test func unknownCheckersAreNamed() async throws {

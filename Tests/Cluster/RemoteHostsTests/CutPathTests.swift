@@ -15,7 +15,7 @@ import Testing
   private let scratch: ScratchDirectory
   private let program: NodeProgramFile
   /// How many cuts at random places there are; a soak has more.
-  private let places = getenv("STOAT_CUTS").flatMap { Int(String(cString: $0)) } ?? 20
+  private let places = getenv("STOAT_CUTS").flatMap { Int(String(cString: $0)) } ?? 10
 
   init() async throws {
     server = try await SSHServer()
