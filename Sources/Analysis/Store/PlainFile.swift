@@ -1,3 +1,4 @@
+import HistoryFormats
 import Operations
 
 /// Opens histories that may be packed, or begin with a byte order mark.

@@ -1,6 +1,6 @@
 import Glibc
-import HistoryFormats
-package import Operations
+package import HistoryFormats
+import Operations
 
 /// Why something of a run could not be stored or read back.
 package enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {

@@ -1,5 +1,6 @@
 import Checkers
 import Harness
+import HistoryFormats
 package import Judging
 import Linearizability
 import Operations

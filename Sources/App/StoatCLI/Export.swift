@@ -1,6 +1,7 @@
 import ArgumentParser
 import Campaign
 import CanonicalJSON
+import HistoryFormats
 import Operations
 import Store
 

@@ -1,4 +1,4 @@
-import Harness
+package import Harness
 
 extension Credentials {
   /// What only a run's own clients know, from the kernel's random numbers.

@@ -1,4 +1,4 @@
-package import Environment
+import Environment
 package import Harness
 package import Operations
 

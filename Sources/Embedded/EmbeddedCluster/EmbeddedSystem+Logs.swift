@@ -1,6 +1,6 @@
 package import Harness
 package import Operations
-package import Systems
+import Systems
 
 extension EmbeddedSystem: LogFiles {
   /// What the node has logged about trouble since the queues were prepared last.

@@ -1,6 +1,6 @@
 import Environment
 package import Harness
-import HistoryFormats
+package import HistoryFormats
 package import Operations
 
 /// Judges one history against a plan, wherever its events come from: a file, or a run in memory.

@@ -1,7 +1,7 @@
 import Checkers
 package import Harness
 import HistoryFormats
-package import Operations
+import Operations
 
 /// What checkers can make of a history that another program has recorded.
 extension ImportedKnowledge {

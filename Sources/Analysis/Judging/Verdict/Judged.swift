@@ -1,7 +1,7 @@
 import Checkers
 import Environment
 package import Harness
-package import HistoryFormats
+import HistoryFormats
 package import Operations
 
 /// What came of one history: the findings about each queue, the verdict, what each checker said.

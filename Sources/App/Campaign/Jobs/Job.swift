@@ -1,3 +1,4 @@
+import Harness
 package import Judging
 package import Report
 

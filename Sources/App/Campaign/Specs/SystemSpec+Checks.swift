@@ -1,3 +1,4 @@
+import Clients
 import EmbeddedCluster
 import Harness
 package import Operations

@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Clients
 import Environment
 import Operations
 import RemoteHosts

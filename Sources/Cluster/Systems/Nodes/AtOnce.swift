@@ -1,4 +1,4 @@
-import Environment
+package import Environment
 
 /// Does `work` for all items at the same time, and returns what came of each in their order.
 ///

@@ -1,6 +1,6 @@
-import Environment
-import Harness
-import Hosts
+package import Environment
+package import Harness
+package import Hosts
 import Operations
 import Relays
 

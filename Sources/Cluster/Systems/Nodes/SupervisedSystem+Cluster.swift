@@ -1,12 +1,12 @@
-import Environment
-import Harness
-import Operations
+package import Environment
+package import Harness
+package import Operations
 
-extension SupervisedSystem where Self: QueueInspection {
+extension SupervisedSystem {
   /// Waits until every node sees all nodes; `log` says for people where a node has logged.
   package func awaitCluster(
     within timeout: Duration, log: (NodeID) -> String
-  ) async throws(SystemFailure) {
+  ) async throws(SystemFailure) where Self: QueueInspection {
     let deadline = processes.clock.now() + timeout
     var incomplete: [String] = []
     repeat {
@@ -14,7 +14,7 @@ extension SupervisedSystem where Self: QueueInspection {
       incomplete = []
       for node in nodes {
         do throws(SystemFailure) {
-          let running = try await clusterView(of: node).running
+          let running = try await self.clusterView(of: node).running
           if running != nodes { incomplete.append("\(node) sees \(running)") }
         } catch {
           incomplete.append("\(error)")
