@@ -1,6 +1,6 @@
 # Every target first installs what is missing (scripts/bootstrap says nothing when nothing is).
 # One build configuration everywhere: demo, tests and CI share one cold build.
-SWIFT_FLAGS = -c release -Xswiftc -enable-testing \
+SWIFT_FLAGS = -c release -Xswiftc -enable-testing -Xswiftc -gline-tables-only \
   --explicit-target-dependency-import-check error
 BUILD_FLAGS =
 STOAT = .build/release/stoat
@@ -26,7 +26,7 @@ install: build
 # Tests that start processes run one at a time within a lane, because exit tests cannot stand other
 # children in their process. There are two lanes: with more, RabbitMQ boots time out on two cores.
 PROCESS_TESTS = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Systems|Relays|Cluster|Clients|CommandLine|Liar)Tests\.
-SECOND_LANE = ^CommandLineTests\.
+SECOND_LANE = ^(CommandLine|Hosts|Relays|SSH)Tests\.
 test: test-build
 	@scripts/test/all '$(PROCESS_TESTS)' '$(SECOND_LANE)'
 
@@ -41,8 +41,7 @@ test-build: bootstrap-tests
 # broker through 20,000 seeds: some hours.
 soak: test-build
 	scripts/soak/checkers
-	STOAT_RANDOM_RUNS=1000 swift test $(SWIFT_FLAGS) --skip-build --disable-xctest \
-	  --filter 'CampaignTests\.RouteAgreementTests'
+	scripts/soak/full-size
 	scripts/soak/sanitizers
 	scripts/soak/liars
 	scripts/soak/clients

@@ -91,7 +91,8 @@ let targets: [Target] = [
   // Core
   module(.pure, "Sources/Core/Operations", ["Environment"]),
   module(
-    .pure, "Sources/Core/HistoryFormats", ["Environment", "Digests", "CanonicalJSON", "Operations"]),
+    .pure, "Sources/Core/HistoryFormats",
+    ["Environment", "Digests", "CanonicalJSON", "Operations"]),
   module(
     .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
   module(
@@ -186,10 +187,10 @@ let targets: [Target] = [
   module(
     .shell, "Sources/App/StoatCLI",
     [
-      "CNode", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness",
-      "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "RemoteHosts", "Systems", "Clients",
-      "Broker", "BrokerServer", "EmbeddedCluster", "Simulator", "Store", "Linearizability",
-      "Judging", "Report", "Campaign", "Benchmarks", argumentParser,
+      "CNode", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations",
+      "HistoryFormats", "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Hosts",
+      "RemoteHosts", "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Simulator",
+      "Store", "Linearizability", "Judging", "Report", "Campaign", "Benchmarks", argumentParser,
     ]),
   .executableTarget(
     name: "stoat", dependencies: ["StoatCLI"], path: "Sources/App/stoat", swiftSettings: strict),
@@ -205,7 +206,8 @@ let targets: [Target] = [
     .shell, "Tests/Support/TestSupport",
     ["Environment", "Locks", "CanonicalJSON", "Harness", "AMQP", "Hosts", "Sockets", "Agent"]),
   module(
-    .pure, "Tests/Support/Stories", ["Environment", "Operations", "Harness", "Checkers", "Judging"]),
+    .pure, "Tests/Support/Stories",
+    ["Environment", "Operations", "Harness", "Checkers", "Judging"]),
   module(.pure, "Tests/Support/Mutations", ["Environment", "Operations", "Harness", "Checkers"]),
   module(
     .procedure, "Tests/Support/VirtualWorld",
@@ -221,7 +223,7 @@ let targets: [Target] = [
   tests(
     "Tests/Core/HistoryFormatsTests",
     ["Environment", "Digests", "CanonicalJSON", "Operations", "HistoryFormats", "TestSupport"],
-    exclude: ["FirstFormat"]),
+    exclude: ["FirstFormat"], optimized: true),
   tests("Tests/Core/HarnessTests", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
   tests(
     "Tests/Core/ScenariosTests",
@@ -241,18 +243,23 @@ let targets: [Target] = [
     [
       "Environment", "Operations", "HistoryFormats", "Harness", "Running", "Checkers",
       "Linearizability", "Judging", "Stories", "Mutations",
-    ], exclude: ["Cases", "Truth"]),
-  tests("Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP"]),
-  tests("Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"]),
+    ], exclude: ["Cases", "Truth"], optimized: true),
+  tests("Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP"], optimized: true),
+  tests("Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"], optimized: true),
   tests(
     "Tests/Protocol/SessionsTests", ["Environment", "Operations", "Harness", "AMQP", "Sessions"]),
   tests(
     "Tests/Cluster/HostsTests",
     ["Environment", "Hosts", "Sockets", "Relays", "Agent", "TestSupport"]),
   tests(
-    "Tests/Cluster/RelaysTests", ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays"]),
-  tests("Tests/Cluster/AgentTests", ["Environment", "Locks", "Hosts", "Agent", "TestSupport"]),
-  tests("Tests/Cluster/SSHTests", ["Environment", "Locks", "Hosts", "SSH", "TestSupport"]),
+    "Tests/Cluster/RelaysTests", ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays"],
+    optimized: true),
+  tests(
+    "Tests/Cluster/AgentTests", ["Environment", "Locks", "Hosts", "Agent", "TestSupport"],
+    optimized: true),
+  tests(
+    "Tests/Cluster/SSHTests", ["Environment", "Locks", "Hosts", "SSH", "TestSupport"],
+    optimized: true),
   tests(
     "Tests/Cluster/RemoteHostsTests",
     [
@@ -271,7 +278,7 @@ let targets: [Target] = [
       "CRabbitMQ", "Environment", "Locks", "Operations", "Harness", "AMQP", "Sessions", "Hosts",
       "Systems", "Clients", "TestSupport", nioCore, nioPosix,
     ]),
-  tests("Tests/Embedded/RaftTests", ["Environment", "Raft"]),
+  tests("Tests/Embedded/RaftTests", ["Environment", "Raft"], optimized: true),
   tests("Tests/Embedded/BrokerTests", ["Environment", "AMQP", "Broker"]),
   tests(
     "Tests/Embedded/BrokerServerTests",
@@ -288,13 +295,14 @@ let targets: [Target] = [
   tests(
     "Tests/Embedded/SimulatorTests",
     [
-      "Environment", "Locks", "Operations", "Harness", "Running", "Workloads", "AMQP", "Broker",
-      "Simulator", "Campaign",
+      "Environment", "Locks", "Operations", "Harness", "Scenarios", "Running", "Workloads", "AMQP",
+      "Broker", "Simulator", "Campaign", "TestSupport",
     ]),
   tests(
     "Tests/Analysis/StoreTests",
     ["Environment", "Locks", "Operations", "HistoryFormats", "Hosts", "Store"]),
-  tests("Tests/Analysis/LinearizabilityTests", ["Environment", "Linearizability"]),
+  tests(
+    "Tests/Analysis/LinearizabilityTests", ["Environment", "Linearizability"], optimized: true),
   tests(
     "Tests/Analysis/ReportTests",
     [
@@ -324,8 +332,8 @@ let targets: [Target] = [
   tests(
     "Tests/App/CommandLineTests",
     [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "Hosts", "Systems", "Store",
-      "Campaign", "stoat", "TestSupport",
+      "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Hosts", "Systems",
+      "Store", "Campaign", "stoat", "TestSupport",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
     "Tests/TutorialTests",
@@ -333,7 +341,7 @@ let targets: [Target] = [
       "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Checkers", "Judging",
       "Campaign", "Stories", "VirtualWorld",
     ]),
-  tests("Tests/TidyTests"),
+  tests("Tests/TidyTests", optimized: true),
 ]
 
 let selected = selection(of: targets)

@@ -1,5 +1,6 @@
 import Checkers
 import Environment
+import Foundation
 import Harness
 @testable import Judging
 @testable import Stories
@@ -7,8 +8,11 @@ import Operations
 import Testing
 
 @Suite struct LedgerPropertyTests {
-  /// 100,000 histories in four parts that run side by side.
-  @Test(arguments: 0..<4 as Range<UInt64>) func theNaiveLedgerAgrees(part: UInt64) throws {
+  /// How many parts of 25,000 histories run; `STOAT_LEDGER_PARTS` sets it.
+  static let parts =
+    ProcessInfo.processInfo.environment["STOAT_LEDGER_PARTS"].flatMap(UInt64.init) ?? 1
+
+  @Test(arguments: 0..<parts) func theNaiveLedgerAgrees(part: UInt64) throws {
     var seen: [String: Int] = [:]
     for seed in (part * 25_000)..<((part + 1) * 25_000) {
       let history = RandomHistory.make(seed: seed)

@@ -14,7 +14,7 @@ import Testing
   /// Of which the sessions that die leave doubts.
   private static let maybe: [Guarantee] = [.flaggedRedelivery, .exclusiveHold]
 
-  @Test(arguments: 0..<2 as Range<UInt64>) func isNeverAccused(part: UInt64) throws {
+  @Test(arguments: 0..<LedgerPropertyTests.parts) func isNeverAccused(part: UInt64) throws {
     var repeats = 0
     var ambiguous = 0
     var possible = 0

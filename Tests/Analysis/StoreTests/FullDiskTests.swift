@@ -1,5 +1,6 @@
 import Environment
 import Glibc
+import HistoryFormats
 import Operations
 import Locks
 import Synchronization

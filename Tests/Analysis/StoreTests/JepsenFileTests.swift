@@ -1,3 +1,4 @@
+import HistoryFormats
 import Operations
 import Testing
 

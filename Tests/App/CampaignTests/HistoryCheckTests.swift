@@ -1,6 +1,7 @@
 import Checkers
 import Environment
 import Harness
+import HistoryFormats
 import Operations
 import Report
 import Store

@@ -19,7 +19,7 @@ import TestSupport
 
   init() throws {
     scratch = try ScratchDirectory()
-    count = getenv("STOAT_MUTATED_FILES").flatMap { UInt64(String(cString: $0)) } ?? 500
+    count = getenv("STOAT_MUTATED_FILES").flatMap { UInt64(String(cString: $0)) } ?? 150
   }
 
   /// Changes the bytes again and again; `judge` answers, or throws what `refuses` knows. How many

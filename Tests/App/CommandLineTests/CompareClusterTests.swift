@@ -1,3 +1,4 @@
+import HistoryFormats
 import Hosts
 import Glibc
 import Harness

@@ -4,6 +4,7 @@ import Foundation
 import Harness
 @testable import Judging
 @testable import Stories
+import HistoryFormats
 import Mutations
 import Operations
 import Testing

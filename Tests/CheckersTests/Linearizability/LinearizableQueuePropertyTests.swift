@@ -9,7 +9,7 @@ import Testing
 
   /// How many small histories are tried; `STOAT_QUEUE_HISTORIES` makes it a soak.
   static let histories =
-    ProcessInfo.processInfo.environment["STOAT_QUEUE_HISTORIES"].flatMap(UInt64.init) ?? 200_000
+    ProcessInfo.processInfo.environment["STOAT_QUEUE_HISTORIES"].flatMap(UInt64.init) ?? 30_000
 
   private static let small: [Shape] = [
     Shape(operations: 12, clients: 3), Shape(operations: 8),
@@ -72,7 +72,7 @@ import Testing
   /// Where a crashed get may give back what it took, nothing legal may be called wrong.
   @Test func whatComesBackAccusesNobody() throws {
     var (legal, wrong) = (0, 0)
-    for seed in 0..<(Self.histories / 10) {
+    for seed in 0..<max(20_000, Self.histories / 10) {
       let shape = Shape(operations: 10, clients: 3, crashes: 5, givesBack: true)
       let (operations, values) = RandomQueueOperations.any(shape, seed: seed)
       let log = try QueueOperations(ordering: operations, values: values)

@@ -1,5 +1,6 @@
 import Campaign
 import Environment
+import Glibc
 import Harness
 import Operations
 import Running
@@ -97,6 +98,10 @@ import Workloads
     #expect(try SeedTrial(plan, settings: SimulationSettings(plan)).complaints == [])
   }
 
+  /// `STOAT_SIMULATED_SEEDS` sets it.
+  private static let seedsPerPart =
+    getenv("STOAT_SIMULATED_SEEDS").flatMap { UInt64(String(cString: $0)) } ?? 8
+
   /// In parts, so that all cores have something to do; more seeds are for `stoat simulate`.
   @Test(arguments: 0..<4 as Range<UInt64>)
   func seedsShowNothingWrong(part: UInt64) throws {
@@ -104,7 +109,7 @@ import Workloads
     options.kinds = [.plain, .quorum]
     options.load = .seconds(12)
     if part == 3 { options.cluster.nodes = 5 }
-    for seed in (part * 75)..<(part * 75 + 75) {
+    for seed in (part * 75)..<(part * 75 + Self.seedsPerPart) {
       let plan = options.simulatedPlan(seed: seed, drawsFaults: true)
       let trial = try SeedTrial(plan, settings: SimulationSettings(plan))
       #expect(trial.complaints == [], "seed \(seed)")
