@@ -1,0 +1,43 @@
+import CanonicalJSON
+import Hosts
+import TestSupport
+import Testing
+
+/// The runs that releases stored under Tests/Fixtures open with the figures that they recorded.
+@Suite struct ReleasedRunsTests {
+  private let fixtures = ProjectFiles.root + "/Tests/Fixtures/"
+
+  @Test(arguments: [
+    ("b15e2c6/rabbitmq-loss", "invalid", [608, 566, 42]),
+    ("4bac84a/rabbitmq-loss", "invalid", [608, 568, 40]),
+    ("4bac84a/embedded", "valid", [688, 688, 0]),
+  ])
+  func theHistoryGivesTheRecordedCounts(run: String, verdict: String, counts: [Int]) async throws {
+    let checked = try await StoatProgram.run(["check", "--json", fixtures + run])
+    #expect(checked.ending == .exited(verdict == "valid" ? 0 : 1), "\(checked.errors)")
+    // The lines of a control run come first.
+    let ledger = try #require(
+      try checked.output.split(separator: "\n").map { try JSONValue(parsing: String($0)) }
+        .last { $0["checker"] == "ledger" })
+    #expect(ledger["verdict"] == .string(verdict))
+    let found = ["confirmed", "delivered", "lost"].map { ledger["counts"]?[$0] }
+    #expect(found == counts.map { .integer(Int64($0)) })
+
+    let report = try await StoatProgram.run(["report", "--format", "json", fixtures + run])
+    #expect(try JSONValue(parsing: report.output)["verdict"] == .string(verdict))
+  }
+
+  @Test(arguments: ["4bac84a/rabbitmq-loss", "4bac84a/embedded"])
+  func aRunVerifies(run: String) async throws {
+    let verified = try await StoatProgram.run(["verify", fixtures + run])
+    #expect(verified.ending == .exited(0), "\(verified.output)\(verified.errors)")
+  }
+
+  @Test func theSignedBundleVerifies() async throws {
+    let verified = try await StoatProgram.run([
+      "verify", fixtures + "4bac84a/signed.tar.gz", "--signers", fixtures + "4bac84a/signers",
+    ])
+    #expect(verified.ending == .exited(0), "\(verified.output)\(verified.errors)")
+    #expect(verified.output.contains("release-fixture"))
+  }
+}

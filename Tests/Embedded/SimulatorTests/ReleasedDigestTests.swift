@@ -1,0 +1,22 @@
+import Campaign
+import Harness
+import Operations
+import Scenarios
+import TestSupport
+import Testing
+
+/// The simulator takes the same steps as a release did: `stoat simulate --seeds 40 --digest`.
+@Suite struct ReleasedDigestTests {
+  @Test(arguments: 1...40 as ClosedRange<UInt64>)
+  func theDigestIsThatOf4bac84a(seed: UInt64) async throws {
+    let released = try ProjectFiles.text("Tests/Fixtures/4bac84a/simulator-digests.txt")
+      .split(separator: "\n")
+    try #require(released.count == 40)
+    var options = try PlanOptions(ScenarioLibrary.none)
+    options.kinds = [.plain, .quorum]
+    let plan = options.simulatedPlan(seed: seed, drawsFaults: true)
+    let trial = try await JobRunner.simulate(RunSpec(plan: plan, system: SystemSpec(.simulated)))
+    #expect("seed \(seed): \(trial.digest)" == released[Int(seed) - 1])
+    #expect(trial.complaints == [])
+  }
+}
