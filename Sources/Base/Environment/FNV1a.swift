@@ -9,11 +9,15 @@ package enum FNV1a {
   package static let start32: UInt32 = 0x811C_9DC5
 
   /// The hash with 64 bits of some bytes; `start` is the hash of what came before them.
-  @inlinable
   package static func hash64(
     _ bytes: some Sequence<UInt8>, after start: UInt64 = FNV1a.start64
   ) -> UInt64 {
-    bytes.reduce(start) { ($0 ^ UInt64($1)) &* 0x0000_0100_0000_01B3 }
+    func step(_ hash: UInt64, _ byte: UInt8) -> UInt64 {
+      (hash ^ UInt64(byte)) &* 0x0000_0100_0000_01B3
+    }
+    // Other modules call this unspecialised, where a generic loop costs several calls per byte.
+    return bytes.withContiguousStorageIfAvailable { $0.reduce(start, step) }
+      ?? bytes.reduce(start, step)
   }
 
   /// The hash with 32 bits of some bytes.
