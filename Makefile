@@ -26,7 +26,7 @@ install: build
 # Tests that start processes run one at a time within a lane, because exit tests cannot stand other
 # children in their process. There are two lanes: with more, RabbitMQ boots time out on two cores.
 PROCESS_TESTS = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Systems|Relays|Cluster|Clients|CommandLine|Liar)Tests\.
-SECOND_LANE = ^(CommandLine|Hosts|Relays|SSH)Tests\.
+SECOND_LANE = ^(CommandLine|Hosts|Relays)Tests\.
 test: test-build
 	@scripts/test/all '$(PROCESS_TESTS)' '$(SECOND_LANE)'
 

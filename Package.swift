@@ -279,7 +279,7 @@ let targets: [Target] = [
       "Systems", "Clients", "TestSupport", nioCore, nioPosix,
     ]),
   tests("Tests/Embedded/RaftTests", ["Environment", "Raft"], optimized: true),
-  tests("Tests/Embedded/BrokerTests", ["Environment", "AMQP", "Broker"]),
+  tests("Tests/Embedded/BrokerTests", ["Environment", "AMQP", "Broker"], optimized: true),
   tests(
     "Tests/Embedded/BrokerServerTests",
     [

@@ -49,7 +49,8 @@ import Testing
     for file in files {
       let name = try #require(file.path.split(separator: "/").last)
       // In its own module a file sees what it needs without that import.
-      let tested = try Self.tested(String(name)).replacing(/@testable import \w+\n\n/, with: "")
+      let tested = try Self.tested(String(name))
+        .replacing(/@testable import (?:Workloads|Checkers)\n\n/, with: "")
       #expect(file.lines.joined(separator: "\n") + "\n" == tested, "\(file.path)")
     }
   }
