@@ -109,7 +109,7 @@ package struct ConfirmProtocol: Checker {
     }
     let place = Int(opening.session.rawValue)
     guard place < HistoryIndex.maximumSession else {
-      throw CheckerFailure("session number \(opening.session) is too high")
+      throw HistoryIndex.sessionLimitFailure(place)
     }
     let missing = place + 1 - sessions.count
     if missing > 0 { sessions.append(contentsOf: repeatElement(nil, count: missing)) }

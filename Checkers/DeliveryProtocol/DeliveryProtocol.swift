@@ -212,7 +212,7 @@ package struct DeliveryProtocol: Checker {
   private mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {
     let place = Int(session.rawValue)
     guard place < HistoryIndex.maximumSession else {
-      throw CheckerFailure("session number \(session) is too high")
+      throw HistoryIndex.sessionLimitFailure(place)
     }
     while sessions.count <= place { sessions.append(Session()) }
     return place

@@ -81,7 +81,7 @@ struct SessionTable: Sendable {
   mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {
     let place = Int(session.rawValue)
     guard place < HistoryIndex.maximumSession else {
-      throw CheckerFailure("session number \(session) is too high")
+      throw HistoryIndex.sessionLimitFailure(place)
     }
     let missing = place + 1 - sessions.count
     if missing > 0 {

@@ -27,6 +27,8 @@ package struct LinearizableQueueChecker: Checker {
   private var operations = OperationWindow<OpenOperation>()
   /// By client: the drain that it has open, -1 for none.
   private var drains: [Int32]
+  /// Whether takes of one client that return at the same instant are one ordered batch.
+  private let hasBatches: Bool
   /// By session.
   private var loans: [SessionLoans] = []
   private var disturbance = BrokerDisturbance()
@@ -41,6 +43,7 @@ package struct LinearizableQueueChecker: Checker {
       PolledQueue(isJudged: queue.deadLetters == nil && !index.receivesDeadLetters(queue.id))
     }
     drains = Array(repeating: -1, count: index.clientBound)
+    hasBatches = SystemLabel(header.system).isImported
   }
 
   /// Takes the next event.
@@ -138,7 +141,7 @@ package struct LinearizableQueueChecker: Checker {
     guard client < drains.count, invocation.operation.rawValue < QueueEvent.limit else {
       throw CheckerFailure(
         "operation \(invocation.operation) is of a client that the header omits, or its number is "
-          + "too high")
+          + "too high; the limit is \(QueueEvent.limit) operations")
     }
     let operation = Int32(invocation.operation.rawValue)
     var open = OpenOperation.other
@@ -151,8 +154,11 @@ package struct LinearizableQueueChecker: Checker {
       open = .publish(queue: queue, value: value)
     case .get, .take:
       let isTake = if case .take = invocation.action { true } else { false }
+      // A batch is ordered like a drain, under a number that no operation has.
+      let isBatch = hasBatches && drains[client] < 0
+      let group = isBatch ? Int32(QueueEvent.limit + client) : drains[client]
       let dequeue = queues[queue].beginDequeue(
-        isTake ? .crashedTake : .crashedHold, operation: operation, drain: drains[client], at: at)
+        isTake ? .crashedTake : .crashedHold, operation: operation, drain: group, at: at)
       open = .dequeue(queue: queue, dequeue, isTake: isTake, at: at)
     case .drain:
       let dequeue = queues[queue].beginDrain(operation: operation, at: at)
@@ -196,7 +202,7 @@ package struct LinearizableQueueChecker: Checker {
   private mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {
     let place = Int(session.rawValue)
     guard place < HistoryIndex.maximumSession else {
-      throw CheckerFailure("session number \(session) is too high")
+      throw HistoryIndex.sessionLimitFailure(place)
     }
     let missing = place + 1 - loans.count
     if missing > 0 { loans.append(contentsOf: repeatElement(SessionLoans(), count: missing)) }

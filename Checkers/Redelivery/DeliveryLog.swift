@@ -163,7 +163,7 @@ struct DeliveryLog: Sendable {
   mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {
     let place = Int(session.rawValue)
     guard place < HistoryIndex.maximumSession else {
-      throw CheckerFailure("session number \(session) is too high")
+      throw HistoryIndex.sessionLimitFailure(place)
     }
     while sessions.count <= place {
       sessions.append(DeliverySession())

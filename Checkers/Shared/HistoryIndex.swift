@@ -68,13 +68,20 @@ package struct HistoryIndex: Sendable {
     if let problem { throw problem }
   }
 
+  /// The failure for a session number that is not below `maximumSession`.
+  static func sessionLimitFailure(_ number: Int) -> CheckerFailure {
+    CheckerFailure("session number \(number) is too high; the limit is \(maximumSession) sessions")
+  }
+
   private static func places(
     of ids: [UInt32], kind: String
   ) throws(CheckerFailure) -> [UInt16?] {
     var places: [UInt16?] = []
     for (place, id) in ids.enumerated() {
       guard id < maximumIdentifiers, place < maximumIdentifiers else {
-        throw CheckerFailure("the header's \(kind) number \(id) is too high")
+        throw CheckerFailure(
+          "the header's \(kind) number \(id) is too high; the limit is \(maximumIdentifiers) "
+            + "\(kind)s")
       }
       let missing = Int(id) + 1 - places.count
       if missing > 0 { places.append(contentsOf: repeatElement(nil, count: missing)) }

@@ -137,10 +137,13 @@ import Testing
 
   @Test func numbersFarFromDenseAreRefused() {
     #expect(
-      failure { $0.lose(session: 4_000_000_000) } == "session number 4000000000 is too high")
+      failure { $0.lose(session: 4_000_000_000) }
+        == "session number 4000000000 is too high; the limit is 1048576 sessions")
     var header = Story.header
     header.clients[0].id = ClientID(4_000_000_000)
-    #expect(failure(header: header) { _ in } == "the header's client number 4000000000 is too high")
+    #expect(
+      failure(header: header) { _ in }
+        == "the header's client number 4000000000 is too high; the limit is 65535 clients")
     header.clients[0].id = ClientID(1)
     #expect(failure(header: header) { _ in } == "the header lists client 1 twice")
   }

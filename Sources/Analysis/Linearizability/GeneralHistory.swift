@@ -67,6 +67,10 @@ package struct GeneralHistory: Sendable {
         return EDNKeys.ofMap(words).contains(":key") ? .keyValueLines : .jepsenEDN
       }
       if [UInt8(ascii: "["), UInt8(ascii: "("), UInt8(ascii: "#")].contains(first) {
+        let start = bytes[words.startIndex...].prefix(256).filter { $0 > 0x20 }
+        if start.starts(with: "[{\"stoat\":".utf8) {
+          throw GeneralHistoryError(line: number, .json)
+        }
         return .jepsenEDN
       }
       if LogEntries.levels.contains(where: { words.starts(with: $0.utf8) }) { return .jepsenLog }

@@ -20,6 +20,8 @@ package struct GeneralHistoryError: Error, Hashable, Sendable, CustomStringConve
     case unknownFunction(String, model: ModelName)
     /// A function has a value that it cannot have.
     case unfitValue(String, function: String)
+    /// A dequeue returns a collection of values.
+    case batchDequeue
     /// A call ends with other arguments than it was invoked with.
     case otherArguments(process: Int64, function: String)
     /// There is more of it than can be numbered.
@@ -61,14 +63,19 @@ extension GeneralHistoryError.Problem {
     case .invokeWhileOpen(let process):
       "process \(process) invokes something before it has ended what it invoked last"
     case .retired(let process): "process \(process) goes on after an :info, which retires it"
+    case .unknownFunction("drain", model: .fifo):
+      "the fifo model has no :drain; use --checker linearizable-fifo, which reads drains"
+    case .batchDequeue:
+      "the fifo model has no batch :dequeue; use --checker linearizable-fifo, which reads batches"
     case .unknownFunction(let function, let model):
       ":\(Self.cut(function)) is not done to a \(model.rawValue), which knows \(model.functionList)"
     case .unfitValue(let value, let function):
       ":\(Self.cut(function)) cannot have the value \(Self.cut(value))"
     case .otherArguments(let process, let function):
       "process \(process) ends :\(Self.cut(function)) with other arguments than it was invoked with"
-    case .tooLong: "the history has more operations than can be numbered"
-    case .tooLarge(let bytes): "the file has more than \(bytes >> 20) MiB"
+    case .tooLong: "the history exceeds the limit of \(Int32.max - 1) operations"
+    case .tooLarge(let bytes):
+      "the file has more than \(bytes >> 20) MiB, the limit of --checker general"
     case .outOfTime: "the time was over when it was read up to here"
     }
   }

@@ -17,12 +17,12 @@ package struct InitialState: Hashable, Sendable {
   package init?(_ text: String, of model: ModelName) {
     switch model {
     case .register, .casRegister:
-      if text == "nil" { return }
+      if text.lowercased() == "nil" { return }
       guard let number = Int64(text) else { return nil }
       self.number = number
     case .mutex:
-      guard ["held", "free"].contains(text) else { return nil }
-      isHeld = text == "held"
+      guard ["held", "free"].contains(text.lowercased()) else { return nil }
+      isHeld = text.lowercased() == "held"
     case .set, .fifo:
       guard let open = text.first, let closing = ["[": "]", "(": ")", "{": "}"][open],
         text.count > 1, text.hasSuffix(closing)

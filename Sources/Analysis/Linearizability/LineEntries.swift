@@ -136,11 +136,12 @@ private struct StoreLine {
     var problem: String
   }
   private enum Member {
-    case word(Substring)
+    case word(String)
     case text(String)
   }
 
-  private var rest: Substring
+  /// Scalars, because a quote followed by a combining mark is one Character.
+  private var rest: ArraySlice<Unicode.Scalar>
   private var process: Int64?
   private var stage: HistoryEntry.Stage?
   private var function: String?
@@ -148,7 +149,7 @@ private struct StoreLine {
   private var value: JepsenValue?
 
   init(_ text: String) {
-    rest = text[...]
+    rest = ArraySlice(text.unicodeScalars)
   }
 
   mutating func entry(_ number: Int) throws(Failure) -> HistoryEntry {
@@ -172,7 +173,7 @@ private struct StoreLine {
       line: number, process: process, stage: stage, function: function, key: key, value: value)
   }
 
-  private mutating func take(_ name: Substring, _ member: Member) throws(Failure) {
+  private mutating func take(_ name: String, _ member: Member) throws(Failure) {
     switch (name, member) {
     case (":process", .word(let word)) where process == nil && Int64(word) != nil:
       process = Int64(word)
@@ -180,7 +181,7 @@ private struct StoreLine {
     case (":f", .word(let word)) where function == nil && word.hasPrefix(":"):
       function = String(word.dropFirst())
     case (":key", .text(let text)) where key == nil: key = text
-    case (":key", .word(let word)) where key == nil: key = String(word)
+    case (":key", .word(let word)) where key == nil: key = word
     case (":value", .text(let text)) where value == nil: value = .text(text)
     case (":value", .word("nil")) where value == nil: value = JepsenValue.none
     case (":process", _), (":type", _), (":f", _), (":key", _), (":value", _):
@@ -189,7 +190,7 @@ private struct StoreLine {
     }
   }
 
-  private func stage(_ word: Substring) throws(Failure) -> HistoryEntry.Stage {
+  private func stage(_ word: String) throws(Failure) -> HistoryEntry.Stage {
     switch word {
     case ":invoke": return .invoked
     case ":ok": return .returned
@@ -200,16 +201,18 @@ private struct StoreLine {
   }
 
   private mutating func skipSpace() {
-    rest = rest.drop { $0 == "," || $0.isWhitespace }
+    rest = rest.drop { $0 == "," || $0.properties.isWhitespace }
   }
 
   private mutating func member() throws(Failure) -> Member {
     skipSpace()
     if rest.first == "\"" { return .text(try text()) }
-    let word = rest.prefix { !$0.isWhitespace && !",{}\"".contains($0) }
+    let word = rest.prefix { !$0.properties.isWhitespace && !",{}\"".unicodeScalars.contains($0) }
     guard !word.isEmpty else { throw Failure(problem: "the line ends inside its map") }
     rest = rest[word.endIndex...]
-    return .word(word)
+    var spelling = ""
+    spelling.unicodeScalars.append(contentsOf: word)
+    return .word(spelling)
   }
 
   private mutating func text() throws(Failure) -> String {
@@ -220,8 +223,9 @@ private struct StoreLine {
       case "\"": return text
       case "\\":
         guard let escaped = rest.popFirst() else { break }
-        text.append(["n": "\n", "t": "\t", "r": "\r"][escaped] ?? escaped)
-      default: text.append(character)
+        let escapes: [Unicode.Scalar: Unicode.Scalar] = ["n": "\n", "t": "\t", "r": "\r"]
+        text.unicodeScalars.append(escapes[escaped] ?? escaped)
+      default: text.unicodeScalars.append(character)
       }
     }
     throw Failure(problem: "the line ends inside a string")

@@ -37,6 +37,10 @@ extension RecordedModel {
     guard let end = call.end, end.stage != .failed else {
       return call.end == nil ? lost(invoked, number, call) : nil
     }
+    // Also if it is indeterminate: the model would let it take only one value.
+    if end.function == "dequeue", end.value.isBatch {
+      throw GeneralHistoryError(line: end.line, .batchDequeue)
+    }
     guard call.isReturned else { return lost(invoked, number, call) }
     let returned: Operation
     if end.value == .none, operation(words(of: end, end.stage)) == nil {

@@ -108,6 +108,7 @@ extension EDNCursor {
       if let integer = integer() {
         operation.value = .integer(integer)
       } else if !skip("nil     ", 3) {
+        operation.hasSetValue = byte == UInt8(ascii: "#") && place[1] == UInt8(ascii: "{")
         operation.value = try value()
       }
     case .redelivered:
@@ -163,7 +164,7 @@ extension EDNCursor {
       operation.be(.cas)
     } else {
       guard byte == UInt8(ascii: ":") else { throw unexpectedValue(of: ":f", "a keyword") }
-      operation.rename(String(try text().dropFirst()))
+      operation.rename(String(decoding: try text().utf8.dropFirst(), as: UTF8.self))
     }
   }
 

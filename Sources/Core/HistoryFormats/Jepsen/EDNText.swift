@@ -44,10 +44,13 @@ enum EDNText {
   /// The text of a string's EDN, without escapes other than those that `string` writes; nil if it
   /// is no string.
   static func content(ofString text: String) -> String? {
-    guard text.utf8.count >= 2, text.hasPrefix("\""), text.hasSuffix("\"") else { return nil }
+    let quote = UInt8(ascii: "\"")
+    guard text.utf8.count >= 2, text.utf8.first == quote, text.utf8.last == quote else {
+      return nil
+    }
     var content = String.UnicodeScalarView()
     var isEscaped = false
-    for scalar in text.dropFirst().dropLast().unicodeScalars {
+    for scalar in text.unicodeScalars.dropFirst().dropLast() {
       if !isEscaped, scalar == "\\" {
         isEscaped = true
         continue

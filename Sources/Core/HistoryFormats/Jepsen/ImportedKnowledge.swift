@@ -35,13 +35,13 @@ package struct ImportedKnowledge: Hashable, Sendable {
 
   /// The knowledge of a history with this header; nil for a history of Stoat's own.
   package init?(_ header: HistoryHeader) {
-    let words = header.system.split(separator: " ", omittingEmptySubsequences: false)
-    guard words.first == Self.name[...] else { return nil }
-    gaps = Set(Gap.allCases.filter { words.contains($0.rawValue[...]) })
+    let label = SystemLabel(header.system)
+    guard label.isImported else { return nil }
+    gaps = Set(label.details.compactMap { Gap(rawValue: $0.lowercased()) })
   }
 
   /// What the header calls the system, in its first word.
-  package static let name = "jepsen"
+  package static let name = SystemLabel.imported
 
   /// What the header calls the system: `jepsen`, and what is missing.
   package var system: String {

@@ -14,6 +14,7 @@ struct JepsenConversion: Sendable {
   private var batch = EventBatch()
   private var eventCount = 0
   private let jepsen: JepsenHistory
+  private let takes: JepsenTakes
   private let emptiness: JepsenEmptiness?
   private var now = Instant.zero
   private var next: UInt32 = 0
@@ -35,10 +36,12 @@ struct JepsenConversion: Sendable {
     roster = JepsenRoster(jepsen)
     messages = JepsenMessages(operations: jepsen.operations.count)
     let mark = ExportMark(of: jepsen)
+    let takes = JepsenTakes(jepsen, isExport: mark != nil)
+    self.takes = takes
     // What is gone from there may be in another queue.
     emptiness =
       mark?.gaps.contains(.deadLetters) ?? false
-      ? nil : JepsenEmptiness(of: jepsen, provers: mark?.provers)
+      ? nil : JepsenEmptiness(of: jepsen, takes: takes, provers: mark?.provers)
     numbers = Array(repeating: 0, count: jepsen.operations.count)
     indices.reserveCapacity(jepsen.operations.count / 2 + 16)
     // By place, since copying each operation would take half of the time.
@@ -51,19 +54,14 @@ struct JepsenConversion: Sendable {
       if jepsen.operations[place].type == .invoke { try number(at: place) }
     }
     messages.leaveRest(to: ClientID(UInt32(roster.publishes.count)))
-    for place in jepsen.operations.indices where jepsen.operations[place].takes {
-      if jepsen.operations[place].function == .drain {
-        for key in jepsen.operations[place].drained { messages.receive(key) }
-      } else if let key = JepsenKey(jepsen.operations[place].value) {
-        messages.receive(key)
-      }
+    for place in jepsen.operations.indices {
+      takes.forEachValue(of: jepsen, at: place) { messages.receive($0) }
     }
   }
 
-  /// Numbers an operation, and the takes of a drain behind it.
+  /// Numbers an operation, and the takes of a drain or batch behind it.
   private mutating func number(at place: Int) throws(JepsenError) {
-    let taken =
-      jepsen.operations[place].function == .drain ? jepsen.end(of: place)?.drained.count ?? 0 : 0
+    let taken = extraTakes(at: place)
     guard indices.count + taken + 1 < UInt32.max else {
       throw JepsenError(line: Int(jepsen.lines[place]), .tooLong)
     }
@@ -85,8 +83,9 @@ struct JepsenConversion: Sendable {
       published.append(message)
       publishedPlaces.append(Int32(place))
       if endType(of: place) == .fail { refused.insert(message) }
-    case .dequeue: return
+    case .dequeue: try checkReturnedValues(at: place)
     case .drain:
+      try checkReturnedValues(at: place)
       let operation = jepsen.operations[place]
       guard operation.type == .ok || operation.type == .info, operation.value.drained == nil else {
         return
@@ -96,6 +95,32 @@ struct JepsenConversion: Sendable {
       throw JepsenPairing.Failure(
         problem: .notOfQueue(function: jepsen.operations[place].functionName))
     }
+  }
+
+  /// A collection was never enqueued. Calling it a phantom would blame the queue for the format.
+  private func checkReturnedValues(at place: Int) throws(JepsenPairing.Failure) {
+    var collection: JepsenKey?
+    takes.forEachValue(of: jepsen, at: place) { key in
+      if key.isCollection, collection == nil { collection = key }
+    }
+    guard let collection else { return }
+    throw JepsenPairing.Failure(
+      problem: .returnedCollection(
+        collection.text, function: jepsen.operations[place].functionName))
+  }
+
+  /// Whether the operation invoked at `place` becomes a `drain`, which takes any number of values.
+  private func isUnbounded(at place: Int) -> Bool {
+    let function = jepsen.operations[place].function
+    if function == .drain { return true }
+    return takes.hasBatches && function == .dequeue && (endType(of: place) ?? .info) == .info
+  }
+
+  /// How many takes follow the operation invoked at `place`. A batch is itself its first take.
+  private func extraTakes(at place: Int) -> Int {
+    guard takes.hasBatches || jepsen.operations[place].function == .drain else { return 0 }
+    let count = takes.listed(at: Int(jepsen.partners[place]))?.count ?? 0
+    return isUnbounded(at: place) ? count : max(0, count - 1)
   }
 
   /// The place at which an operation was invoked; found by looking at all.
@@ -160,7 +185,7 @@ struct JepsenConversion: Sendable {
     return BrokerEvent(
       kind: .drained, queue: Self.queue,
       detail: "process \(process) \(isLater ? "had " : "")found it empty after everything had been "
-        + "enqueued" + (isLater ? "; what was invoked after that is in doubt" : ""))
+        + "enqueued" + (isLater ? "; other dequeues or drains were open after that" : ""))
   }
 
   private mutating func advance(to time: Int64?, isFirst: Bool) {
@@ -195,10 +220,9 @@ struct JepsenConversion: Sendable {
       let isWritten = endType(of: place) != .fail
       begin(.publish(published[nextPublished]), member, isWritten: isWritten)
       nextPublished += 1
-    case .dequeue: begin(.take, member)
     default:
-      begin(.drain, member)
-      for _ in jepsen.end(of: place)?.drained ?? [] { begin(.take, member) }
+      begin(isUnbounded(at: place) ? .drain : .take, member)
+      for _ in 0..<extraTakes(at: place) { begin(.take, member) }
     }
   }
 
@@ -221,12 +245,17 @@ struct JepsenConversion: Sendable {
   private mutating func complete(
     _ operation: JepsenOperation, at place: Int, _ member: JepsenRoster.Member
   ) {
-    let number = numbers[Int(jepsen.partners[place])]
-    if operation.function == .drain {
-      for (offset, key) in operation.drained.enumerated() {
+    let invocation = Int(jepsen.partners[place])
+    let number = numbers[invocation]
+    let mayList = takes.hasBatches || operation.function == .drain
+    if mayList, let listed = takes.listed(at: place), !listed.isEmpty {
+      let isDrain = isUnbounded(at: invocation)
+      let first = isDrain ? number + 1 : number
+      for (offset, key) in listed.enumerated() {
         let outcome = receive(key, flagged: operation.redelivered, member)
-        add(.completed(OperationID(number + UInt32(offset) + 1), outcome))
+        add(.completed(OperationID(first + UInt32(offset)), outcome))
       }
+      if !isDrain { return }
     }
     let outcome: Outcome
     switch operation.type {
@@ -235,10 +264,10 @@ struct JepsenConversion: Sendable {
     default:
       if operation.function == .enqueue {
         outcome = .ok(.confirmed)
-      } else if operation.function == .dequeue, let key = JepsenKey(operation.value) {
+      } else if let key = takes.single(operation, at: place) {
         outcome = receive(key, flagged: operation.redelivered, member)
       } else {
-        outcome = .ok(.empty)
+        outcome = takes.isInconclusive(at: place) ? .fail(.notWritten) : .ok(.empty)
       }
     }
     add(.completed(OperationID(number), outcome))
@@ -255,16 +284,6 @@ struct JepsenConversion: Sendable {
           session: member.session, tag: tags[session], message: messages.message(key) ?? .foreign,
           redelivered: flagged ?? true)))
   }
-}
-
-extension JepsenOperation {
-  /// Whether it is an end that may say what was surely taken.
-  fileprivate var takes: Bool {
-    function == .dequeue && type == .ok || function == .drain && (type == .ok || type == .info)
-  }
-
-  /// What the end of a drain surely took.
-  fileprivate var drained: [JepsenKey] { takes ? value.drained ?? [] : [] }
 }
 
 extension Doubt {

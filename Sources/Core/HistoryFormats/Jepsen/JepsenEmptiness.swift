@@ -6,6 +6,9 @@
 /// the client may have been told the wrong thing: so the first such end counts behind which nothing
 /// in doubt was invoked, and if there is none, the proof stands at the end of the history.
 ///
+/// Several drains may run at once, and one may return nothing because another holds the messages.
+/// So the proof never stands before the completion of an operation that took something.
+///
 /// In a copy of a history of our own only the proofs of the original count, and no client's word.
 struct JepsenEmptiness: Sendable {
   /// The place of that end.
@@ -14,9 +17,10 @@ struct JepsenEmptiness: Sendable {
   var proof: Int
 
   /// Nil if the history shows nothing of the kind.
-  init?(of history: JepsenHistory, provers: Set<Int64>?) {
+  init?(of history: JepsenHistory, takes: JepsenTakes, provers: Set<Int64>?) {
     var lastEnqueue = -1
     var lastTaking = -1
+    var lastReceipt = -1
     var lastDoubt = -1
     var first: Int?
     // By place, since copying each operation would take most of the time.
@@ -26,16 +30,22 @@ struct JepsenEmptiness: Sendable {
       if operations[place].function == .enqueue {
         lastEnqueue = place
       } else if operations[place].type != .invoke {
-        if Self.tookSomething(operations[place]) { lastTaking = max(lastTaking, partner) }
+        takes.forEachValue(of: history, at: place) { _ in
+          lastTaking = max(lastTaking, partner)
+          lastReceipt = place
+        }
       } else if partner < 0 || operations[partner].type == .info {
         lastDoubt = place
       }
     }
+    // The proof of a native history stays where it was, so that a later delivery still refutes it.
+    let earliest = provers == nil ? max(lastDoubt + 1, lastReceipt) : lastDoubt + 1
     for place in operations.indices where Int(history.partners[place]) > lastEnqueue {
       guard place > lastTaking, Self.isEmptiness(operations[place]),
+        !takes.isInconclusive(at: place),
         provers == nil || Self.isProof(operations[place], by: provers ?? [])
       else { continue }
-      if place > lastDoubt {
+      if place >= earliest {
         (seen, proof) = (place, place)
         return
       }
@@ -43,14 +53,6 @@ struct JepsenEmptiness: Sendable {
     }
     guard let first else { return nil }
     (seen, proof) = (first, operations.count - 1)
-  }
-
-  private static func tookSomething(_ operation: JepsenOperation) -> Bool {
-    switch (operation.function, operation.type) {
-    case (.dequeue, .ok): operation.value != .none
-    case (.drain, .ok), (.drain, .info): operation.value.drained != []
-    default: false
-    }
   }
 
   private static func isProof(_ operation: JepsenOperation, by provers: Set<Int64>) -> Bool {
@@ -61,6 +63,6 @@ struct JepsenEmptiness: Sendable {
   private static func isEmptiness(_ operation: JepsenOperation) -> Bool {
     guard operation.type == .ok, operation.process != .nemesis else { return false }
     return operation.function == .drain
-      || operation.function == .dequeue && operation.value == .none
+      || operation.function == .dequeue && operation.value.isNilOrEmpty
   }
 }

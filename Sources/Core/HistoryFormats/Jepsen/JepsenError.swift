@@ -18,6 +18,8 @@ package struct JepsenError: Error, Hashable, Sendable, CustomStringConvertible {
     case enqueuedTwice(String)
     /// A drain ends with something else than a collection.
     case drained(String)
+    /// A dequeue or drain returns a map, or a collection inside its collection.
+    case returnedCollection(String, function: String)
     /// It is a history of something else than a queue.
     case notOfQueue(function: String)
     /// There is more of it than a history can hold.
@@ -63,10 +65,13 @@ extension JepsenError.Problem {
     case .enqueuedTwice(let value):
       "\(value) is enqueued a second time; values have to differ, so that each can be followed"
     case .drained(let value): "a :drain ends with \(value), which is no collection of values"
+    case .returnedCollection(let value, let function):
+      "a :\(function) returns \(value.prefix(80)) as a value; a value has to be a whole number, "
+        + "a string or a keyword, and a batch a vector, list or set of values"
     case .notOfQueue(let function):
       ":\(function) is not done to a queue; queues know :enqueue, :dequeue and :drain (--checker "
         + "general judges other things)"
-    case .tooLong: "the history has more operations than can be numbered"
+    case .tooLong: "the history exceeds the limit of \(Int32.max - 1) operations"
     }
   }
 }

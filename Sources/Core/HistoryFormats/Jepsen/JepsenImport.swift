@@ -8,6 +8,8 @@ package import Operations
 ///   not written (`:fail`) or in doubt (`:info`).
 /// - `:dequeue` is a `take`: `:ok` with a value is a receipt, with `nil` an empty queue; `:fail`
 ///   took nothing; `:info` and no end at all may have taken one message.
+/// - A `:dequeue` that returns a collection is a take for each value. In a history with such
+///   batches, a dequeue that is `:info` or has no end is a `drain`: it may have taken any number.
 /// - `:drain` is a `drain` and a take for each of its values, within the time of the drain.
 /// - Where `JepsenEmptiness` finds the queue empty for good, there is a proof of emptiness.
 /// - What the nemesis did is left out, since nothing tells whether it had an effect; only the

@@ -17,6 +17,8 @@ package struct JepsenOperation: Sendable {
   package private(set) var function: JepsenFunction
   private var content = Content.none
   private var flag = Flag.unknown
+  /// Whether the file writes the value as a set, whose order means nothing.
+  var hasSetValue = false
 
   private enum Content: UInt8 {
     case none, integer, rare

@@ -100,7 +100,7 @@ struct JepsenPairing {
   ) throws(Failure) -> Int32 {
     if state.inner != JepsenHistory.noPartner, operation.function == .dequeue {
       defer { state.inner = JepsenHistory.noPartner }
-      if operation.type == .ok, operation.value != .none { state.hasTaken = true }
+      if operation.type == .ok, !operation.value.isNilOrEmpty { state.hasTaken = true }
       return state.inner
     }
     guard state.open != JepsenHistory.noPartner, state.function == operation.function else {

@@ -1,3 +1,4 @@
+import Environment
 import Operations
 
 /// What a queue's history enqueues, dequeues and drains, by value.
@@ -29,26 +30,45 @@ enum JepsenKey: Hashable, Sendable {
     case .text(let text): text
     }
   }
+
+  /// Whether it is a vector, list, set or map, none of which can be enqueued.
+  var isCollection: Bool {
+    guard case .text(let text) = self else { return false }
+    return text.hasBytePrefix("{") || JepsenValue.text(text).isBatch
+  }
 }
 
 extension JepsenValue {
+  /// Whether it is a vector, list or set.
+  package var isBatch: Bool {
+    switch self {
+    case .none, .integer: false
+    case .list, .pair: true
+    case .text(let text):
+      text.hasBytePrefix("[") || text.hasBytePrefix("(") || text.hasBytePrefix("#{")
+    }
+  }
+
+  /// The elements of a vector, list or set, except `nil`; nil for any other value.
+  var elements: [JepsenKey]? {
+    switch self {
+    case .none, .integer: return nil
+    case .list(let list): return list.map { .integer($0) }
+    case .pair(let first, let second): return [.integer(first), .integer(second)]
+    case .text(let text):
+      guard isBatch, let forms = EDNText.elements(of: text) else { return nil }
+      return forms.filter { $0 != "nil" }.map { JepsenKey(element: $0) }
+    }
+  }
+
+  /// Whether a dequeue or drain that returns it took nothing.
+  var isNilOrEmpty: Bool { self == .none || elements?.isEmpty == true }
+
   /// What a drain took; nil if the value is neither a collection nor a mere word.
   var drained: [JepsenKey]? {
-    switch self {
-    case .none: []
-    case .list(let list): list.map { .integer($0) }
-    case .pair(let first, let second): [.integer(first), .integer(second)]
-    case .integer: nil
-    case .text(let text):
-      if text.hasPrefix("{") {
-        nil
-      } else if let elements = EDNText.elements(of: text) {
-        elements.map { JepsenKey(element: $0) }
-      } else {
-        // The clients of some suites end a drain with a word such as `:exhausted`.
-        text.hasPrefix(":") ? [] : nil
-      }
-    }
+    // The clients of some suites end a drain with a word such as `:exhausted`.
+    if case .text(let text) = self, text.hasBytePrefix(":") { return [] }
+    return self == .none ? [] : elements
   }
 }
 

@@ -30,7 +30,8 @@ extension HistoryLines {
           node: try client.member("node").node(), queue: QueueID(try client.integer("queue"))))
     }
     return HistoryHeader(
-      name: try line.string("name"), seed: try line.hex("seed"), system: try line.string("system"),
+      name: try line.string("name"), seed: try line.hex("seed"),
+      system: SystemLabel(try line.string("system")).normalized,
       originUnixNanoseconds: try line.integer("origin"), nodes: nodes, queues: queues,
       clients: clients, format: format)
   }
