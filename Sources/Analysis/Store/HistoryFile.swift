@@ -10,32 +10,72 @@ package enum HistoryFile {
   /// is read to its end.
   ///
   /// Throws `StoreError.history` for a file that is no history, or one without a header.
-  package static func open(_ path: String) throws(StoreError) -> HistoryReader {
-    let file = try PlainFile.open(path)
-    var start: [UInt8] = []
-    try file.read(at: 0, count: lookedAtBytes, into: &start)
-    do throws(HistoryError) {
-      switch HistoryFileFormat(start: start) {
-      case .binary:
-        var decoder = try HistoryDecoder(HistoryFileSource(file))
-        if let problem = HistoryValidator.problem(with: decoder.header) {
-          throw .damaged(block: 0, offset: HistoryFormat.magic.count, problem: problem)
-        }
-        decoder.validator = HistoryValidator(decoder.header)
-        return HistoryReader(blocks: decoder, path: path)
-      case .lines:
-        var input = HistoryLines.Input(HistoryFileSource(file))
-        let header = try input.readHeader()
-        if let problem = HistoryValidator.problem(with: header) {
-          throw .line(1, problem: problem)
-        }
-        return HistoryReader(lines: input, header: header, path: path)
-      case .jepsen:
-        return HistoryReader(try JepsenFile.read(file), path: path)
-      }
-    } catch {
-      throw .history(path: path, error)
+  /// `acceptsStream` allows `-` and pipes, which are meant for paths that a user typed.
+  package static func open(
+    _ path: String, acceptsStream: Bool = false
+  ) throws(StoreError) -> HistoryReader {
+    let file = try PlainFile.open(path, acceptsStream: acceptsStream)
+    let start = try firstContent(of: file)
+    if start.isEmpty {
+      throw .history(path: file.path, .unreadable("the file is empty: nothing was recorded"))
     }
+    do throws(HistoryError) {
+      return try reader(of: file, format: HistoryFileFormat(start: start))
+    } catch {
+      let advised = advice(for: start).map { HistoryError.unreadable($0) }
+      throw .history(path: file.path, advised ?? error)
+    }
+  }
+
+  private static func reader(
+    of file: OpenFile, format: HistoryFileFormat
+  ) throws(HistoryError) -> HistoryReader {
+    switch format {
+    case .binary:
+      var decoder = try HistoryDecoder(HistoryFileSource(file))
+      if let problem = HistoryValidator.problem(with: decoder.header) {
+        throw .damaged(block: 0, offset: HistoryFormat.magic.count, problem: problem)
+      }
+      decoder.validator = HistoryValidator(decoder.header)
+      return HistoryReader(blocks: decoder, path: file.path)
+    case .lines:
+      var input = HistoryLines.Input(HistoryFileSource(file))
+      let header = try input.readHeader()
+      if let problem = HistoryValidator.problem(with: header) {
+        throw .line(1, problem: problem)
+      }
+      return HistoryReader(lines: input, header: header, path: file.path)
+    case .jepsen:
+      return HistoryReader(try JepsenFile.read(file), path: file.path)
+    }
+  }
+
+  /// The first bytes after leading white space; none if the file is blank.
+  private static func firstContent(of file: OpenFile) throws(StoreError) -> [UInt8] {
+    var bytes: [UInt8] = []
+    var offset = 0
+    while true {
+      try file.read(at: offset, count: lookedAtBytes, into: &bytes)
+      let blanks = bytes.prefix { $0 == 0x20 || (0x09...0x0D).contains($0) }.count
+      if blanks == 0 { return bytes }
+      offset += blanks
+    }
+  }
+
+  /// What to do about an unreadable file that begins with `start`, if it is a common mistake.
+  private static func advice(for start: [UInt8]) -> String? {
+    if start.dropFirst(257).starts(with: "ustar".utf8) {
+      return "it is a tar archive, not a history; a bundle has to be named by its path"
+    }
+    let compact = start.filter { $0 > 0x20 }
+    let hasOwnKeys = ["\"stoat\":\"history\"", "\"event\":\""].contains { key in
+      compact.indices.contains { compact[$0...].starts(with: key.utf8) }
+    }
+    guard hasOwnKeys else { return nil }
+    let wanted = "a history is JSON Lines (JSONL), one object a line. Convert it with"
+    if compact.starts(with: "[{\"".utf8) { return "it is a JSON array; \(wanted) jq -c '.[]'" }
+    let firstLine = start.prefix { $0 != 0x0A }.filter { $0 > 0x20 }
+    return firstLine == [UInt8(ascii: "{")] ? "it is indented JSON; \(wanted) jq -c ." : nil
   }
 
   /// Writes a JSONL copy of a history to `path`, which must not exist.

@@ -1,4 +1,5 @@
 import Dispatch
+import Environment
 import HistoryFormats
 import Operations
 import Locks
@@ -22,7 +23,7 @@ enum JepsenFile {
     } else {
       try receive(FileChunks(file, from: 0), &parts)
     }
-    let name = file.path.split(separator: "/").last.map(String.init) ?? file.path
+    let name = file.path.lastPathName
     do throws(JepsenError) {
       return try JepsenImport(try parts.finish(), name: name)
     } catch {

@@ -1,3 +1,4 @@
+import Environment
 import HistoryFormats
 import Operations
 
@@ -6,28 +7,61 @@ package enum PlainFile {
   /// To how many bytes a packed file is unpacked at most.
   package static let unpackedBytes = 512 << 20
   private static let mark: [UInt8] = [0xEF, 0xBB, 0xBF]
-  private static let otherMarks: [[UInt8]] = [[0xFF, 0xFE], [0xFE, 0xFF]]
+  /// The largest UTF-16 file, which is converted in memory.
+  private static let maximumUTF16Bytes = 128 << 20
 
-  /// The file at a path, unpacked if it is packed, and without the mark of UTF-8.
-  static func open(_ path: String, limit: Int = unpackedBytes) throws(StoreError) -> OpenFile {
-    var file = try OpenFile.reading(path)
+  /// The file at a path, unpacked if it is packed, as UTF-8 without a byte order mark.
+  /// `acceptsStream` allows `-` and pipes.
+  static func open(
+    _ path: String, limit: Int = unpackedBytes, acceptsStream: Bool = false
+  ) throws(StoreError) -> OpenFile {
+    var file: OpenFile
+    if acceptsStream, StreamSpool.isStream(path) {
+      file = try StreamSpool.copy(path, limit: StreamSpool.maximumBytes)
+    } else {
+      file = try OpenFile.reading(path)
+    }
     var start: [UInt8] = []
     try file.read(at: 0, count: 4, into: &start)
     if start.starts(with: Gzip.magic) {
       file = try unpacked(file, limit: limit)
       try file.read(at: 0, count: 4, into: &start)
     }
-    if otherMarks.contains(where: { start.starts(with: $0) }) {
-      throw .history(
-        path: path, .unreadable("it begins with the mark of UTF-16; histories are UTF-8"))
-    }
+    if isUTF16(start) { return try converted(file) }
     return start.starts(with: mark) ? try file.dropping(mark.count) : file
   }
 
+  /// By its byte order mark, or by the zero halves of two ASCII characters.
+  private static func isUTF16(_ start: [UInt8]) -> Bool {
+    if start.starts(with: [0xFF, 0xFE]) || start.starts(with: [0xFE, 0xFF]) { return true }
+    let zeros = start.map { $0 == 0 }
+    let alternates = zeros == [false, true, false, true] || zeros == [true, false, true, false]
+    return alternates && start.allSatisfy { $0 < 0x80 }
+  }
+
+  private static func converted(_ file: OpenFile) throws(StoreError) -> OpenFile {
+    let length = try file.length
+    guard length <= maximumUTF16Bytes else {
+      let problem =
+        "it exceeds the limit of \(maximumUTF16Bytes >> 20) MiB for UTF-16; convert it with "
+        + "iconv -f UTF-16 -t UTF-8"
+      throw .history(path: file.path, .unreadable(problem))
+    }
+    var bytes: [UInt8] = []
+    try file.read(at: 0, count: length, into: &bytes)
+    let text: String
+    do throws(UserTextError) {
+      text = try UserText.decode(bytes)
+    } catch {
+      throw .history(path: file.path, .unreadable(error.description))
+    }
+    return try OpenFile.holding(Array(text.utf8), as: file.path)
+  }
+
   /// The bytes of the file at `path`, unpacked if it is packed, and without the mark of UTF-8; nil
-  /// if there are more than `limit`.
+  /// if there are more than `limit`. It may be a stream.
   package static func readIfFits(_ path: String, limit: Int) throws(StoreError) -> [UInt8]? {
-    let file = try open(path, limit: limit)
+    let file = try open(path, limit: limit, acceptsStream: true)
     let length = try file.length
     guard length <= limit else { return nil }
     var bytes: [UInt8] = []

@@ -29,9 +29,9 @@ package struct HistoryCheck {
     return try HistoryCheck(ofDirectory: nested.path)
   }
 
-  /// A check of a history file of any format.
+  /// A check of a history of any format, in a file, in a pipe or on standard input (`-`).
   package init(ofHistory path: String) throws {
-    self.init(path: path, reader: try HistoryFile.open(path), plan: nil)
+    self.init(path: path, reader: try HistoryFile.open(path, acceptsStream: true), plan: nil)
   }
 
   /// A check of a history whose plan is `plan`; of one whose plan nobody knows if that is nil.
@@ -39,6 +39,15 @@ package struct HistoryCheck {
     self.path = path
     self.reader = reader
     self.plan = plan
+  }
+
+  /// Explains that the header's unknown `system` selected the default rules; nil if it did not.
+  package var unknownSystemNote: String? {
+    guard plan == nil, !SystemLabel(reader.header.system).isKnown else { return nil }
+    return "the header names the unknown system \"\(reader.header.system.prefix(80))\", so the "
+      + "history is checked like one of Stoat's own runs, which needs acks, proofs of emptiness "
+      + "and enough confirmed messages; a history converted from Jepsen EDN needs a \"system\" "
+      + "that begins with \"\(SystemLabel.imported)\""
   }
 
   /// What every checker makes of it, by the plan; without one by the default demands.

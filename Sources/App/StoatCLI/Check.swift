@@ -2,6 +2,7 @@ import ArgumentParser
 import Campaign
 import CanonicalJSON
 import Checkers
+import Environment
 import Harness
 import Judging
 import Store
@@ -35,8 +36,9 @@ struct Check: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Check stored runs, or histories on their own, again.",
     discussion: """
-      Takes run directories (the plan says what is required) and history files: binary, JSONL or \
-      Jepsen EDN, told apart by their content (the default requirements apply). Several are judged \
+      Takes run directories and bundles (the plan says what is required) and history files: \
+      binary, JSONL or Jepsen EDN, told apart by their content (the default requirements apply). \
+      A history can also come from a pipe, or from standard input as -. Several are judged \
       at the same time and answered in their order. With --checker general the histories are those \
       of anything that has a model: Jepsen EDN, logs of jepsen.util, or lines of maps with a :key. \
       A truncated or foreign file is named with its block or line, and gives exit code 65. Of \
@@ -45,7 +47,7 @@ struct Check: AsyncParsableCommand {
       """)
 
   @Argument(
-    help: "Run directories, or histories: history.stoat, JSONL or Jepsen EDN.",
+    help: "Run directories, bundles, or histories: history.stoat, JSONL or Jepsen EDN; - is stdin.",
     completion: .file())
   var paths: [String]
 
@@ -68,7 +70,8 @@ struct Check: AsyncParsableCommand {
 
   @Flag(
     help: """
-      Print one line of JSON a history and checker; reasons go to standard error. Without \
+      Print one line of JSON a history and checker; reasons go to standard error. A run with a \
+      control run prints the control's lines first, with PATH/control as their "file". Without \
       --checker only what is required counts for the exit code, as in the report of the run.
       """)
   var json = false
@@ -84,7 +87,7 @@ struct Check: AsyncParsableCommand {
     help: """
       Print the least of the history that shows each violation, and draw it: on the terminal, and \
       as SVG, beside an excerpt that can be checked on its own, in PATH/explained of a run or in \
-      PATH.explained of a file.
+      PATH.explained of a file or bundle (stdin.explained for standard input).
       """)
   var explain = false
 
@@ -98,6 +101,9 @@ struct Check: AsyncParsableCommand {
     guard !explain || !json else {
       throw CommandFailure(
         ExitStatus.usage, "--explain is for people and --json is for programs: take one of them")
+    }
+    guard paths.count(where: { $0 == "-" }) < 2 else {
+      throw CommandFailure(ExitStatus.usage, "standard input can be read only once: give - once")
     }
     let files = ParallelWork(paths, jobs: jobs)
     let job = CheckJob(
@@ -113,12 +119,12 @@ struct Check: AsyncParsableCommand {
     guard let requeuePolicy else { return nil }
     let names = RequeuePolicy.allCases.map(\.rawValue)
     return try known("requeue policy", requeuePolicy, among: names) {
-      RequeuePolicy(rawValue: $0)
+      WrittenName.choice($0, of: RequeuePolicy.self)
     }
   }
 
   private func task(atATime jobs: Int) throws -> CheckJob.Task {
-    if checker.contains(CheckJob.general) {
+    if checker.contains(where: { WrittenName.matches($0, CheckJob.general) }) {
       guard checker.count == 1 else {
         throw CommandFailure(
           ExitStatus.usage, "--checker general reads other histories than the other checkers do")

@@ -9,12 +9,11 @@ import Store
 extension CheckJob {
   /// Adds the explanations of what is violated in a history, or in that of a run.
   func explain(
-    _ check: HistoryCheck, _ judged: Judged, _ choices: [CheckerChoice],
+    _ input: HistoryArgument, _ check: HistoryCheck, _ judged: Judged, _ choices: [CheckerChoice],
     _ answer: inout CheckAnswer
   ) throws {
-    let path = check.path
     let found = try check.explanations(of: choices, in: judged, style: Self.style)
-    add(found.explanations, about: path, refuted: found.refuted, to: &answer)
+    add(found.explanations, about: input, refuted: found.refuted, to: &answer)
     if found.explanations.isEmpty {
       answer.text.append("\nNothing is violated, so nothing to explain.")
     }
@@ -28,10 +27,10 @@ extension CheckJob {
   /// Prints explanations, and writes their drawings and excerpts; those with `refuted` names, which
   /// may have been written earlier, go.
   func add(
-    _ explanations: [HistoryExplanation], about path: String, refuted: [String],
+    _ explanations: [HistoryExplanation], about input: HistoryArgument, refuted: [String],
     to answer: inout CheckAnswer
   ) {
-    let directory = Paths.isDirectory(path) ? "\(path)/explained" : "\(path).explained"
+    let directory = input.explanationDirectory
     var files: [ExplainedFile] = []
     for explanation in explanations {
       answer.text.append("\n" + explanation.lines.joined(separator: "\n"))

@@ -34,16 +34,23 @@ struct CheckJob: Sendable {
   /// Where queues put what is given back, if somebody said it.
   var requeuePolicy: RequeuePolicy?
 
-  /// The answer about the history or the run at `path`.
+  /// The answer about the history, run or bundle at `path`.
   func answer(_ path: String) -> CheckAnswer {
     var answer = CheckAnswer()
+    var opened: HistoryArgument?
     do {
+      let input = try HistoryArgument(path)
+      opened = input
+      if updates, input.isBundle {
+        throw CommandFailure(
+          ExitStatus.usage, "--update cannot change the bundle \(path); unpack it first (tar xzf)")
+      }
       let verdict =
         switch task {
-        case .report: try report(path, &answer)
-        case .answer(let choices): try self.answer(path, choices, &answer)
-        case .answerAll: try answerAll(path, &answer)
-        case .general(let check): try judge(path, check, &answer)
+        case .report: try report(input, &answer)
+        case .answer(let choices): try self.answer(input, choices, &answer)
+        case .answerAll: try answerAll(input, &answer)
+        case .general(let check): try judge(input, check, &answer)
         }
       answer.status = verdict.exitCode
     } catch {
@@ -51,60 +58,85 @@ struct CheckJob: Sendable {
       answer.complaints.append(failure.message)
       answer.status = failure.status
     }
+    if let opened, opened.isBundle {
+      let name = Readable.printable(path)
+      answer.text = answer.text.map { $0.replacing(opened.location, with: name) }
+      answer.complaints = answer.complaints.map { opened.naming($0) }
+    }
     return answer
   }
 
   /// The report for people.
-  private func report(_ path: String, _ answer: inout CheckAnswer) throws -> Verdict {
+  private func report(_ input: HistoryArgument, _ answer: inout CheckAnswer) throws -> Verdict {
+    let path = input.location
     let checked =
-      try Paths.isDirectory(path)
+      try input.isRun
       ? CheckedHistory(
         ofDirectory: path, updating: updates ? ReportAgain.read(path) : nil,
         requeuePolicy: requeuePolicy)
       : CheckedHistory(ofHistory: path, requeuePolicy: requeuePolicy)
-    let result = checked.result
+    var result = checked.result
+    if input.isBundle {
+      result.run.reproduce = "stoat check \(input.name)"
+      result.control?.reproduce = "stoat check \(input.name)"
+    }
     let warnings = [result.control, result.run].compactMap(\.self).flatMap(\.warnings)
     try refuse(warnings.first { $0.kind == .truncated }?.text)
     // Of several reports each says which file it is about.
-    if isOneOfMany { answer.text.append(Readable.printable("== \(path)")) }
+    if isOneOfMany { answer.text.append(Readable.printable("== \(input.name)")) }
     answer.text.append(TerminalReport(result, style: Self.style).text)
-    if updates, Paths.isDirectory(path) {
-      answer.writings.append { ResultFiles(result).write().trouble }
+    if updates, input.isRun {
+      answer.writings.append { [result] in ResultFiles(result).write().trouble }
     }
-    if explains { try explain(checked.check, checked.judged, CheckerSuite.choices, &answer) }
+    if explains { try explain(input, checked.check, checked.judged, CheckerSuite.choices, &answer) }
+    noteUnknownSystem(of: checked.check, result.verdict, &answer)
     return result.verdict
   }
 
   /// What each checker says.
   private func answer(
-    _ path: String, _ choices: [CheckerChoice], _ answer: inout CheckAnswer
+    _ input: HistoryArgument, _ choices: [CheckerChoice], _ answer: inout CheckAnswer
   ) throws -> Verdict {
-    let check = try self.check(path)
+    let path = input.location
+    let check = try self.check(input)
     let judged = try check.judged(for: choices)
-    let control = try (Paths.isDirectory(path) ? HistoryCheck.control(of: path) : nil)
+    let control = try (input.isRun ? HistoryCheck.control(of: path) : nil)
       .map { ($0.path, try $0.judged(for: choices)) }
     try refuse(judged.truncation ?? control?.1.truncation)
     var verdicts: [Verdict] = []
     for (path, judged) in [control, (path, judged)].compactMap(\.self) {
-      let lines = choices.map { judged.line(about: path, of: $0) }
-      add(lines, about: path, to: &answer)
+      let name = input.naming(path)
+      let lines = choices.map { judged.line(about: name, of: $0) }
+      add(lines, about: name, to: &answer)
       verdicts += lines.map(\.verdict)
     }
-    if explains { try explain(check, judged, choices, &answer) }
-    return verdicts.max() ?? .unknown
+    if explains { try explain(input, check, judged, choices, &answer) }
+    let verdict = verdicts.max() ?? .unknown
+    noteUnknownSystem(of: check, verdict, &answer)
+    return verdict
   }
 
   /// What every checker says; only what is required decides, in the run and in its control.
-  private func answerAll(_ path: String, _ answer: inout CheckAnswer) throws -> Verdict {
+  private func answerAll(_ input: HistoryArgument, _ answer: inout CheckAnswer) throws -> Verdict {
+    let path = input.location
     let checked =
-      try Paths.isDirectory(path)
+      try input.isRun
       ? CheckedHistory(ofDirectory: path, requeuePolicy: requeuePolicy)
       : CheckedHistory(ofHistory: path, requeuePolicy: requeuePolicy)
     try refuse(checked.judged.truncation ?? checked.control?.judged.truncation)
     for (path, judged) in [checked.control, (path, checked.judged)].compactMap(\.self) {
-      add(CheckerSuite.choices.map { judged.line(about: path, of: $0) }, about: path, to: &answer)
+      let name = input.naming(path)
+      add(CheckerSuite.choices.map { judged.line(about: name, of: $0) }, about: name, to: &answer)
     }
+    noteUnknownSystem(of: checked.check, checked.result.verdict, &answer)
     return checked.result.verdict
+  }
+
+  private func noteUnknownSystem(
+    of check: HistoryCheck, _ verdict: Verdict, _ answer: inout CheckAnswer
+  ) {
+    guard verdict != .valid, let note = check.unknownSystemNote else { return }
+    answer.complaints.append("\(check.path): \(note)")
   }
 
   private func add(_ lines: [CheckLine], about path: String, to answer: inout CheckAnswer) {
@@ -117,14 +149,15 @@ struct CheckJob: Sendable {
 
   /// Whether it is linearizable.
   private func judge(
-    _ path: String, _ check: GeneralHistoryCheck, _ answer: inout CheckAnswer
+    _ input: HistoryArgument, _ check: GeneralHistoryCheck, _ answer: inout CheckAnswer
   ) throws -> Verdict {
+    let path = input.name
     let line = try check.line(about: path)
     answer.text.append(json ? line.json.text() : line.plainText)
     if explains {
       let explanations = line.explanation(style: Self.style).map { [$0] } ?? []
       let refuted = line.verdict == .valid ? [check.model.rawValue] : []
-      add(explanations, about: path, refuted: refuted, to: &answer)
+      add(explanations, about: input, refuted: refuted, to: &answer)
     }
     if json, let reason = line.reason { answer.complaints.append("\(path): general: \(reason)") }
     return line.verdict
@@ -134,10 +167,10 @@ struct CheckJob: Sendable {
     TerminalStyle(colour: Terminal.hasColour, width: Terminal.width)
   }
 
-  private func check(_ path: String) throws -> HistoryCheck {
+  private func check(_ input: HistoryArgument) throws -> HistoryCheck {
     var check =
-      try Paths.isDirectory(path)
-      ? HistoryCheck(ofDirectory: path) : HistoryCheck(ofHistory: path)
+      try input.isRun
+      ? HistoryCheck(ofDirectory: input.location) : HistoryCheck(ofHistory: input.location)
     check.requeuePolicy = requeuePolicy
     return check
   }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Campaign
 import CanonicalJSON
+import Environment
 import HistoryFormats
 import Operations
 import Store
@@ -10,17 +11,23 @@ struct Export: ParsableCommand {
   enum Format: String, ExpressibleByArgument, CaseIterable {
     case jsonl
     case edn
+
+    init?(argument: String) { self.init(rawValue: argument.lowercased()) }
   }
+
+  private static let standardOutputs = ["/dev/stdout", "/dev/fd/1", "/proc/self/fd/1"]
 
   static let configuration = CommandConfiguration(
     abstract: "Write a history as JSONL or Jepsen EDN; stoat check reads it again.",
     discussion: """
       JSONL has one event a line and holds all that the history does. Jepsen EDN has one operation \
       a line and is about one queue: of a history with several queues each goes to a file of its \
-      own, whose name is made of the given one and the queue's, unless --queue chooses one.
+      own, whose name is made of the given one and the queue's, unless --queue chooses one. The \
+      EDN of a dead-letter queue has dequeues without enqueues, which Jepsen's total-queue checker \
+      calls invalid.
       """)
 
-  @Argument(help: "A run directory or a history file.")
+  @Argument(help: "A run directory, a bundle or a history file; - is standard input.")
   var path: String
 
   @Argument(help: "The file to write; it must not exist.")
@@ -29,7 +36,7 @@ struct Export: ParsableCommand {
   @Option(help: "The format: jsonl, or edn for Jepsen. Default: what the name of the file says.")
   var format: Format?
 
-  @Option(help: "Which queue, by its name, to write as EDN.")
+  @Option(help: "Which queue to write as EDN: its name, or its queue type if no other has that.")
   var queue: String?
 
   @Flag(help: "Write what is readable of a truncated history; the copy looks whole.")
@@ -43,14 +50,24 @@ struct Export: ParsableCommand {
   }
 
   /// The format that was asked for, or that the name of the file has.
-  private var chosen: Format { format ?? (output.hasSuffix(".edn") ? .edn : .jsonl) }
+  private var chosen: Format { format ?? (Self.hasEDNSuffix(output) ? .edn : .jsonl) }
 
   func run() throws {
-    let file = Paths.isDirectory(path) ? RunDirectory(existing: path).history : path
-    let reader = try HistoryFile.open(file)
+    let input = try HistoryArgument(path)
+    do {
+      try write(input)
+    } catch {
+      let failure = CommandFailure(error)
+      throw CommandFailure(failure.status, input.naming(failure.message))
+    }
+  }
+
+  private func write(_ input: HistoryArgument) throws {
+    let file = input.isRun ? RunDirectory(existing: input.location).history : input.location
+    let reader = try HistoryFile.open(file, acceptsStream: !input.isRun)
     let ending = try reader.forEach { _ in }
     if !ending.isComplete {
-      let problem = "\(file) is not whole: \(ending)"
+      let problem = input.naming("\(reader.path) is not whole: \(ending)")
       guard partial else {
         throw CommandFailure(ExitStatus.corrupt, problem + " (--partial writes what is readable)")
       }
@@ -59,7 +76,8 @@ struct Export: ParsableCommand {
     for (output, queue) in try targets(reader.header.queues) {
       if let queue {
         _ = try HistoryFile.export(reader, of: queue.id, toJepsen: output)
-        Terminal.say(output)
+        // On standard output the name would become the last line of the history.
+        if !Self.standardOutputs.contains(output) { Terminal.say(output) }
       } else {
         _ = try HistoryFile.export(reader, toLines: output)
       }
@@ -72,7 +90,7 @@ struct Export: ParsableCommand {
   ) throws -> [(output: String, queue: QueueDescription?)] {
     guard chosen == .edn else { return [(output, nil)] }
     if let queue {
-      guard let found = queues.first(where: { $0.name == queue }) else {
+      guard let found = Self.find(queue, among: queues) else {
         let names = queues.map(\.name)
         throw CommandFailure(
           ExitStatus.usage,
@@ -86,10 +104,22 @@ struct Export: ParsableCommand {
     return queues.map { (Self.name(output, $0), $0) }
   }
 
+  /// The queue with this name, or else the only one that has it in another case or as its type.
+  private static func find(_ name: String, among queues: [QueueDescription]) -> QueueDescription? {
+    if let exact = queues.first(where: { $0.name == name }) { return exact }
+    let kind = QueueKind(written: name)
+    let similar = queues.filter { $0.name.lowercased() == name.lowercased() || $0.kind == kind }
+    return similar.count == 1 ? similar[0] : nil
+  }
+
+  private static func hasEDNSuffix(_ path: String) -> Bool {
+    path.cut(atLast: ".")?.after.lowercased() == "edn"
+  }
+
   /// `out.edn` and the queue `a/b` give `out.a-b.edn`.
   private static func name(_ output: String, _ queue: QueueDescription) -> String {
-    let part = String(queue.name.map { $0 == "/" || $0 == "\0" ? "-" : $0 })
-    let stem = output.hasSuffix(".edn") ? String(output.dropLast(4)) : output
-    return "\(stem).\(part).edn"
+    let part = queue.name.utf8.map { $0 == UInt8(ascii: "/") || $0 == 0 ? UInt8(ascii: "-") : $0 }
+    let stem = output.utf8.dropLast(hasEDNSuffix(output) ? 4 : 0)
+    return "\(String(decoding: stem, as: UTF8.self)).\(String(decoding: part, as: UTF8.self)).edn"
   }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Campaign
 import Checkers
+import Environment
 import Judging
 import Linearizability
 import Report
@@ -28,8 +29,8 @@ struct GeneralArguments: ParsableArguments {
 
   @Option(
     help: """
-      How long a history may take, as 500ms or 30s; what is not decided by then is unknown. \
-      Default: \(Readable.duration(defaultTime)).
+      How long a history may take, as 500ms, 30s or 1.5m; what is not decided by then is \
+      unknown. Default: \(Readable.duration(defaultTime)).
       """)
   var timeLimit: TimeSpan?
 
@@ -48,7 +49,9 @@ struct GeneralArguments: ParsableArguments {
         ExitStatus.usage,
         "--checker general needs a --model: \(names.joined(separator: ", "))")
     }
-    let known = try known("model", model, among: names) { ModelName(rawValue: $0) }
+    let known = try known("model", model, among: names) {
+      WrittenName.choice($0, of: ModelName.self)
+    }
     return GeneralHistoryCheck(
       model: known, initial: try initialState(of: known),
       timeLimit: timeLimit?.duration ?? Self.defaultTime,

@@ -1,3 +1,4 @@
+import Environment
 package import Harness
 
 /// What somebody asks for by one name: all that a checker judges, or one guarantee.
@@ -21,9 +22,12 @@ extension CheckerSuite {
 
   /// What these names ask for, each once and in their order; throws the first one that is no
   /// checker's and no guarantee's. A checker and a guarantee of the same name are the checker.
+  /// Letter case is ignored.
   package static func choices(named names: [String]) throws(UnknownChecker) -> [CheckerChoice] {
     var choices: [CheckerChoice] = []
-    for name in names where !choices.contains(where: { $0.name == name }) {
+    for written in names {
+      let name = WrittenName.find(written, among: choiceNames) ?? written
+      if choices.contains(where: { $0.name == name }) { continue }
       if let checker = Self.choices.first(where: { $0.name == name }) {
         choices.append(checker)
       } else if let guarantee = Guarantee(rawValue: name) {

@@ -1,0 +1,41 @@
+import Campaign
+import Environment
+import Store
+
+/// What `check` and `export` were given: a run directory, a bundle, a history file or a stream.
+struct HistoryArgument: Sendable {
+  /// The path as it was given, which is the one to print.
+  let name: String
+  /// Where the run or history is. For a bundle this is a scratch directory.
+  let location: String
+  /// Whether `location` is a run directory.
+  let isRun: Bool
+
+  /// Unpacks a bundle. A stream is left unread, since it can be read only once.
+  init(_ path: String) throws {
+    name = path
+    if StreamSpool.isStream(path) {
+      location = path
+      isRun = false
+    } else {
+      let opened = try BundleAccess.open(path)
+      location = opened
+      isRun = Paths.isDirectory(opened)
+    }
+  }
+
+  var isBundle: Bool { location != name }
+
+  /// Where `--explain` writes. A bundle's scratch directory and /dev are no places for that.
+  var explanationDirectory: String {
+    if isRun, !isBundle { return "\(name)/explained" }
+    if StreamSpool.isStandardInput(name) { return "stdin.explained" }
+    let isDescriptor = name.hasBytePrefix("/dev/fd/") || name.hasBytePrefix("/proc/self/fd/")
+    return "\(isDescriptor ? name.lastPathName : name).explained"
+  }
+
+  /// A path or message with the bundle's name in place of its scratch directory.
+  func naming(_ text: String) -> String {
+    isBundle ? text.replacing(location, with: name) : text
+  }
+}
