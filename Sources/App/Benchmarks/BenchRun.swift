@@ -47,7 +47,7 @@ final class BenchRun {
       recovery: bench.timeout, drain: bench.timeout)
     let settings = SessionSettings(
       name: "bench", credentials: credentials, deadlines: deadlines,
-      body: MessageBody(nonce: 0x62_656E_6368))
+      body: MessageBody(nonce: 0x62_656E_6368), queueDefaults: .explicitType)
     let done = loop.makePromise(of: ClientBench.Figures.self)
     loop.execute {
       let run = BenchRun(bench, kind, done: done)

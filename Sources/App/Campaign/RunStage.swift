@@ -35,8 +35,13 @@ struct RunStage: Sendable {
         Setting(
           EnvironmentSetting.lookInterval, Readable.setting(RunExecutor.monitorInterval)))
     }
+    let queueDefaults = QueueDefaults.suiting(description)
+    if let limit = queueDefaults.deliveryLimit {
+      description.settings.append(Setting("x-delivery-limit, unless the plan sets one", "\(limit)"))
+    }
     let connect = connect(
-      to: system, clock: clock, nonce: UInt64(bitPattern: origin) ^ plan.seed)
+      to: system, clock: clock, nonce: UInt64(bitPattern: origin) ^ plan.seed,
+      queueDefaults: queueDefaults)
     let machine = machine
     let figures = machine.figures()
     let executor = RunExecutor(
@@ -79,7 +84,8 @@ struct RunStage: Sendable {
   }
 
   private func connect(
-    to system: any Harness.System, clock: MonotonicClock, nonce: UInt64
+    to system: any Harness.System, clock: MonotonicClock, nonce: UInt64,
+    queueDefaults: QueueDefaults
   ) -> ClientHost.Connect {
     let deadlines = plan.deadlines
     let (guest, client) = (system.guest, client)
@@ -88,7 +94,7 @@ struct RunStage: Sendable {
         loop: loop, endpoint: system.endpoint(of: node), clock: clock,
         settings: SessionSettings(
           name: name, credentials: system.credentials, deadlines: deadlines,
-          body: MessageBody(nonce: nonce)),
+          body: MessageBody(nonce: nonce), queueDefaults: queueDefaults),
         report: report)
       return guest.map { GuestSession(session, as: $0) } ?? session
     }

@@ -5,7 +5,7 @@ import Operations
 
 extension QueueDeclaration {
   /// The declaration of a durable queue of a plan, whose dead letters go to the named queue.
-  package init(_ queue: QueuePlan, deadLetters: String?) {
+  package init(_ queue: QueuePlan, deadLetters: String?, defaults: QueueDefaults = .planOnly) {
     var arguments: FieldTable = [:]
     if queue.options.messageTTL > .zero {
       arguments["x-message-ttl"] = .int64(queue.options.messageTTL.nanoseconds / 1_000_000)
@@ -24,12 +24,15 @@ extension QueueDeclaration {
     }
     if queue.kind == .quorum {
       arguments["x-queue-type"] = "quorum"
-      if queue.options.deliveryLimit > 0 {
-        arguments["x-delivery-limit"] = .int64(Int64(queue.options.deliveryLimit))
+      let planned = queue.options.deliveryLimit
+      if let limit = planned > 0 ? planned : defaults.deliveryLimit {
+        arguments["x-delivery-limit"] = .int64(Int64(limit))
       }
       if queue.groupSize > 0 {
         arguments["x-quorum-initial-group-size"] = .int32(Int32(queue.groupSize))
       }
+    } else if defaults.namesClassicType {
+      arguments["x-queue-type"] = "classic"
     }
     self.init(queue: queue.name, durable: true, arguments: arguments)
   }

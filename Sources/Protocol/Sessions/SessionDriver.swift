@@ -72,7 +72,7 @@ package struct SessionDriver: Sendable {
   /// A session that waits for `start`.
   package init(_ settings: SessionSettings) {
     machine = SessionMachine(settings.configuration)
-    translations = [SessionTranslation(body: settings.body)]
+    translations = [SessionTranslation(body: settings.body, queueDefaults: settings.queueDefaults)]
   }
 
   /// Gives another client a channel on the connection, before `start`; returns its lane.

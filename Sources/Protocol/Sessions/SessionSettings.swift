@@ -7,10 +7,12 @@ package struct SessionSettings: Sendable {
   package let body: MessageBody
   /// Names, limits and deadlines of the connection.
   package let configuration: SessionConfiguration
+  package let queueDefaults: QueueDefaults
 
   /// Settings for a client called `name`, with the deadlines of a plan.
   package init(
-    name: String, credentials: Credentials, deadlines: Deadlines, body: MessageBody
+    name: String, credentials: Credentials, deadlines: Deadlines, body: MessageBody,
+    queueDefaults: QueueDefaults = .planOnly
   ) {
     var configuration = SessionConfiguration()
     configuration.user = credentials.user
@@ -19,12 +21,15 @@ package struct SessionSettings: Sendable {
     configuration.connectionName = name
     configuration.operationTimeout = deadlines.operation
     configuration.confirmTimeout = deadlines.confirm
-    self.init(configuration: configuration, body: body)
+    self.init(configuration: configuration, body: body, queueDefaults: queueDefaults)
   }
 
   /// Settings with every limit and deadline given.
-  package init(configuration: SessionConfiguration, body: MessageBody) {
+  package init(
+    configuration: SessionConfiguration, body: MessageBody, queueDefaults: QueueDefaults = .planOnly
+  ) {
     self.configuration = configuration
     self.body = body
+    self.queueDefaults = queueDefaults
   }
 }

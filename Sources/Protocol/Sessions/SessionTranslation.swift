@@ -13,6 +13,7 @@ package struct SessionTranslation: Sendable {
   private static let silentToken = UInt64.max
 
   private let body: MessageBody
+  private let queueDefaults: QueueDefaults
   private var incarnation: UInt32 = 0
   private var settlements: [UInt64: (tag: UInt64, multiple: Bool, kind: SettlementKind)] = [:]
   private var nextSettlement: UInt64 = 1 << 32
@@ -20,8 +21,9 @@ package struct SessionTranslation: Sendable {
   private var counting: Set<UInt64> = []
 
   /// A translation that makes and recognises messages of one run.
-  package init(body: MessageBody) {
+  package init(body: MessageBody, queueDefaults: QueueDefaults = .planOnly) {
     self.body = body
+    self.queueDefaults = queueDefaults
   }
 
   /// Appends the AMQP commands for one command of the harness.
@@ -44,7 +46,7 @@ package struct SessionTranslation: Sendable {
     case .settle(let incarnation, let tag, let multiple, let kind):
       commands.append(settlement(incarnation, tag, multiple, kind))
     case .declare(let operation, let queue, let deadLetters):
-      let declaration = QueueDeclaration(queue, deadLetters: deadLetters)
+      let declaration = QueueDeclaration(queue, deadLetters: deadLetters, defaults: queueDefaults)
       commands.append(.init(token: UInt64(operation.rawValue), .declare(declaration)))
     case .count(let operation, let queue):
       counting.insert(UInt64(operation.rawValue))

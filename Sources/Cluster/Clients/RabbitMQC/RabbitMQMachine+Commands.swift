@@ -25,7 +25,7 @@ extension RabbitMQMachine {
         incarnation: incarnation, tag: tag, multiple: multiple, kind: kind)
       admit(nil, settlement.method, until: now + timeout, settlement)
     case .declare(let operation, let queue, let deadLetters):
-      let declaration = QueueDeclaration(queue, deadLetters: deadLetters)
+      let declaration = QueueDeclaration(queue, deadLetters: deadLetters, defaults: queueDefaults)
       admit(operation, .declare(declaration), until: now + timeout)
     case .count(let operation, let queue):
       admit(

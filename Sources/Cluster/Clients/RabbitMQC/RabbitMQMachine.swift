@@ -98,6 +98,7 @@ struct RabbitMQMachine: Sendable {
 
   let configuration: SessionConfiguration
   let body: MessageBody
+  let queueDefaults: QueueDefaults
   var phase = Phase.idle
   var incarnation: UInt32 = 0
   var failures = 0
@@ -120,6 +121,7 @@ struct RabbitMQMachine: Sendable {
   init(_ settings: SessionSettings) {
     configuration = settings.configuration
     body = settings.body
+    queueDefaults = settings.queueDefaults
   }
 
   /// Takes an input and gives back what to do, in order.

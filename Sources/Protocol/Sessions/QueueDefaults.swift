@@ -1,0 +1,32 @@
+import Environment
+package import Harness
+
+/// Queue arguments that a plan leaves open and that clients send anyway, because the broker's own
+/// default would change what a run tests.
+///
+/// They depend on the broker, so they are not part of the plan. All sessions of a run must use the
+/// same value: a broker refuses to redeclare a queue with other arguments.
+package struct QueueDefaults: Hashable, Sendable {
+  /// Whether classic queues are declared with `x-queue-type: classic`. Without it, RabbitMQ uses
+  /// the virtual host's default queue type, which may be `quorum`.
+  package let namesClassicType: Bool
+  /// The `x-delivery-limit` of quorum queues for which the plan sets none; nil to send none.
+  package let deliveryLimit: Int?
+
+  /// Only the arguments of the plan, as in the simulator.
+  package static let planOnly = QueueDefaults(namesClassicType: false, deliveryLimit: nil)
+
+  /// For a real broker without a default delivery limit.
+  package static let explicitType = QueueDefaults(namesClassicType: true, deliveryLimit: nil)
+
+  /// The defaults for a real broker.
+  ///
+  /// From RabbitMQ 4.0 on, a quorum queue drops a message after 20 redeliveries, which checkers
+  /// would count as a loss. Earlier versions get no limit, because there it changes the position of
+  /// requeued messages.
+  package static func suiting(_ system: SystemDescription) -> QueueDefaults {
+    let major = system.version.fields(separatedBy: ".").first.flatMap { Int($0) } ?? 0
+    guard system.name.contains("rabbitmq"), major >= 4 else { return explicitType }
+    return QueueDefaults(namesClassicType: true, deliveryLimit: 1_000_000_000)
+  }
+}
