@@ -1,6 +1,8 @@
 import Campaign
 import Environment
 import Glibc
+import Harness
+import Hosts
 import Systems
 
 /// Where the user says that brokers are which run already: the text and where it comes from.
@@ -12,6 +14,7 @@ struct AttachedBrokers {
   /// The environment variable; one that is set and empty is not taken for "a cluster of our own".
   static let variable = "STOAT_ATTACH"
   private static let usage = "say where brokers are in one way only"
+  private static let fileLimit = 1 << 20
 
   private var origin: String
   private var texts: [String]
@@ -21,36 +24,65 @@ struct AttachedBrokers {
     if option != nil, file != nil {
       throw CommandFailure(ExitStatus.usage, "--attach and --attach-file: \(usage)")
     }
-    if let option { return AttachedBrokers(origin: "--attach", texts: split(option)) }
+    if let option { return AttachedBrokers(origin: "--attach", texts: uris(inArgument: option)) }
     if let file {
+      let text = try read(file)
       warn(ofReaders: file)
-      let words = try Paths.text(of: file).split(whereSeparator: \.isWhitespace)
-      return AttachedBrokers(
-        origin: "--attach-file \(file)", texts: words.flatMap { split(String($0)) })
+      return AttachedBrokers(origin: "--attach-file \(file)", texts: uris(inFile: text))
     }
     guard let value = getenv(variable) else { return nil }
-    return AttachedBrokers(origin: variable, texts: split(String(cString: value)))
+    return AttachedBrokers(origin: variable, texts: uris(inArgument: String(cString: value)))
   }
 
-  private static func split(_ text: String) -> [String] {
-    text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+  private static func read(_ file: String) throws -> String {
+    do throws(TextInputError) {
+      return try TextInput.read(file, limit: fileLimit)
+    } catch {
+      if file.containsURI {
+        throw CommandFailure(
+          ExitStatus.usage, "--attach-file takes the path of a file; give URIs to --attach")
+      }
+      throw CommandFailure(
+        error.isUnreadable ? ExitStatus.usage : ExitStatus.corrupt, error.description)
+    }
+  }
+
+  /// URIs between commas or white space, optionally quoted. A word that starts with `#` begins a
+  /// comment.
+  private static func uris(inFile text: String) -> [String] {
+    let words = text.textLines.flatMap { line in
+      Array(line.blankSeparatedWords.prefix(while: { !$0.hasBytePrefix("#") }))
+    }
+    return words.flatMap { $0.unquoted.fields(separatedBy: ",") }.map(\.unquoted)
+  }
+
+  /// Like a file, except that on a single line a password may contain spaces.
+  fileprivate static func uris(inArgument text: String) -> [String] {
+    if text.contains(byte: "\n") { return uris(inFile: text) }
+    return text.fields(separatedBy: ",").flatMap { part -> [String] in
+      let words = part.blankSeparatedWords
+      return words.allSatisfy(\.containsURI) ? words : [part]
+    }
   }
 
   /// A file of passwords that others may read is used all the same, but not in silence.
   private static func warn(ofReaders file: String) {
     var status = stat()
-    guard stat(file, &status) == 0, status.st_mode & 0o077 != 0 else { return }
+    guard file != "-", stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
+      status.st_mode & 0o077 != 0
+    else { return }
     Terminal.complain("others may read \(file), and passwords are in it: chmod 600 \(file)")
   }
 
-  /// The addresses, of which there is at least one.
+  /// The addresses, of which there is at least one. Warns of parts that will not do what the user
+  /// expects.
   func addresses() throws -> [AttachedAddress] {
-    guard !texts.isEmpty, texts != [""] else {
+    guard !texts.isEmpty else {
       throw CommandFailure(
         ExitStatus.usage,
         "\(origin) is empty: name a broker, or leave it out for a cluster of Stoat's own")
     }
-    return try texts.enumerated().map { place, text in
+    let addresses = try texts.enumerated().map { place, text -> AttachedAddress in
       do throws(SystemFailure) {
         return try AttachedAddress(parsing: text)
       } catch {
@@ -58,6 +90,31 @@ struct AttachedBrokers {
         throw CommandFailure(ExitStatus.usage, "\(origin):\(which) \(error.description)")
       }
     }
+    for name in Set(addresses.flatMap(\.ignoredParameters)).sorted() {
+      Terminal.complain("\(origin): the query parameter \(name) is not supported and is ignored")
+    }
+    if addresses.first?.credentials.virtualHost.isEmpty == true {
+      Terminal.complain(
+        "\(origin): a trailing slash selects the virtual host with the empty name; for the default "
+          + "virtual host write /%2F or remove the slash")
+    }
+    return addresses
+  }
+}
+
+extension String {
+  fileprivate var containsURI: Bool { Array(utf8).firstRange(of: Array("://".utf8)) != nil }
+
+  fileprivate var blankSeparatedWords: [String] {
+    fields(separatedBy: " ").flatMap { $0.fields(separatedBy: "\t") }
+  }
+
+  /// The text between two equal quotation marks at its ends, if it has no others; else itself.
+  fileprivate var unquoted: String {
+    guard let quote = utf8.first, "'\"".utf8.contains(quote), utf8.last == quote,
+      utf8.count(where: { $0 == quote }) == 2
+    else { return self }
+    return String(decoding: utf8.dropFirst().dropLast(), as: UTF8.self)
   }
 }
 
@@ -66,10 +123,10 @@ enum Passwords {
   /// A text for people in which whatever looks like an address may be malformed: nothing of it is
   /// left.
   static func hidden(in text: String) -> String {
-    guard text.contains("://") else { return text }
+    guard text.containsURI else { return text }
     var shown = ""
     var word = ""
-    func end(_ word: String) -> String { word.contains("://") ? "(an address)" : word }
+    func end(_ word: String) -> String { word.containsURI ? "(an address)" : word }
     for character in text {
       if character.isWhitespace || "'\"\u{60}".contains(character) {
         shown += end(word) + String(character)
@@ -83,12 +140,24 @@ enum Passwords {
 
   /// An argument whose AMQP URIs are well-formed, without the users and passwords in them.
   static func hidden(inArgument argument: String) -> String {
-    guard argument.contains("://") else { return argument }
-    return argument.split(separator: ",", omittingEmptySubsequences: false).map { uri in
-      guard let scheme = uri.firstRange(of: "://"), let at = uri.lastIndex(of: "@"),
-        at >= scheme.upperBound
-      else { return String(uri) }
-      return uri[..<scheme.upperBound] + "USER:PASSWORD" + uri[at...]
+    guard argument.containsURI else { return argument }
+    return AttachedBrokers.uris(inArgument: argument).map { uri -> String in
+      guard let scheme = uri.cut(atFirst: ":")?.before,
+        let rest = uri.removingBytePrefix(scheme + "://")
+      else { return uri }
+      guard let location = rest.cut(atLast: "@")?.after else { return hidden(inQueryOf: uri) }
+      return "\(scheme)://USER:PASSWORD@\(hidden(inQueryOf: location))"
     }.joined(separator: ",")
+  }
+
+  /// Some clients take a password, such as that of a TLS key, as a query parameter.
+  private static func hidden(inQueryOf uri: String) -> String {
+    guard let parts = uri.cut(atFirst: "?") else { return uri }
+    let parameters = parts.after.fields(separatedBy: "&").map { parameter -> String in
+      let name = parameter.cut(atFirst: "=")?.before ?? ""
+      let isSecret = ["pass", "secret", "token"].contains { name.lowercased().contains($0) }
+      return isSecret ? "\(name)=PASSWORD" : parameter
+    }
+    return "\(parts.before)?\(parameters.joined(separator: "&"))"
   }
 }

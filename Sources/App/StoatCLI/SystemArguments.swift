@@ -1,4 +1,6 @@
 import ArgumentParser
+import Broker
+import BrokerServer
 import Campaign
 import Clients
 import Systems
@@ -24,7 +26,11 @@ struct SystemArguments: ParsableArguments {
       """)
   var attach: String?
 
-  @Option(help: "A file that says what --attach would, and that nobody else can read.")
+  @Option(
+    help: """
+      A private file with the URIs for --attach, or - for standard input. It may have blank lines \
+      and # comments.
+      """)
   var attachFile: String?
 
   @Option(
@@ -89,12 +95,12 @@ struct SystemArguments: ParsableArguments {
     let addresses = try AttachedBrokers.find(option: attach, file: attachFile)?.addresses() ?? []
     var spec = SystemSpec(.attached)
     if addresses.isEmpty {
-      spec.broker = try known("system", system, among: Self.systems) {
+      spec.broker = try known("system", system.lowercased(), among: Self.systems) {
         Self.systems.contains($0) ? SystemSpec.Broker(rawValue: $0) : nil
       }
-      spec.cuts = try known("way to cut links", cuts)
+      spec.cuts = try known("way to cut links", cuts.lowercased())
     }
-    spec.client = try known("client", client)
+    spec.client = try known("client", client.lowercased())
     spec.hosts = try hosts.spec()
     spec.netOctet = netOctet
     spec.keepsData = keepData
@@ -103,7 +109,9 @@ struct SystemArguments: ParsableArguments {
     spec.home = rabbitmqHome
     spec.upgradeTo = upgradeTo
     spec.usesKhepri = khepri
-    spec.plantedBugs = plantBug
+    spec.plantedBugs = plantBug.map { bug in
+      PlantedBugs.allNames.first { $0.lowercased() == bug.lowercased() } ?? bug
+    }
     spec.addresses = addresses
     spec.tls = TLSSettings(
       authorities: attachCA, certificate: attachCertificate, key: attachKey, serverName: attachName)

@@ -23,6 +23,39 @@ import Testing
     #expect(try AttachedAddress(parsing: "amqp://h/").credentials.virtualHost.isEmpty)
   }
 
+  @Test(
+    arguments: [
+      ("AMQP://h", "guest", "/", []), ("Amqps://h/v", "guest", "v", []),
+      ("amqp://h?heartbeat=30", "guest", "/", ["heartbeat"]),
+      ("amqp://u:p@h:1/%2F?heartbeat=30&frame_max=8192", "p", "/", ["heartbeat", "frame_max"]),
+      ("amqp://h?cacertfile=/ca.pem", "guest", "/", ["cacertfile"]),
+      ("amqps://h?verify=verify_none", "guest", "/", ["verify"]),
+      ("amqp://u:a?b#c@h", "a?b#c", "/", []),
+      ("amqp://u:\u{301}p@h/\u{301}v", "\u{301}p", "\u{301}v", []),
+    ] as [(String, String, String, [String])])
+  func commonSpellingsAreRead(
+    uri: String, password: String, virtualHost: String, ignored: [String]
+  ) throws {
+    let address = try AttachedAddress(parsing: uri)
+    #expect(address.host == "h")
+    #expect(address.credentials.password == password)
+    #expect(address.credentials.virtualHost == virtualHost)
+    #expect(address.ignoredParameters == ignored)
+  }
+
+  @Test func tlsParametersApplyWhereOptionsAreAbsent() throws {
+    let address = try AttachedAddress(
+      parsing: "amqps://h?cacertfile=/a%20b&certfile=c&keyfile=k&server_name_indication=n"
+        + "&verify=verify_peer")
+    #expect(address.ignoredParameters.isEmpty)
+    #expect(
+      address.tlsSettings(preferring: TLSSettings())
+        == TLSSettings(authorities: "/a b", certificate: "c", key: "k", serverName: "n"))
+    #expect(
+      address.tlsSettings(preferring: TLSSettings(certificate: "own"))
+        == TLSSettings(authorities: "/a b", certificate: "own", serverName: "n"))
+  }
+
   @Test func encryptedOnesHaveAPortOfTheirOwn() throws {
     let address = try AttachedAddress(parsing: "amqps://h")
     #expect(address.isEncrypted && address.port == 5671)
@@ -36,7 +69,9 @@ import Testing
       ("amqp://", "no host"), ("amqp://host:0", "not a port"), ("amqp://host:x", "not a port"),
       ("amqp://a:b:c", "no host"), ("amqp://%zz@host", "percent-encoded"),
       ("amqp://%ff@host", "not UTF-8"), ("amqp://u%4@host", "percent"),
-      ("amqp://u:12/secret@host", "virtual host"), ("amqp://h/v?heartbeat=3", "virtual host"),
+      ("amqp://u:12/secret@host", "virtual host"), ("amqp://h//", "/%2F"),
+      ("amqp://h/v?heartbeat", "invalid query"), ("amqp://[::1]:5672", "IPv6"),
+      ("amqp://%+1@host", "percent-encoded"),
     ])
   func whatIsNoAddressIsRefused(uri: String, reason: String) {
     let failure = #expect(throws: SystemFailure.self) { try AttachedAddress(parsing: uri) }
@@ -51,6 +86,7 @@ import Testing
       "amqp://user:12/SECRET@host", "amqp://user:SECRET%zz@host", "amqp://user:SECRET%ff@host",
       "amqp://user:SECRET@host:x", "amqp://user:SECRET@", "amqp://u:SECRET@h:1:2", "SECRET",
       "amqp://user:pass@host/SECRET@x", "amqp://user:pass@host:SECRET",
+      "amqp://user:12/a?SECRET=b@host", "amqp://user:12?SECRET",
     ])
   func noMessageQuotesTheAddress(uri: String) {
     let failure = #expect(throws: SystemFailure.self) { try AttachedAddress(parsing: uri) }

@@ -51,9 +51,7 @@ import Testing
   @Test func theRelayOfTheHostIsStartedAndTold() async throws {
     serve("3.10.8", "3.10.8")
     let system = try await system(nodes: 2)
-    #expect(
-      system.greeting == BrokerGreeting(product: "RabbitMQ", version: "3.10.8", cluster: "rabbit@a")
-    )
+    #expect(system.greeting == BrokerGreeting(product: "RabbitMQ", version: "3.10.8"))
     #expect(host.claims.count == 1)
     let relay = ScriptedRelay(at: "/run/network/relay.sock", on: host, process: 1_000)
     try await system.start()
@@ -100,13 +98,13 @@ import Testing
     #expect(failure?.description.contains("RabbitMQ 3.10.8, RabbitMQ 3.13.7") == true)
   }
 
-  @Test func brokersOfSeveralClustersAreRefused() async throws {
+  @Test func nodesMayAnnounceDifferentClusterNames() async throws {
     for (place, cluster) in ["rabbit@a", "rabbit@b"].enumerated() {
       let greeting = greeting(version: "3.10.8", cluster: cluster)
       host.listen(at: .tcp("10.0.0.\(place + 1)", port: 5672)) { _ in greeting }
     }
-    let failure = await #expect(throws: SystemFailure.self) { try await system(nodes: 2) }
-    #expect(failure?.description.contains("rabbit@a, rabbit@b") == true)
+    let system = try await system(nodes: 2)
+    #expect(system.nodes.count == 2)
   }
 
   @Test func anAddressCountsOnce() async throws {

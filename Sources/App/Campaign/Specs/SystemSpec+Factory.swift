@@ -90,9 +90,16 @@ extension SystemSpec {
       var options = AttachedSystem.Options(nodeExecutable: program, netOctet: netOctet)
       options.tls = tls
       options.relayLifetime = request.relayLifetime
-      return try await AttachedSystem(
+      let system = try await AttachedSystem(
         addresses, from: HostsAtHand.controller, directory: request.directory,
         journal: request.journal, token: request.token, options: options)
+      do {
+        try await system.checkMembership()
+      } catch {
+        _ = await system.stop()
+        throw error
+      }
+      return system
     }
   }
 }

@@ -1,7 +1,7 @@
 package import Environment
 package import Harness
 
-/// Where a broker is that already runs: `amqp://user:password@host:port/virtual-host`.
+/// Where a broker is that already runs: `amqp://user:password@host:port/virtual-host?query`.
 ///
 /// See the AMQP URI specification; what is left out has RabbitMQ's defaults: `guest`, `guest`,
 /// 5672 (5671 for `amqps://`), `/`. Reserved characters are percent-encoded.
@@ -14,43 +14,104 @@ package struct AttachedAddress: Hashable, Sendable {
   package var credentials: Credentials
   /// Whether the broker speaks TLS there: `amqps://`.
   package var isEncrypted: Bool
+  /// The TLS settings in the query.
+  package var tls = TLSSettings()
+  /// The names of the query parameters that have no effect, in their order.
+  package var ignoredParameters: [String] = []
 
   /// Reads a URI; throws what is wrong with it, without a word of it: what is malformed may have
   /// its password anywhere.
   package init(parsing uri: String) throws(SystemFailure) {
-    isEncrypted = uri.hasPrefix("amqps://")
-    guard isEncrypted || uri.hasPrefix("amqp://") else {
+    let scheme = uri.cut(atFirst: ":")?.before ?? ""
+    guard ["amqp", "amqps"].contains(scheme.lowercased()),
+      let rest = uri.removingBytePrefix(scheme + "://")
+    else {
       throw SystemFailure(
         .failed, "an address looks like amqp://user:password@host:5672, or amqps:// for TLS")
     }
-    let rest = uri.dropFirst(isEncrypted ? "amqps://".count : "amqp://".count)
-    let usualPort = isEncrypted ? 5671 : 5672
-    let parts = rest.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-    let authority = parts.first ?? ""
-    let at = authority.lastIndex(of: "@")
-    let place = at.map { authority[authority.index(after: $0)...] } ?? authority
-    let login = at.map { authority[..<$0] }?.split(
-      separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-    let halves = place.split(separator: ":", omittingEmptySubsequences: false)
+    let isEncrypted = scheme.lowercased() == "amqps"
+    // The login comes off first, so that an unencoded "?" in a password starts no query.
+    let login = (rest.cut(atFirst: "/")?.before ?? rest).cut(atLast: "@")?.before
+    let afterLogin = login.flatMap { rest.removingBytePrefix($0 + "@") } ?? rest
+    let query = afterLogin.cut(atFirst: "?")
+    let location = query?.before ?? afterLogin
+    let path = location.cut(atFirst: "/")
+    let server = try Self.server(path?.before ?? location, defaultPort: isEncrypted ? 5671 : 5672)
+    var credentials = Credentials(user: "guest", password: "guest")
+    if let login {
+      let halves = login.cut(atFirst: ":")
+      credentials.user = try Self.decoded(halves?.before ?? login)
+      credentials.password = try Self.decoded(halves?.after ?? "guest")
+    }
+    if let path { credentials.virtualHost = try Self.virtualHost(path.after) }
+    host = server.host
+    port = server.port
+    self.credentials = credentials
+    self.isEncrypted = isEncrypted
+    if let query { try read(query: query.after) }
+  }
+
+  private static func server(
+    _ text: String, defaultPort: Int
+  ) throws(SystemFailure) -> (host: String, port: Int) {
+    if text.hasBytePrefix("[") {
+      throw SystemFailure(.failed, "IPv6 is not supported: use a host name or an IPv4 address")
+    }
+    let halves = text.fields(separatedBy: ":", omittingEmpty: false)
     guard halves.count <= 2, let name = halves.first, !name.isEmpty else {
       throw SystemFailure(.failed, "there is no host in the address")
     }
-    guard let port = halves.count == 2 ? Int(halves[1]) : usualPort, (1...65_535).contains(port)
+    guard let port = halves.count == 2 ? Int(halves[1]) : defaultPort, (1...65_535).contains(port)
     else {
-      throw SystemFailure(.failed, "what follows the host is not a port of 1 to 65535")
-    }
-    let path = parts.count == 2 ? parts[1] : nil
-    // An unencoded "/" in a password would make the rest of it a virtual host.
-    if let path, path.contains(where: { "@/?#".contains($0) }) {
       throw SystemFailure(
-        .failed, "what follows the host is no virtual host: @ / ? and # have to be percent-encoded")
+        .failed,
+        "what follows the host is not a port of 1 to 65535; in a password, percent-encode / and "
+          + "commas")
     }
-    host = String(name)
-    self.port = port
-    credentials = Credentials(
-      user: try Self.decoded(login?.first ?? "guest"),
-      password: try Self.decoded(login.flatMap { $0.count == 2 ? $0[1] : nil } ?? "guest"),
-      virtualHost: try path.map { (path) throws(SystemFailure) in try Self.decoded(path) } ?? "/")
+    return (name, port)
+  }
+
+  private static func virtualHost(_ text: String) throws(SystemFailure) -> String {
+    // An unencoded "/" in a password would make the rest of it a virtual host.
+    if text.utf8.contains(where: { "@/#".utf8.contains($0) }) {
+      throw SystemFailure(
+        .failed,
+        "invalid virtual host: percent-encode @, / and # there and in the password; the default "
+          + "virtual host is written /%2F")
+    }
+    return try decoded(text)
+  }
+
+  /// Uses the TLS parameters of RabbitMQ's Erlang client, and notes the names of all others.
+  private mutating func read(query: String) throws(SystemFailure) {
+    for parameter in query.fields(separatedBy: "&") {
+      // Names are shown, so nothing passes as one that may be the rest of a password.
+      guard !query.contains(byte: "@"), let pair = parameter.cut(atFirst: "="),
+        !pair.before.isEmpty,
+        pair.before.allSatisfy({ $0.isLetter || $0.isNumber || "_-.".contains($0) })
+      else {
+        throw SystemFailure(
+          .failed, "invalid query: write ?name=value&name=value, and percent-encode @ in values")
+      }
+      let value = try Self.decoded(pair.after)
+      switch (pair.before.lowercased(), isEncrypted) {
+      case ("cacertfile", true): tls.authorities = value
+      case ("certfile", true): tls.certificate = value
+      case ("keyfile", true): tls.key = value
+      case ("server_name_indication", true) where value != "disable": tls.serverName = value
+      case ("verify", true) where value == "verify_peer": break
+      default: ignoredParameters.append(pair.before)
+      }
+    }
+  }
+
+  /// The TLS settings for this address: those of `options`, and where they have none, the query's.
+  func tlsSettings(preferring options: TLSSettings) -> TLSSettings {
+    // A certificate and its key belong together.
+    let identity = options.certificate == nil ? tls : options
+    return TLSSettings(
+      authorities: options.authorities ?? tls.authorities, certificate: identity.certificate,
+      key: options.key ?? identity.key, serverName: options.serverName ?? tls.serverName)
   }
 
   /// Its URI without credentials and virtual host; `login` goes before the host.
@@ -58,7 +119,7 @@ package struct AttachedAddress: Hashable, Sendable {
     "amqp\(isEncrypted ? "s" : "")://\(login)\(host):\(port)"
   }
 
-  private static func decoded(_ text: Substring) throws(SystemFailure) -> String {
+  private static func decoded(_ text: String) throws(SystemFailure) -> String {
     var bytes: [UInt8] = []
     var rest = text.utf8[...]
     while let byte = rest.popFirst() {
@@ -67,7 +128,9 @@ package struct AttachedAddress: Hashable, Sendable {
         continue
       }
       let digits = String(decoding: rest.prefix(2), as: UTF8.self)
-      guard digits.utf8.count == 2, let value = UInt8(digits, radix: 16) else {
+      guard digits.utf8.count == 2, digits.allSatisfy(\.isHexDigit),
+        let value = UInt8(digits, radix: 16)
+      else {
         throw SystemFailure(.failed, "a % in the address does not begin a percent-encoded byte")
       }
       bytes.append(value)

@@ -47,6 +47,8 @@ package final class AttachedSystem: RelayedSystem, Sendable {
   private let gateways: [TLSGateway]
   /// Where the nodes are, as the user calls them.
   private let places: [String]
+  /// Where the nodes are reached without the relay: their own ports, or their gateways.
+  private let targets: [TCPEndpoint]
 
   /// A view of the cluster at these addresses, one a node; asks each who it is. The relay runs on
   /// `host`, from where the nodes are reached.
@@ -69,7 +71,8 @@ package final class AttachedSystem: RelayedSystem, Sendable {
       }
       places.append(place)
       if address.isEncrypted {
-        let gateway = try await TLSGateway(to: target, named: address.host, options.tls)
+        let gateway = try await TLSGateway(
+          to: target, named: address.host, address.tlsSettings(preferring: options.tls))
         gateways.append(gateway)
         target = gateway.endpoint
       }
@@ -79,13 +82,14 @@ package final class AttachedSystem: RelayedSystem, Sendable {
     guard let first = addresses.first, let greeting = greetings.first else {
       throw SystemFailure(.failed, "there is no address to attach to")
     }
-    try Self.checkUnity(of: greetings)
+    try Self.checkVersions(of: greetings)
     let (layout, claim) = try await AddressBlock(
       host: host, nodeCount: addresses.count, directory: directory, token: token
     ).claim(octet: options.netOctet)
     self.greeting = greeting
     self.gateways = gateways
     self.places = places
+    self.targets = targets
     self.layout = layout
     self.token = token
     let relay = HostRelay(
@@ -101,18 +105,20 @@ package final class AttachedSystem: RelayedSystem, Sendable {
     self.claim = claim
   }
 
-  /// Throws if brokers cannot be the nodes of one cluster.
-  private static func checkUnity(of greetings: [BrokerGreeting]) throws(SystemFailure) {
-    func list(_ words: [String]) -> String { words.joined(separator: ", ") }
+  private static func checkVersions(of greetings: [BrokerGreeting]) throws(SystemFailure) {
     let versions = greetings.map { "\($0.product) \($0.version)" }
-    guard Set(versions).count <= 1 else {
-      throw SystemFailure(.unavailable, "the nodes are not of one version: \(list(versions))")
-    }
-    let clusters = greetings.compactMap(\.cluster)
-    guard Set(clusters).count <= 1 else {
-      throw SystemFailure(
-        .unavailable, "the nodes are not of one cluster, by its name: \(list(clusters))")
-    }
+    guard Set(versions).count > 1 else { return }
+    throw SystemFailure(
+      .unavailable, "the nodes are not of one version: \(versions.joined(separator: ", "))")
+  }
+
+  /// Throws `unavailable` unless all addresses are nodes of one cluster. Connects from this
+  /// machine.
+  package func checkMembership() async throws(SystemFailure) {
+    let probe = MembershipProbe(
+      nodes: zip(targets, places).map { MembershipProbe.Node(endpoint: $0.0, name: $0.1) },
+      credentials: credentials, queue: "stoat.membership.\(token)", expiry: Self.queueExpiry)
+    try await onOwnThread { () throws(SystemFailure) in try probe.run() }
   }
 
   /// Where a node is, as `host` finds it.

@@ -13,14 +13,10 @@ package struct BrokerGreeting: Hashable, Sendable {
   /// E.g. `3.13.7`.
   package var version: String
 
-  /// The name of its cluster, which all nodes of one tell; nil if it says none.
-  package var cluster: String?
-
   /// A greeting.
-  package init(product: String, version: String, cluster: String? = nil) {
+  package init(product: String, version: String) {
     self.product = product
     self.version = version
-    self.cluster = cluster
   }
 
   private static let timeout = Duration.seconds(10)
@@ -62,12 +58,11 @@ package struct BrokerGreeting: Hashable, Sendable {
     }
     return BrokerGreeting(
       product: properties["product"]?.text ?? "unknown",
-      version: properties["version"]?.text ?? "unknown",
-      cluster: properties["cluster_name"]?.text)
+      version: properties["version"]?.text ?? "unknown")
   }
 
   /// The first part of the version; nil if it does not begin with a number.
-  package var major: Int? { version.split(separator: ".").first.flatMap { Int($0) } }
+  package var major: Int? { version.fields(separatedBy: ".").first.flatMap { Int($0) } }
 
   /// Whether classic queues can be mirrored: RabbitMQ up to 3.13.
   package var hasMirroredQueues: Bool { product == "RabbitMQ" && (major ?? 4) < 4 }
