@@ -32,12 +32,12 @@ package struct Surroundings: Hashable, Sendable {
   static func program(at path: String?, _ host: LocalHost) -> [Setting] {
     var settings = [Setting("version", version)]
     guard let path, let digest = try? FileDigest.text(of: path) else { return settings }
-    let folder = path.split(separator: "/").dropLast(2).map { "/\($0)" }.joined()
+    let folder = path.fields(separatedBy: "/").dropLast(2).map { "/\($0)" }.joined()
     let note =
       host.readText(path + ".commit") ?? host.readText(folder + "/share/stoat/commit") ?? ""
     let words = note.split(maxSplits: 1, whereSeparator: \.isWhitespace)
     if words.count == 2, words[0] == digest {
-      settings.append(Setting("commit", words[1].split(separator: "\n").joined(separator: " ")))
+      settings.append(Setting("commit", words[1].textLines.joined(separator: " ")))
     }
     return settings + [Setting("program", "sha256:\(digest)")]
   }

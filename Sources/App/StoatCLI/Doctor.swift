@@ -39,6 +39,7 @@ struct Doctor: AsyncParsableCommand {
     findings += [nodeProgram(), await loopback(), openFiles()]
     for finding in findings {
       Terminal.say("\(finding.isGood ? "ok      " : "missing ") \(finding.text)")
+      if let warning = finding.warning { Terminal.say("warning  \(warning)") }
     }
     if !findings.allSatisfy(\.isGood) { throw ExitCode(ExitStatus.unavailable) }
   }
@@ -46,6 +47,8 @@ struct Doctor: AsyncParsableCommand {
   private struct Finding {
     var isGood: Bool
     var text: String
+    /// A doubt that does not prevent runs.
+    var warning: String?
   }
 
   private func machine() -> Finding {
@@ -61,11 +64,16 @@ struct Doctor: AsyncParsableCommand {
   private func rabbitMQ(home: String?, name: String? = nil) async -> Finding {
     do {
       let found = try await RabbitMQInstallation.local(home: home)
+      try found.checkErlang()
       let kinds = found.kinds.map(\.rawValue).joined(separator: ", ")
-      return Finding(
+      var finding = Finding(
         isGood: true,
         text: "RabbitMQ \(found.version) on Erlang \(found.erlangVersion), with \(kinds) queues; "
           + found.features.summary + (name.map { " (\($0))" } ?? ""))
+      if case .unsupported(let reason) = found.erlangCompatibility {
+        finding.warning = "\(reason); nodes may not run on Erlang \(found.erlangVersion)"
+      }
+      return finding
     } catch {
       return Finding(isGood: false, text: CommandFailure(error).message)
     }

@@ -30,6 +30,12 @@ extension SystemSpec {
         try next.checkQueueTypes(of: plan)
       }
     }
+    try installation?.checkErlang()
+    try next?.checkErlang()
+    for host in places {
+      try host.installation.checkErlang(on: host.place.host.name)
+      try host.next?.checkErlang(on: host.place.host.name)
+    }
     return { request in
       var options = chosen
       options.relayLifetime = request.relayLifetime

@@ -19,7 +19,7 @@ enum PackageRevision {
   /// The package in an answer such as `erlang-base:amd64: /usr/lib/erlang/bin/erl`; nil where there
   /// are several, or the file was diverted.
   static func owner(in answer: String, of path: String) -> String? {
-    let lines = answer.split(separator: "\n")
+    let lines = answer.textLines
     guard lines.count == 1, let end = answer.firstRange(of: ": \(path)")?.lowerBound else {
       return nil
     }

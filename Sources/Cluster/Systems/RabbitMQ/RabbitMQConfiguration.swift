@@ -131,6 +131,10 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
       "RABBITMQ_ENABLED_PLUGINS_FILE": "\(config)/enabled_plugins",
       "RABBITMQ_PID_FILE": "\(data)/pid",
       "RABBITMQ_CONF_ENV_FILE": "/dev/null",
+      // The default is the machine's conf.d, which overrides rabbitmq.conf. The value is a glob, so
+      // a path in the run's directory could be malformed or match other files.
+      "RABBITMQ_CONFIG_FILES": "/dev/null",
+      "RABBITMQ_MOTD_FILE": "\(config)/motd",
       // RabbitMQ binds its first scheduler to the first core, which all nodes of a host would
       // then share; and 3.8.9 lets schedulers spin while they wait.
       "RABBITMQ_SCHEDULER_BIND_TYPE": "u",

@@ -59,7 +59,7 @@ private struct InstallationSearch {
   }
 
   func find() async throws(SystemFailure) -> RabbitMQInstallation {
-    let above = home.map { $0.split(separator: "/").dropLast().reduce("") { "\($0)/\($1)" } }
+    let above = home.map { $0.fields(separatedBy: "/").dropLast().reduce("") { "\($0)/\($1)" } }
     let searchPath = (above.map { ["\($0)/erlang/bin"] } ?? []) + searchPath
     let programs = try await programs(at: scripts + searchPath.map { "\($0)/erl" })
     guard let script = scripts.first(where: { programs[$0] != nil }), let server = programs[script]
@@ -77,7 +77,7 @@ private struct InstallationSearch {
       serverScript: script, version: version, erlangRoot: erlang.root,
       erlangVersion: erlang.version, erlCall: erlang.erlCall, epmd: erlang.epmd,
       kinds: QueueKind.allCases.filter { $0 != .mirrored || hasMirrors },
-      packages: try await (host.text(of: packages) ?? "").split(separator: "\n").map { String($0) })
+      packages: try await (host.text(of: packages) ?? "").textLines)
   }
 
   /// Whether the server has the code of mirrors: as a file, or in an archive, as before 3.9.
@@ -133,10 +133,7 @@ private struct InstallationSearch {
       let application = try await host.text(of: file) ?? ""
       return quotedText(after: "{vsn,", in: application) ?? String(name.dropFirst("rabbit-".count))
     }
-    let prefix = "rabbitmq_server-"
-    if let name = tree.split(separator: "/").last, name.hasPrefix(prefix) {
-      return String(name.dropFirst(prefix.count))
-    }
+    if let version = tree.lastPathName.removingBytePrefix("rabbitmq_server-") { return version }
     throw SystemFailure(
       .unavailable,
       "\(tree)\(host.onName) is no RabbitMQ: it has no plugins/rabbit-VERSION. Install it "
@@ -154,7 +151,7 @@ private struct InstallationSearch {
 
   /// The directory above the one in which a program lies.
   private func grandparent(of path: String) -> String {
-    let parts = path.split(separator: "/").dropLast(2)
+    let parts = path.fields(separatedBy: "/").dropLast(2)
     return "/" + parts.joined(separator: "/")
   }
 }

@@ -1,11 +1,13 @@
 package import Environment
 import Harness
 import Hosts
+import Locks
 import Operations
 import Relays
 
 extension RabbitMQSystem {
   private static let portMapperTimeout = Duration.seconds(10)
+  private static let settingsTimeout = Duration.seconds(30)
 
   /// Starts epmd and the relay of each host and then all nodes, and waits until all see each other.
   /// The undo of each process is in the journal before the next on its host is started.
@@ -23,7 +25,20 @@ extension RabbitMQSystem {
       try await self.awaitBoot(node, onRetry: self.options.onNotice)
     }
     try await awaitCluster(within: plan.bootDeadline, log: layout.keptLogFile)
+    try await checkSettings()
     if options.usesKhepri { try await moveToKhepri() }
+  }
+
+  /// Throws if a node runs with other settings than the plan's, and keeps them for `describe`.
+  private func checkSettings() async throws(SystemFailure) {
+    for node in nodes {
+      let lines = try await call.lines(
+        NodeSettings.expression, on: node, asking: "its settings", timeout: Self.settingsTimeout)
+      let settings = try NodeSettings(
+        lines, of: call.title(of: node), partitionHandling: plan.partitionHandling.rawValue,
+        netTickSeconds: configuration.netTickSeconds)
+      reportedSettings.withLock { $0 = settings }
+    }
   }
 
   /// Lets the cluster move its metadata from Mnesia to Khepri; for good, as there is no way back.

@@ -1,6 +1,7 @@
 package import Environment
 package import Harness
 package import Hosts
+import Locks
 import Operations
 import Relays
 
@@ -35,6 +36,8 @@ package final class RabbitMQSystem: SilencedSystem, Sendable {
   let options: Options
   let clock: any RunClock
   let call: ErlangCall
+  /// What the nodes reported after their first boot; nil before.
+  let reportedSettings = Lock<NodeSettings?>(nil)
   private let end: ClusterEnd
 
   /// A system that is not started yet; its addresses are its own from now on, until `stop`.
@@ -101,12 +104,13 @@ package final class RabbitMQSystem: SilencedSystem, Sendable {
   package func describe() async -> SystemDescription {
     // All hosts have the same versions.
     let (host, installation) = (hosts[0].place.host, hosts[0].installation)
+    let reported = reportedSettings.withLock { $0 }
     var settings = [
       Setting("erlang", installation.erlangVersion),
       Setting("server", installation.serverScript),
       Setting("nodes", "\(plan.nodes)"),
-      Setting("cluster_partition_handling", plan.partitionHandling.rawValue),
-      Setting("net_ticktime", "\(configuration.netTickSeconds) s"),
+      Setting("cluster_partition_handling", reported?.partitionHandling ?? "unknown"),
+      Setting("net_ticktime", reported.map { "\($0.netTickSeconds) s" } ?? "unknown"),
       Setting(
         "dead_letter_worker_publisher_confirm_timeout",
         "\(configuration.deadLetterTimeoutSeconds) s"),
