@@ -45,7 +45,9 @@ extension SystemSpec {
         "the schedule loses, doubles or reorders packets, which needs the kernels of hosts that "
           + "have netem: name a host for each node by --hosts or --host")
     }
-    for host in hosts.hosts { try await PacketDisorder.check(host.host) }
+    for host in hosts.hosts {
+      try await PacketDisorder.check(host.host, mixing: plan.schedule.mixesDuplicatingNetems)
+    }
   }
 
   private func checkAttached(_ plan: TestPlan) throws {

@@ -13,7 +13,9 @@ import Operations
 package final class PacketDisorder: Sendable {
   private let sites: [PacketFilter.Site]
   private let journal: any UndoJournal
-  private let shaped = Lock<Set<LinkWay>>([])
+  private let bands = Lock(NetemBands())
+  /// The root qdiscs stay after the last heal.
+  private let wasUsed = Lock(false)
 
   /// Nothing is done yet.
   init(_ sites: [PacketFilter.Site], journal: any UndoJournal) {
@@ -23,7 +25,7 @@ package final class PacketDisorder: Sendable {
 
   /// Takes back whatever was done; a sentence for each host where that is not possible.
   func stop() async -> [String] {
-    guard shaped.withLock({ !$0.isEmpty }) else { return [] }
+    guard wasUsed.withLock({ $0 }) else { return [] }
     return await atOnce(sites) { (site) async throws(SystemFailure) in
       _ = try await Self.remove(on: site.host)
     }.compactMap { result in
@@ -32,9 +34,11 @@ package final class PacketDisorder: Sendable {
     }
   }
 
-  /// Throws if the host's kernel has no netem, or its user may not use it.
-  package static func check(_ host: any Host) async throws(SystemFailure) {
+  /// Throws if the host's kernel has no netem, or its user may not use it; with `mixing`, also if
+  /// it refuses a duplicating netem beside another one.
+  package static func check(_ host: any Host, mixing: Bool) async throws(SystemFailure) {
     _ = try await TrafficCommand.check.run(on: host)
+    if mixing { _ = try await TrafficCommand.checkMixing.run(on: host) }
   }
 
   /// The file that says that a run has done something to packets, under its network directory.
@@ -46,40 +50,64 @@ package final class PacketDisorder: Sendable {
   }
 
   /// Whether this way has conditions of packets.
-  func has(_ way: LinkWay) -> Bool { shaped.withLock { $0.contains(way) } }
+  func has(_ way: LinkWay) -> Bool { bands.withLock { $0.band(of: way) != nil } }
 
   /// Gives these ways these conditions.
   func shape(_ ways: [LinkWay], _ conditions: LinkConditions) async throws(SystemFailure) {
-    try await forEachSender(of: ways) { [self] (site, paths) async throws(SystemFailure) in
-      try journal.add(.removeDisorder(host: site.host.name))
-      try await site.host.write("", to: Self.note(in: site.directory), mode: 0o644)
-      _ = try await TrafficCommand.shape(paths, conditions, nodes: sites.count).run(on: site.host)
+    // New conditions may belong in another band.
+    try await smooth(ways)
+    wasUsed.withLock { $0 = true }
+    bands.withLock { bands in
+      for way in ways {
+        guard let own = band(of: way.to), let shared = band(of: way.from) else { continue }
+        bands.assign(way, conditions, own: own, shared: shared)
+      }
     }
-    shaped.withLock { $0.formUnion(ways) }
+    do throws(SystemFailure) {
+      try await forEachSender(of: ways) { [self] (site, paths) async throws(SystemFailure) in
+        try journal.add(.removeDisorder(host: site.host.name))
+        try await site.host.write("", to: Self.note(in: site.directory), mode: 0o644)
+        let command = TrafficCommand.shape(paths, conditions, nodes: sites.count)
+        _ = try await command.run(on: site.host)
+      }
+    } catch {
+      bands.withLock { $0.release(ways) }
+      throw error
+    }
   }
 
   /// Ends the conditions of those of these ways that have some.
   func smooth(_ ways: [LinkWay]) async throws(SystemFailure) {
     let own = ways.filter(has)
-    try await forEachSender(of: own) { (site, paths) async throws(SystemFailure) in
-      _ = try await TrafficCommand.smooth(paths).run(on: site.host)
+    var after = bands.withLock { $0 }
+    after.release(own)
+    try await forEachSender(of: own) { [after] (site, paths) async throws(SystemFailure) in
+      let command = TrafficCommand.smooth(paths, keeping: after.used(by: .node(site.node)))
+      _ = try await command.run(on: site.host)
     }
-    shaped.withLock { $0.subtract(own) }
+    bands.withLock { $0.release(own) }
   }
 
-  /// What each of these ways has sent and lost since its conditions began.
+  /// What each of these ways has sent and lost since its conditions began. Ways that share a netem
+  /// all have its count of packets, and the first of them has its losses.
   func tallies(of ways: [LinkWay]) async throws(SystemFailure) -> [LinkWay: DisorderTally] {
     let found = Lock<[LinkWay: DisorderTally]>([:])
     try await forEachSender(of: ways) { (site, paths) async throws(SystemFailure) in
       let output = try await TrafficCommand.list.run(on: site.host)
-      let tallies = DisorderTally.read(output)
       found.withLock { found in
+        var tallies = DisorderTally.read(output)
         for path in paths {
-          found[LinkWay(from: .node(site.node), to: .node(path.node))] = tallies[path.band]
+          found[LinkWay(from: .node(site.node), to: .node(path.node))] = tallies[path.netemBand]
+          tallies[path.netemBand]?.lost = 0
         }
       }
     }
     return found.withLock { $0 }
+  }
+
+  /// The band for packets to a node. No host sends to itself, so its own band is free for sharing.
+  private func band(of end: LinkEnd) -> Int? {
+    sites.firstIndex { end == .node($0.node) }.map { TrafficPath.firstBand + $0 }
   }
 
   /// Does something on each host from which some of these ways lead, with the paths there.
@@ -90,14 +118,14 @@ package final class PacketDisorder: Sendable {
       Void
   ) async throws(SystemFailure) {
     let senders = sites.filter { site in ways.contains { $0.from == .node(site.node) } }
+    let assigned = bands.withLock { $0 }
     try await atOnce(senders) { [sites] (site) async throws(SystemFailure) in
       let paths = sites.enumerated().compactMap { place, other -> TrafficPath? in
-        guard ways.contains(LinkWay(from: .node(site.node), to: .node(other.node))) else {
-          return nil
-        }
+        let way = LinkWay(from: .node(site.node), to: .node(other.node))
+        guard ways.contains(way), let netemBand = assigned.band(of: way) else { return nil }
         return TrafficPath(
-          node: other.node, band: TrafficPath.firstBand + place, address: other.address,
-          ports: other.ports, ownPorts: site.ports)
+          node: other.node, band: TrafficPath.firstBand + place, netemBand: netemBand,
+          address: other.address, ports: other.ports, ownPorts: site.ports)
       }
       try await body(site, paths)
     }.check()
@@ -112,6 +140,8 @@ struct TrafficPath {
   var node: NodeID
   /// Its place in the discipline.
   var band: Int
+  /// The band to which its filters lead: its own, or one that it shares with other paths.
+  var netemBand: Int
   var address: String
   /// Where the other node listens.
   var ports: [Int]

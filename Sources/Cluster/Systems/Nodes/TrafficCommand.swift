@@ -6,10 +6,12 @@ import Hosts
 enum TrafficCommand {
   /// To say whether the kernel can do it at all.
   case check
+  /// To say whether it allows a duplicating netem beside another one.
+  case checkMixing
   /// To give paths conditions. `nodes` is how many nodes there are.
   case shape([TrafficPath], LinkConditions, nodes: Int)
-  /// To end the conditions of paths.
-  case smooth([TrafficPath])
+  /// To end the conditions of paths; the netems of the bands in `keeping` serve other paths.
+  case smooth([TrafficPath], keeping: [Int])
   /// To say what was counted.
   case list
   /// To remove the discipline wherever it is.
@@ -25,9 +27,18 @@ enum TrafficCommand {
     case .check:
       "$root unshare -n tc qdisc add dev lo root netem delay 1ms || "
         + "{ echo 'the kernel has no netem, or its user is not root' >&2; exit 1; }"
+    case .checkMixing:
+      """
+      $root unshare -n sh -ec 'tc qdisc add dev lo root handle 1: prio
+        tc qdisc add dev lo parent 1:1 netem duplicate 1%
+        tc qdisc add dev lo parent 1:2 netem loss 1%' || {
+        echo 'this kernel allows a duplicating netem only alone: give steps with doubles' \\
+          'no bandwidth, and heal other packet faults before and after them' >&2; exit 1; }
+      """
     case .shape(let paths, let conditions, let nodes):
       paths.map { Self.shape($0, conditions, nodes: nodes) }.joined()
-    case .smooth(let paths): paths.map(Self.smooth).joined()
+    case .smooth(let paths, let kept):
+      paths.map { Self.smooth($0, keepsNetem: kept.contains($0.netemBand)) }.joined()
     case .list: "$tc -s qdisc show"
     case .remove:
       """
@@ -46,7 +57,7 @@ enum TrafficCommand {
   private static func shape(
     _ path: TrafficPath, _ conditions: LinkConditions, nodes: Int
   ) -> String {
-    let parent = "7707:\(String(path.band, radix: 16))"
+    let parent = "7707:\(String(path.netemBand, radix: 16))"
     let bands = TrafficPath.firstBand - 1 + nodes
     var lines = [
       "$tc qdisc show dev $device | grep -q '^qdisc prio 7707:' || "
@@ -66,10 +77,16 @@ enum TrafficCommand {
       .replacing("2>/dev/null || exit", with: "2>/dev/null")
   }
 
-  private static func smooth(_ path: TrafficPath) -> String {
-    device(path) + """
-      $tc filter del dev $device parent 7707: prio \(path.band) || exit
-      $tc qdisc del dev $device parent 7707:\(String(path.band, radix: 16)) || exit
+  private static func smooth(_ path: TrafficPath, keepsNetem: Bool) -> String {
+    let filter =
+      device(path) + "$tc filter del dev $device parent 7707: prio \(path.band) || exit\n"
+    if keepsNetem { return filter }
+    // An earlier path on the same device may have removed a shared netem.
+    let parent = "7707:\(String(path.netemBand, radix: 16))"
+    return filter + """
+      if $tc qdisc show dev $device | grep -q '^qdisc netem .* parent \(parent) '; then
+        $tc qdisc del dev $device parent \(parent) || exit
+      fi
 
       """
   }

@@ -70,7 +70,8 @@ import Testing
       conditions.netem
         == "delay 20000us 5000us loss 2.5% duplicate 1.0% reorder 100.0% rate 8000bit")
     let path = TrafficPath(
-      node: NodeID(2), band: 5, address: "10.0.0.2", ports: [12_002], ownPorts: [12_001])
+      node: NodeID(2), band: 5, netemBand: 5, address: "10.0.0.2", ports: [12_002],
+      ownPorts: [12_001])
     let script = TrafficCommand.shape([path], conditions, nodes: 3).script
     let expected = #"""
       device=$(ip -o route get 10.0.0.2 | sed -n 's/.* dev \([^ ]*\).*/\1/p')
@@ -87,7 +88,8 @@ import Testing
         with: "$tc filter add dev $device parent 7707: protocol ip prio 5 u32 "
           + "match ip dst 10.0.0.2/32 match ip protocol 6 0xff")
     #expect(script.split(separator: "\n") == expected.split(separator: "\n"))
-    #expect(TrafficCommand.smooth([path]).script.contains("qdisc del dev $device parent 7707:5"))
+    let removal = TrafficCommand.smooth([path], keeping: []).script
+    #expect(removal.contains("qdisc del dev $device parent 7707:5"))
   }
 
   @Test func whatTheKernelCountedIsReadByBand() {
