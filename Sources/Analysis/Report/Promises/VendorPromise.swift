@@ -34,9 +34,12 @@ struct VendorPromise {
       page: "confirms#when-publishes-are-confirmed"),
     VendorPromise(
       guarantee: .atLeastOnce, kind: .mirrored,
-      words: "a message is confirmed once all mirrors have accepted it; whatever changed on the "
-        + "side of a partition that gives way is lost",
+      words: "a message is confirmed once all mirrors have accepted it",
       page: "ha#confirms-transactions"),
+    VendorPromise(
+      guarantee: .atLeastOnce, kind: .mirrored,
+      words: "recovery from a split brain keeps one side and loses the changes made on the others",
+      page: "partitions#recovering"),
     VendorPromise(
       guarantee: .atLeastOnce, kind: .quorum,
       words: "no confirmed message is lost as long as a majority of the queue's nodes is not gone "
