@@ -78,7 +78,7 @@ extension BrokerNode {
       guard case .command(let bytes) = entry.content else { continue }
       var reader = WireReader(bytes)
       guard let id = try? reader.longLong(), let command = try? reader.catalogueCommand() else {
-        continue
+        return halt(cannotDecode: "log entry \((first + offset).number) of the cluster metadata")
       }
       let answer = catalogue.apply(command, of: id)
       guard let place = changes.firstIndex(where: { $0.id == id }) else { continue }
@@ -97,26 +97,12 @@ extension BrokerNode {
     let old = catalogue.queues
     var reader = WireReader(snapshot.state)
     guard let restored = try? reader.catalogue() else {
-      return log(.error, "a snapshot of the catalogue cannot be read")
+      return halt(cannotDecode: "the snapshot of the cluster metadata")
     }
     catalogue = restored
     catalogueApplied = UInt64(snapshot.last.index.number)
     own.isBlank = false
     react(to: old)
-  }
-
-  /// Begins with the snapshot that the disk had.
-  mutating func restoreCouncil() {
-    guard let record = recovered.first(where: { $0.group == Self.councilGroup })?.snapshot else {
-      return
-    }
-    var reader = WireReader(record.payload)
-    guard (try? reader.membership()) != nil, let restored = try? reader.catalogue() else {
-      return log(.error, "the snapshot of the catalogue cannot be read")
-    }
-    catalogue = restored
-    catalogueApplied = record.index
-    react(to: [])
   }
 
   /// Takes a snapshot when the log has become much longer than the catalogue.

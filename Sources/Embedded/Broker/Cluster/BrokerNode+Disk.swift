@@ -134,42 +134,58 @@ extension JournalRecord {
     Term(Int(record.tag & (1 << kindShift - 1)))
   }
 
-  fileprivate static func entry(_ record: RecoveredGroup.Record) -> LogEntry<[UInt8]> {
+  /// The entry in a record; nil if it cannot be decoded.
+  fileprivate static func entry(_ record: RecoveredGroup.Record) -> LogEntry<[UInt8]>? {
     let term = term(of: record)
     switch record.tag >> kindShift {
     case 0:
       return LogEntry(term: term, size: record.payload.count, content: .command(record.payload))
     case 1: return LogEntry(term: term, content: .noOperation)
-    default:
+    case 2:
       var reader = WireReader(record.payload)
-      return LogEntry(
-        term: term, content: .membership((try? reader.membership()) ?? .unknown))
+      guard let membership = try? reader.membership(), reader.remaining == 0 else { return nil }
+      return LogEntry(term: term, content: .membership(membership))
+    default: return nil
     }
   }
 }
 
-extension RaftState<[UInt8]> {
-  /// What a group's records stand for.
-  init(_ group: RecoveredGroup) {
-    self.init()
-    if let record = group.snapshot {
+extension BrokerNode {
+  /// The Raft state in the records of `group`. Halts the node and returns nil if one of them cannot
+  /// be decoded; `owner` names the group in the error.
+  mutating func raftState(from group: RecoveredGroup?, of owner: String) -> RaftState<[UInt8]>? {
+    var state = RaftState<[UInt8]>()
+    if let record = group?.snapshot {
       var reader = WireReader(record.payload)
-      let membership = (try? reader.membership()) ?? .unknown
-      let last = EntryID(term: Term(Int(record.tag)), index: LogIndex(Int(record.index)))
-      apply(
-        .snapshot(
-          RaftSnapshot(
-            last: last, membership: membership, state: Array(record.payload[reader.position...]))))
+      guard let membership = try? reader.membership(), let term = Int(exactly: record.tag),
+        let index = Int(exactly: record.index)
+      else {
+        halt(cannotDecode: "the snapshot of \(owner)")
+        return nil
+      }
+      let snapshot = RaftSnapshot(
+        last: EntryID(term: Term(term), index: LogIndex(index)), membership: membership,
+        state: Array(record.payload[reader.position...]))
+      state.apply(.snapshot(snapshot))
     }
-    if let first = group.records.first {
-      apply(
-        .entries(
-          first: LogIndex(Int(first.index)), group.records.map { JournalRecord.entry($0) }))
+    for record in group?.records ?? [] {
+      let index = state.last.index + 1
+      guard record.index == UInt64(index.number), let entry = JournalRecord.entry(record) else {
+        halt(cannotDecode: "log entry \(index.number) of \(owner)")
+        return nil
+      }
+      state.apply(.entries(first: index, [entry]))
     }
-    if let record = group.state {
+    if let record = group?.state {
       var reader = WireReader(record.payload)
-      let vote = (try? reader.longLong()) ?? 0
-      apply(.vote(Term(Int(record.tag)), vote == 0 ? nil : MemberID(vote)))
+      guard let vote = try? reader.longLong(), reader.remaining == 0,
+        let term = Int(exactly: record.tag)
+      else {
+        halt(cannotDecode: "the vote of \(owner)")
+        return nil
+      }
+      state.apply(.vote(Term(term), vote == 0 ? nil : MemberID(vote)))
     }
+    return state
   }
 }

@@ -187,8 +187,9 @@ extension BrokerNode {
       peers.count(where: \.isTrusting) + 1 > peers.count / 2
     else { return }
     let group = recovered.first { $0.group == Self.councilGroup }
-    startCouncil(group.map { RaftState($0) } ?? RaftState())
-    restoreCouncil()
+    guard let state = raftState(from: group, of: "the cluster metadata") else { return }
+    startCouncil(state)
+    if group?.snapshot != nil { restoreCatalogue(state.snapshot) }
     recovered.removeAll { $0.group == Self.councilGroup }
   }
 

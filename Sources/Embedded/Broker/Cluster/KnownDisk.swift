@@ -45,7 +45,9 @@ extension BrokerNode {
   mutating func recallDisks() {
     let own = recovered.first { $0.group == Self.ownGroup }
     for record in own?.records ?? [] where record.index <= UInt64(peers.count) {
-      let disk = KnownDisk(record.payload)
+      guard record.index > 0, let disk = KnownDisk(record.payload) else {
+        return halt(cannotDecode: "the record of another node's journal position")
+      }
       peers[Int(record.index) - 1].known = disk
       peers[Int(record.index) - 1].noted = disk
     }

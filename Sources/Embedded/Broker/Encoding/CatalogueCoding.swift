@@ -181,9 +181,10 @@ extension WireReader {
     case 6: return .withdrawQueue(change: try longLong())
     case 7: return .setPolicy(try policy())
     case 8: return .clearPolicy(try text())
-    default:
+    case 5:
       guard let command = CatalogueCommand(try Method(from: &self)) else { throw .truncated }
       return command
+    case let kind: throw .unknownFieldType(kind)
     }
   }
 

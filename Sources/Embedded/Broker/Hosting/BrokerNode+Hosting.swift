@@ -47,7 +47,7 @@ extension BrokerNode {
   private mutating func add(
     _ queue: Catalogue.Queue, _ machine: QuorumQueue, _ found: RecoveredGroup?
   ) {
-    var state = found.map { RaftState($0) } ?? RaftState()
+    guard var state = raftState(from: found, of: "queue '\(queue.name)'") else { return }
     if found == nil, queue.founders.contains(own.replica) {
       let founding = RaftWrite<[UInt8]>.founding(queue.founders.map { MemberID($0) })
       state.apply(founding)
@@ -60,12 +60,11 @@ extension BrokerNode {
       generator: SeededGenerator(seed: generator.next()), at: now)
     var replica = QueueReplica(id: queue.id, raft: raft, queue: machine)
     replica.applied = state.snapshot.last.index
-    if !state.snapshot.state.isEmpty {
-      if let snapshot = QuorumSnapshot(state.snapshot.state) {
-        replica.queue = QuorumQueue(snapshot)
-      } else {
-        log(.error, "the snapshot of queue \(queue.name) cannot be read")
+    if found?.snapshot != nil {
+      guard let snapshot = QuorumSnapshot(state.snapshot.state) else {
+        return halt(cannotDecode: "the snapshot of queue '\(queue.name)'")
       }
+      replica.queue = QuorumQueue(snapshot)
     }
     if queue.nodes.first == number { replica.startsAt = catalogueApplied }
     wake(at: replica.nextTick)

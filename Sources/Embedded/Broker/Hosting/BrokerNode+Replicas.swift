@@ -16,8 +16,8 @@ extension BrokerNode {
       case .membership: break
       case .command(let bytes):
         guard let order = try? QueueOrder(bytes) else {
-          log(.error, "an entry of queue \(queue) cannot be read")
-          continue
+          let index = (first + offset).number
+          return halt(cannotDecode: "log entry \(index) of queue '\(name(of: queue))'")
         }
         replicas[place].loggedBytes += bytes.count
         replicas[place].isTimeoutAsked = false
@@ -32,7 +32,7 @@ extension BrokerNode {
   mutating func restore(_ snapshot: RaftSnapshot, of queue: UInt32) {
     guard let place = place(ofReplica: queue) else { return }
     guard let state = QuorumSnapshot(snapshot.state) else {
-      return log(.error, "a snapshot of queue \(queue) cannot be read")
+      return halt(cannotDecode: "the leader's snapshot of queue '\(name(of: queue))'")
     }
     replicas[place].queue = QuorumQueue(state)
     replicas[place].applied = snapshot.last.index

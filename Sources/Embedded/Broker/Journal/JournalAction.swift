@@ -40,14 +40,18 @@ package enum JournalEvent: Hashable, Sendable {
 /// Something that was durable is damaged or gone. The node must not go on with the rest: it would
 /// have forgotten what it promised.
 package struct JournalDamage: Error, Hashable, Sendable, CustomStringConvertible {
-  /// Where the bad record begins.
+  /// Where the bad record begins; file 0 if the record is intact and its payload is not.
   package var place: FilePlace
   /// What is wrong.
   package var reason: String
 
   /// For people.
   package var description: String {
-    "journal file \(place.file), offset \(place.offset): \(reason). Bring the file back from a "
-      + "copy, or let this node join again as a new one"
+    guard place.file > 0 else {
+      return "\(reason). The node stops and keeps its data. Start it with the version that wrote "
+        + "the data, restore the data from a backup, or let it rejoin with an empty directory"
+    }
+    return "journal file \(place.file), offset \(place.offset): \(reason). Bring the file back "
+      + "from a copy, or let this node join again as a new one"
   }
 }

@@ -39,6 +39,8 @@ package struct BrokerNode: Sendable {
   /// What the disk had of groups that are not there yet.
   var recovered: [RecoveredGroup]
   var isDiskFull = false
+  /// What could not be decoded. From then on the node does nothing.
+  private var damage: JournalDamage?
 
   // What publishers wait for.
   var isMemoryFull = false
@@ -107,9 +109,8 @@ package struct BrokerNode: Sendable {
     journal = Journal(
       recovered, identity: generator.next(), segmentSize: configuration.segmentSize)
     self.recovered = recovered.groups
-    let own = recovered.groups.first { $0.group == Self.ownGroup }?.state.flatMap {
-      NodeIdentity($0.payload)
-    }
+    let ownRecord = recovered.groups.first { $0.group == Self.ownGroup }?.state
+    let own = ownRecord.flatMap { NodeIdentity($0.payload) }
     let identity =
       own ?? NodeIdentity(replica: generator.next() | 1, cluster: configuration.names)
     peers = identity.cluster.map { Peer(name: $0) }
@@ -120,9 +121,11 @@ package struct BrokerNode: Sendable {
     self.generator = generator
     nextTending = now + Self.tendingInterval
     nextTick = nextTending
+    if own == nil, ownRecord != nil { halt(cannotDecode: "the node's identity") }
     recallDisks()
     begin(isKnown: own != nil)
     finishTurn()
+    stopIfDamaged(discardingFrom: 0)
     actions += output
     output = []
   }
@@ -155,18 +158,37 @@ package struct BrokerNode: Sendable {
   package mutating func receive(
     _ inputs: some Collection<NodeInput>, at now: Instant, into actions: inout [NodeAction]
   ) {
+    guard damage == nil else { return }
     self.now = max(self.now, now)
     var hasTicked = false
+    let firstAction = actions.count
     swap(&output, &actions)
     for input in inputs {
       if case .tick = input { hasTicked = true }
       // Once a sync is done, the next batch is written: all that is there by now belongs into it.
       if case .disk = input { settle() }
+      guard damage == nil else { break }
       take(input)
     }
     finishTurn()
     if hasTicked { nextTick = nextDue }
+    stopIfDamaged(discardingFrom: firstAction)
     swap(&output, &actions)
+  }
+
+  /// Stops the node at the end of this turn. To go on would serve state that it never had.
+  mutating func halt(cannotDecode what: String) {
+    guard damage == nil else { return }
+    damage = JournalDamage(place: FilePlace(), reason: "\(what) cannot be decoded")
+  }
+
+  /// Discards the turn's writes and messages, so that disks and peers see a crash before the turn.
+  private mutating func stopIfDamaged(discardingFrom firstAction: Int) {
+    guard let damage else { return }
+    output.removeLast(output.count - firstAction)
+    log(.error, damage.description)
+    output.append(.disk(.stop(damage)))
+    nextTick = .never
   }
 
   private mutating func take(_ input: NodeInput) {
@@ -198,7 +220,7 @@ package struct BrokerNode: Sendable {
 
   /// Does everything that follows, until nothing does.
   private mutating func settle() {
-    while true {
+    while damage == nil {
       if let message = loopback.popFirst() {
         hear(message, from: number)
       } else if !released.isEmpty {
