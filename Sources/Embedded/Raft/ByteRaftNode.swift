@@ -32,6 +32,8 @@ package struct ByteRaftNode: Sendable {
   package var leader: MemberID? { node.leader }
   /// The last entry that is known to be committed.
   package var committed: LogIndex { node.committed }
+  /// Whether the member has committed all that its leader has reported as committed.
+  package var isCaughtUp: Bool { node.isCaughtUp }
   /// The last entry of the log, committed or not.
   package var last: EntryID { node.last }
   /// The last entry that a snapshot stands for.

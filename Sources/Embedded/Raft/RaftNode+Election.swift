@@ -54,6 +54,7 @@ extension RaftNode {
     isVoteWritten = false
     role = .follower
     leader = nil
+    leaderCommit = nil
     incoming = nil
     isResting = false
   }

@@ -19,6 +19,7 @@ extension RaftNode {
       if message.term < term { promise(.appended(answer), to: message.from, into: &actions) }
       return
     }
+    leaderCommit = max(leaderCommit ?? .zero, append.committed)
     let result = merge(append)
     isResting = append.announcesRest
     let answer = Appended(number: append.number, result: result)

@@ -32,6 +32,8 @@ package struct RaftNode<Command: Sendable & Equatable>: Sendable {
   package internal(set) var leader: MemberID?
   /// The last entry that is known to be committed; all up to it were handed out to be applied.
   package internal(set) var committed: LogIndex
+  /// The highest commit index that the leader of this term has reported.
+  var leaderCommit: LogIndex?
   /// When a leader was last heard, or the member last gave up waiting for one.
   var quietSince: Instant
   /// How long it waits from then on.
@@ -74,6 +76,14 @@ package struct RaftNode<Command: Sendable & Equatable>: Sendable {
 
   /// The last entry that `snapshotTaken` or a leader's snapshot stands for.
   package var lastInSnapshot: EntryID { snapshot.last }
+
+  /// Whether this member has committed all that its leader had committed when it last spoke. Only
+  /// a leader that has committed an entry of its own term knows how much that is (§8).
+  package var isCaughtUp: Bool {
+    guard log.term(at: committed) == term else { return false }
+    guard let leaderCommit else { return role == .leader }
+    return committed >= leaderCommit
+  }
 
   /// When `tick` is due. It changes with every input, mostly to a later time; a tick that comes too
   /// early does nothing, so that a shell need not put off its timer each time.

@@ -13,6 +13,8 @@ struct CatalogueChange: Sendable {
     /// The queue was there before.
     case declaredAgain(Question)
     case deleted(Question, count: UInt32)
+    /// A conditional delete, which a client of `node` waits for.
+    case deletedFor(node: UInt32, request: UInt64, count: UInt32)
     /// It was asked for beside AMQP.
     case controlled(ControlNumber)
   }
@@ -28,23 +30,19 @@ struct CatalogueChange: Sendable {
   var deadline: Instant
   /// Where it stands in the log, and what it came to, once it is applied here.
   var outcome: (index: UInt64, answer: CatalogueAnswer)?
-
-  /// A change as the log has it: the number by which its node knows it, and the command.
-  static func bytes(_ command: CatalogueCommand, id: UInt64) -> [UInt8] {
-    var writer = WireWriter()
-    writer.longLong(id)
-    writer.catalogueCommand(command)
-    return writer.take()
-  }
 }
 
 extension BrokerNode {
   /// Asks the council for a change; it is asked again until it is done or too late.
   mutating func change(_ command: CatalogueCommand, then sequel: CatalogueChange.Sequel) {
     let id = newNumber()
+    var entry = CatalogueEntry(id: id, oldestPending: nil, command: command)
+    // The log stays in the first format until it needs deduplication.
+    if catalogue.appliedChanges.isEnforced || !command.isRepeatable {
+      entry.oldestPending = changes.first?.id ?? id
+    }
     let change = CatalogueChange(
-      id: id, bytes: CatalogueChange.bytes(command, id: id), sequel: sequel,
-      deadline: now + CatalogueChange.timeout)
+      id: id, bytes: entry.bytes, sequel: sequel, deadline: now + CatalogueChange.timeout)
     changes.append(change)
     submit(change)
   }
@@ -72,16 +70,13 @@ extension BrokerNode {
 
   mutating func applyCatalogue(_ entries: [LogEntry<[UInt8]>], from first: LogIndex) {
     let old = catalogue.queues
-    var isCurrent = false
     for (offset, entry) in entries.enumerated() {
-      isCurrent = isCurrent || entry.term == council?.term
       guard case .command(let bytes) = entry.content else { continue }
-      var reader = WireReader(bytes)
-      guard let id = try? reader.longLong(), let command = try? reader.catalogueCommand() else {
+      guard let change = try? CatalogueEntry(bytes) else {
         return halt(cannotDecode: "log entry \((first + offset).number) of the cluster metadata")
       }
-      let answer = catalogue.apply(command, of: id)
-      guard let place = changes.firstIndex(where: { $0.id == id }) else { continue }
+      let answer = catalogue.apply(change)
+      guard let place = changes.firstIndex(where: { $0.id == change.id }) else { continue }
       if changes[place].outcome == nil {
         changes[place].outcome = (UInt64((first + offset).number), answer)
       }
@@ -89,7 +84,6 @@ extension BrokerNode {
     catalogueApplied = UInt64((first + (entries.count - 1)).number)
     own.isBlank = false
     react(to: old)
-    if isCurrent, !isReady { becomeReady() }
     keepCatalogueShort()
   }
 
@@ -125,23 +119,11 @@ extension BrokerNode {
     for queue in catalogue.queues where differs(queue, from: old) { host(queue) }
     let new = catalogue.queues
     for queue in old where differs(queue, from: new) { remove(queue) }
+    if isReady { eraseDeletedQueues() }
     postToAll(.catalogueApplied(catalogueApplied))
     startGroups()
     finishChanges()
     if council?.role == .leader { tendCouncil() }
-  }
-
-  private mutating func becomeReady() {
-    isReady = true
-    log(.info, "\(configuration.name) is ready")
-    for group in recovered where group.group >= Catalogue.firstQueue {
-      // It was deleted while the node was away.
-      _ = journal.append(JournalRecord(group: group.group, .removal))
-    }
-    recovered = []
-    let waiting = early
-    early = []
-    for (client, request) in waiting { take(request, of: client) }
   }
 
   /// Whether all nodes that can be reached have applied the catalogue's log up to `index`.
@@ -151,11 +133,9 @@ extension BrokerNode {
 
   /// Answers whoever waits for changes that all nodes know by now.
   mutating func finishChanges() {
-    var rest: [CatalogueChange] = []
-    let all = changes
-    changes = []
-    for change in all where !finish(change) { rest.append(change) }
-    changes = rest + changes
+    var finished: Set<UInt64> = []
+    for change in changes where finish(change) { finished.insert(change.id) }
+    changes.removeAll { finished.contains($0.id) }
   }
 
   private mutating func finish(_ change: CatalogueChange) -> Bool {
@@ -171,6 +151,8 @@ extension BrokerNode {
     case .controlled(let number): output.append(.answer(number, .done))
     case .done(let question): answer(question, .done)
     case .deleted(let question, let count): answer(question, .count(count))
+    case .deletedFor(let node, let request, let count):
+      post(.deleteResult(request: request, .deleted, messages: count), to: node)
     case .declared(let question):
       guard case .queue(let id) = outcome.answer, let queue = catalogue.queue(id) else {
         answer(question, .done)
@@ -195,31 +177,31 @@ extension BrokerNode {
   /// Gives up what took too long, and asks again for the rest.
   mutating func tendChanges() {
     finishChanges()
-    let all = changes
-    changes = []
-    for change in all {
+    var expired: Set<UInt64> = []
+    var withdrawn: [UInt64] = []
+    for change in changes {
       if change.deadline <= now, case .controlled(let number) = change.sequel {
+        expired.insert(change.id)
         output.append(
           .answer(number, .refused("no majority of nodes answered; it may yet be done")))
-      } else if change.deadline > now || change.sequel.question == nil && change.outcome == nil {
-        changes.append(change)
-        if change.outcome == nil { submit(change) }
-      } else if let question = change.sequel.question {
-        refuse(question, .internalError("no majority of nodes answered (cluster_not_formed)"))
+      } else if change.deadline <= now, let question = change.sequel.question {
+        expired.insert(change.id)
+        refuse(question, .noMajority)
         // The declaration may be in some log, and be done when nobody expects it any more.
-        if case .declared = change.sequel {
-          self.change(.withdrawQueue(change: change.id), then: .nothing)
-        }
+        if case .declared = change.sequel { withdrawn.append(change.id) }
+      } else if change.outcome == nil {
+        submit(change)
       }
     }
+    changes.removeAll { expired.contains($0.id) }
+    for id in withdrawn { change(.withdrawQueue(change: id), then: .nothing) }
   }
 
-  /// A node's process has ended, or nobody knows better: queues that live no longer are gone.
+  /// Removes the transient queues of a node that cannot be reached.
   mutating func endNode(_ node: UInt32) {
-    guard council?.role == .leader,
-      catalogue.queues.contains(where: { !$0.declaration.durable && $0.nodes == [node] })
-    else { return }
-    change(.ended(node: node), then: .nothing)
+    guard council?.role == .leader else { return }
+    let ids = catalogue.queues.filter { $0.isTransient && $0.nodes == [node] }.map(\.id)
+    if !ids.isEmpty { change(.removeQueues(ids), then: .nothing) }
   }
 
   /// The council's leader lets nodes with new disks in, as new members.
@@ -244,11 +226,16 @@ extension BrokerNode {
   }
 }
 
+extension Refusal {
+  /// A change of the catalogue timed out (541).
+  static let noMajority = internalError("no majority of nodes answered (cluster_not_formed)")
+}
+
 extension CatalogueChange.Sequel {
   /// The question that waits for it.
   var question: Question? {
     switch self {
-    case .nothing, .controlled: nil
+    case .nothing, .controlled, .deletedFor: nil
     case .done(let question), .declared(let question), .declaredAgain(let question),
       .deleted(let question, _):
       question

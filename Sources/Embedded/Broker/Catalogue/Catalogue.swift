@@ -35,6 +35,8 @@ struct Catalogue: Sendable {
 
     var name: String { declaration.queue }
     var isQuorum: Bool { declaration.arguments["x-queue-type"]?.text == "quorum" }
+    /// Whether it ends with the process of its node. An exclusive queue does, even if durable.
+    var isTransient: Bool { !declaration.durable || owner != nil }
   }
 
   struct Binding: Hashable, Sendable {
@@ -68,6 +70,7 @@ struct Catalogue: Sendable {
   var queues: [Queue] = []
   private var places: [String: UInt32] = [:]
   var lastQueue = Catalogue.firstQueue
+  var appliedChanges = AppliedChanges()
 
   init() {}
 

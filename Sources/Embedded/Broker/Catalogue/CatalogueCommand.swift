@@ -1,20 +1,23 @@
 import AMQP
 import AMQPServer
 
-/// A change of the catalogue, as its log holds it. Doing one twice in a row comes to the same as
-/// doing it once: whoever gets no answer asks again.
+/// A change of the catalogue. A node that gets no answer submits it again; `AppliedChanges` filters
+/// the duplicates.
 enum CatalogueCommand: Hashable, Sendable {
   /// The cluster begins.
   case found([Catalogue.Node], [Catalogue.User])
   /// A node is there with another disk than before.
   case admit(name: String, replica: UInt64)
-  /// A node's process has ended: queues that live no longer than it are gone.
+  /// Removes the non-durable queues of a node. Only in logs of the first format.
   case ended(node: UInt32)
   /// A client wants a queue, on these nodes if it is not there yet.
   case declareQueue(QueueDeclaration, nodes: [UInt32], owner: SessionID?)
   /// The client that wanted a queue by this change was told that there is none.
   case withdrawQueue(change: UInt64)
+  /// Only in logs of the first format.
   case deleteQueue(String)
+  /// Removes queues by id, so that a late command cannot hit a newer queue of the same name.
+  case removeQueues([UInt32])
   /// A connection has ended, and its exclusive queues with it.
   case leave(SessionID)
   case declareExchange(ExchangeDeclaration)
@@ -25,6 +28,14 @@ enum CatalogueCommand: Hashable, Sendable {
   case unbindExchange(ExchangeBinding)
   case setPolicy(Policy)
   case clearPolicy(String)
+
+  /// Whether a duplicate is harmless in a log that holds only such commands.
+  var isRepeatable: Bool {
+    switch self {
+    case .found, .admit, .declareQueue: true
+    default: false
+    }
+  }
 }
 
 /// What a change came to.
@@ -35,13 +46,17 @@ enum CatalogueAnswer: Hashable, Sendable {
 }
 
 extension Catalogue {
-  /// Does what a command says, which is part of a change with a number.
-  mutating func apply(_ command: CatalogueCommand, of change: UInt64) -> CatalogueAnswer {
+  /// Applies an entry of the log. A duplicate changes nothing and has the result of the original.
+  mutating func apply(_ entry: CatalogueEntry) -> CatalogueAnswer {
+    if let earlier = appliedChanges.result(of: entry.id) { return earlier }
+    var answer = CatalogueAnswer.done
     do throws(Refusal) {
-      return try perform(command, change)
+      answer = try perform(entry.command, entry.id)
     } catch {
-      return .refused(error)
+      answer = .refused(error)
     }
+    appliedChanges.record(entry, answer)
+    return answer
   }
 
   private mutating func perform(
@@ -67,6 +82,7 @@ extension Catalogue {
     case .withdrawQueue(let change):
       for queue in queues where queue.maker == change { remove(queue) }
     case .deleteQueue(let name): if let queue = queue(named: name) { remove(queue) }
+    case .removeQueues(let ids): for id in ids { if let queue = queue(id) { remove(queue) } }
     case .leave(let owner): for queue in queues where queue.owner == owner { remove(queue) }
     case .declareExchange(let declaration):
       if let exchange = exchange(declaration.exchange) {

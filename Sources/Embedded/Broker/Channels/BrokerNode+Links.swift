@@ -99,6 +99,9 @@ extension BrokerNode {
       leaders[queue.id]?.node = nil
     }
     for count in counts where count.node == node { hearCount(count.id, messages: 0, consumers: 0) }
+    for delete in deletes where delete.home == node {
+      finishDelete(delete.id, .unavailable, messages: 0)
+    }
   }
 
   /// A queue could not take something. All is sent again in a while, so that it is not asked

@@ -30,8 +30,9 @@ extension BrokerNode {
     case .closeConnection:
       for channel in clients[client].channels { closeSession(channel.session) }
       clients[client].channels = []
-      if clients[client].ownsQueues { change(.leave(clients[client].identity), then: .nothing) }
-      answer(question, .done)
+      guard clients[client].ownsQueues else { return answer(question, .done) }
+      // After close-ok the names of its exclusive queues must be free.
+      change(.leave(clients[client].identity), then: .done(question))
     case .deliveries(let isActive):
       clients[client].isActive = isActive
       if isActive { wake(link) }
@@ -66,12 +67,7 @@ extension BrokerNode {
     case .commit(let commands): try commit(commands, question, of: session)
     case .declareQueue(let declaration): try declare(declaration, question)
     case .deleteQueue(let name, let ifUnused, let ifEmpty):
-      guard let queue = catalogue.queue(named: name) else { return answer(question, .count(0)) }
-      try queue.checkAccess(of: identity(of: question))
-      if queue.isQuorum, ifUnused {
-        throw .deletesQuorumQueueIfUnused(.queue(name, in: "/"))
-      }
-      try count(queue, .delete(ifEmpty: ifEmpty, ifUnused: ifUnused), question)
+      try deleteQueue(name, ifUnused: ifUnused, ifEmpty: ifEmpty, question)
     case .purgeQueue(let name):
       let link = try self.link(to: name, question, of: session)
       order(.purge(sessions[session].id), .purge(question), session, link)
@@ -219,14 +215,8 @@ extension BrokerNode {
     case .declare:
       answer(
         count.question, .queue(name: count.queue, messages: messages, consumers: consumers))
-    case .delete(let ifEmpty, let ifUnused):
-      if ifEmpty, messages > 0 {
-        refuse(count.question, .notEmpty(.queue(count.queue, in: "/")))
-      } else if ifUnused, consumers > 0 {
-        refuse(count.question, .inUse(.queue(count.queue, in: "/")))
-      } else {
-        change(.deleteQueue(count.queue), then: .deleted(count.question, count: messages))
-      }
+    case .delete(let queue):
+      change(.removeQueues([queue]), then: .deleted(count.question, count: messages))
     }
   }
 }

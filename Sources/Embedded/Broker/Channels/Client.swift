@@ -57,7 +57,7 @@ struct Question: Hashable, Sendable {
 struct CountQuestion: Sendable {
   enum Purpose: Sendable {
     case declare
-    case delete(ifEmpty: Bool, ifUnused: Bool)
+    case delete(queue: UInt32)
   }
 
   var id: UInt64

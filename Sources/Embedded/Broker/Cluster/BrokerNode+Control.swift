@@ -8,7 +8,9 @@ extension BrokerNode {
   mutating func tend() {
     tendChanges()
     tendCouncil()
+    if isReady { removeAbandonedQueues() } else { reviewReadiness() }
     tendLinks()
+    expireDeletes()
     tendLetters()
     writeDisks()
     weigh()

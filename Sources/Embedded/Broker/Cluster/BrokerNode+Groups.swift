@@ -81,6 +81,7 @@ extension BrokerNode {
         post(.verdict(replica: member.number, isTrusted: false), to: node)
       }
     }
+    if group == Self.councilGroup { reviewReadiness() }
   }
 
   private mutating func wake(for group: UInt32) {

@@ -92,6 +92,9 @@ extension BrokerNode {
       hearCount(question, messages: messages, consumers: consumers)
     case .handOver(let queue, let heir): handOver(queue, to: heir)
     case .short(let shortage): hear(shortage, of: node)
+    case .delete(let request): handleDelete(request, from: node)
+    case .deleteResult(let id, let outcome, let messages):
+      finishDelete(id, outcome, messages: messages)
     }
   }
 }
@@ -134,7 +137,7 @@ extension BrokerNode {
     }
     let user = Catalogue.User(
       name: configuration.user, password: Array(configuration.password.utf8))
-    let command = CatalogueChange.bytes(.found(nodes, [user]), id: 0)
+    let command = CatalogueEntry(id: 0, oldestPending: nil, command: .found(nodes, [user])).bytes
     let membership = Membership(voters: nodes.map { MemberID($0.replica) })
     let founding = RaftWrite<[UInt8]>.entries(
       first: LogIndex(1),
@@ -159,8 +162,6 @@ extension BrokerNode {
     post(.verdict(replica: hello.replica, isTrusted: !hasLost), to: UInt32(place))
     if hasLost { log(.warning, "\(peers[place].name) came back without what it had written") }
     if isNew { log(.info, "\(peers[place].name) is there") }
-    if let last = peers[place].lastLife, last != hello.life { endNode(UInt32(place)) }
-    peers[place].lastLife = hello.life
     found()
     tellGroups(.connected(MemberID(hello.replica)))
     post(.catalogueApplied(catalogueApplied), to: UInt32(place))

@@ -4,8 +4,6 @@ struct Peer: Sendable {
   var isConnected = false
   /// What it said when it connected last.
   var hello: PeerHello?
-  /// The last life that was heard of, whether it is connected or not.
-  var lastLife: UInt64?
   /// What its disk held at least, as far as it said so; and what of that is written down.
   var known: KnownDisk?
   var noted: KnownDisk?

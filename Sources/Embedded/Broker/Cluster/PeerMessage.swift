@@ -28,6 +28,10 @@ enum PeerMessage: Sendable {
   case handOver(queue: UInt32, to: UInt32)
   /// What the sender is short of, or that it no longer is.
   case short(Shortage?)
+  /// For the home of a plain queue.
+  case delete(ConditionalDelete)
+  /// The answer to it, with the number of deleted messages.
+  case deleteResult(request: UInt64, ConditionalDelete.Outcome, messages: UInt32)
 }
 
 /// How a node introduces itself.

@@ -67,6 +67,9 @@ extension WireWriter {
     case .clearPolicy(let name):
       octet(8)
       text(name)
+    case .removeQueues(let ids):
+      octet(10)
+      list(ids) { $0.long($1) }
     default:
       octet(5)
       method(command.method)
@@ -101,6 +104,7 @@ extension WireWriter {
       }
     }
     list(catalogue.policies) { $0.policy($1) }
+    appliedChanges(catalogue.appliedChanges)
   }
 }
 
@@ -116,7 +120,8 @@ extension CatalogueCommand {
     case .unbindQueue(let binding): .queue(.unbind(binding))
     case .bindExchange(let binding): .exchange(.bind(binding))
     case .unbindExchange(let binding): .exchange(.unbind(binding))
-    case .found, .admit, .ended, .declareQueue, .withdrawQueue, .leave, .setPolicy, .clearPolicy:
+    case .found, .admit, .ended, .declareQueue, .withdrawQueue, .leave, .setPolicy, .clearPolicy,
+      .removeQueues:
       .queue(.bindOk)
     }
   }
@@ -181,6 +186,7 @@ extension WireReader {
     case 6: return .withdrawQueue(change: try longLong())
     case 7: return .setPolicy(try policy())
     case 8: return .clearPolicy(try text())
+    case 10: return .removeQueues(try list { (reader) throws(WireError) in try reader.long() })
     case 5:
       guard let command = CatalogueCommand(try Method(from: &self)) else { throw .truncated }
       return command
@@ -203,6 +209,9 @@ extension WireReader {
     if remaining > 0 {
       catalogue.policies = try list { (reader) throws(WireError) in try reader.policy() }
     }
+    // Snapshots of version 1 end here.
+    if remaining > 0 { catalogue.appliedChanges = try appliedChanges() }
+    try finish()
     return catalogue
   }
 

@@ -62,7 +62,22 @@ extension WireWriter {
     case .short(let shortage):
       octet(12)
       octet(shortage?.rawValue ?? 0)
+    case .delete(let request):
+      octet(13)
+      conditionalDelete(request)
+    case .deleteResult(let id, let outcome, let messages):
+      octet(14)
+      longLong(id)
+      octet(outcome.rawValue)
+      long(messages)
     }
+  }
+
+  private mutating func conditionalDelete(_ request: ConditionalDelete) {
+    longLong(request.id)
+    long(request.queue)
+    flag(request.ifEmpty)
+    flag(request.ifUnused)
   }
 
   private mutating func handed(_ message: HandedMessage) {
@@ -167,6 +182,13 @@ extension WireReader {
       let queue = try long()
       return .handOver(queue: queue, to: try long())
     case 12: return .short(Shortage(rawValue: try octet()))
+    case 13:
+      return try .delete(
+        ConditionalDelete(id: longLong(), queue: long(), ifEmpty: flag(), ifUnused: flag()))
+    case 14:
+      let id = try longLong()
+      guard let outcome = ConditionalDelete.Outcome(rawValue: try octet()) else { throw .truncated }
+      return .deleteResult(request: id, outcome, messages: try long())
     case let kind: throw .unknownFieldType(kind)
     }
   }

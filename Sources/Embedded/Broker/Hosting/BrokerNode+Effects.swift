@@ -62,7 +62,7 @@ extension BrokerNode {
       post(.purged(session, count: UInt32(clamping: count)), of: queue)
     case .deadLetter(let message): bury(message, from: queue)
     case .forward(let letter): forward(letter, from: queue)
-    case .unused: change(.deleteQueue(name(of: queue)), then: .nothing)
+    case .unused: change(.removeQueues([queue]), then: .nothing)
     case .cancelled, .activated, .dropped: break
     }
   }
@@ -76,6 +76,11 @@ extension BrokerNode {
   /// Gives an order of a session to a plain queue that lives here.
   mutating func take(_ order: QueueOrder, home: UInt32) {
     guard let command = order.plainCommand else { return }
+    if case .publish(let session, let sequence, _, _, _) = command,
+      let place = place(ofHome: home), homes[place].isBeingDeleted
+    {
+      return post(.refused(session, sequence), of: home)
+    }
     self.order(command, home: home)
     // A publish is done when the queue says so.
     if case .publish = command { return }

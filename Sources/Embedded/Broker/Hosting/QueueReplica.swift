@@ -41,6 +41,8 @@ struct QueueReplica: Sendable {
 struct PlainHome: Sendable {
   let id: UInt32
   var queue: PlainQueue
+  /// Whether a conditional delete has passed its check. From then on publishes are nacked.
+  var isBeingDeleted = false
 }
 
 /// Orders of one session that were done one after the other.

@@ -62,6 +62,9 @@ package struct BrokerNode: Sendable {
   var catalogueApplied: UInt64 = 0
   /// Whether the catalogue is up to date, so that clients can be served.
   var isReady = false
+  /// Whether it was at any time since the node started.
+  var hasBeenReady = false
+  /// By id.
   var changes: [CatalogueChange] = []
   var nextTending: Instant
   /// When `NodeInput.tick` is due, at the earliest: a tick that finds nothing to do does no harm.
@@ -83,6 +86,7 @@ package struct BrokerNode: Sendable {
   var dirtyClients: Deque<ClientLink> = []
   var sessions: [ChannelSession] = []
   var counts: [CountQuestion] = []
+  var deletes: [PendingDelete] = []
   /// Dead letters that are on their way.
   var letters: [PendingLetter] = []
   /// Requests that came before the node was ready.

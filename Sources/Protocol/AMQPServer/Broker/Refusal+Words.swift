@@ -104,6 +104,14 @@ extension Refusal {
         + "by quorum queues")
   }
 
+  /// `if-empty` for a quorum queue (540).
+  package static func deletesQuorumQueueIfEmpty(_ queue: ResourceName) -> Refusal {
+    Refusal(
+      ReplyCode.notImplemented,
+      "cannot delete \(queue). queue.delete operations with if-empty flag set are not supported "
+        + "by quorum queues")
+  }
+
   /// A consumer of a quorum queue on a channel with a global prefetch (540).
   package static func globalPrefetch(_ queue: ResourceName) -> Refusal {
     Refusal(ReplyCode.notImplemented, "\(queue) does not support global qos")
