@@ -1,5 +1,6 @@
 import Broker
 import Environment
+import Hosts
 
 /// The node, and what it wants done.
 struct RunningNode {
@@ -10,19 +11,24 @@ struct RunningNode {
   private var ends: [ControlNumber] = []
   /// The time of this turn of the loop.
   var now: Instant
+  /// From the loop's clock to Unix time, in which the node stores expiry times. It is read once, so
+  /// that setting the system clock does not disturb a running node.
+  private let unixOffset: Duration
 
   init(
     _ configuration: NodeConfiguration, recovered: RecoveredJournal, seed: UInt64, at now: Instant
   ) {
     self.now = now
+    let unixNow = Instant(nanoseconds: WallClock.unixNanoseconds())
+    unixOffset = unixNow - now
     actions = []
     node = BrokerNode(
-      configuration, recovered: recovered, generator: SeededGenerator(seed: seed), at: now,
+      configuration, recovered: recovered, generator: SeededGenerator(seed: seed), at: unixNow,
       into: &actions)
   }
 
   /// When it wants to be told the time.
-  var nextTick: Instant? { node.nextTick }
+  var nextTick: Instant? { node.nextTick + (Duration.zero - unixOffset) }
 
   /// Whether it may want something done.
   var isWaiting: Bool { !actions.isEmpty || !inputs.isEmpty }
@@ -38,7 +44,7 @@ struct RunningNode {
   /// What it wants done, in this order, after all that it was told.
   mutating func takeActions() -> [NodeAction] {
     if !inputs.isEmpty {
-      node.receive(inputs, at: now, into: &actions)
+      node.receive(inputs, at: now + unixOffset, into: &actions)
       inputs.removeAll(keepingCapacity: true)
     }
     let taken = actions

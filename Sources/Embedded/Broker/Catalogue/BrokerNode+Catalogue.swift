@@ -116,7 +116,10 @@ extension BrokerNode {
 
   /// Makes and removes what the catalogue says is there or gone.
   private mutating func react(to old: [Catalogue.Queue]) {
-    for queue in catalogue.queues where differs(queue, from: old) { host(queue) }
+    for queue in catalogue.queues where differs(queue, from: old) {
+      declaredAt[queue.id] = catalogueApplied
+      host(queue)
+    }
     let new = catalogue.queues
     for queue in old where differs(queue, from: new) { remove(queue) }
     if isReady { eraseDeletedQueues() }

@@ -12,6 +12,7 @@ extension BrokerNode {
     hasBeenReady = true
     log(.info, "\(configuration.name) is ready")
     eraseDeletedQueues()
+    routeWaitingLetters()
     let waiting = early
     early = []
     for (client, request) in waiting { take(request, of: client) }

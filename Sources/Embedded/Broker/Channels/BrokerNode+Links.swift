@@ -60,6 +60,12 @@ extension BrokerNode {
   mutating func send(_ session: Int, _ link: Int) {
     let queue = sessions[session].links[link].queue
     guard let node = sessions[session].links[link].home ?? leaders[queue]?.node else { return }
+    // A home that is still replaying the catalogue would drop dead letters without an answer.
+    if sessions[session].client == nil, sessions[session].links[link].home != nil, node != number,
+      peers[Int(node)].catalogueApplied < declaredAt[queue, default: 0]
+    {
+      return
+    }
     while let bytes = sessions[session].links[link].next() {
       post(.order(queue: queue, bytes), to: node)
     }

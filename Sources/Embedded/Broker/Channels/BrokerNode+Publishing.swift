@@ -10,13 +10,17 @@ extension BrokerNode {
     guard let all = catalogue.route(message, through: name) else {
       throw .missing(.exchange(name, in: "/"))
     }
-    if !name.isEmpty, catalogue.exchange(name)?.declaration.isInternal == true {
+    let isLetter = sessions[session].client == nil
+    if !isLetter, !name.isEmpty, catalogue.exchange(name)?.declaration.isInternal == true {
       throw .internalExchange(.exchange(name, in: "/"))
     }
+    let targets = isLetter ? all.filter { !goesInCircles(message, to: $0) } : all
     // A plain queue whose home is down takes nothing, and nobody is told, as in RabbitMQ.
-    let isLetter = sessions[session].client == nil
-    let queues = all.filter {
-      !(isLetter && goesInCircles(message, to: $0)) && link(to: $0, of: session) != nil
+    let queues = targets.filter { link(to: $0, of: session) != nil }
+    if isLetter, let sequence, queues.count < targets.count {
+      // An at-least-once letter stays in its queue. Sending it to the other targets now would
+      // give them a duplicate with every retry.
+      return settle(sequence, isAccepted: false, of: session)
     }
     if queues.isEmpty {
       if isMandatory, let client = sessions[session].client {
@@ -35,10 +39,11 @@ extension BrokerNode {
     _ message: BrokerMessage, _ sequence: UInt64?, to queue: UInt32, from session: Int
   ) {
     guard let link = sessions[session].link(to: queue) else { return }
-    // A queue that never heard of the channel, and has no leader, will not take anything.
+    // A queue that never heard of the channel, and has no leader, will not take anything. Dead
+    // letters wait for a leader: no publisher would send them again.
     let isLost =
       !sessions[session].links[link].isOpen && sessions[session].links[link].home == nil
-      && leader(of: queue) == nil
+      && sessions[session].client != nil && leader(of: queue) == nil
     if isLost || sessions[session].links[link].isRefusing {
       if let sequence { settle(sequence, isAccepted: false, of: session) }
       return
@@ -69,7 +74,9 @@ extension BrokerNode {
     guard let client = sessions[session].client else {
       return settleLetter(sequence, isAccepted: isAccepted)
     }
-    if sequence & ChannelSession.commitBit != 0 { return settleCommit(session) }
+    if sequence & ChannelSession.commitBit != 0 {
+      return settleCommit(session, isAccepted: isAccepted)
+    }
     guard !sessions[session].isClosed else { return }
     say(
       .settled(sessions[session].channel, sequence...sequence, isAccepted: isAccepted),
@@ -95,13 +102,16 @@ extension BrokerNode {
       default: break
       }
     }
-    settleCommit(session)
+    settleCommit(session, isAccepted: true)
   }
 
-  private mutating func settleCommit(_ session: Int) {
+  private mutating func settleCommit(_ session: Int, isAccepted: Bool) {
     guard var commit = sessions[session].commit else { return }
     commit.left -= 1
+    commit.isAccepted = commit.isAccepted && isAccepted
     sessions[session].commit = commit.left == 0 ? nil : commit
-    if commit.left == 0 { answer(commit.question, .done) }
+    guard commit.left == 0 else { return }
+    guard commit.isAccepted else { return refuse(commit.question, .partialTransaction) }
+    answer(commit.question, .done)
   }
 }

@@ -195,6 +195,8 @@ extension BrokerNode {
   }
 
   mutating func count(_ queue: UInt32, _ question: UInt64, for node: UInt32) {
+    // Every declaration of an existing queue, passive or not, asks for its counts.
+    renewLease(of: queue)
     var (messages, consumers) = (0, 0)
     if let place = place(ofHome: queue) {
       (messages, consumers) = (homes[place].queue.readyCount, homes[place].queue.consumerCount)

@@ -25,6 +25,7 @@ struct ChannelSession: Sendable {
   struct Commit: Sendable {
     var question: Question
     var left: Int
+    var isAccepted = true
   }
 
   /// Publishes of transactions have numbers with this bit.

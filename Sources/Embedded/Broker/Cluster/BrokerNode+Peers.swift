@@ -80,6 +80,7 @@ extension BrokerNode {
       peers[Int(node)].catalogueApplied = index
       startGroups()
       finishChanges()
+      sendWaitingLetters()
     case .change(let bytes): propose(bytes)
     case .leads(let queue, let term, let isLeading):
       hearLeader(node, of: queue, term: term, isLeading: isLeading)

@@ -16,14 +16,37 @@ extension BrokerNode {
   /// Publishes a dropped message, and forgets it.
   mutating func bury(_ message: QueuedMessage, from queue: UInt32) {
     guard let letter = letter(message, from: queue) else { return }
-    let clerk = clerk()
-    try? publish(letter, nil, false, from: clerk)
+    unroutedLetters.append(letter)
+    if isReady { routeWaitingLetters() }
+  }
+
+  mutating func routeWaitingLetters() {
+    let waiting = unroutedLetters
+    unroutedLetters = []
+    for letter in waiting {
+      let clerk = clerk()
+      try? publish(letter, nil, false, from: clerk)
+    }
+  }
+
+  /// Sends the letters that waited for another node to apply the catalogue.
+  mutating func sendWaitingLetters() {
+    guard let clerk = sessions.firstIndex(where: { $0.client == nil }) else { return }
+    for link in sessions[clerk].links.indices { send(clerk, link) }
+  }
+
+  /// The bytes of the dead letters that their target queues have not confirmed.
+  var letterBytes: Int {
+    let links = sessions.first { $0.client == nil }?.links ?? []
+    let routed = links.reduce(0) { $0 + $1.bytes }
+    return unroutedLetters.reduce(routed) { $0 + $1.body.count }
   }
 
   /// Publishes a dropped message that its queue keeps until all queues that it goes to have it. One
   /// that goes nowhere stays.
   mutating func forward(_ delivery: Delivery, from queue: UInt32) {
-    guard !letters.contains(where: { $0.queue == queue && $0.number == delivery.number }),
+    guard isReady,
+      !letters.contains(where: { $0.queue == queue && $0.number == delivery.number }),
       let letter = letter(delivery.message, from: queue),
       let queues = catalogue.route(letter, through: letter.exchange),
       !queues.allSatisfy({ goesInCircles(letter, to: $0) })
@@ -112,12 +135,13 @@ extension BasicProperties {
       count += table["count"]?.integer ?? 0
       return true
     }
-    let death: FieldTable = [
+    var death: FieldTable = [
       "count": .int64(count), "reason": .longString(LongString(reason.text)),
       "queue": .longString(LongString(queue)),
       "exchange": .longString(LongString(message.exchange)),
       "routing-keys": .array([.longString(LongString(message.routingKey))]),
     ]
+    if let expiration { death["original-expiration"] = .longString(LongString(expiration)) }
     headers["x-death"] = .array([.table(death)] + deaths)
     if headers["x-first-death-reason"] == nil {
       headers["x-first-death-reason"] = .longString(LongString(reason.text))
@@ -125,8 +149,8 @@ extension BasicProperties {
       headers["x-first-death-exchange"] = .longString(LongString(message.exchange))
     }
     properties.headers = headers
-    // It would expire again at once.
-    if reason == .expired { properties.expiration = nil }
+    // Whatever the reason was, the letter must not expire in the dead-letter queue.
+    properties.expiration = nil
     return properties
   }
 }

@@ -27,9 +27,9 @@ extension BrokerNode {
       settings.isDurable = queue.declaration.durable
       settings.hasSingleActiveConsumer = isSingle
       settings.endsWithConsumers = queue.declaration.autoDelete
-      let plain = PlainQueue(
-        settings: settings, limits: limits,
-        recovered: found ?? RecoveredGroup(group: queue.id))
+      var stored = found ?? RecoveredGroup(group: queue.id)
+      stored.convertExpiries(at: now)
+      let plain = PlainQueue(settings: settings, limits: limits, recovered: stored)
       if let due = plain.nextTimeout { wake(at: due) }
       return homes.insert(
         PlainHome(id: queue.id, queue: plain), at: homes.firstPlace { $0.id < queue.id })
@@ -91,6 +91,7 @@ extension BrokerNode {
       _ = journal.append(JournalRecord(group: queue.id, .removal))
     }
     leaders[queue.id] = nil
+    declaredAt[queue.id] = nil
     endLinks(to: queue.id)
   }
 
@@ -132,6 +133,15 @@ extension BrokerNode {
     _ = propose(QueueOrder.bytes(command), at: place)
   }
 
+  /// Restarts the `x-expires` period of a queue that lives or is led here.
+  mutating func renewLease(of id: UInt32) {
+    if let place = place(ofHome: id) {
+      if homes[place].queue.limits.expiry != nil { order(.touch, home: id) }
+    } else if let place = place(ofReplica: id), replicas[place].queue.limits.expiry != nil {
+      propose(.touch, to: id)
+    }
+  }
+
   /// Does what is due for a replica.
   mutating func tick(_ id: UInt32) {
     drive(id, .tick)
@@ -141,5 +151,19 @@ extension BrokerNode {
     else { return }
     replicas[place].isTimeoutAsked = true
     propose(.timeout, to: id)
+  }
+}
+
+extension RecoveredGroup {
+  /// Converts the expiry times of plain messages that count from the start of an earlier process.
+  /// That start is unknown, so they count from `now`: late, and never early.
+  fileprivate mutating func convertExpiries(at now: Instant) {
+    guard now.isUnixTime else { return }
+    for place in records.indices {
+      let expiry = Instant(nanoseconds: Int64(bitPattern: records[place].tag))
+      guard !expiry.isUnixTime else { continue }
+      let converted = now + Duration.nanoseconds(expiry.nanoseconds)
+      records[place].tag = UInt64(bitPattern: converted.nanoseconds)
+    }
   }
 }

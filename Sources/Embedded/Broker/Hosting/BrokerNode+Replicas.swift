@@ -63,8 +63,9 @@ extension BrokerNode {
   private mutating func takeOffice(_ place: Int) {
     let (id, term) = (replicas[place].id, replicas[place].raft.term)
     replicas[place].office = term
-    let time = replicas[place].queue.now
-    replicas[place].clockOffset = time.nanoseconds == .min ? .zero : time - now
+    replicas[place].startClock(at: now)
+    // Clients could not use the queue while it had no leader.
+    renewLease(of: id)
     log(.info, "\(configuration.name) leads queue \(name(of: id)) in term \(term.number)")
     let message = PeerMessage.leads(queue: id, term: UInt64(term.number), true)
     postToAll(message)

@@ -28,6 +28,18 @@ struct QueueReplica: Sendable {
     self.queue = queue
   }
 
+  /// Sets the queue's clock for a new leader. It never goes back.
+  ///
+  /// In Unix time, the time without a leader counts towards TTLs. Where expiry times or the node's
+  /// clock have another origin, that time is unknown and the clock resumes at the last command.
+  mutating func startClock(at now: Instant) {
+    let last = queue.now
+    clockOffset = last.nanoseconds == .min ? .zero : last - now
+    if now.isUnixTime, last.isUnixTime || !queue.hasExpiringMessages {
+      clockOffset = max(clockOffset, .zero)
+    }
+  }
+
   /// The queue's time at an instant of the node.
   func time(at now: Instant) -> Instant { now + clockOffset }
 

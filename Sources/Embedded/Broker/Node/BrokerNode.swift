@@ -13,6 +13,9 @@ import Raft
 ///
 /// Nothing that tells others of a write leaves the node before the write is durable: all of it
 /// passes `durable`.
+///
+/// Expiry times are stored as instants, so a node's clock must go on across restarts: servers pass
+/// Unix time.
 package struct BrokerNode: Sendable {
   /// What waits for the disk.
   enum Promise: Sendable {
@@ -60,6 +63,8 @@ package struct BrokerNode: Sendable {
   var isCouncilDirty = false
   var catalogue = Catalogue()
   var catalogueApplied: UInt64 = 0
+  /// By queue id, an index of the catalogue's log at which the queue exists.
+  var declaredAt: [UInt32: UInt64] = [:]
   /// Whether the catalogue is up to date, so that clients can be served.
   var isReady = false
   /// Whether it was at any time since the node started.
@@ -89,6 +94,8 @@ package struct BrokerNode: Sendable {
   var deletes: [PendingDelete] = []
   /// Dead letters that are on their way.
   var letters: [PendingLetter] = []
+  /// At-most-once dead letters that wait until the node is ready and can route them.
+  var unroutedLetters: [BrokerMessage] = []
   /// Requests that came before the node was ready.
   var early: [(client: ClientLink, request: BrokerRequest)] = []
   /// When sessions send again what a queue could not take.

@@ -78,4 +78,8 @@ package struct QueueLimits: Hashable, Sendable {
 extension Instant {
   /// The expiry of what does not expire.
   package static let never = Instant(nanoseconds: .max)
+
+  /// Whether this instant counts from 1970, and so has the same meaning on every node and after a
+  /// restart. Instants before 2001 come from a clock with its own origin, such as a process start.
+  var isUnixTime: Bool { nanoseconds >= 1_000_000_000_000_000_000 }
 }

@@ -105,6 +105,16 @@ extension QuorumQueue {
   /// The dead letters on their way, which a new leader has to send again.
   package var forwardedDeadLetters: [Delivery] { deadLetters.deliveries(limit: forwardedCount) }
 
+  /// Whether a waiting or unacknowledged message has a TTL. It goes through the whole queue.
+  var hasExpiringMessages: Bool {
+    let expires: (QueuedMessage) -> Bool = { $0.expiry != Instant.never }
+    if ready.returned.contains(where: expires) { return true }
+    if ready.arrived.contains(where: expires) { return true }
+    return consumers.members.contains { member in
+      member.held.deliveries().contains { expires($0.message) }
+    }
+  }
+
   /// When the leader has to command `timeout`, if nothing else happens before.
   package var nextTimeout: Instant? {
     limits.nextTimeout(

@@ -85,6 +85,10 @@ extension Refusal {
     Refusal(ReplyCode.preconditionFailed, "\(queue) not empty")
   }
 
+  /// A transaction of which a queue rejected a message (406).
+  package static let partialTransaction = Refusal(
+    ReplyCode.preconditionFailed, "partial tx completion")
+
   /// A new name under `amq.`; `kind` is `queue` or `exchange` (403).
   package static func reservedName(_ name: String, kind: String) -> Refusal {
     Refusal(
