@@ -42,6 +42,8 @@ package struct ByteRaftNode: Sendable {
   package var membership: Membership { node.membership }
   /// The snapshot that stands for the beginning of the log.
   package var snapshot: RaftSnapshot { node.snapshot }
+  /// The bytes of the commands in memory, including those that are kept behind the snapshot.
+  package var logBytes: Int { node.log.bytes(after: node.log.base.index, upTo: node.log.lastIndex) }
   /// The entry at `index`; nil if a snapshot stands for it, or if there is none.
   package func entry(at index: LogIndex) -> LogEntry<[UInt8]>? {
     let offset = index - node.log.base.index
@@ -89,5 +91,12 @@ package struct ByteRaftNode: Sendable {
   /// The state machine's state after the entry at `index` is `state`.
   package mutating func snapshotTaken(at index: LogIndex, state: [UInt8]) {
     node.snapshotTaken(at: index, state: state)
+  }
+
+  /// Frees the entries that are kept behind the snapshot. A member that lacks them gets the
+  /// snapshot instead.
+  package mutating func trimLog() {
+    let index = node.lastInSnapshot.index
+    node.log.compact(upTo: index)
   }
 }

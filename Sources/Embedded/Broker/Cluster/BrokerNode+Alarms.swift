@@ -19,18 +19,31 @@ extension BrokerNode {
   /// What this node itself is short of.
   private var shortage: Shortage? { isDiskFull ? .disk : isMemoryFull ? .memory : nil }
 
-  /// Looks whether the queues here hold more than they may; publishers go on when a fifth is free.
+  /// The bytes that count towards the memory limit.
+  private var memoryUse: Int {
+    let ofReplicas = replicas.reduce(0) { $0 + $1.footprint }
+    let ofHomes = homes.reduce(0) { $0 + $1.queue.bytes }
+    return ofReplicas + ofHomes + letterBytes
+  }
+
+  /// Whether so much has arrived that the memory check must not wait for its timer.
+  var isWeighingDue: Bool { unweighedBytes > min(configuration.memoryLimit / 16, 16 << 20) }
+
+  /// Frees Raft logs if they are large or memory is short, then raises or clears the memory alarm.
+  /// Publishers go on when a fifth is free.
   mutating func weigh() {
-    let held =
-      replicas.reduce(0) { $0 + $1.queue.bytes } + homes.reduce(0) { $0 + $1.queue.bytes }
+    unweighedBytes = 0
     let limit = configuration.memoryLimit
+    let compactable = replicas.reduce(0) { $0 + ($1.isWorthCompacting ? $1.footprint : 0) }
+    if compactable > min(limit / 4, 256 << 20) || memoryUse > limit - limit / 5 { compactLogs() }
+    let held = memoryUse
     let isFull = held > (isMemoryFull ? limit - limit / 5 : limit)
     guard isFull != isMemoryFull else { return }
     isMemoryFull = isFull
     log(
       isFull ? .warning : .info,
       isFull
-        ? "queues hold \(held) bytes here, more than \(limit): publishers have to wait"
+        ? "\(held) bytes in use, above the memory limit of \(limit): publishers have to wait"
         : "there is memory again")
     reviewAlarm()
   }

@@ -48,6 +48,23 @@ extension BrokerNode {
     guard replicas[place].loggedBytes > 2 * live + configuration.logs.bytesBeforeSnapshot else {
       return
     }
+    takeSnapshot(at: place)
+  }
+
+  /// Frees the logs and snapshots that are much larger than their queues, however few entries they
+  /// have.
+  mutating func compactLogs() {
+    for place in replicas.indices where replicas[place].isWorthCompacting {
+      takeSnapshot(at: place)
+      replicas[place].raft.trimLog()
+    }
+  }
+
+  private mutating func takeSnapshot(at place: Int) {
+    // A larger queue keeps its log until it has shrunk; the memory alarm bounds that log.
+    guard replicas[place].applied > replicas[place].raft.lastInSnapshot.index,
+      replicas[place].queue.snapshotSize <= configuration.maximumSnapshotSize
+    else { return }
     var snapshot = replicas[place].queue.snapshot()
     // M8: what consumers hold is not in the snapshot.
     if configuration.planted.contains(.snapshotWithoutHeld) { snapshot.forgetHeld() }
@@ -55,7 +72,7 @@ extension BrokerNode {
     replicas[place].loggedBytes = 0
     if !replicas[place].isDirty {
       replicas[place].isDirty = true
-      dirtyReplicas.append(queue)
+      dirtyReplicas.append(replicas[place].id)
     }
   }
 

@@ -28,6 +28,13 @@ struct QueueReplica: Sendable {
     self.queue = queue
   }
 
+  /// The bytes of messages, log and snapshot. A message in the log shares its payload with the
+  /// queue, while the snapshot is a copy.
+  var footprint: Int { max(queue.bytes, raft.logBytes) + raft.snapshot.state.count }
+
+  /// Whether a snapshot frees a good part of the footprint: afterwards it is twice the queue.
+  var isWorthCompacting: Bool { footprint > 3 * queue.bytes }
+
   /// Sets the queue's clock for a new leader. It never goes back.
   ///
   /// In Unix time, the time without a leader counts towards TTLs. Where expiry times or the node's

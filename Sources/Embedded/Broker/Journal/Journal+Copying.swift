@@ -54,8 +54,7 @@ extension Journal {
     _ frame: JournalFrame, in bytes: UnsafeRawBufferPointer, from place: FilePlace
   ) {
     let size = JournalFrame.headSize + frame.payload.count
-    let old = RecordPlace(
-      file: place.file, offset: UInt32(place.offset), size: UInt32(size))
+    let old = RecordPlace(offset: place.offset, file: place.file, size: UInt32(size))
     guard var kind = JournalRecord.Kind(frame.head),
       ledger.needs(kind, of: frame.head.group, at: old)
     else { return }

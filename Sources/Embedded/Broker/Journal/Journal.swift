@@ -147,12 +147,12 @@ extension Journal {
     _ kind: JournalRecord.Kind, _ head: JournalFrame.Head, payload: UnsafeRawBufferPointer
   ) {
     if buffer.isEmpty { beginBatch() }
-    let offset = UInt32(bufferPlace.offset + buffer.count)
+    let offset = bufferPlace.offset + buffer.count
     let size = JournalFrame.append(head, payload: payload, to: &buffer)
     ledger.grow(by: size)
     ledger.note(
       kind, of: head.group,
-      at: RecordPlace(file: bufferPlace.file, offset: offset, size: UInt32(size)))
+      at: RecordPlace(offset: offset, file: bufferPlace.file, size: UInt32(size)))
   }
 
   private mutating func beginBatch() {

@@ -1,11 +1,12 @@
-/// Where a record that is needed lies in the journal: 12 bytes for each.
+/// Where a record that is needed lies in the journal: 16 bytes for each.
 struct RecordPlace: Hashable, Sendable {
+  /// A batch is never split, so with several large snapshots a file can pass 4 GiB.
+  var offset: Int
   var file: UInt32
-  var offset: UInt32
   /// The length of its frame.
   var size: UInt32
 
-  var range: Range<Int> { Int(offset)..<Int(offset) + Int(size) }
+  var range: Range<Int> { offset..<offset + Int(size) }
 }
 
 /// Which records are needed, and so which files.

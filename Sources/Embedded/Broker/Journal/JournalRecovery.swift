@@ -128,8 +128,7 @@ extension JournalRecovery {
     }
     let size = JournalFrame.headSize + frame.payload.count
     let record = Found(
-      place: RecordPlace(
-        file: place.file, offset: UInt32(place.offset), size: UInt32(size)),
+      place: RecordPlace(offset: place.offset, file: place.file, size: UInt32(size)),
       record: RecoveredGroup.Record(
         index: frame.head.index, tag: frame.head.tag, payload: Array(bytes[frame.payload])))
     groups[index].records.apply(kind, record) { _ in }

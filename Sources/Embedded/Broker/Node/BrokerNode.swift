@@ -47,6 +47,8 @@ package struct BrokerNode: Sendable {
 
   // What publishers wait for.
   var isMemoryFull = false
+  /// The bytes received since memory use was last checked.
+  var unweighedBytes = 0
   /// What this node was short of when it told others last.
   var toldShortage: Shortage?
   /// What clients were told last.
@@ -206,13 +208,16 @@ package struct BrokerNode: Sendable {
     switch input {
     case .clientConnected(let link): connect(link)
     case .clientSent(let link, let bytes):
+      unweighedBytes += bytes.count
       run(link) { $0.connection.receive(bytes, at: $1, into: &$2) }
     case .clientTook(let link, let bytes):
       run(link) { $0.connection.sent(bytes, at: $1, into: &$2) }
     case .clientLost(let link):
       run(link) { $0.connection.disconnected(at: $1, into: &$2) }
     case .peerConnected(let name): if let place = place(of: name) { greet(place) }
-    case .peerSent(let name, let bytes): if let place = place(of: name) { read(bytes, from: place) }
+    case .peerSent(let name, let bytes):
+      unweighedBytes += bytes.count
+      if let place = place(of: name) { read(bytes, from: place) }
     case .peerLost(let name): if let place = place(of: name) { lose(place) }
     case .disk(let event): hear(event)
     case .tick: tick()
@@ -223,6 +228,10 @@ package struct BrokerNode: Sendable {
   /// Does everything that follows, and has it written and sent.
   private mutating func finishTurn() {
     settle()
+    if isWeighingDue {
+      weigh()
+      settle()
+    }
     var actions: [JournalAction] = []
     journal.write(into: &actions)
     carryOut(actions)

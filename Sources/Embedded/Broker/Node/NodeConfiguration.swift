@@ -13,8 +13,11 @@ package struct NodeConfiguration: Sendable {
   package var netTick = Duration.seconds(5)
   /// The size at which the journal begins another file, in bytes.
   package var segmentSize = 64 << 20
-  /// How many bytes the queues of this node may hold before publishers have to wait.
+  /// How many bytes of messages, Raft logs, snapshots and dead letters block publishers.
   package var memoryLimit = Int.max
+  /// The largest snapshot of a queue, in bytes. It is one journal record, which must stay below
+  /// 4 GiB.
+  package var maximumSnapshotSize = 2 << 30
   /// How long the logs of groups become, and their messages.
   package var logs = LogLimits()
   /// The mistakes that are made on purpose, to see whether somebody finds them.

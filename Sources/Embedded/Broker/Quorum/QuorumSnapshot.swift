@@ -40,6 +40,9 @@ package struct QuorumSnapshot: Hashable, Sendable {
 }
 
 extension QuorumQueue {
+  /// About how many bytes the messages take in an encoded snapshot.
+  var snapshotSize: Int { bytes + 33 * (readyCount + heldCount + deadLetterCount) }
+
   /// The present state, to be kept in place of the log up to here.
   package func snapshot() -> QuorumSnapshot {
     QuorumSnapshot(
