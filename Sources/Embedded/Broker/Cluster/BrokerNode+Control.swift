@@ -11,6 +11,7 @@ extension BrokerNode {
     if isReady { removeAbandonedQueues() } else { reviewReadiness() }
     tendLinks()
     expireDeletes()
+    retryRejectedCommands()
     tendLetters()
     writeDisks()
     weigh()

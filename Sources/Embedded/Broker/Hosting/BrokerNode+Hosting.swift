@@ -130,7 +130,7 @@ extension BrokerNode {
   /// Puts an order of the node itself into a queue's log.
   mutating func propose(_ command: QuorumCommand, to queue: UInt32) {
     guard let place = place(ofReplica: queue), replicas[place].office != nil else { return }
-    _ = propose(QueueOrder.bytes(command), at: place)
+    if !propose(QueueOrder.bytes(command), at: place) { replicas[place].hasRejectedCommand = true }
   }
 
   /// Restarts the `x-expires` period of a queue that lives or is led here.
@@ -145,9 +145,8 @@ extension BrokerNode {
   /// Does what is due for a replica.
   mutating func tick(_ id: UInt32) {
     drive(id, .tick)
-    guard let place = place(ofReplica: id), replicas[place].office != nil,
-      !replicas[place].isTimeoutAsked, let due = replicas[place].queue.nextTimeout,
-      due <= replicas[place].time(at: now)
+    guard let place = place(ofReplica: id), replicas[place].mayAskTimeout,
+      let due = replicas[place].queue.nextTimeout, due <= replicas[place].time(at: now)
     else { return }
     replicas[place].isTimeoutAsked = true
     propose(.timeout, to: id)

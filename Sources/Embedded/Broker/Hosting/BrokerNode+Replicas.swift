@@ -96,6 +96,7 @@ extension BrokerNode {
       standing.role != .leader || standing.term != office
     else { return }
     replicas[place].office = nil
+    replicas[place].hasRejectedCommand = false
     replicas[place].isTimeoutAsked = false
     let message = PeerMessage.leads(queue: queue, term: UInt64(office.number), false)
     postToAll(message)
@@ -122,6 +123,17 @@ extension BrokerNode {
 
   mutating func tendSessions() {
     for id in led { tendSessions(of: id) }
+  }
+
+  /// Makes up for rejected commands. They are derived from the present state again: a stored
+  /// `nodeDown` could arrive after the `nodeUp` that followed it.
+  mutating func retryRejectedCommands() {
+    for place in replicas.indices where replicas[place].hasRejectedCommand {
+      replicas[place].hasRejectedCommand = false
+      replicas[place].isTimeoutAsked = false
+      renewLease(of: replicas[place].id)
+      tendSessions(of: replicas[place].id)
+    }
   }
 
   /// Tells a queue which of its sessions' nodes are there, and ends those of earlier lives. Of a

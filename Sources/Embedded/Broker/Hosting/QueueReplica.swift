@@ -16,6 +16,8 @@ struct QueueReplica: Sendable {
   var isDirty = false
   /// Whether the queue's time-out is in the log already.
   var isTimeoutAsked = false
+  /// Whether Raft rejected a command of the node itself, under overload or during a handover.
+  var hasRejectedCommand = false
   /// The first replica of a new group asks for votes when all nodes know the queue, that is when
   /// they have applied the catalogue's log up to here.
   var startsAt: UInt64?
@@ -50,8 +52,11 @@ struct QueueReplica: Sendable {
   /// The queue's time at an instant of the node.
   func time(at now: Instant) -> Instant { now + clockOffset }
 
+  /// Whether `timeout` may be proposed. It must not overtake a rejected renewal of the lease.
+  var mayAskTimeout: Bool { office != nil && !isTimeoutAsked && !hasRejectedCommand }
+
   @inline(__always) var nextTick: Instant {
-    guard office != nil, !isTimeoutAsked, let due = queue.nextTimeout else { return raft.nextTick }
+    guard mayAskTimeout, let due = queue.nextTimeout else { return raft.nextTick }
     return min(raft.nextTick, due + (.zero - clockOffset))
   }
 }
