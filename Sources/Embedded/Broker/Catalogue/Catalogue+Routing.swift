@@ -1,5 +1,6 @@
 import AMQP
 import AMQPServer
+import Environment
 
 extension Catalogue {
   /// The queues that a message goes to, in the order of their making; nil if there is no such
@@ -42,15 +43,15 @@ extension Catalogue.Exchange {
     }
   }
 
-  private static func words(of key: String) -> [Substring] {
-    key.isEmpty ? [] : key.split(separator: ".", omittingEmptySubsequences: false)
+  private static func words(of key: String) -> [String] {
+    key.isEmpty ? [] : key.fields(separatedBy: ".", omittingEmpty: false)
   }
 
   /// `*` stands for one word, `#` for any number of them.
   ///
   /// Only the last `#` that was met can have to take another word: whatever an earlier one took
   /// instead, the later one could take as well. So the time is at most that of the two multiplied.
-  private static func matches(_ pattern: [Substring], _ key: [Substring]) -> Bool {
+  private static func matches(_ pattern: [String], _ key: [String]) -> Bool {
     var (next, word) = (0, 0)
     var last: (next: Int, word: Int)?
     while word < key.count {
@@ -72,7 +73,9 @@ extension Catalogue.Exchange {
 
   private static func matches(_ wanted: FieldTable, _ headers: FieldTable) -> Bool {
     let mode = wanted["x-match"]?.text ?? "all"
-    let entries = wanted.entries.filter { mode.hasSuffix("-with-x") || !$0.name.hasPrefix("x-") }
+    let entries = wanted.entries.filter {
+      mode.hasSuffix("-with-x") || !$0.name.hasBytePrefix("x-")
+    }
     let isMatch = { (entry: FieldTable.Entry) in
       headers[entry.name].map { entry.value == .void || entry.value == $0 } ?? false
     }

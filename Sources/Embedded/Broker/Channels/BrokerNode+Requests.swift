@@ -102,7 +102,7 @@ extension BrokerNode {
         return answer(question, .done)
       }
       if declaration.passive { throw .missing(.exchange(name, in: "/")) }
-      if name.hasPrefix("amq.") { throw .reservedName(name, kind: "exchange") }
+      if name.hasBytePrefix("amq.") { throw .reservedName(name, kind: "exchange") }
       change(.declareExchange(declaration), then: .done(question))
     case .deleteExchange(let name, let ifUnused):
       change(.deleteExchange(name, ifUnused: ifUnused), then: .done(question))
@@ -138,7 +138,7 @@ extension BrokerNode {
       return try count(queue, .declare, question)
     }
     if declaration.passive { throw .missing(.queue(name, in: "/")) }
-    if name.hasPrefix("amq.") { throw .reservedName(name, kind: "queue") }
+    if name.hasBytePrefix("amq.") { throw .reservedName(name, kind: "queue") }
     var declaration = declaration
     if name.isEmpty {
       declaration.queue = "amq.gen-\(String(generator.next(), radix: 36))"

@@ -1,3 +1,5 @@
+import Environment
+
 /// What two nodes say to each other first: `stoat-node 2 n1 n2` from n1 to n2.
 struct PeerGreeting: Equatable {
   /// Rises with every change of what nodes say to each other.
@@ -18,11 +20,11 @@ struct PeerGreeting: Equatable {
   /// The greeting in a message; nil if it is none, or one of another version.
   init?(_ bytes: [UInt8]) {
     guard bytes.count <= Self.longest else { return nil }
-    let words = String(decoding: bytes, as: UTF8.self).split(
-      separator: " ", omittingEmptySubsequences: false)
+    let words = String(decoding: bytes, as: UTF8.self).fields(
+      separatedBy: " ", omittingEmpty: false)
     guard words.count == 4, words[0] == "stoat-node", words[1] == "\(Self.version)" else {
       return nil
     }
-    self.init(from: String(words[2]), to: String(words[3]))
+    self.init(from: words[2], to: words[3])
   }
 }

@@ -37,7 +37,7 @@ extension SessionConfiguration {
       throw .negotiationFailed(
         "the broker starts AMQP \(greeting.versionMajor)-\(greeting.versionMinor), not 0-9")
     }
-    let mechanisms = (greeting.mechanisms.text ?? "").split(separator: " ")
+    let mechanisms = (greeting.mechanisms.text ?? "").fields(separatedBy: " ")
     guard mechanisms.contains("PLAIN") else {
       throw .negotiationFailed("the broker offers \(mechanisms.joined(separator: ", ")), not PLAIN")
     }

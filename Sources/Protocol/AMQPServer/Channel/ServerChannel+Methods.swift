@@ -1,4 +1,5 @@
 internal import AMQP
+internal import Environment
 
 extension ServerChannel {
   /// Takes a method of the client.
@@ -52,7 +53,7 @@ extension ServerChannel {
       ask(.declareExchange(declaration), for: method, &context)
     case .delete(let name, let ifUnused, _):
       try refuseDefaultExchange(name)
-      guard !name.hasPrefix("amq.") else {
+      guard !name.hasBytePrefix("amq.") else {
         let resource = ResourceName.exchange(name, in: client.virtualHost)
         throw Refusal(
           ReplyCode.accessRefused, "deletion of system \(resource) not allowed")
