@@ -13,18 +13,28 @@ import Operations
 /// Where somebody said beforehand what was to be expected, each term of that is a test case of a
 /// suite of its own. If all were met, what did not hold is `skipped` with its message: the outcome
 /// is the one that was expected, and a known loss does not fail every night.
+///
+/// A run without results is a suite of one case: `skipped` if it was not started, else an `error`.
 package struct JUnitReport {
   private let suites: [Suite]
 
   /// A report of these results, the control run of each before the run itself.
-  package init(_ results: [CompareResult]) {
-    suites = results.flatMap { result in
+  package init(_ results: [CompareResult], unfinished: [UnfinishedRun] = []) {
+    let names = JUnitNames(results.map(\.run), unfinished: unfinished)
+    var suites: [Suite] = []
+    for (result, name) in zip(results, names.finished) {
       let outcomes = result.outcomes
       let isExpected = outcomes?.allSatisfy(\.isMet) ?? false
-      let runs = [result.control, result.run].compactMap(\.self)
-      return runs.map { Suite($0, isExpected: isExpected) }
-        + (outcomes.map { [Suite($0, of: result.run)] } ?? [])
+      if let control = result.control {
+        suites.append(Suite(control, named: name + ".control", isExpected: isExpected))
+      }
+      suites.append(Suite(result.run, named: name, isExpected: isExpected))
+      if let outcomes { suites.append(Suite(outcomes, of: result.run, named: name + ".expected")) }
     }
+    for (run, name) in zip(unfinished, names.unfinished) {
+      suites.append(Suite(unfinished: run, named: name))
+    }
+    self.suites = suites
   }
 
   /// The document, with a newline at its end.
@@ -52,17 +62,17 @@ package struct JUnitReport {
 
 /// A run as a test suite.
 private struct Suite {
-  let run: RunResult
+  /// Nil for a run without results.
+  let run: RunResult?
   let cases: [Case]
+  /// Zero unless it is the run itself.
+  let duration: Duration
   private let name: String
-  /// Whether it is the run itself, and not what was expected of it.
-  private let isAboutRun: Bool
 
-  init(_ run: RunResult, isExpected: Bool) {
+  init(_ run: RunResult, named name: String, isExpected: Bool) {
     self.run = run
-    let name = "stoat.\(run.identity.name)"
     self.name = name
-    isAboutRun = true
+    duration = run.identity.duration
     let judged = run.queues.flatMap { queue in
       queue.deciding.map { Case($0, of: queue, in: run, suite: name) }
     }
@@ -71,43 +81,50 @@ private struct Suite {
   }
 
   /// What was expected of a run, as a suite of its own.
-  init(_ outcomes: [ExpectationOutcome], of run: RunResult) {
+  init(_ outcomes: [ExpectationOutcome], of run: RunResult, named name: String) {
     self.run = run
-    let name = "stoat.\(run.identity.name).expected"
     self.name = name
-    isAboutRun = false
+    duration = .zero
     cases = outcomes.map { Case($0, suite: name) }
   }
 
-  var duration: Duration { isAboutRun ? run.identity.duration : .zero }
+  init(unfinished: UnfinishedRun, named name: String) {
+    run = nil
+    self.name = name
+    duration = .zero
+    cases = [Case(unfinished: unfinished, suite: name)]
+  }
 
   var markup: Markup {
-    var content = [Markup(trusted: "\n    ") + properties]
-    content += cases.map { Markup(trusted: "\n    ") + $0.markup }
-    let summary = PlainSummary(CompareResult(run: run)).text
-    content.append(
-      Markup(trusted: "\n    ")
-        + .tag(
+    var parts = cases.map(\.markup)
+    if let run {
+      parts.insert(Self.properties(of: run), at: 0)
+      let summary = PlainSummary(CompareResult(run: run)).text
+      parts.append(
+        Markup.tag(
           "system-out", [:], Markup(summary), Markup(trusted: "\n"), "Reproduce: ",
           Markup(whole: run.reproduce)))
+    }
+    let content = parts.map { Markup(trusted: "\n    ") + $0 }
     return .tag(
       "testsuite",
       [
         "name": name, "tests": "\(cases.count)", "failures": "\(cases.count(where: \.isFailure))",
         "errors": "\(cases.count(where: \.isError))",
         "skipped": "\(cases.count(where: \.isSkipped))",
-        "time": JUnitReport.seconds(isAboutRun ? run.identity.duration : .zero),
+        "time": JUnitReport.seconds(duration),
         "timestamp": timestamp,
       ], joining: content + [Markup(trusted: "\n  ")])
   }
 
   /// The beginning of the run as ISO 8601 in UTC, without a zone, as the format wants it.
-  private var timestamp: String {
+  private var timestamp: String? {
+    guard let run else { return nil }
     let time = Readable.time(unixNanoseconds: run.identity.startedAtUnixNanoseconds)
     return time.split(separator: " ").prefix(2).joined(separator: "T")
   }
 
-  private var properties: Markup {
+  private static func properties(of run: RunResult) -> Markup {
     let identity = run.identity
     let facts =
       [
@@ -161,6 +178,16 @@ private struct Case {
     name = "run"
     let doubts = run.doubts
     state = doubts.first.map { .open(kind: "unknown", message: $0, lines: doubts) } ?? .passed
+  }
+
+  init(unfinished run: UnfinishedRun, suite: String) {
+    className = suite
+    name = "run"
+    let lines = run.directory.map { [$0] } ?? []
+    state =
+      run.state == .notStarted
+      ? .skipped(message: run.line)
+      : .open(kind: run.state.rawValue, message: run.line, lines: lines)
   }
 
   /// A term of an expectation.

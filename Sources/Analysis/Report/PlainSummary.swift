@@ -80,24 +80,21 @@ struct PlainSummary {
     return "Duplicates that were not marked as such: \(clauses.joined(separator: "; "))."
   }
 
-  /// The longest time without a confirm for the clients that had to wait longest: others may have
-  /// been served meanwhile. Confirms of what was lost do not count where that is known.
+  /// The longest time in which no publisher on any node got a confirm. The figure table has the
+  /// times of single nodes.
   var unavailability: String {
     let clauses = run.queues.compactMap { queue -> String? in
-      guard let plain = queue.longestWait(.longestUnavailability) else { return nil }
-      let kept = queue.longestWait(.longestWithoutKept)
-      let worst = kept ?? plain
-      let node = worst.node.map { " on \($0)" } ?? ""
-      let text = "\(run.label(of: queue)) \(Readable.duration(worst.time))\(node)"
-      if let kept, kept.time > plain.time {
-        return "\(text) (\(Readable.duration(plain.time)) if confirms of what was lost count)"
+      guard let outage = queue.duration(.longestUnavailability) else { return nil }
+      let text = "\(run.label(of: queue)) \(Readable.duration(outage))"
+      guard let kept = queue.duration(.longestWithoutKept) else {
+        let isLossy = (queue.losses?.total ?? 0) > 0
+        return text + (isLossy ? " (counting confirms of lost messages)" : "")
       }
-      let isDoubtful = kept == nil && queue.losses?.total ?? 0 > 0
-      return text + (isDoubtful ? " (confirms of what was lost count)" : "")
+      guard kept > outage else { return text }
+      return "\(text) (\(Readable.duration(kept)) ignoring confirms of lost messages)"
     }
     if clauses.isEmpty { return "" }
-    return "The longest time without a confirm, for the publishers that waited longest: "
-      + Readable.list(clauses) + "."
+    return "Longest cluster-wide outage (no confirm on any node): \(Readable.list(clauses))."
   }
 
   private var faults: String {
@@ -207,22 +204,5 @@ extension FaultCourse {
   private var arrival: String {
     guard isProved, let began, let end = last?.at, end - began >= .seconds(1) else { return "" }
     return " and up at \(Readable.offset(end - .zero))"
-  }
-}
-
-extension QueueResult {
-  /// The longest time of this name, and on which node's clients it was; nil if that was not
-  /// measured, or not for all of them.
-  func longestWait(_ name: MeasureName) -> (time: Duration, node: NodeID?)? {
-    guard var worst = duration(name).map({ (time: $0, node: NodeID?.none) }) else { return nil }
-    for measure in measures {
-      guard case .node(name, let node) = measure.key else { continue }
-      if case .duration(let time) = measure.value {
-        if time > worst.time { worst = (time, node) }
-      } else if duration(.node(.longestUnavailability, node)) != nil {
-        return nil
-      }
-    }
-    return worst
   }
 }

@@ -99,27 +99,24 @@ struct ExpectationTests {
     ),
     (
       "mirrored:lost>many",
-      "in the expected \"mirrored:lost>many\": \"many\" is not a whole number, nor a time such as "
-        + "\"500ms\" or \"5s\""
+      "in the expected \"mirrored:lost>many\": \"many\" is not a whole number"
     ),
     (
       "mirrored:lost>5s",
       "in the expected \"mirrored:lost>5s\": lost is a count; write it without \"s\""
     ),
-    (
-      "quorum:longest-unavailability<5",
-      "in the expected \"quorum:longest-unavailability<5\": longest-unavailability is a time; "
-        + "write it with ns, ms or s, as in \"500ms\" or \"5s\""
-    ),
-    (
-      "quorum:longest-unavailability<9223372036854775807s",
-      "in the expected \"quorum:longest-unavailability<9223372036854775807s\": "
-        + "\"9223372036854775807s\" is longer than 292 years"
-    ),
   ])
   func badInput(text: String, message: String) {
     let error = #expect(throws: ExpectationError.self) { try Expectation(parsing: text) }
     #expect(error?.description == message)
+  }
+
+  @Test(arguments: ["5", "9223372036854775807s", "-1s", "soon"])
+  func aBadDurationIsNamed(value: String) {
+    let error = #expect(throws: ExpectationError.self) {
+      try Expectation(parsing: "quorum:longest-unavailability<\(value)")
+    }
+    #expect(error?.description.contains("\"\(value)\" is not a duration") == true)
   }
 
   @Test(arguments: [

@@ -28,15 +28,16 @@ struct JUnitReportTests {
     let document = try Self.parsed([SampleResult.compare])
     #expect(
       Self.outcomes(document) == [
-        "stoat.control.plain at-least-once: passed", "stoat.control.mirrored at-least-once: passed",
-        "stoat.control.quorum at-least-once: passed", "stoat.control run: passed",
+        "stoat.losing.control.plain at-least-once: passed",
+        "stoat.losing.control.mirrored at-least-once: passed",
+        "stoat.losing.control.quorum at-least-once: passed", "stoat.losing.control run: passed",
         "stoat.losing.mirrored at-least-once: failure", "stoat.losing.mirrored integrity: passed",
         "stoat.losing.mirrored eventual-drain: passed", "stoat.losing.quorum at-least-once: passed",
         "stoat.losing.quorum integrity: passed", "stoat.losing.quorum flagged-redelivery: passed",
         "stoat.losing.quorum eventual-drain: passed", "stoat.losing run: passed",
       ])
     let suites = document.all("testsuite").map(\.attributes)
-    #expect(suites.map { $0["name"] } == ["stoat.control", "stoat.losing"])
+    #expect(suites.map { $0["name"] } == ["stoat.losing.control", "stoat.losing"])
     #expect(suites.map { $0["tests"] } == ["4", "8"])
     #expect(suites.map { $0["failures"] } == ["0", "1"])
     #expect(suites.map { $0["time"] } == ["31.000", "214.000"])

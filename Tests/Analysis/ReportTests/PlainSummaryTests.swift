@@ -39,9 +39,8 @@ import Testing
     #expect(Self.sample([(1, .whole(.unflagged), .count(0))]).duplicates == "")
   }
 
-  /// The headline is that of the publishers who waited longest, and a confirm of what was lost is
-  /// none.
-  @Test func theLongestWaitIsThatForAConfirmThatWasKept() {
+  /// An isolated node waits for as long as it is isolated, whatever the queue type.
+  @Test func theHeadlineIsTheOutageOfTheWholeCluster() {
     let all: [(UInt32, MeasureKey, MeasureValue)] = [
       (0, .whole(.longestWithoutKept), .duration(.milliseconds(35_800))),
       (1, .whole(.longestWithoutKept), .duration(.milliseconds(11_100))),
@@ -49,18 +48,10 @@ import Testing
       (1, .node(.longestWithoutKept, NodeID(2)), .duration(.milliseconds(4_980))),
       (2, .whole(.longestWithoutKept), .absent("nobody knows")),
     ]
-    let start = "The longest time without a confirm, for the publishers that waited longest: "
-    #expect(
-      Self.sample(all).unavailability == start
-        + "plain 35.8 s, mirrored 28.9 s on n1 (5.31 s if confirms of what was lost count) and "
-        + "quorum 10.6 s.")
-    // Where it is not known for all of them, lost ones count, and that is said.
-    let open =
-      [(1, .node(.longestWithoutKept, NodeID(2)), .absent("nobody knows"))]
-      as [(UInt32, MeasureKey, MeasureValue)]
-    #expect(
-      Self.sample(all + open).unavailability == start
-        + "plain 35.8 s, mirrored 5.31 s (confirms of what was lost count) and quorum 10.6 s.")
+    let text = Self.sample(all).unavailability
+    #expect(text.contains("plain 35.8 s, mirrored 5.31 s (11.1 s ignoring"))
+    #expect(text.contains("quorum 10.6 s") && !text.contains("28.9"))
+    #expect(Self.sample([]).unavailability.contains("mirrored 5.31 s (counting confirms of lost"))
   }
 
   @Test func aRunAndItsHistoryAreOfDifferentLengths() {

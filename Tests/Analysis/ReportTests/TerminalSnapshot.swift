@@ -4,11 +4,11 @@ enum TerminalSnapshot {
     rabbitmq 3.10.8 · schedule losing · seed 1 · 3 min 34 s in all
 
     Mirrored lost 97 of 2,030 confirmed messages; plain lost none of 1,523; quorum lost none of
-    2,011. Duplicates that were not marked as such: mirrored 85. The longest time without a confirm,
-    for the publishers that waited longest: plain 35.8 s, mirrored 5.31 s (confirms of what was lost
-    count) and quorum 10.6 s. Faults, by time of the run: n1 isolated at 5.8 s, links healed at
-    19.8 s, n1 killed at 22.8 s, n1 started at 26.8 s and up at 41.2 s. Each was proved to have
-    worked. The control run without faults was valid. Violated, though nothing requires it: plain
+    2,011. Duplicates that were not marked as such: mirrored 85. Longest cluster-wide outage (no
+    confirm on any node): plain 35.8 s, mirrored 5.31 s (counting confirms of lost messages) and
+    quorum 10.6 s. Faults, by time of the run: n1 isolated at 5.8 s, links healed at 19.8 s, n1
+    killed at 22.8 s, n1 started at 26.8 s and up at 41.2 s. Each was proved to have worked. The
+    control run without faults was valid. Violated, though nothing requires it: plain
     bounded-unavailability (1 time) and mirrored flagged-redelivery (85 times). Verdict: invalid,
     because mirrored did not keep “every confirmed message is delivered”.
 
@@ -27,6 +27,7 @@ enum TerminalSnapshot {
       phantoms                             0                0                0
       out of order                         0                0                0
       overlapping holds                    –               61                –
+      nacked                               –                –                7
       longest unavailability          35.8 s           5.31 s           10.6 s
       recovery after heal             350 ms          12.0 ms           120 ms
       recovery after restart               –           1.24 s           2.05 s
@@ -47,6 +48,7 @@ enum TerminalSnapshot {
       unflagged duplicates: delivered again without the mark that it is a redelivery
       redelivered: delivered more than once, marked as such (allowed)
       overlapping holds: two consumers held the same message at the same time
+      nacked: publishes that got a negative confirm
       not exercised: this run could not have broken it, so it says nothing
       * required: the verdict depends on it
       no claim: the plan requires nothing of this queue

@@ -11,7 +11,6 @@ extension RouteAgreementTests {
   func together(_ results: [CompareResult]) {
     let summary = CampaignSummary(results)
     #expect(summary.results.count == results.count && summary.doubles == 0)
-    let alone = results.map { CampaignSummary([$0]) }
     let documents = [CampaignMarkdown(results).text, CampaignPage(results).text]
     for verdict in Verdict.allCases {
       let count = results.count { $0.verdict == verdict }
@@ -21,10 +20,8 @@ extension RouteAgreementTests {
     }
     var lost = 0
     for kind in QueueKind.allCases {
-      lost += losses(kind, results, documents)
-      for fault in summary.matrix.columns {
-        cells(kind, under: fault == GuaranteeMatrix.noFault ? nil : fault, summary, alone)
-      }
+      for cohort in summary.cohorts { lost += losses(kind, cohort.results, documents) }
+      for label in summary.matrix.columns { cells(kind, under: label, summary) }
     }
     #expect(lost > 0, "the runs are all alike")
     let failures = results.reduce(0) { $0 + JUnitReport([$1]).text.count(of: "<failure ") }
@@ -53,19 +50,18 @@ extension RouteAgreementTests {
   }
 
   /// A cell of the matrix is the sum of those of the runs, and its violations are theirs.
-  private func cells(
-    _ kind: QueueKind, under fault: String?, _ all: CampaignSummary, _ each: [CampaignSummary]
-  ) {
+  private func cells(_ kind: QueueKind, under fault: String, _ all: CampaignSummary) {
+    let singles = all.runs(under: fault).map { CampaignSummary([CompareResult(run: $0)]) }
     for guarantee in Guarantee.allCases {
       let cell = all.matrix.cell(guarantee, kind, under: fault) ?? MatrixCell()
-      let alone = each.compactMap { $0.matrix.cell(guarantee, kind, under: fault) }
+      let alone = singles.compactMap { $0.matrix.cell(guarantee, kind, under: $0.labels[0]) }
       #expect(cell.held == alone.reduce(0) { $0 + $1.held })
       #expect(cell.unknown == alone.reduce(0) { $0 + $1.unknown })
       #expect(cell.notExercised == alone.reduce(0) { $0 + $1.notExercised })
       let violated = all.runs(under: fault).count { run in
         run.queues(of: kind).contains { $0.finding(guarantee)?.judgement == .violated }
       }
-      #expect(cell.violated == violated, "\(guarantee) of \(kind) under \(fault ?? "no fault")")
+      #expect(cell.violated == violated, "\(guarantee) of \(kind) under \(fault)")
     }
   }
 }

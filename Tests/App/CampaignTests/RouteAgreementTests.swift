@@ -139,7 +139,7 @@ import Testing
     for kind in result.run.kinds {
       let queues = result.run.queues(of: kind)
       for guarantee in Guarantee.allCases {
-        let fault = summary.fault(of: result.run)
+        let fault = summary.labels[0]
         guard let cell = summary.matrix.cell(guarantee, kind, under: fault) else { continue }
         let found = queues.compactMap { result.run.judgement.judgement(of: guarantee, for: $0) }
         #expect(cell.violated > 0 ? found.contains(.violated) || result.control != nil : true)

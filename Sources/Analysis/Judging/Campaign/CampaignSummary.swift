@@ -2,69 +2,110 @@ import Checkers
 package import Harness
 package import Operations
 
-/// What several comparisons say together: guarantees by faults and kind of queue, what holds in all
-/// of them, and the kinds side by side in the same runs.
+/// What several comparisons say together: guarantees by configuration and kind of queue, what holds
+/// in all of them, and the kinds side by side in the same runs.
 package struct CampaignSummary {
-  /// The comparisons, each once, in the order in which they were given; repeats of a schedule and
-  /// seed follow their first.
+  /// Runs that differ only in schedule and seed. Totals never span two cohorts.
+  package struct Cohort: Sendable {
+    /// Its schedules and settings; empty if it is the only cohort.
+    package var title: String
+    package var results: [CompareResult]
+    /// The labels of its columns that have faults.
+    package var faults: [String]
+  }
+
+  /// The comparisons, each once, in the order in which they were given; repeats of a plan follow
+  /// their first.
   package let results: [CompareResult]
+  /// The label of the column of each of `results`.
+  package let labels: [String]
+  package let cohorts: [Cohort]
+  package let unfinished: [UnfinishedRun]
   /// How often a comparison was given that had been given before.
   package let doubles: Int
   /// What each of their runs says, controls included.
   let entries: [MatrixEntry]
-  /// The same by guarantee, kind and faults.
+  /// The same by guarantee, kind and configuration.
   package let matrix: GuaranteeMatrix
   /// The kinds of queue that any run has.
   package let kinds: [QueueKind]
   /// By directory, the messages that a run lost, where they are known.
   let lost: [String: LostMessages]
-  /// Whether the runs are of several systems or versions, which are no sample of one.
-  private let isMixed: Bool
+  /// By label: the runs of a column, controls included.
+  private let columnRuns: [String: [RunResult]]
 
   /// A summary of `results`; `lost` names, by directory, the messages that runs lost.
-  package init(_ given: [CompareResult], lost: [String: LostMessages] = [:]) {
-    self.lost = lost
+  package init(
+    _ given: [CompareResult], lost: [String: LostMessages] = [:], unfinished: [UnfinishedRun] = []
+  ) {
     let results = given.distinctRuns
-    self.results = results
-    let isMixed =
-      Set(
-        results.map { "\($0.run.identity.systemName) \($0.run.identity.systemVersion)" }
-      ).count > 1
-    self.isMixed = isMixed
-    doubles = given.count - results.count
     let runs = results.flatMap { [$0.control, $0.run].compactMap(\.self) }
-    kinds = QueueKind.allCases.filter { kind in runs.contains { !$0.queues(of: kind).isEmpty } }
-    entries = results.flatMap { result in
-      (result.control.map {
-        Self.entries($0, of: result, isMixed: isMixed, suffix: ", its control")
-      } ?? []) + Self.entries(result.run, of: result, isMixed: isMixed)
+    let columns = ConfigurationIndex(runs).columns
+    var main: [ConfigurationIndex.Column] = []
+    var entries: [MatrixEntry] = []
+    var next = 0
+    for result in results {
+      let directory = result.run.identity.directory
+      if let control = result.control {
+        entries += Self.entries(control, named: directory + ", its control", in: columns[next])
+        next += 1
+      }
+      entries += Self.entries(result.run, named: directory, in: columns[next])
+      main.append(columns[next])
+      next += 1
     }
     var matrix = GuaranteeMatrix()
     for entry in entries { matrix.add(entry) }
+    var columnRuns: [String: [RunResult]] = [:]
+    for (run, column) in zip(runs, columns) { columnRuns[column.label, default: []].append(run) }
+
+    self.results = results
+    self.lost = lost
+    self.unfinished = unfinished
+    self.entries = entries
     self.matrix = matrix
+    self.columnRuns = columnRuns
+    labels = main.map(\.label)
+    cohorts = Self.cohorts(of: results, in: main)
+    doubles = given.count - results.count
+    kinds = QueueKind.allCases.filter { kind in runs.contains { !$0.queues(of: kind).isEmpty } }
   }
 
-  /// The column of a run in the matrix: the name of its schedule, with the system and its version
-  /// where the runs are of several; nil if it has no faults.
-  private static func fault(of run: RunResult, isMixed: Bool) -> String? {
-    if run.schedule.steps.isEmpty { return nil }
-    let identity = run.identity
-    return run.schedule.name
-      + (isMixed ? " on \(identity.systemName) \(identity.systemVersion)" : "")
-  }
-
-  /// The column of a run in the matrix; nil if it has no faults.
-  func fault(of run: RunResult) -> String? { Self.fault(of: run, isMixed: isMixed) }
-
-  /// The runs of one column, controls included.
-  package func runs(under fault: String?) -> [RunResult] {
-    results.flatMap { [$0.control, $0.run].compactMap(\.self) }.filter {
-      self.fault(of: $0) == fault
+  private static func cohorts(
+    of results: [CompareResult], in columns: [ConfigurationIndex.Column]
+  ) -> [Cohort] {
+    var groups: [(columns: [ConfigurationIndex.Column], results: [CompareResult])] = []
+    for (result, column) in zip(results, columns) {
+      let place = groups.firstIndex {
+        $0.columns[0].variant == column.variant && $0.columns[0].system == column.system
+      }
+      guard let place else {
+        groups.append((columns: [column], results: [result]))
+        continue
+      }
+      groups[place].results.append(result)
+      if !groups[place].columns.contains(column) { groups[place].columns.append(column) }
+    }
+    let isAlone = groups.count == 1
+    return groups.map { group -> Cohort in
+      let names = Readable.list(group.columns.map { $0.schedule ?? GuaranteeMatrix.noFault })
+      let variant = group.columns[0].variant
+      let title = variant.isEmpty ? names : "\(names) (\(variant))"
+      return Cohort(
+        title: isAlone ? "" : title, results: group.results,
+        faults: group.columns.filter { $0.schedule != nil }.map(\.label))
     }
   }
 
+  /// The runs of one column, controls included; nil stands for `GuaranteeMatrix.noFault`.
+  package func runs(under label: String?) -> [RunResult] {
+    columnRuns[label ?? GuaranteeMatrix.noFault] ?? []
+  }
+
   /// The columns that have faults, in the order in which they came first.
-  package var faults: [String] { matrix.columns.filter { $0 != GuaranteeMatrix.noFault } }
+  package var faults: [String] {
+    matrix.columns.filter { runs(under: $0).first?.schedule.steps.isEmpty == false }
+  }
 
   /// Every two kinds of queue, the one that promises less first.
   package var pairs: [(first: QueueKind, second: QueueKind)] {
@@ -82,53 +123,42 @@ package struct CampaignSummary {
       in: entries.filter { $0.fault != nil && (fault == nil || $0.fault == fault) })
   }
 
-  /// What each run under one schedule, or each run with faults, lost of its queues of a kind.
+  /// What each run of one column lost of its queues of a kind.
   ///
   /// A run that surely lost something counts, whatever else it cannot tell; one that saw no loss
   /// counts only if it would have seen one, and is left out otherwise.
-  package func losses(_ kind: QueueKind, under fault: String?) -> [RunLosses] {
-    faultRuns(fault).compactMap { RunLosses($0, kind) }
-  }
-
-  /// How many runs with faults have queues of a kind, whether they can tell what was lost or not.
-  package func runsWithFaults(_ kind: QueueKind) -> Int {
-    faultRuns(nil).count { !$0.queues(of: kind).isEmpty }
+  package func losses(_ kind: QueueKind, under fault: String) -> [RunLosses] {
+    runs(under: fault).compactMap { RunLosses($0, kind) }
   }
 
   /// The same of two kinds, for the runs that can tell both.
   package func losses(
-    _ pair: (first: QueueKind, second: QueueKind), under fault: String?
+    _ pair: (first: QueueKind, second: QueueKind), under fault: String
   ) -> [(first: RunLosses, second: RunLosses)] {
-    faultRuns(fault).compactMap { run in
+    runs(under: fault).compactMap { run in
       guard let first = RunLosses(run, pair.first), let second = RunLosses(run, pair.second)
       else { return nil }
       return (first, second)
     }
   }
 
-  private func faultRuns(_ fault: String?) -> [RunResult] {
-    results.map(\.run).filter { run in
-      let name = self.fault(of: run)
-      return name != nil && (fault == nil || name == fault)
-    }
-  }
-
   private static func entries(
-    _ run: RunResult, of result: CompareResult, isMixed: Bool, suffix: String = ""
+    _ run: RunResult, named name: String, in column: ConfigurationIndex.Column
   ) -> [MatrixEntry] {
-    run.kinds.map { kind in
-      MatrixEntry(
-        run: result.run.identity.directory + suffix, kind: kind,
-        fault: fault(of: run, isMixed: isMixed),
+    run.kinds.map { kind -> MatrixEntry in
+      var entry = MatrixEntry(
+        run: name, kind: kind, fault: column.schedule == nil ? nil : column.label,
         faultsProved: run.faultCourses.map(\.isProved), isPartial: run.judgement.isPartial,
         findings: run.queues(of: kind).flatMap(\.findings))
+      entry.column = column.label
+      return entry
     }
   }
 }
 
 extension [CompareResult] {
   /// Each run once, wherever its files lie and however often they were named; those that repeat a
-  /// schedule and seed follow the first that has it.
+  /// plan follow the first that has it.
   package var distinctRuns: [CompareResult] {
     var known: Set<CompareResult> = []
     let distinct = filter { known.insert($0.withoutPlace).inserted }
@@ -147,17 +177,17 @@ extension [CompareResult] {
   }
 }
 
-/// What repeats of a run have in common: the plan.
+/// What repeats of a run have in common: the configuration and the seed.
 package struct RunSeed: Hashable, Sendable {
-  private var name: String
+  private var configuration: RunConfiguration
   private var seed: UInt64
-  private var system: String
+  private var timing: RunTiming
 
   /// That of a comparison.
   package init(_ result: CompareResult) {
-    name = result.run.schedule.name
+    configuration = RunConfiguration(result.run)
     seed = result.run.identity.seed
-    system = result.run.identity.systemName + " " + result.run.identity.systemVersion
+    timing = RunTiming(result.run)
   }
 }
 
@@ -176,5 +206,6 @@ extension RunResult {
   fileprivate mutating func forgetPlace() {
     identity.directory = ""
     reproduce = ""
+    origin = nil
   }
 }

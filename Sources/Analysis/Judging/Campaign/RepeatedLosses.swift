@@ -17,7 +17,7 @@ package struct LostMessages: Hashable, Sendable {
 
 /// What runs of one plan lost of one kind of queue, and how much of it is the same.
 package struct RepeatedLosses: Hashable, Sendable {
-  /// The name of the schedule.
+  /// The schedule, with the settings in which it differs from other columns.
   package var schedule: String
   /// The seed.
   package var seed: UInt64
@@ -36,25 +36,30 @@ extension CampaignSummary {
   /// plan lost anything.
   package var repeatedLosses: [RepeatedLosses] {
     // Repeats stand beside each other.
-    var groups: [[CompareResult]] = []
-    for result in results {
-      if let last = groups.last?.first, RunSeed(last) == RunSeed(result) {
-        groups[groups.count - 1].append(result)
+    var groups: [(label: String, seed: RunSeed, results: [CompareResult])] = []
+    for (result, label) in zip(results, labels) {
+      let seed = RunSeed(result)
+      if groups.last?.seed == seed {
+        groups[groups.count - 1].results.append(result)
       } else {
-        groups.append([result])
+        groups.append((label: label, seed: seed, results: [result]))
       }
     }
-    return groups.flatMap { group in kinds.compactMap { repeats($0, in: group) } }
+    return groups.flatMap { group in
+      kinds.compactMap { repeats($0, in: group.results, label: group.label) }
+    }
   }
 
-  private func repeats(_ kind: QueueKind, in group: [CompareResult]) -> RepeatedLosses? {
+  private func repeats(
+    _ kind: QueueKind, in group: [CompareResult], label: String
+  ) -> RepeatedLosses? {
     let told = group.filter { RunLosses($0.run, kind) != nil }
     let counts = told.compactMap { RunLosses($0.run, kind)?.lost }
     guard let first = told.first, told.count > 1, counts.contains(where: { $0 > 0 }) else {
       return nil
     }
     var losses = RepeatedLosses(
-      schedule: first.run.schedule.name, seed: first.run.identity.seed, kind: kind, lost: counts)
+      schedule: label, seed: first.run.identity.seed, kind: kind, lost: counts)
     let named = told.compactMap { lost[$0.run.identity.directory]?.ofKind[kind] }
     if named.count == told.count, let one = named.first {
       losses.inEach = named.dropFirst().reduce(one) { $0.intersection($1) }.count

@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Environment
 import Harness
 import Operations
 
@@ -12,14 +13,36 @@ extension Expectation {
   /// The expectation that `text` writes.
   package init(parsing text: String) throws(ExpectationError) {
     terms = []
-    for word in text.split(whereSeparator: \.isWhitespace) {
-      terms.append(try ExpectationTerm(parsing: String(word)))
-    }
+    for term in Self.termTexts(in: text) { terms.append(try ExpectationTerm(parsing: term)) }
     if terms.isEmpty {
       throw ExpectationError(
         description: "the expectation is empty; write for example \"mirrored:lost>0 quorum:valid\"")
     }
   }
+
+  /// Spaces separate terms, except around a comparison and inside a duration: `a:b < 1 min 30 s`.
+  private static func termTexts(in text: String) -> [String] {
+    var texts: [String] = []
+    for word in text.split(whereSeparator: \.isWhitespace).map(String.init) {
+      if let last = texts.last, !word.contains(byte: ":"), continues(last, with: word) {
+        texts[texts.count - 1] += word
+      } else {
+        texts.append(word)
+      }
+    }
+    return texts
+  }
+
+  private static func continues(_ term: String, with word: String) -> Bool {
+    guard let end = term.last, let start = word.first else { return false }
+    if end.isComparisonSign || start.isComparisonSign { return true }
+    guard term.contains(where: \.isComparisonSign) else { return false }
+    return end.isNumber ? start.isLetter && Duration(written: "1" + word) != nil : start.isNumber
+  }
+}
+
+extension Character {
+  fileprivate var isComparisonSign: Bool { "<>=!".contains(self) }
 }
 
 extension ExpectationTerm {
@@ -34,19 +57,18 @@ extension ExpectationTerm {
 
   /// The term that `text` writes.
   init(parsing text: String) throws(ExpectationError) {
-    let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-    guard parts.count == 2 else {
+    guard let parts = text.lowercased().cut(atFirst: ":") else {
       throw Self.error(
         text, "a term needs a ':', as in \"mirrored:lost>0\" or \"quorum:valid\"")
     }
-    let name = String(parts[0])
+    let name = QueueKind(written: parts.before)?.rawValue ?? parts.before
     guard let subject = Self.subjects.first(where: { $0.name == name })?.subject else {
       throw Self.error(
         text, Self.unknown("subject", name, among: Self.subjects.map(\.name)))
     }
     self.text = text
     self.subject = subject
-    demand = try Self.demand(String(parts[1]), of: subject, in: text)
+    demand = try Self.demand(parts.after, of: subject, in: text)
   }
 
   private static func demand(
@@ -56,8 +78,7 @@ extension ExpectationTerm {
     guard case .kind = subject else {
       throw error(text, unknown("verdict", claim, among: verdicts))
     }
-    let isSign: (Character) -> Bool = { "<>=!".contains($0) }
-    guard let sign = claim.firstIndex(where: isSign) else {
+    guard let sign = claim.firstIndex(where: \.isComparisonSign) else {
       if MeasureCatalogue.measure(MeasureKey(claim)) != nil {
         throw error(text, "say what \"\(claim)\" should be, as in \"\(claim)>0\"")
       }
@@ -65,7 +86,7 @@ extension ExpectationTerm {
     }
     let name = String(claim[..<sign])
     let rest = claim[sign...]
-    let symbol = String(rest.prefix(while: isSign))
+    let symbol = String(rest.prefix(while: \.isComparisonSign))
     if let guarantee = Guarantee(rawValue: name) {
       let value = String(rest.dropFirst(symbol.count))
       if symbol == Relation.equal.rawValue, judgements.contains(value) {
@@ -90,25 +111,23 @@ extension ExpectationTerm {
   private static func number(
     _ value: String, of measure: ReportedMeasure, in text: String
   ) throws(ExpectationError) -> Int64 {
-    let digits = value.prefix { $0 == "-" || ("0"..."9").contains($0) }
-    let unit = String(value.dropFirst(digits.count))
-    guard let number = Int64(digits) else {
-      throw error(
-        text, "\"\(value)\" is not a whole number, nor a time such as \"500ms\" or \"5s\"")
-    }
     switch measure.unit {
     case .count:
+      let digits = value.prefix { $0 == "-" || ("0"..."9").contains($0) }
+      let unit = String(value.dropFirst(digits.count))
+      guard let number = Int64(digits) else {
+        throw error(text, "\"\(value)\" is not a whole number")
+      }
       if unit.isEmpty { return number }
       throw error(text, "\(measure.name) is a count; write it without \"\(unit)\"")
     case .time:
-      let factors: [String: Int64] = ["ns": 1, "ms": 1_000_000, "s": 1_000_000_000]
-      guard let factor = factors[unit] else {
+      guard let duration = Duration(written: value) else {
         throw error(
-          text, "\(measure.name) is a time; write it with ns, ms or s, as in \"500ms\" or \"5s\"")
+          text,
+          "\"\(value)\" is not a duration of at most 292 years; write for example "
+            + Duration.writtenForms)
       }
-      let (nanoseconds, overflow) = number.multipliedReportingOverflow(by: factor)
-      if overflow { throw error(text, "\"\(value)\" is longer than 292 years") }
-      return nanoseconds
+      return duration.nanoseconds
     }
   }
 

@@ -8,8 +8,8 @@ package import Operations
 ///     let isMet = expectation.outcomes(for: result).allSatisfy(\.isMet)
 ///
 /// Terms are separated by spaces; all have to be met:
-/// - `KIND:MEASURE OP VALUE` without spaces inside, where KIND is a kind of queue, OP one of `>`
-///   `>=` `<` `<=` `=` `!=`, and VALUE a whole number, with a unit (`ns`, `ms`, `s`) for times;
+/// - `KIND:MEASURE OP VALUE`, where KIND is a kind of queue, OP one of `>` `>=` `<` `<=` `=` `!=`,
+///   and VALUE a whole number or a duration such as `7.5s`;
 /// - `KIND:GUARANTEE=JUDGEMENT`, with `held`, `violated`, `unknown` or `not-exercised`;
 /// - `KIND:VERDICT`, `run:VERDICT` or `control:VERDICT`, with `valid`, `invalid` or `unknown`.
 ///
@@ -90,6 +90,9 @@ package struct ExpectationTerm: Hashable, Sendable {
   package var subject: Subject
   /// What it demands.
   package var demand: Demand
+  /// Earlier releases accepted a limit on a time only if the run had tested the plan's outage
+  /// limit. Terms that they recorded as not met keep that rule, so that their results still open.
+  var needsPlanLimit = false
 }
 
 /// How one term of an expectation fared.
@@ -170,10 +173,18 @@ extension ExpectationTerm {
     var words = Readable.figure(figure)
     if let kinds = losses?.kinds, !kinds.isEmpty { words += ": \(kinds)" }
     let holds = relation.holds(number, wanted)
-    if holds, relation.isUpperBound, let doubt = run.doubtAboutMore(key, of: kind) {
+    guard holds, relation.isUpperBound else {
+      return ExpectationOutcome(term: text, isMet: holds, actual: words)
+    }
+    if key.guarantee == .boundedUnavailability, !needsPlanLimit {
+      let limit: Duration? = relation == .less || relation == .atMost ? .nanoseconds(wanted) : nil
+      if let doubt = run.doubtAboutTime(key, of: kind, limit: limit) {
+        return missing("\(words), but \(doubt)")
+      }
+    } else if let doubt = run.doubtAboutMore(key, of: kind) {
       return missing("\(words), which is not all that can be: \(doubt)")
     }
-    return ExpectationOutcome(term: text, isMet: holds, actual: words)
+    return ExpectationOutcome(term: text, isMet: true, actual: words)
   }
 
   private func compare(_ verdict: Verdict, _ wanted: Verdict) -> ExpectationOutcome {
@@ -204,6 +215,41 @@ extension RunResult {
       return "\(guarantee.rawValue) \(found.name): \(found.reason)"
     }
     return nil
+  }
+
+  /// Why an outage or a recovery may have been longer than measured, or could not have exceeded
+  /// `limit`; nil if the figure stands. The plan's own outage limit plays no part.
+  fileprivate func doubtAboutTime(
+    _ key: MeasureKey, of kind: QueueKind, limit: Duration?
+  ) -> String? {
+    if let shortcoming = judgement.shortcomings.first { return shortcoming }
+    for queue in queues(of: kind) {
+      guard let finding = queue.finding(.boundedUnavailability) else { continue }
+      if case .unknown(let reason) = finding.judgement { return reason }
+      guard case .notExercised(let reason) = finding.judgement else { continue }
+      // Too few confirms, or a fault without traffic, leave at-least-once untested as well.
+      if case .notExercised(let idle)? = queue.finding(.atLeastOnce)?.judgement { return idle }
+      // A recovery that outlasts the load is measured as unfinished.
+      if case .recovery = key { continue }
+      guard let limit else { continue }
+      guard let offered = offeredTime(finding) else { return reason }
+      if offered <= limit {
+        return "publishers were active for only \(Readable.duration(offered)), too short to test a "
+          + "limit of \(Readable.setting(limit))"
+      }
+    }
+    return nil
+  }
+
+  /// For how long publishes were offered; older results give only the length of the load phase.
+  private func offeredTime(_ finding: Finding) -> Duration? {
+    if let offers = finding.exercises.first(where: { $0.kind == .offeredMilliseconds }) {
+      return .milliseconds(offers.count)
+    }
+    guard let load = timeline.phases.first(where: { $0.phase == .load }), let end = load.to else {
+      return nil
+    }
+    return end - load.from
   }
 }
 

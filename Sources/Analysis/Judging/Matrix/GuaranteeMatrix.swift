@@ -38,7 +38,7 @@ package struct GuaranteeMatrix: Hashable, Sendable {
 
   /// Counts what one run found about its queues of one kind.
   package mutating func add(_ entry: MatrixEntry) {
-    let label = entry.fault ?? Self.noFault
+    let label = entry.column ?? entry.fault ?? Self.noFault
     let column = columns.firstIndex(of: label) ?? columns.count
     if column == columns.count { columns.append(label) }
     for guarantee in Guarantee.allCases {

@@ -9,6 +9,8 @@ package struct MatrixEntry: Hashable, Sendable {
   package var kind: QueueKind
   /// What class of fault the run is about (`isolate leader`); nil for a control without any fault.
   package var fault: String?
+  /// The label of its column, if that is not `fault`.
+  var column: String?
   /// Whether some of what happened may not be known, so that nothing counts as held.
   package var isPartial: Bool
   /// For each fault of the run, restoring ones included, whether its effect was proved.

@@ -150,7 +150,7 @@ package enum MeasureCatalogue {
     ReportedMeasure(
       .multipleAnswers, "multiple answers", shown: .detail,
       meaning: "confirms that answered several publishes at once"),
-    ReportedMeasure(.nacked, shown: .detail, meaning: "publishes that got a negative confirm"),
+    ReportedMeasure(.nacked, shown: .whenAny, meaning: "publishes that got a negative confirm"),
     ReportedMeasure(.returns, shown: .detail, meaning: "messages sent back as unroutable"),
     ReportedMeasure(.unanswered, shown: .detail, meaning: "publishes that never got an answer"),
     ReportedMeasure(

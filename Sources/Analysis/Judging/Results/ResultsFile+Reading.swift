@@ -37,11 +37,16 @@ extension ResultsFile {
   ) throws(JSONError) -> Expectation {
     var terms: [String] = []
     for term in try reader.array("terms") { terms.append(try term.string("term")) }
-    let expectation: Expectation
+    var expectation: Expectation
     do throws(ExpectationError) {
       expectation = try Expectation(parsing: terms.joined(separator: " "))
     } catch {
       throw try reader.member("terms").mismatch(expected: "an expectation, but \(error)")
+    }
+    let outcomes = expectation.outcomes(for: result)
+    for (place, stored) in zip(outcomes.indices, try reader.array("terms"))
+    where outcomes[place].isMet && stored.value["met"] == JSONValue.bool(false) {
+      expectation.terms[place].needsPlanLimit = true
     }
     let isMet = expectation.outcomes(for: result).allSatisfy(\.isMet)
     guard try reader.bool("met") == isMet else {

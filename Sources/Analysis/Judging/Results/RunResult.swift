@@ -15,6 +15,8 @@ package struct RunResult: Hashable, Sendable {
   package var judgement: RunJudgement
   /// The command that does the same again.
   package var reproduce: String
+  /// Nil if it is not known; results.json does not store it.
+  package var origin: RunOrigin?
 
   /// A run's result.
   package init(
@@ -220,7 +222,7 @@ package struct EnvironmentSetting: Hashable, Sendable {
   }
 
   /// A parameter of a workload, whose name ends with its unit: `publish-interval 30 ms`.
-  private static func words(_ name: String, _ value: Int64) -> String {
+  static func words(_ name: String, _ value: Int64) -> String {
     if name.hasSuffix("-ns") {
       return "\(name.dropLast(3)) \(Readable.setting(.nanoseconds(value)))"
     }

@@ -6,30 +6,32 @@ package struct CampaignMarkdown {
   private let summary: CampaignSummary
 
   /// A summary of `results`; `lost` names, by directory, the messages that runs lost.
-  package init(_ results: [CompareResult], lost: [String: LostMessages] = [:]) {
-    summary = CampaignSummary(results, lost: lost)
+  package init(
+    _ results: [CompareResult], lost: [String: LostMessages] = [:],
+    unfinished: [UnfinishedRun] = []
+  ) {
+    summary = CampaignSummary(results, lost: lost, unfinished: unfinished)
   }
 
   /// The document, with a newline at its end.
   package var text: String {
-    if summary.results.isEmpty { return "No runs.\n" }
-    let head = [
+    if summary.results.isEmpty, summary.unfinished.isEmpty { return "No runs.\n" }
+    var parts = [
       "# " + MarkdownText.plain(summary.title),
       MarkdownText.list(summary.conclusions.map(MarkdownText.plain)),
     ]
-    let tables = summary.sections.map(section)
-    return (head + tables.prefix(1) + [matrix] + tables.dropFirst() + [runs])
-      .joined(separator: "\n\n") + "\n"
+    if let unfinished = summary.unfinishedSection { parts.append(unfinished.markdown) }
+    if !summary.results.isEmpty {
+      var tables = summary.sections.map(\.markdown)
+      tables.insert(matrix, at: min(1, tables.count))
+      parts += tables + [runs]
+    }
+    return parts.joined(separator: "\n\n") + "\n"
   }
 
-  private func section(_ section: CampaignSection) -> String {
-    [
-      "## " + section.title, MarkdownText.plain(section.intro),
-      MarkdownText.table(
-        section.headings.map(MarkdownText.plain),
-        figures: Set(section.figuresFrom..<max(section.figuresFrom, section.headings.count)),
-        section.rows.map { $0.map(MarkdownText.plain) }),
-    ].joined(separator: "\n\n")
+  /// A section that lists runs without results, to follow the reports of single runs.
+  package static func section(about unfinished: [UnfinishedRun]) -> String {
+    CampaignSection(unfinished).markdown + "\n"
   }
 
   private var matrix: String {
@@ -50,10 +52,10 @@ package struct CampaignMarkdown {
   }
 
   private var runs: String {
-    let rows = summary.results.map { result in
+    let rows = zip(summary.results, summary.labels).map { result, label -> [String] in
       [
         MarkdownText.code(result.run.identity.directory),
-        MarkdownText.plain(result.run.schedule.name), result.run.identity.seedText,
+        MarkdownText.plain(label), result.run.identity.seedText,
         result.verdict.rawValue, MarkdownText.code(result.run.reproduce),
       ]
     }

@@ -4,19 +4,25 @@ package import Judging
 /// What many runs say together, in one HTML file that needs nothing from outside.
 package struct CampaignPage {
   private let summary: CampaignSummary
+  private let links: [String: String]
 
-  /// A summary of `results`; `lost` names, by directory, the messages that runs lost.
-  package init(_ results: [CompareResult], lost: [String: LostMessages] = [:]) {
-    summary = CampaignSummary(results, lost: lost)
+  /// A summary of `results`. By run directory, `lost` names the messages that runs lost, and
+  /// `links` the path of each run's report as seen from the page.
+  package init(
+    _ results: [CompareResult], lost: [String: LostMessages] = [:],
+    unfinished: [UnfinishedRun] = [], links: [String: String] = [:]
+  ) {
+    summary = CampaignSummary(results, lost: lost, unfinished: unfinished)
+    self.links = links
   }
 
   /// The page, with a newline at its end.
   package var text: String {
-    HTMLDocument.text(
-      title: Markup(summary.title),
-      body: [
-        .tag("main", ["class": "wide"], joining: [opening] + sections + [runs, threats])
-      ])
+    var parts = [opening]
+    if let unfinished = summary.unfinishedSection { parts.append(markup(unfinished)) }
+    if !summary.results.isEmpty { parts += sections + [runs, threats] }
+    return HTMLDocument.text(
+      title: Markup(summary.title), body: [.tag("main", ["class": "wide"], joining: parts)])
   }
 
   private var opening: Markup {
@@ -35,22 +41,24 @@ package struct CampaignPage {
         + pictures)
   }
 
-  private var sections: [Markup] {
-    let tables = summary.sections.map { table in
-      section(
-        table.title, .tag("p", [:], Markup(table.intro)),
-        MarkupTable(
-          caption: table.title,
-          headings: table.headings.enumerated().map { place, heading in
-            MarkupTable.Cell("\(heading)", style: place >= table.figuresFrom ? "number" : nil)
-          },
-          rows: table.rows.map { row in
-            row.enumerated().map { place, text in
-              place >= table.figuresFrom ? .figure(text) : MarkupTable.Cell("\(text)")
-            }
+  private func markup(_ table: CampaignSection) -> Markup {
+    section(
+      table.title, .tag("p", [:], Markup(table.intro)),
+      MarkupTable(
+        caption: table.title,
+        headings: table.headings.enumerated().map { place, heading in
+          MarkupTable.Cell("\(heading)", style: place >= table.figuresFrom ? "number" : nil)
+        },
+        rows: table.rows.map { row in
+          row.enumerated().map { place, text in
+            place >= table.figuresFrom ? .figure(text) : MarkupTable.Cell("\(text)")
           }
-        ).markup)
-    }
+        }
+      ).markup)
+  }
+
+  private var sections: [Markup] {
+    let tables = summary.sections.map { markup($0) }
     let matrix = section(
       "Guarantees by schedule and queue",
       Markup(joining: MatrixTable.tables(summary).map { MatrixMarkup($0).markup }))
@@ -65,11 +73,11 @@ package struct CampaignPage {
         headings: ["run", "schedule", "seed", "verdict", "to see it again"].map {
           MarkupTable.Cell(Markup($0))
         },
-        rows: summary.results.map { result in
+        rows: zip(summary.results, summary.labels).map { result, label -> [MarkupTable.Cell] in
           let run = result.run
           return [
-            MarkupTable.Cell(.tag("code", [:], "\(run.identity.directory)")),
-            MarkupTable.Cell("\(run.schedule.name)"), MarkupTable.Cell("\(run.identity.seedText)"),
+            MarkupTable.Cell(link(to: run.identity.directory)),
+            MarkupTable.Cell("\(label)"), MarkupTable.Cell("\(run.identity.seedText)"),
             MarkupTable.Cell(
               "\(result.verdict.symbol) \(result.verdict.rawValue)",
               style: result.verdict.tone.style),
@@ -77,6 +85,21 @@ package struct CampaignPage {
           ]
         }
       ).markup)
+  }
+
+  private func link(to directory: String) -> Markup {
+    let name = Markup.tag("code", [:], Markup(directory))
+    guard let path = links[directory] else { return name }
+    return .tag("a", ["href": Self.percentEncoded(path)], name)
+  }
+
+  /// Encodes `:`, `?` and `#` too, so that no path reads as a scheme, a query or a fragment.
+  private static func percentEncoded(_ path: String) -> String {
+    let unreserved = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~/".utf8
+    return path.utf8.map { byte -> String in
+      if unreserved.contains(byte) { return String(UnicodeScalar(byte)) }
+      return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+    }.joined()
   }
 
   /// What stands between the runs and those of a reader; the same sentence only once.

@@ -15,10 +15,66 @@ struct CampaignSection: Hashable, Sendable {
   var rows: [[String]]
 }
 
+extension CampaignSection {
+  /// Runs of one schedule that were not started for the same reason share a row.
+  init(_ unfinished: [UnfinishedRun]) {
+    var groups: [(run: UnfinishedRun, seeds: [UInt64])] = []
+    for run in unfinished {
+      var seedless = run
+      seedless.seed = 0
+      if let place = groups.firstIndex(where: { $0.run == seedless }) {
+        groups[place].seeds.append(run.seed)
+      } else {
+        groups.append((run: seedless, seeds: [run.seed]))
+      }
+    }
+    let rows = groups.map { group -> [String] in
+      [
+        group.run.schedule, Self.ranges(group.seeds), group.run.state.rawValue, group.run.reason,
+        group.run.directory ?? Readable.absent, Readable.count(group.seeds.count),
+      ]
+    }
+    self.init(
+      title: "Unfinished runs", intro: "They have no results, so no figure includes them.",
+      headings: ["schedule", "seeds", "state", "reason", "directory", "runs"], figuresFrom: 5,
+      rows: rows)
+  }
+
+  /// Seeds as `--seeds` takes them: `2..4,7`.
+  private static func ranges(_ seeds: [UInt64]) -> String {
+    var spans: [(first: UInt64, last: UInt64)] = []
+    for seed in Set(seeds).sorted() {
+      if let last = spans.last?.last, seed - last == 1 {
+        spans[spans.count - 1].last = seed
+      } else {
+        spans.append((first: seed, last: seed))
+      }
+    }
+    let texts = spans.map { span -> String in
+      span.first == span.last ? "\(span.first)" : "\(span.first)..\(span.last)"
+    }
+    return texts.joined(separator: ",")
+  }
+
+  var markdown: String {
+    let table = MarkdownText.table(
+      headings.map(MarkdownText.plain),
+      figures: Set(figuresFrom..<max(figuresFrom, headings.count)),
+      rows.map { $0.map(MarkdownText.plain) })
+    return ["## " + title, MarkdownText.plain(intro), table].joined(separator: "\n\n")
+  }
+}
+
 extension CampaignSummary {
   /// All tables but the matrix; those without rows are left out.
   var sections: [CampaignSection] {
     [strongest, pairings, lossRates, repeats, figures].filter { !$0.rows.isEmpty }
+  }
+
+  /// The runs without results; nil if there are none.
+  var unfinishedSection: CampaignSection? {
+    if unfinished.isEmpty { return nil }
+    return CampaignSection(unfinished)
   }
 
   /// By schedule and kind, the strongest guarantee that held.
@@ -49,7 +105,8 @@ extension CampaignSummary {
 
   /// The kinds side by side: in how many runs one of two violated what the other one kept.
   private var pairings: CampaignSection {
-    let scopes = faults.map(Optional.some) + (faults.count > 1 ? [nil] : [])
+    let isPooled = cohorts.count { !$0.faults.isEmpty } == 1
+    let scopes = faults.map(Optional.some) + (faults.count > 1 && isPooled ? [nil] : [])
     let rows = scopes.flatMap { fault in
       pairs.compactMap { pair -> [String]? in
         let comparison = comparison(.atLeastOnce, pair, under: fault)
@@ -154,10 +211,11 @@ extension CampaignSummary {
         "longest gap",
       ],
       figuresFrom: 2,
-      rows: matrix.columns.flatMap { column in
+      rows: matrix.columns.flatMap { column -> [[String]] in
         let runs = runs(under: column == GuaranteeMatrix.noFault ? nil : column)
-        return kinds.map { kind in
+        return kinds.compactMap { kind -> [String]? in
           let runs = runs.filter { !$0.queues(of: kind).isEmpty }
+          if runs.isEmpty { return nil }
           return [column, kind.rawValue] + names.map { name in values(name, kind, runs) }
         }
       })

@@ -9,20 +9,45 @@ extension CampaignSummary {
     let systems = results.map(\.run.identity.system).reduce(into: [String]()) { systems, system in
       if !systems.contains(system) { systems.append(system) }
     }
-    let schedules = faults.count
+    let rest = unfinished.isEmpty ? "" : "; \(Readable.count(unfinished.count)) did not finish"
+    if results.isEmpty { return "No run has results" + rest }
+    let schedules = Set(faults.compactMap { runs(under: $0).first?.schedule.name }).count
     let scope = schedules > 0 ? " under \(Readable.counted(schedules, "fault schedule"))" : ""
-    return "\(Readable.counted(results.count, "run")) of \(Readable.list(systems))\(scope)"
+    return "\(Readable.counted(results.count, "run")) of \(Readable.list(systems))\(scope)\(rest)"
   }
 
   /// What all runs come to, a sentence each.
   var conclusions: [String] {
-    kinds.map { conclusion($0) } + [unasked, verdicts, proofs, repeats].filter { !$0.isEmpty }
+    var sentences = [incompleteness, configurations]
+    for cohort in cohorts {
+      let present = cohort.faults.isEmpty && cohorts.count > 1 ? [] : cohort.kinds
+      let own: [String] = present.map { conclusion($0, in: cohort) } + [unasked(in: cohort)]
+      sentences += own.filter { !$0.isEmpty }.map { cohort.prefix + $0 }
+    }
+    sentences += [verdicts, proofs, repeats]
+    return sentences.filter { !$0.isEmpty }
   }
 
-  private func conclusion(_ kind: QueueKind) -> String {
-    let runs = losses(kind, under: nil)
+  /// How many runs have no results; empty if all have.
+  var incompleteness: String {
+    if unfinished.isEmpty { return "" }
+    let all = Readable.counted(results.count + unfinished.count, "run")
+    return "Incomplete: \(Readable.count(unfinished.count)) of \(all) did not finish."
+  }
+
+  private var configurations: String {
+    if cohorts.count < 2 { return "" }
+    let count = Readable.counted(Set(labels).count, "configuration")
+    return "The runs have \(count), which are counted separately."
+  }
+
+  private func conclusion(_ kind: QueueKind, in cohort: Cohort) -> String {
+    let faulted = cohort.results.map(\.run).filter {
+      !$0.schedule.steps.isEmpty && !$0.queues(of: kind).isEmpty
+    }
+    let runs = faulted.compactMap { RunLosses($0, kind) }
     let lossy = runs.filter { $0.lost > 0 }
-    let all = runsWithFaults(kind)
+    let all = faulted.count
     let name = Readable.sentence(kind.rawValue)
     if all == 0 { return "\(name): there was no run with faults." }
     if runs.isEmpty {
@@ -33,16 +58,17 @@ extension CampaignSummary {
     let rest = silent == 0 ? "" : "; \(Readable.counted(silent, "more run")) cannot tell"
     let lost = lossy.reduce(0) { $0 + $1.lost }
     let confirmed = runs.reduce(0) { $0 + $1.confirmed }
+    // Runs of several schedules are no sample of one.
+    let limit = cohort.faults.count == 1 ? bound(lossy: lossy.count, of: runs.count) : ""
     return "\(name) queues lost confirmed messages in "
       + "\(lossy.count) of \(Readable.counted(runs.count, "run")) with faults: "
-      + "\(Readable.count(lost)) of \(Readable.count(confirmed))\(rest)."
-      + bound(lossy: lossy.count, of: runs.count)
+      + "\(Readable.count(lost)) of \(Readable.count(confirmed))\(rest).\(limit)"
   }
 
   /// What so many runs say of others like them: at least so many lose something, or at most.
   private func bound(lossy: Int, of runs: Int) -> String {
-    // Of fewer nobody can conclude anything, and runs of several schedules are no sample of one.
-    guard runs > 2, faults.count == 1 else { return "" }
+    // Of fewer nobody can conclude anything.
+    guard runs > 2 else { return "" }
     if lossy == 0 {
       let most = ExactBinomial.upperBound(events: 0, runs: runs)
       return " At most \(Readable.share(most)) of such runs do (95 % confidence)."
@@ -52,10 +78,10 @@ extension CampaignSummary {
   }
 
   /// What was violated though no verdict depends on it.
-  var unasked: String {
+  func unasked(in cohort: Cohort) -> String {
     let clauses = kinds.flatMap { kind in
       Guarantee.allCases.compactMap { guarantee -> String? in
-        let count = results.count { result in
+        let count = cohort.results.count { result in
           result.run.queues(of: kind).contains {
             $0.finding(guarantee)?.judgement == .violated && !$0.decides(guarantee)
           }
@@ -100,4 +126,14 @@ extension CampaignSummary {
     return "In \(Readable.counted(doubtful.count, "run")) not every planned fault was proved; they "
       + "count as not exercised, unless something was violated."
   }
+}
+
+extension CampaignSummary.Cohort {
+  /// The queue types that its runs have.
+  var kinds: [QueueKind] {
+    QueueKind.allCases.filter { kind in results.contains { !$0.run.queues(of: kind).isEmpty } }
+  }
+
+  /// What precedes a sentence about it.
+  var prefix: String { title.isEmpty ? "" : title + ": " }
 }

@@ -3,36 +3,38 @@ import Harness
 package import Judging
 import Operations
 
-/// Several comparisons of the same kind side by side, one line a seed, as Markdown.
+/// Several comparisons side by side, one line a run, as Markdown.
 package struct CampaignTable {
-  private let results: [CompareResult]
-  private let kinds: [QueueKind]
+  private let summary: CampaignSummary
+  private var results: [CompareResult] { summary.results }
+  private var kinds: [QueueKind] { summary.kinds }
 
   /// A table of `results`, in their order.
-  package init(_ given: [CompareResult]) {
-    let results = given.distinctRuns
-    self.results = results
-    kinds = QueueKind.allCases.filter { kind in
-      results.contains { !$0.run.queues(of: kind).isEmpty }
-    }
+  package init(_ results: [CompareResult], unfinished: [UnfinishedRun] = []) {
+    summary = CampaignSummary(results, unfinished: unfinished)
   }
 
   /// The table and the totals below it, with a newline at the end.
   package var text: String {
-    if results.isEmpty { return "No runs.\n" }
-    return [table, MarkdownText.list(totals)].joined(separator: "\n\n") + "\n"
+    var parts = results.isEmpty ? [] : [table, MarkdownText.list(totals)]
+    if let section = summary.unfinishedSection {
+      parts += [section.markdown, summary.incompleteness]
+    }
+    return parts.isEmpty ? "No runs.\n" : parts.joined(separator: "\n\n") + "\n"
   }
 
   private var table: String {
     let headings = kinds.flatMap { kind in
       ["lost", "confirmed", "repeats", "longest gap"].map { "\(kind.rawValue) \($0)" }
     }
-    let schedules = Set(results.map(\.run.schedule.name))
-    let first = schedules.count > 1 ? ["schedule", "seed"] : ["seed"]
-    let rows = results.map { result in
-      (schedules.count > 1 ? [MarkdownText.plain(result.run.schedule.name)] : [])
-        + [result.run.identity.seedText] + kinds.flatMap { cells(result.run, $0) }
-        + [result.run.verdict.rawValue, result.control?.verdict.rawValue ?? Readable.absent]
+    let isLabelled = Set(summary.labels).count > 1 || !summary.unfinished.isEmpty
+    let first = isLabelled ? ["schedule", "seed"] : ["seed"]
+    let rows = zip(results, summary.labels).map { result, label -> [String] in
+      var row = isLabelled ? [MarkdownText.plain(label)] : []
+      row.append(result.run.identity.seedText)
+      row += kinds.flatMap { cells(result.run, $0) }
+      row += [result.run.verdict.rawValue, result.control?.verdict.rawValue ?? Readable.absent]
+      return row
     }
     return MarkdownText.table(
       first + headings + ["verdict", "control"],
@@ -72,13 +74,16 @@ package struct CampaignTable {
 
   /// The totals, a sentence a kind and one for the runs; Markdown already.
   var totals: [String] {
-    kinds.map { total($0) } + [unasked, verdicts, Self.legend].filter { !$0.isEmpty }
+    var lines: [String] = []
+    for cohort in summary.cohorts {
+      let own: [String] = cohort.kinds.map { total($0, in: cohort) } + [summary.unasked(in: cohort)]
+      lines += own.filter { !$0.isEmpty }.map { MarkdownText.plain(cohort.prefix) + $0 }
+    }
+    return lines + [verdicts, Self.legend]
   }
 
-  private var unasked: String { CampaignSummary(results).unasked }
-
-  private func total(_ kind: QueueKind) -> String {
-    let runs = results.map(\.run).filter { !$0.queues(of: kind).isEmpty }
+  private func total(_ kind: QueueKind, in cohort: CampaignSummary.Cohort) -> String {
+    let runs = cohort.results.map(\.run).filter { !$0.queues(of: kind).isEmpty }
     var text = "**\(kind.rawValue)** " + losses(kind, runs)
     let verdicts = Verdict.allCases.compactMap { verdict -> String? in
       let count = runs.filter { run in
