@@ -68,7 +68,7 @@ package actor SharedCluster {
   /// What cannot be linked is still where the run's environment says.
   private static func linkLogs(of cluster: RunDirectory, into run: RunDirectory) {
     for path in RunManifest.files(in: cluster) {
-      let folders = path.split(separator: "/").dropLast()
+      let folders = path.fields(separatedBy: "/").dropLast()
       guard folders.last == "logs" else { continue }
       try? RunDirectory.makeDirectories("\(run.path)/\(folders.joined(separator: "/"))")
       _ = link("\(cluster.path)/\(path)", "\(run.path)/\(path)")

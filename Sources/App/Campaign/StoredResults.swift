@@ -2,6 +2,7 @@ import CanonicalJSON
 import Glibc
 import Harness
 package import Judging
+import RemoteHosts
 package import Store
 
 /// The results of a run as its directory keeps them, and how far they can be believed.
@@ -11,31 +12,49 @@ package struct StoredResults: Sendable {
     "made again from results.json: its figures were not checked against the history, which stoat "
     + "check does"
 
-  /// Throws `PlanError` if a plan in the run's directory is not the one by which `result` was
-  /// judged, so that one of the files was changed since. A plan that is not there is no plan to
-  /// compare with.
-  package static func requirePlans(of result: CompareResult, in directory: RunDirectory) throws {
-    try require(result.run, in: directory)
-    if let control = result.control {
-      try require(control, in: RunDirectory(existing: directory.path + "/control"))
+  /// Returns `result` with the plans in the run's directory as its origin. Throws `PlanError` if
+  /// one is not the plan by which `result` was judged, so that one of the files was changed since.
+  /// A plan that is not there is no plan to compare with.
+  @discardableResult
+  package static func requirePlans(
+    of result: CompareResult, in directory: RunDirectory
+  ) throws -> CompareResult {
+    let plan = try require(result.run, in: directory)
+    let control = try result.control.flatMap {
+      try require($0, in: RunDirectory(existing: directory.path + "/control"))
     }
+    var known = result
+    // The spec only refines the grouping of runs; reports do not depend on it.
+    known.setOrigin(plan: plan, control: control, spec: try? RunSpec(in: directory))
+    return known
   }
 
-  private static func require(_ run: RunResult, in directory: RunDirectory) throws {
-    let plan: [UInt8]
+  private static func require(_ run: RunResult, in directory: RunDirectory) throws -> TestPlan? {
+    let bytes: [UInt8]
     do throws(StoreError) {
-      plan = try SmallFile.read(directory.plan)
+      bytes = try SmallFile.read(directory.plan)
     } catch {
-      if case .system(_, _, ENOENT) = error { return }
+      if case .system(_, _, ENOENT) = error { return nil }
       throw error
     }
     // Of what it says: the same plan may be written in several ways.
-    let digest = try TestPlan(parsing: String(decoding: plan, as: UTF8.self)).digest
-    guard digest != run.identity.planDigest else { return }
+    let plan = try TestPlan(parsing: String(decoding: bytes, as: UTF8.self))
+    let digest = plan.digest
+    guard digest != run.identity.planDigest else { return plan }
     throw PlanError(
       description:
         "\(directory.plan): not the plan by which results.json was judged (its digest is "
         + "\(digest), and the results name \(run.identity.planDigest)): one of them was changed; "
         + "stoat check judges the history by the plan that is there")
+  }
+}
+
+extension CompareResult {
+  mutating func setOrigin(plan: TestPlan?, control controlPlan: TestPlan?, spec: RunSpec?) {
+    let hosts: [String] = spec?.system.hosts?.inventory.hosts.map { $0.name } ?? []
+    run.origin = plan.map {
+      RunOrigin(plan: $0, seedlessDigest: spec?.seedlessDigest, hosts: hosts)
+    }
+    control?.origin = controlPlan.map { RunOrigin(plan: $0, hosts: hosts) }
   }
 }

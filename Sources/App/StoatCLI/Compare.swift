@@ -1,6 +1,7 @@
 import ArgumentParser
 import Campaign
 import CanonicalJSON
+import Environment
 import Glibc
 import Harness
 import Report
@@ -30,10 +31,10 @@ struct Compare: AsyncParsableCommand {
 
   @Option(
     help: """
-      Several seeds instead of one: 1..10, or 1,5,9. --schedule takes several, too, with commas \
-      between them; every schedule runs with every seed.
+      The seeds to run, at most \(Self.mostSeeds): 1..10, 1-10 or 1,5,9. A single number is one \
+      seed. --schedule takes a list too; the schedules alternate, and each runs with every seed.
       """)
-  var seeds: SeedList?
+  var seeds: String?
 
   @Flag(
     help: """
@@ -42,8 +43,11 @@ struct Compare: AsyncParsableCommand {
       """)
   var oneCluster = false
 
-  @Option(help: "Of several runs no other begins after so long, e.g. 6h.")
+  @Option(help: "Start no new runs after this duration, e.g. 6h.")
   var budget: TimeSpan?
+
+  private static let mostSeeds = 10_000
+  private static let mostRuns = 100_000
 
   func run() async throws {
     let spec = try system.spec()
@@ -51,61 +55,90 @@ struct Compare: AsyncParsableCommand {
       throw CommandFailure(
         ExitStatus.usage, "--one-cluster is for a RabbitMQ that is started on this machine")
     }
-    if oneCluster, output.expect?.contains("control:") == true {
+    if oneCluster, output.expect?.lowercased().contains("control:") == true {
       throw CommandFailure(
         ExitStatus.usage, "with --one-cluster not every run has a control to expect something of")
     }
-    let plans = try series()
-    let kinds = try await spec.availableKinds()
-    func job(_ plan: PlanArguments, _ reproduction: Reproduction) throws -> Job {
-      let options = try plan.options(attachedTo: spec.addresses, available: kinds)
-      // What the library expects is what RabbitMQ was seen to do; it excuses no other broker.
-      let isForeign =
-        spec.broker == .attached
-        && ScenarioLibrary.all.contains { $0.yaml == options.scenario.yaml }
-      return try output.job(
-        RunSpec(
-          plan: options.plan(), control: noControl ? nil : options.controlPlan(), system: spec),
-        reproduce: system.reproductionPrefix(for: spec) + "stoat compare " + reproduction.text,
-        scenario: isForeign ? nil : options.expectation)
-    }
+    let jobs = try await makeJobs(on: spec)
     let console = JobConsole(output)
-    if plans.count == 1, let plan = plans.first {
-      Glibc.exit(try await console.run(job(plan, Reproduction(arguments: words))).exitCode)
-    }
-    let varied: Set<String> = ["--repeat", "--seeds", "--seed", "--schedule", "--budget"]
-    let alone = words.filter { $0 != "--one-cluster" }
-    var jobs: [Job] = []
-    for plan in plans {
-      var reproduction = Reproduction(arguments: alone, isPlan: true, without: varied)
-      reproduction.add("--schedule", plan.schedule ?? ScenarioLibrary.losing.name)
-      reproduction.add("--seed", "\(plan.seed.value)")
-      jobs.append(try job(plan, reproduction))
-    }
+    if jobs.count == 1 { Glibc.exit(try await console.run(jobs[0]).exitCode) }
     Glibc.exit(try await console.run(jobs, sharingCluster: oneCluster, budget: budget?.duration))
   }
 
-  /// The arguments of every run.
-  private func series() throws -> [PlanArguments] {
+  /// Schedules alternate, so that a series that ends early has covered all of them equally.
+  private func makeJobs(on spec: SystemSpec) async throws -> [Job] {
     guard (1...1_000).contains(repetitions) else {
       throw CommandFailure(ExitStatus.usage, "--repeat takes 1 to 1000, not \(repetitions)")
     }
-    if seeds != nil, words.contains(where: { $0 == "--seed" || $0.hasPrefix("--seed=") }) {
-      throw CommandFailure(ExitStatus.usage, "name seeds by --seed or by --seeds, not by both")
+    let seeds = try chosenSeeds()
+    let schedules = try chosenSchedules()
+    let count = seeds.count * schedules.count * repetitions
+    guard count <= Self.mostRuns else {
+      throw CommandFailure(
+        ExitStatus.usage, "a series has at most \(Self.mostRuns) runs, not \(count)")
     }
-    // A file's name may have a comma.
-    let isOne = plan.schedule.map { Paths.isFile($0) || !$0.contains(",") } ?? true
-    let schedules =
-      isOne ? [plan.schedule] : plan.schedule?.split(separator: ",").map { String($0) } ?? [nil]
-    let seeds = seeds?.values ?? [plan.seed.value]
-    return schedules.flatMap { schedule in
-      seeds.flatMap { seed in
-        var plan = plan
-        plan.schedule = schedule
-        plan.seed = Seed(value: seed)
-        return Array(repeating: plan, count: repetitions)
+    let kinds = try await spec.availableKinds()
+    // Each scenario is read once: it may come from a pipe.
+    let scenarios = try schedules.map { schedule -> PlanOptions in
+      var arguments = plan
+      arguments.schedule = schedule
+      arguments.seed = Seed(value: seeds[0])
+      return try arguments.options(attachedTo: spec.addresses, available: kinds)
+    }
+    let command = system.reproductionPrefix(for: spec) + "stoat compare "
+    var all: [Job] = []
+    for seed in seeds {
+      var round: [Job] = []
+      for (schedule, scenario) in zip(schedules, scenarios) {
+        var options = scenario
+        options.seed = seed
+        try options.checkFit()
+        let again =
+          count == 1
+          ? Reproduction(arguments: words) : reproduction(schedule ?? options.scenario.name, seed)
+        round.append(
+          try output.job(
+            RunSpec(options, withControl: !noControl, system: spec),
+            reproduce: command + again.text, scenario: ScenarioExpectation(options, on: spec)))
       }
+      for _ in 0..<repetitions { all += round }
     }
+    return all
+  }
+
+  /// The options that run one job of a series alone.
+  private func reproduction(_ schedule: String, _ seed: UInt64) -> Reproduction {
+    var reproduction = Reproduction(
+      arguments: words.filter { $0 != "--one-cluster" }, isPlan: true,
+      without: ["--repeat", "--seeds", "--seed", "--schedule", "--scenario", "--budget"])
+    reproduction.add("--schedule", schedule)
+    reproduction.add("--seed", "\(seed)")
+    return reproduction
+  }
+
+  private func chosenSeeds() throws -> [UInt64] {
+    guard let seeds else { return [plan.seed.value] }
+    try SeedList.refuseSeedOption()
+    let list = try SeedList(parsing: seeds, limit: Self.mostSeeds)
+    var hint = ""
+    if let number = list.loneNumber, number > 1, number <= UInt64(Self.mostSeeds) {
+      hint = " (for \(number) seeds write 1..\(number))"
+    }
+    Terminal.complain("--seeds is read as \(list.reading)\(hint)")
+    return list.all
+  }
+
+  /// Nil stands for the default scenario.
+  private func chosenSchedules() throws -> [String?] {
+    // A file's name may have a comma.
+    guard let text = plan.schedule, text.contains(byte: ","), !Paths.isFile(text) else {
+      return [plan.schedule]
+    }
+    let names = text.fields(separatedBy: ",").map { String($0.trimmingSpace) }
+    guard !names.isEmpty else {
+      throw CommandFailure(ExitStatus.usage, "--schedule names no scenario")
+    }
+    return names
   }
 
   /// What the user has written behind `compare`.

@@ -10,6 +10,8 @@ final class JobConsole: Sendable {
   private let output: OutputArguments
   /// The progress of the run that is going on.
   private let desk = Lock<ProgressDesk?>(nil)
+  /// A series prints each remark once.
+  private let remarks = Lock<Set<String>>([])
 
   init(_ output: OutputArguments) {
     self.output = output
@@ -17,27 +19,37 @@ final class JobConsole: Sendable {
 
   /// Runs a job and prints its report.
   func run(_ job: Job) async throws -> Job.Outcome {
-    let outcome = try await withRunner(shared: nil) { try await $0.run(job) }
+    let outcome = try await withRunner(shared: nil, series: nil) { try await $0.run(job) }
     let style = TerminalStyle(colour: Terminal.hasColour, width: Terminal.width)
     Terminal.say(TerminalReport(outcome.result, style: style, files: outcome.files).text)
     if let error = outcome.writeError {
       throw CommandFailure(ExitStatus.failure, "not all reports: \(error)")
     }
-    Self.conclude(outcome.result, scenarioExpectation: job.scenarioExpectation)
+    Self.conclude(outcome, isExplicit: job.expectation != nil)
     return outcome
   }
 
   /// Runs jobs, prints a line for each and a table of all, and returns the exit code.
   func run(_ jobs: [Job], sharingCluster: Bool, budget: Duration?) async throws -> Int32 {
     let shared = sharingCluster ? try SharedCluster(for: jobs.flatMap(\.spec.plans)) : nil
-    return try await withRunner(shared: shared) { runner in
-      let series = JobSeries(jobs, budget: budget)
-      let outcome = try await series.run(with: runner) { Self.show($0, of: jobs) }
-      if !outcome.results.isEmpty { Terminal.say("\n" + CampaignTable(outcome.results).text) }
-      if let path = try outcome.writePage() {
-        Terminal.say("Read   \(Readable.printable(path)), in a browser")
-      }
+    let series = JobSeries(jobs, budget: budget)
+    return try await withRunner(shared: shared, series: series) { runner in
+      let outcome = try await series.run(with: runner) { self.show($0, of: jobs) }
+      try Self.summarise(outcome)
       return outcome.exitCode
+    }
+  }
+
+  /// Prints the table of a series, complete or not, and writes its page.
+  private static func summarise(_ outcome: JobSeries.Outcome) throws {
+    if !outcome.results.isEmpty || !outcome.unfinished.isEmpty {
+      Terminal.say("\n" + CampaignTable(outcome.results, unfinished: outcome.unfinished).text)
+    }
+    if let error = outcome.recordError {
+      Terminal.complain("warning: later reports may not list the unfinished runs: \(error)")
+    }
+    if let path = try outcome.writePage() {
+      Terminal.say("Read   \(Readable.printable(path)), in a browser")
     }
   }
 
@@ -48,7 +60,8 @@ final class JobConsole: Sendable {
 
   /// Calls `body` with a runner that is stopped afterwards, or when a signal arrives.
   private func withRunner<Value: Sendable>(
-    shared: SharedCluster?, _ body: @escaping @Sendable (JobRunner) async throws -> Value
+    shared: SharedCluster?, series: JobSeries?,
+    _ body: @escaping @Sendable (JobRunner) async throws -> Value
   ) async throws -> Value {
     let runner = JobRunner(runsDirectory: output.runsDirectory, shared: shared) { self.show($0) }
     let stop: @Sendable () async -> Void = {
@@ -73,6 +86,12 @@ final class JobConsole: Sendable {
       }
       await stop()
       desk?.finish()
+      guard let series else { return }
+      do {
+        try Self.summarise(series.outcome)
+      } catch {
+        Terminal.complain(CommandFailure(error).message)
+      }
     }
   }
 
@@ -85,7 +104,7 @@ final class JobConsole: Sendable {
     }
   }
 
-  private static func show(_ event: JobSeries.Event, of jobs: [Job]) {
+  private func show(_ event: JobSeries.Event, of jobs: [Job]) {
     func name(_ index: Int) -> String {
       let plan = jobs[index].spec.plan
       return "run \(index + 1) of \(jobs.count): \(plan.schedule.name), seed \(plan.seed)"
@@ -98,6 +117,12 @@ final class JobConsole: Sendable {
       }
       let directory = result.run.identity.directory
       Terminal.say("\(name(index)): \(result.verdict.rawValue)\(expected ?? ""). \(directory)")
+      for term in result.outcomes ?? [] where !term.isMet {
+        Terminal.say("  " + Readable.printable(term.line))
+      }
+      if let remark = outcome.remark, remarks.withLock({ $0.insert(remark).inserted }) {
+        Terminal.say("  " + Readable.printable(remark))
+      }
       if let error = outcome.writeError { Terminal.complain("not all reports: \(error)") }
     case .failed(let index, let failure): Terminal.complain("\(name(index)): \(failure.message)")
     case .budgetSpent(let index):
@@ -106,16 +131,14 @@ final class JobConsole: Sendable {
   }
 
   /// Prints whether the run came out as expected.
-  private static func conclude(_ result: CompareResult, scenarioExpectation: Expectation?) {
-    guard let outcomes = result.outcomes else {
-      guard let expected = scenarioExpectation else { return }
-      for outcome in expected.outcomes(for: result) { Terminal.say(outcome.line) }
-      return Terminal.say(
-        expected.isMet(by: result)
-          ? "The scenario expects that, but not all that keeps the run from being valid."
-          : "That is not what the scenario expects.")
+  private static func conclude(_ outcome: Job.Outcome, isExplicit: Bool) {
+    let result = outcome.result
+    if let remark = outcome.remark { Terminal.say(Readable.printable(remark)) }
+    guard let outcomes = result.outcomes else { return }
+    guard outcomes.allSatisfy(\.isMet) else {
+      let optOut = isExplicit ? "" : " To ignore the expectation, pass --expect verdict."
+      return Terminal.say("Not as expected, so the exit code is \(outcome.exitCode).\(optOut)")
     }
-    guard outcomes.allSatisfy(\.isMet) else { return }
     let directory = RunDirectory(existing: result.run.identity.directory)
     let path = Readable.printable(directory.path)
     let program = ProgramArguments.program

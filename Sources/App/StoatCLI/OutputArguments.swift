@@ -1,6 +1,7 @@
 import ArgumentParser
 import Campaign
 import CanonicalJSON
+import Environment
 import Harness
 import Judging
 import Report
@@ -13,10 +14,10 @@ struct OutputArguments: ParsableArguments {
 
   @Option(
     help: """
-      The outcome that is expected, e.g. 'mirrored:lost>0 quorum:valid', or 'scenario' for what \
-      the scenario itself expects: exit code 0 if it came out so, 1 if not. Without it the exit \
-      code is that of the verdict, and 0 if all that keeps it from being valid is what the \
-      scenario expects; 'verdict': that of the verdict in any case.
+      The expected outcome, e.g. 'mirrored:lost>0 quorum:longest-unavailability<7.5s': exit code 0 \
+      if it is met, 1 if not. By default the scenario's own expectation is used where it applies, \
+      and violations beyond it fail the run. 'scenario' judges by that expectation alone; \
+      'verdict' ignores it.
       """)
   var expect: String?
 
@@ -24,14 +25,14 @@ struct OutputArguments: ParsableArguments {
   var quiet = false
 
   /// The job of a spec, judged as `--expect` says; `scenario` is what its scenario expects.
-  func job(_ spec: RunSpec, reproduce: String, scenario: String? = nil) throws -> Job {
+  func job(_ spec: RunSpec, reproduce: String, scenario: ScenarioExpectation? = nil) throws -> Job {
     var job = Job(spec, reproduce: reproduce)
-    switch expect {
-    case nil: job.scenarioExpectation = try Self.expectation(scenario)
+    switch expect?.lowercased() {
+    case nil: job.scenarioExpectation = scenario
     case "verdict": break
-    case "scenario" where scenario == nil:
+    case "scenario" where scenario?.expectation == nil:
       throw CommandFailure(ExitStatus.usage, "--expect scenario: the schedule expects nothing")
-    case "scenario": job.expectation = try Self.expectation(scenario)
+    case "scenario": job.expectation = scenario?.expectation
     default: job.expectation = try Self.expectation(expect)
     }
     return job
@@ -75,7 +76,7 @@ struct Reproduction {
         skipNext = true
         continue
       }
-      let name = argument.split(separator: "=").first.map(String.init) ?? argument
+      let name = argument.cut(atFirst: "=")?.before ?? argument
       if outputOptions.contains(name) || argument == "-q" || argument == "--quiet" { continue }
       kept.append(Self.quoted(Passwords.hidden(inArgument: argument)))
     }
@@ -94,8 +95,12 @@ struct Reproduction {
         || "-_=.,:/@%+".unicodeScalars.contains($0)
     }
     if plain, !argument.isEmpty { return argument }
-    return "'"
-      + argument.split(separator: "'", omittingEmptySubsequences: false)
-      .joined(separator: "'\\''") + "'"
+    // Reports replace control characters, so those are written as escapes.
+    let pieces = argument.unicodeScalars.map { scalar -> String in
+      if scalar == "'" { return "'\\''" }
+      guard scalar.value < 0x20 || scalar.value == 0x7F else { return String(scalar) }
+      return "'$'\\x\(String(scalar.value, radix: 16))''"
+    }
+    return "'" + pieces.joined() + "'"
   }
 }

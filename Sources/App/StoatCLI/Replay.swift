@@ -1,5 +1,6 @@
 import ArgumentParser
 import Campaign
+import Clients
 import EmbeddedCluster
 import Environment
 import Glibc
@@ -15,11 +16,11 @@ struct Replay: AsyncParsableCommand {
     abstract: "Run the plan of an earlier run once more, and say what came out then and now.",
     discussion: """
       The run's directory has all that it takes: the plan, with the faults of a schedule whose \
-      file is gone, and that of the control run. System and version are those of the run unless \
-      options say otherwise.
+      file is gone, and that of the control run. Broker, version, client and planted bugs are \
+      those of the run unless options say otherwise. A warning names every setting that differs.
       """)
 
-  @Argument(help: "The directory of the run.", completion: .directory)
+  @Argument(help: "The directory of the run, or its bundle.", completion: .file())
   var directory: String
 
   @OptionGroup(title: "System") var system: SystemArguments
@@ -29,26 +30,61 @@ struct Replay: AsyncParsableCommand {
   var noControl = false
 
   func run() async throws {
-    let before = try ReportAgain.read(directory)
-    let control = RunDirectory(existing: directory + "/control")
-    let spec = try RunSpec(
-      plan: PlanFile.read(directory),
-      control: noControl || !Paths.isFile(control.plan) ? nil : PlanFile.read(control.path),
-      system: system(of: before.run))
-    let outcome = try await JobConsole(output).run(
-      output.job(spec, reproduce: before.run.reproduce, scenario: before.expectation?.text))
+    let source = try RunSource(directory)
+    let before = try source.namingErrors { try ReportAgain.read(source.directory) }
+    let spec = try source.namingErrors { try makeSpec(of: before.run, in: source.directory) }
+    let job = try output.job(
+      spec, reproduce: before.run.reproduce, scenario: ScenarioExpectation(recordedIn: before))
+    let outcome = try await JobConsole(output).run(job)
     tell(before, outcome.result)
     Glibc.exit(outcome.exitCode)
   }
 
-  /// The options, with what the run had where they say nothing. Hosts, addresses and paths are
-  /// never taken from the run: its directory may come from somebody else.
-  private func system(of run: RunResult) throws -> SystemSpec {
+  private func makeSpec(of run: RunResult, in path: String) throws -> RunSpec {
+    let stored = try RunSpec(in: RunDirectory(existing: path))
+    let control = RunDirectory(existing: path + "/control")
+    var spec = try RunSpec(
+      plan: PlanFile.read(path),
+      control: noControl || !Paths.isFile(control.plan) ? nil : PlanFile.read(control.path),
+      system: makeSystem(of: run, stored: stored?.system))
+    if stored?.plan == spec.plan { spec.seedlessDigest = stored?.seedlessDigest }
+    return spec
+  }
+
+  /// The options, with what the run had where they say nothing. A run without spec.json has the
+  /// same facts in its environment. Hosts, addresses and paths are never taken from the run: its
+  /// directory may come from somebody else.
+  private func makeSystem(of run: RunResult, stored: SystemSpec?) throws -> SystemSpec {
     var chosen = try system.spec()
+    let isChosen =
+      chosen.broker == .attached || chosen.version != nil || chosen.home != nil
+      || ProgramArguments.has("--system") || (chosen.hosts != nil && run.isAttached)
+    if !isChosen {
+      chosen.broker = try Self.broker(of: run)
+      // Other hosts have their own installations.
+      if chosen.broker == .rabbitmq, chosen.hosts == nil {
+        chosen.version = run.identity.systemVersion
+      }
+    }
+    if !ProgramArguments.has("--client") {
+      let name = run.setting(EnvironmentSetting.client)?.fields(separatedBy: " ").first
+      chosen.client = stored?.client ?? name.flatMap { ClientKind(rawValue: $0) } ?? chosen.client
+    }
+    if chosen.broker == .embedded, chosen.plantedBugs.isEmpty {
+      chosen.plantedBugs = stored?.plantedBugs ?? run.plantedBugs
+      if !chosen.plantedBugs.isEmpty {
+        let names = chosen.plantedBugs.joined(separator: ", ")
+        Terminal.complain("planting the bugs of the original run: \(names)")
+      }
+    }
+    guard !isChosen, chosen.broker == .rabbitmq else { return chosen }
+    chosen.upgradeTo = chosen.upgradeTo ?? stored?.upgradeTo ?? run.upgradeVersion
+    if stored?.usesKhepri ?? Self.optedIntoKhepri(run) { chosen.usesKhepri = true }
+    return chosen
+  }
+
+  private static func broker(of run: RunResult) throws -> SystemSpec.Broker {
     let identity = run.identity
-    guard chosen.broker != .attached, chosen.version == nil, chosen.home == nil,
-      chosen.hosts == nil, !ProgramArguments.all.contains("--system")
-    else { return chosen }
     let name = identity.systemName == EmbeddedSystem.name ? "embedded" : identity.systemName
     guard !run.isAttached, SystemArguments.systems.contains(name) else {
       throw CommandFailure(
@@ -57,26 +93,35 @@ struct Replay: AsyncParsableCommand {
           + "--attach-file"
       )
     }
-    chosen.broker = try known("system", name)
-    if chosen.broker == .rabbitmq { chosen.version = identity.systemVersion }
-    guard let stored = try RunSpec(in: RunDirectory(existing: directory))?.system else {
-      return chosen
-    }
-    if chosen.plantedBugs.isEmpty { chosen.plantedBugs = stored.plantedBugs }
-    chosen.upgradeTo = chosen.upgradeTo ?? stored.upgradeTo
-    chosen.usesKhepri = chosen.usesKhepri || stored.usesKhepri
-    return chosen
+    return try known("system", name)
+  }
+
+  /// Later versions use Khepri by default.
+  private static func optedIntoKhepri(_ run: RunResult) -> Bool {
+    let store = run.setting(EnvironmentSetting.metadataStore) ?? ""
+    return store.hasPrefix("Khepri")
+      && ["4.0.", "4.1.", "4.2."].contains { run.identity.systemVersion.hasPrefix($0) }
   }
 
   /// What each queue lost then and now, and how much of it is the same.
   private func tell(_ before: CompareResult, _ after: CompareResult) {
-    let results = [before, after]
-    let summary = CampaignSummary(results, lost: LostMessages.ofRepeats(in: results))
+    let changes = after.run.systemChanges(since: before.run)
+    if !changes.isEmpty {
+      Terminal.complain(
+        "warning: the replay differs from the original run: \(changes.joined(separator: "; "))")
+    }
     Terminal.say("Then \(before.verdict.rawValue), now \(after.verdict.rawValue).")
-    for losses in summary.repeatedLosses {
-      let counts = losses.lost.map(Readable.count).joined(separator: " then, ")
-      let same = losses.inEach.map { "; \(Readable.count($0)) of them are the same messages" } ?? ""
-      Terminal.say("\(Readable.sentence(losses.kind.rawValue)) lost \(counts) now\(same).")
+    let (earlier, later) = (LostMessages(of: before.run), LostMessages(of: after.run))
+    for kind in after.run.kinds {
+      guard let old = RunLosses(before.run, kind), let now = RunLosses(after.run, kind),
+        old.lost + now.lost > 0
+      else { continue }
+      var text = "lost \(Readable.count(old.lost)) then, \(Readable.count(now.lost)) now"
+      if let first = earlier.ofKind[kind], let second = later.ofKind[kind] {
+        let same = Readable.count(first.intersection(second).count)
+        text += "; \(same) of them are the same messages"
+      }
+      Terminal.say("\(Readable.sentence(kind.rawValue)) \(text).")
     }
   }
 }

@@ -19,9 +19,13 @@ struct ReportAgain: ParsableCommand {
     case junit
     case table
     case matrix
+
+    init?(argument: String) {
+      self.init(rawValue: argument.lowercased())
+    }
   }
 
-  @Argument(help: "Run directories, or directories that have some.", completion: .directory)
+  @Argument(help: "Run directories, bundles, or directories that hold them.", completion: .file())
   var paths: [String]
 
   @Option(
@@ -40,83 +44,88 @@ struct ReportAgain: ParsableCommand {
   var expect: String?
 
   func run() throws {
+    let expectation = try OutputArguments.expectation(expect)
     let selection = try RunSelection(paths)
-    selection.complain()
-    var results = try selection.runs.map(Self.trust)
-    if let expectation = try OutputArguments.expectation(expect) {
-      for place in results.indices { results[place].expectation = expectation }
-      guard format == .junit || format == .json else {
-        Terminal.complain("what follows is \(StoredResults.caution)")
-        return try judge(selection.runs, results, expectation)
+    let unfinished = selection.unfinished
+    var runs = selection.runs
+    if runs.isEmpty {
+      if !unfinished.isEmpty, [Format.html, .junit, .table, .matrix].contains(format) {
+        say([], unfinished)
       }
-      say(results)
-      if !results.allSatisfy({ expectation.isMet(by: $0) }) { throw ExitCode(1) }
-      return
+      throw selection.emptiness
     }
-    say(results)
+    selection.complain()
+    guard let expectation else { return say(runs, unfinished) }
+    for place in runs.indices { runs[place].result.expectation = expectation }
+    if format == .junit || format == .json {
+      say(runs, unfinished)
+    } else {
+      Terminal.complain("what follows is \(StoredResults.caution)")
+      for run in runs {
+        for outcome in expectation.outcomes(for: run.result) {
+          Terminal.say(Readable.printable("\(run.source.name): \(outcome.line)"))
+        }
+      }
+      sayUnfinished(unfinished)
+    }
+    if !runs.allSatisfy({ expectation.isMet(by: $0.result) }) { throw ExitCode(1) }
   }
 
-  /// The results of a run if they belong to the plan beside them.
-  private static func trust(_ directory: String) throws -> CompareResult {
-    let result = try read(directory)
-    do {
-      try StoredResults.requirePlans(of: result, in: RunDirectory(existing: directory))
-    } catch {
-      throw CommandFailure(ExitStatus.corrupt, "\(error)")
-    }
-    return result
-  }
-
-  /// Whether the report has a place in which it can say that it was made again.
-  private func hasRemarks(_ runs: Int) -> Bool {
-    switch format {
-    case .text, .markdown: true
-    case .html: runs == 1
-    case .json, .junit, .table, .matrix: false
-    }
-  }
-
-  private func say(_ given: [CompareResult]) {
+  private func say(_ runs: [RunSelection.Run], _ unfinished: [UnfinishedRun]) {
     let style = TerminalStyle(colour: Terminal.hasColour, width: Terminal.width)
-    var results = given
-    if hasRemarks(results.count) {
+    var results = runs.map(\.result)
+    let isPageOfOneRun = format == .html && runs.count == 1 && unfinished.isEmpty
+    // These reports have a place in which they can say that they were made again.
+    if format == .text || format == .markdown || isPageOfOneRun {
       let remark = RunWarning(.other, "this report was \(StoredResults.caution)")
       for place in results.indices { results[place].run.warnings.append(remark) }
-    } else {
+    } else if !runs.isEmpty {
       Terminal.complain("what follows is \(StoredResults.caution)")
     }
     switch format {
-    case .text: for result in results { Terminal.say(TerminalReport(result, style: style).text) }
-    case .markdown: for result in results { Terminal.say(MarkdownReport(result).text) }
-    case .html: sayPage(results)
+    case .text:
+      for result in results { Terminal.say(TerminalReport(result, style: style).text) }
+      sayUnfinished(unfinished)
+    case .markdown:
+      for result in results { Terminal.say(MarkdownReport(result).text) }
+      sayUnfinished(unfinished)
+    case .html:
+      if isPageOfOneRun { return sayPage(of: results[0], from: runs[0].source) }
+      let page = CampaignPage(
+        results, lost: Self.lostMessages(of: runs), unfinished: unfinished,
+        links: RunLinks.onStandardOutput.paths(to: results))
+      Terminal.say(page.text)
     case .json: for result in results { Terminal.say(ResultsFile.text(result)) }
-    case .junit: Terminal.say(JUnitReport(results).text)
-    case .table: Terminal.say(CampaignTable(results).text)
+    case .junit: Terminal.say(JUnitReport(results, unfinished: unfinished).text)
+    case .table: Terminal.say(CampaignTable(results, unfinished: unfinished).text)
     case .matrix:
-      Terminal.say(CampaignMarkdown(results, lost: LostMessages.ofRepeats(in: results)).text)
+      let lost = Self.lostMessages(of: runs)
+      Terminal.say(CampaignMarkdown(results, lost: lost, unfinished: unfinished).text)
     }
   }
 
-  private func sayPage(_ results: [CompareResult]) {
-    guard let result = results.first, results.count == 1 else {
-      let lost = LostMessages.ofRepeats(in: results)
-      return Terminal.say(CampaignPage(results, lost: lost).text)
-    }
-    let directory = RunDirectory(existing: result.run.identity.directory)
-    Terminal.say(ResultFiles.page(of: result, in: directory, files: []))
+  private func sayUnfinished(_ unfinished: [UnfinishedRun]) {
+    if !unfinished.isEmpty { Terminal.say(CampaignMarkdown.section(about: unfinished)) }
   }
 
-  private func judge(
-    _ directories: [String], _ results: [CompareResult], _ expectation: Expectation
-  ) throws {
-    var isMet = true
-    for (directory, result) in zip(directories, results) {
-      for outcome in expectation.outcomes(for: result) {
-        Terminal.say("\(directory): \(outcome.line)")
-        isMet = isMet && outcome.isMet
-      }
+  private func sayPage(of result: CompareResult, from source: RunSource) {
+    let page = ResultFiles.page(
+      of: result, in: RunDirectory(existing: source.directory), files: [])
+    // If the history cannot be read, the page quotes its path.
+    Terminal.say(source.isBundle ? page.replacing(source.directory, with: "(bundle)") : page)
+  }
+
+  /// What repeats lost, by the names of the runs; histories are read where the files are.
+  private static func lostMessages(of runs: [RunSelection.Run]) -> [String: LostMessages] {
+    let located = runs.map { run -> CompareResult in
+      var result = run.result
+      result.run.identity.directory = run.source.directory
+      return result
     }
-    if !isMet { throw ExitCode(1) }
+    let found = LostMessages.ofRepeats(in: located)
+    var lost: [String: LostMessages] = [:]
+    for run in runs { lost[run.source.name] = found[run.source.directory] }
+    return lost
   }
 
   static func read(_ directory: String) throws -> CompareResult {
@@ -131,7 +140,7 @@ struct ReportAgain: ParsableCommand {
       var result = try ResultsFile.read(text)
       // The files may have come from another machine.
       result.run.identity.directory = directory
-      let slash = directory.hasSuffix("/") ? "" : "/"
+      let slash = directory.utf8.last == UInt8(ascii: "/") ? "" : "/"
       result.control?.identity.directory = directory + slash + "control"
       return result
     } catch {

@@ -1,57 +1,115 @@
 import Campaign
+import Environment
+import Harness
+import Judging
 import Store
 
-/// The runs that a user means by some paths: run directories, and directories full of them.
+/// The runs that a user means by some paths: run directories, bundles, and directories of them.
+///
+/// What has no results is reported and left out: one interrupted night shall not hide the others.
 struct RunSelection {
-  /// Directories with results, each as it was reached.
-  private(set) var runs: [String] = []
-  /// Run directories without results, and why.
-  private(set) var skipped: [String] = []
+  struct Run {
+    var source: RunSource
+    var result: CompareResult
+  }
 
   /// How deep runs may lie below a named directory.
   private static let depth = 3
 
-  /// Finds the runs; throws if there is none.
-  ///
-  /// What is named and has no results is an error when it is alone, and else told and left out: one
-  /// interrupted night shall not hide the others.
+  private(set) var runs: [Run] = []
+  /// Paths that give no results, and why.
+  private var skipped: [String] = []
+  /// Bundles that lie in a named directory, often beside their runs.
+  private var foundBundles: [Run] = []
+  private var ofSeries: [UnfinishedRun] = []
+  private var interrupted: [UnfinishedRun] = []
+  private var seriesFiles: Set<String> = []
+
   init(_ paths: [String]) throws {
-    for path in paths { add(path, Self.depth) }
-    if runs.isEmpty {
-      throw CommandFailure(
-        ExitStatus.usage,
-        skipped.count == 1
-          ? skipped[0] : "none of \(skipped.count) paths is a run that has results")
+    for path in paths { try add(path, Self.depth) }
+    for bundle in foundBundles {
+      let isKnown = runs.contains { $0.result.isCopy(of: bundle.result) }
+      if !isKnown { runs.append(bundle) }
     }
+  }
+
+  /// Runs without results, each once.
+  var unfinished: [UnfinishedRun] {
+    var seen: Set<String> = []
+    return (ofSeries + interrupted).filter { run in
+      guard let directory = run.directory else { return true }
+      return seen.insert(RunLinks.canonical(directory)).inserted
+    }
+  }
+
+  /// The error if no run has results.
+  var emptiness: CommandFailure {
+    CommandFailure(
+      ExitStatus.usage,
+      skipped.count == 1 ? skipped[0] : "none of the paths is or holds a run that has results")
   }
 
   /// Says what was left out.
   func complain() {
     for reason in skipped.prefix(10) { Terminal.complain("left out: \(reason)") }
     if skipped.count > 10 { Terminal.complain("and \(skipped.count - 10) more") }
+    if !ofSeries.isEmpty {
+      Terminal.complain("incomplete series: \(Readable.counted(ofSeries.count, "run")) unfinished")
+    }
   }
 
-  private mutating func add(_ path: String, _ depth: Int) {
+  private mutating func add(_ path: String, _ depth: Int) throws {
+    let isNamed = depth == Self.depth
+    guard Paths.isDirectory(path) else { return try add(file: path, isNamed: isNamed) }
     let directory = RunDirectory(existing: path)
-    if Paths.isFile(directory.results) {
-      runs.append(path)
-      return
-    }
+    if Paths.isFile(directory.results) { return runs.append(try Self.run(at: path)) }
     let isRun = Paths.isFile(directory.plan)
-    let before = runs.count + skipped.count
-    if !isRun, depth > 0 {
-      let slash = path.hasSuffix("/") ? "" : "/"
-      for name in Paths.readableEntries(of: path) ?? [] {
-        let inner = path + slash + name
-        if Paths.isDirectory(inner) { add(inner, depth - 1) }
-      }
+    let before = runs.count + foundBundles.count + skipped.count
+    if isRun {
+      let plan = try? TestPlan(parsing: Paths.text(of: directory.plan))
+      interrupted.append(
+        UnfinishedRun(
+          schedule: plan?.schedule.name ?? PlannedSchedule.unknownName, seed: plan?.seed ?? 0,
+          interruptedIn: path))
+    } else if depth > 0 {
+      let slash = path.utf8.last == UInt8(ascii: "/") ? "" : "/"
+      for name in Paths.readableEntries(of: path) ?? [] { try add(path + slash + name, depth - 1) }
     }
     // Below a named directory only runs are of interest.
-    if isRun || depth == Self.depth, runs.count + skipped.count == before {
+    if isRun || isNamed, runs.count + foundBundles.count + skipped.count == before {
       skipped.append(
-        Paths.isDirectory(path)
-          ? "\(path) has no results.json: it is no run, or one that ended before it had results"
-          : "\(path) is no directory")
+        "\(path) has no results.json: it is no run, or one that ended before it had results")
     }
+  }
+
+  private mutating func add(file path: String, isNamed: Bool) throws {
+    if path.hasSuffix(SeriesRecord.suffix) {
+      guard seriesFiles.insert(RunLinks.canonical(path)).inserted else { return }
+      ofSeries += try SeriesRecord.unfinishedRuns(inFile: path)
+    } else if !BundleAccess.isBundle(path) {
+      if isNamed { skipped.append("\(path) is not a directory or a bundle") }
+    } else if isNamed {
+      runs.append(try Self.run(at: path))
+    } else {
+      do {
+        foundBundles.append(try Self.run(at: path))
+      } catch {
+        // It may be any other archive.
+        skipped.append(CommandFailure(error).message)
+      }
+    }
+  }
+
+  private static func run(at path: String) throws -> Run {
+    let source = try RunSource(path)
+    return Run(source: source, result: try source.results())
+  }
+}
+
+extension CompareResult {
+  fileprivate func isCopy(of other: CompareResult) -> Bool {
+    var identity = other.run.identity
+    identity.directory = run.identity.directory
+    return identity == run.identity
   }
 }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Broker
 import BrokerServer
 import Campaign
+import Environment
 import Harness
 import Operations
 import Scenarios
@@ -10,26 +11,31 @@ import Simulator
 /// `stoat simulate`: many seeds in virtual time.
 struct Simulate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Run our own broker through many seeds in virtual time, on all cores.",
+    abstract: "Run the embedded broker with many seeds in virtual time, on all cores.",
     discussion: """
-      Nodes, clients and the harness are those of real runs; links, disks, processes and the time \
-      are simulated, and every chance is drawn from the seed. Without --schedule the faults are \
-      drawn as well. Each seed that shows something wrong gets a line with the command that \
-      repeats it. Exit codes: 0 nothing was wrong, 1 something was.
+      Nodes, clients and the harness are those of real runs. Links, disks, processes and time are \
+      simulated, and the seed decides every random choice. By default each seed gets random \
+      faults, and the queue types are plain and quorum; --schedule runs a scenario instead. Each \
+      failing seed gets a line with the command that reproduces it. Exit codes: 0 no seed failed, \
+      1 a seed failed.
       """)
 
   @OptionGroup(title: "Plan") var plan: PlanArguments
 
-  @Option(help: "How many seeds, from --seed on.")
-  var seeds = 1
+  @Option(
+    help: """
+      How many seeds to run, starting at --seed; or the seeds themselves, as 1..10, 1-10 or 1,5,9. \
+      At most \(Self.mostSeeds).
+      """)
+  var seeds = "1"
 
-  @Option(help: "How many seeds run at the same time; the default is one a core.")
+  @Option(help: "How many seeds run at the same time; 1 to 1024 (default: one per core).")
   var jobs: Int?
 
   @Flag(help: "Print the SHA-256 of each seed's history and of all steps of its nodes.")
   var digest = false
 
-  @Option(help: "A mistake that the nodes make on purpose; may be repeated. \(Self.bugNames)")
+  @Option(help: "A bug to plant in the nodes; may be repeated. \(Self.bugNames)")
   var plantBug: [String] = []
 
   @Option(help: "A node, e.g. n3, whose host comes back with an empty disk after each kill-host.")
@@ -37,20 +43,22 @@ struct Simulate: AsyncParsableCommand {
 
   @Flag(
     help: """
-      Stop at the first seed in which the planted mistake is found by the checker that has to find \
-      it. Exit codes then: 0 found, 1 not found.
+      Stop at the first seed in which the responsible checker finds the planted bug. Exit codes \
+      then: 0 found, 1 not found.
       """)
   var untilFound = false
 
   private static let bugNames = PlantedBugs.allNames.joined(separator: ", ")
   /// How many seeds a core gets at a time when the next ones may not be needed.
   private static let batch = 4
+  private static let mostSeeds = 10_000_000
 
   func run() async throws {
-    guard (1...10_000_000).contains(seeds), jobs.map({ (1...1024).contains($0) }) ?? true else {
-      throw CommandFailure(
-        ExitStatus.usage, "--seeds takes 1 to 10000000 and --jobs 1 to 1024")
+    if let jobs, !(1...1024).contains(jobs) {
+      throw CommandFailure(ExitStatus.usage, "--jobs takes 1 to 1024, not \(jobs)")
     }
+    let chosenSeeds = try readSeeds()
+    let count = chosenSeeds.count
     // Faults that are drawn fit into any load.
     var arguments = plan
     arguments.schedule = plan.schedule ?? ScenarioLibrary.none.name
@@ -60,29 +68,50 @@ struct Simulate: AsyncParsableCommand {
     }
     var system = SystemSpec(.simulated)
     _ = try PlantedBugs(names: plantBug)
-    system.plantedBugs = plantBug
+    system.plantedBugs = plantBug.map { WrittenName.find($0, among: PlantedBugs.allNames) ?? $0 }
     if let loseDisk {
       let nodes = options.plan().nodes
       system.diskLoser = try known("node", loseDisk, among: nodes.map(\.description)) { name in
         nodes.first { $0.description == name }
       }
     }
-    let chosenSeeds = (0..<UInt64(seeds)).map { plan.seed.value &+ $0 }
     if untilFound { return try await hunt(through: chosenSeeds, options, system) }
     var (failed, unknown, pace) = (0, 0, Pace())
     await run(chosenSeeds, options, system) { seed, result in
-      let isClean = tell(seed, result)
+      let isClean = tell(seed, result, isAlone: count == 1)
       failed += isClean ? 0 : 1
       unknown += isClean && (try? result.get())?.verdict != .valid ? 1 : 0
       pace.add(result)
     }
-    Terminal.say("\(seeds - failed) of \(seeds) seeds showed nothing wrong; \(pace.words)")
+    Terminal.say("\(count - failed) of \(count) seeds showed nothing wrong; \(pace.words)")
     if unknown > 0 {
       Terminal.say(
         "in \(unknown) of those the verdict is unknown, as when a fault meets a node that is down "
           + "already; all their confirmed messages are accounted for")
     }
     if failed > 0 { throw ExitCode(1) }
+  }
+
+  /// A single number is a count.
+  private func readSeeds() throws -> [UInt64] {
+    let list = try SeedList(parsing: seeds, limit: Self.mostSeeds)
+    guard let count = list.loneNumber else {
+      try SeedList.refuseSeedOption()
+      Terminal.complain("--seeds is read as \(list.reading)")
+      return list.all
+    }
+    guard count > 0 else {
+      throw CommandFailure(
+        ExitStatus.usage, "--seeds: a count is at least 1; for seed 0 write --seed 0")
+    }
+    guard count <= UInt64(Self.mostSeeds) else { throw SeedList.tooMany(limit: Self.mostSeeds) }
+    let first = plan.seed.value
+    if count > 1 {
+      Terminal.complain("--seeds is read as \(count) seeds: \(first) to \(first &+ (count - 1))")
+    } else if ProgramArguments.has("--seeds") {
+      Terminal.complain("--seeds is read as 1 seed: \(first)")
+    }
+    return (0..<count).map { first &+ $0 }
   }
 
   private func run(
@@ -107,7 +136,8 @@ struct Simulate: AsyncParsableCommand {
   private func hunt(
     through seeds: [UInt64], _ options: PlanOptions, _ system: SystemSpec
   ) async throws {
-    guard plantBug.count == 1, let finder = Complaint.Finder(ofPlanted: plantBug[0]) else {
+    let bugs = system.plantedBugs
+    guard bugs.count == 1, let finder = Complaint.Finder(ofPlanted: bugs[0]) else {
       throw CommandFailure(ExitStatus.usage, "--until-found needs one --plant-bug")
     }
     let batch = Self.batch * ParallelWork(seeds, jobs: jobs).atATime
@@ -119,15 +149,17 @@ struct Simulate: AsyncParsableCommand {
       }
       guard let found else { continue }
       return Terminal.say(
-        "\(plantBug[0]): found by \(finder.name) in seed \(found), after "
-          + "\(found &- plan.seed.value + 1) seeds")
+        "\(bugs[0]): found by \(finder.name) in seed \(found), after "
+          + "\((seeds.firstIndex(of: found) ?? 0) + 1) seeds")
     }
-    Terminal.say("\(plantBug[0]): not found by \(finder.name) in \(seeds.count) seeds")
+    Terminal.say("\(bugs[0]): not found by \(finder.name) in \(seeds.count) seeds")
     throw ExitCode(1)
   }
 
   /// Says what came of a seed; true if nothing was wrong.
-  private func tell(_ seed: UInt64, _ result: Result<SeedTrial, any Error>) -> Bool {
+  private func tell(
+    _ seed: UInt64, _ result: Result<SeedTrial, any Error>, isAlone: Bool
+  ) -> Bool {
     let complaints: [String]
     switch result {
     case .success(let trial):
@@ -139,7 +171,7 @@ struct Simulate: AsyncParsableCommand {
     let others = complaints.count == 1 ? "" : " (and \(complaints.count - 1) more)"
     Terminal.say("seed \(seed): \(Terminal.printable(first))\(others)")
     Terminal.say("  stoat simulate \(repetition(of: seed))")
-    if seeds == 1 {
+    if isAlone {
       for complaint in complaints.dropFirst() { Terminal.say("  \(complaint)") }
       let story = (try? result.get())?.story ?? []
       for line in story { Terminal.say("  " + Terminal.printable(line)) }

@@ -35,6 +35,7 @@ import Testing
     #expect(outcome.exitCode == 0)
     #expect(outcome.results.map(\.verdict) == [.valid])
     #expect(skipped == [1])
+    #expect(outcome.unfinished.map(\.seed) == [5])
     let directory = try #require(outcome.results.first).run.identity.directory
     #expect(try RunSpec(in: RunDirectory(existing: directory)) == jobs[0].spec)
     #expect(try RunVerification(of: directory).isGood == true)
@@ -68,7 +69,8 @@ import Testing
     continuation.finish()
     #expect(await left == [])
     let runs = LocalHost().directoryEntries(scratch.path)
-    #expect(runs.count == 1)
+    #expect(runs.count(where: { !$0.hasSuffix(SeriesRecord.suffix) }) == 1)
+    #expect(series.outcome.unfinished.map(\.state) == [.interrupted, .notStarted])
     #expect(!runs.contains { Paths.isFile(scratch.file("\($0)/results.json")) })
   }
 }

@@ -51,6 +51,12 @@ import Testing
     #expect(lines.last?.hasSuffix("--runs-directory \(runs) --expect quorum:valid") == true)
   }
 
+  @Test(arguments: [["--seeds", "10"], ["--seeds=1..3"], ["--seed", "4"], []])
+  func theDateIsTheSeedOnlyByDefault(options: [String]) async throws {
+    let result = try await run([scratch.file("runs"), "exits-0", "--"] + options)
+    #expect(result.output.ranges(of: " --seed").count == 1, "\(result.output)")
+  }
+
   @Test(arguments: [[], ["runs"], ["runs", "--", "--quiet"], ["--quiet", "losing"]])
   func withoutSchedulesNothingIsDone(arguments: [String]) async throws {
     let result = try await run(arguments)

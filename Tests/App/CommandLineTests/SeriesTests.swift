@@ -27,6 +27,7 @@ import Testing
     #expect(series.ending == .exited(0), "\(series.output)\(series.errors)")
     #expect(series.output.contains("run 2 of 2: none, seed 5: valid"), "\(series.output)")
     #expect(series.output.contains("| seed |"), "\(series.output)")
+    #expect(series.output.ranges(of: "does not apply").count == 1, "\(series.output)")
     let files = try runs
     let directories = files.filter { !$0.hasSuffix(".html") }
     #expect(directories.count == 2 && files.count == 3, "\(files)")
@@ -43,7 +44,6 @@ import Testing
       timeout: .seconds(180))
     #expect(again.ending == .exited(0), "\(again.output)\(again.errors)")
     #expect(again.output.contains("Then valid, now valid."), "\(again.output)")
-    #expect(again.output.contains("As expected: run:valid."), "\(again.output)")
     #expect(try runs.count == 4)
   }
 
@@ -72,6 +72,10 @@ import Testing
         + ["--budget", "1s", "--runs-directory", scratch.file("runs")], timeout: .seconds(180))
     #expect(series.ending == .exited(0), "\(series.output)\(series.errors)")
     #expect(series.output.contains("the budget is spent: 1 of 3 runs were begun"))
+    let table = try await StoatProgram.run(["report", scratch.file("runs"), "--format", "table"])
+    for text in [series.output, table.output] {
+      #expect(text.contains("| none | 2..3 | not started | the time budget"), "\(text)")
+    }
   }
 
   @Test(

@@ -67,11 +67,11 @@ package struct CommandFailure: Error {
   }
 }
 
-/// Looks a name up among the known ones; the error names the nearest.
+/// Looks a name up among the known ones, in any letter case; the error names the nearest.
 package func known<Value>(
   _ what: String, _ name: String, among names: [String], _ find: (String) -> Value?
 ) throws -> Value {
-  if let value = find(name) { return value }
+  if let value = find(WrittenName.find(name, among: names) ?? name) { return value }
   throw CommandFailure(
     ExitStatus.usage,
     "there is no \(what) \"\(name)\"\(NearestName.suggestion(for: name, among: names)); "

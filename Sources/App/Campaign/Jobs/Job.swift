@@ -9,8 +9,10 @@ package struct Job: Sendable {
   var reproduce: String
   /// The outcome that the user expects; it decides the exit code.
   package var expectation: Expectation?
-  /// The outcome that the scenario expects; it counts only if it explains every violation.
-  package var scenarioExpectation: Expectation?
+  /// The outcome that the scenario expects; it counts only if the user expects none.
+  package var scenarioExpectation: ScenarioExpectation?
+  /// Added to the environment of the result.
+  var settings: [EnvironmentSetting] = []
 
   package init(_ spec: RunSpec, reproduce: String) {
     self.spec = spec
@@ -25,11 +27,17 @@ package struct Job: Sendable {
     package var files: [ReportFile]
     /// Why some of them could not be written; nil if all were.
     package var writeError: String?
+    /// Why the scenario's expectation does not decide; nil if it does, or if there is none.
+    package var remark: String?
+    /// Whether the user asked for the expectation with `--expect`.
+    var isExpectationExplicit: Bool
 
     /// Whether the expectation is met, or else the verdict.
     package var exitCode: Int32 {
       guard let outcomes = result.outcomes else { return result.verdict.exitCode }
-      return outcomes.allSatisfy(\.isMet) ? 0 : 1
+      if outcomes.allSatisfy(\.isMet) { return 0 }
+      // An inconclusive run does not refute its scenario.
+      return result.verdict == .unknown && !isExpectationExplicit ? ExitStatus.unknown : 1
     }
   }
 }

@@ -48,7 +48,10 @@ package final class JobRunner: Sendable {
   package var isStopped: Bool { state.withLock { $0.isStopped } }
 
   /// Runs a job on real nodes. Throws `CancellationError` if `stop` is called before it is judged.
-  package func run(_ job: Job) async throws -> Job.Outcome {
+  /// `onDirectory` gets the path of the run directory as soon as that exists.
+  package func run(
+    _ job: Job, onDirectory: @escaping @Sendable (String) -> Void = { _ in }
+  ) async throws -> Job.Outcome {
     if isStopped { throw CancellationError() }
     let doubts = ScheduleDoubts(job.spec.plan).sentences
     for doubt in doubts { observe(.warning(doubt)) }
@@ -60,7 +63,7 @@ package final class JobRunner: Sendable {
     }
     let comparison: Result<CompareResult, any Error>
     do {
-      comparison = .success(try await compare(job, on: hosts))
+      comparison = .success(try await compare(job, on: hosts, onDirectory: onDirectory))
     } catch {
       comparison = .failure(error)
     }
@@ -70,14 +73,16 @@ package final class JobRunner: Sendable {
     await hosts?.close()
 
     var result = try comparison.get()
-    result.expectation = job.expectation
-    if let expected = job.scenarioExpectation, expected.accounts(for: result) {
-      result.expectation = expected
-    }
+    result.setOrigin(plan: job.spec.plan, control: job.spec.control, spec: job.spec)
+    result.run.environment += job.settings
+    let decision = job.expectation == nil ? job.scenarioExpectation?.decide(result) : nil
+    result.expectation = job.expectation ?? decision?.expectation
     result.run.warnings += doubts.map { RunWarning(.other, $0) }
     let (files, error) = ResultFiles(result).write()
     if let error { result.run.warnings.append(RunWarning(.historyWrite, error)) }
-    return Job.Outcome(result: result, files: files, writeError: error)
+    return Job.Outcome(
+      result: result, files: files, writeError: error, remark: decision?.remark,
+      isExpectationExplicit: job.expectation != nil)
   }
 
   /// Ends all that the runner has started, also in the middle of a job, and refuses further jobs.
@@ -93,7 +98,9 @@ package final class JobRunner: Sendable {
     return left
   }
 
-  private func compare(_ job: Job, on hosts: ReachedHosts?) async throws -> CompareResult {
+  private func compare(
+    _ job: Job, on hosts: ReachedHosts?, onDirectory: @escaping @Sendable (String) -> Void
+  ) async throws -> CompareResult {
     let spec = job.spec
     try await spec.system.check(spec.plan, on: hosts)
     let factory = try await spec.system.factory(on: hosts, for: spec.plan)
@@ -106,7 +113,10 @@ package final class JobRunner: Sendable {
     }
     observe(.began(spec.plan))
     defer { observe(.ended) }
-    let tell: @Sendable (ComparisonSignal) -> Void = { self.observe(.progress($0)) }
+    let tell: @Sendable (ComparisonSignal) -> Void = { signal in
+      if case .directory(let path) = signal { onDirectory(path) }
+      self.observe(.progress(signal))
+    }
     if let shared { return try await comparison.run(on: shared, tell: tell) }
     return try await comparison.run(tell: tell)
   }

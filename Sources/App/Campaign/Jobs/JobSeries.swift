@@ -1,10 +1,14 @@
+import CanonicalJSON
 import Environment
+import Glibc
+import Harness
 package import Judging
+import Locks
 import Report
 import Store
 
 /// Jobs that run one after the other.
-package struct JobSeries: Sendable {
+package final class JobSeries: Sendable {
   /// What the series reports between its jobs; `index` is a position in `jobs`.
   package enum Event: Sendable {
     case finished(index: Int, Job.Outcome)
@@ -16,28 +20,71 @@ package struct JobSeries: Sendable {
   /// What the jobs produced together.
   package struct Outcome: Sendable {
     package var results: [CompareResult]
+    package var unfinished: [UnfinishedRun]
     /// 1 if a run was invalid or not as expected, else 2 if one was undecided, else that of the
     /// first error, else 0.
     package var exitCode: Int32
+    /// Why the series record could not be written; nil if it was.
+    package var recordError: String?
 
     /// Writes the page about all runs beside the first one and returns its path; nil without runs.
     package func writePage() throws -> String? {
       guard let result = results.first else { return nil }
       let first = RunDirectory(existing: result.run.identity.directory)
       let path = first.path + "-and-\(results.count - 1)-more.html"
-      let page = CampaignPage(results, lost: LostMessages.ofRepeats(in: results)).text
-      try first.write(Array(page.utf8), to: path)
+      let page = CampaignPage(
+        results, lost: LostMessages.ofRepeats(in: results), unfinished: unfinished,
+        links: RunLinks(page: path).paths(to: results))
+      try first.write(Array(page.text.utf8), to: path)
       return path
     }
   }
 
+  private struct State: Sendable {
+    var record: SeriesRecord
+    /// Nil until the first run has a directory.
+    var recordPath: String?
+    var recordError: String?
+    var results: [CompareResult] = []
+    var codes: Set<Int32> = []
+    var firstError: Int32?
+  }
+
   private let jobs: [Job]
   private let budget: Duration?
+  private let state: Lock<State>
 
   /// No job but the first starts after `budget`.
   package init(_ jobs: [Job], budget: Duration? = nil) {
-    self.jobs = jobs
+    var numbered = jobs
+    var repeats: [TestPlan: Int] = [:]
+    for (index, job) in jobs.enumerated() {
+      let number = repeats[job.spec.plan, default: 0] + 1
+      repeats[job.spec.plan] = number
+      numbered[index].settings.append(
+        EnvironmentSetting(EnvironmentSetting.series, "run \(index + 1) of \(jobs.count)"))
+      if number > 1 {
+        numbered[index].settings.append(
+          EnvironmentSetting(EnvironmentSetting.repetition, "\(number)"))
+      }
+    }
+    let entries = jobs.map {
+      SeriesRecord.Entry(schedule: $0.spec.plan.schedule.name, seed: $0.spec.plan.seed)
+    }
+    self.jobs = numbered
     self.budget = budget
+    state = Lock(State(record: SeriesRecord(entries)))
+  }
+
+  /// What the series has produced so far; a job that is running counts as interrupted.
+  package var outcome: Outcome {
+    let now = state.withLock { $0 }
+    let code: Int32 =
+      now.codes.contains(1) ? 1 : now.codes.subtracting([0]).min() ?? now.firstError ?? 0
+    return Outcome(
+      results: now.results,
+      unfinished: now.recordPath.map { now.record.unfinishedRuns(beside: $0) } ?? [],
+      exitCode: code, recordError: now.recordError)
   }
 
   /// Throws only if the runner is stopped.
@@ -45,29 +92,71 @@ package struct JobSeries: Sendable {
     with runner: JobRunner, observe: (Event) -> Void = { _ in }
   ) async throws(CancellationError) -> Outcome {
     let clock = MonotonicClock()
-    var results: [CompareResult] = []
-    var codes: Set<Int32> = []
-    var firstError: Int32?
     for (index, job) in jobs.enumerated() {
       if let budget, index > 0, clock.now() - .zero >= budget {
+        skip(from: index, because: "the time budget was spent")
         observe(.budgetSpent(index: index))
         break
       }
       do {
-        let outcome = try await runner.run(job)
-        results.append(outcome.result)
-        codes.insert(outcome.writeError == nil ? outcome.exitCode : ExitStatus.failure)
-        observe(.finished(index: index, outcome))
+        let finished = try await runner.run(job, onDirectory: { self.start(index, in: $0) })
+        update { state in
+          state.record.entries[index].state = .finished
+          state.results.append(finished.result)
+          state.codes.insert(finished.writeError == nil ? finished.exitCode : ExitStatus.failure)
+        }
+        observe(.finished(index: index, finished))
       } catch {
         if runner.isStopped { throw CancellationError() }
         let failure = CommandFailure(error)
+        update { state in
+          state.record.entries[index].state = .failed
+          state.record.entries[index].reason = failure.message
+          state.firstError = state.firstError ?? failure.status
+        }
         observe(.failed(index: index, failure))
-        firstError = firstError ?? failure.status
         // The next job would lack the same option or program.
-        if [ExitStatus.usage, ExitStatus.unavailable].contains(failure.status) { break }
+        if [ExitStatus.usage, ExitStatus.unavailable].contains(failure.status) {
+          skip(from: index + 1, because: "an earlier run failed")
+          break
+        }
       }
     }
-    let code = codes.contains(1) ? 1 : codes.subtracting([0]).min() ?? firstError ?? 0
-    return Outcome(results: results, exitCode: code)
+    return outcome
+  }
+
+  private func start(_ index: Int, in directory: String) {
+    update { state in
+      state.record.entries[index].state = .started
+      state.record.entries[index].directory = directory.lastPathName
+      state.recordPath = state.recordPath ?? directory + SeriesRecord.suffix
+    }
+  }
+
+  private func skip(from first: Int, because reason: String) {
+    let skipped = first..<jobs.count
+    update { state in
+      for index in skipped { state.record.entries[index].reason = reason }
+    }
+  }
+
+  /// Changes the state and stores the record, so that it is current even after SIGKILL.
+  private func update(_ change: @Sendable (inout State) -> Void) {
+    state.withLock { state in
+      change(&state)
+      state.recordError = Self.store(state.record, at: state.recordPath)
+    }
+  }
+
+  /// Returns what went wrong. The record of a complete series is removed.
+  private static func store(_ record: SeriesRecord, at path: String?) -> String? {
+    guard let path else { return nil }
+    if record.isComplete, unlink(path) == 0 { return nil }
+    do throws(StoreError) {
+      try SmallFile.replace(path, with: Array(record.json.text(pretty: true).utf8))
+      return nil
+    } catch {
+      return error.description
+    }
   }
 }

@@ -11,11 +11,22 @@ package struct RunSpec: Hashable, Sendable {
   /// The plan of the control run without faults that comes first; nil for none.
   package var control: TestPlan?
   package var system: SystemSpec
+  /// The digest of the plan that the same options give for seed 0. It tells an edited scenario from
+  /// another seed; nil if the plan was not made from options.
+  package var seedlessDigest: String?
 
   package init(plan: TestPlan, control: TestPlan? = nil, system: SystemSpec) {
     self.plan = plan
     self.control = control
     self.system = system
+  }
+
+  package init(_ options: PlanOptions, withControl: Bool, system: SystemSpec) {
+    self.init(
+      plan: options.plan(), control: withControl ? options.controlPlan() : nil, system: system)
+    var seedless = options
+    seedless.seed = 0
+    seedlessDigest = seedless.plan().digest
   }
 
   /// The plans in the order in which they run.
@@ -26,6 +37,7 @@ package struct RunSpec: Hashable, Sendable {
     [
       "format": .string(Self.format), "version": .integer(Self.version), "system": system.json,
       "plan": plan.json, "control": control?.json ?? .null,
+      "seedless_plan_digest": seedlessDigest.map(JSONValue.string) ?? .null,
     ]
   }
 
@@ -40,6 +52,7 @@ package struct RunSpec: Hashable, Sendable {
     plan = try TestPlan(reader.object("plan"))
     control = try reader.optional("control").map(TestPlan.init)
     system = try SystemSpec(reader.object("system"))
+    seedlessDigest = try reader.optional("seedless_plan_digest")?.string()
   }
 
   /// The spec of a stored run; nil if the run has no spec.json.
