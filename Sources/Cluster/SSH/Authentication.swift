@@ -1,18 +1,19 @@
 import CLibSSH
 import Environment
 import Glibc
+import Hosts
 
-/// Logs in with one thing after the other, and remembers for the error what came of each.
+/// Tries keys, certificates and a password in turn, and records each result for the error.
 struct Authentication {
-  let wire: Wire
-  let settings: SSHSettings
-  let options: SSHOptions
-  /// Where the usual keys lie.
-  let home: String
-  var limit: StepLimit
+  private let wire: Wire
+  private let settings: SSHSettings
+  private let options: SSHOptions
+  private let identities: Identities
+  private var limit: StepLimit
   /// `~/.ssh/id_rsa (refused)`.
   private var tried: [String] = []
-  private var isPartial = false
+  /// No key is offered twice, because sshd counts attempts (`MaxAuthTries`).
+  private var spent: Set<PublicKey> = []
 
   private static let passphraseAttempts = 3
 
@@ -21,115 +22,168 @@ struct Authentication {
     self.settings = settings
     self.options = options
     self.limit = limit
-    home = options.config.user.home
+    identities = Identities(settings: settings, options: options)
   }
 
   /// Throws unless the host lets the user in.
   mutating func logIn() throws(SystemFailure) {
-    var encrypted: [String] = []
-    var seen: Set<String> = []
-    for file in options.identityFiles + settings.identityFiles where seen.insert(file).inserted {
-      if try tryKey(in: file, encrypted: &encrypted) { return }
-    }
-    if !settings.identitiesOnly, try tryAgent() { return }
-    // After ssh-agent, which may have them open: people are asked only if it has not.
+    // The answer lists the methods that the host accepts.
+    let first = try answer(to: { [wire] in ssh_userauth_none(wire.session, nil) })
+    if first == SSH_AUTH_SUCCESS.rawValue { return }
+    var encrypted: [Identities.File] = []
+    for file in identities.named { if try tryKey(in: file, encrypted: &encrypted) { return } }
+    if try tryAgent() { return }
+    // After ssh-agent, which needs no passphrase for the keys that it holds.
     for file in encrypted { if try tryEncryptedKey(in: file) { return } }
-    if !settings.identitiesOnly || seen.isEmpty {
-      encrypted = []
-      for name in ["id_ed25519", "id_ecdsa", "id_rsa"] {
-        let file = "\(home)/.ssh/\(name)"
-        guard access(file, F_OK) == 0, seen.insert(file).inserted else { continue }
-        if try tryKey(in: file, encrypted: &encrypted) { return }
-      }
-      for file in encrypted { if try tryEncryptedKey(in: file) { return } }
-    }
+    encrypted = []
+    for file in identities.defaults { if try tryKey(in: file, encrypted: &encrypted) { return } }
+    for file in encrypted { if try tryEncryptedKey(in: file) { return } }
     if try tryPassword() { return }
-    throw try refusal()
+    throw refusal()
   }
 
   /// Whether the key in `file` lets the user in; one that needs a passphrase is put off.
   private mutating func tryKey(
-    in file: String, encrypted: inout [String]
+    in file: Identities.File, encrypted: inout [Identities.File]
   ) throws(SystemFailure) -> Bool {
-    switch PrivateKey.read(file) {
+    if let key = file.key, key.type.hasPrefix("sk-") {
+      if !spent.contains(key) {
+        tried.append("\(file.path) (a security key, which works only through ssh-agent)")
+      }
+      return false
+    }
+    switch PrivateKey.read(file.path) {
     case .key(let key):
       defer { ssh_key_free(key) }
-      return try attempt(file) { [wire] in ssh_userauth_publickey(wire.session, nil, key) }
+      return try sign(with: key, from: file.path)
     case .encrypted: encrypted.append(file)
-    case .unusable(let reason): tried.append("\(file) (\(reason))")
+    case .unusable(let reason): tried.append("\(file.path) (\(reason))")
     }
     return false
   }
 
-  private mutating func tryEncryptedKey(in file: String) throws(SystemFailure) -> Bool {
+  private mutating func tryEncryptedKey(in file: Identities.File) throws(SystemFailure) -> Bool {
     guard try wouldAccept(file) else { return false }
+    let path = file.path
     guard let ask = options.passphrase else {
       tried.append(
-        "\(file) (encrypted, and there is no terminal to ask for its passphrase: load it with "
-          + "ssh-add \(file))")
+        "\(path) (encrypted, and there is no terminal to ask for its passphrase: load it with "
+          + "ssh-add \(path)\(file.key == nil ? " and keep its public key in \(path).pub" : ""))")
       return false
     }
     for _ in 0..<Self.passphraseAttempts {
-      let answer = limit.excluding { ask("Passphrase for \(file)") }
+      let answer = limit.excluding { ask("Passphrase for \(path)") }
       guard let answer else { break }
-      guard case .key(let key) = PrivateKey.read(file, passphrase: answer) else { continue }
+      guard case .key(let key) = PrivateKey.read(path, passphrase: answer) else { continue }
       defer { ssh_key_free(key) }
-      return try attempt(file) { [wire] in ssh_userauth_publickey(wire.session, nil, key) }
+      return try sign(with: key, from: path)
     }
-    tried.append("\(file) (encrypted, and no right passphrase was given)")
+    tried.append("\(path) (encrypted, and no right passphrase was given)")
     return false
   }
 
-  /// Whether the host takes the key, as far as its public half can be read without a passphrase.
-  private mutating func wouldAccept(_ file: String) throws(SystemFailure) -> Bool {
-    var key: ssh_key?
-    guard
-      ssh_pki_import_pubkey_file(file, &key) == SSH_OK
-        || ssh_pki_import_pubkey_file(file + ".pub", &key) == SSH_OK
-    else { return true }
-    defer { ssh_key_free(key) }
-    let answer = try answer(to: { [wire] in ssh_userauth_try_publickey(wire.session, nil, key) })
-    if answer != SSH_AUTH_SUCCESS.rawValue { tried.append("\(file) (refused)") }
-    return answer == SSH_AUTH_SUCCESS.rawValue
+  /// Whether the host takes the key or a certificate for it; true if only the passphrase can tell.
+  private mutating func wouldAccept(_ file: Identities.File) throws(SystemFailure) -> Bool {
+    guard let plain = file.key else { return true }
+    for offer in identities.offers(for: plain, named: file.path) where !spent.contains(offer.key) {
+      guard let key = offer.key.imported() else { continue }
+      defer { ssh_key_free(key) }
+      let result = try answer(to: { [wire] in ssh_userauth_try_publickey(wire.session, nil, key) })
+      if record(result, of: offer.name, key: offer.key) { return true }
+    }
+    return false
+  }
+
+  /// Logs in with a private key or with one of its certificates.
+  private mutating func sign(with key: ssh_key, from path: String) throws(SystemFailure) -> Bool {
+    guard let plain = PublicKey(exporting: key) else {
+      tried.append("\(path) (unsupported key type)")
+      return false
+    }
+    for offer in identities.offers(for: plain, named: path) where !spent.contains(offer.key) {
+      // libssh cannot detach a certificate from a key.
+      guard let signer = ssh_key_dup(key) else { continue }
+      defer { ssh_key_free(signer) }
+      if offer.key.isCertificate {
+        let certificate = offer.key.imported()
+        defer { ssh_key_free(certificate) }
+        guard ssh_pki_copy_cert_to_privkey(certificate, signer) == SSH_OK else { continue }
+      }
+      let result = try answer(to: { [wire] in ssh_userauth_publickey(wire.session, nil, signer) })
+      if record(result, of: offer.name, key: offer.key) { return true }
+    }
+    return false
   }
 
   private mutating func tryAgent() throws(SystemFailure) -> Bool {
-    guard let path = options.agentSocket, !path.isEmpty else { return false }
-    guard let agent = AgentSocket(path: path, limit: limit) else {
+    guard let path = settings.identityAgent ?? options.agentSocket, !path.isEmpty else {
+      return false
+    }
+    let agent = SSHAgent(path: path, limit: limit)
+    guard let held = agent.identities() else {
+      if limit.hasPassed { throw timeout(of: agent) }
       tried.append("ssh-agent (nobody answers at \(path))")
       return false
     }
-    defer { agent.endWatch() }
-    ssh_set_agent_socket(wire.session, agent.descriptor)
-    let isIn = try attempt("the keys of ssh-agent") { [wire] in
-      ssh_userauth_agent(wire.session, nil)
+    var usable = held.filter { identities.contains($0.key) }
+    if !settings.identitiesOnly { usable += held.filter { !identities.contains($0.key) } }
+    if usable.isEmpty {
+      let reason = held.isEmpty ? "it holds no keys" : "IdentitiesOnly excludes its keys"
+      tried.append("ssh-agent (\(reason))")
     }
-    if !isIn && limit.hasPassed {
-      throw SystemFailure(
-        .timedOut,
-        "\(wire.place): ssh-agent at \(path) did not answer within \(limit.written). Does it wait "
-          + "for somebody to confirm?")
+    for identity in usable {
+      let key = identity.key
+      let label = identity.comment.isEmpty ? key.fingerprint : identity.comment
+      let name = "the \(key.isCertificate ? "certificate" : "key") \(label) in ssh-agent"
+      for offer in identities.offers(for: key, named: name) where !spent.contains(offer.key) {
+        if try sign(offer, with: key, in: agent) { return true }
+      }
     }
-    return isIn
+    return false
+  }
+
+  private mutating func sign(
+    _ offer: Identities.Offer, with signer: PublicKey, in agent: SSHAgent
+  ) throws(SystemFailure) -> Bool {
+    guard let proxy = agent.startProxy(offering: offer.key, signingWith: signer) else {
+      throw SystemFailure(.failed, "\(wire.place): cannot use ssh-agent: \(systemMessage())")
+    }
+    let session = wire.session
+    ssh_set_agent_socket(session, proxy)
+    defer {
+      ssh_set_agent_socket(session, -1)
+      close(proxy)
+    }
+    let result = try answer(to: { ssh_userauth_agent(session, nil) })
+    if result != SSH_AUTH_SUCCESS.rawValue, limit.hasPassed { throw timeout(of: agent) }
+    guard result != SSH_AUTH_ERROR.rawValue else {
+      tried.append("\(offer.name) (ssh-agent refused to sign)")
+      return false
+    }
+    return record(result, of: offer.name, key: offer.key)
+  }
+
+  private func timeout(of agent: SSHAgent) -> SystemFailure {
+    SystemFailure(
+      .timedOut,
+      "\(wire.place): ssh-agent at \(agent.path) did not answer within \(limit.written). Does it "
+        + "wait for somebody to confirm?")
   }
 
   private mutating func tryPassword() throws(SystemFailure) -> Bool {
     guard let ask = options.password, accepts(SSH_AUTH_METHOD_PASSWORD) else { return false }
     let place = wire.place
-    guard let answer = limit.excluding({ ask("Password for \(place)") }) else { return false }
-    return try attempt("a password") { [wire] in
-      ssh_userauth_password(wire.session, nil, answer)
-    }
+    guard let password = limit.excluding({ ask("Password for \(place)") }) else { return false }
+    let result = try answer(to: { [wire] in ssh_userauth_password(wire.session, nil, password) })
+    return record(result, of: "a password", key: nil)
   }
 
-  private mutating func attempt(
-    _ what: String, _ call: () -> Int32
-  ) throws(SystemFailure) -> Bool {
-    let answer = try answer(to: call)
-    if answer == SSH_AUTH_SUCCESS.rawValue { return true }
-    isPartial = isPartial || answer == SSH_AUTH_PARTIAL.rawValue
-    let isAccepted = answer == SSH_AUTH_PARTIAL.rawValue
-    tried.append("\(what) (\(isAccepted ? "accepted, but not enough" : "refused"))")
+  /// Whether `result` is a success; anything else is noted for the error.
+  private mutating func record(_ result: Int32, of name: String, key: PublicKey?) -> Bool {
+    if result == SSH_AUTH_SUCCESS.rawValue { return true }
+    if let key { spent.insert(key) }
+    let isAccepted = result == SSH_AUTH_PARTIAL.rawValue
+    tried.append("\(name) (\(isAccepted ? "accepted, but not enough" : "refused"))")
     return false
   }
 
@@ -148,26 +202,28 @@ struct Authentication {
     tried.isEmpty ? "" : " after \(tried.joined(separator: ", "))"
   }
 
-  private func accepts(_ method: UInt32) -> Bool {
-    let methods = UInt32(bitPattern: ssh_userauth_list(wire.session, nil))
-    // Zero before the first attempt: nobody has been told yet.
-    return methods == 0 || methods & method != 0
+  /// Whether the host's last answer listed `method`.
+  func accepts(_ method: UInt32) -> Bool {
+    UInt32(bitPattern: ssh_userauth_list(wire.session, nil)) & method != 0
   }
 
-  private mutating func refusal() throws(SystemFailure) -> SystemFailure {
-    if ssh_userauth_list(wire.session, nil) == 0 {
-      _ = try answer(to: { [wire] in ssh_userauth_none(wire.session, nil) })
-    }
-    let names = [
+  private func refusal() -> SystemFailure {
+    let methods: [(flag: UInt32, name: String)] = [
       (SSH_AUTH_METHOD_PUBLICKEY, "publickey"), (SSH_AUTH_METHOD_PASSWORD, "password"),
-      (SSH_AUTH_METHOD_INTERACTIVE, "keyboard-interactive"),
-      (SSH_AUTH_METHOD_GSSAPI_MIC, "gssapi-with-mic"), (SSH_AUTH_METHOD_HOSTBASED, "hostbased"),
+      (SSH_AUTH_METHOD_INTERACTIVE, "keyboard-interactive (not supported)"),
+      (SSH_AUTH_METHOD_GSSAPI_MIC, "gssapi-with-mic (not supported)"),
+      (SSH_AUTH_METHOD_HOSTBASED, "hostbased (not supported)"),
     ]
-    let accepted = names.filter { accepts($0.0) }.map(\.1).joined(separator: ", ")
+    let accepted = methods.filter { accepts($0.flag) }.map(\.name).joined(separator: ", ")
+    var results = tried
+    results += identities.invalidCertificates.map { "\($0) (not there, or not a certificate)" }
+    for certificate in identities.certificates where !spent.contains(certificate.key) {
+      results.append("\(certificate.name) (its private key is not available)")
+    }
     let what =
-      tried.isEmpty
-      ? "nothing, since there is no key in \(home)/.ssh and none was named"
-      : tried.joined(separator: ", ")
+      results.isEmpty
+      ? "nothing, since there is no key in \(options.config.user.home)/.ssh and none was named"
+      : results.joined(separator: ", ")
     return SystemFailure(
       .unavailable,
       "\(wire.place) did not let \(settings.user) in. Tried: \(what). The host accepts: "

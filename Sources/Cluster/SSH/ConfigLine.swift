@@ -8,9 +8,9 @@ struct ConfigLine: Hashable, Sendable {
 
   /// Nil for an empty line and a comment.
   ///
-  /// Arguments may be in double quotes, `\` keeps the next `"` or `\` as it is, and one `=` may
-  /// stand after the keyword.
-  init?(_ text: some StringProtocol, place: String) {
+  /// Arguments may be in single or double quotes, `\` escapes a quote, a space or itself, and one
+  /// `=` may follow the keyword.
+  init?(_ text: String, place: String) {
     var words = Self.words(text)
     guard let first = words.first, !first.isEmpty else { return nil }
     words.removeFirst()
@@ -19,39 +19,40 @@ struct ConfigLine: Hashable, Sendable {
     self.place = place
   }
 
-  private static func words(_ text: some StringProtocol) -> [String] {
+  private static func words(_ text: String) -> [String] {
     var words: [String] = []
     var word: String?
-    var isQuoted = false
-    var isEscaped = false
+    var quote: Unicode.Scalar?
     var hadEquals = false
-    for character in text {
-      if isEscaped {
-        isEscaped = false
-        if character != "\"" && character != "\\" { word = (word ?? "") + "\\" }
-        word = (word ?? "") + String(character)
-      } else if character == "\\" {
-        isEscaped = true
-      } else if character == "\"" {
-        isQuoted.toggle()
+    var rest = Array(text.unicodeScalars)[...]
+    while let scalar = rest.popFirst() {
+      let isAfterKeyword = words.count == (word == nil ? 1 : 0)
+      let isEquals = scalar == "=" && !hadEquals && isAfterKeyword
+      if scalar == "\\", let next = rest.first, isEscapable(next, isQuoted: quote != nil) {
+        word = (word ?? "") + String(next)
+        rest.removeFirst()
+      } else if scalar == quote {
+        quote = nil
+      } else if quote != nil {
+        word = (word ?? "") + String(scalar)
+      } else if scalar == "\"" || scalar == "'" {
+        quote = scalar
         word = word ?? ""
-      } else if isQuoted {
-        word = (word ?? "") + String(character)
-      } else if character == "#", word == nil {
+      } else if scalar == "#", word == nil {
         break
-      } else if character.isWhitespace {
-        if let whole = word { words.append(whole) }
-        word = nil
-      } else if character == "=", !hadEquals, words.count + (word == nil ? 0 : 1) == 1 {
-        hadEquals = true
+      } else if scalar.properties.isWhitespace || isEquals {
+        hadEquals = hadEquals || isEquals
         if let whole = word { words.append(whole) }
         word = nil
       } else {
-        word = (word ?? "") + String(character)
+        word = (word ?? "") + String(scalar)
       }
     }
-    if isEscaped { word = (word ?? "") + "\\" }
     if let whole = word { words.append(whole) }
     return words
+  }
+
+  private static func isEscapable(_ scalar: Unicode.Scalar, isQuoted: Bool) -> Bool {
+    "\"'\\".unicodeScalars.contains(scalar) || (scalar == " " && !isQuoted)
   }
 }

@@ -1,150 +1,155 @@
 import Environment
 
-/// The configuration being read for one destination: the first value of each keyword stays.
+/// The built-in reader of SSH configuration files, for machines without OpenSSH's client.
+///
+/// It evaluates `Host`, `Include` and `Match` (all, final, canonical, host, originalhost, user,
+/// localuser). Other criteria are an error only if a supported setting depends on them.
 struct ConfigReading {
-  let destination: SSHDestination
-  let user: LocalUser
-  var hostName: String?
-  var remoteUser: String?
-  var port: Int?
-  var identityFiles: [String] = []
-  var identitiesOnly: Bool?
-  var knownHostsFiles: [String]?
-  /// What ProxyJump says; `none` as well, which ends the search.
-  var jump: String?
-
   /// Whether the lines after a `Host` or `Match` are for the destination.
   private enum Condition {
     case holds
     case fails
-    /// Nobody can say without doing what this line asks for.
+    /// It depends on this unsupported criterion.
     case unknown(String)
+
+    /// The condition of a block in a file that was included under `outer`.
+    func within(_ outer: Condition) -> Condition {
+      if case .holds = self { outer } else { self }
+    }
   }
 
-  private static let deepestInclude = 16
+  private let destination: SSHDestination
+  private let config: SSHConfig
+  private var values = ConfigValues()
+  private var wantsFinalPass = false
+  private var isFinalPass = false
 
-  init(destination: SSHDestination, user: LocalUser) {
+  private static let deepestInclude = 16
+  private static let supported: Set<String> = [
+    "hostname", "user", "port", "identityfile", "certificatefile", "identitiesonly",
+    "identityagent", "userknownhostsfile", "globalknownhostsfile", "hostkeyalias",
+    "revokedhostkeys", "proxyjump", "proxycommand",
+  ]
+
+  init(destination: SSHDestination, config: SSHConfig, isDirect: Bool) {
     self.destination = destination
-    self.user = user
-    remoteUser = destination.user
-    port = destination.port
+    self.config = config
+    if let user = destination.user { values.arguments["user"] = [user] }
+    if let port = destination.port { values.arguments["port"] = [String(port)] }
+    if isDirect { values.arguments["proxyjump"] = ["none"] }
+  }
+
+  /// Reads all files, and once more if they contain `Match final`.
+  mutating func resolve() throws(SystemFailure) -> ConfigValues {
+    try readFiles()
+    values.arguments["hostname"] = [hostName]
+    isFinalPass = true
+    if wantsFinalPass { try readFiles() }
+    return values
+  }
+
+  private var hostName: String { values.first("hostname") ?? destination.host }
+
+  private mutating func readFiles() throws(SystemFailure) {
+    let personal = config.user.home + "/.ssh"
+    if let file = config.file, let text = try config.readFile() {
+      try read(text, of: file, root: personal)
+      return
+    }
+    for (root, name) in [(personal, "config"), ("/etc/ssh", "ssh_config")] {
+      let path = "\(root)/\(name)"
+      try read(TextFile.read(path) ?? "", of: path, root: root)
+    }
   }
 
   /// Reads a file and what it includes; `root` is where relative includes begin.
-  mutating func read(
-    _ path: String, root: String? = nil, depth: Int = 0
+  private mutating func read(
+    _ text: String, of path: String, root: String, under outer: Condition = .holds, depth: Int = 0
   ) throws(SystemFailure) {
     guard depth <= Self.deepestInclude else {
-      throw SystemFailure(.failed, "\(path): files of ssh's configuration include each other")
+      throw SystemFailure(.unavailable, "\(path): SSH configuration files include each other")
     }
-    guard let text = TextFile.read(path) else { return }
-    let root = root ?? String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
-    var condition = Condition.holds
-    for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated()
-    {
-      guard let line = ConfigLine(line, place: "\(path):\(index + 1)") else { continue }
+    var condition = outer
+    for (index, content) in text.textLines.enumerated() {
+      guard let line = ConfigLine(content, place: "\(path):\(index + 1)") else { continue }
       switch line.keyword {
       case "host":
-        let isMeant = HostPattern.matches(destination.host, line.arguments)
-        condition = isMeant ? .holds : .fails
-      case "match": condition = try match(line)
+        let name = isFinalPass ? hostName : destination.host
+        condition = HostPattern.matches(name, line.arguments) ? outer : .fails
+      case "match": condition = match(line).within(outer)
       case "include":
-        for name in try relevant(line, condition) ? line.arguments : [] {
-          for file in TextFile.matching(absolute(name, root)) {
-            try read(file, root: root, depth: depth + 1)
+        if case .fails = condition { continue }
+        for name in line.arguments.map(config.user.expandingTilde) {
+          for file in TextFile.matching(name.hasBytePrefix("/") ? name : "\(root)/\(name)") {
+            let included = TextFile.read(file) ?? ""
+            try read(included, of: file, root: root, under: condition, depth: depth + 1)
           }
         }
-      default: try take(line, condition)
+      default: try record(line, condition)
       }
     }
   }
 
-  private func absolute(_ name: String, _ root: String) -> String {
-    if name.hasPrefix("~/") { return user.home + name.dropFirst() }
-    return name.hasPrefix("/") ? name : "\(root)/\(name)"
-  }
-
-  /// Whether a line that matters here is for the destination.
-  private func relevant(
-    _ line: ConfigLine, _ condition: Condition
-  ) throws(SystemFailure) -> Bool {
+  private mutating func record(_ line: ConfigLine, _ condition: Condition) throws(SystemFailure) {
+    let keyword = line.keyword
+    let proxies = ["proxyjump", "proxycommand"]
+    let rivals = proxies.contains(keyword) ? proxies : [keyword]
+    let isSet = rivals.contains { values.arguments[$0] != nil }
+    guard !isSet || ConfigValues.cumulative.contains(keyword) else { return }
     switch condition {
-    case .holds: return true
-    case .fails: return false
+    case .holds: break
+    case .fails: return
     case .unknown(let criterion):
+      guard Self.supported.contains(keyword) else { return }
       throw SystemFailure(
-        .failed,
-        "\(line.place): whether \(line.keyword) is for \(destination.host) depends on "
-          + "\"\(criterion)\", which is not understood here. Give the host a Host block of its own "
-          + "above it.")
+        .unavailable,
+        "\(line.place): \(keyword) depends on \"Match \(criterion)\", which only OpenSSH's client "
+          + "can evaluate. Install it, or move the setting to a Host block.")
     }
-  }
-
-  private mutating func take(_ line: ConfigLine, _ condition: Condition) throws(SystemFailure) {
-    let isNew =
-      switch line.keyword {
-      case "hostname": hostName == nil
-      case "user": remoteUser == nil
-      case "port": port == nil
-      case "identityfile": true
-      case "identitiesonly": identitiesOnly == nil
-      case "userknownhostsfile": knownHostsFiles == nil
-      case "proxyjump", "proxycommand": jump == nil
-      default: false
-      }
-    guard isNew, try relevant(line, condition) else { return }
     guard let value = line.arguments.first else {
-      throw SystemFailure(.failed, "\(line.place): \(line.keyword) has no value")
+      guard Self.supported.contains(keyword) else { return }
+      throw SystemFailure(.unavailable, "\(line.place): \(keyword) has no value")
     }
-    switch line.keyword {
-    case "hostname": hostName = value
-    case "user": remoteUser = value
-    case "port":
-      port = SSHDestination.port(value)
-      if port == nil { throw SystemFailure(.failed, "\(line.place): there is no port \(value)") }
-    case "identityfile": if !identityFiles.contains(value) { identityFiles.append(value) }
-    case "identitiesonly": identitiesOnly = ["yes", "true"].contains(value.lowercased())
-    case "userknownhostsfile": knownHostsFiles = line.arguments
-    case "proxyjump": jump = value
-    default:
-      guard value.lowercased() == "none" else {
-        throw SystemFailure(
-          .failed,
-          "\(line.place): ProxyCommand is not supported for \(destination.host). If it reaches the "
-            + "host through another one, write ProxyJump with that host's name instead.")
-      }
-      jump = "none"
+    if keyword == "port", SSHDestination.port(value) == nil {
+      throw SystemFailure(.unavailable, "\(line.place): invalid port \(value)")
     }
+    var arguments = line.arguments
+    if keyword == "hostname" {
+      arguments = [try ConfigTokens(values, for: destination, config: config).expand(value)]
+    }
+    values.arguments[keyword, default: []] += arguments
   }
 
   /// Criteria that fail decide, whatever the others are.
-  private func match(_ line: ConfigLine) throws(SystemFailure) -> Condition {
-    var unknown: String?
+  private mutating func match(_ line: ConfigLine) -> Condition {
+    var condition = Condition.holds
     var words = line.arguments[...]
     while let word = words.popFirst() {
-      let isNegated = word.first == "!"
-      let criterion = (isNegated ? word.dropFirst() : word[...]).lowercased()
-      if criterion == "all" { continue }
-      guard let subject = try subject(of: criterion) else {
-        if ["canonical", "final"].contains(criterion) {
-          unknown = unknown ?? criterion
-        } else {
-          unknown = unknown ?? "\(criterion) \(words.popFirst() ?? "")"
+      let negated = word.removingBytePrefix("!")
+      let criterion = (negated ?? word).lowercased()
+      var isMet = true
+      if criterion == "final" || criterion == "canonical" {
+        if criterion == "final" { wantsFinalPass = true }
+        isMet = isFinalPass
+      } else if criterion != "all" {
+        let argument = words.popFirst() ?? ""
+        guard let subject = subject(of: criterion) else {
+          condition = .unknown("\(criterion) \(argument)")
+          continue
         }
-        continue
+        isMet = HostPattern.matches(subject, argument.fields(separatedBy: ","))
       }
-      let patterns = (words.popFirst() ?? "").split(separator: ",").map(String.init)
-      if HostPattern.matches(subject, patterns) == isNegated { return .fails }
+      if isMet == (negated != nil) { return .fails }
     }
-    return unknown.map { .unknown("Match \($0)") } ?? .holds
+    return condition
   }
 
-  private func subject(of criterion: String) throws(SystemFailure) -> String? {
+  private func subject(of criterion: String) -> String? {
     switch criterion {
-    case "host": try currentHostName()
+    case "host": hostName
     case "originalhost": destination.host
-    case "user": remoteUser ?? user.name
-    case "localuser": user.name
+    case "user": values.first("user") ?? config.user.name
+    case "localuser": config.user.name
     default: nil
     }
   }

@@ -1,67 +1,82 @@
-import CLibSSH
 import Environment
 
 /// Whether the host is the one that it was before.
-struct HostKeyCheck {
+struct HostKeyCheck: Sendable {
   let known: KnownHosts
-  let settings: SSHSettings
-  let acceptsNew: Bool
-  /// Where a new key is written.
-  let file: String
+  private let settings: SSHSettings
+  private let options: SSHOptions
+  /// Where a new key is written; nil with `UserKnownHostsFile none`.
+  private let file: String?
 
-  /// Throws unless the key that the host has shown is known, or new and accepted.
-  func check(_ wire: Wire) throws(SystemFailure) {
-    var key: ssh_key?
-    var text: UnsafeMutablePointer<CChar>?
-    guard ssh_get_server_publickey(wire.session, &key) == SSH_OK else {
-      throw SystemFailure(.failed, "\(wire.place) has shown no host key: \(wire.lastError)")
-    }
-    defer { ssh_key_free(key) }
-    guard ssh_pki_export_pubkey_base64(key, &text) == SSH_OK, let text else {
-      throw SystemFailure(.failed, "\(wire.place) has a host key that cannot be read")
-    }
-    defer { ssh_string_free_char(text) }
-    try check(
-      type: String(cString: ssh_key_type_to_char(ssh_key_type(key))),
-      base64: String(cString: text), fingerprint: KnownHosts.fingerprint(of: key))
+  init(settings: SSHSettings, options: SSHOptions) {
+    self.settings = settings
+    self.options = options
+    let configured = settings.knownHostsFiles + settings.globalKnownHostsFiles
+    known = KnownHosts(settings, files: options.knownHostsFiles ?? configured)
+    file = (options.knownHostsFiles ?? settings.knownHostsFiles).first
   }
 
-  func check(type: String, base64: String, fingerprint: String) throws(SystemFailure) {
-    let same = known.keys.filter { $0.base64 == base64 }
-    if let revoked = same.first(where: \.isRevoked) {
-      throw SystemFailure(
-        .failed,
-        "\(settings.place) has shown the host key \(fingerprint), which \(revoked.place) calls "
-          + "revoked. Do not log in there before its keys have been made again.")
+  /// Throws unless `key` is not revoked, and is known or new and accepted.
+  func check(_ key: PublicKey, limit: StepLimit) async throws(SystemFailure) {
+    for path in settings.revokedHostKeyFiles {
+      let list = RevocationList(path: path, config: options.config)
+      if try await list.contains(key, limit: limit) {
+        throw revoked(key, by: "RevokedHostKeys \(path)")
+      }
     }
-    guard same.isEmpty else { return }
-    let others = known.keys.filter { !$0.isRevoked }
-    if let old = others.first(where: { $0.type == type }) ?? others.first {
-      throw changed(type: type, fingerprint: fingerprint, old: old)
+    if let entry = known.keys(marked: .revoked).first(where: { $0.key.plain == key }) {
+      throw revoked(key, by: entry.place)
     }
-    guard acceptsNew else { throw unknown(type: type, fingerprint: fingerprint) }
-    if let reason = TextFile.append("\(known.name) \(type) \(base64)", to: file) {
+    let trusted = known.trusted
+    if trusted.contains(where: { $0.key == key }) { return }
+    let others = trusted.filter(\.isExact)
+    if let old = others.first(where: { $0.key.type == key.type }) ?? others.first {
+      throw changed(key, old: old)
+    }
+    guard options.acceptNewHostKeys else { throw unknown(key) }
+    if let file, let reason = TextFile.append("\(known.name) \(key.type) \(key.base64)", to: file) {
       throw SystemFailure(
-        .failed, "the new host key of \(settings.place) could not be written to \(file): \(reason)")
+        .unavailable,
+        "the new host key of \(settings.place) could not be written to \(file): \(reason)")
     }
   }
 
-  private func unknown(type: String, fingerprint: String) -> SystemFailure {
+  private func revoked(_ key: PublicKey, by source: String) -> SystemFailure {
+    SystemFailure(
+      .unavailable,
+      "the host key \(key.fingerprint) of \(settings.place) is revoked by \(source). Do not log in "
+        + "there until the host has new keys.")
+  }
+
+  /// Empty unless known_hosts has a certificate authority for the host.
+  private var authorityNote: String {
+    guard let authority = known.keys(marked: .authority).first else { return "" }
+    return " The @cert-authority at \(authority.place) was ignored, because libssh does not "
+      + "support host certificates."
+  }
+
+  private func unknown(_ key: PublicKey) -> SystemFailure {
     let port = settings.port == 22 ? "" : "-p \(settings.port) "
+    // With an authority, ssh would accept the certificate and record nothing.
+    let remedy =
+      authorityNote.isEmpty && settings.hostKeyAlias == nil
+      ? "log in once with ssh \(port)\(settings.user)@\(settings.hostName)"
+      : "add it to known_hosts under the name \(known.name)"
     return SystemFailure(
       .unavailable,
-      "\(settings.place) is not known yet: \(file) has no key of it. It has shown the \(type) key "
-        + "\(fingerprint). If that is right (ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub there "
-        + "shows it), accept it: log in once with "
-        + "ssh \(port)\(settings.user)@\(settings.hostName), or use --accept-new-host-keys.")
+      "\(settings.place) is not known yet: \(file ?? "known_hosts") has no key of it."
+        + "\(authorityNote) It has shown the \(key.type) key \(key.fingerprint). If that is right "
+        + "(ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub there shows it), accept it: \(remedy), or "
+        + "use --accept-new-host-keys.")
   }
 
-  private func changed(type: String, fingerprint: String, old: KnownKey) -> SystemFailure {
+  private func changed(_ key: PublicKey, old: KnownKey) -> SystemFailure {
     SystemFailure(
-      .failed,
-      "the host key of \(settings.place) has CHANGED. It has shown the \(type) key \(fingerprint), "
-        + "but \(old.place) has the \(old.type) key \(old.fingerprint). Either the host was "
-        + "installed again, or somebody else answers in its place; a changed key is never accepted."
-        + " If you know why, forget the old one: ssh-keygen -R '\(known.name)' -f \(old.file)")
+      .unavailable,
+      "the host key of \(settings.place) has CHANGED. It has shown the \(key.type) key "
+        + "\(key.fingerprint), but \(old.place) has the \(old.key.type) key \(old.key.fingerprint)."
+        + "\(authorityNote) Either the host was installed again, or somebody else answers in its "
+        + "place; a changed key is never accepted. If you know why, forget the old one: "
+        + "ssh-keygen -R '\(known.name)' -f \(old.file)")
   }
 }

@@ -1,3 +1,5 @@
+import Environment
+
 /// Patterns of host names as in ~/.ssh/config: `*`, `?`, and `!` before what is left out.
 enum HostPattern {
   /// Whether one of `patterns` matches and none with `!` does.
@@ -5,10 +7,10 @@ enum HostPattern {
     let name = Array(name.lowercased().utf8)
     var isIncluded = false
     for pattern in patterns {
-      let isNegated = pattern.first == "!"
-      let text = Array((isNegated ? pattern.dropFirst() : pattern[...]).lowercased().utf8)
+      let negated = pattern.removingBytePrefix("!")
+      let text = Array((negated ?? pattern).lowercased().utf8)
       guard matches(name, text) else { continue }
-      if isNegated { return false }
+      if negated != nil { return false }
       isIncluded = true
     }
     return isIncluded

@@ -1,70 +1,79 @@
 import CLibSSH
 import Environment
 
-/// A key that a file of known hosts has for a host.
-struct KnownKey: Hashable {
-  /// As in the file: `ssh-ed25519`.
-  let type: String
-  let base64: String
-  /// Its SHA-256, as `ssh` shows it.
-  let fingerprint: String
-  let isRevoked: Bool
+/// A line of a known_hosts file that applies to a host.
+struct KnownKey: Hashable, Sendable {
+  enum Marker: String, Sendable {
+    case unmarked = ""
+    case revoked = "@revoked"
+    case authority = "@cert-authority"
+  }
+
+  let marker: Marker
+  let key: PublicKey
+  /// False if the line names the host without its port. As in OpenSSH, such a key can be accepted,
+  /// but it does not contradict another one.
+  let isExact: Bool
   /// For messages: `file:line`.
   let place: String
   let file: String
 }
 
 /// The keys that files of known hosts have for one host.
-struct KnownHosts {
-  /// As the files write the host: `host`, or `[host]:port` unless the port is 22.
+struct KnownHosts: Sendable {
+  /// As the files write the host: its alias, `host`, or `[host]:port` unless the port is 22.
   let name: String
-  let keys: [KnownKey]
+  private let entries: [KnownKey]
 
   /// Looks the host up; entries may be hashed.
-  init(host: String, port: Int, files: [String]) {
-    let name = port == 22 ? host.lowercased() : "[\(host.lowercased())]:\(port)"
-    self.name = name
+  init(_ settings: SSHSettings, files: [String]) {
+    let host = settings.hostKeyAlias ?? settings.hostName.lowercased()
+    let port = settings.hostKeyAlias == nil ? settings.port : 22
+    let bracketed = "[\(host)]:\(port)"
+    let exactNames = port == 22 ? [host, bracketed] : [bracketed]
     var keys: [KnownKey] = []
     for file in files {
-      let lines = (TextFile.read(file) ?? "").split(
-        separator: "\n", omittingEmptySubsequences: false)
-      for (index, line) in lines.enumerated() where !line.isEmpty && line.first != "#" {
-        keys += Self.key(in: line, of: name, file: file, line: index + 1).map { [$0] } ?? []
+      for (index, line) in (TextFile.read(file) ?? "").textLines.enumerated() {
+        var words = TextFile.words(of: line)
+        let word = words.first?.hasBytePrefix("@") == true ? words.removeFirst() : ""
+        guard words.count >= 3, let marker = KnownKey.Marker(rawValue: word) else { continue }
+        let isExact = Self.matches(words, exactNames)
+        guard isExact || (port != 22 && Self.matches(words, [host])),
+          let key = PublicKey(base64: words[2])
+        else { continue }
+        keys.append(
+          KnownKey(
+            marker: marker, key: key, isExact: isExact, place: "\(file):\(index + 1)", file: file))
       }
     }
-    self.keys = keys
+    name = exactNames[0]
+    entries = keys
   }
 
-  private static func key(
-    in text: Substring, of name: String, file: String, line: Int
-  ) -> KnownKey? {
-    var words = text.split { $0 == " " || $0 == "\t" || $0 == "\r" }.map(String.init)
-    let marker = words.first?.hasPrefix("@") == true ? words.removeFirst() : nil
-    // Certificates of hosts are not asked for, so their authorities do not matter.
-    guard marker == nil || marker == "@revoked", words.count >= 3 else { return nil }
+  /// Whether a line of host patterns, key type and key is for one of `names`.
+  private static func matches(_ words: [String], _ names: [String]) -> Bool {
+    guard words[0].hasBytePrefix("|") else {
+      let patterns = words[0].fields(separatedBy: ",")
+      let excluded = patterns.compactMap { $0.removingBytePrefix("!") }
+      return names.contains { HostPattern.matches($0, patterns) }
+        && !names.contains { HostPattern.matches($0, excluded) }
+    }
     var entry: UnsafeMutablePointer<ssh_knownhosts_entry>?
-    let entryText = words[..<3].joined(separator: " ")
-    guard ssh_known_hosts_parse_line(name, entryText, &entry) == SSH_OK, let entry else {
-      return nil
+    let line = words[..<3].joined(separator: " ")
+    guard Library.isReady, ssh_known_hosts_parse_line(names[0], line, &entry) == SSH_OK else {
+      return false
     }
-    defer { ssh_knownhosts_entry_free(entry) }
-    return KnownKey(
-      type: words[1], base64: words[2], fingerprint: fingerprint(of: entry.pointee.publickey),
-      isRevoked: marker != nil, place: "\(file):\(line)", file: file)
+    ssh_knownhosts_entry_free(entry)
+    return true
   }
 
-  /// The SHA-256 of a public key as `ssh` shows it.
-  static func fingerprint(of key: ssh_key?) -> String {
-    var hash: UnsafeMutablePointer<UInt8>?
-    var length = 0
-    guard ssh_get_publickey_hash(key, SSH_PUBLICKEY_HASH_SHA256, &hash, &length) == SSH_OK,
-      let text = ssh_get_fingerprint_hash(SSH_PUBLICKEY_HASH_SHA256, hash, length)
-    else { return "unknown" }
-    defer {
-      ssh_clean_pubkey_hash(&hash)
-      ssh_string_free_char(text)
-    }
-    return String(cString: text)
+  func keys(marked marker: KnownKey.Marker) -> [KnownKey] { entries.filter { $0.marker == marker } }
+
+  /// The unmarked keys for this port, or those without a port if there are none.
+  var trusted: [KnownKey] {
+    let all = keys(marked: .unmarked)
+    let exact = all.filter(\.isExact)
+    return exact.isEmpty ? all : exact
   }
 
   /// The algorithms to ask the host for, those of keys that are known first: else a host that has
@@ -74,7 +83,7 @@ struct KnownHosts {
       "ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521",
       "rsa-sha2-512", "rsa-sha2-256",
     ]
-    let known = Set(keys.filter { !$0.isRevoked }.map(\.type))
+    let known = Set(trusted.map(\.key.type))
     let isKnown = { (name: String) in
       known.contains(name.hasPrefix("rsa-") ? "ssh-rsa" : name)
     }

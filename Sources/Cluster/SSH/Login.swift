@@ -15,15 +15,17 @@ struct Login {
     if let via {
       stream = try await via.forward(to: settings.hostName, port: settings.port, limit: limit)
     }
-    guard let mailbox = Mailbox() else {
+    guard let mailbox = Mailbox(), let handoff = HostKeyHandoff() else {
       if let stream { close(stream) }
       throw SystemFailure(.failed, "no descriptor is left for a session: \(systemMessage())")
     }
     let opened = Once<SystemFailure?>()
     let over = Once<String>()
     let transport = stream
+    let check = HostKeyCheck(settings: settings, options: options)
     let isStarted = startOwnThread {
-      let reason = serve(mailbox, over: transport, opened)
+      let reason = serve(mailbox, over: transport, check.known, handoff, opened)
+      handoff.shown.set(nil)
       for order in mailbox.close() {
         if case .open(let order) = order { order.fail(SystemFailure(.failed, reason)) }
       }
@@ -33,8 +35,9 @@ struct Login {
       if let stream { close(stream) }
       throw SystemFailure(.failed, "no thread is left for a session with \(settings.place)")
     }
-    let failure = await withTaskCancellationHandler {
-      await opened.wait()
+    let failure: SystemFailure? = await withTaskCancellationHandler {
+      if let key = await handoff.shown.wait() { handoff.decide(await verdict(of: check, on: key)) }
+      return await opened.wait()
     } onCancel: {
       mailbox.post(.disconnect)
     }
@@ -45,15 +48,28 @@ struct Login {
     return SSHSession(place: settings.place, mailbox: mailbox, over: over, via: via)
   }
 
+  private func verdict(
+    of check: HostKeyCheck, on key: PublicKey
+  ) async -> Result<Void, SystemFailure> {
+    do throws(SystemFailure) {
+      try await check.check(key, limit: limit)
+      return .success(())
+    } catch {
+      return .failure(settings.explain(error, at: [.hostKey]))
+    }
+  }
+
   /// All that the thread does; returns why the session is over.
   private func serve(
-    _ mailbox: Mailbox, over stream: Int32?, _ opened: Once<SystemFailure?>
+    _ mailbox: Mailbox, over stream: Int32?, _ known: KnownHosts, _ handoff: HostKeyHandoff,
+    _ opened: Once<SystemFailure?>
   ) -> String {
     do throws(SystemFailure) {
       let socket = if let stream { stream } else { try connect(mailbox) }
       let wire = try Wire(
         socket: socket, settings: settings, mailbox: mailbox)
-      try logIn(wire)
+      try handoff.submit(exchangeKeys(wire, known))
+      try authenticate(wire)
       guard let loop = SessionLoop(wire, options) else {
         throw SystemFailure(.failed, "\(settings.place): no memory is left for its channels")
       }
@@ -66,33 +82,51 @@ struct Login {
   }
 
   private func connect(_ mailbox: Mailbox) throws(SystemFailure) -> Int32 {
-    try Connector.connect(
-      to: settings.hostName, port: settings.port, limit: limit, mailbox: mailbox)
+    do throws(SystemFailure) {
+      return try Connector.connect(
+        to: settings.hostName, port: settings.port, limit: limit, mailbox: mailbox)
+    } catch {
+      throw settings.explain(error, at: [.connection])
+    }
   }
 
-  private func logIn(_ wire: Wire) throws(SystemFailure) {
-    let files = options.knownHostsFiles ?? settings.knownHostsFiles
-    let known = KnownHosts(
-      host: settings.hostName, port: settings.port, files: files + ["/etc/ssh/ssh_known_hosts"])
+  /// Returns the key that the host has proved to own.
+  private func exchangeKeys(_ wire: Wire, _ known: KnownHosts) throws(SystemFailure) -> PublicKey {
     ssh_options_set(wire.session, SSH_OPTIONS_HOSTKEYS, known.algorithms)
     let answer = try wire.repeating(until: limit, while: SSH_AGAIN, { silence(of: wire) }) {
       ssh_connect(wire.session)
     }
     guard answer == SSH_OK else {
+      let advice =
+        wire.lastError.contains("kex error")
+        ? "Stoat ignores Ciphers, MACs, KexAlgorithms and HostKeyAlgorithms in the SSH "
+          + "configuration; enable one of the client's algorithms on the host."
+        : "Is it sshd that listens on this port, and does it take new logins?"
       throw SystemFailure(
         .failed,
-        "\(settings.place) took the connection, but no SSH session began: "
-          + "\(wire.lastError). Is it sshd that listens on this port, and does it take new logins?")
+        "\(settings.place) took the connection, but no SSH session began: \(wire.lastError). "
+          + advice)
     }
     // libssh has made its socket wait.
     Socket.neverBlock(ssh_get_fd(wire.session))
-    let file = files.first ?? "\(options.config.user.home)/.ssh/known_hosts"
-    try HostKeyCheck(
-      known: known, settings: settings, acceptsNew: options.acceptNewHostKeys, file: file
-    ).check(wire)
+    var key: ssh_key?
+    let result = ssh_get_server_publickey(wire.session, &key)
+    defer { ssh_key_free(key) }
+    guard result == SSH_OK, let shown = PublicKey(exporting: key) else {
+      throw SystemFailure(.failed, "\(wire.place) has shown no host key: \(wire.lastError)")
+    }
+    return shown
+  }
+
+  private func authenticate(_ wire: Wire) throws(SystemFailure) {
     var authentication = Authentication(
       wire: wire, settings: settings, options: options, limit: limit)
-    try authentication.logIn()
+    do throws(SystemFailure) {
+      try authentication.logIn()
+    } catch {
+      let hasGSSAPI = authentication.accepts(SSH_AUTH_METHOD_GSSAPI_MIC)
+      throw settings.explain(error, at: hasGSSAPI ? [.authentication, .gssapi] : [.authentication])
+    }
   }
 
   private func silence(of wire: Wire) -> String {

@@ -1,104 +1,67 @@
 package import Environment
-import Glibc
+import Hosts
 
-/// The configuration files of ssh, as far as they say where a host is and how to log in.
-///
-/// Read are `Host`, `Match` (all, host, originalhost, user, localuser), `Include`, `HostName`,
-/// `User`, `Port`, `IdentityFile`, `IdentitiesOnly`, `UserKnownHostsFile` and `ProxyJump`; the
-/// first value wins, as it does for `ssh`. What would change where a connection goes and is not
-/// understood (`ProxyCommand`, `Match exec`) is an error, everything else is left alone.
+/// Where the SSH configuration comes from: `ssh -G` if OpenSSH's client is on the PATH, and the
+/// built-in reader otherwise.
 package struct SSHConfig: Sendable {
-  /// The files, the most important first; one that is not there is empty.
-  package var files: [String]
+  /// The file to read instead of ~/.ssh/config and /etc/ssh/ssh_config, as with `ssh -F`.
+  let file: String?
   let user: LocalUser
+  /// For `${NAME}`, and for finding and running OpenSSH's programs.
+  let environment: [String: String]
 
-  /// The files that `ssh` reads.
-  package init() {
-    user = .current
-    files = [user.home + "/.ssh/config", "/etc/ssh/ssh_config"]
-  }
+  private static let processEnvironment: [String: String] = {
+    var variables = ["PATH": "/usr/bin:/bin"]
+    let text = LocalHost().readText("/proc/self/environ", limit: 1 << 23) ?? ""
+    for entry in text.fields(separatedBy: "\0") {
+      if let parts = entry.cut(atFirst: "=") { variables[parts.before] = parts.after }
+    }
+    return variables
+  }()
 
-  /// These files, for a user whose home is `home`.
-  package init(files: [String], home: String? = nil) {
-    self.files = files
+  /// By default the home directory is the user's, and the environment is that of this process.
+  package init(file: String? = nil, home: String? = nil, environment: [String: String]? = nil) {
+    self.file = file == "none" && !TextFile.isRegular("none") ? "/dev/null" : file
     user = LocalUser(name: LocalUser.current.name, home: home ?? LocalUser.current.home)
+    self.environment = environment ?? Self.processEnvironment
   }
 
-  /// What holds for `destination`; what it says itself comes first.
-  package func settings(for destination: SSHDestination) throws(SystemFailure) -> SSHSettings {
-    var reading = ConfigReading(destination: destination, user: user)
-    for file in files { try reading.read(file) }
-    return try reading.settings()
-  }
-}
-
-extension ConfigReading {
-  /// What was found, with tokens replaced and the usual values where nothing was.
-  func settings() throws(SystemFailure) -> SSHSettings {
-    let port = port ?? 22
-    let remote = remoteUser ?? user.name
-    var tokens: [Character: String] = [
-      "%": "%", "n": destination.host, "d": user.home, "u": user.name, "r": remote,
-      "p": String(port), "i": String(getuid()),
-    ]
-    tokens["h"] = try currentHostName()
-    func paths(_ texts: [String]) throws(SystemFailure) -> [String] {
-      var paths: [String] = []
-      for text in texts where text != "none" {
-        paths.append(try expanded(home(text), tokens))
-      }
-      return paths
+  /// The text of the chosen file; nil if the default files apply. Throws if it cannot be read.
+  package func readFile() throws(SystemFailure) -> String? {
+    guard let file else { return nil }
+    if TextFile.isRegular(file), let text = TextFile.read(file) { return text }
+    do throws(TextInputError) {
+      return try TextInput.read(file, limit: TextFile.limit)
+    } catch {
+      throw SystemFailure(.unavailable, "--ssh-config: \(error)")
     }
-    var jumps: [SSHDestination] = []
-    if let jump, jump != "none" {
-      for part in try expanded(jump, tokens).split(separator: ",") {
-        let text = part.hasPrefix("ssh://") ? part.dropFirst(6) : part
-        guard let hop = SSHDestination(String(text)) else {
-          throw SystemFailure(
-            .failed,
-            "the configuration of ssh for \(destination.host) has ProxyJump \(jump), of which "
-              + "\"\(part)\" is no [user@]host[:port]")
-        }
-        jumps.append(hop)
+  }
+
+  /// The settings for `destination`, whose own user and port take precedence.
+  package func settings(
+    for destination: SSHDestination, timeout: Duration
+  ) async throws(SystemFailure) -> SSHSettings {
+    try await settings(for: destination, isDirect: false, limit: StepLimit(timeout))
+  }
+
+  /// With `isDirect` the destination's own proxy is ignored, as for the later hops of a ProxyJump.
+  func settings(
+    for destination: SSHDestination, isDirect: Bool, limit: StepLimit
+  ) async throws(SystemFailure) -> SSHSettings {
+    if let executable = program(named: "ssh") {
+      let client = OpenSSHClient(executable: executable, config: self, limit: limit)
+      if let values = try await client.values(for: destination, isDirect: isDirect) {
+        return try SSHSettings(values, for: destination, config: self)
       }
     }
-    let usual = ["\(user.home)/.ssh/known_hosts", "\(user.home)/.ssh/known_hosts2"]
-    return SSHSettings(
-      hostName: tokens["h"] ?? destination.host, user: remote, port: port,
-      identityFiles: try paths(identityFiles), identitiesOnly: identitiesOnly ?? false,
-      knownHostsFiles: try knownHostsFiles.map(paths) ?? usual, jumps: jumps)
+    var reading = ConfigReading(destination: destination, config: self, isDirect: isDirect)
+    let values = try reading.resolve()
+    return try SSHSettings(values, for: destination, config: self)
   }
 
-  /// The name to connect to, as far as it is known by now.
-  func currentHostName() throws(SystemFailure) -> String {
-    guard let hostName else { return destination.host }
-    return try expanded(hostName, ["%": "%", "h": destination.host, "n": destination.host])
-  }
-
-  private func home(_ path: String) -> String {
-    path.hasPrefix("~/") ? user.home + path.dropFirst() : path
-  }
-
-  private func expanded(
-    _ text: String, _ tokens: [Character: String]
-  ) throws(SystemFailure) -> String {
-    var result = ""
-    var isToken = false
-    for character in text {
-      if !isToken {
-        isToken = character == "%"
-        if !isToken { result.append(character) }
-        continue
-      }
-      guard let value = tokens[character] else {
-        throw SystemFailure(
-          .failed,
-          "the configuration of ssh for \(destination.host) has \"\(text)\", whose "
-            + "%\(character) is not understood here. Write out what it stands for.")
-      }
-      result += value
-      isToken = false
-    }
-    return isToken ? result + "%" : result
+  /// The path of a program on the PATH.
+  func program(named name: String) -> String? {
+    let directories = (environment["PATH"] ?? "").fields(separatedBy: ":")
+    return directories.map { "\($0)/\(name)" }.first { LocalHost().isExecutable($0) }
   }
 }

@@ -1,3 +1,4 @@
+import Environment
 import Glibc
 
 /// Where to log in, as people write it: `host`, `user@host`, `host:2222`, `user@[fe80::1]:22`.
@@ -20,39 +21,38 @@ package struct SSHDestination: Hashable, Sendable, CustomStringConvertible {
 
   /// Reads `[user@]host[:port]`; nil if it is none. An IPv6 address with a port needs brackets.
   package init?(_ text: String) {
-    var rest = text[...]
-    if let at = rest.lastIndex(of: "@") {
-      user = String(rest[..<at])
-      rest = rest[rest.index(after: at)...]
-      if user?.isEmpty == true { return nil }
+    var rest = text
+    if let parts = text.cut(atLast: "@") {
+      guard !parts.before.isEmpty else { return nil }
+      user = parts.before
+      rest = parts.after
     }
-    if rest.first == "[" {
-      guard let end = rest.firstIndex(of: "]") else { return nil }
-      host = String(rest[rest.index(after: rest.startIndex)..<end])
-      rest = rest[rest.index(after: end)...]
-      guard rest.isEmpty || rest.first == ":" else { return nil }
-    } else if rest.count(where: { $0 == ":" }) == 1 {
-      let colon = rest.firstIndex(of: ":") ?? rest.endIndex
-      host = String(rest[..<colon])
-      rest = rest[colon...]
+    var portText: String?
+    if let bracketed = rest.removingBytePrefix("[") {
+      guard let parts = bracketed.cut(atFirst: "]") else { return nil }
+      host = parts.before
+      portText = parts.after.removingBytePrefix(":")
+      guard parts.after.isEmpty || portText != nil else { return nil }
+    } else if let parts = rest.cut(atFirst: ":"), !parts.after.contains(byte: ":") {
+      host = parts.before
+      portText = parts.after
     } else {
-      host = String(rest)
-      rest = ""
+      host = rest
     }
-    if rest.first == ":" {
-      guard let number = Self.port(rest.dropFirst()) else { return nil }
+    if let portText {
+      guard let number = Self.port(portText) else { return nil }
       port = number
     }
     // What begins with a dash would be an option to programs that are given it.
-    guard !host.isEmpty, host.first != "-", user?.first != "-",
-      !host.contains(":") || Self.isIPv6(host),
-      !text.contains(where: { $0.isWhitespace || $0.isNewline || $0 == "\0" })
+    guard !host.isEmpty, !host.hasBytePrefix("-"), user?.hasBytePrefix("-") != true,
+      !host.contains(byte: ":") || Self.isIPv6(host),
+      !text.unicodeScalars.contains(where: { $0.properties.isWhitespace || $0 == "\0" })
     else { return nil }
   }
 
   private static func isIPv6(_ host: String) -> Bool {
     var address = in6_addr()
-    return inet_pton(AF_INET6, String(host.prefix { $0 != "%" }), &address) == 1
+    return inet_pton(AF_INET6, host.cut(atFirst: "%")?.before ?? host, &address) == 1
   }
 
   /// The port that `text` writes; nil if there is no such port.
@@ -63,7 +63,7 @@ package struct SSHDestination: Hashable, Sendable, CustomStringConvertible {
 
   /// As it is written.
   package var description: String {
-    let name = host.contains(":") && port != nil ? "[\(host)]" : host
+    let name = host.contains(byte: ":") && port != nil ? "[\(host)]" : host
     return (user.map { "\($0)@" } ?? "") + name + (port.map { ":\($0)" } ?? "")
   }
 }

@@ -9,12 +9,12 @@ package struct SSHOptions: Sendable {
   package var identityFiles: [String] = []
   /// What `ssh` would read.
   package var config = SSHConfig()
-  /// Where host keys are looked for and written to; nil for what the configuration says.
+  /// Replaces the configured user and global known_hosts files; new keys go to the first.
   package var knownHostsFiles: [String]?
   /// Whether the key of a host that is not known yet is written down and trusted. A changed key
   /// never is.
   package var acceptNewHostKeys = false
-  /// The socket of ssh-agent; nil for none.
+  /// The socket of ssh-agent, unless `IdentityAgent` names another; nil for none.
   package var agentSocket: String? = getenv("SSH_AUTH_SOCK").map { String(cString: $0) }
   /// Asks for the passphrase of a key; nil if there is nobody to ask.
   package var passphrase: Question?

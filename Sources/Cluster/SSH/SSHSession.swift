@@ -28,14 +28,14 @@ package final class SSHSession: Sendable {
 
   /// Logs in, all hosts on the way included, within `timeout`.
   ///
-  /// Throws `unavailable` if something has to be done first (an unknown host key, no accepted key,
-  /// no such host), `timedOut`, or `failed`.
+  /// Throws `unavailable` if something has to be done first (an untrusted host key, no accepted
+  /// key, no such host, an unusable configuration), `timedOut`, or `failed`.
   package static func open(
     to destination: SSHDestination, _ options: SSHOptions = SSHOptions(), timeout: Duration
   ) async throws(SystemFailure) -> SSHSession {
     let limit = StepLimit(timeout)
     var session: SSHSession?
-    for settings in try route(to: destination, options) {
+    for settings in try await route(to: destination, options, limit) {
       let last = session
       do throws(SystemFailure) {
         session = try await Login(settings: settings, options: options, limit: limit)
@@ -51,16 +51,19 @@ package final class SSHSession: Sendable {
 
   /// The hosts to log in to, one through the other; the last is the destination.
   private static func route(
-    to destination: SSHDestination, _ options: SSHOptions, depth: Int = 0
-  ) throws(SystemFailure) -> [SSHSettings] {
+    to destination: SSHDestination, _ options: SSHOptions, _ limit: StepLimit, depth: Int = 0
+  ) async throws(SystemFailure) -> [SSHSettings] {
     guard depth < 8 else {
-      throw SystemFailure(.failed, "\(destination): its ProxyJump leads in a circle")
+      throw SystemFailure(.unavailable, "\(destination): its ProxyJump leads in a circle")
     }
-    let settings = try options.config.settings(for: destination)
+    let config = options.config
+    let settings = try await config.settings(for: destination, isDirect: false, limit: limit)
     guard let first = settings.jumps.first else { return [settings] }
-    var route = try route(to: first, options, depth: depth + 1)
-    for hop in settings.jumps.dropFirst() { route.append(try options.config.settings(for: hop)) }
-    return route + [settings]
+    var hops = try await route(to: first, options, limit, depth: depth + 1)
+    for hop in settings.jumps.dropFirst() {
+      hops.append(try await config.settings(for: hop, isDirect: true, limit: limit))
+    }
+    return hops + [settings]
   }
 
   /// Starts a program by the user's shell there, within `timeout`; then it runs for as long as it

@@ -15,9 +15,11 @@ struct StepLimit: Sendable {
 
   var hasPassed: Bool { deadline.hasPassed(at: clock.now()) }
 
+  var remaining: Duration { deadline.remaining(at: clock.now()) }
+
   /// For `poll`: rounded up, so that the deadline has passed when it returns.
   var milliseconds: Int32 {
-    Int32(clamping: deadline.remaining(at: clock.now()).nanoseconds / 1_000_000 + 1)
+    Int32(clamping: remaining.nanoseconds / 1_000_000 + 1)
   }
 
   /// Time that a person took to answer does not count.

@@ -1,10 +1,11 @@
+import Environment
 import Glibc
 import Hosts
 
 /// Small files that people write: configuration, known hosts.
 enum TextFile {
   /// No such file has more.
-  private static let limit = 1 << 24
+  static let limit = 1 << 24
 
   /// The text at `path`; nil if there is none that may be read.
   static func read(_ path: String) -> String? {
@@ -21,13 +22,26 @@ enum TextFile {
       }
       return false
     }
-    return isWhole ? String(decoding: bytes, as: UTF8.self) : nil
+    guard isWhole else { return nil }
+    // OpenSSH accepts comments in any encoding.
+    return (try? UserText.decode(bytes)) ?? String(decoding: bytes, as: UTF8.self)
+  }
+
+  static func isRegular(_ path: String) -> Bool {
+    var status = stat()
+    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+  }
+
+  /// The words of a line in a file of keys; none for a comment.
+  static func words(of line: String) -> [String] {
+    let words = line.fields(separatedBy: " ").flatMap { $0.fields(separatedBy: "\t") }
+    return words.first?.hasBytePrefix("#") == true ? [] : words
   }
 
   /// Adds a line to a file that only its user may write, making it and its directory if need be;
   /// what went wrong, or nil.
   static func append(_ line: String, to path: String) -> String? {
-    if let slash = path.lastIndex(of: "/") { mkdir(String(path[..<slash]), 0o700) }
+    if let directory = path.cut(atLast: "/")?.before { mkdir(directory, 0o700) }
     let descriptor = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { return systemMessage() }
     defer { close(descriptor) }

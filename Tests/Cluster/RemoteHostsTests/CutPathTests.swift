@@ -91,6 +91,7 @@ import Testing
   private func options(for door: CutDoor) throws -> SSHOptions {
     let key = LocalHost().readText(server.scratch.file("host.pub")) ?? ""
     var options = SSHOptions()
+    options.config = SSHConfig(file: "/dev/null", home: server.home, environment: [:])
     options.identityFiles = [server.key]
     options.agentSocket = nil
     options.knownHostsFiles = [

@@ -53,6 +53,7 @@ struct SeveralHosts {
   /// How to log in to them, and to nobody else.
   var options: SSHOptions {
     var options = SSHOptions()
+    options.config = SSHConfig(file: "/dev/null", home: scratch.path, environment: [:])
     options.knownHostsFiles = servers.map(\.knownHosts)
     options.agentSocket = nil
     return options

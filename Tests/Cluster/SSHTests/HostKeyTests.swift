@@ -50,7 +50,7 @@ struct HostKeyTests {
     var options = options
     options.acceptNewHostKeys = true
     let failure = try #require(await server.refusal(options))
-    #expect(failure.kind == .failed)
+    #expect(failure.kind == .unavailable)
     for part in [
       "CHANGED", try await fingerprint(of: old),
       try await fingerprint(of: server.scratch.file("host")), "\(server.knownHosts):1",

@@ -91,31 +91,21 @@ struct LoginTests {
   @Test("Keys of ssh-agent, unless only those of the configuration are wanted")
   func agent() async throws {
     let key = try await allow("other", passphrase: "")
-    let socket = server.scratch.file("agent")
     let host = LocalHost()
-    let agent = try host.spawn(
-      Daemon(
-        "/usr/bin/ssh-agent", ["-D", "-a", socket], environment: [:], workingDirectory: "/",
-        output: server.scratch.file("agent.log")))
-    #expect(await eventually { access(socket, F_OK) == 0 })
-    let added = try await host.run(
-      Command("/usr/bin/ssh-add", [key], environment: ["SSH_AUTH_SOCK": socket]),
-      timeout: .seconds(60))
-    #expect(added.succeeded, "\(added.errors)")
+    let agent = try await KeyAgent(holding: [key])
     var options = options
-    options.agentSocket = socket
+    options.agentSocket = agent.socket
     #expect(await server.refusal(options) == nil)
 
     // One that does not answer does not hold up the login for ever.
-    host.signal(agent, SIGSTOP)
+    host.signal(agent.process, SIGSTOP)
     let stuck = await server.refusal(options, timeout: .seconds(3))
     #expect(stuck?.kind == .timedOut, "\(String(describing: stuck))")
-    host.signal(agent, SIGCONT)
+    host.signal(agent.process, SIGCONT)
 
     let config = try server.scratch.write("config", "IdentitiesOnly yes")
-    options.config = SSHConfig(files: [config], home: server.home)
+    options.config = ConfigReader.builtIn.config(config, home: server.home)
     #expect(await server.refusal(options) != nil)
-    host.signal(agent, SIGKILL)
-    #expect(await host.awaitExit(of: [agent], timeout: .seconds(60)) == [])
+    withExtendedLifetime(agent) {}
   }
 }

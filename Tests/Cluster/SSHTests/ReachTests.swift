@@ -12,7 +12,8 @@ struct ReachTests {
   /// Options that are as good as any: no login is reached.
   private var options: SSHOptions {
     var options = SSHOptions()
-    options.config = SSHConfig(files: [], home: "/nowhere")
+    options.config = ConfigReader.builtIn.config("/dev/null", home: "/nowhere")
+    options.knownHostsFiles = []
     return options
   }
 
@@ -124,8 +125,8 @@ struct ReachTests {
 
 @Suite("Through other hosts")
 struct JumpTests {
-  @Test("Each host on the way has its own key, user and errors")
-  func jump() async throws {
+  @Test("Each host on the way has its own key, user and errors", arguments: ConfigReader.allCases)
+  func jump(reader: ConfigReader) async throws {
     let first = try await SSHServer(at: "127.0.0.1")
     let second = try await SSHServer(at: "127.0.0.2")
     func block(_ name: String, _ server: SSHServer, _ more: String = "") -> String {
@@ -135,6 +136,7 @@ struct JumpTests {
         Port \(server.port)
         IdentityFile \(server.key)
         UserKnownHostsFile \(server.knownHosts)
+        GlobalKnownHostsFile none
         \(more)
 
       """
@@ -142,7 +144,7 @@ struct JumpTests {
     let config = try first.scratch.write(
       "config", block("gate", first) + block("inner", second, "ProxyJump gate"))
     var options = SSHOptions()
-    options.config = SSHConfig(files: [config], home: first.home)
+    options.config = reader.config(config, home: first.home)
     options.agentSocket = nil
     let inner = SSHDestination(host: "inner")
     let session = try await SSHSession.open(to: inner, options, timeout: .seconds(60))

@@ -9,7 +9,7 @@ extension SSHServer {
   /// What a test starts from: the key that is let in, the known hosts, and nothing of the machine.
   var options: SSHOptions {
     var options = SSHOptions()
-    options.config = SSHConfig(files: [], home: home)
+    options.config = ConfigReader.builtIn.config("/dev/null", home: home)
     options.identityFiles = [key]
     options.knownHostsFiles = [knownHosts]
     options.agentSocket = nil

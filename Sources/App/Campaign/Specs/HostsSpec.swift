@@ -23,7 +23,7 @@ package struct HostsSpec: Hashable, Sendable {
   /// Passphrases and passwords are asked for on the terminal, if there is one.
   package var options: SSHOptions {
     var options = SSHOptions()
-    if let sshConfig { options.config = SSHConfig(files: [sshConfig]) }
+    options.config = SSHConfig(file: sshConfig)
     options.identityFiles = identities
     options.acceptNewHostKeys = acceptsNewHostKeys
     options.passphrase = SSHOptions.question()
