@@ -1,6 +1,9 @@
 import ArgumentParser
 import Campaign
+import Environment
+import Hosts
 import RemoteHosts
+import SSH
 import YAMLDocuments
 
 /// The options that name other hosts, for whatever is started, looked at or healed there.
@@ -18,7 +21,7 @@ struct HostArguments: ParsableArguments {
   @Option(help: "A private key for these hosts; may be given several times.")
   var identity: [String] = []
 
-  @Option(help: "What to read instead of ~/.ssh/config and /etc/ssh/ssh_config.")
+  @Option(help: "The SSH configuration file (default: ~/.ssh/config and /etc/ssh/ssh_config).")
   var sshConfig: String?
 
   @Flag(help: "Trust hosts whose keys are not known yet, and remember them. Never a changed key.")
@@ -32,7 +35,7 @@ struct HostArguments: ParsableArguments {
     if let hosts {
       let text = try Paths.text(of: hosts)
       do throws(DocumentError) {
-        return try HostInventory(yaml: text, file: hosts)
+        return try HostInventory(yaml: text, file: TextInput.name(of: hosts))
       } catch {
         throw CommandFailure(ExitStatus.corrupt, error.description)
       }
@@ -55,9 +58,13 @@ struct HostArguments: ParsableArguments {
 
   /// The hosts and how to log in to them; nil if none are named.
   func spec() throws -> HostsSpec? {
-    try inventory().map {
-      HostsSpec(
-        $0, identities: identity, sshConfig: sshConfig, acceptsNewHostKeys: acceptNewHostKeys)
+    guard let named = try inventory() else { return nil }
+    do throws(SystemFailure) {
+      _ = try SSHConfig(file: sshConfig).readFile()
+    } catch {
+      throw CommandFailure(ExitStatus.usage, error.description)
     }
+    return HostsSpec(
+      named, identities: identity, sshConfig: sshConfig, acceptsNewHostKeys: acceptNewHostKeys)
   }
 }

@@ -55,9 +55,16 @@ package final class HostReach: Sendable {
   }
 
   /// Logs in, unless that was done, and says what the host is.
+  ///
+  /// Any failure is `unavailable`. `open` keeps the kinds, which decide whether a reconnect is
+  /// retried.
   package func survey() async throws(SystemFailure) -> HostSurvey {
     if let visit = state.withLock({ $0 }) { return visit.survey }
-    return try await logIn().survey
+    do throws(SystemFailure) {
+      return try await logIn().survey
+    } catch {
+      throw SystemFailure(.unavailable, error.description)
+    }
   }
 
   /// Where the program lies on the host.

@@ -41,8 +41,7 @@ package struct HostReview: Sendable {
     let command = Command(
       "/bin/sh", ["-c", Self.probe], environment: ["PATH": Self.path],
       workingDirectory: host.directory)
-    let lines = try await host.host.run(command, timeout: Self.timeout).output
-      .split(whereSeparator: \.isNewline)
+    let lines = try await host.host.run(command, timeout: Self.timeout).output.textLines
     isRootAllowed = lines.contains("root")
     hasFilter = lines.contains("nft")
     canShapePackets = lines.contains("netem")

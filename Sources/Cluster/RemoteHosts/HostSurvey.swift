@@ -45,22 +45,21 @@ extension HostSurvey {
 
   /// Reads the answer; nil if it is not whole.
   init?(_ output: String, digest: String) {
-    var said: [Substring: String] = [:]
-    for line in output.split(whereSeparator: \.isNewline) where line.hasPrefix(Self.mark) {
-      let pair = line.dropFirst(Self.mark.count).split(
-        separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      if pair.count == 2 { said[pair[0]] = String(pair[1]) }
+    var said: [String: String] = [:]
+    for line in output.textLines {
+      guard let pair = line.removingBytePrefix(Self.mark)?.cut(atFirst: "=") else { continue }
+      said[pair.before] = pair.after
     }
     guard said["end"] != nil, let machine = said["machine"], let user = said["user"],
-      let place = said["place"], let directory = said["directory"], directory.hasPrefix("/")
+      let place = said["place"], let directory = said["directory"], directory.hasBytePrefix("/")
     else { return nil }
     self.machine = machine
     self.user = user
     self.place = place
     self.directory = directory
     // Address and port of the client, then of the server.
-    let connection = said["connection"]?.split(separator: " ") ?? []
-    address = connection.count == 4 ? String(connection[2]) : ""
+    let connection = said["connection"]?.fields(separatedBy: " ") ?? []
+    address = connection.count == 4 ? connection[2] : ""
     hasProgram = said["digest"]?.hasPrefix(digest) ?? false
   }
 
