@@ -21,7 +21,7 @@ extension Host {
     let window = 8192
     let size = try await size(of: path) ?? 0
     let bytes = try await read(path, from: max(0, size - window), limit: window) ?? []
-    return String(decoding: bytes, as: UTF8.self).split(separator: "\n").suffix(count)
-      .map { String($0) }
+    let lines = String(decoding: bytes, as: UTF8.self).textLines.filter { !$0.isEmpty }
+    return Array(lines.suffix(count))
   }
 }

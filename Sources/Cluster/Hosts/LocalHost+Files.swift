@@ -12,9 +12,9 @@ extension LocalHost {
         throw SystemFailure(.failed, "\(path) is a file and not a directory: move it away")
       }
     case ENOENT:
-      let parent = path.split(separator: "/").dropLast().joined(separator: "/")
+      let parent = path.fields(separatedBy: "/").dropLast().joined(separator: "/")
       guard !parent.isEmpty else { throw fileFailure("make the directory", path) }
-      try makeDirectory(path.hasPrefix("/") ? "/" + parent : parent)
+      try makeDirectory(path.hasBytePrefix("/") ? "/" + parent : parent)
       guard mkdir(path, mode) == 0 || errno == EEXIST else {
         throw fileFailure("make the directory", path)
       }

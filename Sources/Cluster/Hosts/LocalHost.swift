@@ -16,7 +16,7 @@ package struct LocalHost: Host {
   /// The directories of this program's PATH, in order.
   private var searchPath: [String] {
     guard let value = getenv("PATH") else { return [] }
-    return String(cString: value).split(separator: ":").map { String($0) }
+    return String(cString: value).fields(separatedBy: ":")
   }
 
   /// Kernel, processors, boot id, this program's PATH, and what the machine's files say besides.

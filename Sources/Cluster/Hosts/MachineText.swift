@@ -1,3 +1,5 @@
+import Environment
+
 /// Reads what the files of a Linux machine say about it; nil for what they do not say.
 enum MachineText {
   /// The name of the operating system, out of /etc/os-release.
@@ -26,14 +28,14 @@ enum MachineText {
   /// that of the longest mount point above it, and of several there the last.
   static func fileSystem(of path: String, _ mounts: String) -> String? {
     var best: (length: Int, type: String)?
-    for line in mounts.split(separator: "\n") {
-      let fields = line.split(separator: " ")
+    for line in mounts.textLines {
+      let fields = line.fields(separatedBy: " ")
       guard fields.count >= 3 else { continue }
       // Spaces in names are written in octal digits.
       let point = fields[1].split(separator: "\\040", omittingEmptySubsequences: false)
         .joined(separator: " ")
-      let isAbove = point == "/" || path == point || path.hasPrefix(point + "/")
-      if isAbove, point.count >= best?.length ?? 0 { best = (point.count, String(fields[2])) }
+      let isAbove = point == "/" || path == point || path.hasBytePrefix(point + "/")
+      if isAbove, point.count >= best?.length ?? 0 { best = (point.count, fields[2]) }
     }
     return best?.type
   }
@@ -41,7 +43,7 @@ enum MachineText {
   private static func value(
     of name: String, in text: String, separator: Character
   ) -> String? {
-    for line in text.split(separator: "\n") {
+    for line in text.textLines {
       let parts = line.split(separator: separator, maxSplits: 1)
       guard parts.count == 2, trimmed(parts[0]) == name else { continue }
       let value = trimmed(parts[1])

@@ -1,3 +1,5 @@
+import Environment
+
 /// What /proc/<pid>/stat says about a process.
 struct ProcessStatus: Hashable {
   /// The program's name, at most 15 characters of it.
@@ -24,15 +26,13 @@ struct ProcessStatus: Hashable {
 
   /// Reads the line; nil if it is not one. The name is in parentheses and may contain any of them.
   init?(line: String) {
-    guard let open = line.firstIndex(of: "("), let end = line.lastIndex(of: ")"), open < end else {
-      return nil
-    }
-    let fields = line[line.index(after: end)...].split(whereSeparator: \.isWhitespace)
+    guard let parts = line.cut(atFirst: "(")?.after.cut(atLast: ")") else { return nil }
+    let fields = parts.after.split(whereSeparator: \.isWhitespace)
     guard fields.count >= 20, let state = fields[0].first, let parent = Int32(fields[1]),
       let group = Int32(fields[2]), let session = Int32(fields[3]),
       let threads = Int(fields[17]), let ticks = UInt64(fields[19])
     else { return nil }
-    name = String(line[line.index(after: open)..<end])
+    name = parts.before
     self.state = state
     self.parent = parent
     self.group = group

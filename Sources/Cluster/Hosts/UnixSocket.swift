@@ -1,3 +1,4 @@
+import Environment
 package import Glibc
 
 /// Unix stream sockets at a path of any length.
@@ -11,9 +12,8 @@ package enum UnixSocket {
 
   /// The folder part of `path`, and its last part.
   package static func split(_ path: String) -> (folder: String, name: String) {
-    guard let slash = path.lastIndex(of: "/") else { return (".", path) }
-    let folder = slash == path.startIndex ? "/" : String(path[..<slash])
-    return (folder, String(path[path.index(after: slash)...]))
+    guard let parts = path.cut(atLast: "/") else { return (".", path) }
+    return (parts.before.isEmpty ? "/" : parts.before, parts.after)
   }
 
   /// Calls `body` with the address of `path`, of which the kernel takes 107 bytes: a longer one is

@@ -40,11 +40,10 @@ struct RequestJournal {
 
   /// Removes what agents have left that were killed while they wrote the file anew.
   private static func removeParts(of path: String) {
-    let name = path.split(separator: "/").last ?? ""
-    let directory = path.dropLast(name.count)
-    for entry in LocalHost().directoryEntries(String(directory))
-    where entry.hasPrefix("\(name).") && entry.hasSuffix(".part") {
-      unlink("\(directory)\(entry)")
+    let (directory, name) = UnixSocket.split(path)
+    for entry in LocalHost().directoryEntries(directory)
+    where entry.hasBytePrefix("\(name).") && entry.hasSuffix(".part") {
+      unlink("\(directory)/\(entry)")
     }
   }
 

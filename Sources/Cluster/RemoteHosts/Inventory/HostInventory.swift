@@ -1,3 +1,5 @@
+import Environment
+
 /// The hosts over which the nodes of a cluster are spread, in their order.
 package struct HostInventory: Hashable, Sendable {
   /// The most hosts: as many as a cluster may have nodes.
@@ -14,8 +16,7 @@ package struct HostInventory: Hashable, Sendable {
   /// The hosts that a command line names: `user@name:port`, with commas between them. Each is
   /// called by its name, and where that comes twice by its port as well.
   package init(destinations: String, identities: [String]) throws(InventoryError) {
-    let texts = destinations.split(separator: ",", omittingEmptySubsequences: false)
-      .map { $0.trimmed }
+    let texts = destinations.fields(separatedBy: ",", omittingEmpty: false).map { $0.trimmingSpace }
     guard texts.count <= Self.mostHosts else {
       throw InventoryError("\(texts.count) hosts: at most \(Self.mostHosts) are possible")
     }
@@ -66,34 +67,27 @@ struct SSHPlace: Hashable {
   let port: Int?
 
   init(_ text: String) throws(InventoryError) {
-    let place = text.lastIndex(of: "@").map { text[text.index(after: $0)...] } ?? text[...]
-    let (host, port) = Self.parts(of: place)
-    guard !host.isEmpty, !text.hasPrefix("@"), !text.contains(where: \.isWhitespace),
-      !host.hasPrefix("-"), port.map({ (1...65_535).contains($0) }) ?? true
+    let (host, port) = Self.parts(of: text.cut(atLast: "@")?.after ?? text)
+    let hasSpaceOrQuote = text.unicodeScalars.contains { scalar in
+      scalar.properties.isWhitespace || (!scalar.isASCII && scalar.properties.isQuotationMark)
+    }
+    guard !host.isEmpty, !text.hasBytePrefix("@"), !hasSpaceOrQuote,
+      !host.hasBytePrefix("-"), port.map({ (1...65_535).contains($0) }) ?? true
     else {
       throw InventoryError(
         "'\(text)' names no host: write user@name:port, or name alone; port is 1 to 65535")
     }
-    self.host = String(host)
+    self.host = host
     self.port = port == Self.usualPort ? nil : port
   }
 
   /// Host and port; 0 for a port that is no number. Brackets are around IPv6 addresses.
-  private static func parts(of place: Substring) -> (host: Substring, port: Int?) {
-    if place.hasPrefix("["), let end = place.firstIndex(of: "]") {
-      let rest = place[place.index(after: end)...]
-      let host = place[place.index(after: place.startIndex)..<end]
-      return (host, rest.isEmpty ? nil : Int(rest.dropFirst()) ?? 0)
+  private static func parts(of place: String) -> (host: String, port: Int?) {
+    if let inner = place.removingBytePrefix("[")?.cut(atFirst: "]") {
+      return (inner.before, inner.after.isEmpty ? nil : Int(inner.after.dropFirst()) ?? 0)
     }
-    guard let colon = place.lastIndex(of: ":"), place.firstIndex(of: ":") == colon else {
-      return (place, nil)
-    }
-    return (place[..<colon], Int(place[place.index(after: colon)...]) ?? 0)
-  }
-}
-
-extension Substring {
-  fileprivate var trimmed: String {
-    String(drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
+    let fields = place.fields(separatedBy: ":", omittingEmpty: false)
+    guard fields.count == 2 else { return (place, nil) }
+    return (fields[0], Int(fields[1]) ?? 0)
   }
 }
