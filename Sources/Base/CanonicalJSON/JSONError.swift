@@ -12,6 +12,17 @@ public enum JSONError: Error, Hashable, Sendable, CustomStringConvertible {
     case .field(let path, let found, let expected): "\(path): found \(found), expected \(expected)"
     }
   }
+
+  /// The required key at `path` is absent.
+  static func missing(path: String) -> JSONError {
+    .field(path: path, found: "nothing", expected: "this member")
+  }
+
+  /// Whether the error is about a required key that is absent.
+  package var isMissingKey: Bool {
+    guard case .field(let path, _, _) = self else { return false }
+    return self == .missing(path: path)
+  }
 }
 
 /// The bounds within which a JSON text is read, so that hostile input costs little.

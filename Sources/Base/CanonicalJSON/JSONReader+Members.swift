@@ -3,7 +3,7 @@ extension JSONReader {
   public func member(_ name: String) throws(JSONError) -> JSONReader {
     guard case .object = value else { throw mismatch(expected: "an object") }
     guard let member = value[name] else {
-      throw .field(path: "\(path).\(name)", found: "nothing", expected: "this member")
+      throw JSONError.missing(path: "\(path).\(name)")
     }
     return JSONReader(member, path: "\(path).\(name)")
   }

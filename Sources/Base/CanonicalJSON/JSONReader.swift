@@ -55,9 +55,15 @@ extension JSONReader {
       range.contains(number)
     else {
       throw mismatch(
-        expected: "a whole number from \(range.lowerBound) to \(range.upperBound)")
+        expected: "a whole number from \(range.lowerBound) to \(range.upperBound)"
+          + (isQuotedInteger ? ", without quotes" : ""))
     }
     return number
+  }
+
+  private var isQuotedInteger: Bool {
+    guard case .string(let text) = value, let number = Int64(text) else { return false }
+    return String(number) == text
   }
 
   /// The duration whose nanoseconds the value is, within `range`; from zero up by default.

@@ -66,7 +66,7 @@ struct JSONParser {
     case UInt8(ascii: "t"): return try literal("true", .bool(true))
     case UInt8(ascii: "f"): return try literal("false", .bool(false))
     case UInt8(ascii: "n"): return try literal("null", .null)
-    default: throw error(at: place, "\(nextForPeople) where a value is needed")
+    default: throw error(at: place, "\(nextForPeople) where a value is needed\(commaAdvice)")
     }
   }
 
@@ -122,7 +122,7 @@ struct JSONParser {
   /// A member's name, the colon and the space around it.
   private mutating func memberName() throws(JSONError) -> String {
     guard place < text.count, text[place] == UInt8(ascii: "\"") else {
-      throw error(at: place, "\(nextForPeople) where the name of a member is needed")
+      throw error(at: place, "\(nextForPeople) where the name of a member is needed\(commaAdvice)")
     }
     let name = try string()
     skipSpace()
@@ -196,9 +196,25 @@ struct JSONParser {
     byte >= UInt8(ascii: "0") && byte <= UInt8(ascii: "9")
   }
 
+  /// Advice if a closing bracket follows a comma; empty otherwise.
+  private var commaAdvice: String {
+    guard place < text.count, "]}".utf8.contains(text[place]),
+      text[..<place].last(where: { $0 > 0x20 }) == UInt8(ascii: ",")
+    else { return "" }
+    return "; remove the trailing comma"
+  }
+
   private var nextForPeople: String {
     guard place < text.count else { return "the end of the text" }
     let byte = text[place]
+    let next = String(decoding: text[place...].prefix(3), as: UTF8.self)
+    switch next.unicodeScalars.first?.value {
+    case 0xA0?, 0x2007?, 0x202F?: return "a no-break space"
+    case 0x2018?, 0x2019?, 0x201C?, 0x201D?, 0x201E?: return "a typographic quote"
+    default: break
+    }
+    if next.hasPrefix("//") || next.hasPrefix("/*") { return "a comment (JSON has none)" }
+    if next == "```" { return "a Markdown code fence" }
     if byte > 0x20, byte < 0x7F { return "'\(Character(Unicode.Scalar(byte)))'" }
     return "the byte 0x" + String(byte, radix: 16)
   }

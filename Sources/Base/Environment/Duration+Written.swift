@@ -14,6 +14,12 @@ extension Duration {
     (1, ["ns", "nsec", "nsecs", "nanosecond", "nanoseconds"]),
   ]
 
+  /// The syntax of a duration in lower case, as a regular expression for JSON Schemas.
+  package static var writtenPattern: String {
+    let units = writtenUnits.flatMap { $0.names }.joined(separator: "|")
+    return "(([0-9]+(\\.[0-9]+)?|\\.[0-9]+) *(\(units)) *)+"
+  }
+
   /// Parses a duration: decimal numbers with units from days down to nanoseconds, in any letter
   /// case and with or without spaces, such as `250ms`, `1.5s`, `4 min 05 s` or `2 minutes`.
   ///

@@ -4,19 +4,23 @@ package enum UserText {
   ///
   /// Other encodings cannot be told apart, so they are refused.
   package static func decode(_ bytes: [UInt8]) throws(UserTextError) -> String {
-    var scalars = try unicode(of: bytes).unicodeScalars.drop { $0 == "\u{FEFF}" }
+    let text = try unicode(of: bytes)
+    var rest = Array(text.utf8)[...]
+    while rest.starts(with: [0xEF, 0xBB, 0xBF]) { rest = rest.dropFirst(3) }
     // The end-of-file mark of DOS.
-    if scalars.last == "\u{1A}" { scalars = scalars.dropLast() }
-    var text = ""
+    if rest.last == 0x1A { rest = rest.dropLast() }
+    let (lineFeed, carriageReturn) = (UInt8(ascii: "\n"), UInt8(ascii: "\r"))
+    var normalized: [UInt8] = []
+    normalized.reserveCapacity(rest.count)
     var isAfterReturn = false
-    for scalar in scalars {
-      if scalar == "\0" { throw .binary }
-      if scalar != "\n" || !isAfterReturn {
-        text.unicodeScalars.append(scalar == "\r" ? "\n" : scalar)
+    for byte in rest {
+      if byte == 0 { throw .binary }
+      if byte != lineFeed || !isAfterReturn {
+        normalized.append(byte == carriageReturn ? lineFeed : byte)
       }
-      isAfterReturn = scalar == "\r"
+      isAfterReturn = byte == carriageReturn
     }
-    return text
+    return String(decoding: normalized, as: UTF8.self)
   }
 
   private static func unicode(of bytes: [UInt8]) throws(UserTextError) -> String {

@@ -21,14 +21,17 @@ package struct DocumentError: Error, Hashable, Sendable, CustomStringConvertible
 
   /// A field that is not what it should be.
   package init(_ error: JSONError, in document: YAMLDocument) {
+    let plain: DocumentError
     switch error {
     case .field(let path, let found, let expected):
-      self.init(
+      plain = DocumentError(
         file: document.file, line: document.line(of: path), path: path,
-        problem: "found \(found), expected \(expected)")
+        problem: error.isMissingKey
+          ? "missing required key" : "found \(found), expected \(expected)")
     case .syntax(let line, _, let problem):
-      self.init(file: document.file, line: line, problem: problem)
+      plain = DocumentError(file: document.file, line: line, problem: problem)
     }
+    self = plain.withCause(in: document.text)
   }
 
   /// One line for people: `file:12: scenario.steps[3].target: found …, expected …`.

@@ -1,10 +1,13 @@
 import CanonicalJSON
+import Environment
 import Yams
 
 /// Turns the nodes of a YAML text into JSON values, and notes the line of each by its path.
 struct YAMLConverter {
   /// The deepest nesting of mappings and lists.
   static let depthLimit = 16
+  /// The message for a document that exceeds `depthLimit`.
+  static let tooDeep = "nested too deeply; the limit is \(depthLimit) levels"
   /// The longest name of a member, in bytes.
   static let nameLimit = 64
 
@@ -25,8 +28,7 @@ struct YAMLConverter {
       throw refusal(node, path, found: "an anchor (&)", expected: "none, as there are no aliases")
     }
     guard depth < Self.depthLimit else {
-      throw refusal(
-        node, path, found: "more than \(Self.depthLimit) levels", expected: "a flat document")
+      throw DocumentError(file: file, line: node.mark?.line, path: path, problem: Self.tooDeep)
     }
     switch node {
     case .scalar(let scalar): return try self.scalar(scalar, node, path)
@@ -75,7 +77,7 @@ struct YAMLConverter {
         key, path, found: "a name of \(name.utf8.count) bytes",
         expected: "a name of 1 to \(Self.nameLimit) without control characters")
     }
-    return name
+    return name.lowercased().fields(separatedBy: "_", omittingEmpty: false).joined(separator: "-")
   }
 
   private func scalar(

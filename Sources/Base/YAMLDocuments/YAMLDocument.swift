@@ -5,7 +5,7 @@ import Yams
 ///
 /// Only what JSON has: one document of mappings with short names, lists, texts, whole numbers, true
 /// and false. Aliases, anchors, tags and null are refused. So are texts that are too long or nested
-/// too deep, before they cost anything.
+/// too deep, before they cost anything. Keys are turned into lower case, with `-` for `_`.
 package struct YAMLDocument {
   /// The largest text, in bytes.
   package static let byteLimit = 1 << 20
@@ -17,16 +17,19 @@ package struct YAMLDocument {
   package let file: String
   /// The root, which is a mapping.
   package let value: JSONValue
+  /// The source, in which errors look for their cause.
+  let text: String
   private let lines: [String: Int]
 
   /// Reads `text`; the paths in errors begin with `root`.
   package init(_ text: String, file: String, root: String) throws(DocumentError) {
     self.file = file
+    self.text = text
     try Self.checkSize(of: text, file)
     do {
       let parser = try Parser(yaml: text, resolver: .basic, encoding: .utf8)
       guard let node = try parser.singleRoot() else {
-        throw DocumentError(file: file, line: nil, problem: "there is nothing in it")
+        throw DocumentError(file: file, line: nil, problem: "the file is empty")
       }
       // Nodes hold their anchors weakly; the parser is their owner.
       (value, lines) = try withExtendedLifetime(parser) {
@@ -34,9 +37,9 @@ package struct YAMLDocument {
         return (try converter.value(of: node, path: root, depth: 0), converter.lines)
       }
     } catch let error as YamlError {
-      throw DocumentError(error, file: file)
+      throw DocumentError(error, file: file).withCause(in: text)
     } catch let error as DocumentError {
-      throw error
+      throw error.withCause(in: text)
     } catch {
       throw DocumentError(file: file, line: nil, problem: "\(error)")
     }
@@ -66,11 +69,15 @@ package struct YAMLDocument {
     }
     guard aliases <= suspectLimit else {
       throw DocumentError(
-        file: file, line: nil, problem: "found \(aliases) times * before a name, expected no alias")
+        file: file, line: nil,
+        problem: "YAML aliases are not supported: * precedes a word \(aliases) times, and the "
+          + "limit is \(suspectLimit), comments included")
     }
     guard mappedNames <= suspectLimit else {
       throw DocumentError(
-        file: file, line: nil, problem: "found \(mappedNames) times ?, expected plain names")
+        file: file, line: nil,
+        problem: "complex YAML keys are not supported: ? precedes a space \(mappedNames) times, "
+          + "and the limit is \(suspectLimit), comments included")
     }
   }
 }
@@ -83,7 +90,10 @@ extension DocumentError {
       .parser(let context, let problem, let mark, _),
       .composer(let context, let problem, let mark, _):
       let about = context.map { ", \($0.text)" } ?? ""
-      self.init(file: file, line: mark.line, problem: "no YAML: \(problem)\(about)")
+      let isTooDeep = problem.contains("nesting")
+      self.init(
+        file: file, line: mark.line,
+        problem: isTooDeep ? YAMLConverter.tooDeep : "invalid YAML: \(problem)\(about)")
     case .duplicatedKeysInMapping(let names, let context):
       let few = names.prefix(3).map { JSONValue.string(String($0.prefix(80))).text() }
       self.init(
@@ -92,8 +102,8 @@ extension DocumentError {
     case .reader(let problem, let offset, let value, let yaml):
       let line = offset.map { yaml.prefix($0).count(where: \.isNewline) + 1 }
       let code = value < 0 ? "" : " (U+" + String(value, radix: 16, uppercase: true) + ")"
-      self.init(file: file, line: line, problem: "no YAML: \(problem)\(code)")
-    default: self.init(file: file, line: nil, problem: "no YAML: \(error)")
+      self.init(file: file, line: line, problem: "invalid YAML: \(problem)\(code)")
+    default: self.init(file: file, line: nil, problem: "invalid YAML: \(error)")
     }
   }
 }

@@ -6,9 +6,9 @@ package struct DrawnTime: Hashable, Sendable {
   /// The longest time of a schedule.
   static let limit = Duration.seconds(86_400)
   /// How one time is written, as a regular expression.
-  static let pattern = "[0-9]+(ms|s|m|h)"
+  static let pattern = Duration.writtenPattern
   /// How a time or a range is written.
-  static let rangePattern = "\(pattern)(\\.\\.\(pattern))?"
+  static let rangePattern = "\(pattern)((\\.\\.|-) *\(pattern))?"
 
   /// The earliest, in milliseconds.
   package var earliest: Int64
@@ -38,40 +38,43 @@ package struct DrawnTime: Hashable, Sendable {
 }
 
 extension JSONReader {
-  /// A time in words, at least `least` and at most a day.
+  /// A duration in whole milliseconds, at least `least` and at most a day.
   func time(atLeast least: Duration = .zero) throws(JSONError) -> Duration {
-    let expected = "a time such as 250ms or 8s"
-    guard case .string(let text) = value, let time = Self.time(text) else {
-      throw mismatch(expected: expected)
-    }
-    guard time <= DrawnTime.limit else { throw mismatch(expected: "at most 24h") }
-    guard time >= least else {
-      throw mismatch(expected: "at least \(least.nanoseconds / 1_000_000)ms")
-    }
+    let time = try writtenDuration()
+    try checkLimits(of: time)
+    guard time >= least else { throw mismatch(expected: "at least \(least.written)") }
     return time
   }
 
-  /// A time or a range of times in words.
+  /// A duration, or a range of them: `8s..10s` or `8s-10s`.
   func drawnTime() throws(JSONError) -> DrawnTime {
-    guard case .string(let text) = value, let dots = text.firstRange(of: "..") else {
-      guard case .string(let text) = value, Self.time(text) != nil else {
-        throw mismatch(expected: "a time such as 8s, or a range such as 8s..10s")
-      }
+    guard case .string(let text) = value, let ends = Self.ends(ofRange: text) else {
       return DrawnTime(try time())
     }
-    guard let lower = Self.time(String(text[..<dots.lowerBound])),
-      let upper = Self.time(String(text[dots.upperBound...]))
-    else { throw mismatch(expected: "a range such as 8s..10s") }
+    // With a third dot, `0s...5s` would end at half a second.
+    guard !ends.upper.hasBytePrefix("."), let lower = Duration(written: ends.lower),
+      let upper = Duration(written: ends.upper)
+    else { throw mismatch(expected: "a range such as 8s..10s, with a unit at both ends") }
     guard lower < upper else {
       throw mismatch(expected: "a range whose end is later than its beginning")
     }
-    guard upper <= DrawnTime.limit else { throw mismatch(expected: "at most 24h") }
+    try checkLimits(of: lower)
+    try checkLimits(of: upper)
     return DrawnTime(from: lower, before: upper)
   }
 
-  /// The time, if it is one of whole milliseconds.
-  private static func time(_ text: String) -> Duration? {
-    guard !text.hasSuffix("ns"), !text.hasSuffix("us") else { return nil }
-    return Duration(written: text)
+  private static func ends(ofRange text: String) -> (lower: String, upper: String)? {
+    if let dots = text.firstRange(of: "..") {
+      return (String(text[..<dots.lowerBound]), String(text[dots.upperBound...]))
+    }
+    guard let parts = text.cut(atFirst: "-"), !parts.before.isEmpty else { return nil }
+    return (parts.before, parts.after)
+  }
+
+  private func checkLimits(of time: Duration) throws(JSONError) {
+    guard time <= DrawnTime.limit else { throw mismatch(expected: "at most 24h") }
+    guard time.nanoseconds.isMultiple(of: 1_000_000) else {
+      throw mismatch(expected: "whole milliseconds, the resolution of scenarios")
+    }
   }
 }

@@ -93,7 +93,7 @@ extension ScenarioStep {
     if case .when(let occasion, _, _) = beginning, let kind = occasion.arguments.queue {
       kinds.append(kind)
     }
-    if let kind = fault.target?.arguments.queue { kinds.append(kind) }
+    kinds += (fault.target?.members ?? []).compactMap { $0.arguments.queue }
     if case .queues(let kind)? = fault.parameter { kinds.append(kind) }
     return kinds
   }
@@ -104,11 +104,17 @@ extension ScenarioStep {
     if case .mirroring(let mirroring)? = fault.parameter {
       fewest = max(fewest, mirroring.replicas)
     }
-    switch fault.target {
-    case .node(let node)?: return max(fewest, Int(node.rawValue))
-    case .mirror?, .oldestMirror?, .half?: return max(fewest, 2)
-    case .minority?: return max(fewest, 3)
-    default: return fewest
+    let targets = fault.target?.members ?? []
+    for target in targets {
+      switch target {
+      case .node(let node): fewest = max(fewest, Int(node.rawValue))
+      case .mirror, .oldestMirror, .half: fewest = max(fewest, 2)
+      case .minority: fewest = max(fewest, 3)
+      default: break
+      }
     }
+    guard fault.kind.form.aim == .part else { return fewest }
+    // The form counts one target; each further one needs a node of its own.
+    return max(fewest, fault.kind.form.fewestNodes + targets.compactMap(\.namedNode).count - 1)
   }
 }

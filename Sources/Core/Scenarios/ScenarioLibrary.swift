@@ -1,3 +1,5 @@
+import Environment
+
 /// The scenarios that everybody has, by name.
 package enum ScenarioLibrary {
   /// The scenarios in the order in which help lists them.
@@ -8,9 +10,9 @@ package enum ScenarioLibrary {
     ]
     .joined().map(read)
 
-  /// The scenario with this name.
+  /// The scenario with this name, in any letter case.
   package static func named(_ name: String) -> Scenario? {
-    all.first { $0.name == name }
+    all.first { WrittenName.matches(name, $0.name) }
   }
 
   /// No fault at all: the control.

@@ -30,20 +30,6 @@ extension Scenario {
     guard let aim = order.first(where: kinds.contains), aim != .mirrored else { return self }
     return try Scenario(yaml: yaml, file: file, aim: aim)
   }
-
-  /// Reads a scenario from the bytes of a file, which have to be UTF-8.
-  package init(yaml: [UInt8], file: String) throws(DocumentError) {
-    guard yaml.count <= YAMLDocument.byteLimit else {
-      throw DocumentError(
-        file: file, line: nil,
-        problem: "found \(yaml.count) bytes, expected at most \(YAMLDocument.byteLimit)")
-    }
-    guard let text = String(validating: yaml, as: UTF8.self) else {
-      throw DocumentError(
-        file: file, line: nil, problem: "found bytes that are not UTF-8, expected a YAML text")
-    }
-    try self.init(yaml: text, file: file)
-  }
 }
 
 extension YAMLDocument {
@@ -65,7 +51,7 @@ struct ScenarioReader {
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
   /// The longest name and the longest sentence, in Unicode scalars.
-  static let limits = (name: 40, sentence: 200)
+  static let limits = (name: 40, sentence: 1_000)
   /// The most steps of a schedule.
   static let stepLimit = 100
   /// How long clients go on after the last step, unless the scenario says otherwise.
@@ -81,10 +67,10 @@ struct ScenarioReader {
     let scenario = try Scenario(
       name: root.member("name").kebabName(), summary: root.member("summary").sentence(),
       nodes: nodes,
-      partitionHandling: root.optional("partition-handling")?.choice(),
+      partitionHandling: root.optional("partition-handling")?.writtenChoice(),
       netTick: root.optional("net-tick")?.time(atLeast: .seconds(1)),
       mirroring: root.optional("mirroring")?.mirroring(nodes: clusterSize),
-      groupSize: root.optional("group-size")?.integer(in: 0...clusterSize),
+      groupSize: root.optional("group-size")?.replicaCount(nodes: clusterSize),
       queues: root.optional("queues")?.integer(in: 1...Scenario.mostQueues),
       workload: workload(), ending: ending(), steps: steps(nodes: clusterSize),
       expectation: root.optional("expect")?.sentence(), yaml: yaml, file: file)
@@ -94,7 +80,7 @@ struct ScenarioReader {
     }
     if case .load(let load) = scenario.ending, load < scenario.latestBeginning {
       throw try root.member("load").mismatch(
-        expected: "at least \(scenario.latestBeginning), when the last step may begin")
+        expected: "at least \(scenario.latestBeginning.written), when the last step may begin")
     }
     return scenario
   }
@@ -111,6 +97,9 @@ struct ScenarioReader {
 
   private func workload() throws(JSONError) -> WorkloadChoice? {
     guard let workload = try root.optional("workload") else { return nil }
+    if case .string = workload.value {
+      return WorkloadChoice(name: try workload.kebabName(), settings: [])
+    }
     try workload.rejectUnknownMembers(allowed: ["name", "set"])
     var settings: [ParameterChoice] = []
     for (name, value) in try workload.optional("set")?.members() ?? [] {
@@ -133,9 +122,10 @@ struct ScenarioReader {
 }
 
 extension JSONReader {
-  /// A name in kebab case.
+  /// A name, converted to kebab case: `Slow_Failover` is `slow-failover`.
   func kebabName() throws(JSONError) -> String {
-    let name = try string()
+    let name = try string().lowercased().spaceSeparatedWords
+      .flatMap { $0.fields(separatedBy: "_", omittingEmpty: false) }.joined(separator: "-")
     let words = name.utf8.split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false)
     let isKebab = words.allSatisfy { word in
       !word.isEmpty
@@ -147,22 +137,29 @@ extension JSONReader {
     guard isKebab, name.first?.isLetter == true, name.utf8.count <= ScenarioReader.limits.name
     else {
       throw mismatch(
-        expected: "a name of at most \(ScenarioReader.limits.name) letters in kebab case")
+        expected: "a name of at most \(ScenarioReader.limits.name) ASCII letters, digits and "
+          + "single hyphens that begins with a letter")
     }
     return name
   }
 
-  /// One line of text for people.
+  /// Text for people, joined into one line: it may be written as a block (`>` or `|`).
   func sentence() throws(JSONError) -> String {
-    let text = try string()
+    let text = try string().spaceSeparatedWords.joined(separator: " ")
     let scalars = text.unicodeScalars
     guard (1...ScenarioReader.limits.sentence).contains(scalars.count),
       !scalars.contains(where: { $0.properties.generalCategory == .control })
     else {
       throw mismatch(
-        expected: "one line of 1 to \(ScenarioReader.limits.sentence) characters")
+        expected: "1 to \(ScenarioReader.limits.sentence) characters, no control characters")
     }
     return text
+  }
+
+  /// A number of replicas; `all` is 0, which means every node.
+  func replicaCount(nodes: Int) throws(JSONError) -> Int {
+    if case .string(let word) = value, WrittenName.matches(word, "all") { return 0 }
+    return try integer(in: 0...nodes)
   }
 
   /// A policy; what it does not say is as in a policy without it.
@@ -172,9 +169,9 @@ extension JSONReader {
     let replicas = try optional("replicas")
     if named != nil, let replicas { throw replicas.superfluous("nodes says which they are") }
     return Mirroring(
-      replicas: try replicas?.integer(in: 0...nodes) ?? 0,
-      syncMode: try optional("sync")?.choice() ?? .automatic,
-      promoteOnFailure: try optional("promote")?.choice() ?? .always, named: named ?? [])
+      replicas: try replicas?.replicaCount(nodes: nodes) ?? 0,
+      syncMode: try optional("sync")?.writtenChoice() ?? .automatic,
+      promoteOnFailure: try optional("promote")?.writtenChoice() ?? .always, named: named ?? [])
   }
 
   /// Nodes for a policy, which may name some that are not there.
@@ -182,7 +179,7 @@ extension JSONReader {
     var nodes: [NodeID] = []
     for name in try array() {
       let text = try name.string()
-      guard let node = Self.mostNodes.first(where: { $0.description == text }),
+      guard let node = Self.mostNodes.first(where: { $0.description == text.lowercased() }),
         !nodes.contains(node)
       else { throw name.mismatch(expected: "a node, n1 to n9, that is not named before") }
       nodes.append(node)
@@ -198,7 +195,10 @@ extension JSONReader {
     switch value {
     case .integer(let number): return String(number)
     case .string(let text) where Duration(written: text) != nil: return text
-    default: throw mismatch(expected: "a whole number, or a time such as 80ms")
+    case .string(let text) where ByteSize.bytes(written: text) != nil: return text
+    default:
+      throw mismatch(
+        expected: "a whole number, a duration with a unit such as 80ms, or a size such as 4KiB")
     }
   }
 

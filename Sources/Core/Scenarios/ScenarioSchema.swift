@@ -1,9 +1,11 @@
 package import CanonicalJSON
+import Environment
 import Harness
 
 /// The JSON Schema (draft 2020-12) of scenarios, for editors and other programs.
 ///
-/// It says what can be said without looking from one step to another: the reader refuses more.
+/// It says what can be said without looking from one step to another: the reader refuses more. It
+/// has the canonical spelling of names, of which the reader accepts any letter case.
 package enum ScenarioSchema {
   /// The schema.
   package static let json: JSONValue = [
@@ -16,10 +18,11 @@ package enum ScenarioSchema {
     "not": ["required": ["tail", "load"]],
     "properties": properties,
     "$defs": [
-      "time": text(
-        "^\(DrawnTime.pattern)$", "A time: digits and ms, s, m or h; at most 24h."),
-      "times": text(
-        "^\(DrawnTime.rangePattern)$",
+      "time": duration(
+        DrawnTime.pattern,
+        "A duration such as \(Duration.writtenForms), in whole milliseconds; at most 24h."),
+      "times": duration(
+        DrawnTime.rangePattern,
         "A time, or a range from which the seed draws: 8s..10s; its end is never drawn."),
       "name": [
         "type": "string", "pattern": .string("^\(ScenarioReader.namePattern)$"),
@@ -28,7 +31,7 @@ package enum ScenarioSchema {
       "sentence": [
         "type": "string", "minLength": 1,
         "maxLength": .integer(Int64(ScenarioReader.limits.sentence)),
-        "pattern": #"^[^\u0000-\u001f\u007f-\u009f]*$"#,
+        "pattern": #"^[^\u0000-\u0008\u000e-\u001f\u007f-\u009f]*$"#,
       ],
       "mirroring": mirroring,
       "conditions": conditions,
@@ -41,14 +44,14 @@ package enum ScenarioSchema {
 
   private static let properties: JSONValue = [
     "name": reference("name", "In kebab case; part of the names of queues and directories."),
-    "summary": reference("sentence", "One sentence about what happens."),
+    "summary": reference("sentence", "What happens; line breaks become spaces."),
     "nodes": integer(1...9, "The number of nodes; 3 without it."),
     "partition-handling": choice(
       PartitionHandling.self, "What nodes do in a partition; ignore without it."),
     "net-tick": reference(
       "time", "After how long without a sign of life a peer counts as down; 5s without it."),
     "mirroring": reference("mirroring", "The policy of mirrored queues in the beginning."),
-    "group-size": integer(0...9, "The initial members of a quorum queue; 0 for all nodes."),
+    "group-size": replicas("The initial members of a quorum queue; all or 0 for all nodes."),
     "queues": integer(
       1...Int64(Scenario.mostQueues), "How many queues there are of each kind; 1 without it."),
     "workload": workload,
@@ -64,16 +67,17 @@ package enum ScenarioSchema {
   ]
 
   private static let workload: JSONValue = [
-    "type": "object", "additionalProperties": false, "required": ["name"],
+    "type": ["string", "object"], "additionalProperties": false, "required": ["name"],
     "properties": [
       "name": reference("name", "The name of a workload."),
       "set": [
-        "description": "Parameters of the workload. That of a time may leave out -ns: hold: 80ms.",
+        "description": "Parameters of the workload; -ns and -bytes may be left out: hold: 80ms.",
         "type": "object",
         "additionalProperties": [
           "anyOf": [
             ["type": "integer"],
-            ["type": "string", "pattern": "^[0-9]+(ns|us|ms|s|m|h)$"],
+            text("^\(DrawnTime.pattern)$", "A duration."),
+            text(size, "A size."),
           ]
         ],
       ],
@@ -83,7 +87,7 @@ package enum ScenarioSchema {
   private static let mirroring: JSONValue = [
     "type": "object", "additionalProperties": false, "not": ["required": ["replicas", "nodes"]],
     "properties": [
-      "replicas": integer(0...9, "0 for all nodes, otherwise exactly so many; 1 for no mirror."),
+      "replicas": replicas("all or 0 for all nodes, otherwise exactly so many; 1 for no mirror."),
       "nodes": [
         "description": "Which nodes, instead; some may be missing in the cluster.",
         "type": "array", "minItems": 1, "maxItems": 9,
@@ -94,7 +98,8 @@ package enum ScenarioSchema {
     ],
   ]
 
-  private static let share = #"^([0-9]{1,2}(\.[0-9])?|100)%$"#
+  private static let size = #"^[0-9]+(\.[0-9]+)? *(B|bytes|[kKMG]i?B?)$"#
+  private static let share = #"^([0-9]{1,2}(\.[0-9])?|100) *%$"#
   private static let conditions: JSONValue = [
     "type": "object", "additionalProperties": false, "minProperties": 1,
     "dependentRequired": [
@@ -103,7 +108,11 @@ package enum ScenarioSchema {
     "properties": [
       "delay": reference("time", "Added to the way of every byte."),
       "jitter": reference("time", "At most so much more; the order stays."),
-      "bytes-per-second": integer(1...10_000_000_000, "The most that passes."),
+      "bytes-per-second": [
+        "description": "The bandwidth: a number of bytes, or a size such as 1MB.",
+        "type": ["integer", "string"], "minimum": 1, "maximum": 10_000_000_000,
+        "pattern": .string(size),
+      ],
       "stall-every": reference("time", "How often nothing passes for a while."),
       "stall-for": reference("time", "For how long nothing passes then."),
       "loss": text(share, "How many packets are lost; with --hosts only."),
@@ -120,6 +129,21 @@ extension ScenarioSchema {
 
   static func text(_ pattern: String, _ description: String) -> JSONValue {
     ["description": .string(description), "type": "string", "pattern": .string(pattern)]
+  }
+
+  /// A string that matches `pattern`, or the number 0, which needs no unit.
+  private static func duration(_ pattern: String, _ description: String) -> JSONValue {
+    [
+      "description": .string(description), "type": ["string", "integer"],
+      "pattern": .string("^\(pattern)$"), "minimum": 0, "maximum": 0,
+    ]
+  }
+
+  private static func replicas(_ description: String) -> JSONValue {
+    [
+      "description": .string(description), "type": ["integer", "string"], "minimum": 0,
+      "maximum": 9, "pattern": "^all$",
+    ]
   }
 
   static func integer(_ range: ClosedRange<Int64>, _ description: String) -> JSONValue {

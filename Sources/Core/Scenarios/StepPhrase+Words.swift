@@ -1,11 +1,14 @@
+import Environment
 import Harness
 import Operations
 
 /// How targets and occasions are written in scenarios: the phrases of `StepPhrased.forms` as text.
 extension StepPhrased {
   /// What `text` says, where a phrase that ends before its kind of queue means that of `aim`; nil
-  /// if it says nothing.
-  init?(_ text: String, aim: QueueKind) {
+  /// if it says nothing. Letter case and spacing do not count, and queue types may be aliases.
+  init?(_ written: String, aim: QueueKind) {
+    let words = written.lowercased().fields(separatedBy: "_").flatMap { $0.spaceSeparatedWords }
+    let text = words.map { canonicalSpelling(of: $0) }.joined(separator: " ")
     let endings = ["", " of \(aim.rawValue)", " in \(aim.rawValue)"]
     guard let meaning = endings.lazy.compactMap({ Self(text + $0) }).first else { return nil }
     self = meaning
@@ -59,13 +62,14 @@ extension StepPhrased {
         switch piece {
         case .text(let words): pattern += words
         case .queue(let kinds):
-          let names = kinds.map(\.rawValue).joined(separator: "|")
+          let known = QueueKind.writtenNames.filter { kinds.contains($0.kind) }
+          let names = known.map { $0.name }.joined(separator: "|")
           // Without it the queue is meant at which the scenario is aimed.
           let link = [" of ", " in "].first { pattern.hasSuffix($0) }
           if let link {
             pattern = "\(pattern.dropLast(link.count))(\(link)(\(names)))?"
           } else {
-            pattern += kinds.count == 1 ? names : "(\(names))"
+            pattern += "(\(names))"
           }
         case .number(let number): pattern += number.pattern
         }
@@ -74,6 +78,11 @@ extension StepPhrased {
     }
     return "^(\(choices.filter { $0 != excluded }.joined(separator: "|")))$"
   }
+}
+
+/// A lower-case word of a phrase as `StepPhrased.forms` spells it.
+private func canonicalSpelling(of word: String) -> String {
+  word == "unsynchronized" ? "unsynchronised" : (QueueKind(written: word)?.rawValue ?? word)
 }
 
 extension StepPhrase {

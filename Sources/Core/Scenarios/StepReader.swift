@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Environment
 import Harness
 import Operations
 
@@ -19,7 +20,7 @@ struct StepReader {
 
   func read() throws(JSONError) -> ScenarioStep {
     try step.rejectUnknownMembers(allowed: Self.members)
-    let kind: FaultKind = try step.choice("fault")
+    let kind = try faultKind()
     try refuseSuperfluous(for: kind)
     let read = ScenarioStep(beginning: try beginning(), fault: try fault(kind))
     guard read.fewestNodes <= nodes else {
@@ -27,6 +28,14 @@ struct StepReader {
         expected: "nodes: \(read.fewestNodes) or more for it, not \(nodes)")
     }
     return read
+  }
+
+  private func faultKind() throws(JSONError) -> FaultKind {
+    let reader = try step.member("fault")
+    if case .string(let name) = reader.value, WrittenName.matches(name, "synchronize") {
+      return .synchronise
+    }
+    return try reader.writtenChoice(of: FaultKind.self)
   }
 
   private func refuseSuperfluous(for kind: FaultKind) throws(JSONError) {
@@ -76,23 +85,8 @@ extension StepReader {
           + NearestName.suggestion(
             for: text, among: Occasion.examples(like: text)))
     }
-    if case .proved(let step) = occasion { _ = try earlierStep(step, when) }
+    if case .proved(let step) = occasion { _ = try when.earlierStep(step, among: earlier) }
     return occasion
-  }
-
-  /// The earlier step with this number, which `reader` names.
-  private func earlierStep(_ step: FaultID, _ reader: JSONReader) throws(JSONError) -> ScenarioStep
-  {
-    guard step.rawValue < earlier.count else {
-      let steps =
-        switch earlier.count {
-        case 0: "there is none"
-        case 1: "only step 0"
-        default: "step 0 to step \(earlier.count - 1)"
-        }
-      throw reader.mismatch(expected: "an earlier step: \(steps)")
-    }
-    return earlier[Int(step.rawValue)]
   }
 }
 
@@ -122,37 +116,8 @@ extension StepReader {
 
   private func target(_ kind: FaultKind) throws(JSONError) -> FaultTarget {
     let reader = try step.member("target")
-    let text = try reader.string()
-    guard let target = FaultTarget(text, aim: aim) else {
-      throw reader.mismatch(
-        expected: FaultTarget.choices(nodes: nodes)
-          + NearestName.suggestion(
-            for: text, among: FaultTarget.examples()))
-    }
-    if case .node(let node) = target, node.rawValue > nodes {
-      throw reader.mismatch(expected: "n1 to n\(nodes)")
-    }
-    let meant = try self.meant(target, reader)
-    if kind.form.aim == .part, meant == .all {
-      throw reader.mismatch(expected: "not all nodes: \(kind.rawValue) needs others")
-    }
-    if kind.form.aim == .one, [.minority, .half, .all].contains(meant) {
-      throw reader.mismatch(expected: "one node for \(kind.rawValue)")
-    }
-    return target
-  }
-
-  /// What a target means when every reference to an earlier step is followed.
-  private func meant(_ target: FaultTarget, _ reader: JSONReader) throws(JSONError) -> FaultTarget {
-    var meant = target
-    // A step refers to earlier ones only, so this ends.
-    while case .sameAs(let step) = meant {
-      guard let next = try earlierStep(step, reader).fault.target else {
-        throw reader.mismatch(expected: "a step with a target; step \(step) has none")
-      }
-      meant = next
-    }
-    return meant
+    return try TargetReader(reader: reader, nodes: nodes, earlier: earlier, aim: aim)
+      .read(for: kind)
   }
 
   private func healed() throws(JSONError) -> FaultID? {
@@ -164,7 +129,7 @@ extension StepReader {
       return nil
     }
     let step = FaultID(try reader.integer(in: 0...UInt32.max))
-    guard try earlierStep(step, reader).fault.kind.endedBy == .heal else {
+    guard try reader.earlierStep(step, among: earlier).fault.kind.endedBy == .heal else {
       throw reader.mismatch(expected: "a step that cuts or slows links; step \(step) does not")
     }
     return step
@@ -172,7 +137,9 @@ extension StepReader {
 
   private func queues() throws(JSONError) -> QueueKind {
     let reader = try step.member("queues")
-    let kind: QueueKind = try reader.choice()
+    let name = try reader.string()
+    let kind: QueueKind
+    if let found = QueueKind(written: name) { kind = found } else { kind = try reader.choice() }
     guard QueueKind.replicated.contains(kind) else {
       throw reader.mismatch(expected: "mirrored or quorum: a plain queue has one replica")
     }
@@ -188,7 +155,7 @@ extension StepReader {
     let conditions = LinkConditions(
       delay: try reader.optional("delay")?.time() ?? .zero,
       jitter: try reader.optional("jitter")?.time() ?? .zero,
-      bandwidth: try reader.optional("bytes-per-second")?.integer(in: 1...10_000_000_000) ?? 0,
+      bandwidth: try reader.optional("bytes-per-second")?.writtenSize(in: 1...10_000_000_000) ?? 0,
       stallEvery: try reader.optional("stall-every")?.time(atLeast: .milliseconds(1)) ?? .zero,
       stallFor: try reader.optional("stall-for")?.time(atLeast: .milliseconds(1)) ?? .zero,
       packets: PacketConditions(
@@ -214,15 +181,35 @@ extension StepReader {
 }
 
 extension JSONReader {
-  /// A share like `2%` or `0.5%`, in thousandths.
+  /// The step with this number among the `earlier` ones, which the value refers to.
+  func earlierStep(
+    _ step: FaultID, among earlier: [ScenarioStep]
+  ) throws(JSONError) -> ScenarioStep {
+    guard step.rawValue < earlier.count else {
+      let steps =
+        switch earlier.count {
+        case 0: "there is none"
+        case 1: "only step 0"
+        default: "step 0 to step \(earlier.count - 1)"
+        }
+      throw mismatch(expected: "an earlier step: \(steps)")
+    }
+    return earlier[Int(step.rawValue)]
+  }
+
+  /// A share like `2%`, `2 %` or `0.5%`, in thousandths.
   fileprivate func permille() throws(JSONError) -> Int {
-    let text = try string()
-    let parts = text.dropLast().split(separator: ".", omittingEmptySubsequences: false)
-    let tenths = parts.count == 2 ? Int(parts[1]) : 0
-    guard text.hasSuffix("%"), let percent = parts.first.flatMap({ Int($0) }), let tenths,
-      (1...2).contains(parts.count), (0...9).contains(tenths), !text.contains("-"),
-      !text.contains("+"), (1...1_000).contains(percent * 10 + tenths)
-    else { throw mismatch(expected: "a share like 2% or 0.5%, at most 100%") }
-    return percent * 10 + tenths
+    let refusal = mismatch(expected: "a share like 2% or 0.5%, from 0.1% to 100% in steps of 0.1%")
+    guard case .string(let text) = value, let sign = text.trimmingSpace.cut(atLast: "%"),
+      sign.after.isEmpty
+    else { throw refusal }
+    let number = sign.before.trimmingSpace
+    let parts = number.cut(atFirst: ".") ?? (before: number, after: "0")
+    let isSigned = number.contains(byte: "+") || number.contains(byte: "-")
+    guard !isSigned, parts.after.dropFirst().allSatisfy({ $0 == "0" }), !parts.after.isEmpty,
+      let thousandths = Int(parts.before + String(parts.after.prefix(1))),
+      (1...1_000).contains(thousandths)
+    else { throw refusal }
+    return thousandths
   }
 }

@@ -22,8 +22,7 @@ enum StepSchema {
     "within": ScenarioSchema.reference(
       "time", "How long it waits, counted from the beginning of the load."),
     "fault": ScenarioSchema.choice(FaultKind.self, "What it does."),
-    "target": ScenarioSchema.text(
-      FaultTarget.pattern(), "Whom it is aimed at."),
+    "target": target,
     "conditions": ScenarioSchema.reference("conditions", "How bad the links become."),
     "mirroring": ScenarioSchema.reference("mirroring", "The new policy."),
     "queues": [
@@ -32,6 +31,12 @@ enum StepSchema {
     ],
     "step": ScenarioSchema.integer(
       0...Int64(ScenarioReader.stepLimit - 1), "The step whose links are healed; else all are."),
+  ]
+
+  private static let target: JSONValue = [
+    "description": "The nodes that it affects: a target, or a list of targets.",
+    "type": ["string", "array"], "pattern": .string(FaultTarget.pattern()), "minItems": 1,
+    "items": ["type": "string", "pattern": .string(FaultTarget.pattern())],
   ]
 
   /// What some kinds of fault have in their steps.
@@ -63,12 +68,12 @@ enum StepSchema {
     case .anyone: required.append("target")
     case .part:
       required.append("target")
-      members.append(
-        JSONMember("target", ["pattern": .string(FaultTarget.pattern(without: "all"))]))
+      let pattern = JSONValue.string(FaultTarget.pattern(without: "all"))
+      members.append(JSONMember("target", ["pattern": pattern, "items": ["pattern": pattern]]))
     case .one:
       required.append("target")
-      members.append(
-        JSONMember("target", ["not": ["enum": ["minority", "half", "all"]]]))
+      let single: JSONValue = ["not": ["enum": ["minority", "half", "all"]], "maxItems": 1]
+      members.append(JSONMember("target", single))
     }
     for parameter in FaultParameter.Kind.allCases where parameter != form.parameter {
       members.append(JSONMember(parameter.rawValue, false))

@@ -16,9 +16,9 @@ package struct WorkloadChoice: Hashable, Sendable {
 /// A parameter of a workload as a person writes it: `window` = `50`, `hold-ns` = `80000000`,
 /// `hold` = `80ms`.
 package struct ParameterChoice: Hashable, Sendable {
-  /// The name; that of a time may leave out the unit at its end.
+  /// The name; that of a duration or a size may leave out the unit at its end.
   package var name: String
-  /// The value: a whole number, or a time for a parameter in nanoseconds.
+  /// The value: a whole number, or a duration or size for a parameter in nanoseconds or bytes.
   package var text: String
   /// The line on which it stands.
   var line: Int?
@@ -34,11 +34,9 @@ package struct ParameterChoice: Hashable, Sendable {
     of workload: any Workload.Type
   ) throws(ParameterError) -> WorkloadSettings.Entry {
     let parameters = workload.parameters
-    let names = [name, name + Self.timeEnding]
-    guard
-      let parameter = names.lazy.compactMap({ name in parameters.first { $0.name == name } }).first
-    else {
-      let known = parameters.map(\.name)
+    let known = parameters.map(\.name)
+    let found = canonicalName(among: known)
+    guard let parameter = parameters.first(where: { $0.name == found }) else {
       throw ParameterError(
         "there is no parameter of the workload \(workload.name) \(JSONValue.string(name).text())"
           + "\(NearestName.suggestion(for: name, among: known)); known: "
@@ -46,25 +44,45 @@ package struct ParameterChoice: Hashable, Sendable {
     }
     let value = try self.value(of: parameter)
     guard parameter.range.contains(value) else {
-      throw ParameterError(
-        "\(parameter.name) takes \(parameter.range.lowerBound) to \(parameter.range.upperBound), "
-          + "not \(value)")
+      let shown = [parameter.range.lowerBound, parameter.range.upperBound, value].map {
+        Self.written($0, of: parameter)
+      }
+      throw ParameterError("\(parameter.name) takes \(shown[0]) to \(shown[1]), not \(shown[2])")
     }
     return WorkloadSettings.Entry(parameter.name, value)
   }
 
   private static let timeEnding = "-ns"
+  private static let sizeEnding = "-bytes"
+
+  /// The one of `names` that is meant, with or without its unit.
+  func canonicalName(among names: [String]) -> String? {
+    let spellings = [name, name + Self.timeEnding, name + Self.sizeEnding]
+    return spellings.compactMap { WrittenName.find($0, among: names) }.first
+  }
 
   private func value(of parameter: WorkloadParameter) throws(ParameterError) -> Int64 {
-    let isTime = parameter.name.hasSuffix(Self.timeEnding)
-    if isTime, let time = Duration(written: text) { return time.nanoseconds }
-    // A number without a unit needs the name that has it.
-    if parameter.name == name, let number = Int64(text) { return number }
-    let found = JSONValue.string(text).text()
-    throw ParameterError(
-      isTime
-        ? "\(name) takes a time such as 80ms, not \(found)"
-        : "\(name) takes a whole number, not \(found)")
+    let number = Int64(text.trimmingSpace)
+    let expected: String
+    if parameter.name.hasSuffix(Self.timeEnding) {
+      if let time = Duration(written: text) { return time.nanoseconds }
+      // A number without a unit needs the name that has it.
+      if let number, WrittenName.matches(name, parameter.name) { return number }
+      expected = Duration.expectedForm(insteadOf: text)
+    } else if parameter.name.hasSuffix(Self.sizeEnding) {
+      if let number { return number }
+      if let bytes = ByteSize.bytes(written: text) { return Int64(bytes) }
+      expected = "a number of bytes, or a size such as 4KiB or 1 MB"
+    } else {
+      if let number { return number }
+      expected = "a whole number"
+    }
+    throw ParameterError("\(name) takes \(expected), not \(JSONValue.string(text).text())")
+  }
+
+  private static func written(_ value: Int64, of parameter: WorkloadParameter) -> String {
+    guard parameter.name.hasSuffix(timeEnding), value >= 0 else { return String(value) }
+    return Duration.nanoseconds(value).written
   }
 }
 
@@ -86,8 +104,9 @@ extension Scenario {
   ) throws(DocumentError) -> (type: any Workload.Type, settings: [WorkloadSettings.Entry])? {
     guard let workload else { return nil }
     let path = "scenario.workload"
-    guard let type = known.first(where: { $0.name == workload.name }) else {
-      let names = known.map { $0.name }
+    let names = known.map { $0.name }
+    let name = WrittenName.find(workload.name, among: names)
+    guard let type = known.first(where: { $0.name == name }) else {
       throw DocumentError(
         file: file, line: workload.line, path: "\(path).name",
         problem: "found \(JSONValue.string(workload.name).text()), expected one of "
@@ -111,5 +130,13 @@ extension Scenario {
       }
     }
     return (type, entries)
+  }
+
+  /// An error about these parameters of the workload, at the line that sets the first of them.
+  package func error(aboutParameters names: [String], problem: String) -> DocumentError {
+    let setting = workload?.settings.first { $0.canonicalName(among: names) != nil }
+    return DocumentError(
+      file: file, line: setting?.line ?? workload?.line, path: "scenario.workload.set",
+      problem: problem)
   }
 }

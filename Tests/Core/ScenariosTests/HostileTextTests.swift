@@ -19,16 +19,6 @@ import YAMLDocuments
     let bytes = [UInt8](repeating: UInt8(ascii: "#"), count: (1 << 20) + 1)
     let found = complaint(String(decoding: bytes, as: UTF8.self))
     #expect(found == "x: found 1048577 bytes, expected at most 1048576")
-    #expect(throws: DocumentError.self) { try Scenario(yaml: bytes, file: "x") }
-  }
-
-  @Test func bytesHaveToBeUTF8() throws {
-    let error = #expect(throws: DocumentError.self) {
-      try Scenario(yaml: Array("name: a".utf8) + [0xFF], file: "x")
-    }
-    #expect(error?.description == "x: found bytes that are not UTF-8, expected a YAML text")
-    let scenario = try Scenario(yaml: Array(ScenarioLibrary.losing.yaml.utf8), file: "x")
-    #expect(scenario.name == "losing")
   }
 
   @Test(
@@ -47,7 +37,7 @@ import YAMLDocuments
     #expect(complaint(text)?.contains("scenario.a: found an unknown member") == true)
     let deeper =
       "a: [" + String(repeating: "[", count: 15) + String(repeating: "]", count: 15) + "]"
-    #expect(complaint(deeper)?.contains("found more than 16 levels") == true)
+    #expect(complaint(deeper)?.contains("nested too deeply; the limit is 16 levels") == true)
   }
 
   /// A billion laughs: each line is ten times the one before. As values and as names.
@@ -58,7 +48,7 @@ import YAMLDocuments
       let aliases = Array(repeating: "*a\(level - 1)", count: 10).joined(separator: ", ")
       text += "\(prefix)a\(level): &a\(level) [\(aliases)]\n"
     }
-    #expect(complaint(text) == "x: found 90 times * before a name, expected no alias")
+    #expect(complaint(text)?.contains("* precedes a word 90 times") == true)
   }
 
   @Test func fewAliasesAreRefusedWithTheirPlace() {
@@ -67,7 +57,7 @@ import YAMLDocuments
       complaint(text)
         == "x:1: scenario.a: found an anchor (&), expected none, as there are no aliases")
     #expect(complaint("? {? {? x : 1} : 1} : 1\n*x : 3\n") != nil)
-    #expect(complaint(String(repeating: "? ", count: 9))?.contains("expected plain names") == true)
+    #expect(complaint(String(repeating: "? ", count: 9))?.contains("complex YAML keys") == true)
   }
 
   /// Changes of the library's texts: one byte, one line, one cut.
@@ -89,7 +79,7 @@ import YAMLDocuments
         if text.isEmpty { break }
       }
       do throws(DocumentError) {
-        let read = try Scenario(yaml: text, file: "x")
+        let read = try Scenario(yaml: String(decoding: text, as: UTF8.self), file: "x")
         _ = read.resolve(seed: 1, netTick: .seconds(5))
         accepted += 1
       } catch {

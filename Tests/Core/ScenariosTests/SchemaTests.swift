@@ -32,11 +32,11 @@ import YAMLDocuments
   @Test(
     arguments: [
       "{}", "name: a\nsummary: b\n", "name: a\nsteps: []\n", "summary: b\nsteps: []\n", "[]", "a",
-      "name: A\nsummary: b\nsteps: []\n", "name: a\nsummary: ''\nsteps: []\n",
+      "name: 1st\nsummary: b\nsteps: []\n", "name: a\nsummary: ''\nsteps: []\n",
       "name: a\nsummary: b\nsteps: []\nextra: 1\n", "name: a\nsummary: b\nsteps: {}\n",
       "name: \(String(repeating: "a", count: 41))\nsummary: b\nsteps: []\n",
-      "name: a\nsummary: \(String(repeating: "b", count: 201))\nsteps: []\n",
-      "name: a\nsummary: \"b\\nc\"\nsteps: []\n",
+      "name: a\nsummary: \(String(repeating: "b", count: 1_001))\nsteps: []\n",
+      "name: a\nsummary: \"b\\ec\"\nsteps: []\n",
       Sample.text([], head: "nodes: 0"), Sample.text([], head: "nodes: '3'"),
       Sample.text([], head: "partition-handling: pause"), Sample.text([], head: "net-tick: 5"),
       Sample.text([], head: "net-tick: 5s..6s"), Sample.text([], head: "tail: 1s\nload: 2s"),
@@ -47,7 +47,7 @@ import YAMLDocuments
       Sample.text([], head: "workload: {name: a, set: {b: true}}"),
       Sample.text(["fault: synchronise"]), Sample.text(["at: 1s, after: 1s, fault: synchronise"]),
       Sample.text(["after: 1s, fault: synchronise"]),
-      Sample.text(["at: 1, fault: synchronise"]), Sample.text(["at: 1us, fault: synchronise"]),
+      Sample.text(["at: 1, fault: synchronise"]), Sample.text(["at: 1 week, fault: synchronise"]),
       Sample.text(["at: 1s..2, fault: synchronise"]), Sample.text(["at: 1s, fault: melt"]),
       Sample.text(["at: 1s, delay: 1s, fault: synchronise"]),
       Sample.text(["at: 1s, within: 1s, fault: synchronise"]),
@@ -90,9 +90,7 @@ import YAMLDocuments
   }
 
   @Test func targetsAndOccasionsAreThoseOfTheReader() throws {
-    for target in FaultTarget.examples() + [
-      "n3", "n0", "step 9", "leader of  plain", "ALL", "half ",
-    ] {
+    for target in FaultTarget.examples() + ["n3", "n0", "step 9", "leader of classic", "most"] {
       let text = Sample.text([Sample.cut, "at: 1s, fault: kill, target: '\(target)'"])
       let refersAhead = target == "step 9"
       #expect(try isValid(text) == (isReadable(text) || refersAhead), "\(target)")

@@ -44,7 +44,7 @@ extension Fault {
     let form = kind.form
     var target: FaultTarget?
     if form.aim != .nobody {
-      target = try FaultTarget(step.object("target"), nodes: nodes, earlier: earlier)
+      target = try FaultTarget.read(step.object("target"), nodes: nodes, earlier: earlier)
     }
     var parameter: FaultParameter?
     if let kind = form.parameter {
@@ -54,6 +54,24 @@ extension Fault {
       throw step.mismatch(expected: "what \(kind.rawValue) takes")
     }
     self = fault
+  }
+}
+
+extension FaultTarget {
+  /// Reads a single target, or `{"list": [...]}` of them.
+  fileprivate static func read(
+    _ reader: JSONReader, nodes: Int, earlier: Int
+  ) throws(JSONError) -> FaultTarget {
+    guard let items = try reader.optional("list") else {
+      return try FaultTarget(reader, nodes: nodes, earlier: earlier)
+    }
+    try reader.rejectUnknownMembers(allowed: ["list"])
+    var targets: [FaultTarget] = []
+    for item in try items.array() {
+      try targets.append(FaultTarget(item, nodes: nodes, earlier: earlier))
+    }
+    guard targets.count > 1 else { throw items.mismatch(expected: "two or more targets") }
+    return .list(targets)
   }
 }
 

@@ -11,11 +11,18 @@ extension FaultStep {
   var json: JSONValue {
     var members = trigger.members
     members.append(JSONMember("fault", .string(fault.name)))
-    if let target = fault.target { members.append(JSONMember("target", target.json)) }
+    if let target = fault.target { members.append(JSONMember("target", target.planJSON)) }
     if let parameter = fault.parameter {
       members.append(JSONMember(parameter.kind.rawValue, parameter.json))
     }
     return .object(members)
+  }
+}
+
+extension FaultTarget {
+  fileprivate var planJSON: JSONValue {
+    guard case .list(let targets) = self else { return json }
+    return ["list": .array(targets.map { $0.json })]
   }
 }
 

@@ -22,6 +22,14 @@ public enum FaultTarget: Hashable, Sendable {
   case all
   /// The nodes that an earlier fault of the schedule resolved to.
   case sameAs(FaultID)
+  /// The nodes of all these targets, each once and in this order. None of them is a list.
+  case list([FaultTarget])
+
+  /// The targets of a list; any other target is its own only member.
+  package var members: [FaultTarget] {
+    guard case .list(let targets) = self else { return [self] }
+    return targets
+  }
 
   /// The target in words: `leader of the mirrored queue`.
   public var words: String {
@@ -35,6 +43,7 @@ public enum FaultTarget: Hashable, Sendable {
     case .half: "half of the nodes"
     case .all: "all nodes"
     case .sameAs(let fault): "same as fault \(fault)"
+    case .list(let targets): targets.map(\.words).joined(separator: " and ")
     }
   }
 }
@@ -59,7 +68,8 @@ public struct TargetDraws: Hashable, Sendable {
     return drawn
   }
 
-  /// What a target means that does not depend on the state of the cluster; nil for one that does.
+  /// What a target means that does not depend on the state of the cluster; nil for one that does,
+  /// and for a list, whose members are resolved one by one.
   public func resolve(_ target: FaultTarget, among nodes: [NodeID]) -> [NodeID]? {
     switch target {
     case .node(let node): [node]
@@ -67,7 +77,7 @@ public struct TargetDraws: Hashable, Sendable {
     case .minority: shuffled(nodes).prefix((nodes.count - 1) / 2).sorted()
     case .half: Array(nodes.prefix(nodes.count / 2))
     case .all: nodes
-    case .leader, .mirror, .oldestMirror, .sameAs: nil
+    case .leader, .mirror, .oldestMirror, .sameAs, .list: nil
     }
   }
 }

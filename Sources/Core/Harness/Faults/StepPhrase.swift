@@ -120,7 +120,7 @@ extension QueueKind {
 }
 
 extension FaultTarget: StepPhrased {
-  /// All ways to write a target.
+  /// All ways to write a single target; a list is made of these.
   package static let forms: [StepPhrase<FaultTarget>] = [
     .words("random", in: "nodes", .random), .words("minority", in: "nodes", .minority),
     .words("half", in: "nodes", .half), .words("all", in: "nodes", .all),
@@ -136,7 +136,7 @@ extension FaultTarget: StepPhrased {
   /// The node, the kind of queue or the step that it names.
   package var arguments: StepArguments {
     switch self {
-    case .random, .minority, .half, .all: StepArguments()
+    case .random, .minority, .half, .all, .list: StepArguments()
     case .leader(let kind), .mirror(let kind), .oldestMirror(let kind): StepArguments(queue: kind)
     case .node(let node): StepArguments(number: node.rawValue)
     case .sameAs(let step): StepArguments(number: step.rawValue)

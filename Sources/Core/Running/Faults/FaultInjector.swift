@@ -105,7 +105,17 @@ package struct FaultInjector: Sendable {
   }
 
   private func resolve(_ step: FaultStep) async -> [NodeID] {
-    guard let target = step.fault.target else { return [] }
+    var nodes: [NodeID] = []
+    for target in step.fault.target?.members ?? [] {
+      let found = await resolve(target, of: step)
+      // A fault on only a part of a list would be another fault.
+      if found.isEmpty { return [] }
+      for node in found where !nodes.contains(node) { nodes.append(node) }
+    }
+    return nodes
+  }
+
+  private func resolve(_ target: FaultTarget, of step: FaultStep) async -> [NodeID] {
     let draws = TargetDraws(seed: seed, step: step.id)
     if let nodes = draws.resolve(target, among: system.nodes) { return nodes }
     switch target {
@@ -117,7 +127,7 @@ package struct FaultInjector: Sendable {
       let mirrors = await mirrors(of: kind)
       return Array(draws.shuffled(mirrors.sorted()).prefix(1))
     case .oldestMirror(let kind): return Array(await mirrors(of: kind).prefix(1))
-    case .node, .random, .minority, .half, .all: return []
+    case .node, .random, .minority, .half, .all, .list: return []
     }
   }
 
