@@ -16,9 +16,11 @@ struct Publishing {
       "think-time-ns", 0, in: 0...3_600_000_000_000,
       "closed loop: time between the end of a publish and the next of the publisher"),
     WorkloadParameter(
-      "payload-min-bytes", 64, in: 24...1_048_576, "smallest message body; it has 32 bytes at least"
-    ),
-    WorkloadParameter("payload-max-bytes", 1024, in: 24...1_048_576, "largest message body"),
+      "payload-min-bytes", 64, in: 24...1_048_576,
+      "smallest message body, from 24; bodies shorter than 32 bytes are padded to 32"),
+    WorkloadParameter(
+      "payload-max-bytes", 1024, in: 24...1_048_576,
+      "largest message body, from payload-min-bytes to 1MiB"),
   ]
 
   let seed: UInt64

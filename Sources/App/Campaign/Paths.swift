@@ -1,4 +1,6 @@
+import Environment
 import Glibc
+import Hosts
 package import Store
 
 /// What commands ask of the file system.
@@ -24,24 +26,21 @@ package enum Paths {
 
   /// `path` from the root: what a run starts has working directories of its own.
   package static func absolute(_ path: String) -> String {
-    if path.hasPrefix("/") { return path }
+    if path.hasBytePrefix("/") { return path }
     guard let here = getcwd(nil, 0) else { return path }
     defer { free(here) }
     return String(cString: here) + "/" + path
   }
 
-  /// The text of a small file; a missing file is bad usage, one that is no text is corrupt.
-  package static func text(of path: String) throws -> String {
-    let bytes: [UInt8]
-    do throws(StoreError) {
-      bytes = try SmallFile.read(path)
+  /// The text of a file, a pipe or standard input (`-`) of at most `limit` bytes. A missing file is
+  /// bad usage; one that is too large or not text is bad data.
+  package static func text(of path: String, limit: Int = 64 << 20) throws -> String {
+    do throws(TextInputError) {
+      return try TextInput.read(path, limit: limit)
     } catch {
-      throw CommandFailure(ExitStatus.usage, error.description)
+      throw CommandFailure(
+        error.isUnreadable ? ExitStatus.usage : ExitStatus.corrupt, error.description)
     }
-    guard let text = String(validating: bytes, as: UTF8.self) else {
-      throw CommandFailure(ExitStatus.corrupt, "\(path): not UTF-8 text")
-    }
-    return text
   }
 
   /// The names in a directory, sorted; nil if it cannot be read, for the reason in `errno`.
@@ -64,7 +63,7 @@ package enum Paths {
     let length = readlink("/proc/self/exe", &buffer, buffer.count - 1)
     let own = String(
       decoding: buffer.prefix(max(0, length)).map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    let directory = own.lastIndex(of: "/").map { String(own[..<$0]) } ?? "."
+    let directory = own.cut(atLast: "/")?.before ?? "."
     let path = directory + "/stoat-node"
     guard access(path, X_OK) == 0 else {
       throw CommandFailure(

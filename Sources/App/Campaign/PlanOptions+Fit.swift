@@ -2,11 +2,13 @@ import Harness
 import Judging
 import Operations
 import Scenarios
+import YAMLDocuments
 
 extension PlanOptions {
   /// Throws if the scenario cannot be carried out with these nodes, queues and times, or if
   /// something is required that no queue can be judged by.
   package func checkFit() throws {
+    try checkWorkload()
     let plan = plan()
     _ = try RunLength([controlPlan(), plan]).relayLifetime()
     guard cluster.nodes >= scenario.fewestNodes else {
@@ -23,6 +25,18 @@ extension PlanOptions {
     }
     try checkLoad(of: plan)
     for change in requirementChanges { try check(change, of: plan) }
+  }
+
+  /// Throws if the parameters of the workload contradict each other or exceed a limit together: as
+  /// bad data if the scenario alone has that problem, and as bad usage if options caused it.
+  package func checkWorkload() throws {
+    guard let problem = WorkloadProblem.first(in: plan()) else { return }
+    guard let unchanged = try? PlanOptions(scenario),
+      WorkloadProblem.first(in: unchanged.plan())?.settings == problem.settings
+    else { throw CommandFailure(ExitStatus.usage, problem.description) }
+    let error = scenario.error(
+      aboutParameters: problem.settings.map(\.name), problem: problem.description)
+    throw CommandFailure(ExitStatus.corrupt, error.description)
   }
 
   /// Every step has to begin before the load is over.

@@ -8,9 +8,15 @@ import Relays
 package struct RunLength: Hashable, Sendable {
   /// The longest time from the boot of the cluster to its end.
   package let longest: Duration
+  /// The longest load phase among the runs.
+  private let load: Duration
+
+  /// The most that `longest` may be: what fits into a relay's lifetime with its margin.
+  package static let limit = (RelayEngine.Configuration.longestLifetime - .seconds(3600)) * 10 / 11
 
   /// The length of runs of these plans, one after the other on the cluster of the first.
   package init(_ plans: [TestPlan]) {
+    load = plans.map(\.load).max() ?? .zero
     longest = plans.reduce(plans.first.map { Self.boot($0.cluster) } ?? .zero) { sum, plan in
       sum + Self.run(plan)
     }
@@ -22,10 +28,11 @@ package struct RunLength: Hashable, Sendable {
   ///
   /// Throws if no relay lives so long.
   package func relayLifetime() throws(RunTooLong) -> Duration {
-    let lifetime = longest + longest / 10 + .seconds(3600)
-    guard lifetime <= RelayEngine.Configuration.longestLifetime else {
-      throw RunTooLong(length: longest)
+    guard longest <= Self.limit else {
+      let hours = (Self.limit - (longest - load)).components.seconds / 3600
+      throw RunTooLong(length: longest, longestLoad: hours > 0 ? .seconds(hours * 3600) : nil)
     }
+    let lifetime = longest + longest / 10 + .seconds(3600)
     return max(lifetime, RelayEngine.Configuration.usualLifetime)
   }
 
@@ -48,11 +55,16 @@ package struct RunLength: Hashable, Sendable {
 package struct RunTooLong: Error, Hashable, Sendable, CustomStringConvertible {
   /// How long they may take.
   package var length: Duration
+  /// The longest load phase that fits, in whole hours; nil if a shorter one is not enough.
+  package var longestLoad: Duration?
 
   /// For people.
   package var description: String {
-    let most = RelayEngine.Configuration.longestLifetime.components.seconds / 86_400
-    return "the run may take \(Readable.duration(length)) with its deadlines, and the relay that "
-      + "carries its links lives for \(most) days at most: choose a shorter load phase or net-tick"
+    let advice =
+      longestLoad.map { "Use --load \($0.components.seconds / 3600)h or less" }
+      ?? "Use a shorter load phase, net-tick or boot deadline, or fewer runs on one cluster"
+    let days = RunLength.limit.components.seconds / 86_400
+    return "the run may take \(Readable.duration(length)) including its timeouts; the limit is "
+      + "\(Readable.duration(RunLength.limit)) (\(days) days). \(advice)"
   }
 }

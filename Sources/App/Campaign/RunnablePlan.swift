@@ -12,6 +12,9 @@ extension TestPlan {
     do throws(JSONError) {
       try self.init(parsing: text)
     } catch {
+      if error.isMissingKey, case .field(let path, _, _) = error {
+        throw PlanError(description: "\(file): \(path): missing required key")
+      }
       throw PlanError(description: "\(file): \(error.description)")
     }
     if let problem = fitWorkload() { throw PlanError(description: "\(file): \(problem)") }

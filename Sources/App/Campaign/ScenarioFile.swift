@@ -1,3 +1,5 @@
+import Environment
+import Hosts
 package import Operations
 package import Scenarios
 import YAMLDocuments
@@ -7,20 +9,29 @@ package enum ScenarioFile {
   /// What shells offer for a schedule: the library, and the YAML files that are at hand.
   package static var offers: [String] {
     ScenarioLibrary.all.map(\.name)
-      + (Paths.readableEntries(of: ".") ?? []).filter {
-        $0.hasSuffix(".yaml") || $0.hasSuffix(".yml")
-      }
+      + (Paths.readableEntries(of: ".") ?? []).filter { hasYAMLExtension($0) }
   }
 
-  /// The scenario of the library with this name, or the one in this file: whatever ends in `.yaml`
-  /// or `.yml` or has a slash is a file.
-  package static func find(_ name: String) throws -> Scenario {
-    guard name.hasSuffix(".yaml") || name.hasSuffix(".yml") || name.contains("/") else {
+  /// The library scenario with this name, or the one in this file or on standard input (`-`).
+  ///
+  /// Whatever ends in `.yaml` or `.yml` or has a slash is a file. For other names the library comes
+  /// first.
+  package static func find(_ written: String) throws -> Scenario {
+    // A list with spaces after its commas leaves them on the names.
+    let name = Paths.isFile(written) ? written : written.trimmingSpace
+    let isPath =
+      name == TextInput.standardInput || hasYAMLExtension(name) || name.contains(byte: "/")
+    guard isPath || (ScenarioLibrary.named(name) == nil && Paths.isFile(name)) else {
       return try known(
-        "schedule", name, among: ScenarioLibrary.all.map(\.name), ScenarioLibrary.named)
+        "scenario", name, among: ScenarioLibrary.all.map(\.name), ScenarioLibrary.named)
     }
-    let text = try Paths.text(of: name)
-    return try readable { () throws(DocumentError) in try Scenario(yaml: text, file: name) }
+    let text = try Paths.text(of: name, limit: YAMLDocument.byteLimit)
+    let file = TextInput.name(of: name)
+    return try readable { () throws(DocumentError) in try Scenario(yaml: text, file: file) }
+  }
+
+  private static func hasYAMLExtension(_ name: String) -> Bool {
+    ["yaml", "yml"].contains(name.cut(atLast: ".")?.after.lowercased() ?? "")
   }
 
   /// The options that a scenario makes, aimed at a queue of one of these kinds.

@@ -1,37 +1,48 @@
+import Environment
 package import Harness
 import Judging
 import Operations
+import Relays
 
 /// What in a schedule will hardly do what its author means, told before anything is started.
 package struct ScheduleDoubts {
   /// A sentence each, in the order of the steps.
   package private(set) var sentences: [String] = []
 
-  private struct Lasting {
+  /// A fault in force; a step with a list of targets has one for each.
+  private struct Lasting: Equatable {
     var step: PlannedStep
     var kind: FaultKind
+    var target: FaultTarget?
   }
 
   /// Looks through the steps of a plan.
   package init(_ plan: TestPlan) {
     var lasting: [Lasting] = []
-    for step in PlannedSchedule(plan.schedule).steps {
-      guard let kind = FaultKind(rawValue: step.name) else { continue }
+    for planned in plan.schedule.steps {
+      let (step, kind) = (PlannedStep(planned), planned.fault.kind)
+      let targets: [FaultTarget?] = planned.fault.target?.members.map { Optional($0) } ?? [nil]
+      if case .slowLinks(_, let conditions) = planned.fault, let limit = Self.exceeded(conditions) {
+        sentences.append("\(Self.name(step)) will fail on a real cluster: \(limit)")
+      }
       if kind.isRestoring {
-        let ended = Self.ended(by: step, kind, among: lasting)
+        let ended = targets.flatMap { Self.ended(by: step, kind, of: $0, among: lasting) }
         if ended.isEmpty {
           sentences.append(
             "\(Self.name(step)) has nothing to undo: no step before it does what it ends")
         }
-        lasting.removeAll { entry in ended.contains(entry.step.id) }
+        lasting.removeAll { entry in ended.contains(entry) }
       } else if kind == .upgrade || kind == .restart {
         // They start what was stopped.
         lasting.removeAll { $0.kind.endedBy == .start }
       } else if kind.lasts {
-        lasting.append(Lasting(step: step, kind: kind))
+        lasting += targets.map { Lasting(step: step, kind: kind, target: $0) }
       }
     }
-    sentences += lasting.map { entry in
+    let onePerStep = lasting.filter { entry in
+      lasting.first(where: { $0.step.id == entry.step.id }) == entry
+    }
+    sentences += onePerStep.map { entry in
       let end = entry.kind.endedBy?.rawValue ?? ""
       let waits = plan.deadlines.recovery + plan.deadlines.drain
       return
@@ -43,15 +54,30 @@ package struct ScheduleDoubts {
 
   /// The steps that one surely or perhaps undoes: whom a drawn target meets is not known yet.
   private static func ended(
-    by step: PlannedStep, _ kind: FaultKind, among lasting: [Lasting]
-  ) -> [FaultID] {
+    by step: PlannedStep, _ kind: FaultKind, of target: FaultTarget?, among lasting: [Lasting]
+  ) -> [Lasting] {
     let candidates = lasting.filter { $0.kind.endedBy == kind }
-    if let one = step.ends { return candidates.map(\.step.id).filter { $0 == one } }
-    if kind == .heal { return candidates.map(\.step.id) }
-    let exact = candidates.filter {
-      step.target == $0.step.target || step.target == FaultTarget.sameAs($0.step.id).words
+    if let one = step.ends { return candidates.filter { $0.step.id == one } }
+    if kind == .heal { return candidates }
+    let exact = candidates.filter { target == $0.target || target == .sameAs($0.step.id) }
+    return exact.isEmpty ? candidates : exact
+  }
+
+  /// The limit of the TCP proxies that these conditions exceed; nil if there is none.
+  private static func exceeded(_ conditions: LinkConditions) -> String? {
+    // Packet loss, duplication and reordering are left to the kernel, and the rest with them.
+    if conditions.packets.isHarmful { return nil }
+    if max(conditions.delay, conditions.jitter) > LinkShape.longestDelay {
+      return "the limit for delay and jitter is \(LinkShape.longestDelay.written)"
     }
-    return (exact.isEmpty ? candidates : exact).map(\.step.id)
+    if conditions.stallEvery > LinkShape.longestCycle {
+      return "the limit for stall-every is \(LinkShape.longestCycle.written)"
+    }
+    guard conditions.bandwidth > 0, !LinkShape.rates.contains(conditions.bandwidth) else {
+      return nil
+    }
+    return "bytes-per-second has to be from \(Readable.count(LinkShape.rates.lowerBound)) to "
+      + Readable.count(LinkShape.rates.upperBound)
   }
 
   private static func name(_ step: PlannedStep) -> String {

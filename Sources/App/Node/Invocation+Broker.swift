@@ -23,13 +23,14 @@ extension Invocation {
       --user NAME              the user that a new cluster begins with, default guest
       --password TEXT          that user's password, default guest; everybody on this machine can
                                read options, but not a file that is yours alone
-      --segment-size BYTES     the size at which the journal begins another file, default 67108864
+      --segment-size BYTES     the size at which the journal begins another file, default 64MiB
       --memory-limit BYTES     what its queues may hold before publishers have to wait
       --log-limit NAME=NUMBER  when logs of quorum queues are shortened, and what one message to
                                another node has; may be repeated. The names are
                                \(LogLimit.allNames.prefix(3).joined(separator: ", ")),
                                \(LogLimit.allNames.dropFirst(3).joined(separator: ", "))
-      --config PATH            a JSON file with any of these settings; options outrank it
+      --config PATH            a JSON file with any of these settings, or - for standard input;
+                               options outrank it
       --plant-bug NAME         make this mistake on purpose, for tests of checkers
     """
 
@@ -41,6 +42,8 @@ extension Invocation {
 
     \(brokerOptionsText)
 
+    TIME is a duration such as \(Duration.writtenForms).
+    BYTES is a number, or a size such as \(ByteSize.writtenForms).
     It ends in order with SIGTERM or SIGINT.
     Exit codes: 0 ended in order, 64 bad usage, 70 could not start or go on.
     """
@@ -71,7 +74,8 @@ extension Invocation {
     if let texts = values["--peer"] { settings.peers = try texts.map(peer) }
     if let text = values["--net-tick"]?.last {
       guard let time = Duration(written: text) else {
-        throw UsageError(message: "--net-tick takes a time like 5s or 500ms, not '\(text)'")
+        throw UsageError(
+          message: "--net-tick takes \(Duration.expectedForm(insteadOf: text)), not '\(text)'")
       }
       settings.netTick = time
     }
@@ -90,39 +94,49 @@ extension Invocation {
     _ values: [String: [String]], of settings: inout ServerSettings
   ) throws(UsageError) {
     if let text = values["--segment-size"]?.last {
-      settings.segmentSize = try number(text, "--segment-size", in: ServerSettings.segmentSizes)
+      settings.segmentSize = try size(text, "--segment-size", in: ServerSettings.segmentSizes)
     }
     if let text = values["--memory-limit"]?.last {
-      settings.memoryLimit = try number(text, "--memory-limit", in: ServerSettings.memoryLimits)
+      settings.memoryLimit = try size(text, "--memory-limit", in: ServerSettings.memoryLimits)
     }
     for text in values["--log-limit"] ?? [] {
-      let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      guard parts.count == 2 else {
+      guard let parts = text.cut(atFirst: "=") else {
         throw UsageError(message: "--log-limit takes NAME=NUMBER, not '\(text)'")
       }
-      guard let limit = LogLimit(rawValue: String(parts[0])) else {
-        throw UsageError(message: unknown("limit", String(parts[0]), among: LogLimit.allNames))
+      guard let limit = WrittenName.choice(parts.before, of: LogLimit.self) else {
+        throw UsageError(message: unknown("limit", parts.before, among: LogLimit.allNames))
       }
-      settings.logs[limit] = try number(
-        String(parts[1]), "--log-limit \(limit.rawValue)", in: limit.range)
+      let option = "--log-limit \(limit.rawValue)"
+      if limit.isSize {
+        settings.logs[limit] = try size(parts.after, option, in: limit.range)
+      } else {
+        settings.logs[limit] = try number(parts.after, option, in: limit.range)
+      }
     }
+  }
+
+  private static func size(
+    _ text: String, _ option: String, in range: ClosedRange<Int>
+  ) throws(UsageError) -> Int {
+    if let bytes = ByteSize.bytes(written: text), range.contains(bytes) { return bytes }
+    throw UsageError(
+      message: "\(option) takes \(range.lowerBound) to \(range.upperBound), not '\(text)'; write "
+        + "bytes, or a size such as \(ByteSize.writtenForms)")
   }
 
   private static func number(
     _ text: String, _ option: String, in range: ClosedRange<Int>
   ) throws(UsageError) -> Int {
-    if let number = Int(text), range.contains(number) { return number }
+    if let number = Int(text.trimmingSpace), range.contains(number) { return number }
     throw UsageError(
       message: "\(option) takes \(range.lowerBound) to \(range.upperBound), not '\(text)'")
   }
 
   private static func peer(_ text: String) throws(UsageError) -> ServerSettings.Peer {
-    let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-    guard parts.count == 2 else {
+    guard let parts = text.cut(atFirst: "=") else {
       throw UsageError(message: "--peer takes NAME=ADDRESS:PORT, not '\(text)'")
     }
-    return ServerSettings.Peer(
-      name: String(parts[0]), endpoint: try endpoint(String(parts[1]), "--peer"))
+    return ServerSettings.Peer(name: parts.before, endpoint: try endpoint(parts.after, "--peer"))
   }
 
   private static func endpoint(

@@ -1,4 +1,5 @@
 import BrokerServer
+import Environment
 import Relays
 
 /// What is wrong with the arguments.
@@ -40,7 +41,7 @@ enum Invocation {
 
     options of relay
       --control PATH           the unix socket on which it takes commands
-      --max-lifetime SECONDS   end after this time, default \(usualLifetime)
+      --max-lifetime SECONDS   end after this time (also 90m, 6h), default \(usualLifetime)
 
     options of agent
       --directory PATH         where it keeps what it has to remember
@@ -116,15 +117,18 @@ enum Invocation {
   }
 
   private static func split(_ argument: String) -> (name: String, value: String?) {
-    let parts = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-    guard argument.hasPrefix("--"), parts.count == 2 else { return (argument, nil) }
-    return (String(parts[0]), String(parts[1]))
+    guard argument.hasPrefix("--"), let parts = argument.cut(atFirst: "=") else {
+      return (argument, nil)
+    }
+    return (parts.before, parts.after)
   }
 
   private static func seconds(_ text: String) throws(UsageError) -> Int64 {
-    guard let seconds = Int64(text), (1...longestLifetime).contains(seconds) else {
+    let written = Int64(text) ?? Duration(written: text)?.components.seconds
+    guard let seconds = written, (1...longestLifetime).contains(seconds) else {
       throw UsageError(
-        message: "--max-lifetime takes 1 to \(longestLifetime) seconds, not '\(text)'")
+        message: "--max-lifetime takes 1 to \(longestLifetime) seconds, as a number or a duration "
+          + "such as 6h, not '\(text)'")
     }
     return seconds
   }

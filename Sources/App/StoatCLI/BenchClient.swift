@@ -20,8 +20,8 @@ struct BenchClient: AsyncParsableCommand {
   @Option(help: "Messages a round and client.")
   var messages = 20_000
 
-  @Option(help: "Bytes of a message.")
-  var bytes = 1_000
+  @Option(help: "The size of a message: bytes, or with a unit such as 4KiB.")
+  var bytes = BodySize(bytes: 1_000)
 
   @Option(help: "Publishes without a confirm, and gets without an answer, at any moment.")
   var window = 100
@@ -35,7 +35,7 @@ struct BenchClient: AsyncParsableCommand {
   @OptionGroup(title: "System") var system: SystemArguments
 
   func run() async throws {
-    guard (100...10_000_000).contains(messages), (24...1_048_576).contains(bytes),
+    guard (100...10_000_000).contains(messages), (24...1_048_576).contains(bytes.bytes),
       (1...10_000).contains(window), (1...99).contains(rounds)
     else {
       throw CommandFailure(
@@ -44,7 +44,7 @@ struct BenchClient: AsyncParsableCommand {
           + "to 99")
     }
     var bench = ClientBench()
-    (bench.messages, bench.bytes, bench.rounds) = (messages, bytes, rounds)
+    (bench.messages, bench.bytes, bench.rounds) = (messages, bytes.bytes, rounds)
     (bench.window, bench.gets) = (window, window)
     let (chosen, system) = (bench, try await makeSystem())
     let result = try await InterruptWatch.run {

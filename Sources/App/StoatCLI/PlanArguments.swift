@@ -14,17 +14,18 @@ struct PlanArguments: ParsableArguments {
   var seed = Seed(value: 1)
 
   @Option(
+    name: [.customLong("schedule"), .customLong("scenario")],
     help: """
-      The faults: a scenario's name, see stoat scenarios, or a YAML file of your own (usually \
-      losing; with --attach none).
+      The scenario: a name from stoat scenarios, a YAML file, or - for standard input. The default \
+      is losing; with --attach it is none, and simulate chooses faults at random.
       """,
     completion: .custom { _, _, _ in ScenarioFile.offers })
   var schedule: String?
 
   @Option(
     help: """
-      The queue kinds, separated by commas (usually all that the broker has, so that RabbitMQ 4 \
-      and --attach get plain,quorum).
+      The queue types, separated by commas: plain (or classic), mirrored, quorum. The default is \
+      all that the broker has, so RabbitMQ 4 and --attach get plain,quorum.
       """,
     completion: .list(["plain", "mirrored", "quorum", "plain,quorum", "plain,mirrored,quorum"]))
   var kinds: String?
@@ -44,8 +45,8 @@ struct PlanArguments: ParsableArguments {
       """)
   var netTick: TimeSpan?
 
-  @Option(help: "The replicas of a mirrored queue; 0 for all nodes (usual).")
-  var mirrors: Int?
+  @Option(help: "The replicas of a mirrored queue: a number, or all (the default; also 0).")
+  var mirrors: ReplicaOption?
 
   @Option(help: "How new mirrors are synchronised: manual, automatic (usual).")
   var syncMode: String?
@@ -53,8 +54,8 @@ struct PlanArguments: ParsableArguments {
   @Option(help: "Which mirrors may be promoted: always (usual), when-synced.")
   var promoteOnFailure: String?
 
-  @Option(help: "The initial members of a quorum queue; 0 for all nodes (usual).")
-  var groupSize: Int?
+  @Option(help: "The initial members of a quorum queue: a number, or all (the default; also 0).")
+  var groupSize: ReplicaOption?
 
   @Option(help: "So many queues of each kind, which share the faults (usually 1).")
   var queues: Int?
@@ -67,9 +68,9 @@ struct PlanArguments: ParsableArguments {
   @Option(
     name: .customLong("set"),
     help: "A parameter of the workload, as name=value; may be repeated. See stoat plan --help.")
-  var settings: [Assignment] = []
+  var settings: [Assignments] = []
 
-  @Option(help: "The length of the load phase, instead of the scenario's: 90s, 5m.")
+  @Option(help: "The length of the load phase, instead of the scenario's: 90s, 1.5m, 1h30m.")
   var load: TimeSpan?
 
   @Option(
@@ -132,22 +133,22 @@ struct PlanArguments: ParsableArguments {
 
   /// The kinds that the user names; nil if none are named.
   private var chosenKinds: [QueueKind]? {
-    get throws {
-      try kinds?.split(whereSeparator: { $0 == "," || $0 == " " }).map {
-        try known("queue kind", String($0))
-      }
-    }
+    get throws { try kinds?.listItems.map { try Self.queueKind($0) } }
+  }
+
+  private static func queueKind(_ name: String) throws -> QueueKind {
+    let names = QueueKind.writtenNames.map { $0.name }
+    return try known("queue type", name, among: names) { QueueKind(written: $0) }
   }
 
   /// The changes that the values of an option ask for.
   private static func changes(
     _ option: String, _ values: [String], isRequired: Bool
   ) throws -> [RequirementChange] {
-    try values.flatMap { $0.split(separator: ",", omittingEmptySubsequences: false) }.map { word in
-      let parts = word.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-      let name = String(parts.last ?? "")
-      let kind: QueueKind? =
-        parts.count == 2 ? try known("queue kind", String(parts[0])) : nil
+    try values.flatMap { $0.fields(separatedBy: ",", omittingEmpty: false) }.map { word in
+      let parts = word.cut(atFirst: ":")
+      let name = (parts?.after ?? word).trimmingSpace
+      let kind = try parts.map { try queueKind($0.before) }
       return RequirementChange(
         kind: kind, guarantee: try known("guarantee", name), isRequired: isRequired)
     }
@@ -180,17 +181,17 @@ struct PlanArguments: ParsableArguments {
 
   private func resolveReplication(_ options: inout PlanOptions) throws {
     let nodes = options.cluster.nodes
-    for (name, value) in [("--mirrors", mirrors), ("--group-size", groupSize)] {
+    for (name, value) in [("--mirrors", mirrors?.value), ("--group-size", groupSize?.value)] {
       guard let value, !(0...nodes).contains(value) else { continue }
       throw CommandFailure(
-        ExitStatus.usage, "\(name) takes 0 to the number of nodes (\(nodes)), not \(value)")
+        ExitStatus.usage, "\(name) takes all, or 0 to the number of nodes (\(nodes)), not \(value)")
     }
-    if let mirrors { options.mirroring.replicas = mirrors }
+    if let mirrors { options.mirroring.replicas = mirrors.value }
     if let syncMode { options.mirroring.syncMode = try known("sync mode", syncMode) }
     if let promoteOnFailure {
       options.mirroring.promoteOnFailure = try known("promotion", promoteOnFailure)
     }
-    if let groupSize { options.groupSize = groupSize }
+    if let groupSize { options.groupSize = groupSize.value }
     if let queues {
       guard (1...Scenario.mostQueues).contains(queues) else {
         throw CommandFailure(
@@ -206,9 +207,9 @@ struct PlanArguments: ParsableArguments {
         try known(
           "workload", workload, among: Self.workloads, WorkloadCatalogue.named))
     }
-    for setting in settings {
+    for choice in settings.flatMap(\.choices) {
       do throws(ParameterError) {
-        options.set(try setting.choice.entry(of: options.workload))
+        options.set(try choice.entry(of: options.workload))
       } catch {
         throw CommandFailure(ExitStatus.usage, error.description)
       }

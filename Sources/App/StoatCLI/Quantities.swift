@@ -1,42 +1,81 @@
 import ArgumentParser
 import Environment
+import Locks
 import Scenarios
 
-/// A length of time on the command line: `250ms`, `5s`, `2m`, `1h`.
+/// The forms that an option accepts, for the message about a value that it refused.
+///
+/// `ExpressibleByArgument` can only return nil, so the reason is kept here until the parser throws.
+enum RefusedValue {
+  private static let last = Lock<(argument: String, expected: String)?>(nil)
+
+  static func record(_ argument: String, expected: String) {
+    last.withLock { $0 = (argument, expected) }
+  }
+
+  /// The parser's message with the accepted forms; nil if it is not about a refused value.
+  static func explained(_ message: String) -> String? {
+    guard let refusal = last.withLock({ $0 }), let lines = message.cut(atFirst: "\n"),
+      lines.before.contains("'\(refusal.argument)'")
+    else { return nil }
+    return "\(lines.before): expected \(refusal.expected)\n\(lines.after)"
+  }
+}
+
+/// A duration on the command line: `250ms`, `1.5s`, `1m30s`.
 struct TimeSpan: ExpressibleByArgument {
   var duration: Duration
 
   init?(argument: String) {
-    guard let duration = Duration(written: argument) else { return nil }
+    guard let duration = Duration(written: argument) else {
+      RefusedValue.record(argument, expected: Duration.expectedForm(insteadOf: argument))
+      return nil
+    }
     self.duration = duration
   }
 }
 
-/// An amount of memory on the command line: `512MiB`, `4GiB`.
+/// An amount of memory on the command line, with a unit: `512MiB`, `1.5 GB`.
 struct ByteCount: ExpressibleByArgument {
   var bytes: Int
 
-  private static let units = [("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10)]
+  private static let allowed = (1 << 10)...(1 << 50)
 
   init(bytes: Int) {
     self.bytes = bytes
   }
 
   init?(argument: String) {
-    for (name, size) in Self.units where argument.hasSuffix(name) {
-      guard let count = Int(argument.dropLast(name.count)), (1...(1 << 20)).contains(count) else {
-        return nil
-      }
-      bytes = count * size
-      return
+    let hasUnit = argument.contains { $0.isLetter }
+    guard hasUnit, let bytes = ByteSize.bytes(written: argument), Self.allowed.contains(bytes)
+    else {
+      RefusedValue.record(
+        argument, expected: "a size from 1KiB to 1PiB with a unit: \(ByteSize.writtenForms)")
+      return nil
     }
-    return nil
+    self.bytes = bytes
   }
 
   /// As it is written on the command line.
-  var text: String {
-    let unit = Self.units.first { bytes.isMultiple(of: $0.1) }
-    return unit.map { "\(bytes / $0.1)\($0.0)" } ?? "\(bytes) bytes"
+  var text: String { ByteSize.written(bytes) }
+}
+
+/// The size of a message body on the command line: `1000`, `4KiB`.
+struct BodySize: ExpressibleByArgument {
+  var bytes: Int
+
+  init(bytes: Int) {
+    self.bytes = bytes
+  }
+
+  var defaultValueDescription: String { "\(bytes)" }
+
+  init?(argument: String) {
+    guard let bytes = ByteSize.bytes(written: argument) else {
+      RefusedValue.record(argument, expected: "a number of bytes, or a size such as 4KiB or 1 MB")
+      return nil
+    }
+    self.bytes = bytes
   }
 }
 
@@ -51,43 +90,46 @@ struct Seed: ExpressibleByArgument {
   var defaultValueDescription: String { "\(value)" }
 
   init?(argument: String) {
-    let isHex = argument.hasPrefix("0x")
-    guard let number = isHex ? UInt64(argument.dropFirst(2), radix: 16) : UInt64(argument) else {
+    let text = argument.trimmingSpace.lowercased()
+    let isHex = text.hasPrefix("0x")
+    guard let number = isHex ? UInt64(text.dropFirst(2), radix: 16) : UInt64(text) else {
+      RefusedValue.record(
+        argument, expected: "a whole number from 0 to \(UInt64.max), or hexadecimal after 0x")
       return nil
     }
     value = number
   }
 }
 
-/// Seeds on the command line: `1..10` for a range with both ends, `1,5,9` for a list, or both.
-struct SeedList: ExpressibleByArgument {
-  var values: [UInt64]
-
-  /// The most seeds that are run one after the other.
-  private static let most: UInt64 = 10_000
+/// A number of replicas on the command line; `all` is 0, which means every node.
+struct ReplicaOption: ExpressibleByArgument {
+  var value: Int
 
   init?(argument: String) {
-    values = []
-    for word in argument.split(separator: ",", omittingEmptySubsequences: false) {
-      let ends = word.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
-      let isRange = ends.count == 3 && ends[1].isEmpty
-      guard isRange || ends.count == 1, let first = Seed(argument: ends[0])?.value,
-        let last = Seed(argument: ends[ends.count - 1])?.value, first <= last,
-        last - first < Self.most, UInt64(values.count) + last - first < Self.most
-      else { return nil }
-      values += first...last
+    guard let number = WrittenName.matches(argument, "all") ? 0 : Int(argument.trimmingSpace) else {
+      RefusedValue.record(argument, expected: "a number of nodes, or all")
+      return nil
     }
-    if Set(values).count < values.count { return nil }
+    value = number
   }
 }
 
-/// `name=value` for a parameter of a workload.
-struct Assignment: ExpressibleByArgument {
-  var choice: ParameterChoice
+/// Parameters of a workload on the command line: `name=value`, or several with commas between them.
+struct Assignments: ExpressibleByArgument {
+  var choices: [ParameterChoice]
 
   init?(argument: String) {
-    let parts = argument.split(separator: "=", maxSplits: 1).map(String.init)
-    guard parts.count == 2 else { return nil }
-    choice = ParameterChoice(parts[0], parts[1])
+    let items = argument.fields(separatedBy: ",")
+    // A comma may also be part of a value, as in `1,024 bytes`.
+    let isList = items.count > 1 && items.allSatisfy { $0.contains(byte: "=") }
+    var found: [ParameterChoice] = []
+    for item in isList ? items : [argument] {
+      guard let parts = item.cut(atFirst: "=") else {
+        RefusedValue.record(argument, expected: "name=value, such as prefetch=10 or hold=80ms")
+        return nil
+      }
+      found.append(ParameterChoice(parts.before.trimmingSpace, parts.after.trimmingSpace))
+    }
+    choices = found
   }
 }

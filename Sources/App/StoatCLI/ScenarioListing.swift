@@ -13,7 +13,7 @@ struct ScenarioListing: ParsableCommand {
       """)
 
   @Argument(
-    help: "The name of a scenario, or a YAML file.",
+    help: "The name of a scenario, a YAML file, or - for standard input.",
     completion: .custom { _, _, _ in ScenarioFile.offers })
   var scenario: String?
 
@@ -33,7 +33,9 @@ struct ScenarioListing: ParsableCommand {
       Terminal.say(String(ScenarioSchema.text.dropLast()))
     } else if let scenario {
       let found = try ScenarioFile.find(scenario)
-      JobConsole.warn(about: try ScenarioFile.options(of: found).plan())
+      let options = try ScenarioFile.options(of: found)
+      try options.checkWorkload()
+      JobConsole.warn(about: options.plan())
       Terminal.say(found.yaml)
     } else {
       for scenario in ScenarioLibrary.all {

@@ -58,11 +58,19 @@ struct Stoat: AsyncParsableCommand {
     }
   }
 
-  /// Ends the program for an error whose words may quote an argument with a password in it.
+  /// Ends the program for an error that the parser's own message does not suit: it may quote an
+  /// argument with a password in it, or lack the forms that an option accepts.
   private static func complainOfArguments(_ error: any Error) {
     let text = fullMessage(for: error)
-    guard exitCode(for: error) != .success, text.contains("://") else { return }
-    Terminal.complain(Passwords.hidden(in: text))
+    guard exitCode(for: error) != .success else { return }
+    let explained = RefusedValue.explained(text)
+    if text.contains("://") {
+      Terminal.complain(Passwords.hidden(in: explained ?? text))
+    } else if let explained {
+      Terminal.tell(Terminal.printable(explained) + "\n")
+    } else {
+      return
+    }
     Glibc.exit(exitCode(for: error).rawValue)
   }
 

@@ -25,6 +25,9 @@ package enum LogLimit: String, CaseIterable, Sendable {
     }
   }
 
+  /// Whether it counts bytes, and so may be written with a unit.
+  package var isSize: Bool { self == .bytesBeforeSnapshot || self == .bytesOfSnapshotPart }
+
   fileprivate var place: WritableKeyPath<LogLimits, Int> {
     switch self {
     case .entriesBeforeSnapshot: \.entriesBeforeSnapshot

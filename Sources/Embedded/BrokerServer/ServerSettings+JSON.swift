@@ -28,8 +28,8 @@ extension ServerSettings {
   }
 
   /// Takes over what a file says; what it leaves out stays as it is.
-  package mutating func read(_ file: JSONReader) throws(JSONError) {
-    try file.rejectUnknownMembers(allowed: Self.members)
+  package mutating func read(_ written: JSONReader) throws(JSONError) {
+    let file = try written.withCanonicalKeys(Self.members)
     if let value = try file.optional("name") { name = try value.string() }
     if let value = try file.optional("listen") { listen = try value.endpoint() }
     if let value = try file.optional("peerListen") { peerListen = try value.endpoint() }
@@ -41,14 +41,14 @@ extension ServerSettings {
     }
     if let value = try file.optional("data") { directory = try value.string() }
     if let value = try file.optional("control") { controlPath = try value.string() }
-    if let value = try file.optional("netTick") { netTick = try value.duration() }
+    if let value = try file.optional("netTick") { netTick = try value.nanosecondsOrDuration() }
     if let value = try file.optional("user") { user = try value.string() }
     if let value = try file.optional("password") { password = try value.string() }
     if let value = try file.optional("segmentSize") {
-      segmentSize = try value.integer(in: Self.segmentSizes)
+      segmentSize = try value.writtenSize(in: Self.segmentSizes)
     }
     if let value = try file.optional("memoryLimit") {
-      memoryLimit = try value.integer(in: Self.memoryLimits)
+      memoryLimit = try value.writtenSize(in: Self.memoryLimits)
     }
     if let value = try file.optional("logs") { try logs.read(value) }
     if let value = try file.optional("plantedBugs") {
@@ -68,17 +68,24 @@ extension LogLimits {
     .object(LogLimit.allCases.map { JSONMember($0.rawValue, .integer(Int64(self[$0]))) })
   }
 
-  fileprivate mutating func read(_ file: JSONReader) throws(JSONError) {
-    try file.rejectUnknownMembers(allowed: LogLimit.allNames)
+  fileprivate mutating func read(_ written: JSONReader) throws(JSONError) {
+    let file = try written.withCanonicalKeys(LogLimit.allNames)
     for limit in LogLimit.allCases {
       if let value = try file.optional(limit.rawValue) {
-        self[limit] = try value.integer(in: limit.range)
+        self[limit] =
+          try limit.isSize ? value.writtenSize(in: limit.range) : value.integer(in: limit.range)
       }
     }
   }
 }
 
 extension JSONReader {
+  /// A number counts nanoseconds, as `ServerSettings.json` writes them; a string has a unit.
+  fileprivate func nanosecondsOrDuration() throws(JSONError) -> Duration {
+    if case .integer = value { return try duration() }
+    return try writtenDuration()
+  }
+
   fileprivate func endpoint() throws(JSONError) -> TCPEndpoint {
     guard let endpoint = TCPEndpoint(try string()) else {
       throw mismatch(expected: "an IPv4 address in numbers and a port, like 127.0.0.1:5672")

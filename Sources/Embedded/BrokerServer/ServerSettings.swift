@@ -1,4 +1,5 @@
 package import Broker
+import Environment
 import Glibc
 package import Sockets
 
@@ -86,8 +87,9 @@ package struct ServerSettings: Hashable, Sendable {
     if !peers.isEmpty, peerListen == nil {
       return "other nodes need a place to connect to: give --peer-listen ADDRESS:PORT"
     }
-    return netTick < .milliseconds(100)
-      ? "a net-tick below 100 ms takes living nodes for lost" : nil
+    guard netTick < .milliseconds(100) else { return nil }
+    return "the net-tick is \(netTick.written); the minimum is 100 ms. Write it with a unit, such "
+      + "as \"5s\": a number alone in a configuration file counts nanoseconds"
   }
 
   private static func isName(_ name: String) -> Bool {

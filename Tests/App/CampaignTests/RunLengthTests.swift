@@ -35,7 +35,7 @@ import Testing
   @Test func whatIsLongerThanARelayLivesIsRefused() {
     for load in [.seconds(365 * 86_400), .seconds(9_000_000_000)] as [Duration] {
       let refusal = #expect(throws: RunTooLong.self) { try length(load: load).relayLifetime() }
-      #expect(refusal?.description.contains("365 days at most") == true)
+      #expect(refusal?.description.contains("(331 days)") == true)
     }
   }
 }

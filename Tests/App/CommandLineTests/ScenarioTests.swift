@@ -57,7 +57,7 @@ import Testing
       ("resume", "resum", "mine.yaml:8: scenario.steps[1].fault: found \"resum\""),
       ("queue", "quue", "mine.yaml:5: scenario.workload.name: found \"quue\""),
       ("hold", "hodl", "mine.yaml:5: scenario.workload.set.hodl: there is no parameter"),
-      ("5ms", "2h", "hold-ns takes 0 to 3600000000000, not 7200000000000"),
+      ("5ms", "2h", "hold-ns takes 0s to 1h, not 2h"),
       ("nodes: 4", "nodes: [4", "mine.yaml:"),
       (
         "steps:", "expect: \"quorum:fine\"\nsteps:", "mine.yaml:6: scenario.expect: in the expected"
@@ -86,7 +86,7 @@ import Testing
         ["plan", "--schedule", "transfer-leader", "--kinds", "quorum"],
         "--kinds has to have mirrored"
       ),
-      (["plan", "--set", "hold=80"], "hold takes a time such as 80ms, not \"80\""),
+      (["plan", "--set", "hold=80"], "such as 80s or 80ms, not \"80\""),
       (["scenarios", "loosing"], "did you mean \"losing\"?"),
       (["scenarios", "losing", "--schema"], "--schema stands alone"),
     ] as [([String], String)])
