@@ -52,6 +52,9 @@ struct NodeCluster {
   private var connections: [Int: Int] = [:]
   private var lastConnection = 0
   private var cuts: Set<Int> = []
+  /// The frames that wait on stalled links, by sender and receiver.
+  private var stalled: [[Int]: [Happening]] = [:]
+  private let configure: (inout NodeConfiguration) -> Void
   private(set) var logs: [String] = []
   /// Of each node, in bytes.
   private let memoryLimit: Int
@@ -59,8 +62,10 @@ struct NodeCluster {
   private(set) var longestFrame = 0
 
   init(
-    _ count: Int = 3, seed: UInt64 = 1, planted: PlantedBugs = [], memoryLimit: Int = .max
+    _ count: Int = 3, seed: UInt64 = 1, planted: PlantedBugs = [], memoryLimit: Int = .max,
+    configure: @escaping (inout NodeConfiguration) -> Void = { _ in }
   ) throws {
+    self.configure = configure
     self.memoryLimit = memoryLimit
     seats = (1...count).map { Seat(name: "n\($0)") }
     generator = SeededGenerator(seed: seed)
@@ -74,6 +79,7 @@ struct NodeCluster {
     configuration.planted = planted
     configuration.segmentSize = 1 << 20
     configuration.memoryLimit = memoryLimit
+    configure(&configuration)
     seats[seat].life += 1
     var actions: [NodeAction] = []
     let own = SeededGenerator(seed: generator.next())
@@ -110,6 +116,16 @@ struct NodeCluster {
   mutating func heal() {
     cuts = []
     for first in seats.indices { for second in 0..<first { connect(first, second) } }
+  }
+
+  /// Holds back the frames in one direction; the connection stays up.
+  mutating func stall(from: Int, to: Int) {
+    stalled[[from, to]] = []
+  }
+
+  mutating func resume(from: Int, to: Int) {
+    let frames = stalled.removeValue(forKey: [from, to]) ?? []
+    for frame in frames { happen(frame) }
   }
 
   private func pair(_ first: Int, _ second: Int) -> Int {
@@ -346,6 +362,10 @@ struct NodeCluster {
       for case .disk(.synced(let file)) in inputs { seats[seat].disk.sync(file) }
       give(seat, inputs)
     case .peer(let from, let to, let connection, let bytes):
+      guard stalled[[from, to]] == nil else {
+        stalled[[from, to]]?.append(what)
+        return
+      }
       if connections[pair(from, to)] == connection { give(to, .peerSent(seats[from].name, bytes)) }
     case .bytes(let guest, let link, let bytes):
       if guests[guest].link?.number == link { feed(guest, .bytes(bytes)) }
