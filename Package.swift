@@ -68,6 +68,9 @@ let targets: [Target] = [
   .target(name: "CLinux", path: "Sources/Base/C/CLinux"),
   .target(name: "CNode", path: "Sources/Base/C/CNode"),
   .systemLibrary(
+    name: "CArchive", path: "Sources/Base/C/CArchive", pkgConfig: "libarchive",
+    providers: [.apt(["libarchive-dev"])]),
+  .systemLibrary(
     name: "CCrypto", path: "Sources/Base/C/CCrypto", pkgConfig: "libcrypto",
     providers: [.apt(["libssl-dev"])]),
   .systemLibrary(
@@ -153,7 +156,10 @@ let targets: [Target] = [
   // Analysis
   module(
     .shell, "Sources/Analysis/Store",
-    ["CZlib", "Environment", "Locks", "Digests", "Operations", "HistoryFormats", "Hosts"]),
+    [
+      "CArchive", "CZlib", "Environment", "Locks", "Digests", "Operations", "HistoryFormats",
+      "Hosts",
+    ]),
   module(
     .pure, "Sources/Analysis/Linearizability", ["Environment", "Operations", "HistoryFormats"]),
   module(

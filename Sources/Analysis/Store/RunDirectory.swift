@@ -65,14 +65,12 @@ package struct RunDirectory: Hashable, Sendable {
 
   /// Creates a directory and those above it that are missing.
   package static func makeDirectories(_ path: String) throws(StoreError) {
-    var end = path.startIndex
-    while end < path.endIndex {
-      let next = path[path.index(after: end)...].firstIndex(of: "/") ?? path.endIndex
-      let part = String(path[..<next])
+    let bytes = Array(path.utf8)
+    for end in bytes.indices where end + 1 == bytes.count || bytes[end + 1] == UInt8(ascii: "/") {
+      let part = String(decoding: bytes[...end], as: UTF8.self)
       if mkdir(part, 0o755) != 0, errno != EEXIST {
         throw .system(action: "create", path: part, code: errno)
       }
-      end = next
     }
     var status = stat()
     guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFDIR else {

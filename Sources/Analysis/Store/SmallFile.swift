@@ -1,3 +1,4 @@
+import Environment
 import Glibc
 
 /// Files that are read and written whole.
@@ -46,8 +47,7 @@ package enum SmallFile {
 
   /// Waits until the disk knows the names in the directory that holds `path`.
   static func synchronizeDirectory(of path: String) throws(StoreError) {
-    let slash = path.lastIndex(of: "/")
-    let directory = slash.map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
-    try OpenFile.reading(directory).synchronize()
+    let parent = path.cut(atLast: "/")?.before ?? "."
+    try OpenFile.reading(parent.isEmpty ? "/" : parent).synchronize()
   }
 }
