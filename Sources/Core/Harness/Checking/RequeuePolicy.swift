@@ -1,3 +1,4 @@
+import Environment
 public import Operations
 
 /// Where a broker says that it puts a message that a consumer gives back.
@@ -12,21 +13,29 @@ public enum RequeuePolicy: String, Hashable, Sendable, CaseIterable {
   /// What a queue of this kind does with a message that is nacked or rejected, of RabbitMQ and of
   /// whatever calls its queues by the same kinds.
   ///
-  /// Classic queues put it where it was. Quorum queues put it to the back if they have no delivery
-  /// limit, which ours have not; since 4.0 they have one by default, and with one they put it to
-  /// the front. (The table of RabbitMQ's versions in Systems says so too; a test compares them.)
+  /// Classic queues put it where it was. Quorum queues put it to the back only in RabbitMQ 3.10 to
+  /// 3.13, and only without a delivery limit; from 4.0 on they have a limit by default. The
+  /// embedded broker, and any system of unknown version, counts as 3.10.
   public static func declared(by kind: QueueKind, of system: String) -> RequeuePolicy {
-    switch kind {
-    case .plain, .mirrored: .original
-    case .quorum: limitsDeliveries(system) ? .front : .back
-    }
+    declared(by: kind, of: system, hasDeliveryLimit: false)
   }
 
-  private static func limitsDeliveries(_ system: String) -> Bool {
-    let words = system.split(separator: " ")
-    guard words.count > 1, words[0] == "rabbitmq",
-      let major = words[1].split(separator: ".").first.flatMap({ Int($0) })
-    else { return false }
-    return major >= 4
+  /// The policy of a queue that was declared with or without a delivery limit.
+  public static func declared(
+    by kind: QueueKind, of system: String, hasDeliveryLimit: Bool
+  ) -> RequeuePolicy {
+    guard kind == .quorum else { return .original }
+    if hasDeliveryLimit { return .front }
+    guard let version = rabbitMQVersion(of: system) else { return .back }
+    return version.major == 3 && (version.minor ?? 10) >= 10 ? .back : .front
+  }
+
+  /// The release series in a label such as `rabbitmq 3.9.29`; nil for any other system.
+  package static func rabbitMQVersion(of system: String) -> (major: Int, minor: Int?)? {
+    let words = system.fields(separatedBy: " ")
+    guard words.count > 1, words[0].lowercased() == "rabbitmq" else { return nil }
+    let numbers: [Int?] = words[1].fields(separatedBy: ".").map { Int($0) }
+    guard !numbers.isEmpty, let major = numbers[0] else { return nil }
+    return (major, numbers.count > 1 ? numbers[1] : nil)
   }
 }
