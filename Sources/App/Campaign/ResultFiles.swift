@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Environment
 import Glibc
 package import Judging
 package import Report
@@ -33,11 +34,12 @@ package struct ResultFiles {
 
   /// The texts of the reports, and where they belong.
   func reports(in directory: RunDirectory) -> [(path: String, text: String)] {
+    // Verification renders them again, so they depend on nothing that results.json lacks.
+    var result = self.result
+    result.run.origin = nil
+    result.control?.origin = nil
     // The directory may be moved, and its reports with it.
-    let own = Self.files(of: directory).map { file in
-      ReportFile(
-        file.path.split(separator: "/").last.map(String.init) ?? file.path, about: file.about)
-    }
+    let own = Self.files(of: directory).map { ReportFile($0.path.lastPathName, about: $0.about) }
     return [
       (directory.report, MarkdownReport(result, files: own).text),
       (directory.page, Self.page(of: result, in: directory, files: own)),

@@ -115,7 +115,7 @@ extension RunResult {
     reproduce: String
   ) {
     let (plan, header) = (judged.plan, judged.header)
-    let system = header.system.split(separator: " ", maxSplits: 1).map(String.init)
+    let system = header.system.fields(separatedBy: " ", maxSplits: 1)
     self.init(
       judged,
       identity: RunIdentity(

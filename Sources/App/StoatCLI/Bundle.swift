@@ -8,9 +8,9 @@ struct Bundle: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     abstract: "Pack a run into one file for somebody else; stoat verify checks it there.",
     discussion: """
-      With --sign the manifest, which names the SHA-256 of every file, is signed by ssh-keygen \
-      with a private key as people have it for SSH; whoever has the public key can tell that \
-      nothing was changed since, not even by you.
+      The bundle is a .tar.gz file with the manifest and the files that it lists. With --sign, \
+      ssh-keygen signs the manifest; anyone with the public key can then confirm that the files \
+      are the ones that you signed. stoat check, report and replay read bundles directly.
       """)
 
   @Argument(help: "The directory of the run.", completion: .directory)
@@ -19,20 +19,23 @@ struct Bundle: AsyncParsableCommand {
   @Argument(help: "The file to write; it must not exist (usually NAME.tar.gz here).")
   var file: String?
 
-  @Option(help: "Sign the manifest first, with the private key in this file.", completion: .file())
+  @Option(
+    help: "Sign the manifest first: a private SSH key, or a public key that is in the SSH agent.",
+    completion: .file())
   var sign: String?
 
   func run() async throws {
-    var path = directory
-    while path.count > 1, path.hasSuffix("/") { path.removeLast() }
-    guard Paths.isFile(RunDirectory(existing: path).plan) else {
-      throw CommandFailure(ExitStatus.usage, "\(directory) has no plan.json: it is no run")
+    let run = RunDirectory(existing: Paths.absolute(directory))
+    guard Paths.isFile(run.plan) else {
+      throw CommandFailure(
+        ExitStatus.usage, "\(directory) has no plan.json: it is not a run directory")
     }
-    let run = RunDirectory(existing: Paths.absolute(path))
+    let target = Paths.absolute(file ?? RunBundle.name(of: run) + RunBundle.suffix)
+    if Paths.isFile(target) || Paths.isDirectory(target) {
+      throw CommandFailure(ExitStatus.usage, "\(target) exists; name another file")
+    }
     if let sign { try await ManifestSignature.sign(run, with: sign) }
-    let name = run.path.split(separator: "/").last.map { String($0) } ?? "run"
-    let target = Paths.absolute(file ?? name + RunBundle.suffix)
-    try await RunBundle.pack(run, to: target)
+    for warning in try RunBundle.pack(run, to: target) { Terminal.complain("warning: \(warning)") }
     Terminal.say(Readable.printable(target))
   }
 }

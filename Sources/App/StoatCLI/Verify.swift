@@ -1,18 +1,19 @@
 import ArgumentParser
 import Campaign
+import Hosts
 import Judging
 import Store
 
 /// `stoat verify`: whether the files of a run are what they were, and say what its history says.
 struct Verify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Check that nobody changed a run, and that its reports say what its history says.",
+    abstract: "Check that nobody changed a run, and that its results follow from its history.",
     discussion: """
-      Compares every file of a run's directory with the SHA-256 in its manifest, judges the \
-      history by the plan again, and makes results and reports again. Each difference is named. \
-      What only the run could tell (environment, duration, warnings) is protected by the manifest \
-      alone, and by a signature if stoat bundle --sign made one. Exit codes: 0 nothing differs, \
-      65 something does, 2 it cannot be told.
+      Answers three questions: do the files match the digests of the manifest, do the recorded \
+      counts and verdicts follow from the plan and the history, and who signed the manifest? \
+      Where a checker was corrected after the run, both answers are shown. Wording, the \
+      environment and reports that another version rendered are protected only by the manifest \
+      and its signature. Exit codes: 0 verified, 65 a check failed, 2 a check could not be made.
       """)
 
   @Argument(help: "Run directories, or files that stoat bundle made.", completion: .file())
@@ -27,48 +28,86 @@ struct Verify: AsyncParsableCommand {
   var signers: String?
 
   func run() async throws {
-    if let signers {
-      do {
-        try ManifestSignature.requireSigners(signers)
-      } catch {
-        throw CommandFailure(ExitStatus.usage, "--signers: \(error)")
-      }
+    let trusted: AllowedSigners?
+    do {
+      trusted = try signers.map { try AllowedSigners(path: $0) }
+    } catch {
+      throw CommandFailure(ExitStatus.usage, "--signers: \(error)")
     }
+    let paths = runs
+    // An interrupt ends the process through exit(), which removes an unpacked bundle.
+    let status = try await InterruptWatch.run(
+      { try await Self.verify(paths, signers: trusted) }, end: {})
+    if status != 0 { throw ExitCode(status) }
+  }
+
+  /// The worst exit code.
+  private static func verify(_ paths: [String], signers: AllowedSigners?) async throws -> Int32 {
     var worst: Int32 = 0
-    for path in runs {
+    for path in paths {
       guard Paths.isFile(path) || Paths.isDirectory(path) else {
         throw CommandFailure(ExitStatus.usage, "there is no \(path)")
       }
-      if runs.count > 1 { Terminal.say("== \(Readable.printable(path))") }
-      let isGood =
-        if Paths.isFile(path) {
-          try await RunBundle.withContent(of: path) { try await tell(of: $0) }
-        } else {
-          try await tell(of: RunDirectory(existing: path))
-        }
-      switch isGood {
-      case true: Terminal.say("verified")
-      case false:
-        Terminal.say("not what it was, or not what its history says")
+      if paths.count > 1 { Terminal.say("== \(Readable.printable(path))") }
+      switch try await verify(path: path, signers: signers) {
+      case .some(true): Terminal.say("verified")
+      case .some(false):
+        Terminal.say("verification failed")
         worst = ExitStatus.corrupt
-      case nil:
-        Terminal.say("nothing is wrong as far as it can be told")
+      case .none:
+        Terminal.say("inconclusive: no check failed, but those marked ? could not be made")
         worst = max(worst, ExitStatus.unknown)
       }
     }
-    if worst != 0 { throw ExitCode(worst) }
+    return worst
   }
 
-  /// Prints what was looked at in a run's directory; whether all is as it should be.
-  private func tell(of directory: RunDirectory) async throws -> Bool? {
-    var verification = try RunVerification(of: directory.path)
-    if let point = await ManifestSignature.check(directory, signers: signers) {
-      verification.add(point)
+  private static func verify(path: String, signers: AllowedSigners?) async throws -> Bool? {
+    guard Paths.isFile(path) else {
+      return try await show(RunDirectory(existing: path), isBundle: false, signers: signers)
     }
-    for point in verification.points {
-      let mark = point.isGood.map { $0 ? "✓" : "✗" } ?? "?"
-      Terminal.say("\(mark) \(Readable.printable(point.text))")
+    do {
+      return try await RunBundle.withContent(of: path) { directory in
+        try await show(directory, isBundle: true, signers: signers)
+      }
+    } catch let failure as CommandFailure where failure.status == ExitStatus.corrupt {
+      Terminal.complain(failure.message)
+      return false
+    }
+  }
+
+  /// Prints the answer to each question, and returns `RunVerification.isGood`.
+  private static func show(
+    _ directory: RunDirectory, isBundle: Bool, signers: AllowedSigners?
+  ) async throws -> Bool? {
+    var verification = try await onOwnThread {
+      try RunVerification(of: directory.path, isBundle: isBundle)
+    }
+    let signature = await ManifestSignature.check(directory, signers: signers)
+    verification.add(signature)
+    for question in RunVerification.Question.allCases {
+      Terminal.say(heading(question))
+      for point in verification.points where point.question == question {
+        Terminal.say("  \(mark(point.status)) \(Readable.printable(point.text))")
+      }
     }
     return verification.isGood
+  }
+
+  private static func heading(_ question: RunVerification.Question) -> String {
+    switch question {
+    case .files: "Are the files intact?"
+    case .results: "Do the results follow from the history?"
+    case .signature: "Who signed the run?"
+    }
+  }
+
+  private static func mark(_ status: RunVerification.Status) -> String {
+    switch status {
+    case .passed: "✓"
+    case .failed: "✗"
+    case .unknown: "?"
+    case .note: "-"
+    }
   }
 }

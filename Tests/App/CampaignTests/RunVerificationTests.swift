@@ -3,7 +3,6 @@ import Environment
 import Foundation
 import Harness
 import HistoryFormats
-import Hosts
 import Operations
 import Store
 import TestSupport
@@ -31,7 +30,7 @@ struct RunVerificationTests {
   }
 
   private func complaints() throws -> [String] {
-    try RunVerification(of: directory.path).points.filter { $0.isGood == false }.map(\.text)
+    try RunVerification(of: directory.path).points.filter { $0.status == .failed }.map(\.text)
   }
 
   @Test func whatNobodyTouchedIsVerified() throws {
@@ -87,8 +86,8 @@ struct RunVerificationTests {
     try SmallFile.replace(directory.path + "/nodes/n1/other.log", with: [1])
     #expect(
       try complaints() == [
-        "nodes/n1/broker.log: the manifest has it, and it is not there",
-        "nodes/n1/other.log: not in the manifest: it came later",
+        "nodes/n1/broker.log: listed in the manifest, but missing",
+        "nodes/n1/other.log: not in the manifest",
       ])
   }
 
@@ -97,12 +96,34 @@ struct RunVerificationTests {
     #expect(try RunVerification(of: directory.path).isGood == nil)
   }
 
-  @Test func differencesAreNamedByTheirPlace() throws {
-    let first = try JSONValue(parsing: #"{"a":[{"name":"x","n":1},{"name":"y"}],"b":2}"#)
-    let second = try JSONValue(parsing: #"{"a":[{"name":"x","n":3}],"c":2}"#)
-    #expect(
-      JSONDifference.all(first, second).map(\.place) == ["a[x].n", "a[y]", "b", "c"])
-    #expect(JSONDifference.all(first, first).isEmpty)
+  @Test func anInterruptedRunIsNotCalledCorrupt() throws {
+    try FileManager.default.removeItem(atPath: "\(directory.path)/\(RunManifest.name)")
+    try FileManager.default.removeItem(atPath: directory.results)
+    #expect(try RunVerification(of: directory.path).isGood == nil)
+  }
+
+  @Test(arguments: ["report.md", "report.html", "junit.xml"])
+  func aForgedReportOfThisProgramIsFound(name: String) throws {
+    let path = "\(directory.path)/\(name)"
+    try SmallFile.replace(path, with: Array("all is well\n".utf8))
+    try RunManifest.update(directory, written: [path])
+    #expect(try complaints().map { $0.hasPrefix(name) } == [true])
+  }
+
+  @Test func aReportOfAnotherProgramIsCheckedByItsDigest() throws {
+    try SmallFile.replace(directory.report, with: Array("in other words\n".utf8))
+    try RunManifest(of: directory).write(to: directory)
+    let verification = try RunVerification(of: directory.path)
+    #expect(verification.isGood == true, "\(verification.points)")
+    let point = try #require(verification.points.first { $0.text.hasPrefix("report.md") })
+    #expect(point.status == .note && point.text.contains("digest"))
+  }
+
+  @Test func explanationsMayLieInADirectoryButNotInABundle() throws {
+    try RunDirectory.makeDirectories(directory.path + "/explained")
+    try SmallFile.replace(directory.path + "/explained/1.svg", with: [1])
+    #expect(try RunVerification(of: directory.path).isGood == true)
+    #expect(try RunVerification(of: directory.path, isBundle: true).isGood == false)
   }
 
   /// A history without its end is readable, and is not called whole.
@@ -111,49 +132,25 @@ struct RunVerificationTests {
     try SmallFile.replace(directory.history, with: Array(bytes.dropLast(20)))
     try RunManifest(of: directory).write(to: directory)
     let complaints = try complaints()
-    #expect(complaints.contains("history.stoat: its end is missing, and was there"))
+    #expect(complaints.contains("history.stoat: truncated since the run was judged"))
   }
 
-  /// Makes a pair of keys; returns the public one.
-  private func makeKey(_ name: String) async throws -> String {
-    let key = scratch.file(name)
-    let made = try await LocalHost().run(
-      Command("/usr/bin/ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]),
-      timeout: .seconds(20))
-    #expect(made.succeeded, "\(made.errors)")
-    return String(decoding: try SmallFile.read(key + ".pub"), as: UTF8.self)
-  }
-
-  /// A bundle is what the run was, and a signature says who answers for it.
-  @Test func aBundleIsVerifiedElsewhere() async throws {
-    let (key, bundle) = (scratch.file("key"), scratch.file("run.tar.gz"))
-    let publicKey = try await makeKey("key")
-    let signers = scratch.file("signers")
-    try SmallFile.replace(signers, with: Array("somebody \(publicKey)".utf8))
-    #expect(await ManifestSignature.check(directory, signers: nil) == nil)
-    #expect(await ManifestSignature.check(directory, signers: signers)?.isGood == false)
-
-    try await ManifestSignature.sign(directory, with: key)
-    try await RunBundle.pack(directory, to: bundle)
-    try await RunBundle.withContent(of: bundle) { unpacked in
-      #expect(unpacked.path != directory.path)
-      let verification = try RunVerification(of: unpacked.path)
+  @Test func aBundleHoldsWhatTheManifestLists() async throws {
+    try RunDirectory.makeDirectories(directory.path + "/explained")
+    try SmallFile.replace(directory.path + "/explained/1.svg", with: [1])
+    try SmallFile.replace(directory.path + "/notes.txt", with: [1])
+    let bundle = scratch.file("evidence")
+    let warnings = try RunBundle.pack(directory, to: bundle)
+    #expect(warnings.map { $0.hasPrefix("notes.txt") } == [true])
+    #expect(BundleAccess.isBundle(bundle) && !BundleAccess.isBundle(directory.history))
+    #expect(try BundleAccess.open(directory.path) == directory.path)
+    let unpacked = try await RunBundle.withContent(of: bundle) { run -> String in
+      let verification = try RunVerification(of: run.path, isBundle: true)
       #expect(verification.isGood == true, "\(verification.points)")
-      let known = try #require(await ManifestSignature.check(unpacked, signers: signers))
-      #expect(known.isGood == true && known.text.contains("for somebody with ED25519 key"))
-      // Whoever makes a new manifest cannot sign it.
-      try SmallFile.replace(unpacked.path + "/nodes/n1/broker.log", with: Array("calm\n".utf8))
-      try RunManifest(of: unpacked).write(to: unpacked)
-      #expect(await ManifestSignature.check(unpacked, signers: nil)?.isGood == false)
+      return run.path
     }
-    let stranger = scratch.file("strangers")
-    let other = try await makeKey("other")
-    try SmallFile.replace(stranger, with: Array("somebody \(other)".utf8))
-    #expect(await ManifestSignature.check(directory, signers: stranger)?.isGood == false)
-    // A file of keys alone names nobody, which is no reason to suspect who signed.
-    try SmallFile.replace(stranger, with: Array(publicKey.utf8))
-    #expect(await ManifestSignature.check(directory, signers: stranger)?.isGood == nil)
-    #expect(throws: SystemFailure.self) { try ManifestSignature.requireSigners(stranger) }
-    await #expect(throws: StoreError.self) { try await RunBundle.pack(directory, to: bundle) }
+    #expect(!FileManager.default.fileExists(atPath: unpacked))
+    #expect(throws: StoreError.self) { try RunBundle.pack(directory, to: bundle) }
+    #expect(BundleAccess.isBundle(bundle))
   }
 }

@@ -9,91 +9,108 @@ package enum ManifestSignature {
   /// What signatures are for, so that none made for something else counts.
   private static let purpose = "stoat"
   private static let program = "/usr/bin/ssh-keygen"
+  /// What ssh-keygen needs to reach an agent, a passphrase dialog or a security key.
+  private static let signingVariables = [
+    "SSH_AUTH_SOCK", "SSH_ASKPASS", "SSH_ASKPASS_REQUIRE", "SSH_SK_PROVIDER", "DISPLAY",
+    "WAYLAND_DISPLAY", "XAUTHORITY", "XDG_RUNTIME_DIR", "DBUS_SESSION_BUS_ADDRESS", "HOME", "PATH",
+    "TERM", "LANG",
+  ]
+  /// The most names that are tried for one signature.
+  private static let principalLimit = 200
 
-  private static func manifest(of directory: RunDirectory) -> String {
-    "\(directory.path)/\(RunManifest.name)"
-  }
-
-  /// Signs the manifest of a run with the private key in a file.
+  /// Signs the manifest of a run. `key` is a private key, or a public key whose private half is in
+  /// the agent. An earlier signature is replaced only on success.
   package static func sign(_ directory: RunDirectory, with key: String) async throws {
-    let manifest = manifest(of: directory)
+    let manifest = "\(directory.path)/\(RunManifest.name)"
     guard access(manifest, F_OK) == 0 else {
       throw SystemFailure(
-        .failed, "\(directory.path) has no \(RunManifest.name), so there is nothing to sign")
+        .failed,
+        "\(directory.path) has no \(RunManifest.name) to sign; stoat check --update writes one")
     }
-    unlink(manifest + ".sig")
-    let result = try await run(["-Y", "sign", "-f", key, "-n", purpose, manifest])
-    guard result.succeeded else {
+    try requireProgram()
+    let scratch = try ScratchSpace.make()
+    defer { ScratchSpace.remove(scratch) }
+    let copy = "\(scratch)/\(RunManifest.name)"
+    try SmallFile.replace(copy, with: SmallFile.read(manifest))
+    let command = ForegroundCommand(
+      executable: program, arguments: ["-q", "-Y", "sign", "-f", key, "-n", purpose, copy],
+      variables: signingVariables)
+    let ending = try await onOwnThread { try command.run(timeout: .seconds(300)) }
+    guard ending == .exited(0) else {
       throw SystemFailure(
-        .unavailable, "ssh-keygen signs nothing with \(key): \(words(result.errors))")
+        .unavailable,
+        "ssh-keygen could not sign with \(key) (\(ending)); a key with a passphrase needs a "
+          + "terminal, or an agent (ssh-add)")
     }
+    try SmallFile.replace(manifest + ".sig", with: SmallFile.read(copy + ".sig"))
   }
 
-  /// Whether the signature of a run is good; nil if there is none.
-  ///
-  /// `signers` is a file of keys that are trusted, as ssh-keygen(1) has it; without one the
-  /// signature says only that the key it names made it.
+  /// Who signed a run. Without `signers` a good signature shows only that some key made it, and a
+  /// run need not be signed.
   package static func check(
-    _ directory: RunDirectory, signers: String?
-  ) async -> RunVerification.Point? {
-    let manifest = manifest(of: directory)
-    let signature = manifest + ".sig"
-    guard access(signature, F_OK) == 0 else {
-      return signers == nil
-        ? nil : .init(isGood: false, text: "\(RunManifest.name) is not signed")
+    _ directory: RunDirectory, signers: AllowedSigners?
+  ) async -> RunVerification.Point {
+    let manifest = "\(directory.path)/\(RunManifest.name)"
+    guard access(manifest + ".sig", F_OK) == 0 else {
+      return point(signers == nil ? .note : .failed, "is not signed")
+    }
+    guard let content = try? SmallFile.read(manifest) else {
+      return point(.failed, "has a signature, but is missing or unreadable")
     }
     do {
-      let content = try SmallFile.read(manifest)
-      if let signers { try requireSigners(signers) }
-      let arguments: [String]
-      if let signers {
-        let found = try await run(["-Y", "find-principals", "-s", signature, "-f", signers])
-        guard found.succeeded, let name = found.output.split(separator: "\n").first else {
-          return .init(
-            isGood: false, text: "\(RunManifest.name) is signed by none of those in \(signers)")
-        }
-        arguments = ["-Y", "verify", "-f", signers, "-I", String(name)]
-      } else {
-        arguments = ["-Y", "check-novalidate"]
+      let signature = ["-n", purpose, "-s", manifest + ".sig"]
+      let result = try await run(["-Y", "check-novalidate"] + signature, input: content)
+      guard result.succeeded else {
+        return point(.failed, "has a bad signature: \(oneLine(result.errors))")
       }
-      let result = try await run(arguments + ["-n", purpose, "-s", signature], input: content)
-      let words = Self.words(result.succeeded ? result.output : result.errors)
-      let trust =
-        signers == nil && result.succeeded
-        ? "; anybody can sign: whom you trust says --signers" : ""
-      return .init(isGood: result.succeeded, text: "\(RunManifest.name): \(words)\(trust)")
+      guard let signers else {
+        return point(
+          .passed, "is signed: \(oneLine(result.output)); use --signers to check whose key it is")
+      }
+      return try await identify(manifest + ".sig", of: content, among: signers)
     } catch {
-      return .init(isGood: nil, text: "the signature cannot be checked: \(error)")
+      return point(.unknown, "has a signature that cannot be checked: \(error)")
     }
   }
 
-  /// Throws if nobody is named in a file of signers, which ssh-keygen takes for "not he".
-  package static func requireSigners(_ path: String) throws {
-    let lines = String(decoding: try SmallFile.read(path), as: UTF8.self).split(separator: "\n")
-    let isNamed = lines.contains { line in
-      let words = line.split(separator: " ")
-      return words.count > 2 && !line.hasPrefix("#") && !words[0].hasPrefix("ssh-")
+  private static func identify(
+    _ signature: String, of content: [UInt8], among signers: AllowedSigners
+  ) async throws -> RunVerification.Point {
+    let scratch = try ScratchSpace.make()
+    defer { ScratchSpace.remove(scratch) }
+    let file = scratch + "/signers"
+    try SmallFile.replace(file, with: Array(signers.text.utf8))
+    let found = try await run(["-Y", "find-principals", "-s", signature, "-f", file])
+    // It reports only the first line with the key, which may be for another namespace.
+    let candidates: [String] = found.succeeded ? found.output.textLines + signers.principals : []
+    for name in candidates.prefix(principalLimit) {
+      let result = try await run(
+        ["-Y", "verify", "-f", file, "-I", name, "-n", purpose, "-s", signature], input: content)
+      if result.succeeded { return point(.passed, "is signed: \(oneLine(result.output))") }
     }
-    if !isNamed {
-      throw SystemFailure(
-        .failed,
-        "\(path) names no signer: a line has a name and then the key, as in "
-          + "`somebody ssh-ed25519 AAAA…`")
+    return point(.failed, "is signed with a key that \(signers.path) does not allow")
+  }
+
+  private static func point(
+    _ status: RunVerification.Status, _ text: String
+  ) -> RunVerification.Point {
+    RunVerification.Point(question: .signature, status: status, text: "\(RunManifest.name) \(text)")
+  }
+
+  private static func requireProgram() throws {
+    guard access(program, X_OK) == 0 else {
+      throw SystemFailure(.unavailable, "\(program) is missing; install OpenSSH's client")
     }
   }
 
   private static func run(
     _ arguments: [String], input: [UInt8] = []
   ) async throws -> CommandResult {
-    guard access(program, X_OK) == 0 else {
-      throw SystemFailure(.unavailable, "\(program) is not there")
-    }
+    try requireProgram()
     var command = Command(program, arguments, environment: ["LC_ALL": "C"])
     command.input = input
     return try await LocalHost().run(command, timeout: .seconds(30))
   }
 
-  private static func words(_ text: String) -> String {
-    text.split(separator: "\n").joined(separator: "; ")
-  }
+  private static func oneLine(_ text: String) -> String { text.textLines.joined(separator: "; ") }
 }

@@ -1,72 +1,71 @@
 import Environment
-import Glibc
 import Hosts
 package import Store
 
-/// A run's directory in one file, for somebody else: `.tar.gz`.
+/// A run directory in one `.tar.gz` file.
 package enum RunBundle {
-  /// What its name ends with.
   package static let suffix = ".tar.gz"
-  /// The most bytes that a bundle may unpack to.
-  private static let mostBytes = 1 << 31
 
-  /// Packs the directory of a run into a file, which must not exist; with the program `tar`.
-  package static func pack(_ directory: RunDirectory, to path: String) async throws {
-    guard access(path, F_OK) != 0 else {
-      throw StoreError.system(action: "create", path: path, code: EEXIST)
+  /// Writes the files that the manifest lists, the manifest and its signature to `path`, which must
+  /// not exist. Returns warnings about files that were left out or will not verify.
+  package static func pack(_ directory: RunDirectory, to path: String) throws -> [String] {
+    var files = RunManifest.entries(in: directory).filter { !RunManifest.isDerived($0) }
+    var warnings = ["the run has no \(RunManifest.name), so changes to it cannot be detected"]
+    if let manifest = try RunManifest(in: directory) {
+      files.removeAll { !manifest.covers($0) }
+      warnings = manifest.differences(in: directory, isBundle: false).map { difference in
+        difference.kind == .unlisted
+          ? "\(difference), so it is left out" : "\(difference); the bundle will not verify"
+      }
     }
-    let parts = directory.path.split(separator: "/", omittingEmptySubsequences: false)
-    let parent = parts.dropLast().joined(separator: "/")
-    let command = Command(
-      "/bin/tar",
-      [
-        "--create", "--gzip", "--exclude=\(RunManifest.derived)", "--format=gnu", "--sort=name",
-        "--owner=0", "--group=0", "--file",
-        path,
-        "--directory", parts.count > 1 ? (parent.isEmpty ? "/" : parent) : ".", "--",
-        parts.last.map { String($0) } ?? ".",
-      ], environment: ["PATH": "/usr/bin:/bin", "LC_ALL": "C"])
-    let result = try await LocalHost().run(command, timeout: .seconds(600))
-    guard result.succeeded else {
-      throw SystemFailure(.failed, "tar: \(result.ending): \(result.errors)")
+    do {
+      try TarArchive.create(path, files: files, from: directory.path, root: name(of: directory))
+    } catch let fault as TarArchive.Fault {
+      throw CommandFailure(ExitStatus.corrupt, "cannot bundle \(directory.path): \(fault)")
     }
+    return warnings
   }
 
-  /// Unpacks a bundle below a new directory and hands the run's directory to `body`; all of it is
-  /// removed afterwards.
+  /// The name of the run's directory, also if its path ends in `.` or `..`.
+  package static func name(of directory: RunDirectory) -> String {
+    let path = LocalHost().resolvedPath(directory.path) ?? directory.path
+    return path.fields(separatedBy: "/").last ?? "run"
+  }
+
+  /// Unpacks a bundle into a temporary directory, which is removed after `body`. The files have not
+  /// been compared with the manifest.
   package static func withContent<Value>(
     of path: String, _ body: (RunDirectory) async throws -> Value
   ) async throws -> Value {
-    let archive = try TarArchive(PlainFile.unpack(path, limit: mostBytes))
-    let scratch = try makeScratch()
-    let machine = LocalHost()
-    defer { machine.remove(scratch) }
-    var run: String?
-    for file in archive.files {
-      let target = "\(scratch)/\(file.path)"
-      if let slash = target.lastIndex(of: "/") {
-        try RunDirectory.makeDirectories(String(target[..<slash]))
-      }
-      try SmallFile.replace(target, with: Array(file.content))
-      // The control run has a plan, too, deeper down.
-      let depth = { (path: String) in path.count { $0 == "/" } }
-      if file.path.hasSuffix("plan.json"), run.map({ depth(target) < depth($0) }) ?? true {
-        run = target
-      }
-    }
-    guard let run else { throw NoRunError(path: path) }
-    return try await body(RunDirectory(existing: String(run.dropLast("/plan.json".count))))
+    let scratch = try ScratchSpace.make()
+    defer { ScratchSpace.remove(scratch) }
+    let run = try await onOwnThread { try unpack(path, into: scratch) }
+    return try await body(run)
   }
 
-  private static func makeScratch() throws -> String {
-    let places = [getenv("TMPDIR").map { String(cString: $0) }, "/tmp", "."].compactMap(\.self)
-    for place in places {
-      var template = Array("\(place)/stoat-bundle-XXXXXX".utf8CString)
-      let path = template.withUnsafeMutableBufferPointer { name -> String? in
-        name.baseAddress.flatMap { mkdtemp($0) }.map { String(cString: $0) }
-      }
-      if let path { return path }
+  /// Unpacks a bundle into an empty directory and returns the run, which must be all that it holds.
+  static func unpack(_ path: String, into scratch: String) throws -> RunDirectory {
+    let members: [TarArchive.Member]
+    do {
+      members = try TarArchive.extract(path, into: scratch)
+    } catch let fault as TarArchive.Fault {
+      throw CommandFailure(ExitStatus.corrupt, "\(path): \(fault)")
     }
-    throw SystemFailure(.failed, "there is no place to unpack it: set TMPDIR to one")
+    // The control run has a plan too, one level deeper.
+    let plans = members.filter { !$0.isDirectory && $0.path.lastPathName == "plan.json" }
+    guard let plan = plans.min(by: { $0.path.utf8.count < $1.path.utf8.count }) else {
+      throw CommandFailure(ExitStatus.corrupt, "\(path): not a bundle: it contains no plan.json")
+    }
+    guard let root = plan.path.cut(atLast: "/")?.before else {
+      return RunDirectory(existing: scratch)
+    }
+    for member in members where !member.path.hasBytePrefix(root + "/") {
+      if member.isDirectory, plan.path.hasBytePrefix(member.path + "/") { continue }
+      throw CommandFailure(
+        ExitStatus.corrupt,
+        "\(path): the member \"\(member.path)\" is outside the run \"\(root)\"; a bundle holds one "
+          + "run and nothing else")
+    }
+    return RunDirectory(existing: "\(scratch)/\(root)")
   }
 }

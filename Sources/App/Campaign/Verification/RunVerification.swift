@@ -1,126 +1,187 @@
 import CanonicalJSON
+import Environment
 import Glibc
+import HistoryFormats
 import Judging
-import Report
+import Operations
 import Store
 
-/// Whether the files of a run say what its history says, and are what they were when it was over.
+/// Whether the files of a run are intact, and whether its results follow from its history.
 package struct RunVerification: Sendable {
-  /// One thing that was looked at.
+  /// The questions that are answered separately.
+  package enum Question: Hashable, Sendable, CaseIterable {
+    case files, results, signature
+  }
+
+  /// The outcome of one check.
+  package enum Status: Hashable, Sendable {
+    case passed, failed
+    /// It cannot be decided.
+    case unknown
+    /// Information that does not affect the answer.
+    case note
+  }
+
+  /// One line of the answer to a question.
   package struct Point: Hashable, Sendable {
-    /// Whether it is as it should be; nil if that cannot be told.
-    package var isGood: Bool?
-    /// For people: what was looked at, or what is wrong with which file.
+    package var question: Question
+    package var status: Status
     package var text: String
   }
 
-  /// The most differences of one file that are named.
-  private static let mostNamed = 12
+  /// The most differences of one kind that are listed.
+  private static let listLimit = 12
 
-  /// What was looked at, in order.
   package private(set) var points: [Point] = []
   private let directory: RunDirectory
+  private var manifest: RunManifest?
 
-  /// Looks at everything in the directory of a run. Throws `NoRunError` if it is none.
-  package init(of path: String) throws {
+  /// Checks a run directory, or an unpacked bundle. Throws `NoRunError` if it is not a run.
+  package init(of path: String, isBundle: Bool = false) throws {
     directory = RunDirectory(existing: path)
     guard access(directory.plan, F_OK) == 0 else { throw NoRunError(path: path) }
-    verifyManifest()
-    verifyResults()
+    verifyManifest(isBundle: isBundle)
+    do {
+      try verifyResults()
+    } catch let error as JSONError {
+      add(.results, .failed, "results.json: \(error.description)")
+    } catch {
+      add(.results, .failed, "\(error)")
+    }
   }
 
-  /// Whether all is as it should be; nil if something cannot be told and nothing is wrong.
+  /// False if a check failed; otherwise nil if one could not be decided.
   package var isGood: Bool? {
-    if points.contains(where: { $0.isGood == false }) { return false }
-    return points.allSatisfy { $0.isGood == true } ? true : nil
+    if points.contains(where: { $0.status == .failed }) { return false }
+    return points.contains { $0.status == .unknown } ? nil : true
   }
 
-  /// Adds what somebody else looked at.
   package mutating func add(_ point: Point) { points.append(point) }
 
-  private mutating func add(_ isGood: Bool?, _ text: String) {
-    points.append(Point(isGood: isGood, text: text))
+  private mutating func add(_ question: Question, _ status: Status, _ text: String) {
+    points.append(Point(question: question, status: status, text: text))
   }
 
-  private mutating func verifyManifest() {
+  private mutating func verifyManifest(isBundle: Bool) {
     do {
-      guard let manifest = try RunManifest(in: directory) else {
-        return add(
-          nil, "there is no \(RunManifest.name): whether a file was changed cannot be told")
-      }
-      let differences = manifest.differences(in: directory)
-      for difference in differences { add(false, difference) }
-      if differences.isEmpty {
-        add(true, "\(manifest.digests.count) files have the SHA-256 that the manifest names")
-      }
+      manifest = try RunManifest(in: directory)
     } catch {
-      add(false, "\(error)")
+      return add(.files, .failed, "\(error)")
+    }
+    guard let manifest else {
+      return add(.files, .unknown, "there is no \(RunManifest.name), so changes cannot be detected")
+    }
+    let differences = manifest.differences(in: directory, isBundle: isBundle)
+    for difference in differences { add(.files, .failed, difference.description) }
+    if differences.isEmpty {
+      add(.files, .passed, "\(manifest.count) files match the SHA-256 digests of the manifest")
+    }
+    if !isBundle, RunManifest.entries(in: directory).contains(where: RunManifest.isDerived) {
+      add(.files, .note, "derived files such as explained/ are not covered by the manifest")
     }
   }
 
-  /// Judges the history by the plan again, and makes the reports again.
-  private mutating func verifyResults() {
-    do {
-      let text = String(decoding: try SmallFile.read(directory.results), as: UTF8.self)
-      let stored: CompareResult
-      let document: JSONValue
-      do throws(JSONError) {
-        document = try JSONValue(parsing: text)
-        stored = try ResultsFile.read(text)
-      } catch {
-        return add(false, "results.json: \(error.description)")
+  private mutating func verifyResults() throws {
+    guard manifest != nil || access(directory.results, F_OK) == 0 else {
+      return add(
+        .results, .unknown, "there is no results.json; stoat check --partial judges the history")
+    }
+    let recheck = try ResultRecheck(directory)
+    try verifyHistory(of: recheck.run)
+    let outcome = try recheck.compare { !isWrittenByThisProgram(recheck.recorded) }
+    guard outcome.unexplained.isEmpty else {
+      list(outcome.unexplained, as: .failed, prefix: "results.json: ") { recorded, computed in
+        "is \(recorded), but the plan and the history give \(computed)"
       }
-      var again = try CheckedHistory(ofDirectory: directory.path, updating: stored).result
-      again.expectation = stored.expectation
-      // The directory may have been moved since.
-      again.run.identity.directory = stored.run.identity.directory
-      if let control = stored.control {
-        again.control?.identity.directory = control.identity.directory
+      return
+    }
+    var text = "results.json: the counts and verdicts follow from the plan and the history"
+    if !outcome.corrected.isEmpty { text += ", under the rules of the release that wrote it" }
+    if outcome.corrected.contains(where: { !$0.correction.isReproduced }) {
+      text += ", except for those marked ?"
+    }
+    add(.results, .passed, text)
+    for (correction, changes) in outcome.corrected { describe(correction, changes) }
+    verifyReports(of: recheck)
+  }
+
+  /// Whether the history reaches its end, or was already truncated when the run was judged.
+  private mutating func verifyHistory(of run: RecheckedRun) throws {
+    var start: [UInt8] = []
+    try OpenFile.reading(run.directory.history)
+      .read(at: 0, count: HistoryFormat.magic.count, into: &start)
+    let digests =
+      start == HistoryFormat.magic
+      ? "; its blocks are chained by SHA-256" : "; its format stores no digests"
+    if run.judged.truncation == nil {
+      add(.files, .passed, "history.stoat: complete\(digests)")
+    } else if run.recorded.warnings.contains(where: { $0.kind == .truncated }) {
+      add(.files, .passed, "history.stoat: truncated, as it was when the run was judged\(digests)")
+    } else {
+      add(.files, .failed, "history.stoat: truncated since the run was judged")
+    }
+  }
+
+  /// A manifest without a writer leaves the program that made the run.
+  private func isWrittenByThisProgram(_ recorded: CompareResult) -> Bool {
+    guard let own = RunManifest.thisProgram else { return false }
+    if let writer = manifest?.writer { return writer == own }
+    return recorded.run.environment.contains { $0.value == own }
+  }
+
+  /// Shows the recorded answer and today's, verdicts first. Of added values only violations show.
+  private mutating func describe(
+    _ correction: CheckerCorrection, _ changes: [ResultFacts.Difference]
+  ) {
+    let remark = correction.isReproduced ? "" : "; the recorded answer cannot be recomputed"
+    add(
+      .results, correction.isReproduced ? .note : .unknown,
+      "changed since that release: \(correction.summary)\(remark)")
+    let shown = changes.filter { change in
+      switch correction {
+      case .addedFigures: change.computed == "violated" || change.place.hasSuffix("verdict")
+      case .brokerEvents: change.place.hasSuffix("verdict")
+      default: true
       }
-      add(history: again, stored)
-      compare(document, ResultsFile.value(again))
-      compareReports(of: again)
-    } catch {
-      add(false, "\(error)")
+    }
+    let verdicts = shown.filter { $0.place.hasSuffix("verdict") }
+    let others = shown.filter { !$0.place.hasSuffix("verdict") }
+    list(verdicts + others, as: .note, prefix: "  ") { recorded, computed in
+      "was recorded as \(recorded) and is now \(computed)"
     }
   }
 
-  /// Whether the history reaches its end, or was cut already when the run was judged.
-  private mutating func add(history again: CompareResult, _ stored: CompareResult) {
-    let chain = "each block with the digest of the one before it"
-    let cuts = [again, stored].map { $0.run.warnings.contains { $0.kind == .truncated } }
-    switch (cuts[0], cuts[1]) {
-    case (false, _): add(true, "history.stoat: whole, \(chain)")
-    case (true, true): add(true, "history.stoat: cut as it was when the run was judged, \(chain)")
-    case (true, false): add(false, "history.stoat: its end is missing, and was there")
+  private mutating func list(
+    _ differences: [ResultFacts.Difference], as status: Status, prefix: String,
+    _ sentence: (String, String) -> String
+  ) {
+    for difference in differences.prefix(Self.listLimit) {
+      let recorded = Readable.shortened(difference.recorded ?? "missing", to: 80)
+      let computed = Readable.shortened(difference.computed ?? "nothing", to: 80)
+      add(.results, status, "\(prefix)\(difference.place) \(sentence(recorded, computed))")
     }
+    let more = differences.count - Self.listLimit
+    if more > 0 { add(.results, status, "\(prefix)and \(more) more") }
   }
 
-  private mutating func compare(_ stored: JSONValue, _ again: JSONValue) {
-    let differences = JSONDifference.all(stored, again)
-    for difference in differences.prefix(Self.mostNamed) {
-      add(
-        false,
-        "results.json: \(difference.place) is \(JSONDifference.words(difference.first)), and plan "
-          + "and history give \(JSONDifference.words(difference.second))")
-    }
-    if differences.count > Self.mostNamed {
-      add(false, "results.json: \(differences.count - Self.mostNamed) more differences")
-    }
-    if differences.isEmpty { add(true, "results.json: what plan and history give") }
-  }
-
-  private mutating func compareReports(of result: CompareResult) {
-    for report in ResultFiles(result).reports(in: directory) {
-      let name = report.path.split(separator: "/").last.map(String.init) ?? report.path
-      guard let bytes = try? SmallFile.read(report.path) else {
-        add(false, "\(name): not there, or not readable")
-        continue
-      }
-      if bytes == Array(report.text.utf8) {
-        add(true, "\(name): what these results give")
+  /// Only the program that rendered a report is certain to render the same bytes again.
+  private mutating func verifyReports(of recheck: ResultRecheck) {
+    for report in ResultFiles(recheck.reported).reports(in: directory) {
+      let name = report.path.lastPathName
+      let expected = Array(report.text.utf8)
+      let found: [UInt8]? = try? SmallFile.readIfFits(report.path, limit: expected.count)
+      if found == expected {
+        add(.results, .passed, "\(name): identical to a report rendered from these results")
+      } else if access(report.path, F_OK) != 0 {
+        add(.results, manifest == nil ? .unknown : .failed, "\(name): missing")
+      } else if isWrittenByThisProgram(recheck.recorded) {
+        add(.results, .failed, "\(name): differs from what this program rendered for these results")
+      } else if manifest == nil {
+        add(.results, .unknown, "\(name): not checked; another version of Stoat rendered it")
       } else {
-        add(false, "\(name): not what this program makes of these results")
+        add(
+          .results, .note,
+          "\(name): checked only by its digest; another version of Stoat rendered it")
       }
     }
   }

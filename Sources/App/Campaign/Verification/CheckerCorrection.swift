@@ -1,0 +1,124 @@
+import Environment
+import Harness
+import Judging
+import Operations
+import Store
+
+/// A known difference between today's results and those of an earlier release.
+///
+/// Only these excuse a difference in `stoat verify`. Undoing a correction turns today's result into
+/// the earlier one. A change to what a checker counts or decides needs a new case here.
+enum CheckerCorrection: Hashable, Sendable {
+  // Made after the second release.
+  case requeuePolicy, timeLimits
+  // Made after the first release.
+  case addedFigures, recoveryTimes, brokerEvents, shortLoad
+  case exerciseRules, overtakingRules, sendOrder, possibleLosses, witnessChoice
+
+  /// The corrections made since the release that wrote `recorded`, in the order to undo them.
+  ///
+  /// The first release wrote history format 1 and no digest of the history. The format of the
+  /// history decides, not a version that the results or the environment claim.
+  static func made(since recorded: CompareResult, historyFormat: Int) -> [CheckerCorrection] {
+    guard historyFormat == 1, recorded.run.identity.historyDigest.isEmpty else {
+      return [.requeuePolicy, .timeLimits]
+    }
+    return [
+      .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad, .overtakingRules, .sendOrder,
+      .possibleLosses, .exerciseRules, .witnessChoice,
+    ]
+  }
+
+  var summary: String {
+    switch self {
+    case .requeuePolicy:
+      "quorum queues requeue to the back only in RabbitMQ 3.10 to 3.13, without a delivery limit"
+    case .timeLimits: "a time limit in an expectation no longer depends on the plan's outage limit"
+    case .addedFigures: "guarantees and measures were added"
+    case .recoveryTimes: "a recovery has a duration only if publishers were interrupted"
+    case .brokerEvents: "log lines have the time at which they were written"
+    case .shortLoad: "a run whose load phase was cut short is not valid"
+    case .exerciseRules: "a guarantee holds only if the run exercised it and left no doubt"
+    case .overtakingRules: "the expected position of a requeued message depends on the queue type"
+    case .sendOrder: "the prefetch limit is used to decide which delivery was sent first"
+    case .possibleLosses: "a message that may have been taken or may still be queued is not lost"
+    case .witnessChoice: "other operations may be named as witnesses"
+    }
+  }
+
+  /// Whether undoing it recomputes the earlier answer from the history. The others accept the
+  /// recorded answer where the history has what the change was about, so it remains unconfirmed.
+  var isReproduced: Bool {
+    switch self {
+    case .requeuePolicy, .timeLimits, .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad: true
+    case .exerciseRules, .overtakingRules, .sendOrder, .possibleLosses, .witnessChoice: false
+    }
+  }
+
+  func undo(in result: inout CompareResult, of recheck: ResultRecheck) throws {
+    // Reading results.json gives a term the earlier rule if it was recorded as not met.
+    if self == .timeLimits { result.expectation = recheck.recorded.expectation }
+    try undo(in: &result.run, of: recheck.run)
+    if var control = result.control, let rechecked = recheck.control {
+      try undo(in: &control, of: rechecked)
+      result.control = control
+    }
+  }
+
+  private func undo(in result: inout RunResult, of run: RecheckedRun) throws {
+    let first = FirstReleaseResult(run: run)
+    switch self {
+    case .requeuePolicy: try Self.requeueToTheBack(in: &result, of: run)
+    case .timeLimits: break
+    case .addedFigures: first.removeAddedFigures(from: &result)
+    case .recoveryTimes: first.restoreRecoveryTimes(in: &result)
+    case .brokerEvents: try first.restoreBrokerEvents(in: &result)
+    case .shortLoad: result.warnings.removeAll { $0.kind == .shortLoad }
+    case .exerciseRules: first.acceptUntestedJudgements(in: &result)
+    case .overtakingRules: first.acceptOvertaking(in: &result)
+    case .sendOrder: first.acceptUnflaggedRepeats(in: &result)
+    case .possibleLosses: first.acceptPossibleLosses(in: &result)
+    case .witnessChoice: first.acceptWitnesses(in: &result)
+    }
+  }
+
+  /// The second release assumed the back for every quorum queue, except from RabbitMQ 4.0 on.
+  private static func requeueToTheBack(in result: inout RunResult, of run: RecheckedRun) throws {
+    let system = run.judged.header.system
+    if let version = RequeuePolicy.rabbitMQVersion(of: system), version.major >= 4 { return }
+    let affected = run.judged.plan.queues.filter { queue in
+      let isLimited = queue.options.deliveryLimit > 0
+      let policy = RequeuePolicy.declared(by: queue.kind, of: system, hasDeliveryLimit: isLimited)
+      return policy == .front
+    }
+    if affected.isEmpty { return }
+    var check = try HistoryCheck(ofDirectory: run.directory.path)
+    check.requeuePolicy = .back
+    for earlier in try check.judged().run.queues {
+      let id = earlier.description.id
+      guard affected.contains(where: { $0.id == id }),
+        let place = result.queues.firstIndex(where: { $0.description.id == id })
+      else { continue }
+      result.queues[place].adoptOvertaking(from: earlier)
+    }
+  }
+}
+
+extension QueueResult {
+  /// Replaces findings and measures by those of `other`, where it has them.
+  mutating func adopt(_ guarantees: [Guarantee], _ keys: [MeasureKey], from other: QueueResult) {
+    for place in findings.indices where guarantees.contains(findings[place].guarantee) {
+      if let finding = other.finding(findings[place].guarantee) { findings[place] = finding }
+    }
+    for place in measures.indices where keys.contains(measures[place].key) {
+      if let value = other.figure(measures[place].key) { measures[place].value = value }
+    }
+  }
+
+  mutating func adoptOvertaking(from other: QueueResult) {
+    let keys: [MeasureKey] = [
+      .whole(.overtakingDeliveries), .whole(.overtaken), .whole(.mostOvertaken),
+    ]
+    adopt([.requeuePosition], keys, from: other)
+  }
+}
