@@ -146,7 +146,9 @@ package struct Redelivery: Checker {
   private func policy(of place: Int) -> RequeuePolicy {
     let header = log.index.header
     return criteria.requeuePolicy
-      ?? .declared(by: header.queues[place].kind, of: header.system)
+      ?? .declared(
+        by: header.queues[place].kind, of: header.system,
+        hasDeliveryLimit: criteria.deliveryLimitedQueues.contains(header.queues[place].id))
   }
 
   /// Why nobody can tell when messages came into a queue or left it; nil if that can be told.

@@ -69,11 +69,6 @@ package enum PlainFile {
     return bytes
   }
 
-  /// The content of a file that is packed with gzip, in memory alone.
-  package static func unpack(_ path: String, limit: Int) throws(StoreError) -> [UInt8] {
-    try content(of: OpenFile.reading(path), limit: limit)
-  }
-
   private static func unpacked(_ file: OpenFile, limit: Int) throws(StoreError) -> OpenFile {
     try OpenFile.holding(content(of: file, limit: limit), as: file.path)
   }

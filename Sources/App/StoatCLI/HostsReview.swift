@@ -79,6 +79,12 @@ struct HostsReview {
         let found = try await RabbitMQInstallation.find(
           home: visit.entry.rabbitmqHome, on: host.host)
         column.cells += [found.version, found.erlangVersion]
+        switch found.erlangCompatibility {
+        case .supported: break
+        case .unsupported(let reason): Terminal.say("warning  host \(visit.entry.name): \(reason)")
+        case .tooOld(let reason):
+          column.missing.append("host \(visit.entry.name): \(reason), not \(found.erlangVersion)")
+        }
       } catch {
         column.cells += ["none", "none"]
         column.missing.append("host \(visit.entry.name): \(error)")

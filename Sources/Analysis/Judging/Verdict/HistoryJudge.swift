@@ -40,6 +40,9 @@ package struct HistoryJudge: Sendable {
     checkers: [any Checker.Type] = CheckerSuite.all
   ) throws(UnplannedQueue) {
     try Self.requireQueues(of: header, in: plan)
+    var plan = plan
+    plan.criteria.deliveryLimitedQueues = plan.queues.filter { $0.options.deliveryLimit > 0 }
+      .map(\.id)
     self.plan = plan
     self.isPlanKnown = isPlanKnown
     self.requirementsIfCalm = requirementsIfCalm

@@ -48,6 +48,8 @@ public struct Criteria: Hashable, Sendable {
   public var witnessLimit: Int
   /// Where the queues put what is given back; nil for what their kinds declare.
   public var requeuePolicy: RequeuePolicy?
+  /// The queues that were declared with a delivery limit. Plans do not store this list.
+  public var deliveryLimitedQueues: [QueueID] = []
 
   /// Criteria.
   public init(
