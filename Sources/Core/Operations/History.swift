@@ -46,6 +46,9 @@ public enum QueueKind: String, Hashable, Sendable, CaseIterable {
   case mirrored
   /// A queue replicated by Raft.
   case quorum
+
+  /// RabbitMQ's name for the queue type, for text that users read. Flags and files use `rawValue`.
+  package var displayName: String { self == .plain ? "classic" : rawValue }
 }
 
 /// A queue under test.
