@@ -1,5 +1,6 @@
 package import CanonicalJSON
 package import Harness
+import Scenarios
 package import Store
 
 /// A run as a value: what to do, and on which system. A run stores it as spec.json.
@@ -14,6 +15,8 @@ package struct RunSpec: Hashable, Sendable {
   /// The digest of the plan that the same options give for seed 0. It tells an edited scenario from
   /// another seed; nil if the plan was not made from options.
   package var seedlessDigest: String?
+  /// The scenario's `summary`, for reports; nil if the plan was not made from options.
+  package var summary: String?
 
   package init(plan: TestPlan, control: TestPlan? = nil, system: SystemSpec) {
     self.plan = plan
@@ -27,6 +30,7 @@ package struct RunSpec: Hashable, Sendable {
     var seedless = options
     seedless.seed = 0
     seedlessDigest = seedless.plan().digest
+    summary = options.scenario.summary
   }
 
   /// The plans in the order in which they run.
@@ -38,6 +42,7 @@ package struct RunSpec: Hashable, Sendable {
       "format": .string(Self.format), "version": .integer(Self.version), "system": system.json,
       "plan": plan.json, "control": control?.json ?? .null,
       "seedless_plan_digest": seedlessDigest.map(JSONValue.string) ?? .null,
+      "summary": summary.map(JSONValue.string) ?? .null,
     ]
   }
 
@@ -53,6 +58,7 @@ package struct RunSpec: Hashable, Sendable {
     control = try reader.optional("control").map(TestPlan.init)
     system = try SystemSpec(reader.object("system"))
     seedlessDigest = try reader.optional("seedless_plan_digest")?.string()
+    summary = try reader.optional("summary")?.string()
   }
 
   /// The spec of a stored run; nil if the run has no spec.json.
