@@ -1,0 +1,73 @@
+package import Harness
+package import Operations
+
+/// The results of all queues of one type in a run: one column of a report.
+package struct QueueTypeResult: Hashable, Sendable {
+  package let kind: QueueKind
+  /// The queues of this type, in the order of the run.
+  package let queues: [QueueResult]
+
+  /// The definite losses of all queues; nil if the losses of any queue were not measured.
+  package var losses: SureLosses? {
+    let measured = queues.compactMap(\.losses)
+    return measured.count == queues.count ? measured.reduce(SureLosses(), +) : nil
+  }
+
+  /// The worst verdict of the queues.
+  package var verdict: Verdict { queues.map(\.verdict).max() ?? .unknown }
+
+  /// The most serious judgement among the queues: violated, unknown, held, not exercised. Nil if
+  /// the guarantee was checked for none of them.
+  package func judgement(of guarantee: Guarantee) -> Judgement? { finding(guarantee)?.judgement }
+
+  /// The first finding with the most serious judgement, with the violations of all queues.
+  package func finding(_ guarantee: Guarantee) -> Finding? {
+    let findings = queues.compactMap { $0.finding(guarantee) }
+    guard var worst = findings.max(by: { $0.judgement.severity < $1.judgement.severity }) else {
+      return nil
+    }
+    // Every queue reports the same broker logs.
+    if guarantee != .cleanLogs { worst.violations = findings.reduce(0) { $0 + $1.violations } }
+    return worst
+  }
+
+  /// The figure of a table row: counts are added, and the worst time counts. The row `lost` is the
+  /// total of all kinds of loss.
+  package func figure(of measure: ReportedMeasure) -> MeasureValue? {
+    let figures = queues.compactMap { $0.figure(of: measure) }
+    let counts = figures.compactMap { figure -> Int? in
+      guard case .count(let count) = figure else { return nil }
+      return count
+    }
+    guard let most = counts.max() else { return figures.max(by: MeasureValue.isBetter) }
+    if case .log = measure.key { return .count(most) }
+    let sum = measure.key.isMaximum ? most : counts.reduce(0, +)
+    // "No loss" needs a measurement of every queue.
+    if measure.key == .whole(.lost), sum == 0, counts.count < queues.count { return nil }
+    return .count(sum)
+  }
+
+  /// A count over all queues, as in the table row of that name; nil if there is none.
+  package func count(_ name: MeasureName) -> Int? {
+    guard case .count(let count) = figure(of: MeasureCatalogue.measure(name)) else { return nil }
+    return count
+  }
+}
+
+extension RunResult {
+  /// One result per queue type, in the order of the run's queues.
+  package var queueTypes: [QueueTypeResult] {
+    kinds.map { QueueTypeResult(kind: $0, queues: queues(of: $0)) }
+  }
+}
+
+extension Judgement {
+  fileprivate var severity: Int {
+    switch self {
+    case .notExercised: 0
+    case .held: 1
+    case .unknown: 2
+    case .violated: 3
+    }
+  }
+}
