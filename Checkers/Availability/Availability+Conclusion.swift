@@ -16,8 +16,7 @@ extension Availability {
       }
     }
     let doubt = doubts.first.map {
-      "\(doubts.count, "pause was", "pauses were") longer than is allowed, "
-        + "while \($0)"
+      "\(doubts.count, "outage") exceeded the limit, but \($0)"
     }
     let milliseconds = side.offeredTime.nanoseconds / 1_000_000
     return vacuity.finding(
@@ -30,12 +29,12 @@ extension Availability {
 
   /// Why nothing could have violated the bound; nil if something could.
   private func untested(_ side: OfferedSide) -> String? {
-    if side.offered == 0 { return "no publish was offered" }
+    if side.offered == 0 { return "no publish was attempted" }
     let longest = side.longestOffered?.length ?? .zero
     guard longest <= bound else { return nil }
     return
-      "publishes were offered for \(longest.text) on end at most, and a pause of \(bound.text) is "
-      + "allowed"
+      "the load ran for \(longest.roundedText), too short to test the \(bound.roundedText) outage "
+      + "limit"
   }
 
   /// What was measured, by queue and side.
@@ -69,7 +68,7 @@ extension Availability {
       return .absent(doubt)
     }
     guard let span = side.spans.longestJoined(marks) else {
-      return .absent("no publish was offered")
+      return .absent("no publish was attempted")
     }
     return lag.doubt(from: span.from, to: span.to, unseen: span.length).map { .absent($0) }
       ?? .duration(span.length)
@@ -85,10 +84,10 @@ extension Availability {
       guard let here = next else { break }
       let queue = index.header.queues[here]
       guard let emptyAt = queues[here].emptyAt, emptyAt >= confirmed else {
-        return "messages that nobody received may still be in \(queue.name)"
+        return "undelivered messages may still be in \(queue.name)"
       }
       if queues[here].mayBeTaken {
-        return "messages that nobody received may have been taken unseen from \(queue.name)"
+        return "indeterminate operations may have taken undelivered messages from \(queue.name)"
       }
       next = queue.deadLetters.flatMap { try? index.place(of: $0) }
     }
@@ -98,7 +97,7 @@ extension Availability {
   private func witness(_ span: OfferedSide.Span, of queue: QueueDescription) -> Witness {
     Witness(
       from: span.from, to: span.to,
-      text: "publishes were offered to \(queue.name) for \(span.length.text) from "
-        + "\(span.from.text) and none was confirmed; a pause of \(bound.text) is allowed")
+      text: "\(queue.name) confirmed no publish for \(span.length.roundedText), from "
+        + "\(span.from.text) to \(span.to.text); the outage limit is \(bound.roundedText)")
   }
 }

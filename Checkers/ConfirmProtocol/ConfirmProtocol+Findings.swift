@@ -42,23 +42,22 @@ extension ConfirmProtocol {
     queues[session.queue].violations.add(
       Witness(
         message: entry.message, operations: [entry.operation], from: entry.writtenAt, to: now,
-        text: "number \(String(sequence))\(message) was written to "
+        text: "publish number \(String(sequence))\(message) was written to "
           + "\(session.owner.session, of: session.owner) at \(entry.writtenAt.text) and never "
-          + "answered, while number \(String(session.highestAnswered)) was and the session "
-          + "lived to the end of the run"))
+          + "acked or nacked, although number \(String(session.highestAnswered)) was and the "
+          + "session stayed open"))
   }
 
   func finding(_ description: QueueDescription, _ queue: QueueState) -> Finding {
     var doubt: String?
     if queue.contradictions > 0 {
       doubt =
-        "what became of \(queue.contradictions, "publish", "publishes") is not what the recorded "
-        + "answers say"
+        "the outcome of \(queue.contradictions, "publish", "publishes") contradicts the recorded "
+        + "acks and nacks"
     } else if queue.overdue > 0 {
       doubt =
-        "\(queue.overdue, "publish was", "publishes were") never answered on sessions that lived "
-        + "to the end of the run, and nobody can tell whether the broker had got them or was kept "
-        + "from answering"
+        "\(queue.overdue, "publish was", "publishes were") never acked or nacked on sessions that "
+        + "stayed open, but the broker may not have received them or may have been blocked"
     }
     return vacuity.finding(
       .confirmProtocol, of: description.id, queue.violations, confirmed: queue.confirmed,

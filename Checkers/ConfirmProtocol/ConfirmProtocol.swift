@@ -179,15 +179,15 @@ package struct ConfirmProtocol: Checker {
     // Number 0 with `multiple` means everything unanswered.
     let sequence = answer.multiple && answer.sequence == 0 ? last : answer.sequence
     if sequence == 0 || sequence > last {
-      let given = last == 0 ? "none was given" : "the highest given is \(last)"
-      violate(session.queue, answer, at: at, "answers a number that was never given: \(given)")
+      let given = last == 0 ? "nothing was published" : "the highest is \(last)"
+      violate(session.queue, answer, at: at, "is for a number that was never published: \(given)")
     } else if !session.unanswered.isUnanswered(sequence), answer.sequence > 0 {
-      violate(session.queue, answer, at: at, "answers a number that was answered before")
+      violate(session.queue, answer, at: at, "is for a number that was already answered")
     } else if answer.multiple {
       let answered = session.unanswered.answer(through: sequence)
       for entry in answered { note(entry, answer.positive, of: session.queue) }
       if answered.isEmpty {
-        violate(session.queue, answer, at: at, "answers everything while nothing is unanswered")
+        violate(session.queue, answer, at: at, "covers all publishes, but none was outstanding")
       }
       session.highestAnswered = max(session.highestAnswered, sequence)
     } else if let entry = session.unanswered.entry(sequence) {
@@ -220,8 +220,8 @@ package struct ConfirmProtocol: Checker {
       queues[session.queue].violations.add(
         Witness(
           message: message, from: at, to: at,
-          text: "\(id, of: nil) got \(message) returned at \(at.text), and no publish of it "
-            + "was unanswered; a return comes before its confirm"))
+          text: "\(message) was returned to \(id, of: nil) at \(at.text) with no publish of it "
+            + "outstanding; a return must precede its confirm"))
     }
   }
 
@@ -239,7 +239,7 @@ package struct ConfirmProtocol: Checker {
   private func place(of session: SessionID) throws(CheckerFailure) -> Int {
     let place = Int(session.rawValue)
     guard place < sessions.count, sessions[place] != nil else {
-      throw CheckerFailure("session \(session) is used and the history does not open it")
+      throw CheckerFailure("session \(session) is used but never opened in the history")
     }
     return place
   }

@@ -61,8 +61,8 @@ package struct UnansweredPublishes: Sendable {
   package mutating func assign(_ sequence: UInt64, _ entry: Entry) throws(CheckerFailure) {
     guard sequence == last + 1 else {
       throw CheckerFailure(
-        "operation \(entry.operation) is written as number \(sequence) of its session, "
-          + "number \(last + 1) is due")
+        "operation \(entry.operation) is written as number \(sequence) of its session; expected "
+          + "number \(last + 1)")
     }
     entries.append(entry)
   }

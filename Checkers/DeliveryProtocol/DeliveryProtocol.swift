@@ -144,7 +144,7 @@ package struct DeliveryProtocol: Checker {
     let place = try place(of: receipt.session)
     queues[queue].deliveries += 1
     if let lostAt = sessions[place].lostAt, lostAt < at {
-      violate(receipt, of: queue, at: at, "after the session had been lost at \(lostAt.text)")
+      violate(receipt, of: queue, at: at, "after the session was lost at \(lostAt.text)")
     }
     if at > sessions[place].at {
       sessions[place].highest = max(sessions[place].highest, sessions[place].tags.max() ?? 0)
@@ -153,10 +153,10 @@ package struct DeliveryProtocol: Checker {
     }
     let (tag, highest) = (receipt.tag, sessions[place].highest)
     if tag == 0 {
-      violate(receipt, of: queue, at: at, "though tags begin with 1")
+      violate(receipt, of: queue, at: at, "but delivery tags start at 1")
     } else if tag <= highest || sessions[place].tags.contains(tag) {
       let before = max(highest, sessions[place].tags.contains(tag) ? tag : 0)
-      violate(receipt, of: queue, at: at, "though tag \(before) had come before")
+      violate(receipt, of: queue, at: at, "but tag \(before) had already been delivered")
     }
     sessions[place].tags.append(tag)
   }
@@ -181,7 +181,7 @@ package struct DeliveryProtocol: Checker {
       if let since = consumedAt[Int(owner.client.rawValue)], since <= push.at { continue }
       violate(
         push.receipt, of: push.queue, at: push.at,
-        "though its client had not asked for a consumer")
+        "but its client had not registered a consumer")
     }
   }
 
@@ -201,7 +201,7 @@ package struct DeliveryProtocol: Checker {
   ) {
     let session = sessions[Int(receipt.session.rawValue)]
     let message = receipt.message == .foreign ? nil : receipt.message
-    let what: WitnessText = message.map { "\($0)" } ?? "a message that carries no id of this run"
+    let what: WitnessText = message.map { "\($0)" } ?? "a message with no ID from this run"
     queues[queue].violations.add(
       Witness(
         message: message, from: at, to: at,

@@ -104,7 +104,7 @@ package struct EventualDrain: Checker {
       queues[place].last = .proved(isDoubtful: isDoubtful ?? false)
     } else {
       queues[place].last = .failed(
-        at: at, isOpen: event.isLeftOpen, detail: event.detail)
+        at: at, isOpen: event.isLeftOpen, detail: event.displayDetail)
     }
   }
 
@@ -116,25 +116,25 @@ package struct EventualDrain: Checker {
     let letters = index.receivesDeadLetters(description.id) ? queue.received : 0
     if queue.confirmed + queue.received == 0 { untested = "no message was ever in the queue" }
     switch queue.last {
-    case nil: doubt = "nobody tried to prove the queue empty"
+    case nil: doubt = "the queue was never checked for remaining messages"
     case .proved(let isDoubtful):
-      if isDoubtful { doubt = "what was counted when the queue was proved empty is no proof" }
+      if isDoubtful { doubt = "the recorded counts do not confirm that the queue was empty" }
       if queue.refutations > 0 {
         doubt =
-          "the proof that the queue was empty was wrong: "
-          + "\(queue.refutations, "message") that had been published before it came later"
+          "the queue was reported empty, but \(queue.refutations, "earlier message") arrived "
+          + "afterwards"
       }
     case .emptied: break
     // One into which nobody put anything has to be empty.
     case .failed where !queue.isConsumed && queue.published > 0:
-      untested = "nobody consumed from the queue"
+      untested = "the queue had no consumers"
     case .failed(_, isOpen: true, let detail): doubt = detail
     case .failed(_, isOpen: nil, _):
-      doubt = "the queue could not be proved empty, and who was asked was not recorded"
+      doubt = "the queue was not confirmed empty, and the polled nodes were not recorded"
     case .failed(let at, isOpen: false, let detail):
       if let late = lag.doubt(from: begin, to: at, unseen: (at - begin) / 2) {
         untested = nil
-        doubt = "the queue could not be proved empty in time, while \(late)"
+        doubt = "the queue was not confirmed empty in time, but \(late)"
       } else {
         violations.add(witness(description, at: at, detail))
       }
@@ -157,7 +157,7 @@ package struct EventualDrain: Checker {
   ) -> Witness {
     Witness(
       from: at, to: at,
-      text: "\(description.name) could not be proved empty by \(at.text)"
+      text: "\(description.name) was not confirmed empty by \(at.text)"
         + "\(detail.isEmpty ? "" : ": \(detail)")")
   }
 }

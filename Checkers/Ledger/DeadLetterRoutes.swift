@@ -45,8 +45,8 @@ struct DeadLetterRoutes: Sendable {
       last = try index.place(of: target)
       guard !path.contains(last) else {
         throw CheckerFailure(
-          "the dead letters of \(queues[place].name) go round in a circle, so that nobody can tell "
-            + "how often a message was moved")
+          "the dead-letter routes of \(queues[place].name) form a cycle, so the checker cannot "
+            + "tell how often a message was moved")
       }
       path.append(last)
     }

@@ -142,22 +142,21 @@ extension Ledger {
     for subject in tally.dropped.sorted(by: { $0.operation < $1.operation }) {
       report(\.dropped, of: place) {
         $0.witness(
-          subject, to: proof,
-          "was delivered and given back, never acked, and gone: \(emptied)")
+          subject, to: proof, "was requeued, then disappeared without an ack; \(emptied)")
       }
     }
     for subject in tally.lostLetters.sorted(by: { $0.operation < $1.operation }) {
       report(\.lostLetters, of: place) {
         $0.witness(
           subject, to: proof,
-          "was discarded from \($0.queues[place].description.name) and never delivered as a dead "
-            + "letter; \(emptied)")
+          "was discarded from \($0.queues[place].description.name) and never reached the "
+            + "dead-letter queue; \(emptied)")
       }
     }
     for subject in tally.failed.sorted(by: { $0.operation < $1.operation }) {
       report(\.integrity, of: place) {
         let seenAt = $0.seenAt(subject) ?? proof
-        return $0.witness(subject, to: seenAt, "certainly failed and was delivered")
+        return $0.witness(subject, to: seenAt, "definitely failed, but was delivered")
       }
     }
   }
@@ -172,7 +171,7 @@ extension Ledger {
       last = max(last, at)
       texts.append(
         "\(queues[queue].description.name) "
-          + (proof.isSettling ? "was proved empty at" : "was known to no node at") + " \(at.text)")
+          + (proof.isSettling ? "was confirmed empty" : "existed on no node") + " at \(at.text)")
     }
     return (last, texts.joined(separator: ", "))
   }
@@ -189,11 +188,25 @@ extension Ledger {
     let invokedAt = Instant(nanoseconds: state.invokedAt)
     let client = subject.message.client
     let node = index.client(client)?.node
-    let ended = state.endedAt.map { ", \(state.end) at \($0.text)," } ?? ""
+    let ended = state.endedAt.map { ", \(state.end.words) at \($0.text)," } ?? ""
     return Witness(
       message: subject.message, operations: [OperationID(subject.operation)], from: invokedAt,
       to: to,
       text: "\(subject.message), published by "
         + "\(client, publishing: subject.message, on: node) at \(invokedAt.text)\(ended) \(text)")
+  }
+}
+
+extension PublishEnd {
+  /// The outcome of a publish, as witnesses name it.
+  fileprivate var words: String {
+    switch self {
+    case .open: "pending"
+    case .confirmed: "confirmed"
+    case .doubtful: "indeterminate"
+    case .refused: "not sent"
+    case .returned: "returned"
+    case .moved: "dead-lettered"
+    }
   }
 }

@@ -107,12 +107,12 @@ extension Ledger {
       let isKnown = receipt.message != .foreign
       let defects = receipt.defects.names.joined(separator: " and ")
       let what: WitnessText =
-        isKnown ? "\(receipt.message)" : "a message of this run, too damaged to say which one,"
+        isKnown ? "\(receipt.message)" : "an unidentifiable message of this run"
       let who = $0.sessions.name(of: Int(receipt.session.rawValue))
       return Witness(
         message: isKnown ? receipt.message : nil, from: at, to: at,
-        text: "\(what) was delivered from \($0.queues[queue].description.name) to \(who)"
-          + "\(asTag: receipt.tag) at \(at.text) with another \(defects) than it was published with"
+        text: "\(what) was delivered from \($0.queues[queue].description.name) to "
+          + "\(who)\(asTag: receipt.tag) at \(at.text) with corrupted \(defects)"
       )
     }
   }
@@ -123,13 +123,13 @@ extension Ledger {
     let what: WitnessText
     if receipt.message == .foreign {
       queues[queue].totals.foreign += 1
-      what = "a message that carries no id of this run"
+      what = "a message with no ID from this run"
     } else if isMisrouted {
       queues[queue].totals.misrouted += 1
       what = "\(receipt.message), which was published to another queue,"
     } else {
       queues[queue].totals.neverInvoked += 1
-      what = "\(receipt.message), which nobody had published,"
+      what = "\(receipt.message), which was never published,"
     }
     report(\.integrity, of: queue) {
       let who = $0.sessions.name(of: Int(receipt.session.rawValue))
@@ -178,8 +178,8 @@ extension Ledger {
     report(\.flaggedFirst, of: arrival.queue) {
       $0.witness(
         arrival, from: nil,
-        "was flagged as redelivered when it first came, to "
-          + "\($0.sessions.name(of: arrival.session)), although nobody can have got it before,")
+        "had the redelivered flag set, with no earlier delivery possible, when it reached "
+          + "\($0.sessions.name(of: arrival.session))")
     }
   }
 
@@ -231,8 +231,8 @@ extension Ledger {
     report(\.outOfOrder, of: arrival.queue) {
       var witness = $0.witness(
         arrival, from: nil,
-        "was first delivered after the message of \(OperationID(last.operation)), which "
-          + "\(SessionID(state.session), of: nil) published later, to "
+        "was overtaken by the message of \(OperationID(last.operation)), which "
+          + "\(SessionID(state.session), of: nil) published later, and was first delivered to "
           + $0.sessions.name(of: arrival.session))
       witness.operations.append(OperationID(last.operation))
       return witness

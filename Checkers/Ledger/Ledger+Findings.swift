@@ -29,8 +29,7 @@ extension Ledger {
         .channelOrder, of: queue, queue.outOfOrder,
         untested: exercise.orderedPairs > 0
           ? nil
-          : "no two messages of one publishing session, known to be written through it, came first "
-            + "and unflagged to one session",
+          : "no session received two messages from the same publishing session as first deliveries",
         exercises: [Exercise(.orderedPairs, exercise.orderedPairs)]),
     ].compactMap { $0 }
   }
@@ -43,7 +42,7 @@ extension Ledger {
       sum(undisturbed(queue.unflagged, queue.repeatedLetters), baselessFlags(of: queue)),
       confirmed: confirmed,
       untested: repeats.count + returns.count > 0
-        ? nil : "nothing came again, was given back or lost with its session",
+        ? nil : "no message was redelivered, requeued or held by a lost session",
       doubt: flagDoubt(of: queue),
       exercises: repeats.count > 0 ? [repeats, returns] : [returns, repeats])
   }
@@ -69,7 +68,7 @@ extension Ledger {
       .exclusiveHold, of: queue, undisturbed(queue.overlaps, queue.letterOverlaps),
       confirmed: confirmed,
       untested: holds > 0
-        ? nil : "no message came again, and no two sessions got messages at the same time",
+        ? nil : "no message was redelivered, and no two sessions consumed concurrently",
       doubt: overlapDoubt(of: queue), exercises: [Exercise(.holdsThatCouldOverlap, holds)])
   }
 
@@ -118,32 +117,31 @@ extension Ledger {
     let unproved = queue.totals.undrainedConfirmed - excused
     var doubts: [String] = []
     if unproved > 0 {
-      let also = queue.description.deadLetters == nil ? "" : ", or that of its dead letters,"
+      let also = queue.description.deadLetters == nil ? "" : ", or its dead-letter queue,"
       doubts.append(
-        "\(unproved, "confirmed message was", "confirmed messages were") not delivered and "
-          + "the queue\(also) was not proved empty after that")
+        "\(unproved, "confirmed message was", "confirmed messages were") not delivered and the "
+          + "queue\(also) was not confirmed empty afterwards")
     }
     if excused > 0 {
       doubts.append(
         "\(excused, "confirmed message was", "confirmed messages were") not delivered and may have "
-          + "been taken by operations that ended in doubt"
-          + (queue.totals.unrecognised > 0 ? ", or have come too damaged to be recognised" : ""))
+          + "been taken by indeterminate operations"
+          + (queue.totals.unrecognised > 0 ? ", or corrupted beyond recognition" : ""))
     }
     if queue.totals.unreturned > 0 {
       doubts.append(
-        "\(queue.totals.unreturned, "confirmed message was", "confirmed messages were") given back "
-          + "or lost with the consumer, never delivered again, and the queue was not proved empty "
-          + "after that")
+        "\(queue.totals.unreturned, "confirmed message was", "confirmed messages were") requeued "
+          + "and never redelivered, and the queue was not confirmed empty afterwards")
     }
     if queue.totals.undrainedLetters > 0 {
       doubts.append(
         "\(queue.totals.undrainedLetters, "message was", "messages were") discarded and not "
-          + "delivered as dead letters, and nothing proves that any is lost")
+          + "delivered from the dead-letter queue, but the loss is not certain")
     }
     if queue.totals.untraced > 0 {
       doubts.append(
-        "\(queue.totals.untraced, "confirmed message was", "confirmed messages were") given back, "
-          + "never delivered again, and may have been taken by operations that ended in doubt")
+        "\(queue.totals.untraced, "confirmed message was", "confirmed messages were") requeued and "
+          + "never redelivered, and may have been taken by indeterminate operations")
     }
     return doubts.isEmpty ? nil : doubts.joined(separator: "; ")
   }
@@ -151,29 +149,28 @@ extension Ledger {
   private func unsettledDoubt(of queue: QueueLedger) -> String? {
     if queue.settlesAcks { return nil }
     return queue.proofs.contains { $0.isSettling }
-      ? "no ack was ever settled: each proof that the queue was empty was wrong"
-      : "no ack was ever settled: the queue was not proved empty"
+      ? "no ack is known to have taken effect: messages arrived after each empty poll"
+      : "no ack is known to have taken effect: the queue was not confirmed empty"
   }
 
   private func unsettledReason(of queue: QueueLedger) -> String? {
     guard queue.settlesAcks, queue.exercise.settledAcks == 0 else { return nil }
-    return "nothing happened between an ack and the proof that settled it, or after that, that "
-      + "could have brought a message back"
+    return "nothing happened after an ack that could have brought the message back"
   }
 
   private func flagDoubt(of queue: QueueLedger) -> String? {
     let count = queue.totals.undecided
     if count == 0 { return nil }
     return
-      "\(count, "delivery", "deliveries") came unflagged after another one of the same message and "
-      + "may have been sent first"
+      "\(count, "duplicate delivery", "duplicate deliveries") had no redelivered flag, but may "
+      + "have been sent before the other delivery"
   }
 
   private func overlapDoubt(of queue: QueueLedger) -> String? {
     let count = queue.totals.possibleOverlaps
     if count == 0 { return nil }
     return
-      "\(count, "time") two sessions held a message, one of which the broker may have given up "
-      + "already"
+      "two sessions held the same message \(count, "time"), but the broker may already have closed "
+      + "one of them"
   }
 }

@@ -69,8 +69,8 @@ extension Ledger {
     report(\.deliveredAfterAck, of: Int(messages[slot].queue)) {
       Witness(
         message: message, operations: [OperationID($0.messages[slot].operation)], from: at, to: at,
-        text: "\(message) was delivered to \($0.sessions.name(of: session)) at \(at.text) "
-          + "after an ack of it had been sent, in a run that nothing disturbed")
+        text: "\(message) was delivered to \($0.sessions.name(of: session)) at \(at.text) after it "
+          + "had been acked, in a run without faults")
     }
   }
 

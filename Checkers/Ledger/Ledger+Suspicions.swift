@@ -135,8 +135,8 @@ extension Ledger {
     report(\.resurrected, of: queue) {
       Witness(
         message: suspicion.message, operations: [operation], from: settled, to: at,
-        text: "\(suspicion.message) had been acked when the queue was proved empty at "
-          + "\(settled.text) and was delivered to "
+        text: "\(suspicion.message) was acked before the queue was confirmed empty at "
+          + "\(settled.text), but was delivered to "
           + "\($0.sessions.name(of: Int(suspicion.sessions.later))) at \(at.text)")
     }
   }

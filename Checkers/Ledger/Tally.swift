@@ -22,8 +22,8 @@ struct Tally: Sendable {
   /// For witnesses: that no single message, but so many of them are lost.
   var lossDoubt: String {
     guard missing > 0 else { return "" }
-    return "; \(missing) confirmed messages are missing so, \(missing - lost.count) of which may "
-      + "have been taken by operations that ended in doubt: at least \(lost.count) are lost"
+    return "; \(missing) confirmed messages are missing, and indeterminate operations may have "
+      + "taken \(missing - lost.count) of them: at least \(lost.count) are lost"
   }
 
   /// Counts a message in the queue of which this is the count.
@@ -47,8 +47,8 @@ struct Tally: Sendable {
   private func require(_ what: String, _ here: Int, _ there: Int) throws(CheckerFailure) {
     guard here == there else {
       throw CheckerFailure(
-        "the ledger counted \(there) \(what) while it read and \(here) at the end; this is a bug "
-          + "of the checker, please report it with the history")
+        "the ledger counted \(there) \(what) while reading and \(here) at the end; this is a bug "
+          + "in the checker, please report it with the history")
     }
   }
 }

@@ -119,16 +119,15 @@ package struct LinearizableQueueChecker: Checker {
   /// Why a queue is not judged; nil if it is.
   private func exemption(of queue: PolledQueue, _ description: QueueDescription) -> String? {
     if description.deadLetters != nil {
-      return "its messages may expire or become dead letters, which nobody sees"
+      return "its messages may expire or be dead-lettered, which clients cannot observe"
     }
     if index.receivesDeadLetters(description.id) {
-      return "dead letters of another queue come into it, and nobody sees when"
+      return "it receives dead letters from another queue, at times that clients cannot observe"
     }
     if queue.isPushed {
-      return
-        "messages were pushed to consumers; only gets and takes are dequeues that begin and end"
+      return "messages were pushed to consumers; linearizability needs polling with basic.get"
     }
-    return queue.answered == 0 ? "no get and no take was answered" : nil
+    return queue.answered == 0 ? "no dequeue was answered" : nil
   }
 
   // MARK: - Events
@@ -140,8 +139,8 @@ package struct LinearizableQueueChecker: Checker {
     let client = Int(invocation.client.rawValue)
     guard client < drains.count, invocation.operation.rawValue < QueueEvent.limit else {
       throw CheckerFailure(
-        "operation \(invocation.operation) is of a client that the header omits, or its number is "
-          + "too high; the limit is \(QueueEvent.limit) operations")
+        "operation \(invocation.operation) belongs to a client that the header omits, or its "
+          + "number is too high; the limit is \(QueueEvent.limit) operations")
     }
     let operation = Int32(invocation.operation.rawValue)
     var open = OpenOperation.other

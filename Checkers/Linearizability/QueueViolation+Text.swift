@@ -17,22 +17,21 @@ extension PolledQueue {
     let end = time(violation.rank).text
     switch violation.witness {
     case .fresh(let dequeue, let value):
-      return "\(dequeue: dequeue) returned \(stranger(violation.witness)) at \(end), and "
+      return "\(dequeue: dequeue) returned \(stranger(violation.witness)) at \(end), but "
         + "\(absence(of: value ?? laterValue(of: violation.witness)))"
     case .repeated(let value, let first, let second):
-      return "\(name(value)) was returned by \(dequeue: first), and at \(end) again by "
-        + "\(dequeue: second); it had not gone back in between"
+      return "\(name(value)) was returned by \(dequeue: first) and again by \(dequeue: second) at "
+        + "\(end), without a requeue in between"
     case .order(let earlier, let later, let shortage):
-      return "\(published(earlier)) before \(name(later.value)) began to be published, which was "
-        + "dequeued by \(end), before \(overtaken(earlier.value, at: violation.rank))"
-        + "\(excuse(shortage))"
+      return "\(published(earlier)), before \(name(later.value)) was published, but "
+        + "\(name(later.value)) was dequeued by \(end), before "
+        + "\(overtaken(earlier.value, at: violation.rank))\(excuse(shortage))"
     case .lost(let missing, let later, let shortage):
-      return "\(published(missing)) before \(name(later.value)) began to be published, which was "
-        + "dequeued by \(end), and nothing ever returned \(name(missing.value))\(excuse(shortage))"
+      return "\(published(missing)) and never dequeued, although \(name(later.value)), published "
+        + "later, was dequeued by \(end)\(excuse(shortage))"
     case .empty(let dequeue, let present, let shortage):
-      return "\(finder(dequeue)) found the queue empty by \(end), which at no instant since its "
-        + "invocation it can have been; at the end \(published(present)) and had not been "
-        + "dequeued\(excuse(shortage))"
+      return "\(finder(dequeue)) found the queue empty at \(end), but it was never empty during "
+        + "that call: \(published(present)) and not yet dequeued\(excuse(shortage))"
     }
   }
 
@@ -40,7 +39,7 @@ extension PolledQueue {
   private func overtaken(_ value: Int32, at rank: Int) -> WitnessText {
     // Of two values of one drain both takes are invoked before either returns.
     if recorder.operations.values[Int(value)].taken < rank { return "\(name(value)), in one drain" }
-    return "anything that dequeued \(name(value)) was invoked"
+    return "any dequeue of \(name(value)) began"
   }
 
   /// The operation that found the queue empty.
@@ -52,7 +51,7 @@ extension PolledQueue {
   /// What was returned that was not in the queue.
   private func stranger(_ witness: QueueWitness) -> WitnessText {
     guard let message = message(of: witness), message != .foreign else {
-      return "a message without an id of this run"
+      return "a message with no ID from this run"
     }
     return "\(message)"
   }
@@ -64,20 +63,19 @@ extension PolledQueue {
 
   /// Why a value was not in the queue.
   private func absence(of value: Int32?) -> String {
-    guard let value else { return "nobody ever published it to this queue" }
+    guard let value else { return "it was never published to this queue" }
     let rank = recorder.operations.values[Int(value)].published
     return rank == QueueOperations.never
-      ? "its publish certainly failed"
-      : "no publish of it to this queue that may have happened began before "
-        + time(Int(rank)).text
+      ? "its publish definitely failed"
+      : "it was not published to this queue until " + time(Int(rank)).text
   }
 
   /// How many values dequeues in doubt would have had to take.
   private func excuse(_ shortage: QueueWitness.Shortage) -> String {
     if shortage.crashed == 0 { return "" }
     return
-      "; of \(shortage.values) such messages the \(shortage.crashed) dequeues in doubt can have "
-      + "taken no more than one each"
+      "; \(shortage.crashed, "indeterminate dequeue") cannot account for "
+      + "\(shortage.values, "such message")"
   }
 
   private func published(_ element: QueueWitness.Element) -> WitnessText {

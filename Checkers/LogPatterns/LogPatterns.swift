@@ -83,10 +83,10 @@ package struct LogPatterns: Checker {
       count(found.pattern)
       let log = event.node.map { "the log of \($0)" } ?? "a log"
       let written = index.header.instant(of: found, readAt: read)
-      let doubt = written == nil ? " (read then; when it was written is not known)" : ""
+      let doubt = written == nil ? " (timed when read; its timestamp is unknown)" : ""
       let at = written ?? read
       add(
-        Witness(from: at, to: at, text: "\(log) has \(found.pattern): \(found.line)\(doubt)"))
+        Witness(from: at, to: at, text: "\(log) matches \(found.pattern): \(found.line)\(doubt)"))
     }
   }
 
@@ -128,12 +128,12 @@ package struct LogPatterns: Checker {
   }
 
   private var untested: String? {
-    unread.count == index.header.nodes.count ? "nobody read the logs of the nodes" : nil
+    unread.count == index.header.nodes.count ? "the nodes' logs were not read" : nil
   }
 
   private var doubt: String? {
     if unread.isEmpty { return nil }
     let nodes = unread.map(\.description).joined(separator: ", ")
-    return "nobody read the log of \(nodes)"
+    return "the log of \(nodes) was not read"
   }
 }

@@ -130,10 +130,11 @@ package struct Orphans: Checker {
       activity.queues[queue].lastMove ?? .zero, activity.lastSettlement ?? .zero,
     ]
     if moves.contains(where: { at - $0 < Self.quiet }) {
-      return "something had moved less than \(Self.quiet.text) before the messages were counted"
+      return "the queue was active less than \(Self.quiet.roundedText) before its messages were "
+        + "counted"
     }
     guard let lastLoss, at - lastLoss < Self.forgetting else { return nil }
-    return "a session had been lost less than \(Self.forgetting.text) before the messages were "
+    return "a session was lost less than \(Self.forgetting.roundedText) before the messages were "
       + "counted"
   }
 
@@ -143,7 +144,7 @@ package struct Orphans: Checker {
     var untested: String?
     var doubt: String?
     switch queue.attempt {
-    case nil: untested = "nobody counted what is unacknowledged"
+    case nil: untested = "unacked messages were not counted"
     case .proved: break
     case .failed(let at, let since, let count, let held, let haste):
       doubt = count.shortcoming ?? haste ?? activity.lagDoubt(before: at)
@@ -151,8 +152,8 @@ package struct Orphans: Checker {
       let witness = Witness(
         from: since, to: at,
         text: WitnessText(
-          "\(description.name) counted \(count.messages) unacknowledged messages at \(at.text), of "
-            + "which live sessions held \(held); nothing had happened to it since "
+          "\(description.name) had \(count.messages) unacked messages at \(at.text), but live "
+            + "sessions held only \(held); the queue had been idle since "
             + since.text))
       for _ in held..<count.messages { log.add(log.count == 0 ? witness : nil) }
     }
@@ -173,16 +174,16 @@ private struct UnacknowledgedCount: Sendable {
 
   init(_ evidence: EmptinessEvidence?) {
     guard let evidence else {
-      shortcoming = "what was counted was not recorded"
+      shortcoming = "the message counts were not recorded"
       return
     }
     let counts = evidence.queues.map(\.unacknowledged)
     if evidence.isWell != true {
-      shortcoming = "the cluster was not well when the messages were counted"
+      shortcoming = "the cluster was unhealthy when the messages were counted"
     } else if counts.isEmpty || counts.contains(nil) {
-      shortcoming = "somebody could not count what is unacknowledged"
+      shortcoming = "a node could not count the unacked messages"
     } else if counts.contains(where: { $0 != counts[0] }) {
-      shortcoming = "what was unacknowledged changed while it was counted"
+      shortcoming = "the number of unacked messages changed between polls"
     }
     messages = counts.compactMap(\.self).min() ?? 0
   }

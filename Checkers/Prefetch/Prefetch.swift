@@ -82,9 +82,9 @@ package struct Prefetch: Checker {
       let letters = index.receivesDeadLetters(description.id) ? queue.pushed : 0
       var untested: String?
       if queue.pushed == 0 {
-        untested = "nothing was pushed to a consumer with a prefetch"
+        untested = "no message was pushed to a consumer with a prefetch limit"
       } else if queue.filled == 0 {
-        untested = "no consumer ever held as many messages as its prefetch allows"
+        untested = "no consumer reached its prefetch limit"
       }
       return vacuity.finding(
         .prefetch, of: description.id, queue.violations, confirmed: queue.confirmed + letters,
@@ -158,9 +158,9 @@ package struct Prefetch: Checker {
     queues[consumer.queue].violations.add(
       Witness(
         operations: [consumer.operation], from: now, to: now,
-        text: "\(session.number, of: session.owner) held \(held.count) unsettled messages of "
-          + "\(index.header.queues[consumer.queue].name) at \(now.text), and its prefetch allows "
-          + "\(consumer.limit ?? 0): tags \(tags)\(more > 0 ? " and \(more) more" : "")"))
+        text: "\(session.number, of: session.owner) held \(held.count) unacked messages from "
+          + "\(index.header.queues[consumer.queue].name) at \(now.text), over its prefetch limit "
+          + "of \(consumer.limit ?? 0): tags \(tags)\(more > 0 ? " and \(more) more" : "")"))
   }
 
   private mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {

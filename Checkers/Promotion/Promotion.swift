@@ -76,7 +76,7 @@ package struct Promotion: Checker {
       return vacuity.finding(
         .oldestPromoted, of: description.id, queue.violations, confirmed: queue.confirmed,
         exercises: [Exercise(.promotions, queue.promotions)],
-        untested: queue.isListed ? nil : "nobody listed the queue's mirrors", doubt: queue.doubt)
+        untested: queue.isListed ? nil : "the queue's mirrors were not listed", doubt: queue.doubt)
     }
     return CheckerReport(findings: findings, measures: [])
   }
@@ -110,7 +110,7 @@ package struct Promotion: Checker {
     case .replicas:
       guard case .replicas(let replicas)? = event.evidence, let leader = event.node,
         let queue = event.queue
-      else { throw CheckerFailure("an event about a queue's replicas at \(at.text) names none") }
+      else { throw CheckerFailure("a replicas event at \(at.text) names no queue or leader") }
       list(Roster(leader: leader, at: at, replicas: replicas), of: try index.place(of: queue))
     default: break
     }
@@ -142,15 +142,15 @@ package struct Promotion: Checker {
     if oldest == roster.leader { return }
     if last.isOutdated {
       queues[queue].doubt =
-        "\(roster.leader) was promoted rather than \(oldest), and more had happened than that a "
-        + "node ended"
+        "\(roster.leader) was promoted instead of \(oldest), but a node failure was not the only "
+        + "fault"
     } else {
       let name = index.header.queues[queue].name
       queues[queue].violations.add(
         Witness(
           from: last.at, to: roster.at,
-          text: "\(roster.leader) led \(name) after \(last.leader) at \(roster.at.text), although "
-            + "\(oldest) had mirrored it for longer"))
+          text: "\(roster.leader) replaced \(last.leader) as leader of \(name) at "
+            + "\(roster.at.text), although \(oldest) was an older mirror"))
     }
   }
 }

@@ -116,9 +116,9 @@ extension DeliveryLog {
     Witness(
       message: message.message, operations: [OperationID(message.operation)],
       from: Instant(nanoseconds: message.invokedAt), to: Instant(nanoseconds: proof),
-      text: "\(message.message), confirmed at \(text(message.confirmedAt)), was "
-        + "\(message.last < 0 ? "never delivered" : "delivered and never acked")"
-        + ", so that it had no effect, and gone when the queue was proved empty at \(text(proof))")
+      text: "\(message.message), confirmed at \(text(message.confirmedAt)), was never processed: "
+        + "it was \(message.last < 0 ? "never delivered" : "delivered but never acked"), and the "
+        + "queue was confirmed empty at \(text(proof))")
   }
 
   fileprivate func witness(
@@ -127,9 +127,9 @@ extension DeliveryLog {
     Witness(
       message: message.message, operations: [OperationID(message.operation)],
       from: Instant(nanoseconds: firstAck), to: Instant(nanoseconds: delivery.receivedAt),
-      text: "\(message.message) was acked at \(text(firstAck)), which the empty queue "
-        + "settled at \(text(settled)), and was delivered to \(name(ofSession: delivery.session)) "
-        + "at \(text(delivery.receivedAt)) and acked again: a second effect")
+      text: "\(message.message) was processed twice: it was acked at \(text(firstAck)), the queue "
+        + "was confirmed empty at \(text(settled)), and \(name(ofSession: delivery.session)) "
+        + "received it at \(text(delivery.receivedAt)) and acked it again")
   }
 }
 

@@ -109,9 +109,10 @@ extension DeliveryLog {
       message: message.message,
       operations: [OperationID(empty.operation), OperationID(message.operation)],
       from: Instant(nanoseconds: back.endedAt), to: Instant(nanoseconds: empty.endedAt),
-      text: "\(OperationID(empty.operation)), invoked at \(text(empty.invokedAt)), found the queue "
-        + "empty by \(text(empty.endedAt)), and \(message.message), which the same channel had "
-        + "given back at \(text(back.endedAt)), was sent after \(text(passed.to))")
+      text: "\(OperationID(empty.operation)) found the queue empty between "
+        + "\(text(empty.invokedAt)) and \(text(empty.endedAt)), but the same channel had requeued "
+        + "\(message.message) at \(text(back.endedAt)), and it was not sent until after "
+        + "\(text(passed.to))")
   }
 
   fileprivate func witness(_ empty: QueueDeliveries.Empty, _ spans: [ReadySpan]) -> Witness {
@@ -122,13 +123,13 @@ extension DeliveryLog {
     }
     let message = longest.map { messages[Int($0.message)] }
     var text: WitnessText =
-      "\(OperationID(empty.operation)), invoked at \(self.text(empty.invokedAt)), found the queue "
-      + "empty by \(self.text(empty.endedAt)), which at no instant in between it can have been"
+      "\(OperationID(empty.operation)) found the queue empty between \(self.text(empty.invokedAt)) "
+      + "and \(self.text(empty.endedAt)), but it was never empty in that interval"
     if let longest, let message {
-      let others = present.count == 1 ? "" : ", and so were \(present.count - 1) others in between"
+      let others = present.count == 1 ? "" : ", with \(present.count - 1, "other message")"
       text +=
-        ": \(message.message) was surely ready from \(self.text(longest.from)) until it "
-        + "was sent after \(self.text(longest.to))\(others)"
+        ": \(message.message) was definitely ready from \(self.text(longest.from)) to "
+        + "\(self.text(longest.to))\(others)"
     }
     return Witness(
       message: message?.message,

@@ -53,7 +53,7 @@ extension DeliveryLog {
     _ message: MessageRecord, _ hold: MessageHold, _ other: MessageHold
   ) -> Witness {
     let end = deliveries[Int(other.delivery)].endedAt
-    let until = end == .max ? "did not give back" : "gave back at \(text(end)) at the earliest"
+    let until = end == .max ? "never requeued it" : "held it until at least \(text(end))"
     let sent =
       hold.isSolid || hold.session == other.session
       ? "" : ", sent no earlier than \(text(max(hold.sent, hold.returned))),"
@@ -61,8 +61,8 @@ extension DeliveryLog {
     return Witness(
       message: message.message, operations: [OperationID(message.operation)],
       from: Instant(nanoseconds: other.received), to: Instant(nanoseconds: hold.received),
-      text: "\(message.message) was delivered\(again) to "
-        + "\(name(ofSession: hold.session))\(sent) at \(text(hold.received)), and "
-        + "\(name(ofSession: other.session)) had got it at \(text(other.received)) and \(until)")
+      text: "\(message.message) was delivered\(again) to \(name(ofSession: hold.session))\(sent) "
+        + "at \(text(hold.received)), but \(name(ofSession: other.session)) had received it at "
+        + "\(text(other.received)) and \(until)")
   }
 }

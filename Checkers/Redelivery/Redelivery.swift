@@ -49,7 +49,7 @@ package struct Redelivery: Checker {
         .feasibleChains, of: place, chains.violations,
         exercises: [Exercise(.repeats, chains.judged)],
         untested: chains.judged > 0
-          ? nil : "no message came again before something disturbed the brokers"))
+          ? nil : "no message was redelivered before the first disruption"))
     let spans = ReadySpans(of: queue, in: log)
     let hidden = HiddenHolds(of: queue, in: log)
     judgeEmpties(place, spans, hidden, letters: letters, into: &report)
@@ -65,11 +65,11 @@ package struct Redelivery: Checker {
     let judged = queue.empties.count { hidden.most(at: $0.invokedAt) < .max }
     let ready = spans.initial.count + spans.returned.count
     var untested = letters
-    if untested == nil, queue.empties.isEmpty { untested = "nobody found the queue empty" }
+    if untested == nil, queue.empties.isEmpty { untested = "no dequeue found the queue empty" }
     if untested == nil, judged == 0 {
       untested = "whenever the queue was empty, its consumers may have held any number of messages"
     }
-    if untested == nil, ready == 0 { untested = "at no time any message was surely ready" }
+    if untested == nil, ready == 0 { untested = "no message was ever definitely ready" }
     let empties =
       letters != nil
       ? ViolationLog(limit: 0)
@@ -91,10 +91,10 @@ package struct Redelivery: Checker {
     var doubt: String?
     if effects.pending > 0 {
       doubt =
-        "\(effects.pending) confirmed messages had no effect, and nobody can tell whether they "
-        + "still may"
+        "\(effects.pending, "confirmed message was", "confirmed messages were") not processed, but "
+        + "the loss is not certain"
     } else if queue.proofs.isEmpty {
-      doubt = "no ack was ever settled: the queue was not proved empty"
+      doubt = "no ack is known to have taken effect: the queue was not confirmed empty"
     }
     report.findings.append(
       finding(
@@ -120,13 +120,13 @@ package struct Redelivery: Checker {
       witnessLimit: criteria.witnessLimit)
     var untested = letters
     if untested == nil, position.returned == 0 {
-      untested = "nothing was given back before something disturbed the brokers"
+      untested = "no message was requeued before the first disruption"
     }
     if untested == nil, position.judgedReturns == 0 {
-      untested = "of nothing that was given back it is sure when it was back and that it came again"
+      untested = "no message was both requeued at a known time and redelivered"
     }
     if untested == nil, position.placed == 0 {
-      untested = "whatever was overtaken may have been away unseen"
+      untested = "the overtaken messages may have been held by unobserved deliveries"
     }
     report.findings.append(
       finding(
@@ -154,10 +154,10 @@ package struct Redelivery: Checker {
   /// Why nobody can tell when messages came into a queue or left it; nil if that can be told.
   private func lettersReason(_ queue: QueueDescription) -> String? {
     if queue.deadLetters != nil {
-      return "its messages may expire or become dead letters, which nobody sees"
+      return "its messages may expire or be dead-lettered, which clients cannot observe"
     }
     if log.index.receivesDeadLetters(queue.id) {
-      return "dead letters of another queue come into it, and nobody sees when"
+      return "it receives dead letters from another queue, at times that clients cannot observe"
     }
     return nil
   }

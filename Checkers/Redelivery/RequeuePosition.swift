@@ -184,19 +184,19 @@ extension DeliveryLog {
       + "\(text(delivery.receivedAt)) and overtook "
     if let other, let overtaken {
       text +=
-        "\(overtaken.message), which was before it and surely ready from "
-        + "\(self.text(other.from)) until it was sent after \(self.text(other.to))"
+        "\(overtaken.message), which was ahead of it and definitely ready from "
+        + "\(self.text(other.from)) to \(self.text(other.to))"
     } else if let passed = overtaker.passedOver {
       overtaken = messages[Int(passed.message)]
       let back = deliveries[Int(passed.back.delivery)]
       text +=
-        "\(messages[Int(passed.message)].message), which was before it, which the same channel had "
-        + "given back at \(self.text(back.endedAt)), before it asked, and which was sent after "
+        "\(messages[Int(passed.message)].message), which was ahead of it: the same channel had "
+        + "requeued it at \(self.text(back.endedAt)), and it was not sent until after "
         + "\(self.text(passed.to))"
     }
     text +=
-      "; at least \(overtaker.overtaken) in all, where what is given back goes to its "
-      + "\(policy.words)"
+      "; it overtook at least \(overtaker.overtaken) in all (expected requeue position: "
+      + "\(policy.words))"
     return Witness(
       message: message.message,
       operations: [OperationID(message.operation)]
@@ -210,7 +210,7 @@ extension RequeuePolicy {
   /// For people.
   fileprivate var words: String {
     switch self {
-    case .original: "original position"
+    case .original: "original"
     case .front: "front"
     case .back: "back"
     }

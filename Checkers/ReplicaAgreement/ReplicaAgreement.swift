@@ -90,7 +90,7 @@ package struct ReplicaAgreement: Checker {
     var doubt: String?
     var exercises: [Exercise] = []
     switch queue.attempt {
-    case nil: untested = "nobody counted what the replicas hold"
+    case nil: untested = "the replicas' messages were not counted"
     case .proved(let counts):
       exercises = [
         Exercise(.proofsOfEmptiness, 1), Exercise(.countedReplicas, counts.replicas.count),
@@ -107,10 +107,10 @@ package struct ReplicaAgreement: Checker {
       } else if counts.replicas.count == 1 {
         untested = "the queue had one replica"
       } else if activity.index.header.format < 2 {
-        doubt = "replicas that held nothing were not recorded"
+        doubt = "empty replicas were not recorded"
       }
     }
-    if description.kind == .plain { untested = "a plain queue has one replica" }
+    if description.kind == .plain { untested = "a classic queue has one replica" }
     if untested == nil, activity.queues[place].confirmed + activity.queues[place].received == 0 {
       untested = "no message was ever in the queue"
     }
@@ -124,9 +124,10 @@ package struct ReplicaAgreement: Checker {
   private func doubt(_ counts: ReplicaCounts, isQuiet: Bool, at: Instant) -> String? {
     if let shortcoming = counts.shortcoming { return shortcoming }
     if !isQuiet {
-      return "something had moved less than \(Self.quiet.text) before the replicas were counted"
+      return "the queue was active less than \(Self.quiet.roundedText) before the replicas were "
+        + "counted"
     }
-    if !counts.areSteady { return "what a replica held changed while it was counted" }
+    if !counts.areSteady { return "a replica's message count changed between polls" }
     return activity.lagDoubt(before: at)
   }
 
@@ -138,14 +139,14 @@ package struct ReplicaAgreement: Checker {
       return Witness(
         from: lackingSince, to: at,
         text:
-          "a replica of \(description.name) had lacked messages since \(lackingSince.text) when "
-          + "the queue could not be proved empty at \(at.text)")
+          "a replica of \(description.name) had been unsynchronised since \(lackingSince.text) "
+          + "when the drain timed out at \(at.text)")
     }
     guard let (first, other) = counts.difference else { return nil }
     return Witness(
       from: at, to: at,
-      text: "the replica of \(description.name) on \(first.node) held "
-        + "\(first.counts.lowerBound) messages at \(at.text), and that on \(other.node) "
+      text: "at \(at.text), the replica of \(description.name) on \(first.node) held "
+        + "\(first.counts.lowerBound) messages and the replica on \(other.node) held "
         + "\(other.counts.lowerBound)")
   }
 }

@@ -17,7 +17,7 @@ struct ReplicaCounts: Hashable, Sendable {
   /// What the evidence says; without it nothing is known.
   init(_ evidence: EmptinessEvidence?) {
     guard let evidence else {
-      shortcoming = "what was counted on the replicas was not recorded"
+      shortcoming = "the replicas' message counts were not recorded"
       return
     }
     for count in evidence.replicas {
@@ -25,7 +25,7 @@ struct ReplicaCounts: Hashable, Sendable {
     }
     shortcoming = Self.shortcoming(of: evidence)
     if shortcoming == nil, replicas.isEmpty {
-      shortcoming = "nobody counted the replicas one by one"
+      shortcoming = "messages were not counted per replica"
     }
   }
 
@@ -59,16 +59,16 @@ struct ReplicaCounts: Hashable, Sendable {
     if !evidence.unasked.isEmpty { return "\(names(evidence.unasked)) did not answer" }
     if !evidence.strangers.isEmpty { return "\(names(evidence.strangers)) did not know the queue" }
     let offline = evidence.replicas.filter { !$0.isOnline }.map(\.replica)
-    if let first = offline.first { return "the replica on \(first) was not there" }
+    if let first = offline.first { return "the replica on \(first) was offline" }
     if let missing = evidence.replicas.first(where: { $0.depth == nil }) {
       return "\(missing.seenBy) could not count the replica on \(missing.replica)"
     }
     if let missing = evidence.queues.first(where: { $0.ready == nil || $0.unacknowledged == nil }) {
       return "\(missing.seenBy) could not count the queue"
     }
-    if evidence.looks == nil { return "who was asked was not recorded" }
-    if evidence.isWell == nil { return "whether the cluster was well was not recorded" }
-    if evidence.isWell == false { return "the cluster was not well when the replicas were counted" }
+    if evidence.looks == nil { return "the polled nodes were not recorded" }
+    if evidence.isWell == nil { return "the cluster's health was not recorded" }
+    if evidence.isWell == false { return "the cluster was unhealthy during the replica count" }
     return nil
   }
 }

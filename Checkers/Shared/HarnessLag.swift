@@ -49,6 +49,6 @@ struct HarnessLag: Sendable {
     let recorded = stalls.filter { $0.from <= to && $0.to >= from }.map(\.lag).max()
     let earlier = stalls.filter { $0.to < from }.map(\.lag).max()
     let lag = [recorded, earlier.flatMap { $0 >= share ? $0 : nil }].compactMap(\.self).max()
-    return lag.map { "the harness itself was \($0.text) late (event loop or relay)" }
+    return lag.map { "the harness lagged by \($0.roundedText) (event loop or TCP proxy)" }
   }
 }

@@ -85,8 +85,7 @@ struct PageAllowance: Sendable {
   func nextPage(authors: Int) throws(CheckerFailure) -> Int {
     guard pages < min(Self.maximumPages, spare + authors + 1 + messages / 16) else {
       throw CheckerFailure(
-        "the history has more messages than the checker can hold, or their numbers lie too far "
-          + "apart")
+        "the history has more messages than the checker can hold, or their numbers are too sparse")
     }
     return pages
   }

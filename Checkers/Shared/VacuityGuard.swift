@@ -52,15 +52,15 @@ package struct VacuityGuard: Sendable {
   ) -> Judgement {
     if violations > 0 { return .violated }
     if let reason = unexercisedFault { return .notExercised(reason) }
-    if !isOver { return .unknown("the history ends before the run was done") }
+    if !isOver { return .unknown("the history ends before the run finished") }
     if confirmed < minimumConfirmed {
       return .notExercised(
-        "\(confirmed, "message was", "messages were") confirmed and at least "
-          + "\(minimumConfirmed) are demanded")
+        "\(confirmed, "message was", "messages were") confirmed and at least \(minimumConfirmed) "
+          + "are required")
     }
     if let untested { return .notExercised(untested) }
     if let first = exercises.first, first.count == 0 {
-      return .notExercised("nothing could have broken it: \(first)")
+      return .notExercised("nothing could have violated it: \(first)")
     }
     if let doubt { return .unknown(doubt) }
     return .held
@@ -82,10 +82,10 @@ package struct VacuityGuard: Sendable {
   private var unexercisedFault: String? {
     for fault in faults where fault.stage != .proved {
       let what = "fault \(fault.fault) (\(fault.name))"
-      let detail = fault.detail.isEmpty ? "" : ": \(fault.detail)"
+      let detail = fault.detail.isEmpty ? "" : ": \(fault.displayDetail)"
       switch fault.stage {
-      case .began: return "\(what) began and the history does not say that it took effect"
-      case .unproved: return "\(what) was injected and its effect was not seen\(detail)"
+      case .began: return "\(what) began but was never verified"
+      case .unproved: return "\(what) was injected but could not be verified\(detail)"
       case .failed: return "\(what) could not be injected\(detail)"
       case .proved: break
       }

@@ -40,4 +40,12 @@ extension Instant {
 extension Duration {
   /// Seconds to the microsecond, for witnesses.
   package var text: String { Instant(nanoseconds: nanoseconds).text }
+
+  /// A non-negative duration, rounded for reasons and limits: `250 ms`, `43.6 s`, `60 s`.
+  package var roundedText: String {
+    let milliseconds = nanoseconds / 1_000_000
+    if milliseconds < 1000 { return "\(milliseconds) ms" }
+    let tenths = (milliseconds + 50) / 100
+    return tenths % 10 == 0 ? "\(tenths / 10) s" : "\(tenths / 10).\(tenths % 10) s"
+  }
 }

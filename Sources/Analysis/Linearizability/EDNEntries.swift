@@ -65,8 +65,7 @@ enum EDNEntries {
     let order = lines.indices.sorted { (indices[$0], $0) < (indices[$1], $1) }
     for (earlier, later) in zip(order, order.dropFirst()) where indices[earlier] == indices[later] {
       throw GeneralHistoryError(
-        line: lines[later].number,
-        .syntax("another operation has the :index \(indices[later]) too"))
+        line: lines[later].number, .syntax("duplicate :index \(indices[later])"))
     }
     lines = order.map { lines[$0] }
     return true

@@ -69,8 +69,8 @@ extension CounterexampleReport {
     unplaced =
       "Process \(last.invocation.process) invoked \(words.operation) on line "
       + "\(last.invocation.line) and on line \(last.end?.line ?? 0) "
-      + "\(last.end?.stage == .foundOther ? "" : "got ")\(words.result), which no order of the "
-      + "operations until then explains."
+      + "\(last.end?.stage == .foundOther ? "" : "got ")\(words.result), which no linearization of "
+      + "the preceding operations allows."
     part = example.part
     isVerified = example.certainty == .verified
     isShortest = example.certainty != .notVerified
@@ -114,8 +114,8 @@ extension CounterexampleReport {
     let state = later.map { "returned later, on line \($0)" } ?? "unknown"
     switch effect {
     case .none: return state
-    case .possible: return "\(state); may have come before"
-    case .certain: return "\(state); came before"
+    case .possible: return "\(state); may have taken effect earlier"
+    case .certain: return "\(state); took effect earlier"
     }
   }
 }

@@ -53,30 +53,30 @@ extension GeneralHistoryError.Problem {
     switch self {
     case .empty: "the file is empty"
     case .unknownFormat:
-      "this is neither a history of Jepsen's in EDN, nor a log of jepsen.util, nor lines of maps "
-        + "with a :key"
+      "unknown format; expected a Jepsen history in EDN, a jepsen.util log, or one map with a :key "
+        + "per line"
     case .json:
-      "this is JSON; a history of a queue in JSONL is for the other checkers, without general"
+      "this is JSON; check a queue history in JSONL without --checker general"
     case .syntax(let problem): problem
     case .endWithoutInvoke(let process, let function):
-      "process \(process) ends :\(Self.cut(function)) and has not invoked it"
+      "process \(process) completes :\(Self.cut(function)) without invoking it"
     case .invokeWhileOpen(let process):
-      "process \(process) invokes something before it has ended what it invoked last"
-    case .retired(let process): "process \(process) goes on after an :info, which retires it"
+      "process \(process) invokes an operation before its previous one has completed"
+    case .retired(let process): "process \(process) is reused after an :info"
     case .unknownFunction("drain", model: .fifo):
       "the fifo model has no :drain; use --checker linearizable-fifo, which reads drains"
     case .batchDequeue:
       "the fifo model has no batch :dequeue; use --checker linearizable-fifo, which reads batches"
     case .unknownFunction(let function, let model):
-      ":\(Self.cut(function)) is not done to a \(model.rawValue), which knows \(model.functionList)"
+      "the \(model.rawValue) model has no :\(Self.cut(function)); it supports \(model.functionList)"
     case .unfitValue(let value, let function):
       ":\(Self.cut(function)) cannot have the value \(Self.cut(value))"
     case .otherArguments(let process, let function):
-      "process \(process) ends :\(Self.cut(function)) with other arguments than it was invoked with"
+      "process \(process) completes :\(Self.cut(function)) with different arguments than it invoked"
     case .tooLong: "the history exceeds the limit of \(Int32.max - 1) operations"
     case .tooLarge(let bytes):
-      "the file has more than \(bytes >> 20) MiB, the limit of --checker general"
-    case .outOfTime: "the time was over when it was read up to here"
+      "the file is larger than \(bytes >> 20) MiB, the limit of --checker general"
+    case .outOfTime: "timed out while reading this line"
     }
   }
 

@@ -81,7 +81,7 @@ extension [FunctionCount] {
     return [
       list(\.succeeded, { _ in true }).map { "\($0) succeeded" },
       list(\.failed, { $0.failed > 0 }).map { "\($0) failed" },
-      list(\.inDoubt, { $0.inDoubt > 0 }).map { "\($0) in doubt" },
+      list(\.inDoubt, { $0.inDoubt > 0 }).map { "\($0) indeterminate" },
     ].compactMap(\.self).joined(separator: "; ")
   }
 }
@@ -90,17 +90,17 @@ extension UndecidedReason {
   /// The reason for people.
   package var text: String {
     switch self {
-    case .outOfTime: "the time was over before all orders were tried"
-    case .outOfMemory: "the search would need more memory than it may have"
+    case .outOfTime: "the search timed out"
+    case .outOfMemory: "the search exceeded its memory limit"
     case .contradicted:
-      "two algorithms disagree about this history: one of them is wrong, which is a fault of this "
-        + "program"
+      "two algorithms disagree about this history; this is a bug in Stoat, please report it with "
+        + "the history"
     case .nothingReturned:
-      "no operation returned, so that anything would be right"
+      "no operation completed, so there is nothing to check"
     case .oneOperation:
-      "there is only one operation; there have to be two for an order"
+      "the history has only one operation, so there is no order to check"
     case .nothingChanged:
-      "nothing that changes the state succeeded or is in doubt, so that nothing was put to the test"
+      "no operation that changes the state succeeded or is indeterminate, so nothing was tested"
     }
   }
 }
@@ -157,19 +157,19 @@ package struct CounterexampleReport: Hashable, Sendable {
   package var lines: [String] {
     var lines = [unplaced]
     if isVerified {
-      lines.append("Up to the line before there is an order; another algorithm has confirmed this.")
+      lines.append("The history is linearizable up to the previous line (confirmed independently).")
     } else if isShortest {
       lines.append(
-        "Up to the line before there is an order. What it was like then was not found out: there "
-          + "was no time or memory.")
+        "The history is linearizable up to the previous line. The state at that point is unknown: "
+          + "the search ran out of time or memory.")
     } else {
-      lines.append("A shorter beginning may have no order either: there was no time or memory.")
+      lines.append("A shorter prefix may also fail: the search ran out of time or memory.")
     }
     if !statesBefore.isEmpty {
-      lines.append("Before these operations it was \(statesBefore.joined(separator: " or ")).")
+      lines.append("State before these operations: \(statesBefore.joined(separator: " or ")).")
     }
     if !statesAtReturn.isEmpty {
-      lines.append("At that return it can have been \(statesAtReturn.joined(separator: " or ")).")
+      lines.append("Possible states at that return: \(statesAtReturn.joined(separator: " or ")).")
     }
     if omittedStates > 0 { lines.append("\(omittedStates) more states are not shown.") }
     if omittedRows > 0 { lines.append("\(omittedRows) earlier operations are not shown.") }

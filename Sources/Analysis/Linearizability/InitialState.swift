@@ -38,10 +38,10 @@ package struct InitialState: Hashable, Sendable {
   /// What can be said of a model's thing, for people.
   package static func expected(of model: ModelName) -> String {
     switch model {
-    case .register, .casRegister: "a whole number or nil"
+    case .register, .casRegister: "an integer or nil"
     case .mutex: "held or free"
-    case .set, .fifo: "whole numbers in brackets, as [1 2 3]"
-    case .kv: "a text, which every key has"
+    case .set, .fifo: "integers in brackets, such as [1 2 3]"
+    case .kv: "a string, the initial value of every key"
     }
   }
 }

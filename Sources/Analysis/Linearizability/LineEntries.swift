@@ -57,7 +57,7 @@ enum LogEntries {
       let words = text.split { $0.isWhitespace }
       guard words.count >= 3, levels.contains(String(words[0])), words[2] == "-" else {
         throw GeneralHistoryError(
-          line: number, .syntax("a line has to begin as INFO and the name of a logger do"))
+          line: number, .syntax("expected a log level such as INFO and a logger name"))
       }
       guard words[1] == "jepsen.util", words.dropFirst(3).first != ":nemesis" else { continue }
       entries.append(try entry(number, Array(words.dropFirst(3))))
@@ -72,7 +72,7 @@ enum LogEntries {
       let value = value(of: words[3...])
     else {
       throw GeneralHistoryError(
-        line: line, .syntax("there have to be a process, a type, a function and a value"))
+        line: line, .syntax("expected a process, a type, a function and a value"))
     }
     let function = String(words[2].dropFirst())
     return HistoryEntry(
@@ -93,7 +93,7 @@ enum LogEntries {
       return function == "cas" ? .foundOther : .failed
     default:
       throw GeneralHistoryError(
-        line: line, .syntax("\(type) is none of :invoke, :ok, :fail and :info"))
+        line: line, .syntax("\(type) is not :invoke, :ok, :fail or :info"))
     }
   }
 
@@ -154,18 +154,18 @@ private struct StoreLine {
 
   mutating func entry(_ number: Int) throws(Failure) -> HistoryEntry {
     skipSpace()
-    guard rest.popFirst() == "{" else { throw Failure(problem: "a line has to be a map") }
+    guard rest.popFirst() == "{" else { throw Failure(problem: "expected a map") }
     while true {
       skipSpace()
       if rest.first == "}" { break }
       guard case .word(let name) = try member() else {
-        throw Failure(problem: "a key of the map is a string")
+        throw Failure(problem: "map keys must be keywords, not strings")
       }
       try take(name, try member())
     }
     rest.removeFirst()
     skipSpace()
-    guard rest.isEmpty else { throw Failure(problem: "something follows the map") }
+    guard rest.isEmpty else { throw Failure(problem: "unexpected text after the map") }
     guard let process, let stage, let function, let key, let value else {
       throw Failure(problem: "one of :process, :type, :f, :key and :value is missing")
     }
@@ -185,7 +185,7 @@ private struct StoreLine {
     case (":value", .text(let text)) where value == nil: value = .text(text)
     case (":value", .word("nil")) where value == nil: value = JepsenValue.none
     case (":process", _), (":type", _), (":f", _), (":key", _), (":value", _):
-      throw Failure(problem: "\(name) is there twice, or its value is none that it can have")
+      throw Failure(problem: "\(name) is duplicated or has an invalid value")
     default: break
     }
   }
@@ -196,7 +196,7 @@ private struct StoreLine {
     case ":ok": return .returned
     case ":fail": return .failed
     case ":info": return .inDoubt(isRetired: true)
-    default: throw Failure(problem: "\(word) is none of :invoke, :ok, :fail and :info")
+    default: throw Failure(problem: "\(word) is not :invoke, :ok, :fail or :info")
     }
   }
 

@@ -127,10 +127,10 @@ extension Phase {
   package var meaning: String {
     switch self {
     case .setup: "queues are declared, clients connect"
-    case .load: "clients publish and consume; faults happen"
+    case .load: "clients publish and consume; faults are injected"
     case .recovery: "publishers have stopped; the cluster recovers"
-    case .drain: "consumers empty the queues"
-    case .done: "nothing more happens"
+    case .drain: "consumers drain the queues"
+    case .done: "the run has finished"
     }
   }
 }

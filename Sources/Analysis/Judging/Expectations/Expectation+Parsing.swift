@@ -80,7 +80,7 @@ extension ExpectationTerm {
     }
     guard let sign = claim.firstIndex(where: \.isComparisonSign) else {
       if MeasureCatalogue.measure(MeasureKey(claim)) != nil {
-        throw error(text, "say what \"\(claim)\" should be, as in \"\(claim)>0\"")
+        throw error(text, "\"\(claim)\" needs a comparison, as in \"\(claim)>0\"")
       }
       throw error(text, unknown("verdict or measure", claim, among: verdicts + measures))
     }
@@ -101,7 +101,7 @@ extension ExpectationTerm {
     }
     guard let relation = Relation(rawValue: symbol) else {
       let known = Relation.allCases.map(\.rawValue).joined(separator: " ")
-      throw error(text, "\"\(symbol)\" is not a comparison; there are \(known)")
+      throw error(text, "\"\(symbol)\" is not a comparison; use one of \(known)")
     }
     let value = String(rest.dropFirst(symbol.count))
     return .measure(measure.key, relation, try number(value, of: measure, in: text))
@@ -116,7 +116,7 @@ extension ExpectationTerm {
       let digits = value.prefix { $0 == "-" || ("0"..."9").contains($0) }
       let unit = String(value.dropFirst(digits.count))
       guard let number = Int64(digits) else {
-        throw error(text, "\"\(value)\" is not a whole number")
+        throw error(text, "\"\(value)\" is not an integer")
       }
       if unit.isEmpty { return number }
       throw error(text, "\(measure.name) is a count; write it without \"\(unit)\"")
@@ -132,11 +132,11 @@ extension ExpectationTerm {
   }
 
   private static func unknown(_ what: String, _ name: String, among names: [String]) -> String {
-    "there is no \(what) \"\(name)\"" + NearestName.suggestion(for: name, among: names)
+    "unknown \(what) \"\(name)\"" + NearestName.suggestion(for: name, among: names)
       + "; known: " + names.joined(separator: ", ")
   }
 
   private static func error(_ term: String, _ problem: String) -> ExpectationError {
-    ExpectationError(description: "in the expected \"\(term)\": \(problem)")
+    ExpectationError(description: "invalid expectation \"\(term)\": \(problem)")
   }
 }

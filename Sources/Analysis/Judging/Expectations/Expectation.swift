@@ -122,25 +122,25 @@ extension ExpectationTerm {
         missing("there was no control run")
       }
     case (.kind(let kind), _): outcome(for: result.run, kind: kind)
-    case (.run, _), (.control, _): missing("only kinds of queue have measures and guarantees")
+    case (.run, _), (.control, _): missing("measures and guarantees need a queue type")
     }
   }
 
   private func outcome(for run: RunResult, kind: QueueKind) -> ExpectationOutcome {
     let queues = run.queues(of: kind)
     guard let worst = queues.map(\.verdict).max() else {
-      return missing("the run had no \(kind.rawValue) queue")
+      return missing("the run had no \(kind.displayName) queue")
     }
     switch demand {
     case .verdict(let wanted): return verdict(worst, of: run, wanted)
     case .judgement(let guarantee, let wanted):
       let judgements = queues.compactMap { run.judgement.judgement(of: guarantee, for: $0) }
       guard let found = judgements.max(by: { $0.verdict < $1.verdict }) else {
-        return missing("nobody judged \(guarantee.rawValue)")
+        return missing("\(guarantee.rawValue) was not checked")
       }
       let reason = found.reason.isEmpty ? "" : ": \(found.reason)"
       return ExpectationOutcome(
-        term: text, isMet: found.expectedName == wanted, actual: found.name + reason)
+        term: text, isMet: found.expectedName == wanted, actual: found.proseName + reason)
     case .measure(let key, let relation, let wanted):
       return outcome(of: key, relation, wanted, run, kind)
     }
@@ -166,7 +166,7 @@ extension ExpectationTerm {
     case .duration(let duration): number = duration.nanoseconds
     // Nobody had to wait for a second; whether it was less than that is not known.
     case .uninterrupted: number = relation.isUpperBound ? 999_999_999 : 0
-    case .unfinished: return missing("\(key) had not come to its end when the load did")
+    case .unfinished: return missing("\(key): did not recover before the load ended")
     case .absent(let reason): return missing("no \(key): \(reason)")
     case nil: return missing("\(key) was not measured")
     }
@@ -182,7 +182,7 @@ extension ExpectationTerm {
         return missing("\(words), but \(doubt)")
       }
     } else if let doubt = run.doubtAboutMore(key, of: kind) {
-      return missing("\(words), which is not all that can be: \(doubt)")
+      return missing("\(words), but the true value may be higher: \(doubt)")
     }
     return ExpectationOutcome(term: text, isMet: true, actual: words)
   }
@@ -201,6 +201,10 @@ extension Judgement {
   package var expectedName: String {
     String(name.map { $0 == " " ? "-" : $0 })
   }
+
+  fileprivate var proseName: String {
+    if case .notExercised = self { "not tested" } else { name }
+  }
 }
 
 extension RunResult {
@@ -212,7 +216,7 @@ extension RunResult {
     for queue in queues(of: kind) {
       guard let found = judgement.judgement(of: guarantee, for: queue) else { continue }
       if found.reason.isEmpty { continue }
-      return "\(guarantee.rawValue) \(found.name): \(found.reason)"
+      return "\(guarantee.rawValue) \(found.proseName): \(found.reason)"
     }
     return nil
   }

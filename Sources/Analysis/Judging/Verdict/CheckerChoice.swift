@@ -55,7 +55,7 @@ package struct UnknownChecker: Error, Hashable, Sendable, CustomStringConvertibl
 
   /// For people: what was asked for and what there is.
   package var description: String {
-    "there is no checker and no guarantee `\(name)`; checkers: "
+    "unknown checker or guarantee `\(name)`; checkers: "
       + CheckerSuite.names.joined(separator: ", ") + "; guarantees: "
       + Guarantee.allCases.map(\.rawValue).joined(separator: ", ")
   }

@@ -22,8 +22,8 @@ package struct FaultTraffic: Hashable, Sendable {
   package func shortcoming(for queue: QueueID) -> String? {
     let traffic = queues.first { $0.queue == queue }
     if let traffic, traffic.publishes + traffic.deliveries > 0 { return nil }
-    return "fault \(fault) (\(name)) met no traffic of the queue: nothing was being published or "
-      + "consumed while it was in force, by clients that it can reach"
+    return "fault \(fault) (\(name)) saw no traffic on the queue: no client that it affects "
+      + "published or consumed while it was active"
   }
 }
 

@@ -110,13 +110,13 @@ package struct HistoryJudge: Sendable {
     let queues = header.queues.filter { queue in kinds[queue.id].map { $0 != queue.kind } ?? false }
     let names: [RunWarning] =
       header.name == plan.name
-      ? [] : [RunWarning(.other, "the history calls the run \(header.name), its plan \(plan.name)")]
+      ? [] : [RunWarning(.other, "the history is \(header.name) but its plan is \(plan.name)")]
     return names
       + queues.map { queue in
         RunWarning(
           .otherPlan,
-          "the history calls \(queue.name) a \(queue.kind.rawValue) queue, and its plan "
-            + "does not: they may be of two runs")
+          "\(queue.name) is a \(queue.kind.displayName) queue in the history but not in the plan; "
+            + "they may be from different runs")
       }
   }
 
@@ -158,7 +158,7 @@ package struct UnplannedQueue: Error, Hashable, Sendable, CustomStringConvertibl
   package var name: String
 
   /// For people.
-  package var description: String { "the plan does not have the queue \(name) of the history" }
+  package var description: String { "the history's queue \(name) is not in the plan" }
 }
 
 extension RunTimeline {

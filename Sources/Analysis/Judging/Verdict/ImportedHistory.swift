@@ -61,28 +61,27 @@ extension ImportedKnowledge {
     switch guarantee.facts.evidence {
     case .any, .flags:
       if gaps.contains(.deadLetters) {
-        return
-          "the copy does not show what went to another queue as a dead letter, or came from one"
+        return "the exported history does not record dead-lettering"
       }
       return gaps.contains(.returns) && guarantee.facts.evidence == .any
-        ? "the copy does not show which messages were given back" : nil
+        ? "the exported history does not record requeues" : nil
     case .times:
       return knowsTimes && gaps.contains(.phases)
-        ? "the copy does not show when the load ended" : nil
+        ? "the exported history does not record when the load ended" : nil
     case .own: return nil
     }
   }
 
   /// Why a figure is none of the history's; nil if it is.
   private func reasonForAbsence(of measure: Measure) -> String? {
-    if case .duration = measure.value { return knowsTimes ? nil : "the history has no times" }
+    if case .duration = measure.value { return knowsTimes ? nil : "the history has no timestamps" }
     guard case .whole(let name) = measure.key else { return nil }
     if gaps.contains(.deadLetters), Self.measuresOfQueues.contains(name) {
-      return "the copy does not show dead letters"
+      return "the exported history does not record dead letters"
     }
-    if Self.measuresOfAcks.contains(name) { return "the history does not show acks" }
+    if Self.measuresOfAcks.contains(name) { return "the history does not record acks" }
     if !knowsFlags, Self.measuresOfFlags.contains(name) {
-      return "the history does not show which deliveries were flagged"
+      return "the history does not record the redelivered flag"
     }
     return nil
   }

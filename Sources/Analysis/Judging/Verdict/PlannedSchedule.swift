@@ -74,10 +74,10 @@ extension Trigger {
     guard case .on(let occasion, let delay, _) = self else { return "" }
     let what =
       switch occasion {
-      case .leaderChange(let kind): "leader change of \(kind.rawValue)"
-      case .unsynchronised(let kind): "unsynchronised replica of \(kind.rawValue)"
-      case .unconfirmed(let kind, let count): "\(count) unconfirmed of \(kind.rawValue)"
-      case .proved(let step): "fault \(step) proved"
+      case .leaderChange(let kind): "leader change of \(kind.displayName)"
+      case .unsynchronised(let kind): "unsynchronised replica of \(kind.displayName)"
+      case .unconfirmed(let kind, let count): "\(count) unconfirmed on \(kind.displayName)"
+      case .proved(let step): "fault \(step) verified"
       }
     return delay == .zero ? "at " + what : "\(Readable.setting(delay)) after \(what)"
   }

@@ -83,8 +83,8 @@ package struct QueueResult: Hashable, Sendable {
   /// Why the fate of undrained messages is open, for people.
   package var openReason: String {
     count(.takenInDoubt) ?? 0 == 0
-      ? "the queue was not proved empty"
-      : "the queue was not proved empty, or operations in doubt may have taken them"
+      ? "the queue was not confirmed empty"
+      : "the queue was not confirmed empty, or indeterminate operations may have taken them"
   }
 
   /// A figure, if it was measured.

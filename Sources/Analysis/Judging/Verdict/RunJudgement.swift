@@ -41,7 +41,7 @@ package struct RunJudgement: Hashable, Sendable {
 
   /// Why the run as a whole cannot be called valid, apart from what was found about its queues.
   package var doubts: [String] {
-    if queues.isEmpty { return ["no queue was judged"] + shortcomings }
+    if queues.isEmpty { return ["no queue was checked"] + shortcomings }
     let isIdle = queues.allSatisfy(\.required.isEmpty)
     return (isIdle ? ["the plan requires nothing of any queue"] : []) + shortcomings
   }
@@ -60,7 +60,7 @@ package struct RunJudgement: Hashable, Sendable {
   /// requires it. What held although a fault was not proved was not exercised.
   package func judgement(of guarantee: Guarantee, for queue: QueueResult) -> Judgement? {
     switch queue.finding(guarantee)?.judgement {
-    case nil: queue.required.contains(guarantee) ? .unknown("no checker judged it") : nil
+    case nil: queue.required.contains(guarantee) ? .unknown("no checker covered it") : nil
     case .held: faultCourses.first { !$0.isProved }.map { .notExercised($0.doubt) } ?? .held
     case let judgement: judgement
     }
@@ -83,7 +83,7 @@ package struct RunJudgement: Hashable, Sendable {
   /// lag if that is nil.
   package mutating func doubtTimes(lag: Duration?) {
     guard let lag, lag > Self.lagBound else { return }
-    doubtTimes("the harness itself was \(lag) late (event loop or relay)")
+    doubtTimes("the harness lagged by \(Readable.duration(lag)) (event loop or TCP proxy)")
   }
 
   /// Makes guarantees about time unknown: the harness itself was too slow to measure them.
@@ -139,9 +139,9 @@ extension FaultCourse {
     switch last?.event.stage {
     case .proved: ""
     case nil: "never began"
-    case .began: "has no evidence"
-    case .unproved: "has no evidence: \(last?.event.detail ?? "")"
-    case .failed: "could not be done: \(last?.event.detail ?? "")"
+    case .began: "was not verified"
+    case .unproved: "was not verified: \(last?.event.displayDetail ?? "")"
+    case .failed: "could not be injected: \(last?.event.displayDetail ?? "")"
     }
   }
 }

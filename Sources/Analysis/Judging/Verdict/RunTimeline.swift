@@ -99,7 +99,7 @@ package struct RunTimeline: Hashable, Sendable {
     }
     let length = end - load.from
     guard length < planned * 9 / 10 else { return nil }
-    return "the load phase took \(Readable.duration(length)) and was to take "
+    return "the load phase took \(Readable.duration(length)) instead of "
       + Readable.duration(planned)
   }
 

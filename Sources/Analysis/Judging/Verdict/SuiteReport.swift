@@ -68,7 +68,7 @@ package struct SuiteReport: Hashable, Sendable {
   }
 
   mutating func fail(_ checker: any Checker.Type, _ failure: CheckerFailure) {
-    let reason = "checker \(checker.name) could not go on: \(failure.reason)"
+    let reason = "checker \(checker.name) failed: \(failure.reason)"
     let findings = queues.flatMap { queue in
       checker.guarantees.filter { $0.applies(to: queue) }.map {
         Finding(guarantee: $0, queue: queue.id, judgement: .unknown(reason))

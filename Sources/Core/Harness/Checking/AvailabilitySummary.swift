@@ -79,7 +79,7 @@ package struct AvailabilitySummary: Hashable, Sendable {
       measure(
         .longestUnavailability,
         doubt.map { .absent($0) } ?? longest.map { .duration($0) }
-          ?? .absent("no publish was offered")),
+          ?? .absent("no publish was attempted")),
       measure(.longestWithoutKept, longestWithoutKept),
     ]
       + recoveries.map { recovery in
@@ -98,6 +98,6 @@ extension AvailabilitySummary.Recovery {
   fileprivate var value: MeasureValue {
     if let doubt { return .absent(doubt) }
     if let after { return wasInterrupted ? .duration(after) : .uninterrupted }
-    return wasOffered ? .unfinished : .absent("no publish was offered after it")
+    return wasOffered ? .unfinished : .absent("no publish was attempted after it")
   }
 }

@@ -1,6 +1,6 @@
 /// How often something happened that could have broken a guarantee.
 ///
-/// Each checker states with its findings what it judged: `held over 3,403 deliveries, 222 repeats`.
+/// Each checker states with its findings what it judged: `held over 3,403 deliveries`.
 public struct Exercise: Hashable, Sendable {
   /// What happened.
   public var kind: ExerciseKind
@@ -15,7 +15,7 @@ public struct Exercise: Hashable, Sendable {
 }
 
 /// What can exercise a guarantee; the raw value is its name in results.json and in the lines of
-/// `stoat check`, and with spaces in place of hyphens its words for people.
+/// `stoat check`.
 public enum ExerciseKind: String, Hashable, Sendable, CaseIterable {
   /// Messages that the broker confirmed.
   case confirmedMessages = "confirmed-messages"
@@ -70,14 +70,37 @@ public enum ExerciseKind: String, Hashable, Sendable, CaseIterable {
 }
 
 extension ExerciseKind {
-  /// What so many of them are called: `repeats`, but `repeat` of one.
+  /// What so many of them are called: `deliveries`, but `delivery` of one.
   public func words(_ count: Int) -> String {
-    var words = rawValue.split(separator: "-").map { String($0) }
+    var words = plural.split(separator: " ").map { String($0) }
     // The first word that is a plural is the noun; what follows says more about it.
     if count == 1, let noun = words.firstIndex(where: { $0.hasSuffix("s") }) {
       words[noun] = Self.singular(words[noun])
     }
     return words.joined(separator: " ")
+  }
+
+  private var plural: String {
+    switch self {
+    case .repeats: "duplicate deliveries"
+    case .deliveriesGivenBack: "requeued deliveries"
+    case .holdsThatCouldOverlap: "deliveries that could overlap"
+    case .settledAcks: "acks known to have taken effect"
+    case .proofsOfEmptiness: "empty-queue confirmations"
+    case .drainAttempts: "drain attempts"
+    case .emptyAnswers: "empty dequeues"
+    case .offeredPublishes: "attempted publishes"
+    case .offeredMilliseconds: "milliseconds of load"
+    case .fullConsumers: "times at the prefetch limit"
+    case .effects: "processed messages"
+    case .settledEffects: "messages definitely acked"
+    case .returnsJudged: "requeues"
+    case .placedDeliveries: "deliveries that could overtake"
+    case .confirmedMessages, .deliveries, .orderedPairs, .deadLetters, .answeredDequeues,
+      .answeredPublishes, .returnedMessages, .readLogs, .countedReplicas, .readyMessages,
+      .promotions:
+      rawValue.split(separator: "-").joined(separator: " ")
+    }
   }
 
   private static func singular(_ plural: String) -> String {
@@ -87,6 +110,6 @@ extension ExerciseKind {
 }
 
 extension Exercise: CustomStringConvertible {
-  /// `222 repeats`, for people.
+  /// `222 deliveries`, for people.
   public var description: String { "\(count) \(kind.words(count))" }
 }

@@ -84,172 +84,162 @@ extension Guarantee {
 extension GuaranteeFacts {
   fileprivate static let atLeastOnce = GuaranteeFacts(
     promise: "every confirmed message is delivered",
-    violation: "# confirmed message was never delivered, or gone before a consumer had "
-      + "acknowledged it, when the queue was proved empty.",
-    "# confirmed messages were never delivered, or gone before a consumer had acknowledged them, "
-      + "when the queue was proved empty.",
+    violation: "# confirmed message was lost: never delivered, or requeued and then never "
+      + "redelivered.",
+    "# confirmed messages were lost: never delivered, or requeued and then never redelivered.",
     undelivered: Sentence(
-      one: "# confirmed message was never delivered, although the queue was proved empty at the "
-        + "end.",
-      many: "# confirmed messages were never delivered, although the queue was proved empty at the "
-        + "end."),
+      one: "# confirmed message was never delivered, and the queue was empty at the end.",
+      many: "# confirmed messages were never delivered, and the queue was empty at the end."),
     evidence: .any, excerpt: ExcerptRules(.unreceived, doubts: .all, keeps: .unseenSettlements))
 
   fileprivate static let deadLetters = GuaranteeFacts(
-    promise: "what expires or is rejected arrives as a dead letter",
-    violation: "# dead letter never arrived in the queue for them, although both queues were "
-      + "proved empty.",
-    "# dead letters never arrived in the queue for them, although both queues were proved empty.",
+    promise: "expired and rejected messages reach the dead-letter queue",
+    violation: "# message is missing from the dead-letter queue.",
+    "# messages are missing from the dead-letter queue.",
     excerpt: ExcerptRules(.unreceived, doubts: .all, keeps: .unseenSettlements))
 
   fileprivate static let integrity = GuaranteeFacts(
-    promise: "nothing is delivered that nobody published",
-    violation: "# delivery of a message that nobody published so, or whose publish had certainly "
-      + "failed.",
-    "# deliveries of messages that nobody published so, or whose publish had certainly failed.",
+    promise: "only published messages are delivered, and they arrive intact",
+    violation: "# delivery was of a message that was corrupted, was never published, or whose "
+      + "publish definitely failed.",
+    "# deliveries were of messages that were corrupted, were never published, or whose publish "
+      + "definitely failed.",
     evidence: .any, excerpt: ExcerptRules(.none))
 
   fileprivate static let flaggedRedelivery = GuaranteeFacts(
-    promise: "what somebody surely had before is marked, and what nobody can have had is not",
-    violation: "# message came again without the mark of a redelivery, or had it when it first "
-      + "came.",
-    "# messages came again without the mark of a redelivery, or had it when they first came.",
+    promise: "redeliveries have the redelivered flag set, and definite first deliveries do not",
+    violation: "# message was redelivered without the redelivered flag, or had it set on its first "
+      + "delivery.",
+    "# messages were redelivered without the redelivered flag, or had it set on their first "
+      + "delivery.",
     evidence: .flags,
     excerpt: ExcerptRules(
       .nearest,
       keeps: [.faults, .disturbances, .consumerLosses, .consumes, .hiddenDeliveries]))
 
   fileprivate static let noResurrection = GuaranteeFacts(
-    promise: "nothing comes back after its acknowledgement was settled",
-    violation: "# message came again after its acknowledgement had been settled.",
-    "# messages came again after their acknowledgement had been settled.",
+    promise: "no message is redelivered after its ack has taken effect",
+    violation: "# message was redelivered after its ack had taken effect.",
+    "# messages were redelivered after their acks had taken effect.",
     excerpt: ExcerptRules(.nearest, keeps: [.faults, .disturbances, .consumerLosses, .consumes]))
 
   fileprivate static let exclusiveHold = GuaranteeFacts(
     promise: "one consumer at a time holds a message",
-    violation: "# time two consumers held the same message at once.",
-    "# times two consumers held the same message at once.",
+    violation: "# delivery was of a message that another consumer held at the same time.",
+    "# deliveries were of messages that another consumer held at the same time.",
     excerpt: ExcerptRules(.nearest, keeps: [.faults, .disturbances, .consumerLosses, .consumes]))
 
   fileprivate static let channelOrder = GuaranteeFacts(
-    promise: "a publisher's messages come in publishing order",
-    violation: "# first delivery overtook an earlier message of the same publisher.",
-    "# first deliveries overtook an earlier message of the same publisher.",
+    promise: "each publisher's messages are delivered in publish order",
+    violation: "# message was delivered out of publish order.",
+    "# messages were delivered out of publish order.",
     evidence: .flags, excerpt: ExcerptRules(.none))
 
   fileprivate static let prefetch = GuaranteeFacts(
-    promise: "no consumer holds more messages than its prefetch allows",
-    violation: "# time a consumer held more unsettled messages than its prefetch allows.",
-    "# times a consumer held more unsettled messages than its prefetch allows.",
+    promise: "no consumer holds more unacked messages than its prefetch limit",
+    violation: "# delivery exceeded a consumer's prefetch limit.",
+    "# deliveries exceeded a consumer's prefetch limit.",
     excerpt: ExcerptRules(.nearest, keeps: .consumes, dropsIdleConsumers: true))
 
   fileprivate static let confirmProtocol = GuaranteeFacts(
-    promise: "no publish on a live connection stays unanswered, and none is answered twice",
-    violation: "# publish got no answer where one was due, a second answer, or answers in the "
-      + "wrong order.",
-    "# publishes got no answer where one was due, a second answer, or answers in the wrong order.",
+    promise: "every publish on a live connection is acked or nacked exactly once",
+    violation: "# publisher confirm was missing, duplicated or out of order.",
+    "# publisher confirms were missing, duplicated or out of order.",
     excerpt: ExcerptRules(.nearest, keeps: [.answers, .faults, .disturbances]))
 
   fileprivate static let deliveryProtocol = GuaranteeFacts(
-    promise: "what the broker sends keeps to the protocol: whole frames, growing tags, known "
-      + "consumers",
-    violation: "# time the broker broke the protocol: by what is no frame or not due, or by a "
-      + "delivery with a tag that had been used or passed, or where nobody could get it.",
-    "# times the broker broke the protocol: by what is no frame or not due, or by deliveries with "
-      + "a tag that had been used or passed, or where nobody could get them.",
+    promise: "the broker follows AMQP: valid frames, increasing delivery tags, known consumers",
+    violation: "# AMQP protocol violation by the broker: an invalid or unexpected frame, a "
+      + "delivery tag that did not increase, or a delivery to an unknown consumer.",
+    "# AMQP protocol violations by the broker: invalid or unexpected frames, delivery tags that "
+      + "did not increase, or deliveries to unknown consumers.",
     excerpt: ExcerptRules(.nearest, keeps: [.consumes, .breaches]))
 
   fileprivate static let boundedUnavailability = GuaranteeFacts(
-    promise: "no pause is longer than is allowed",
-    violation: "# span in which publishers kept trying and nothing was confirmed was longer than "
-      + "is allowed.",
-    "# spans in which publishers kept trying and nothing was confirmed were longer than is "
-      + "allowed.",
+    promise: "no outage exceeds the limit",
+    violation: "# outage exceeded the limit: publishers kept trying and got no confirms.",
+    "# outages exceeded the limit: publishers kept trying and got no confirms.",
     evidence: .times,
     excerpt: ExcerptRules(
       .unfinished,
-      reducing: .nothing("a span without success is one only if no other publish succeeded in it")
+      reducing: .nothing("an outage depends on every other publish in its interval")
     ))
 
   fileprivate static let eventualDrain = GuaranteeFacts(
-    promise: "the queue can be emptied after the faults",
-    violation: "The queue could not be emptied, and proved empty, within the plan's deadline.",
-    "The queue could not be emptied, and proved empty, within the plan's deadline.",
+    promise: "the queue can be drained after the faults",
+    violation: "The queue could not be drained and confirmed empty before the deadline.",
+    "The queue could not be drained and confirmed empty before the deadline.",
     excerpt: ExcerptRules(.none, reducing: .allMessages, keeps: [.proofs, .consumes]))
 
   fileprivate static let cleanLogs = GuaranteeFacts(
-    promise: "the broker logs no crash and no inconsistency of its own",
-    violation: "# line of the nodes' logs tells of a crash or an inconsistency of the broker "
-      + "itself.",
-    "# lines of the nodes' logs tell of a crash or an inconsistency of the broker itself.",
+    promise: "the broker logs no crashes or internal inconsistencies",
+    violation: "# broker log line reports a crash or an internal inconsistency.",
+    "# broker log lines report a crash or an internal inconsistency.",
     excerpt: ExcerptRules(.none, reducing: .allMessages, keeps: .logs))
 
   fileprivate static let linearizableFIFO = GuaranteeFacts(
-    promise: "the queue behaves like a single one, first in, first out",
-    violation: "The order of publishes and dequeues cannot be that of one first-in-first-out "
-      + "queue.",
-    "The order of publishes and dequeues cannot be that of one first-in-first-out queue.",
+    promise: "the queue is linearizable as a FIFO queue",
+    violation: "The history is not linearizable as a FIFO queue.",
+    "The history is not linearizable as a FIFO queue.",
     evidence: .any, excerpt: ExcerptRules(.unfinished, doubts: .all, keeps: .consumes))
 
   fileprivate static let linearizableBag = GuaranteeFacts(
-    promise: "the queue behaves like a single one, in whatever order",
-    violation: "What was dequeued cannot have come from one queue, even if order does not matter.",
-    "What was dequeued cannot have come from one queue, even if order does not matter.",
+    promise: "the queue is linearizable as an unordered queue",
+    violation: "The history is not linearizable, even if message order is ignored.",
+    "The history is not linearizable, even if message order is ignored.",
     evidence: .any, excerpt: ExcerptRules(.unfinished, doubts: .all, keeps: .consumes))
 
   fileprivate static let feasibleChains = GuaranteeFacts(
-    promise: "deliveries and returns of a message come in an order that can be",
-    violation: "# delivery of a message that surely somebody else, or the same consumer, still "
-      + "held.",
-    "# deliveries of a message that surely somebody else, or the same consumer, still held.",
+    promise: "a message is redelivered only after it was requeued",
+    violation: "# delivery was of a message that a consumer definitely still held.",
+    "# deliveries were of messages that a consumer definitely still held.",
     excerpt: ExcerptRules(
       .nearest, doubts: .all, keeps: [.faults, .disturbances, .consumes]))
 
   fileprivate static let emptyWhileReady = GuaranteeFacts(
-    promise: "the queue is not called empty while a message is ready",
-    violation: "# time the queue was called empty while a message was surely ready in it.",
-    "# times the queue was called empty while a message was surely ready in it.",
+    promise: "the queue is never reported empty while a message is ready",
+    violation: "# dequeue found the queue empty while a message was definitely ready.",
+    "# dequeues found the queue empty while a message was definitely ready.",
     excerpt: ExcerptRules(
       .nearest, doubts: .all, keeps: [.faults, .disturbances, .consumes]))
 
   fileprivate static let exactlyOnceEffect = GuaranteeFacts(
-    promise: "a consumer that remembers its work does each confirmed message once",
-    violation: "# message was done twice by consumers that remember what they have done, or "
-      + "never.",
-    "# messages were done twice by consumers that remember what they have done, or never.",
+    promise: "a deduplicating consumer processes each confirmed message exactly once",
+    violation: "# message was never processed, or was processed twice despite deduplication.",
+    "# messages were never processed, or were processed twice despite deduplication.",
     excerpt: ExcerptRules(
       .nearest, doubts: .all, keeps: [.faults, .disturbances, .consumes, .unseenSettlements]))
 
   fileprivate static let requeuePosition = GuaranteeFacts(
-    promise: "what is given back goes to its place, and nothing overtakes",
-    violation: "# delivery overtook a message that was before it in the queue and ready.",
-    "# deliveries overtook a message that was before them in the queue and ready.",
+    promise: "requeued messages return to the expected position, and none is overtaken",
+    violation: "# delivery overtook a ready message that was ahead of it in the queue.",
+    "# deliveries overtook a ready message that was ahead of them in the queue.",
     excerpt: ExcerptRules(
       .nearest, doubts: .all, keeps: [.faults, .disturbances, .consumes]))
 
   fileprivate static let replicasAgree = GuaranteeFacts(
-    promise: "all replicas hold the same once nothing moves any more",
-    violation: "The replicas of the queue held different numbers of messages at the end.",
-    "The replicas of the queue held different numbers of messages at the end.",
+    promise: "all replicas hold the same number of messages once the queue is idle",
+    violation: "The replicas diverged: they held different numbers of messages at the end.",
+    "The replicas diverged: they held different numbers of messages at the end.",
     excerpt: ExcerptRules(
       .none,
       reducing: .nothing(
-        "replicas may be compared only if nothing moved, and every message moves"),
+        "replicas are compared only when the queue is idle, which depends on every message"),
       keeps: .proofs))
 
   fileprivate static let oldestPromoted = GuaranteeFacts(
-    promise: "the oldest mirror that is left takes the place of a leader that is gone",
-    violation: "# time a mirror was promoted although an older one was there.",
-    "# times a mirror was promoted although an older one was there.",
+    promise: "the oldest surviving mirror is promoted when the leader fails",
+    violation: "# promotion skipped an older mirror that was available.",
+    "# promotions skipped an older mirror that was available.",
     excerpt: ExcerptRules(.none, reducing: .allMessages, keeps: [.faults, .disturbances]))
 
   fileprivate static let noOrphans = GuaranteeFacts(
-    promise: "what is unacknowledged is in somebody's hands",
-    violation: "# message stayed unacknowledged although no live session had it.",
-    "# messages stayed unacknowledged although no live session had them.",
+    promise: "every unacked message is held by a live consumer",
+    violation: "# message was stuck unacked, held by no live consumer.",
+    "# messages were stuck unacked, held by no live consumer.",
     excerpt: ExcerptRules(
       .none,
       reducing: .nothing(
-        "what is unacknowledged is compared with all that sessions hold"),
+        "the unacked count is compared with the messages held by all sessions"),
       keeps: .proofs))
 }

@@ -105,18 +105,18 @@ package struct LedgerTotals: Hashable, Sendable {
   /// Checks that the totals agree with one another; a disagreement is a bug of the ledger.
   package func reconcile() throws(CheckerFailure) {
     let fateSum = Fate.allCases.reduce(0) { $0 + self[$1] }
-    try require("attempts = sum of fates", attempts, fateSum)
+    try require("attempts = sum of outcomes", attempts, fateSum)
     try require(
-      "attempts = refused + returned + confirmed + doubtful", attempts,
+      "attempts = not sent + returned + confirmed + indeterminate", attempts,
       self[.refused] + self[.returned] + confirmed + doubtful)
     try require(
       "confirmed = delivered + dead-lettered + lost + undrained", confirmed,
       self[.delivered] + self[.deadLettered] + self[.lost] + undrainedConfirmed)
     try require(
-      "deliveries = first + repeats + phantoms + unrecognised", deliveries,
+      "deliveries = first + duplicates + phantoms + unrecognised", deliveries,
       firstDeliveries + repeats + phantoms + unrecognised)
     try require(
-      "repeats = flagged + unflagged + undecided", repeats,
+      "duplicates = flagged + unflagged + undecided", repeats,
       self[.redelivered].deliveries + unflaggedRepeats + undecided)
     try require(
       "first deliveries - dead letters in + moved unseen = delivered + dead-lettered + recovered + "
@@ -134,7 +134,7 @@ package struct LedgerTotals: Hashable, Sendable {
     guard left == right else {
       throw CheckerFailure(
         "the ledger of queue \(queue) does not reconcile: \(equation), but \(left) ≠ \(right); "
-          + "this is a bug of the checker, please report it with the history")
+          + "this is a bug in the checker, please report it with the history")
     }
   }
 }

@@ -50,7 +50,7 @@ package struct QueueDeclarer: Sendable {
   }
 
   private func refusal(_ what: String, _ reason: String) -> SystemFailure {
-    SystemFailure(.unavailable, "the broker refuses \(what): \(reason)")
+    SystemFailure(.unavailable, "the broker refused \(what): \(reason)")
   }
 
   private var declaration: Step {

@@ -42,11 +42,11 @@ package enum Trouble: String, Hashable, Sendable, CaseIterable {
   /// Nodes do not see each other.
   case partitions
   /// A process dies.
-  case kills = "kills of a node"
+  case kills = "node kills"
   /// A node comes back.
   case restarts
   /// A link passes in one direction only.
-  case oneWayCuts = "one-way cuts"
+  case oneWayCuts = "one-way partitions"
   /// Links are bad.
   case slowLinks = "slow links"
   /// A process stands still.
@@ -54,7 +54,7 @@ package enum Trouble: String, Hashable, Sendable, CaseIterable {
   /// Clients lose their connection.
   case lostClients = "lost client connections"
   /// Somebody administers the queues.
-  case changes = "changes of policy or leader"
+  case changes = "policy or leader changes"
   /// A node comes back as another version.
   case upgrades
 }

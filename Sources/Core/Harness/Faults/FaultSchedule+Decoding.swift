@@ -51,7 +51,7 @@ extension Fault {
       parameter = try FaultParameter(kind, of: step, earlier: earlier)
     }
     guard let fault = form.fault(target, parameter) else {
-      throw step.mismatch(expected: "what \(kind.rawValue) takes")
+      throw step.mismatch(expected: "the parameters of \(kind.rawValue)")
     }
     self = fault
   }

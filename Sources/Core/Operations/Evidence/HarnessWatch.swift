@@ -22,7 +22,7 @@ public struct HarnessWatch: Hashable, Sendable {
 }
 
 extension HarnessWatch: CustomStringConvertible {
-  /// For people, e.g. `loop lag 3 ms, relay lag unknown, 0 ‰ stolen, load 1.25`.
+  /// For people, e.g. `loop lag 3 ms, proxy lag unknown, CPU steal 0 ‰, load 1.25`.
   public var description: String {
     let lag = { (lag: Duration?) in
       lag.map { "\($0.wholeMilliseconds) ms" } ?? "unknown"
@@ -31,8 +31,8 @@ extension HarnessWatch: CustomStringConvertible {
       let rest = hundredths % 100
       return "\(hundredths / 100).\(rest < 10 ? "0" : "")\(rest)"
     }
-    return "loop lag \(lag(loopLag)), relay lag \(lag(relayLag)), "
-      + "\(stolenPerMille.map { "\($0) ‰" } ?? "an unknown share") stolen, "
+    return "loop lag \(lag(loopLag)), proxy lag \(lag(relayLag)), "
+      + "CPU steal \(stolenPerMille.map { "\($0) ‰" } ?? "unknown"), "
       + "load \(load ?? "unknown")"
   }
 }

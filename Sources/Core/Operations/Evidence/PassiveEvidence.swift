@@ -84,22 +84,22 @@ extension PassiveEvidence: CustomStringConvertible {
   /// For people: what was found, or what stands in the way.
   public var description: String {
     if looks == 2 {
-      return "found empty twice over the protocol: no message could be delivered, and the run's "
-        + "own clients held none"
-        + (isFlushed == true ? ", nor was any on its way to them" : "")
+      return "found empty twice over AMQP: no message could be delivered, and the run's own "
+        + "clients held none"
+        + (isFlushed == true ? ", nor was any in flight to them" : "")
     }
-    var complaints = unasked.map { "nothing was learnt through \($0)" }
+    var complaints = unasked.map { "\($0) could not be polled" }
     complaints += strangers.map { "\($0) does not know the queue" }
     for count in counts {
       if count.ready > 0 { complaints.append("\(count.seenBy) counts \(count.ready) ready") }
       if let consumers, count.consumers != consumers {
         complaints.append(
-          "\(count.seenBy) counts \(count.consumers) consumers, of which the run has \(consumers)")
+          "\(count.seenBy) counts \(count.consumers) consumers, but the run has \(consumers)")
       }
     }
-    if let held, held > 0 { complaints.append("the run's own clients hold \(held)") }
-    if consumers == 0, emptyGets ?? 0 == 0 { complaints.append("nobody consumes, nobody gets") }
+    if let held, held > 0 { complaints.append("the run's own clients hold \(held) unacked") }
+    if consumers == 0, emptyGets ?? 0 == 0 { complaints.append("no consumers and no basic.get") }
     if !complaints.isEmpty { return complaints.joined(separator: "; ") }
-    return looks == 1 ? "found empty only once, over the protocol" : "unknown"
+    return looks == 1 ? "found empty only once, over AMQP" : "unknown"
   }
 }
