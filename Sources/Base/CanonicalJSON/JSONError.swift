@@ -9,13 +9,15 @@ public enum JSONError: Error, Hashable, Sendable, CustomStringConvertible {
   public var description: String {
     switch self {
     case .syntax(let line, let column, let problem): "line \(line), column \(column): \(problem)"
-    case .field(let path, let found, let expected): "\(path): found \(found), expected \(expected)"
+    case .field(let path, let found, let expected):
+      isMissingKey
+        ? "\(path): missing required key" : "\(path): found \(found), expected \(expected)"
     }
   }
 
   /// The required key at `path` is absent.
   static func missing(path: String) -> JSONError {
-    .field(path: path, found: "nothing", expected: "this member")
+    .field(path: path, found: "nothing", expected: "this key")
   }
 
   /// Whether the error is about a required key that is absent.

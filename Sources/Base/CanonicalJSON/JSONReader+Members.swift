@@ -68,7 +68,7 @@ extension JSONReader {
     guard case .object(let members) = value else { throw mismatch(expected: "an object") }
     for member in members where !allowed.contains(member.name) {
       throw .field(
-        path: "\(path).\(member.name)", found: "an unknown member",
+        path: "\(path).\(member.name)", found: "an unknown key",
         expected: "one of " + allowed.joined(separator: ", ")
           + NearestName.suggestion(for: member.name, among: allowed))
     }

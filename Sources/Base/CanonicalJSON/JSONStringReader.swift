@@ -31,19 +31,19 @@ struct JSONStringReader {
       case UInt8(ascii: "\\"):
         guard let scalar = escape() else {
           return .failure(
-            Problem(text: "an escape in a string that is incomplete, unknown or half a pair"))
+            Problem(text: "an incomplete or unknown escape, or an unpaired surrogate"))
         }
         bytes.append(contentsOf: UTF8.encode(scalar) ?? UTF8.encodedReplacementCharacter)
       case 0..<0x20:
         return .failure(
-          Problem(text: "a control character in a string; it has to be written as an escape"))
+          Problem(text: "an unescaped control character in a string"))
       default:
         bytes.append(byte)
         place += 1
       }
     }
     place = opening
-    return .failure(Problem(text: "a string without an end"))
+    return .failure(Problem(text: "an unterminated string"))
   }
 
   /// The scalar of the escape at `place`, which moves behind it; nil for a bad one.

@@ -107,7 +107,7 @@ struct JSONParser {
       let start = place
       let name = try memberName()
       guard names.insert(name).inserted else {
-        throw error(at: start, "the member \"\(name)\" appears twice in one object")
+        throw error(at: start, "the key \"\(name)\" appears twice in one object")
       }
       members.append(JSONMember(name, try value()))
       skipSpace()
@@ -122,12 +122,12 @@ struct JSONParser {
   /// A member's name, the colon and the space around it.
   private mutating func memberName() throws(JSONError) -> String {
     guard place < text.count, text[place] == UInt8(ascii: "\"") else {
-      throw error(at: place, "\(nextForPeople) where the name of a member is needed\(commaAdvice)")
+      throw error(at: place, "\(nextForPeople) where a key is needed\(commaAdvice)")
     }
     let name = try string()
     skipSpace()
     guard skip(UInt8(ascii: ":")) else {
-      throw error(at: place, "\(nextForPeople) after the name \"\(name)\", where ':' is needed")
+      throw error(at: place, "\(nextForPeople) after the key \"\(name)\", where ':' is needed")
     }
     skipSpace()
     return name

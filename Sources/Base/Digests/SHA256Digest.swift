@@ -67,7 +67,7 @@ private struct Computation: ~Copyable {
 
   init() {
     guard let context = EVP_MD_CTX_new(), EVP_DigestInit_ex(context, EVP_sha256(), nil) == 1 else {
-      preconditionFailure("libcrypto computes no SHA-256, or there is no memory for it")
+      preconditionFailure("libcrypto could not initialise SHA-256")
     }
     self.context = context
   }
@@ -76,14 +76,14 @@ private struct Computation: ~Copyable {
 
   func add(_ bytes: UnsafeRawBufferPointer) {
     let isGood = EVP_DigestUpdate(context, bytes.baseAddress, bytes.count) == 1
-    precondition(isGood, "libcrypto takes no bytes for a SHA-256")
+    precondition(isGood, "libcrypto could not update a SHA-256 digest")
   }
 
   /// What came out; called once.
   func digest() -> SHA256Digest {
     SHA256Digest { place in
       let isGood = EVP_DigestFinal_ex(context, place, nil) == 1
-      precondition(isGood, "libcrypto ends no SHA-256")
+      precondition(isGood, "libcrypto could not finalise a SHA-256 digest")
     }
   }
 }

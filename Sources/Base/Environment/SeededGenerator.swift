@@ -51,7 +51,7 @@ public struct SeededGenerator: RandomNumberGenerator, Hashable, Sendable {
 
   /// A uniform draw from 0..<`bound` (Lemire's multiply-and-reject); `bound` must be above zero.
   public mutating func draw(below bound: UInt64) -> UInt64 {
-    precondition(bound > 0, "a draw needs at least one possible value")
+    precondition(bound > 0, "a random choice needs at least one possible value")
     let threshold = (0 &- bound) % bound
     while true {
       let (high, low) = bound.multipliedFullWidth(by: next())

@@ -25,7 +25,7 @@ struct YAMLConverter {
   ) throws(DocumentError) -> JSONValue {
     if lines[path] == nil { lines[path] = node.mark?.line }
     guard node.anchor == nil else {
-      throw refusal(node, path, found: "an anchor (&)", expected: "none, as there are no aliases")
+      throw refusal(node, path, found: "an anchor (&)", expected: "none: aliases are not supported")
     }
     guard depth < Self.depthLimit else {
       throw DocumentError(file: file, line: node.mark?.line, path: path, problem: Self.tooDeep)
@@ -57,7 +57,7 @@ struct YAMLConverter {
       let inner = "\(path).\(name)"
       lines[inner] = key.mark?.line
       guard names.insert(name).inserted else {
-        throw refusal(key, inner, found: "a second one", expected: "each name once")
+        throw refusal(key, inner, found: "a second one", expected: "each key once")
       }
       try members.append(JSONMember(name, value(of: member, path: inner, depth: depth + 1)))
     }
@@ -66,7 +66,7 @@ struct YAMLConverter {
 
   private func name(_ key: Node, _ path: String) throws(DocumentError) -> String {
     guard case .scalar(let scalar) = key, key.anchor == nil else {
-      throw refusal(key, path, found: "a name that is no plain text", expected: "a name")
+      throw refusal(key, path, found: "a key that is not a string", expected: "a string")
     }
     try refuseTag(of: key, besides: "tag:yaml.org,2002:str", path)
     let name = scalar.string
@@ -74,8 +74,8 @@ struct YAMLConverter {
       !name.unicodeScalars.contains(where: { $0.properties.generalCategory == .control })
     else {
       throw refusal(
-        key, path, found: "a name of \(name.utf8.count) bytes",
-        expected: "a name of 1 to \(Self.nameLimit) without control characters")
+        key, path, found: "a key of \(name.utf8.count) bytes",
+        expected: "a key of 1 to \(Self.nameLimit) bytes without control characters")
     }
     return name.lowercased().fields(separatedBy: "_", omittingEmpty: false).joined(separator: "-")
   }
@@ -89,7 +89,7 @@ struct YAMLConverter {
     guard isPlain else { return .string(text) }
     switch text {
     case "", "~", "null", "Null", "NULL":
-      throw refusal(node, path, found: "nothing", expected: "a value, or not to be there at all")
+      throw refusal(node, path, found: "nothing", expected: "a value (or remove the key)")
     case "true", "True", "TRUE": return .bool(true)
     case "false", "False", "FALSE": return .bool(false)
     default: return Self.integer(text).map { .integer($0) } ?? .string(text)

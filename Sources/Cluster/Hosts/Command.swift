@@ -43,7 +43,7 @@ package struct CommandResult: Hashable, Sendable {
       switch self {
       case .exited(let status): "exit status \(status)"
       case .signalled(let signal): "killed by signal \(signal)"
-      case .timedOut: "no answer in time"
+      case .timedOut: "timed out"
       }
     }
   }

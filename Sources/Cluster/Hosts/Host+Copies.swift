@@ -19,7 +19,7 @@ extension Host {
     _ path: String, to other: any Host, at newPath: String
   ) async throws(SystemFailure) -> Int {
     guard let whole = try await sum(of: path) else {
-      throw SystemFailure(.unavailable, "\(path)\(onName) is no file that can be read")
+      throw SystemFailure(.unavailable, "\(path)\(onName) is not a readable file")
     }
     var piece = FilePiece(
       path: newPath, writer: .random(in: 0 ... .max), start: 0, bytes: [], whole: nil)
@@ -28,7 +28,7 @@ extension Host {
         let size = min(pieceSize, whole.size - piece.start)
         piece.bytes = try await read(path, from: piece.start, limit: size) ?? []
         guard piece.bytes.count == size else {
-          throw SystemFailure(.failed, "\(path)\(onName) became shorter while it was copied")
+          throw SystemFailure(.failed, "\(path)\(onName) was truncated while it was being copied")
         }
         piece.whole = piece.start + size == whole.size ? whole : nil
         try await other.write(piece)

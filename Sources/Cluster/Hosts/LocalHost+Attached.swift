@@ -12,7 +12,7 @@ extension LocalHost {
     var ends: [Int32] = [-1, -1]
     let kind = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
     guard socketpair(AF_UNIX, kind, 0, &ends) == 0 else {
-      throw SystemFailure(.failed, "could not make a pair of sockets: \(systemMessage())")
+      throw SystemFailure(.failed, "could not create a socket pair: \(systemMessage())")
     }
     defer { close(ends[1]) }
     do throws(SystemFailure) {

@@ -123,7 +123,7 @@ private struct Pipe {
     var ends: [Int32] = [-1, -1]
     guard stoat_pipe(&ends, O_CLOEXEC) == 0 else {
       throw SystemFailure(
-        .failed, "could not make a pipe: \(systemMessage()). Raise the limit of open files.")
+        .failed, "could not create a pipe: \(systemMessage()). Raise ulimit -n.")
     }
     (readEnd, writeEnd) = (ends[0], ends[1])
   }

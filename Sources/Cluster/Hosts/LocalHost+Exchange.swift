@@ -71,13 +71,13 @@ private struct Exchange: ~Copyable {
       if count < 0, code == EAGAIN || code == EINTR { continue }
       if count == 0, end == .hangUp { return answer }
       guard count > 0 else {
-        throw SystemFailure(.failed, "\(place) hung up before its answer was whole")
+        throw SystemFailure(.failed, "\(place) closed the connection in mid-response")
       }
       if let length = end.length(of: answer), length <= answer.count {
         return Array(answer.prefix(length))
       }
     }
-    throw SystemFailure(.failed, "the answer of \(place) does not end")
+    throw SystemFailure(.failed, "the response from \(place) is too long")
   }
 
   private func wait(for event: Int32) throws(SystemFailure) {

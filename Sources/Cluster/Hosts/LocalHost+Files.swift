@@ -13,12 +13,12 @@ extension LocalHost {
       }
     case ENOENT:
       let parent = path.fields(separatedBy: "/").dropLast().joined(separator: "/")
-      guard !parent.isEmpty else { throw fileFailure("make the directory", path) }
+      guard !parent.isEmpty else { throw fileFailure("create the directory", path) }
       try makeDirectory(path.hasBytePrefix("/") ? "/" + parent : parent)
       guard mkdir(path, mode) == 0 || errno == EEXIST else {
-        throw fileFailure("make the directory", path)
+        throw fileFailure("create the directory", path)
       }
-    default: throw fileFailure("make the directory", path)
+    default: throw fileFailure("create the directory", path)
     }
   }
 

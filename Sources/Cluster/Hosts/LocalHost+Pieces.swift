@@ -61,8 +61,8 @@ extension LocalHost {
     guard sum(descriptor) == whole else {
       throw SystemFailure(
         .failed,
-        "\(path) was not written, since what arrived is not the file that was sent: it changed on "
-          + "the way. Try again when nobody writes to it.")
+        "\(path) was not written: checksum mismatch, so the file changed during the transfer. "
+          + "Retry when nothing is writing to it.")
     }
     guard fsync(descriptor) == 0 else { throw fileFailure("write", part) }
     guard rename(part, path) == 0 else { throw fileFailure("create", path) }

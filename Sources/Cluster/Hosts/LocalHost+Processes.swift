@@ -30,7 +30,7 @@ extension LocalHost {
     case .there(let status): return status.isStopped ? .stopped : .running
     case .unreadable(let why):
       throw SystemFailure(
-        .failed, "whether process \(identity.pid) runs cannot be told: \(why)")
+        .failed, "cannot determine whether process \(identity.pid) is running: \(why)")
     }
   }
 
@@ -53,8 +53,8 @@ extension LocalHost {
       let isGone = access("/proc/\(identity.pid)", F_OK) != 0 && errno == ENOENT
       return isGone ? .gone : .unreadable("\(path) cannot be read")
     }
-    guard let status = ProcessStatus(line: line) else { return .unreadable("\(path) is garbled") }
-    guard let bootID else { return .unreadable("this machine does not say its boot id") }
+    guard let status = ProcessStatus(line: line) else { return .unreadable("\(path) is malformed") }
+    guard let bootID else { return .unreadable("cannot read this machine's boot ID") }
     guard status.startTicks == identity.startTicks, bootID == identity.bootID else { return .gone }
     guard status.isOver else { return .there(status) }
     return status.parent == getpid() && waitpid(identity.pid, nil, WNOHANG) == 0

@@ -121,7 +121,7 @@ extension LocalHost {
     let owner = listener(at: host, port: port).map { "\($0)" } ?? "a socket that is being closed"
     return SystemFailure(
       .addressInUse,
-      "\(host):\(port) is in use by \(owner). End that process or choose another address.")
+      "\(host):\(port) is in use by \(owner). Stop that process or choose another address.")
   }
 
   /// The oldest process that has the socket: a child has its parent's until it becomes another

@@ -24,7 +24,7 @@ package struct LocalHost: Host {
     var names = utsname()
     guard uname(&names) == 0, let bootID else {
       throw SystemFailure(
-        .failed, "this machine does not say what it is: check that /proc is mounted.")
+        .failed, "cannot read this machine's system information: check that /proc is mounted.")
     }
     let words = [text(of: names.sysname), text(of: names.release), text(of: names.machine)]
     var facts = HostFacts(

@@ -18,8 +18,8 @@ package enum OpenFileLimit {
     guard isDone else {
       throw SystemFailure(
         .unavailable,
-        "\(what) needs \(count) open files, and this user may have \(limit.rlim_max): raise the "
-          + "limit (ulimit -Hn), or take fewer clients")
+        "\(what) needs \(count) open files, but this user's limit is \(limit.rlim_max): raise the "
+          + "limit (ulimit -Hn), or use fewer clients")
     }
   }
 }

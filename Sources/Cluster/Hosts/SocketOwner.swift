@@ -12,7 +12,7 @@ package struct SocketOwner: Hashable, Sendable, CustomStringConvertible {
   /// For people: `127.0.0.1:5672 (process 12: beam.smp …)`.
   package var description: String {
     guard let pid else {
-      return "\(host):\(port) (a process that this user may not look at, or that has just ended)"
+      return "\(host):\(port) (another user's process, or one that has just exited)"
     }
     return "\(host):\(port) (process \(pid): \(command))"
   }

@@ -74,8 +74,8 @@ struct SpawnRequest {
     let place = workingDirectory.map { " in \($0)" } ?? ""
     return SystemFailure(
       status == ENOENT ? .unavailable : .failed,
-      "could not start \(executable)\(place): \(systemMessage(status)). "
-        + "Check that the program and the directory exist and may be used.")
+      "could not start \(executable)\(place): \(systemMessage(status)). Check that the program and "
+        + "the directory exist, and check their permissions.")
   }
 }
 

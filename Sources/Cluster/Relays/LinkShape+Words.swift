@@ -45,7 +45,7 @@ extension LinkShape {
     guard parts[1].utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }),
       let value = UInt64(parts[1])
     else {
-      throw RelayError(.badRequest, "'\(word.prefix(60))': the value is not a whole number")
+      throw RelayError(.badRequest, "'\(word.prefix(60))': the value is not an integer")
     }
     return (String(parts[0]), value)
   }

@@ -62,7 +62,7 @@ package struct LinkShape: Hashable, Sendable {
   private func check() throws(RelayError) {
     for (name, time) in [("delay", delay), ("jitter", jitter)] {
       guard time >= .zero && time <= Self.longestDelay else {
-        throw RelayError(.badRequest, "a \(name) of \(time) is not within 0 and 60 seconds")
+        throw RelayError(.badRequest, "a \(name) of \(time) is not between 0 and 60 seconds")
       }
     }
     if let bytesPerSecond, !Self.rates.contains(bytesPerSecond) {
@@ -75,15 +75,14 @@ package struct LinkShape: Hashable, Sendable {
     guard holdsBytes || stallEvery != nil else {
       throw RelayError(
         .badRequest,
-        "a shape without delay, jitter, bytes per second and stalls changes nothing; "
-          + "use unshape to end one")
+        "a shape needs a delay, jitter, rate limit or stalls; use unshape to remove one")
     }
   }
 
   private func checkStalls() throws(RelayError) {
     guard let stallEvery else {
       if stallFor == .zero { return }
-      throw RelayError(.badRequest, "stalls of \(stallFor) need the time from one to the next")
+      throw RelayError(.badRequest, "stalls of \(stallFor) need an interval")
     }
     guard
       stallFor >= Self.shortestStall && stallEvery <= Self.longestCycle
@@ -91,8 +90,8 @@ package struct LinkShape: Hashable, Sendable {
     else {
       throw RelayError(
         .badRequest,
-        "stalls of \(stallFor) every \(stallEvery): a stall takes 1 ms or more, and from one to "
-          + "the next it takes 1 ms longer than that, and an hour at most")
+        "stalls of \(stallFor) every \(stallEvery): a stall must last at least 1 ms, and the "
+          + "interval must be at least 1 ms longer than the stall and at most an hour")
     }
   }
 }

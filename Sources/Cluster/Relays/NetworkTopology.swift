@@ -172,7 +172,7 @@ package struct NetworkTopology: Hashable, Sendable {
     for node in nodes where taken.contains(node.peerPort) || taken.contains(node.clientPort) {
       throw RelayError(
         .badRequest,
-        "node \(node.name) uses a port of the relay (\(taken)): give the nodes other ports")
+        "node \(node.name) uses a port of the TCP proxy (\(taken)): give the nodes other ports")
     }
   }
 

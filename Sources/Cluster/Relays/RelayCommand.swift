@@ -107,14 +107,14 @@ extension RelayCommand {
     }
     return RelayError(
       .badRequest,
-      "unknown command '\(word.prefix(40))'; known are \(names.joined(separator: ", "))")
+      "unknown command '\(word.prefix(40))'; commands are \(names.joined(separator: ", "))")
   }
 
   private static func link(_ words: [String]) throws(RelayError) -> RelayLink {
     var kind = RelayLink.Kind.stream
     if words.count == 6 {
       guard let port = UInt16(words[5]), port > 0 else {
-        throw RelayError(.badRequest, "'\(words[5].prefix(40))' is not a port of 1 to 65535")
+        throw RelayError(.badRequest, "'\(words[5].prefix(40))' is not a port from 1 to 65535")
       }
       kind = .epmd(answering: port)
     }

@@ -138,7 +138,7 @@ extension RelayControl {
   private func exchange(_ lines: [String]) async throws(RelayError) -> [[String]] {
     if let long = lines.first(where: { $0.utf8.count > RelayCommand.longestLine }) {
       throw RelayError(
-        .badRequest, "the command is longer than a relay reads: \(Self.short(long))")
+        .badRequest, "the command is too long for the TCP proxy: \(Self.short(long))")
     }
     let request = lines.flatMap { Array($0.utf8) + [UInt8(ascii: "\n")] }
     let bytes: [UInt8]
@@ -151,7 +151,7 @@ extension RelayControl {
     guard answers.count >= lines.count else {
       throw RelayError(
         .unreachable,
-        "the relay at \(path)\(host.onName) hung up without an answer to "
+        "the TCP proxy at \(path)\(host.onName) disconnected without answering "
           + "'\(Self.short(lines[answers.count]))'")
     }
     return answers
@@ -180,7 +180,7 @@ extension RelayControl {
     let words = line.split(separator: " ", maxSplits: 2)
     guard words.count == 3, let kind = RelayError.Kind(word: words[1]) else {
       return RelayError(
-        .garbled, "the relay at \(path)\(host.onName) answered '\(line.prefix(200))'")
+        .garbled, "the TCP proxy at \(path)\(host.onName) answered '\(line.prefix(200))'")
     }
     return RelayError(kind, String(words[2]))
   }
@@ -188,9 +188,9 @@ extension RelayControl {
   private func unanswered(_ line: String, _ failure: SystemFailure) -> RelayError {
     let place = "\(path)\(host.onName)"
     return failure.kind == .timedOut
-      ? RelayError(.timedOut, "the relay at \(place) did not answer '\(line)' within \(timeout)")
+      ? RelayError(.timedOut, "the TCP proxy at \(place) did not answer '\(line)' in \(timeout)")
       : RelayError(
-        .unreachable, "no relay answers at \(place): \(failure); is its process still running?")
+        .unreachable, "no TCP proxy answers at \(place): \(failure); is its process still running?")
   }
 
   private static func short(_ line: String) -> String {

@@ -80,12 +80,12 @@ extension RelayEngine {
       guard known.definition.agrees(with: definition) else {
         throw RelayError(
           .badRequest,
-          "link \(definition.name) exists already: \(RelayCommand.link(known.definition).line)")
+          "link \(definition.name) already exists: \(RelayCommand.link(known.definition).line)")
       }
       return
     }
     guard links.count < Self.mostLinks else {
-      throw RelayError(.badRequest, "a relay has at most \(Self.mostLinks) links")
+      throw RelayError(.badRequest, "a TCP proxy has at most \(Self.mostLinks) links")
     }
     try addLink(definition)
   }
@@ -149,7 +149,7 @@ extension RelayEngine {
 
   private func requireNode(_ name: String) throws(RelayError) {
     guard links.contains(where: { $0.touches(name) }) else {
-      throw RelayError(.badRequest, "no link touches \(name); links are \(linkNames)")
+      throw RelayError(.badRequest, "no link involves \(name); links are \(linkNames)")
     }
   }
 

@@ -82,7 +82,7 @@ package final class RelayEngine {
   ) throws(RelayError) {
     do throws(SystemFailure) {
       poller = try Poller()
-      controlPort = try ControlPort(at: configuration.controlPath, owner: "a relay")
+      controlPort = try ControlPort(at: configuration.controlPath, owner: "a TCP proxy")
     } catch {
       // What is taken is the path, by another relay.
       throw RelayError(
@@ -154,7 +154,7 @@ package final class RelayEngine {
     guard shouldHang != link.listener.isHanging else { return }
     if shouldHang {
       accept(from: link)
-      if !link.listener.hang() { log("connects at \(link.definition.listen) do not hang") }
+      if !link.listener.hang() { log("cannot stall connections to \(link.definition.listen)") }
     } else {
       link.listener.complete()
       accept(from: link)
@@ -213,7 +213,7 @@ package final class RelayEngine {
     for link in retries where !link.listener.isHanging { accept(from: link) }
     if controllersWait { acceptControllers() }
     if deadline.hasPassed(at: now) {
-      log("the relay has reached its maximum lifetime")
+      log("the TCP proxy has reached its maximum lifetime")
       isRunning = false
     }
   }

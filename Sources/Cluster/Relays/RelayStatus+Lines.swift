@@ -40,7 +40,7 @@ struct Fields {
   }
 
   func garbled(_ key: Substring) -> RelayError {
-    RelayError(.garbled, "the relay's answer has no readable '\(key)': \(line.prefix(200))")
+    RelayError(.garbled, "the TCP proxy's answer has no readable '\(key)': \(line.prefix(200))")
   }
 }
 

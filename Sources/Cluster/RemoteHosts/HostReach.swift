@@ -44,7 +44,7 @@ package final class HostReach: Sendable {
   ) throws(SystemFailure) {
     guard let destination = SSHDestination(entry.ssh) else {
       throw SystemFailure(
-        .failed, "\(entry.name): '\(entry.ssh)' names no host; write user@name:port")
+        .failed, "\(entry.name): '\(entry.ssh)' is not an SSH destination; use user@name:port")
     }
     self.entry = entry
     self.destination = destination
@@ -109,7 +109,7 @@ package final class HostReach: Sendable {
           + "rmdir \(directory); } 2>/dev/null; true", timeout: patience.step)
     }
     guard result.ending == .exited(0) else {
-      throw failure(.failed, "its program could not be removed: \(result.words)")
+      throw failure(.failed, "could not remove stoat-node: \(result.words)")
     }
   }
 
@@ -150,14 +150,13 @@ package final class HostReach: Sendable {
     else {
       throw failure(
         .unavailable,
-        "it cannot be used: \(result.words). Name another directory in the inventory, or make that "
-          + "one usable for the user there")
+        "the host cannot be used: \(result.words). Set another directory in the hosts file, or "
+          + "make this one writable for the SSH user")
     }
     guard survey.machine == HostSurvey.own else {
       throw failure(
         .unavailable,
-        "it is a machine of the kind \(survey.machine), and the program that it would be given is "
-          + "for \(HostSurvey.own)")
+        "the host runs \(survey.machine), but stoat-node was built for \(HostSurvey.own)")
     }
     return survey
   }
@@ -181,13 +180,13 @@ package final class HostReach: Sendable {
     case .exited(5):
       throw failure(
         .unavailable,
-        "programs in \(survey.directory) do not run there: \(result.words). Name a directory in "
-          + "the inventory that is not mounted noexec")
+        "cannot execute programs in \(survey.directory): \(result.words). In the hosts file, set a "
+          + "directory that is not mounted noexec")
     default:
       throw failure(
         .unavailable,
-        "its program could not be written to \(survey.directory): \(result.words). There have to "
-          + "be \(program.bytes.count >> 20) MB free")
+        "could not write stoat-node to \(survey.directory): \(result.words). It needs "
+          + "\(program.bytes.count >> 20) MB of free space")
     }
   }
 

@@ -14,7 +14,7 @@ package struct NodeProgramFile: Sendable {
   package init(path: String) throws(SystemFailure) {
     guard let bytes = LocalHost().read(path, from: 0, limit: Self.mostBytes), !bytes.isEmpty else {
       throw SystemFailure(
-        .unavailable, "the program stoat-node, which hosts are given, cannot be read at \(path)")
+        .unavailable, "cannot read stoat-node, which is copied to the hosts, at \(path)")
     }
     self.bytes = bytes
     digest = "\(SHA256Digest.of(bytes))"

@@ -56,8 +56,8 @@ package struct ReachedHost: Sendable {
     if HostEntry.isAddress(address) { return address }
     throw SystemFailure(
       .unavailable,
-      "host \(reach.entry.name): nobody knows its IPv4 address; say in the inventory at which "
-        + "address its nodes are to listen")
+      "host \(reach.entry.name): cannot determine its IPv4 address; set 'address' in the hosts "
+        + "file to the address that its nodes should listen on")
   }
 }
 
@@ -147,8 +147,8 @@ package struct ReachedHosts: Sendable {
       for earlier in hosts[..<place] where earlier.survey.place == host.survey.place {
         return SystemFailure(
           .unavailable,
-          "the hosts \(earlier.reach.entry.name) and \(host.reach.entry.name) are one machine, and "
-            + "both use \(host.directory): give each a directory of its own, or leave one out")
+          "the hosts \(earlier.reach.entry.name) and \(host.reach.entry.name) are the same machine "
+            + "and both use \(host.directory): give each its own directory, or remove one")
       }
     }
     return nil

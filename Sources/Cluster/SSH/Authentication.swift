@@ -78,7 +78,7 @@ struct Authentication {
       defer { ssh_key_free(key) }
       return try sign(with: key, from: path)
     }
-    tried.append("\(path) (encrypted, and no right passphrase was given)")
+    tried.append("\(path) (encrypted, and no correct passphrase was given)")
     return false
   }
 
@@ -122,7 +122,7 @@ struct Authentication {
     let agent = SSHAgent(path: path, limit: limit)
     guard let held = agent.identities() else {
       if limit.hasPassed { throw timeout(of: agent) }
-      tried.append("ssh-agent (nobody answers at \(path))")
+      tried.append("ssh-agent (not reachable at \(path))")
       return false
     }
     var usable = held.filter { identities.contains($0.key) }
@@ -166,8 +166,8 @@ struct Authentication {
   private func timeout(of agent: SSHAgent) -> SystemFailure {
     SystemFailure(
       .timedOut,
-      "\(wire.place): ssh-agent at \(agent.path) did not answer within \(limit.written). Does it "
-        + "wait for somebody to confirm?")
+      "\(wire.place): ssh-agent at \(agent.path) did not answer within \(limit.written). Is it "
+        + "waiting for a confirmation?")
   }
 
   private mutating func tryPassword() throws(SystemFailure) -> Bool {
@@ -195,7 +195,7 @@ struct Authentication {
       return answer
     }
     throw SystemFailure(
-      .failed, "\(wire.place) ended the connection during the login\(sofar): \(wire.lastError)")
+      .failed, "\(wire.place) closed the connection during the login\(sofar): \(wire.lastError)")
   }
 
   private var sofar: String {
@@ -216,18 +216,18 @@ struct Authentication {
     ]
     let accepted = methods.filter { accepts($0.flag) }.map(\.name).joined(separator: ", ")
     var results = tried
-    results += identities.invalidCertificates.map { "\($0) (not there, or not a certificate)" }
+    results += identities.invalidCertificates.map { "\($0) (missing, or not a certificate)" }
     for certificate in identities.certificates where !spent.contains(certificate.key) {
       results.append("\(certificate.name) (its private key is not available)")
     }
     let what =
       results.isEmpty
-      ? "nothing, since there is no key in \(options.config.user.home)/.ssh and none was named"
+      ? "nothing: there is no key in \(options.config.user.home)/.ssh and none was specified"
       : results.joined(separator: ", ")
     return SystemFailure(
       .unavailable,
-      "\(wire.place) did not let \(settings.user) in. Tried: \(what). The host accepts: "
-        + "\(accepted). Put a public key into ~/.ssh/authorized_keys there, or name another key or "
-        + "user.")
+      "\(wire.place) rejected the login of \(settings.user). Tried: \(what). The host accepts: "
+        + "\(accepted). Add a public key to ~/.ssh/authorized_keys on the host, or use another key "
+        + "or user.")
   }
 }

@@ -29,7 +29,7 @@ extension ChannelPump {
       if answer == SSH_AGAIN { return .waiting }
       guard answer == SSH_OK else { return isCutOff ? .waiting : .refused(wire.lastError) }
       phase = .requesting
-      if isAbandoned { return .failed(SystemFailure(.failed, "it came too late")) }
+      if isAbandoned { return .failed(SystemFailure(.failed, "the channel opened too late")) }
     }
     switch order.kind {
     case .forward: break
@@ -40,7 +40,7 @@ extension ChannelPump {
         if isCutOff { return .waiting }
         return .failed(
           SystemFailure(
-            .failed, "\(wire.place) runs no commands for this user: \(wire.lastError)"))
+            .failed, "\(wire.place) refuses commands from this user: \(wire.lastError)"))
       }
     }
     phase = .running
@@ -54,7 +54,7 @@ extension ChannelPump {
   private func connect() -> Step {
     if case .run = order.kind { return .begun }
     guard let pair = SocketPair(buffer: Int32(Self.chunk)) else {
-      return .failed(SystemFailure(.failed, "no descriptor is left for it: \(systemMessage())"))
+      return .failed(SystemFailure(.failed, "out of file descriptors: \(systemMessage())"))
     }
     local = pair.near
     order.opened.set(.success(pair.far))

@@ -100,7 +100,7 @@ final class ChannelPump {
     } else if let signal {
       order.ending.set(.killed(signal))
     } else {
-      order.ending.set(.lost("\(wire.place) closed the channel and gave no status"))
+      order.ending.set(.lost("\(wire.place) closed the channel without an exit status"))
     }
   }
 

@@ -57,7 +57,7 @@ struct ConfigTokens {
   private func failure(_ text: String, _ reason: String) -> SystemFailure {
     SystemFailure(
       .unavailable,
-      "cannot expand \"\(text)\" in the SSH configuration for \(destination.host): \(reason). "
-        + "Write the value out.")
+      "cannot expand \"\(text)\" in the SSH configuration for \(destination.host): \(reason). Use "
+        + "a literal value.")
   }
 }

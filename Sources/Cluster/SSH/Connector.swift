@@ -30,7 +30,7 @@ enum Connector {
     throw SystemFailure(
       isLate ? .timedOut : .unavailable,
       "no connection to \(host), port \(port), within \(limit.written): \(reason). Check that the "
-        + "host is up, that sshd listens on this port, and that no firewall is between.")
+        + "host is up, that sshd listens on this port, and that no firewall blocks it.")
   }
 
   private struct ErrorNumber: Error {
@@ -75,7 +75,7 @@ enum Connector {
   ) throws(SystemFailure) -> [Address] {
     if case .success(let numeric) = look(up: host, port, AI_NUMERICHOST) { return numeric }
     guard let pair = SocketPair() else {
-      throw SystemFailure(.failed, "\(host) could not be looked up: \(systemMessage())")
+      throw SystemFailure(.failed, "cannot resolve \(host): \(systemMessage())")
     }
     defer { close(pair.near) }
     let answer = Once<Result<[Address], SystemFailure>>()
@@ -112,7 +112,7 @@ enum Connector {
       let reason = String(cString: gai_strerror(code))
       return .failure(
         SystemFailure(
-          .unavailable, "there is no host \(host): \(reason). Check the name, or write its address."
+          .unavailable, "cannot resolve \(host): \(reason). Check the name, or use an IP address."
         ))
     }
     defer { freeaddrinfo(first) }

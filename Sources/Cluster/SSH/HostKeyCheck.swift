@@ -64,19 +64,19 @@ struct HostKeyCheck: Sendable {
       : "add it to known_hosts under the name \(known.name)"
     return SystemFailure(
       .unavailable,
-      "\(settings.place) is not known yet: \(file ?? "known_hosts") has no key of it."
-        + "\(authorityNote) It has shown the \(key.type) key \(key.fingerprint). If that is right "
-        + "(ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub there shows it), accept it: \(remedy), or "
-        + "use --accept-new-host-keys.")
+      "\(settings.place) is not known yet: \(file ?? "known_hosts") has no key for "
+        + "it.\(authorityNote) It presented the \(key.type) key \(key.fingerprint). If that is "
+        + "correct (check with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub on the host), accept it: "
+        + "\(remedy), or use --accept-new-host-keys.")
   }
 
   private func changed(_ key: PublicKey, old: KnownKey) -> SystemFailure {
     SystemFailure(
       .unavailable,
-      "the host key of \(settings.place) has CHANGED. It has shown the \(key.type) key "
-        + "\(key.fingerprint), but \(old.place) has the \(old.key.type) key \(old.key.fingerprint)."
-        + "\(authorityNote) Either the host was installed again, or somebody else answers in its "
-        + "place; a changed key is never accepted. If you know why, forget the old one: "
-        + "ssh-keygen -R '\(known.name)' -f \(old.file)")
+      "the host key of \(settings.place) has CHANGED. It presented the \(key.type) key "
+        + "\(key.fingerprint), but \(old.place) has the \(old.key.type) key "
+        + "\(old.key.fingerprint).\(authorityNote) Either the host was reinstalled, or another "
+        + "machine is impersonating it; a changed key is never accepted. If the change is "
+        + "expected, remove the old key: ssh-keygen -R '\(known.name)' -f \(old.file)")
   }
 }

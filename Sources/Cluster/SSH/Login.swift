@@ -17,7 +17,7 @@ struct Login {
     }
     guard let mailbox = Mailbox(), let handoff = HostKeyHandoff() else {
       if let stream { close(stream) }
-      throw SystemFailure(.failed, "no descriptor is left for a session: \(systemMessage())")
+      throw SystemFailure(.failed, "out of file descriptors for an SSH session: \(systemMessage())")
     }
     let opened = Once<SystemFailure?>()
     let over = Once<String>()
@@ -33,7 +33,7 @@ struct Login {
     }
     guard isStarted else {
       if let stream { close(stream) }
-      throw SystemFailure(.failed, "no thread is left for a session with \(settings.place)")
+      throw SystemFailure(.failed, "cannot start a thread for the session with \(settings.place)")
     }
     let failure: SystemFailure? = await withTaskCancellationHandler {
       if let key = await handoff.shown.wait() { handoff.decide(await verdict(of: check, on: key)) }
@@ -71,7 +71,7 @@ struct Login {
       try handoff.submit(exchangeKeys(wire, known))
       try authenticate(wire)
       guard let loop = SessionLoop(wire, options) else {
-        throw SystemFailure(.failed, "\(settings.place): no memory is left for its channels")
+        throw SystemFailure(.failed, "\(settings.place): out of memory for SSH channels")
       }
       opened.set(nil)
       return loop.run()
@@ -101,10 +101,11 @@ struct Login {
         wire.lastError.contains("kex error")
         ? "Stoat ignores Ciphers, MACs, KexAlgorithms and HostKeyAlgorithms in the SSH "
           + "configuration; enable one of the client's algorithms on the host."
-        : "Is it sshd that listens on this port, and does it take new logins?"
+        : "Is sshd listening on this port, and is it accepting new logins?"
       throw SystemFailure(
         .failed,
-        "\(settings.place) took the connection, but no SSH session began: \(wire.lastError). "
+        "\(settings.place) accepted the connection, but the SSH handshake failed: "
+          + "\(wire.lastError). "
           + advice)
     }
     // libssh has made its socket wait.
@@ -113,7 +114,7 @@ struct Login {
     let result = ssh_get_server_publickey(wire.session, &key)
     defer { ssh_key_free(key) }
     guard result == SSH_OK, let shown = PublicKey(exporting: key) else {
-      throw SystemFailure(.failed, "\(wire.place) has shown no host key: \(wire.lastError)")
+      throw SystemFailure(.failed, "\(wire.place) presented no host key: \(wire.lastError)")
     }
     return shown
   }
@@ -131,7 +132,7 @@ struct Login {
 
   private func silence(of wire: Wire) -> String {
     ssh_get_serverbanner(wire.session) == nil
-      ? "the connection was accepted, but no greeting of sshd came"
-      : "no keys were agreed on"
+      ? "the connection was accepted, but sshd sent no banner"
+      : "the key exchange did not complete"
   }
 }

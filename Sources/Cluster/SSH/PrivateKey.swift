@@ -15,8 +15,8 @@ enum PrivateKey {
     // Without a function to ask, OpenSSL would ask at the terminal itself.
     let result = ssh_pki_import_privkey_file(file, passphrase, noPassphrase, &wasAsked, &key)
     if result == SSH_OK, let key { return .key(key) }
-    if result == SSH_EOF { return .unusable("not there, or not readable") }
-    return wasAsked || passphrase != nil ? .encrypted : .unusable("no private key")
+    if result == SSH_EOF { return .unusable("missing or unreadable") }
+    return wasAsked || passphrase != nil ? .encrypted : .unusable("not a private key")
   }
 }
 

@@ -45,7 +45,7 @@ package final class SSHSession: Sendable {
         throw error
       }
     }
-    guard let session else { throw SystemFailure(.failed, "\(destination): there is no way there") }
+    guard let session else { throw SystemFailure(.failed, "\(destination): no route to the host") }
     return session
   }
 
@@ -54,7 +54,7 @@ package final class SSHSession: Sendable {
     to destination: SSHDestination, _ options: SSHOptions, _ limit: StepLimit, depth: Int = 0
   ) async throws(SystemFailure) -> [SSHSettings] {
     guard depth < 8 else {
-      throw SystemFailure(.unavailable, "\(destination): its ProxyJump leads in a circle")
+      throw SystemFailure(.unavailable, "\(destination): its ProxyJump settings form a loop")
     }
     let config = options.config
     let settings = try await config.settings(for: destination, isDirect: false, limit: limit)
@@ -123,7 +123,7 @@ package final class SSHSession: Sendable {
   ) throws(SystemFailure) -> ChannelOrder {
     let order = ChannelOrder(kind, limit: limit)
     guard mailbox.post(.open(order)) else {
-      throw SystemFailure(.failed, over.value ?? "the session with \(place) is over")
+      throw SystemFailure(.failed, over.value ?? "the session with \(place) is closed")
     }
     return order
   }

@@ -60,7 +60,7 @@ final class SessionLoop {
         switch order {
         case .open(let order): start(order)
         case .close(let order): end(order)
-        case .disconnect: return finish("the session was closed here")
+        case .disconnect: return finish("the session was closed locally")
         }
       }
       // What libssh reads within other calls is not reported by the next poll.
@@ -89,7 +89,7 @@ final class SessionLoop {
   }
 
   private func end(_ order: ChannelOrder) {
-    order.fail(SystemFailure(.failed, "it was closed here"))
+    order.fail(SystemFailure(.failed, "the channel was closed locally"))
     queue.removeAll { $0 === order }
     if case .run = order.kind { pumps.first { $0.order === order }?.kill() }
     remove { $0.order === order }
@@ -143,7 +143,8 @@ final class SessionLoop {
       if pump.isAbandoned { return }
       // sshd allows ten programs at once on a connection, unless MaxSessions says otherwise.
       if case .forward = pump.order.kind {
-        pump.order.fail(SystemFailure(.unavailable, "\(wire.place) does not connect on: \(reason)"))
+        pump.order.fail(
+          SystemFailure(.unavailable, "\(wire.place) refused TCP forwarding: \(reason)"))
       } else if pumps.contains(where: { $0.phase != .opening }) {
         queue.append(pump.order)
       } else if !pumps.isEmpty || lastEnd.map({ clock.now() - $0 < Self.afterlife }) == true {
@@ -156,8 +157,8 @@ final class SessionLoop {
         pump.order.fail(
           SystemFailure(
             .unavailable,
-            "\(wire.place) runs nothing more: \(reason). Perhaps programs that were left there "
-              + "still run, or MaxSessions in its sshd_config is too low."))
+            "\(wire.place) refuses new commands: \(reason). Earlier commands may still be running, "
+              + "or MaxSessions in its sshd_config may be too low."))
       }
     }
   }
@@ -174,7 +175,7 @@ extension SessionLoop {
     if pump.phase != .running {
       pump.order.fail(late(pump.order, "the command was not started"))
     } else if case .run = pump.order.kind {
-      pump.order.fail(late(pump.order, "the command did not end"))
+      pump.order.fail(late(pump.order, "the command did not finish"))
       pump.kill()
     } else {
       return
@@ -212,7 +213,7 @@ extension SessionLoop {
     let bytes = wire.counter.pointee.in_bytes
     if bytes != heardBytes { (heardBytes, lastHeard) = (bytes, now) }
     if now - lastHeard >= options.silence {
-      return "the connection to \(wire.place) was lost: nothing came for \(options.silence)"
+      return "the connection to \(wire.place) was lost: no data received for \(options.silence)"
     }
     if now - max(lastHeard, lastAsked) >= options.keepAlive {
       lastAsked = now

@@ -16,7 +16,7 @@ final class Wire {
   init(socket: Int32, settings: SSHSettings, mailbox: Mailbox) throws(SystemFailure) {
     guard Library.isReady, let session = ssh_new() else {
       close(socket)
-      throw SystemFailure(.failed, "libssh could not be started; is there memory left?")
+      throw SystemFailure(.failed, "cannot initialise libssh; check the available memory")
     }
     self.session = session
     self.mailbox = mailbox
@@ -85,7 +85,7 @@ final class Wire {
 extension SystemFailure {
   /// Somebody ended the session while it was being opened.
   static func givenUp(_ place: String) -> SystemFailure {
-    SystemFailure(.failed, "\(place): the login was given up before it was done")
+    SystemFailure(.failed, "\(place): the login was cancelled")
   }
 }
 

@@ -63,14 +63,14 @@ package final class ControlPort {
     let folder = UnixSocket.split(path).folder
     let descriptor = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     guard descriptor >= 0 else {
-      throw SystemFailure(.failed, "cannot open the folder of \(path): \(systemMessage())")
+      throw SystemFailure(.failed, "cannot open the directory of \(path): \(systemMessage())")
     }
     for _ in 0..<200 {
       if flock(descriptor, LOCK_EX | LOCK_NB) == 0 { return descriptor }
       usleep(10_000)
     }
     close(descriptor)
-    throw SystemFailure(.failed, "\(folder) stays locked by another program that is starting")
+    throw SystemFailure(.failed, "\(folder) is still locked by another starting process")
   }
 
   private static func clear(_ path: String, for owner: String) throws(SystemFailure) {
@@ -81,7 +81,7 @@ package final class ControlPort {
     }
     let probe = UnixSocket.make(nonBlocking: true)
     guard probe >= 0 else {
-      throw SystemFailure(.failed, "cannot make a socket: \(systemMessage())")
+      throw SystemFailure(.failed, "cannot create a socket: \(systemMessage())")
     }
     defer { close(probe) }
     let result = UnixSocket.withAddress(of: path) { connect(probe, $0, $1) }

@@ -52,8 +52,8 @@ package enum TCPSocket {
     }
     return SystemFailure(
       .addressInUse,
-      "cannot listen at \(endpoint): port \(endpoint.port) of \(endpoint.host) or of all addresses "
-        + "is in use; end its owner (ss -ltnp 'sport = :\(endpoint.port)') or use other ports")
+      "cannot listen at \(endpoint): port \(endpoint.port) is in use on \(endpoint.host) or on all "
+        + "addresses; stop its owner (ss -ltnp 'sport = :\(endpoint.port)') or use other ports")
   }
 
   /// Takes the next connection out of the queue of `listener`.

@@ -47,7 +47,7 @@ package final class NodeServer {
     _ settings: ServerSettings, stopDescriptor: Int32?, log: @escaping ServerLog
   ) throws(SystemFailure) {
     guard let news = WakePipe() else {
-      throw SystemFailure(.failed, "cannot make a pipe: \(systemMessage())")
+      throw SystemFailure(.failed, "cannot create a pipe: \(systemMessage())")
     }
     self.news = news
     self.log = log
@@ -68,7 +68,7 @@ package final class NodeServer {
     try clients.watch(with: poller)
     try peers.watch(with: poller)
     try controllers?.watch(with: poller)
-    log(.info, "\(settings.name) serves clients at \(clients.endpoint), data in \(directory.path)")
+    log(.info, "\(settings.name) is listening on \(clients.endpoint), data in \(directory.path)")
   }
 
   deinit {
@@ -96,7 +96,7 @@ package final class NodeServer {
       advance()
       try carryOut()
     }
-    log(.info, "ended in order")
+    log(.info, "shut down gracefully")
   }
 
   private var waitingTime: Int32 {
@@ -125,7 +125,7 @@ package final class NodeServer {
 
   private func beginEnd() {
     guard !isEnding else { return }
-    log(.info, "told to end")
+    log(.info, "shutdown requested")
     isEnding = true
     endsAt = node.now + Self.shutdownTimeout
     node.tell(.control(Self.ownRequest, .shutDown))
@@ -134,10 +134,10 @@ package final class NodeServer {
   private func hearDisk() throws(SystemFailure) {
     for event in try disk.takeEvents() {
       if case .noSpace = event {
-        if retryAt == nil { log(.error, "no space is left for \(directory.path)") }
+        if retryAt == nil { log(.error, "no space left for \(directory.path)") }
         retryAt = node.now + Self.retryPause
       } else if case .synced = event, retryAt != nil {
-        log(.info, "there is space again for \(directory.path)")
+        log(.info, "disk space is available again for \(directory.path)")
         retryAt = nil
       }
       node.tell(.disk(event))
@@ -168,7 +168,7 @@ extension NodeServer {
     } while node.isWaiting
     if let endsAt, endsAt <= node.now, !hasEnded {
       throw SystemFailure(
-        .timedOut, "the node did not end in order within \(Self.shutdownTimeout.seconds) s")
+        .timedOut, "the node did not shut down gracefully within \(Self.shutdownTimeout.seconds) s")
     }
   }
 

@@ -88,7 +88,7 @@ extension JSONReader {
 
   fileprivate func endpoint() throws(JSONError) -> TCPEndpoint {
     guard let endpoint = TCPEndpoint(try string()) else {
-      throw mismatch(expected: "an IPv4 address in numbers and a port, like 127.0.0.1:5672")
+      throw mismatch(expected: "a numeric IPv4 address and a port, like 127.0.0.1:5672")
     }
     return endpoint
   }

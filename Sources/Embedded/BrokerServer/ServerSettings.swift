@@ -81,11 +81,11 @@ package struct ServerSettings: Hashable, Sendable {
   package var problem: String? {
     let names = peers.map(\.name) + [name]
     if let bad = names.first(where: { !Self.isName($0) }) {
-      return "'\(bad)' is no name of a node: use letters, digits and -._@, at most 64"
+      return "'\(bad)' is not a valid node name: use at most 64 letters, digits and -._@"
     }
     if Set(names).count < names.count { return "two nodes have the same name: \(names)" }
     if !peers.isEmpty, peerListen == nil {
-      return "other nodes need a place to connect to: give --peer-listen ADDRESS:PORT"
+      return "a node with peers needs --peer-listen ADDRESS:PORT"
     }
     guard netTick < .milliseconds(100) else { return nil }
     return "the net-tick is \(netTick.written); the minimum is 100 ms. Write it with a unit, such "

@@ -42,7 +42,7 @@ package struct EmbeddedConfiguration: Sendable {
       guard let bug = PlantedBugs(named: name) else {
         throw SystemFailure(
           .failed,
-          "there is no bug '\(name)' to plant: use \(PlantedBugs.allNames.joined(separator: ", "))")
+          "unknown bug '\(name)' to plant: use \(PlantedBugs.allNames.joined(separator: ", "))")
       }
       settings.planted.insert(bug)
     }
@@ -79,6 +79,6 @@ package struct EmbeddedConfiguration: Sendable {
     _ address: String, _ port: Int
   ) throws(SystemFailure) -> TCPEndpoint {
     if let endpoint = TCPEndpoint("\(address):\(port)") { return endpoint }
-    throw SystemFailure(.failed, "\(address):\(port) is no IPv4 address in numbers with a port")
+    throw SystemFailure(.failed, "\(address):\(port) is not a numeric IPv4 address and port")
   }
 }

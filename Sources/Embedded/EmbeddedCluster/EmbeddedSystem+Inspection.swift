@@ -37,7 +37,7 @@ extension EmbeddedSystem: QueueInspection {
     guard
       case .cluster(let running) = try await control(of: node).ask(
         .cluster, timeout: Self.questionTimeout)
-    else { throw SystemFailure(.failed, "\(node) did not say which nodes it sees") }
+    else { throw SystemFailure(.failed, "\(node) did not report its cluster status") }
     return ClusterView(running: running.compactMap(named).sorted(), partitioned: [])
   }
 
@@ -47,7 +47,7 @@ extension EmbeddedSystem: QueueInspection {
     guard
       case .queues(let reports) = try await control(of: node).ask(
         .queues(names, withDigests: withDigests), timeout: Self.questionTimeout)
-    else { throw SystemFailure(.failed, "\(node) did not say what its queues hold") }
+    else { throw SystemFailure(.failed, "\(node) did not report its queue status") }
     return reports
   }
 

@@ -43,7 +43,7 @@ package final class VirtualExecutor: TaskExecutor, @unchecked Sendable {
   func preconditionOnThread() {
     precondition(
       pthread_equal(owner, pthread_self()) != 0,
-      "another thread came into a virtual run: a task or an executor of its own brought it")
+      "a task or executor entered the simulation from another thread")
   }
 
   /// Runs `body` to its end, in virtual time, and returns what it returns.
@@ -68,7 +68,7 @@ package final class VirtualExecutor: TaskExecutor, @unchecked Sendable {
       if isStopped, !task.isCancelled { task.cancel() }
       if turn() { continue }
       precondition(
-        deadlock == nil, "a virtual run that is stuck does not end when it is cancelled")
+        deadlock == nil, "a deadlocked simulation did not stop when it was cancelled")
       deadlock = VirtualDeadlock(at: now, waits: waits.sorted { $0.key < $1.key }.map(\.value))
       task.cancel()
     }
@@ -100,7 +100,7 @@ package final class VirtualExecutor: TaskExecutor, @unchecked Sendable {
         head = 0
       }
       jobs += 1
-      precondition(jobs < Self.maximumJobs, "a virtual run goes round in circles at \(now)")
+      precondition(jobs < Self.maximumJobs, "livelock in the simulation at \(now)")
       job.runSynchronously(on: asUnownedTaskExecutor())
       return true
     }
@@ -168,8 +168,8 @@ package struct VirtualDeadlock: Error, Hashable, Sendable, CustomStringConvertib
 
   /// For people.
   package var description: String {
-    let what = waits.isEmpty ? "something without a name" : waits.joined(separator: ", ")
-    return "at \(at.nanoseconds) ns of virtual time everything waits for what never comes: \(what)"
+    let what = waits.isEmpty ? "an unnamed wait" : waits.joined(separator: ", ")
+    return "deadlock at \(at.nanoseconds) ns of virtual time, waiting for: \(what)"
   }
 }
 

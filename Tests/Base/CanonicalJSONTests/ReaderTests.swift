@@ -46,7 +46,7 @@ private enum Colour: String, CaseIterable {
       _ = try plan.choice("name", of: Colour.self)
     }
     expectError("plan.name: found \"night\", expected an object") { _ = try plan.object("name") }
-    expectError("plan.absent: found nothing, expected this member") { _ = try plan.bool("absent") }
+    expectError("plan.absent: missing required key") { _ = try plan.bool("absent") }
     expectError("plan.schedule: found a list of 3, expected a string") {
       _ = try plan.string("schedule")
     }
@@ -57,7 +57,7 @@ private enum Colour: String, CaseIterable {
 
   @Test func suggestsTheNearestName() throws {
     let plan = try reader()
-    expectError("plan.seed: found an unknown member, expected one of") {
+    expectError("plan.seed: found an unknown key, expected one of") {
       try plan.rejectUnknownMembers(allowed: ["name", "speed", "schedule"])
     }
     expectError("(did you mean \"speed\"?)") {

@@ -66,7 +66,7 @@ import Testing
       try await body()
       return true
     } catch let failure as SystemFailure {
-      #expect(failure.description.contains(" on h1 was done is not known: "))
+      #expect(failure.description.contains(" on h1 is indeterminate: "))
       return false
     }
   }

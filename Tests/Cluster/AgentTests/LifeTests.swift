@@ -51,7 +51,7 @@ import Testing
       of: Command("/bin/sleep", ["301"], environment: variables), on: host)
     #expect(await eventually { LocalHost().processes(marked: token).count == 2 })
     if signal == 0 { await host.close() } else { #expect(LocalHost().signal(agent, signal)) }
-    #expect(await failure?.description.contains("/bin/sleep on h1 was done is not known") == true)
+    #expect(await failure?.description.contains("/bin/sleep on h1 is indeterminate") == true)
     #expect(await eventually { !LocalHost().isAlive(agent) })
     #expect(LocalHost().processes(marked: token) == [daemon].map { asLocal($0) })
     // The next agent finds the daemon, and takes the address again if it is still wanted.
@@ -95,7 +95,7 @@ import Testing
       of: Command("/bin/sh", ["-c", script], environment: variables), on: host)
     #expect(await eventually { LocalHost().readText(scratch.file("lines")) == "begun\n" })
     #expect(LocalHost().signal(agent, SIGKILL))
-    #expect(await failure?.description.contains("is not known: its agent ended") == true)
+    #expect(await failure?.description.contains("indeterminate: the agent exited") == true)
     #expect(await eventually { LocalHost().processes(marked: token) == [] })
     #expect(LocalHost().readText(scratch.file("lines")) == "begun\n")
     await host.close()
@@ -127,7 +127,7 @@ import Testing
       open: LocalAgent.opener(program: broken, directory: scratch.file("agent")))
     let failure = await #expect(throws: SystemFailure.self) { try await other.facts() }
     #expect(failure?.description.hasPrefix("h2 cannot be reached for ") == true)
-    #expect(failure?.description.contains("greeting came: stoat-node: not found") == true)
+    #expect(failure?.description.contains("but received: stoat-node: not found") == true)
   }
 
   /// Two controllers on one host: the second one is told who has the address.

@@ -32,23 +32,23 @@ import Testing
   }
 
   @Test(arguments: [
-    ("", "changes nothing"), ("seed=5", "changes nothing"), ("delay-us=0", "changes nothing"),
+    ("", "needs a delay"), ("seed=5", "needs a delay"), ("delay-us=0", "needs a delay"),
     ("delay-us=60000001", "a delay of 60.000001 seconds"),
-    ("delay-us=18446744073709551615", "not within 0 and 60"),
+    ("delay-us=18446744073709551615", "not between 0 and 60"),
     ("jitter-us=60000001", "a jitter of"), ("bytes-per-second=999", "999 bytes per second"),
     ("bytes-per-second=0", "0 bytes per second"),
     ("bytes-per-second=1000000001", "within 1000 and 1000000000"),
     ("bytes-per-second=18446744073709551615", "bytes per second are not within"),
-    ("stall-for-us=1000", "need the time from one to the next"), ("stall-every-us=5000", "1 ms"),
+    ("stall-for-us=1000", "need an interval"), ("stall-every-us=5000", "1 ms"),
     ("stall-every-us=5000 stall-for-us=999", "1 ms"),
     ("stall-every-us=5000 stall-for-us=4001", "1 ms"),
     ("stall-every-us=0 stall-for-us=4000", "1 ms"),
     ("stall-every-us=3600000001 stall-for-us=1000", "an hour"),
     ("delay-us=1 delay-us=1", "delay-us is given twice"), ("delay-us", "'delay-us'"),
-    ("delay=1", "keys are delay-us"), ("delay-us=", "not a whole number"),
-    ("delay-us=+1", "not a whole number"), ("delay-us=-1", "not a whole number"),
-    ("delay-us=1.5", "not a whole number"), ("delay-us=1e3", "not a whole number"),
-    ("delay-us=1=2", "'delay-us=1=2'"), ("delay-us=18446744073709551616", "not a whole number"),
+    ("delay=1", "keys are delay-us"), ("delay-us=", "not an integer"),
+    ("delay-us=+1", "not an integer"), ("delay-us=-1", "not an integer"),
+    ("delay-us=1.5", "not an integer"), ("delay-us=1e3", "not an integer"),
+    ("delay-us=1=2", "'delay-us=1=2'"), ("delay-us=18446744073709551616", "not an integer"),
     ("=1", "'=1'"), ("delay-us=1 n3", "'n3'"),
   ]) func othersAreRefused(line: String, part: String) {
     let error = #expect(throws: RelayError.self) {

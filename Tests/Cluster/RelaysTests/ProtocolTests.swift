@@ -38,7 +38,7 @@ import Testing
     ("link a n1 n2 127.0.0.1:1 127.0.0.256:1", "'127.0.0.256:1'"),
     ("link a n1 n2 127.0.0.1:65536 127.0.0.1:1", "65536"),
     ("epmd a n1 n2 127.0.0.1:1 127.0.0.1:1 0", "'0'"),
-    ("shape", "pairs"), ("shape n1 n2", "changes nothing"), ("shape delay-us=1", "pairs"),
+    ("shape", "pairs"), ("shape n1 n2", "needs a delay"), ("shape delay-us=1", "pairs"),
     ("shape n1 delay-us=1", "pairs"), ("shape n1 n2 n3 delay-us=1", "pairs"),
     ("shape n1 n2 delay-us=1 n3 n4", "'n3'"), ("shape n1 n2 delay=1", "'delay=1'"),
     ("shape n1 n/2 delay-us=1", "'n/2'"), ("shape n1 n2 delay-us=60000001", "60.000001"),
@@ -208,7 +208,7 @@ import Testing
     let other = RelayLink(
       name: "a", direction: Line.back, listen: links[0].listen, target: target.endpoint)
     let error = await #expect(throws: RelayError.self) { try await relay.control.add(other) }
-    #expect(error?.message.contains("exists already") == true)
+    #expect(error?.message.contains("already exists") == true)
   }
 }
 

@@ -45,12 +45,12 @@ struct InventoryReadingTests {
     ("hosts: []", "hosts.yaml:1: inventory.hosts: found a list of 0, expected 1 to 28 hosts"),
     (
       "hosts:\n  - {name: a, ssh: x}\n  - {name: a, ssh: y}",
-      "hosts.yaml:3: inventory.hosts[1].name: found the name a a second time, expected each host "
+      "hosts.yaml:3: inventory.hosts[1].name: found the duplicate name a, expected each host "
         + "once"
     ),
     (
       "hosts:\n  - {name: a, ssh: u@x}\n  - {name: b, ssh: 'v@x:22'}",
-      "hosts.yaml:3: inventory.hosts[1].ssh: found v@x:22, which is the sshd of a as well, "
+      "hosts.yaml:3: inventory.hosts[1].ssh: found v@x:22, which is also the SSH destination of a, "
         + "expected each host once"
     ),
     (
@@ -60,8 +60,8 @@ struct InventoryReadingTests {
     ),
     (
       "hosts:\n  - {name: a, ssh: 'x:0'}",
-      "hosts.yaml:2: inventory.hosts[0].ssh: found \"x:0\", expected user@name:port, or a name of "
-        + "~/.ssh/config"
+      "hosts.yaml:2: inventory.hosts[0].ssh: found \"x:0\", expected user@name:port, or a host "
+        + "alias from ~/.ssh/config"
     ),
   ])
   func whatIsWrongIsSaidWithItsLine(yaml: String, message: String) {

@@ -39,7 +39,7 @@ struct ReachedHostsTests {
     let failure = await #expect(throws: SystemFailure.self) { try await some.reached() }
     let text = "\(try #require(failure))"
     #expect(failure?.kind == .addressInUse)
-    #expect(text.contains("another run uses it") && text.contains("a") && text.contains("b"))
+    #expect(text.contains("another run is using") && text.contains("a") && text.contains("b"))
     // A controller that dies leaves no lock; whoever only looks needs none.
     let inventory = try some.inventory()
     let program = try SeveralHosts.program()
@@ -61,7 +61,7 @@ struct ReachedHostsTests {
     let failure = await #expect(throws: SystemFailure.self) {
       try await ReachedHosts(inventory, options: some.options, program: program)
     }
-    #expect("\(try #require(failure))".hasPrefix("the hosts a and b are one machine"))
+    #expect("\(try #require(failure))".hasPrefix("the hosts a and b are the same machine"))
   }
 
   @Test func whatAShellPrintsDisturbsNobody() async throws {
@@ -81,7 +81,7 @@ struct ReachedHostsTests {
       try await ReachedHosts(inventory, options: some.options, program: program)
     }
     let text = "\(try #require(failure))"
-    #expect(text.hasPrefix("host a: it cannot be used: ") && text.contains("/proc/stoat"))
+    #expect(text.hasPrefix("host a: the host cannot be used: ") && text.contains("/proc/stoat"))
   }
 
   @Test func aProgramThatIsDamagedIsBroughtAnew() async throws {
@@ -100,7 +100,7 @@ struct ReachedHostsTests {
     let hosts = try await some.reached()
     let review = try await HostReview(of: hosts.hosts[0])
     let clock = try #require(review.clock)
-    // Both are one machine.
+    // Both are the same machine.
     #expect(clock.offset >= .zero - clock.error && clock.offset <= clock.error)
     #expect(try #require(review.freeBytes) > 0)
     #expect(try await hosts.closedWays().isEmpty)

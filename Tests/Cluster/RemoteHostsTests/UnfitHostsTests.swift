@@ -19,8 +19,8 @@ import Testing
 
   @Test func aFullDisk() async throws {
     let text = try await refusal(SeveralHosts(2, mount: "size=1m"))
-    #expect(text.hasPrefix("host a: its program could not be written to "), "\(text)")
-    #expect(text.contains("MB free"), "\(text)")
+    #expect(text.hasPrefix("host a: could not write stoat-node to "), "\(text)")
+    #expect(text.contains("MB of free space"), "\(text)")
   }
 
   @Test func anotherArchitecture() async throws {
@@ -29,6 +29,6 @@ import Testing
     try await LocalHost().write("#!/bin/sh\necho Linux mips\n", to: "\(home)/uname", mode: 0o755)
     try await LocalHost().write("PATH=\(home):$PATH\n", to: "\(home)/.bashrc", mode: 0o600)
     let text = try await refusal(some)
-    #expect(text.hasPrefix("host a: it is a machine of the kind Linux mips"), "\(text)")
+    #expect(text.hasPrefix("host a: the host runs Linux mips"), "\(text)")
   }
 }

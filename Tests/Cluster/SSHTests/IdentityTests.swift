@@ -99,7 +99,7 @@ struct IdentityTests {
     #expect(try await server.refusal(configured: lines, by: reader) == nil)
     LocalHost().remove(file)
     let missing = try await server.refusal(configured: lines, by: reader)
-    expectRefusal(missing, mentioning: "\(file) (not there")
+    expectRefusal(missing, mentioning: "\(file) (missing")
     withExtendedLifetime(agent) {}
   }
 

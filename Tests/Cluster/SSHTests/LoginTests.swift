@@ -49,7 +49,7 @@ struct LoginTests {
     let failure = try #require(await server.refusal(options))
     #expect(failure.kind == .unavailable)
     for part in [
-      "@127.0.0.1:\(server.port)", "\(server.key) (refused)", "absent (not there", "publickey",
+      "@127.0.0.1:\(server.port)", "\(server.key) (refused)", "absent (missing", "publickey",
     ] {
       #expect(failure.description.contains(part), "\(failure)")
     }
@@ -76,7 +76,7 @@ struct LoginTests {
     #expect(await server.refusal(options) == nil)
     options.passphrase = { _ in "sesame close" }
     let wrong = try #require(await server.refusal(options))
-    #expect(wrong.description.contains("no right passphrase"))
+    #expect(wrong.description.contains("no correct passphrase"))
     #expect(!wrong.description.contains("sesame"))
 
     // Nobody is asked for the passphrase of a key that would not help.

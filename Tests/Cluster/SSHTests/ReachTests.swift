@@ -43,7 +43,7 @@ struct ReachTests {
     let destination = SSHDestination(host: Self.address, port: port)
     let failure = await failure(of: destination, options, timeout: .milliseconds(300))
     #expect(failure?.kind == .timedOut)
-    #expect(failure?.description.contains("no greeting") == true, "\(String(describing: failure))")
+    #expect(failure?.description.contains("no banner") == true, "\(String(describing: failure))")
     await claim.release()
   }
 
@@ -58,7 +58,7 @@ struct ReachTests {
       group.cancelAll()
       return await group.reduce(into: []) { $0.append($1) }
     }
-    #expect(failures.first??.description.contains("given up") == true, "\(failures)")
+    #expect(failures.first??.description.contains("cancelled") == true, "\(failures)")
     await claim.release()
   }
 
@@ -106,7 +106,7 @@ struct ReachTests {
     let port = try #require(Int(line.prefix { $0.isNumber }))
     let failure = await failure(
       of: SSHDestination(host: "127.0.0.1", port: port), options, timeout: .seconds(60))
-    #expect(failure?.description.contains("no SSH session began") == true)
+    #expect(failure?.description.contains("SSH handshake failed") == true)
     await wrong.close()
   }
 
@@ -163,7 +163,7 @@ struct JumpTests {
 
     second.stop()
     let down = await failure(of: inner, options, timeout: .seconds(60))
-    #expect(down?.description.contains("127.0.0.1:\(first.port) does not connect on") == true)
+    #expect(down?.description.contains("127.0.0.1:\(first.port) refused TCP forward") == true)
     try first.writeKnownHosts(key: first.key)
     let changed = await failure(of: inner, options, timeout: .seconds(60))
     #expect(changed?.description.contains("127.0.0.1:\(first.port) has CHANGED") == true)

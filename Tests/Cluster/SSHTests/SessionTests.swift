@@ -109,7 +109,7 @@ struct SessionTests {
       Issue.record("a silent host gave a status")
       return
     }
-    #expect(reason.contains("nothing came"))
+    #expect(reason.contains("no data received"))
     for pid in stopped { kill(pid, SIGKILL) }
     await session.close()
   }
@@ -132,7 +132,8 @@ struct SessionTests {
       group.cancelAll()
       return await group.reduce(into: []) { $0.append($1) }
     }
-    #expect(results == Array(repeating: .failure(.init(.failed, "it was closed here")), count: 20))
+    let closed = SystemFailure(.failed, "the channel was closed locally")
+    #expect(results == Array(repeating: .failure(closed), count: 20))
     // Once the programs have noticed, their channels are free again.
     let isFree = await eventually {
       (try? await session.run("true", timeout: .seconds(60)))?.ending == .exited(0)

@@ -81,7 +81,7 @@ struct StreamTests {
       let dropped = try await session.start("exec cat", timeout: .seconds(60))
       #expect(dropped.descriptor != process.descriptor)
       await session.close()
-      #expect(await process.ending() == .lost("the session was closed here"))
+      #expect(await process.ending() == .lost("the session was closed locally"))
     }
     #expect(await eventually { zip(counts(), before).allSatisfy { $0 <= $1 } }, "\(before)")
     #expect(await eventually { server.connections().isEmpty })

@@ -68,7 +68,7 @@ import Testing
       ("host:5672", "looks like amqp://"), ("amqpss://host", "amqps:// for TLS"),
       ("amqp://", "no host"), ("amqp://host:0", "not a port"), ("amqp://host:x", "not a port"),
       ("amqp://a:b:c", "no host"), ("amqp://%zz@host", "percent-encoded"),
-      ("amqp://%ff@host", "not UTF-8"), ("amqp://u%4@host", "percent"),
+      ("amqp://%ff@host", "not valid UTF-8"), ("amqp://u%4@host", "percent"),
       ("amqp://u:12/secret@host", "virtual host"), ("amqp://h//", "/%2F"),
       ("amqp://h/v?heartbeat", "invalid query"), ("amqp://[::1]:5672", "IPv6"),
       ("amqp://%+1@host", "percent-encoded"),

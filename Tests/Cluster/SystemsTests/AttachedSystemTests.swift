@@ -78,7 +78,7 @@ import Testing
     #expect(failure?.kind == .timedOut)
     let text = failure?.description ?? ""
     #expect(text.contains("relay.sock on h1 did not answer 'pid' within"), "\(text)")
-    #expect(text.contains("(relay's log: it began"), "\(text)")
+    #expect(text.contains("(TCP proxy log: it began"), "\(text)")
     #expect((10...20).contains((clock.now() - .zero).components.seconds))
     #expect(await system.stop() == [])
     #expect(host.running.isEmpty && host.claims.isEmpty)
@@ -115,6 +115,6 @@ import Testing
         [address, address], from: host, directory: "/run", journal: journal, token: "attached",
         options: AttachedSystem.Options(nodeExecutable: "/stoat-node", netOctet: 7), clock: clock)
     }
-    #expect(failure?.description.contains("10.0.0.1:5672 is there twice") == true)
+    #expect(failure?.description.contains("10.0.0.1:5672 is listed twice") == true)
   }
 }

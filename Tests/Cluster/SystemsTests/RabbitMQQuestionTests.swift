@@ -26,7 +26,7 @@ import Testing
   ) async throws -> SystemFailure {
     try #require(
       await #expect(throws: SystemFailure.self) {
-        try await call.lines("<<>>", on: node, asking: "what its queues hold", timeout: timeout)
+        try await call.lines("<<>>", on: node, asking: "its queue status", timeout: timeout)
       })
   }
 
@@ -35,7 +35,7 @@ import Testing
     call.upgraded.insert(NodeID(2))
     for (node, version) in [(NodeID(1), "4.8.0"), (NodeID(2), "4.9.0")] {
       let text = try await failure(call, node).description
-      #expect(text.hasPrefix("asked \(node) (RabbitMQ \(version)) for what its queues hold: "))
+      #expect(text.hasPrefix("asked \(node) (RabbitMQ \(version)) for its queue status: "))
       #expect(text.contains("{error,undef}"))
     }
   }
@@ -45,7 +45,8 @@ import Testing
       call("exec sleep 300"), NodeID(1), timeout: .seconds(1))
     #expect(failure.kind == .timedOut)
     #expect(
-      failure.description == "n1 (RabbitMQ 4.8.0) did not say what its queues hold within 1 s")
+      failure.description
+        == "n1 (RabbitMQ 4.8.0) did not answer a request for its queue status within 1 s")
   }
 
   /// The installed version has all functions that count; an Erlang without RabbitMQ has none.

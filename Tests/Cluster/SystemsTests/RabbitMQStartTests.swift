@@ -50,7 +50,7 @@ import Testing
     let port = system.layout.places.clientPort(of: NodeID(1))
     #expect(failure.description.contains("n1 did not open its port 127.0.0.1:\(port) within 1 s"))
     #expect(notices.withLock { $0.count } == 1)
-    #expect(notices.withLock { $0.first?.contains("killed and started once more") } == true)
+    #expect(notices.withLock { $0.first?.contains("killing and restarting it") } == true)
     var ended: [String] = []
     for case .endProcess(_, let what) in journal.entries { ended.append(what) }
     #expect(ended == ["epmd", "relay", "n1", "n1"])
@@ -74,7 +74,7 @@ import Testing
   @Test func serverThatEndsSaysWhy() async throws {
     let system = try await system(server: "echo no such thing as a free lunch; exit 1")
     let failure = try await startFails(system)
-    #expect(failure.description.contains("n1 ended while it booted: no such thing as a free lunch"))
+    #expect(failure.description.contains("n1 exited during boot: no such thing as a free lunch"))
     #expect(failure.description.contains("/run/nodes/n1/logs/stdout.log"))
   }
 
@@ -98,7 +98,7 @@ import Testing
   @Test func missingRelayIsNamed() async throws {
     let failure = try await startFails(await system(nodeExecutable: "/nowhere/stoat-node"))
     #expect(failure.kind == .unavailable)
-    #expect(failure.description.contains("no program /nowhere/stoat-node"))
+    #expect(failure.description.contains("TCP proxy /nowhere/stoat-node"))
   }
 
   @Test func runsAtTheSameTimeHaveDifferentAddresses() async throws {

@@ -201,7 +201,7 @@ import Testing
     let failure = await #expect(throws: SystemFailure.self) { try await system.start() }
     print("ten hosts set up: \(ContinuousClock.now - begin)")
     let text = failure?.description ?? ""
-    #expect(text.hasPrefix("n1 ended while it booted: no room on r1@n1 "), "\(text)")
+    #expect(text.hasPrefix("n1 exited during boot: no room on r1@n1 "), "\(text)")
     #expect(text.hasSuffix("/nodes/n1/logs/stdout.log on h1)"), "\(text)")
     #expect(await system.stop() == [])
     print("and taken down: \(ContinuousClock.now - begin)")

@@ -33,7 +33,7 @@ import Testing
     #expect(consumer.deliveries.map(\.body) == [Array("kept".utf8)])
 
     try await node.end(by: SIGTERM)
-    #expect(node.log.hasSuffix("[info] ended in order\n"), "\(node.log)")
+    #expect(node.log.hasSuffix("[info] shut down gracefully\n"), "\(node.log)")
   }
 
   @Test func `three nodes confirm, lose their leader and go on`() async throws {
@@ -63,7 +63,9 @@ import Testing
     nodes[0] = try await NodeProcess(settings[0], in: directory)
     for node in nodes { #expect(try await node.sees(all), "\(node.log)") }
     for node in nodes { try await node.end(by: SIGTERM) }
-    for node in nodes { #expect(node.log.hasSuffix("[info] ended in order\n"), "\(node.log)") }
+    for node in nodes {
+      #expect(node.log.hasSuffix("[info] shut down gracefully\n"), "\(node.log)")
+    }
   }
 
   @Test func `a node that stands still is lost after the net-tick and found again`() async throws {
@@ -76,7 +78,7 @@ import Testing
     second.signal(SIGSTOP)
     #expect(try await first.sees(["n1"]))
     #expect(ContinuousClock.now - begin > .seconds(1))
-    #expect(first.log.contains("lost n2: it was silent for 2"), "\(first.log)")
+    #expect(first.log.contains("lost the connection to n2: it was silent for 2"), "\(first.log)")
     second.signal(SIGCONT)
     #expect(try await first.sees(["n1", "n2"]))
     #expect(try await second.sees(["n1", "n2"]))

@@ -48,7 +48,7 @@ import Testing
     }
     #expect(outcomes.count { $0 == .ok(.confirmed) } == Self.messages)
     for node in nodes {
-      #expect(!node.log.contains("begins anew") && !node.log.contains("without what it had"))
+      #expect(!node.log.contains("rejoin") && !node.log.contains("without its data"))
     }
   }
 }

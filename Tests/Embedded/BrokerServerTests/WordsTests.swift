@@ -55,7 +55,7 @@ import Testing
     settings.peers = [.init(name: "n2", endpoint: .loopback(port: 7))]
     #expect(settings.problem?.contains("--peer-listen") == true)
     settings.name = "a b"
-    #expect(settings.problem?.contains("no name") == true)
+    #expect(settings.problem?.contains("not a valid node name") == true)
   }
 
   @Test func `greetings are of one version`() {

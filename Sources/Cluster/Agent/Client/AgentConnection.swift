@@ -47,7 +47,7 @@ final class AgentConnection: StreamListener {
     self.host = host
     guard let stream = MessageStream() else {
       channel.close()
-      throw SystemFailure(.failed, "this program has no more descriptors: raise ulimit -n")
+      throw SystemFailure(.failed, "out of file descriptors: raise ulimit -n")
     }
     self.stream = stream
     let hasThread = startOwnThread { [self] in
@@ -59,7 +59,7 @@ final class AgentConnection: StreamListener {
     }
     if !hasThread {
       channel.close()
-      throw SystemFailure(.failed, "there is no thread for the connection to \(host)")
+      throw SystemFailure(.failed, "cannot start a thread for the connection to \(host)")
     }
   }
 
@@ -155,17 +155,17 @@ extension AgentConnection {
   private func failure(_ end: StreamEnd, _ channel: AgentChannel) -> SystemFailure {
     switch end {
     case .hungUp: channel.failure
-    case .silent: SystemFailure(.failed, "nothing was heard of it for too long")
+    case .silent: SystemFailure(.failed, "the agent stopped responding")
     case .garbled(let reason): SystemFailure(.failed, reason)
     case .noGreeting(let text):
-      SystemFailure(.unavailable, "instead of its agent's greeting came: \(text)")
+      SystemFailure(.unavailable, "expected the agent's greeting, but received: \(text)")
     case .closed: SystemFailure(.failed, "the connection was closed")
     case .otherVersion(let other):
       SystemFailure(
         .unavailable,
-        "its stoat-node is of version \(other.program) (protocol \(other.protocolVersion)), and "
-          + "\(greeting.program) (protocol \(greeting.protocolVersion)) is needed: copy the one "
-          + "that belongs to this program there")
+        "the host has stoat-node \(other.program) (protocol \(other.protocolVersion)), but "
+          + "\(greeting.program) (protocol \(greeting.protocolVersion)) is required: copy the "
+          + "matching stoat-node to the host")
     }
   }
 }

@@ -113,8 +113,8 @@ extension AgentHost {
     guard address == self.address else {
       throw SystemFailure(
         .unavailable,
-        "nothing leads from here to \(address):\(port) on \(name): only "
-          + (self.address.map { "what listens at \($0)" } ?? "a host with an address of its own")
+        "no route from here to \(address):\(port) on \(name): only "
+          + (self.address.map { "ports at \($0)" } ?? "a host with an address of its own")
           + " can be reached")
     }
     return (address, port)
@@ -152,6 +152,6 @@ extension AgentHost {
   }
 
   private func nonsense() -> SystemFailure {
-    SystemFailure(.failed, "the agent on \(name) answers another question than it was asked")
+    SystemFailure(.failed, "the agent on \(name) sent a response of the wrong type")
   }
 }

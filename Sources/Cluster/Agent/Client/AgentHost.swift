@@ -92,7 +92,7 @@ package final class AgentHost: Host {
     switch try await answer(to: message, request) {
     case .failure(let failure):
       throw SystemFailure(failure.kind, "\(failure.description) [\(name)]")
-    case .unknown: throw doubt(request, "its agent ended while it was at it")
+    case .unknown: throw doubt(request, "the agent exited during the request")
     case let answer:
       if case .claim = request { calls.withLock { $0.claims[id] = request } }
       return answer
@@ -105,7 +105,7 @@ package final class AgentHost: Host {
     let deadline = ContinuousClock.now + longest(request)
     var pause = Self.firstPause
     var memory: String?
-    var last = SystemFailure(.failed, "there was no time to connect")
+    var last = SystemFailure(.failed, "timed out before connecting")
     for _ in 0..<Self.mostTries {
       switch try await attempt(message, request, &memory, by: deadline) {
       case .answered(let answer): return answer
@@ -118,8 +118,8 @@ package final class AgentHost: Host {
     if request.isOnce, memory != nil { throw doubt(request, last.description) }
     throw SystemFailure(
       last.kind,
-      "\(name) cannot be reached for \(request.title): \(last). Check that the host runs and that "
-        + "one can log in there.")
+      "\(name) cannot be reached for \(request.title): \(last). Check that the host is up and that "
+        + "you can log in to it.")
   }
 
   /// Sends the request over the present connection, or a new one. `memory` is what the agent
@@ -135,7 +135,7 @@ package final class AgentHost: Host {
       return .lost(error)
     }
     if request.isOnce, let memory, memory != opened.memory {
-      throw doubt(request, "the host was restarted, or its agent's files were removed")
+      throw doubt(request, "the host was restarted, or the agent's files were removed")
     }
     memory = opened.memory
     switch await opened.connection.ask(message, by: deadline) {
@@ -145,15 +145,13 @@ package final class AgentHost: Host {
       } catch {
         throw SystemFailure(
           .failed,
-          "\(name) gave an answer about \(request.title) that nobody understands: "
-            + "\(error.reason)")
+          "\(name) sent an invalid response for \(request.title): \(error.reason)")
       }
     case .late:
       throw SystemFailure(
         .timedOut,
-        "\(name) did not answer about \(request.title) within "
-          + "\(longest(request)). "
-          + (request.isOnce ? "Whether it was done is not known." : "Check that the host runs."))
+        "\(name) did not answer the request for \(request.title) within \(longest(request)). "
+          + (request.isOnce ? "The outcome is indeterminate." : "Check that the host is up."))
     case .lost:
       return .lost(opened.connection.end ?? SystemFailure(.failed, "the connection ended"))
     }
@@ -168,8 +166,8 @@ package final class AgentHost: Host {
   private func doubt(_ request: AgentRequest, _ why: String) -> SystemFailure {
     SystemFailure(
       .failed,
-      "whether \(request.title) on \(name) was done is not known: \(why). It is not tried again; "
-        + "look there before you do.")
+      "the outcome of \(request.title) on \(name) is indeterminate: \(why). It was not retried; "
+        + "check the host before you retry.")
   }
 
   /// The addresses that an agent keeps are free when it ends: the next one takes them again. One

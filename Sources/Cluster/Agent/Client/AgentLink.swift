@@ -121,9 +121,9 @@ final class AgentLink: Sendable {
       switch try? AgentAnswer(wireBytes: bytes) {
       case .memory(let memory): return Opened(connection: connection, memory: memory)
       case .failure(let refusal): failure = refusal
-      default: failure = SystemFailure(.failed, "its agent does not say what it remembers")
+      default: failure = SystemFailure(.failed, "the agent sent an invalid handshake response")
       }
-    case .late: failure = SystemFailure(.timedOut, "its agent did not answer in time")
+    case .late: failure = SystemFailure(.timedOut, "the agent did not answer in time")
     case .lost: failure = connection.end ?? SystemFailure(.failed, "the connection ended")
     }
     await connection.close()

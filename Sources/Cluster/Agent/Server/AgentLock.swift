@@ -42,8 +42,8 @@ struct AgentLock {
     close(descriptor)
     throw SystemFailure(
       .addressInUse,
-      "another run uses it, with the same directory: \(path) is locked. Wait for its end, or give "
-        + "this one another directory there")
+      "another run is using the same directory: \(path) is locked. Wait for that run to finish, or "
+        + "use another directory on this host")
   }
 
   /// Removes the lock's file; the lock itself ends with the program.
@@ -90,8 +90,8 @@ struct AgentLock {
     }
     throw SystemFailure(
       .failed,
-      "the agent that served this client before does not end: process "
-        + "\(numbers(in: path).first ?? 0). End it.")
+      "this client's previous agent is still running as process \(numbers(in: path).first ?? 0). "
+        + "Stop that process.")
   }
 
   /// An agent that ends in order removes the file on which another one may wait.

@@ -62,7 +62,7 @@ final class AgentSession: Sendable {
     do throws(WireError) {
       return try AgentCall(wireBytes: message.bytes)
     } catch {
-      throw SystemFailure(.failed, "the agent does not understand its client: \(error.reason)")
+      throw SystemFailure(.failed, "the agent received an invalid request: \(error.reason)")
     }
   }
 
@@ -71,7 +71,7 @@ final class AgentSession: Sendable {
   ) throws(SystemFailure) -> RequestJournal.Entry? {
     try state.withLock { (state) throws(SystemFailure) in
       guard state.journal != nil, !state.isEnding else {
-        throw SystemFailure(.failed, "nothing was done, since the agent begins or ends")
+        throw SystemFailure(.failed, "request not executed: the agent is starting or stopping")
       }
       let known = try state.journal?.begin(id, oldest: call.oldest)
       if known == nil, call.request.isShort { state.atWork += 1 }
@@ -192,7 +192,7 @@ extension LocalHost {
       return .bytes(
         Blob(try await exchange(request.bytes, with: place, until: end, timeout: timeout)))
     case .hello, .farewell, .spawn, .claim, .release:
-      throw SystemFailure(.failed, "a host alone cannot answer that")
+      throw SystemFailure(.failed, "this request needs an agent session")
     }
   }
 }

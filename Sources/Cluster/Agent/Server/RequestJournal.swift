@@ -131,7 +131,7 @@ struct RequestJournal {
   private func failure() -> SystemFailure {
     SystemFailure(
       .failed,
-      "nothing was done, since \(path) cannot be written: \(String(cString: strerror(errno))). "
-        + "Make room on its disk.")
+      "request not executed: cannot write \(path): \(String(cString: strerror(errno))). Free some "
+        + "disk space.")
   }
 }

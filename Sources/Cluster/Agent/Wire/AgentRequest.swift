@@ -56,23 +56,23 @@ enum AgentRequest: Hashable, Sendable {
   /// For people: what it is about.
   var title: String {
     switch self {
-    case .hello, .farewell: "the greeting"
-    case .facts: "what the host is"
+    case .hello, .farewell: "the handshake"
+    case .facts: "host information"
     case .run(let command, _): "running \(command.executable)"
     case .spawn(let daemon): "starting \(daemon.executable)"
     case .signal(let process, let signal): "sending signal \(signal) to process \(process.pid)"
     case .state(let process): "the state of process \(process.pid)"
-    case .awaitExit: "the end of processes"
+    case .awaitExit: "waiting for processes to exit"
     case .processes, .marks: "a search for processes"
     case .write(let piece): "writing \(piece.path)"
     case .sum(let path), .read(let path, _, _): "reading \(path)"
-    case .files: "a look at files"
-    case .makeDirectory(let path, _): "making \(path)"
+    case .files: "listing files"
+    case .makeDirectory(let path, _): "creating \(path)"
     case .remove(let path): "removing \(path)"
     case .accepts(let address, let port, _): "a connection to \(address):\(port)"
-    case .exchange(_, let place, _, _): "a question to \(place)"
+    case .exchange(_, let place, _, _): "querying \(place)"
     case .claim(let address, let port, _): "claiming \(address):\(port)"
-    case .release: "giving an address back"
+    case .release: "releasing an address"
     }
   }
 }

@@ -40,7 +40,7 @@ struct Frame: Hashable {
     guard bytes.count >= end + checksumSize else { return nil }
     guard number(bytes, at: end, checksumSize) == FNV1a.hash64(bytes[place..<end]),
       let kind = Kind(rawValue: bytes[place + headSize - 1])
-    else { throw WireError("a frame is damaged") }
+    else { throw WireError("a frame is corrupt") }
     defer { place = end + checksumSize }
     return Frame(
       id: number(bytes, at: place + 4, 8), kind: kind, payload: bytes[(place + headSize)..<end])
@@ -108,7 +108,7 @@ struct Inbox {
       case .piece:
         partBytes += frame.payload.count
         guard partBytes <= Self.mostBytes, !frame.payload.isEmpty else {
-          throw WireError("there are too many messages at once")
+          throw WireError("too many concurrent messages")
         }
         parts[frame.id, default: []] += frame.payload
       case .last:

@@ -77,7 +77,7 @@ extension CommandResult: WireValue {
     case 0: ending = .exited(number)
     case 1: ending = .signalled(number)
     case 2: ending = .timedOut
-    default: throw WireError("a command ended in no known way")
+    default: throw WireError("unknown kind of exit status")
     }
     self.init(
       ending: ending, output: try String(from: &reader), errors: try String(from: &reader))

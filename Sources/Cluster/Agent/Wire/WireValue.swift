@@ -27,7 +27,7 @@ extension WireValue {
   init(wireBytes bytes: [UInt8]) throws(WireError) {
     var reader = WireReader(bytes)
     self = try Self(from: &reader)
-    guard reader.isAtEnd else { throw WireError("there are bytes after the end of a value") }
+    guard reader.isAtEnd else { throw WireError("trailing bytes after a value") }
   }
 }
 
@@ -41,7 +41,7 @@ struct WireReader {
   var isAtEnd: Bool { place == bytes.count }
 
   mutating func byte() throws(WireError) -> UInt8 {
-    guard place < bytes.count else { throw WireError("a value is cut off") }
+    guard place < bytes.count else { throw WireError("a value is truncated") }
     defer { place += 1 }
     return bytes[place]
   }
@@ -61,7 +61,7 @@ struct WireReader {
   /// The length of what follows, of which each element has at least one byte.
   mutating func count() throws(WireError) -> Int {
     let count = try number()
-    guard count <= UInt64(bytes.count - place) else { throw WireError("a list is cut off") }
+    guard count <= UInt64(bytes.count - place) else { throw WireError("a list is truncated") }
     return Int(count)
   }
 
@@ -74,14 +74,14 @@ struct WireReader {
   /// A place in a file or an answer, so small that one can reckon with it.
   mutating func place(below end: Int) throws(WireError) -> Int {
     let place = try Int(from: &self)
-    guard (0..<end).contains(place) else { throw WireError("a place is out of bounds") }
+    guard (0..<end).contains(place) else { throw WireError("an index is out of bounds") }
     return place
   }
 
   /// One of the cases of an enumeration, by its place.
   mutating func choice(below count: UInt8) throws(WireError) -> UInt8 {
     let choice = try byte()
-    guard choice < count else { throw WireError("there is no case \(choice)") }
+    guard choice < count else { throw WireError("unknown enum case \(choice)") }
     return choice
   }
 }

@@ -32,7 +32,7 @@ struct ContentCollector {
     bodySize: UInt64, properties: BasicProperties
   ) throws(WireError) -> LineAnswer? {
     guard case .announced(let announcement) = state else {
-      throw .unexpectedFrame("a content header that no method announced")
+      throw .unexpectedFrame("a content header without a preceding method")
     }
     guard bodySize <= ContentAssembler.maximumBodySize else { throw .contentTooLarge(bodySize) }
     state = .body(announcement, properties, [], missing: Int(bodySize))

@@ -79,7 +79,7 @@ package final class RabbitMQSession: BrokerSession, ShelledSession {
     if isTaken { return }
     line?.hangUp()
     forgetLine()
-    feed(.line(.ended(.transportClosed("it takes nothing more of what is to be sent"))))
+    feed(.line(.ended(.transportClosed("the send buffer is full"))))
   }
 
   private func connect() {
@@ -91,7 +91,7 @@ package final class RabbitMQSession: BrokerSession, ShelledSession {
       loop.execute { bound.value.takeReports(of: attempt) }
     }
     if line == nil {
-      feed(.line(.ended(.connectFailed("the process has no descriptor or thread left"))))
+      feed(.line(.ended(.connectFailed("out of file descriptors or threads"))))
     }
   }
 

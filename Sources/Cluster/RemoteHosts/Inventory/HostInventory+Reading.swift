@@ -47,7 +47,7 @@ extension HostEntry {
     do throws(InventoryError) {
       _ = try SSHPlace(try Self.text(ssh))
     } catch {
-      throw ssh.mismatch(expected: "user@name:port, or a name of ~/.ssh/config")
+      throw ssh.mismatch(expected: "user@name:port, or a host alias from ~/.ssh/config")
     }
     var identities: [String] = []
     for key in try host.optional("identities")?.array() ?? [] {
@@ -67,7 +67,7 @@ extension HostEntry {
     "an absolute path of at most 200 letters, digits and ._/+@-, without .."
 
   private static func text(_ ssh: JSONReader) throws(InventoryError) -> String {
-    guard let text = try? ssh.string() else { throw InventoryError("no text") }
+    guard let text = try? ssh.string() else { throw InventoryError("not a string") }
     return text
   }
 

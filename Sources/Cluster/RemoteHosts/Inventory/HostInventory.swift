@@ -18,7 +18,7 @@ package struct HostInventory: Hashable, Sendable {
   package init(destinations: String, identities: [String]) throws(InventoryError) {
     let texts = destinations.fields(separatedBy: ",", omittingEmpty: false).map { $0.trimmingSpace }
     guard texts.count <= Self.mostHosts else {
-      throw InventoryError("\(texts.count) hosts: at most \(Self.mostHosts) are possible")
+      throw InventoryError("\(texts.count) hosts: the maximum is \(Self.mostHosts)")
     }
     let places = try texts.map { (text) throws(InventoryError) in try SSHPlace(text) }
     let hosts = zip(texts, places).map { text, place in
@@ -36,12 +36,12 @@ package struct HostInventory: Hashable, Sendable {
     for (place, host) in hosts.enumerated() {
       for earlier in hosts[..<place] {
         if earlier.name == host.name {
-          return (place, "name", "the name \(host.name) a second time")
+          return (place, "name", "the duplicate name \(host.name)")
         }
         if let one = try? SSHPlace(earlier.ssh), let other = try? SSHPlace(host.ssh),
           one.host == other.host, one.port == other.port
         {
-          return (place, "ssh", "\(host.ssh), which is the sshd of \(earlier.name) as well")
+          return (place, "ssh", "\(host.ssh), which is also the SSH destination of \(earlier.name)")
         }
       }
     }
@@ -75,7 +75,8 @@ struct SSHPlace: Hashable {
       !host.hasBytePrefix("-"), port.map({ (1...65_535).contains($0) }) ?? true
     else {
       throw InventoryError(
-        "'\(text)' names no host: write user@name:port, or name alone; port is 1 to 65535")
+        "'\(text)' is not an SSH destination: use user@name:port or just the name; the port is 1 "
+          + "to 65535")
     }
     self.host = host
     self.port = port == Self.usualPort ? nil : port

@@ -6,13 +6,13 @@ package enum InventorySchema {
   package static let json: JSONValue = [
     "$schema": "https://json-schema.org/draft/2020-12/schema",
     "title": "Inventory",
-    "description": "The hosts over which Stoat spreads the nodes of a cluster.",
+    "description": "The hosts on which Stoat runs the nodes of a cluster.",
     "type": "object",
     "additionalProperties": false,
     "required": ["hosts"],
     "properties": [
       "hosts": [
-        "description": "In this order the nodes are spread over them.",
+        "description": "Nodes are assigned to the hosts in this order.",
         "type": "array", "minItems": 1, "maxItems": .integer(Int64(HostInventory.mostHosts)),
         "items": host,
       ]
@@ -25,21 +25,21 @@ package enum InventorySchema {
   private static let host: JSONValue = [
     "type": "object", "additionalProperties": false, "required": ["name", "ssh"],
     "properties": [
-      "name": text(HostEntry.namePattern, "What messages and reports call it."),
+      "name": text(HostEntry.namePattern, "The host's name in messages and reports."),
       "ssh": text(
-        "^[^@\\s-][^\\s]*$", "Where its sshd is: user@name:port, or a name of ~/.ssh/config."),
+        "^[^@\\s-][^\\s]*$", "SSH destination: user@name:port, or an alias from ~/.ssh/config."),
       "address": text(
         HostEntry.addressPattern,
-        "The IPv4 address at which its nodes listen; without it that of its sshd."),
+        "The IPv4 address that the host's nodes listen on (default: the SSH address)."),
       "directory": text(
         HostEntry.pathPattern,
-        "Under it lies whatever a run puts on the host; without it a directory in /var/tmp."),
+        "The working directory on the host (default: /var/tmp/stoat-UID)."),
       "identities": [
         "description": "Private keys to offer first.", "type": "array",
         "items": ["type": "string"],
       ],
       "rabbitmq-home": text(
-        HostEntry.pathPattern, "A RabbitMQ of the generic-unix kind there, instead of a package."),
+        HostEntry.pathPattern, "A generic-unix RabbitMQ directory (default: the system package)."),
     ],
   ]
 
@@ -53,16 +53,16 @@ package enum InventorySchema {
 extension HostInventory {
   /// An inventory to begin with, as `stoat doctor --init-hosts` prints it.
   package static let example = """
-    # Hosts for stoat compare --hosts FILE; stoat doctor --hosts FILE says what they lack.
+    # Hosts for stoat compare --hosts FILE; stoat doctor --hosts FILE checks them.
     hosts:
-      - name: a                     # what messages and reports call it
-        ssh: user@192.0.2.11        # user@name:port, or a name of ~/.ssh/config
+      - name: a                     # the host's name in messages and reports
+        ssh: user@192.0.2.11        # user@name:port, or an alias from ~/.ssh/config
       - name: b
         ssh: user@192.0.2.12
-        address: 192.0.2.12         # where its nodes listen; without it where its sshd is
+        address: 192.0.2.12         # where its nodes listen (default: the SSH address)
       - name: c
         ssh: user@192.0.2.13:2222
-        directory: /var/tmp/stoat   # whatever a run puts on the host lies under it
+        directory: /var/tmp/stoat   # working directory on the host
         identities: [~/.ssh/id_ed25519]
 
     """

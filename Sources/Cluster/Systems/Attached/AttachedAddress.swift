@@ -137,7 +137,7 @@ package struct AttachedAddress: Hashable, Sendable {
       rest = rest.dropFirst(2)
     }
     guard let text = String(validating: bytes, as: UTF8.self) else {
-      throw SystemFailure(.failed, "what is percent-encoded in the address is not UTF-8")
+      throw SystemFailure(.failed, "a percent-encoded part of the address is not valid UTF-8")
     }
     return text
   }

@@ -67,7 +67,7 @@ package final class AttachedSystem: RelayedSystem, Sendable {
       var target = try await Self.target(address, from: host)
       let place = address.isEncrypted ? "\(target) over TLS" : target.description
       guard !places.contains(place) else {
-        throw SystemFailure(.unavailable, "\(place) is there twice, and is one node")
+        throw SystemFailure(.unavailable, "\(place) is listed twice; list each node once")
       }
       places.append(place)
       if address.isEncrypted {
@@ -109,7 +109,7 @@ package final class AttachedSystem: RelayedSystem, Sendable {
     let versions = greetings.map { "\($0.product) \($0.version)" }
     guard Set(versions).count > 1 else { return }
     throw SystemFailure(
-      .unavailable, "the nodes are not of one version: \(versions.joined(separator: ", "))")
+      .unavailable, "the nodes run different versions: \(versions.joined(separator: ", "))")
   }
 
   /// Throws `unavailable` unless all addresses are nodes of one cluster. Connects from this

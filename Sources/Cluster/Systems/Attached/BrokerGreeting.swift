@@ -33,7 +33,7 @@ package struct BrokerGreeting: Hashable, Sendable {
         ProtocolHeader.bytes, with: .tcp(broker.host, port: Int(broker.port)),
         until: .length(at: 3, more: 8), timeout: timeout)
       if let greeting = read(frame) { return greeting }
-      why = "what it said is no greeting"
+      why = "the response is not an AMQP handshake"
     } catch {
       why = error.description
     }

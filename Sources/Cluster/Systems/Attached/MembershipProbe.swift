@@ -54,9 +54,9 @@ struct MembershipProbe: Sendable {
       if isLastAttempt {
         throw SystemFailure(
           .unavailable,
-          "the nodes are not of one cluster: a queue declared through \(first.name) is not found "
-            + "through \(node.name). Check the addresses, and rabbitmqctl cluster_status for "
-            + "partitions.")
+          "the nodes are not in the same cluster: a queue declared through \(first.name) is not "
+            + "found through \(node.name). Check the addresses, and rabbitmqctl cluster_status "
+            + "for partitions.")
       }
       session.idle(for: Self.retryInterval)
     }

@@ -50,7 +50,7 @@ struct AddressBlock {
       }
     }
     throw SystemFailure(
-      last.kind, "no free block of addresses 127.x.y.z for a run; the last try: \(last)")
+      last.kind, "no free address block 127.x.y.z for the run; last error: \(last)")
   }
 
   private func layout(_ octet: Int) -> NodeLayout {

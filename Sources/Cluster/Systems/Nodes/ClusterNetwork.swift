@@ -57,7 +57,7 @@ package struct ClusterNetwork {
       packetSites = request.needsOwnHosts ? request.packetSites(layout) : []
     } catch {
       await claim.release()
-      throw SystemFailure(.failed, "could not lay out the network: \(error)")
+      throw SystemFailure(.failed, "could not set up the network: \(error)")
     }
   }
 }
@@ -98,7 +98,7 @@ extension ClusterNetwork.Request {
     }
     let names = places.map(\.host.name)
     if let twice = names.first(where: { name in names.count { $0 == name } > 1 }) {
-      throw SystemFailure(.failed, "the host \(twice) is there twice: name each host once")
+      throw SystemFailure(.failed, "the host \(twice) is listed twice: list each host once")
     }
   }
 
@@ -107,8 +107,8 @@ extension ClusterNetwork.Request {
     for place in places where place.address.hasPrefix("127.") {
       throw SystemFailure(
         .unavailable,
-        "the nodes on \(place.host.name) would listen at \(place.address), where no other host "
-          + "reaches them: give the host the address by which the others know it")
+        "the nodes on \(place.host.name) would listen at \(place.address), which other hosts "
+          + "cannot reach: give the host an address that they can reach")
     }
   }
 
@@ -118,8 +118,8 @@ extension ClusterNetwork.Request {
     if networks == places.count, nodes <= places.count { return }
     throw SystemFailure(
       .unavailable,
-      "packets tell of hosts, not of nodes, so that each node needs a host of its own: there are "
-        + "\(nodes) nodes and \(networks) hosts. Name more hosts, or leave packets alone")
+      "packet-level faults apply to whole hosts, so each node needs its own host: there are "
+        + "\(nodes) nodes and \(networks) hosts. Add hosts, or do not use packet-level faults")
   }
 
   fileprivate func packetSites(_ layout: NodeLayout) -> [PacketFilter.Site] {

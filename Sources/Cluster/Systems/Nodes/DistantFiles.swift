@@ -92,7 +92,7 @@ package final class DistantFiles: Sendable {
   private func clear(_ place: Place) async throws(SystemFailure) {
     try await place.host.remove(place.site.directory)
     guard try await place.host.files(at: [place.site.directory]) == [nil] else {
-      throw SystemFailure(.failed, "not all of it could be removed; remove it yourself")
+      throw SystemFailure(.failed, "some files could not be removed; remove them manually")
     }
   }
 

@@ -95,8 +95,7 @@ enum FilterCommand {
     let said = result.errors.split(whereSeparator: \.isNewline).joined(separator: " / ")
     throw SystemFailure(
       .failed,
-      "nft\(host.onName) did not do what it was told (\(result.ending)): \(said). It needs root, "
-        + "or sudo without a password")
+      "nft\(host.onName) failed (\(result.ending)): \(said). It needs root or passwordless sudo")
   }
 }
 
@@ -119,7 +118,7 @@ struct FilterReading {
       }
     }
     if counters.isEmpty {
-      throw SystemFailure(.failed, "nft\(host.onName) says nothing about the run's table: \(text)")
+      throw SystemFailure(.failed, "nft\(host.onName) did not list the run's table: \(text)")
     }
   }
 

@@ -51,7 +51,7 @@ package struct HostRelay: Sendable {
         let isOver = try await host.state(of: process) == .over
         if isOver || processes.clock.now() >= deadline { throw SystemFailure(error, of: self) }
       }
-      try await processes.pause(.milliseconds(10), "the relay")
+      try await processes.pause(.milliseconds(10), "the TCP proxy")
     }
   }
 
@@ -89,8 +89,8 @@ package struct HostRelay: Sendable {
     } catch  where error.kind == .unavailable {
       throw SystemFailure(
         .unavailable,
-        "there is no program \(program)\(host.onName), which carries the links between the nodes: "
-          + "build it with 'swift build --product stoat-node' (\(error))")
+        "cannot start the TCP proxy \(program)\(host.onName): build it with 'swift build --product "
+          + "stoat-node' (\(error))")
     }
   }
 }
@@ -118,6 +118,6 @@ extension SystemFailure {
       case .timedOut: .timedOut
       default: .failed
       }
-    self.init(kind, "the relay at \(relay.socket)\(relay.host.onName): \(error.message)")
+    self.init(kind, "the TCP proxy at \(relay.socket)\(relay.host.onName): \(error.message)")
   }
 }

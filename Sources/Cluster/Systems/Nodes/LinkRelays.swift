@@ -104,7 +104,7 @@ package struct LinkRelays: Sendable {
     _ directions: [Direction]
   ) throws(SystemFailure) -> [(part: Part, directions: [Direction])] {
     for way in directions where !parts.contains(where: { $0.topology.joins(way) }) {
-      throw SystemFailure(.failed, "no relay has a link between \(way.from) and \(way.to)")
+      throw SystemFailure(.failed, "no TCP proxy has a link between \(way.from) and \(way.to)")
     }
     return parts.map { part in (part, directions.filter { part.topology.joins($0) }) }
       .filter { !$0.1.isEmpty }
@@ -134,7 +134,7 @@ package struct LinkRelays: Sendable {
       }
     }
     if let first = failures.first {
-      let rest = "; \(answers.count) of \(results.count) relays did what they were told"
+      let rest = "; \(answers.count) of \(results.count) TCP proxies applied the command"
       throw SystemFailure(
         first.kind,
         failures.map(\.description).joined(separator: "; ")

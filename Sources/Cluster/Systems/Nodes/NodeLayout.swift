@@ -167,7 +167,7 @@ extension NodeLayout.Site {
     get throws(RelayError) {
       if let endpoint = TCPEndpoint("\(address):0") { return endpoint }
       throw RelayError(
-        .badRequest, "'\(address)' is no IPv4 address in numbers, at which nodes could listen")
+        .badRequest, "'\(address)' is not a numeric IPv4 address that nodes can listen on")
     }
   }
 }

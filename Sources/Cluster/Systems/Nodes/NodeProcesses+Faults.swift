@@ -17,8 +17,8 @@ extension NodeProcesses {
     guard try await host.awaitExit(identity, timeout: Self.killTimeout) else {
       throw SystemFailure(
         .timedOut,
-        "\(node) (process \(identity.pid)) still runs "
-          + "\(Self.killTimeout.components.seconds) s after SIGKILL")
+        "\(node) (process \(identity.pid)) is still running \(Self.killTimeout.components.seconds) "
+          + "s after SIGKILL")
     }
   }
 
@@ -26,13 +26,13 @@ extension NodeProcesses {
   package func shutDown(_ node: NodeID) async throws(SystemFailure) {
     let (host, identity) = try started(node, "stopped")
     guard try await host.signal(identity, SIGTERM) else {
-      throw SystemFailure(.failed, "\(node) cannot be stopped: it does not run")
+      throw SystemFailure(.failed, "\(node) cannot be stopped: it is not running")
     }
     guard try await host.awaitExit(identity, timeout: Self.shutdownTimeout) else {
       throw SystemFailure(
         .timedOut,
-        "\(node) (process \(identity.pid)) still runs "
-          + "\(Self.shutdownTimeout.components.seconds) s after it was asked to end: "
+        "\(node) (process \(identity.pid)) is still running "
+          + "\(Self.shutdownTimeout.components.seconds) s after the shutdown request: "
           + (await told(by: try program(of: node).log, on: host)))
     }
   }
@@ -41,7 +41,7 @@ extension NodeProcesses {
   package func suspend(_ node: NodeID) async throws(SystemFailure) {
     let (host, identity) = try started(node, "paused")
     guard try await host.state(of: identity) != .over else {
-      throw SystemFailure(.failed, "\(node) cannot be paused: it does not run")
+      throw SystemFailure(.failed, "\(node) cannot be paused: it is not running")
     }
     try journal.add(.continueProcess(identity, what: "\(node)"))
     try await host.signal(identity, SIGSTOP)
@@ -52,7 +52,7 @@ extension NodeProcesses {
     guard let identity = identity(of: node),
       try await program(of: node).host.signal(identity, SIGCONT)
     else {
-      throw SystemFailure(.failed, "\(node) cannot go on: it does not run")
+      throw SystemFailure(.failed, "\(node) cannot be resumed: it is not running")
     }
   }
 
@@ -65,7 +65,7 @@ extension NodeProcesses {
       try await program(of: node).host.state(of: identity) != .over
     {
       throw SystemFailure(
-        .failed, "\(node) cannot be started: it runs already (process \(identity.pid))")
+        .failed, "\(node) cannot be started: it is already running (process \(identity.pid))")
     }
     try await first()
     try await start(node)
@@ -81,7 +81,7 @@ extension NodeProcesses {
     } catch {
       try checkGoingOn()
       if Task.isCancelled { throw error }
-      onRetry("\(error); it is killed and started once more")
+      onRetry("\(error); killing and restarting it")
       try await kill(node)
       try await start(node)
       try await awaitService(of: node)
@@ -143,7 +143,7 @@ extension NodeProcesses {
       guard let identity = identity(of: node), try await program.host.state(of: identity) != .over
       else {
         let output = await told(by: program.daemon.output, on: program.host)
-        throw SystemFailure(.failed, "\(node) ended while it booted: \(output)")
+        throw SystemFailure(.failed, "\(node) exited during boot: \(output)")
       }
       guard clock.now() < deadline else {
         let log = await told(by: program.log, on: program.host)

@@ -63,7 +63,7 @@ package final class NodeProcesses: Sendable {
     _ body: @escaping @Sendable (NodeID) async throws(SystemFailure) -> Void = { _ in }
   ) async throws(SystemFailure) {
     for host in hosts { try journal.add(.endMarked(token: token, host: host.name)) }
-    let what = "the writing of its files"
+    let what = "the node setup"
     try take(what)
     defer { state.withLock { _ = $0.starting.remove(what) } }
     try await forEachNode { (node) async throws(SystemFailure) in
@@ -160,7 +160,7 @@ package final class NodeProcesses: Sendable {
         throw SystemFailure(.failed, "the system was stopped before \(what) was started")
       }
       guard state.starting.insert(what).inserted else {
-        throw SystemFailure(.failed, "\(what) is being started already")
+        throw SystemFailure(.failed, "\(what) is already being started")
       }
     }
   }
@@ -200,7 +200,7 @@ extension NodeProcesses {
     return zip(hosts, ends).flatMap { host, end in
       switch end {
       case .success(let left): left
-      case .failure(let failure): ["what runs on \(host.name) is not known: \(failure)"]
+      case .failure(let failure): ["cannot list the processes on \(host.name): \(failure)"]
       }
     }
   }

@@ -30,7 +30,7 @@ package final class PacketDisorder: Sendable {
       _ = try await Self.remove(on: site.host)
     }.compactMap { result in
       guard case .failure(let failure) = result else { return nil }
-      return "what is done to packets: \(failure)"
+      return "the netem rules: \(failure)"
     }
   }
 

@@ -108,7 +108,7 @@ package final class PacketFilter: Sendable {
     }
     for case .failure(let failure) in results {
       throw SystemFailure(
-        failure.kind, "\(failure); \(moments.count) of \(told.count) hosts did what they were told")
+        failure.kind, "\(failure); \(moments.count) of \(told.count) hosts applied the rules")
     }
     spread.note(moments)
   }

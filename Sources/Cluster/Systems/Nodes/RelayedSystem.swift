@@ -44,7 +44,7 @@ extension RelayedSystem {
     if let filter, ways.allSatisfy(filter.has) {
       guard !onlyStream else {
         throw SystemFailure(
-          .failed, "one-way-stream is no cut of packets: it needs the relays' cuts")
+          .failed, "one-way-stream cannot be done with nftables: it needs the TCP proxy")
       }
       return try await filter.cut(ways)
     }
@@ -60,7 +60,8 @@ extension RelayedSystem {
   ) async throws(SystemFailure) {
     if conditions.packets.isHarmful {
       guard let disorder else {
-        throw SystemFailure(.unavailable, "relays carry streams: they cannot do this to packets")
+        throw SystemFailure(
+          .unavailable, "the TCP proxy cannot drop, duplicate or reorder packets")
       }
       return try await disorder.shape(ways, conditions)
     }
@@ -166,7 +167,7 @@ extension RelayedSystem {
         try await relay.findEntrances(to: links)
       } catch {
         let log = await processes.told(by: relay.log, on: relay.host)
-        throw SystemFailure(error.kind, "\(error) (relay's log: \(log))")
+        throw SystemFailure(error.kind, "\(error) (TCP proxy log: \(log))")
       }
     }.check()
   }

@@ -21,11 +21,11 @@ extension SupervisedSystem {
         }
       }
       if incomplete.isEmpty { return }
-      try await processes.pause(.milliseconds(200), "the nodes to become one cluster")
+      try await processes.pause(.milliseconds(200), "the nodes to form a cluster")
     } while processes.clock.now() < deadline
     throw SystemFailure(
       .timedOut,
-      "the nodes did not become one cluster within \(timeout.components.seconds) s: "
+      "the nodes did not form a cluster within \(timeout.components.seconds) s: "
         + "\(incomplete.joined(separator: "; ")). See \(log(nodes[0])).")
   }
 }

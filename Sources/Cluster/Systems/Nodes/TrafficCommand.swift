@@ -26,14 +26,14 @@ enum TrafficCommand {
     // In a namespace of its own, where it changes nothing.
     case .check:
       "$root unshare -n tc qdisc add dev lo root netem delay 1ms || "
-        + "{ echo 'the kernel has no netem, or its user is not root' >&2; exit 1; }"
+        + "{ echo 'the kernel has no netem, or the user is not root' >&2; exit 1; }"
     case .checkMixing:
       """
       $root unshare -n sh -ec 'tc qdisc add dev lo root handle 1: prio
         tc qdisc add dev lo parent 1:1 netem duplicate 1%
         tc qdisc add dev lo parent 1:2 netem loss 1%' || {
-        echo 'this kernel allows a duplicating netem only alone: give steps with doubles' \\
-          'no bandwidth, and heal other packet faults before and after them' >&2; exit 1; }
+        echo 'this kernel cannot combine packet duplication with other netem rules: give such' \\
+          'steps no bandwidth, and heal other packet faults before and after them' >&2; exit 1; }
       """
     case .shape(let paths, let conditions, let nodes):
       paths.map { Self.shape($0, conditions, nodes: nodes) }.joined()
@@ -100,7 +100,7 @@ enum TrafficCommand {
     if result.succeeded { return result.output }
     let said = result.errors.split(whereSeparator: \.isNewline).joined(separator: " / ")
     throw SystemFailure(
-      .unavailable, "tc\(host.onName) did not do what it was told (\(result.ending)): \(said)")
+      .unavailable, "tc\(host.onName) failed (\(result.ending)): \(said)")
   }
 }
 

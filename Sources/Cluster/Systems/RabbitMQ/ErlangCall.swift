@@ -92,7 +92,8 @@ struct ErlangCall: Sendable {
     if result.ending == .timedOut {
       return SystemFailure(
         .timedOut,
-        "\(title(of: node)) did not say \(subject) within \(timeout.components.seconds) s")
+        "\(title(of: node)) did not answer a request for \(subject) within "
+          + "\(timeout.components.seconds) s")
     }
     let answer = (result.errors + result.output)
       .split(whereSeparator: \.isNewline).joined(separator: " ").prefix(300)

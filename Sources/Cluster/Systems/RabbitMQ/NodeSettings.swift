@@ -33,9 +33,9 @@ struct NodeSettings: Hashable, Sendable {
     guard differences.isEmpty else {
       throw SystemFailure(
         .unavailable,
-        "\(node) does not have the settings of the plan: \(differences.joined(separator: ", ")). "
-          + "Check whether this installation's start scripts load other configuration, or use "
-          + "an unmodified one with --rabbitmq-home.")
+        "\(node) does not have the planned settings: \(differences.joined(separator: ", ")). Check "
+          + "whether this installation's start scripts load other configuration, or use an "
+          + "unmodified one with --rabbitmq-home.")
     }
     partitionHandling = lines[0]
     self.netTickSeconds = tick

@@ -75,8 +75,8 @@ struct QueueQuery {
   private func unreadable(_ line: String, _ speaker: String) -> SystemFailure {
     SystemFailure(
       .failed,
-      "\(speaker) described its queues with '\(line.prefix(100))', which cannot be read: the "
-        + "harness does not know this version")
+      "cannot parse the queue status from \(speaker): '\(line.prefix(100))'. Stoat may not support "
+        + "this RabbitMQ version")
   }
 
   /// Names the functions by which `expression` counts the messages of quorum queues and which the

@@ -39,7 +39,7 @@ package struct RabbitMQHost: Sendable {
     let list = zip(hosts, versions).map { "\($0.place.host.name) has \($1)" }
     throw SystemFailure(
       .unavailable,
-      "the hosts do not have the same RabbitMQ: \(list.joined(separator: ", ")). Install the same "
-        + "versions everywhere.")
+      "the hosts have different RabbitMQ installations: \(list.joined(separator: ", ")). Install "
+        + "the same versions everywhere.")
   }
 }

@@ -112,16 +112,17 @@ private struct InstallationSearch {
     return SystemFailure(
       .unavailable,
       "RabbitMQ is not installed\(host.onName): there is no \(scripts[0]). Install it with "
-        + "'apt-get install rabbitmq-server' (make does it); no service has to run. For another "
-        + "version unpack a rabbitmq-server-generic-unix archive and use --rabbitmq-home DIR.")
+        + "'apt-get install rabbitmq-server' (make does this); the service need not be running. "
+        + "For another version, unpack a rabbitmq-server-generic-unix archive and use "
+        + "--rabbitmq-home DIR.")
   }
 
   private var noErlang: SystemFailure {
     SystemFailure(
       .unavailable,
       "Erlang is not installed\(host.onName): there is no erl in "
-        + "\(searchPath.joined(separator: ":")). Install it with 'apt-get install erlang-base' "
-        + "(rabbitmq-server brings it along).")
+        + "\(searchPath.joined(separator: ":")). Install it with 'apt-get install erlang-base' (a "
+        + "dependency of rabbitmq-server).")
   }
 
   private func version(of tree: String) async throws(SystemFailure) -> String {
@@ -136,8 +137,9 @@ private struct InstallationSearch {
     if let version = tree.lastPathName.removingBytePrefix("rabbitmq_server-") { return version }
     throw SystemFailure(
       .unavailable,
-      "\(tree)\(host.onName) is no RabbitMQ: it has no plugins/rabbit-VERSION. Install it "
-        + "again, or name the directory of an unpacked rabbitmq-server-generic-unix archive.")
+      "\(tree)\(host.onName) is not a RabbitMQ installation: it has no plugins/rabbit-VERSION. "
+        + "Reinstall it, or give the directory of an unpacked rabbitmq-server-generic-unix "
+        + "archive.")
   }
 
   /// The text in the first quotation marks after `mark`, which may have white space in it.

@@ -30,7 +30,7 @@ extension RabbitMQSystem: QueueAdministration {
           || {K, V} <- lists:sort(Words(rabbit_policy:effective_definition(Q)))], 10];
         _ -> ["no queue", 10] end || N <- [\(names)]])
       """
-    return try await onAnyNode(expression, asking: "which policies the queues have")
+    return try await onAnyNode(expression, asking: "the queues' policies")
   }
 
   /// The definition in the words and the order of `mirroring`.
@@ -44,7 +44,7 @@ extension RabbitMQSystem: QueueAdministration {
       {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, \(queue.name.erlangBinary))),
       spawn(fun() -> rabbit_amqqueue:sync_mirrors(amqqueue:get_pid(Q)) end), <<>>
       """
-    _ = try await onAnyNode(expression, asking: "that \(queue.name) is synchronised")
+    _ = try await onAnyNode(expression, asking: "a sync of \(queue.name)")
   }
 
   /// Moves the master, or the leader of a quorum queue, to a node that has a replica.
@@ -62,27 +62,28 @@ extension RabbitMQSystem: QueueAdministration {
         Other -> iolist_to_binary(io_lib:format("~0p", [Other])) end
       """
     let refused = try await onAnyNode(
-      expression, asking: "that \(node) leads \(queue.name)")
+      expression, asking: "a leader transfer of \(queue.name) to \(node)")
     guard refused.isEmpty else {
       throw SystemFailure(
         .failed,
-        "RabbitMQ did not make \(node) lead \(queue.name): \(refused.joined(separator: " "))")
+        "RabbitMQ did not move the leader of \(queue.name) to \(node): "
+          + "\(refused.joined(separator: " "))")
     }
   }
 
   /// Sets policies on the first node that answers.
   func set(_ policies: PolicyCommand) async throws(SystemFailure) {
-    let refused = try await onAnyNode(policies.expression, asking: "that the policies are set")
+    let refused = try await onAnyNode(policies.expression, asking: "a policy update")
     guard refused.isEmpty else {
       throw SystemFailure(
-        .failed, "RabbitMQ refused a policy: \(refused.joined(separator: "; "))")
+        .failed, "RabbitMQ rejected a policy: \(refused.joined(separator: "; "))")
     }
   }
 
   private func onAnyNode(
     _ expression: String, asking subject: String
   ) async throws(SystemFailure) -> [String] {
-    var last = SystemFailure(.failed, "no node runs")
+    var last = SystemFailure(.failed, "no node is running")
     for node in nodes where await isSuspended(node) == false {
       do throws(SystemFailure) {
         return try await call.lines(
@@ -103,6 +104,6 @@ extension RabbitMQSystem: QueueRemoval {
         || N <- [\(queues.map(\.name.erlangBinary).joined(separator: ","))],
           {ok, Q} <- [rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, N))]], <<>>
       """
-    _ = try await onAnyNode(expression, asking: "that the queues are deleted")
+    _ = try await onAnyNode(expression, asking: "the deletion of the queues")
   }
 }

@@ -24,7 +24,7 @@ extension RabbitMQSystem: QueueInspection {
   /// Which nodes `node` sees, by its own tables. One whose RabbitMQ is paused or boots sees none.
   package func clusterView(of node: NodeID) async throws(SystemFailure) -> ClusterView {
     let lines = try await call.lines(
-      ClusterQuery.expression, on: node, asking: "which nodes it sees",
+      ClusterQuery.expression, on: node, asking: "its cluster status",
       timeout: Self.questionTimeout)
     return ClusterQuery.view(lines, layout)
   }
@@ -36,14 +36,14 @@ extension RabbitMQSystem: QueueInspection {
         yes -> <<"Mnesia">>;
         _ -> <<"Khepri; cluster_partition_handling has no effect">> end
       """
-    return await firstAnswer(expression, asking: "where its metadata are")?.first
+    return await firstAnswer(expression, asking: "its metadata store")?.first
   }
 
   /// Why nobody can say how many messages quorum queues hold, as the first node says that answers;
   /// nil if nothing is known against it.
   func obstacleToCounting() async -> String? {
     let missing = await firstAnswer(
-      QueueQuery.missingFunctions, asking: "how it counts messages of quorum queues")
+      QueueQuery.missingFunctions, asking: "its quorum queue counting functions")
     guard let missing, !missing.isEmpty else { return nil }
     return "unknown: RabbitMQ \(hosts[0].installation.version) has no "
       + missing.joined(separator: " and no ")
@@ -89,7 +89,7 @@ extension RabbitMQSystem: QueueInspection {
         group.addTask {
           do throws(SystemFailure) {
             let lines = try await self.call.lines(
-              query.expression, on: node, asking: "what its queues hold",
+              query.expression, on: node, asking: "its queue status",
               timeout: Self.questionTimeout)
             let speaker = self.call.title(of: node)
             return (node, .success(try query.answer(lines, self.layout, from: speaker)))

@@ -48,13 +48,13 @@ extension RabbitMQSystem {
         Other -> iolist_to_binary(io_lib:format("~0p", [Other])) end
       """
     let refused = try await call.lines(
-      expression, on: nodes[0], asking: "that metadata are kept in Khepri",
+      expression, on: nodes[0], asking: "the migration to Khepri",
       timeout: plan.bootDeadline)
     guard refused.isEmpty else {
       throw SystemFailure(
         .unavailable,
-        "RabbitMQ \(hosts[0].installation.version) does not move its metadata to Khepri, which it "
-          + "can since \(RabbitMQFeatures.firstWithKhepri): "
+        "RabbitMQ \(hosts[0].installation.version) could not enable Khepri, which is available "
+          + "since \(RabbitMQFeatures.firstWithKhepri): "
           + "\(refused.joined(separator: " ").prefix(200))")
     }
   }

@@ -29,7 +29,7 @@ extension RabbitMQSystem: Upgrades {
   package func version(of node: NodeID) async throws(SystemFailure) -> String {
     let lines = try await call.lines(
       "{ok, V} = application:get_key(rabbit, vsn), iolist_to_binary(V)", on: node,
-      asking: "which version it is", timeout: Self.questionTimeout)
+      asking: "its version", timeout: Self.questionTimeout)
     return lines.joined()
   }
 }
@@ -42,7 +42,7 @@ extension RabbitMQInstallation {
   /// be upgraded to 4.3 is said in the notes for 4.3.0, and no program checks it.
   package func refusal(ofDataFrom earlier: RabbitMQInstallation) -> String? {
     guard earlier.release.lexicographicallyPrecedes(release) else {
-      return "RabbitMQ \(version) does not come after \(earlier.version)"
+      return "RabbitMQ \(version) is not newer than \(earlier.version)"
     }
     let stops = RabbitMQFeatures.stops(from: earlier.release, to: release)
     if stops.isEmpty { return nil }

@@ -18,7 +18,7 @@ final class TLSConnection {
     descriptor = try Self.connect(to: server, by: deadline)
     guard let ssl = SSL_new(context.pointer) else {
       Glibc.close(descriptor)
-      throw SystemFailure(.failed, "there is no memory for a TLS connection")
+      throw SystemFailure(.failed, "out of memory for a TLS connection")
     }
     self.ssl = ssl
     SSL_set_fd(ssl, descriptor)
@@ -42,7 +42,7 @@ final class TLSConnection {
   ) throws(SystemFailure) -> Int32 {
     let descriptor = TCPSocket.make()
     guard descriptor >= 0 else {
-      throw SystemFailure(.failed, "there is no socket left: \(systemMessage(errno))")
+      throw SystemFailure(.failed, "cannot create a socket: \(systemMessage(errno))")
     }
     TCPSocket.sendAtOnce(descriptor)
     var code: Int32 = 0
@@ -68,7 +68,7 @@ final class TLSConnection {
       if status == 1 { return }
       guard let events = wish(after: status) else { break }
       guard Self.wait(descriptor, events, by: deadline) else {
-        throw SystemFailure(.unavailable, "\(server) did not shake hands for TLS in time")
+        throw SystemFailure(.unavailable, "the TLS handshake with \(server) timed out")
       }
     }
     let verified = SSL_get_verify_result(ssl)

@@ -36,7 +36,7 @@ final class TLSContext: Sendable {
   /// Throws `unavailable` if a file cannot be read or holds something else.
   init(_ settings: TLSSettings) throws(SystemFailure) {
     guard let context = SSL_CTX_new(TLS_client_method()) else {
-      throw SystemFailure(.failed, "OpenSSL has no TLS: \(Self.lastReason)")
+      throw SystemFailure(.failed, "cannot create an OpenSSL TLS context: \(Self.lastReason)")
     }
     address = UInt(bitPattern: context)
     stoat_ssl_write_in_parts(context)
@@ -61,7 +61,7 @@ final class TLSContext: Sendable {
     _ status: Int32, _ what: String, _ file: String
   ) throws(SystemFailure) {
     guard status != 1 else { return }
-    throw SystemFailure(.unavailable, "\(file) is no PEM file with \(what): \(lastReason)")
+    throw SystemFailure(.unavailable, "\(file) is not a PEM file with \(what): \(lastReason)")
   }
 
   /// Why the last call of this thread failed, for people; forgets all others.

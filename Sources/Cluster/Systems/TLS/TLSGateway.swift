@@ -42,7 +42,7 @@ package final class TLSGateway: Sendable {
     }
     guard isRunning else {
       close(listener)
-      throw SystemFailure(.failed, "there is no thread left for TLS")
+      throw SystemFailure(.failed, "cannot start a thread for TLS")
     }
   }
 

@@ -60,7 +60,9 @@ extension BrokerNode {
   /// The council has another leader, or none.
   mutating func hear(_ standing: RaftStanding) {
     if standing.role == .leader {
-      log(.info, "\(configuration.name) leads the council in term \(standing.term.number)")
+      log(
+        .info,
+        "\(configuration.name) leads the metadata Raft group in term \(standing.term.number)")
       tendCouncil()
       for node in peers.indices where !isUp(UInt32(node)) { endNode(UInt32(node)) }
     }

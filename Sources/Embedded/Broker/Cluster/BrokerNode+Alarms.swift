@@ -43,8 +43,9 @@ extension BrokerNode {
     log(
       isFull ? .warning : .info,
       isFull
-        ? "\(held) bytes in use, above the memory limit of \(limit): publishers have to wait"
-        : "there is memory again")
+        ? "memory alarm set: \(held) bytes in use, above the memory limit of \(limit); publishers "
+          + "have to wait"
+        : "memory alarm cleared")
     reviewAlarm()
   }
 

@@ -114,7 +114,7 @@ extension BrokerNode {
 
   private mutating func end(_ number: ControlNumber) {
     stopDeadline = .never
-    log(.info, "\(configuration.name) ends")
+    log(.info, "\(configuration.name) is shutting down")
     // One more record, so that something is written that can be waited for.
     hold(.unsealed(number), until: writeIdentity())
   }

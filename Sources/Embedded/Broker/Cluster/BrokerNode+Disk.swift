@@ -46,7 +46,7 @@ extension BrokerNode {
       switch action {
       case .stopWriters:
         isDiskFull = true
-        log(.error, "the disk is full: publishers have to wait")
+        log(.error, "disk alarm set: the disk is full; publishers have to wait")
         reviewAlarm()
       case .resumeWriters:
         isDiskFull = false

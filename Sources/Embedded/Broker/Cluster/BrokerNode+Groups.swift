@@ -77,7 +77,7 @@ extension BrokerNode {
         }
       case .lostEntries(let member):
         guard let node = node(of: member) else { continue }
-        log(.warning, "\(peers[Int(node)].name) has lost what it had written, and begins anew")
+        log(.warning, "\(peers[Int(node)].name) has lost its data and is rejoining")
         post(.verdict(replica: member.number, isTrusted: false), to: node)
       }
     }

@@ -27,7 +27,7 @@ extension BrokerNode {
     peers[place].outgoing = []
     hear(nil, of: node)
     guard wasUp, let replica else { return }
-    log(.warning, "\(peers[place].name) is down or cannot be reached")
+    log(.warning, "\(peers[place].name) is down or unreachable")
     tellGroups(.disconnected(MemberID(replica)))
     forgetLeaders(on: node)
     loseNode(node)
@@ -39,7 +39,7 @@ extension BrokerNode {
   mutating func read(_ bytes: [UInt8], from place: Int) {
     guard peers[place].isConnected else { return }
     guard let frame = PeerFrame(bytes) else {
-      log(.error, "\(peers[place].name) sent something that is damaged or of another version")
+      log(.error, "\(peers[place].name) sent a corrupt or incompatible message")
       output.append(.closePeer(peers[place].name))
       return
     }
@@ -151,7 +151,7 @@ extension BrokerNode {
     _ = record(founding, of: Self.councilGroup, last: state.last.index)
     own.isBlank = false
     startCouncil(state)
-    log(.info, "a cluster of \(nodes.count) begins")
+    log(.info, "forming a cluster of size \(nodes.count)")
     stand(Self.councilGroup)
   }
 
@@ -161,8 +161,8 @@ extension BrokerNode {
     peers[place].catalogueApplied = 0
     let hasLost = hasLost(hello, place)
     post(.verdict(replica: hello.replica, isTrusted: !hasLost), to: UInt32(place))
-    if hasLost { log(.warning, "\(peers[place].name) came back without what it had written") }
-    if isNew { log(.info, "\(peers[place].name) is there") }
+    if hasLost { log(.warning, "\(peers[place].name) reconnected without its data") }
+    if isNew { log(.info, "connected to \(peers[place].name)") }
     found()
     tellGroups(.connected(MemberID(hello.replica)))
     post(.catalogueApplied(catalogueApplied), to: UInt32(place))
@@ -198,7 +198,7 @@ extension BrokerNode {
   /// The disk has lost something that others count on: its replicas are gone for the groups, and
   /// come back as new ones. Plain queues keep what there is: nobody else has any of it.
   private mutating func renew() {
-    log(.error, "the disk has lost what it had written: this node begins anew")
+    log(.error, "data on disk was lost: this node rejoins as a new member")
     let plain = recovered.filter { $0.group >= Catalogue.firstQueue && $0.isPlain }
     let lost = recovered.map(\.group).filter { group in
       group != Self.ownGroup && !plain.contains { $0.group == group }

@@ -83,7 +83,8 @@ extension BrokerNode {
     replicas[place].startClock(at: now)
     // Clients could not use the queue while it had no leader.
     renewLease(of: id)
-    log(.info, "\(configuration.name) leads queue \(name(of: id)) in term \(term.number)")
+    log(
+      .info, "\(configuration.name) is the leader of queue \(name(of: id)) in term \(term.number)")
     let message = PeerMessage.leads(queue: id, term: UInt64(term.number), true)
     postToAll(message)
     post(message, to: number)

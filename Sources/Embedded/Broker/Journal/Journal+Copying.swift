@@ -41,7 +41,7 @@ extension Journal {
     if let badOffset {
       // Nothing is read any more, so the file stays, and the next start finds the same.
       let place = FilePlace(file: place.file, offset: place.offset + badOffset)
-      let damage = JournalDamage(place: place, reason: "a record that was synced is damaged")
+      let damage = JournalDamage(place: place, reason: "a synced record is corrupt")
       return actions.append(.stop(damage))
     }
     isReading = false

@@ -51,7 +51,7 @@ package struct JournalDamage: Error, Hashable, Sendable, CustomStringConvertible
       return "\(reason). The node stops and keeps its data. Start it with the version that wrote "
         + "the data, restore the data from a backup, or let it rejoin with an empty directory"
     }
-    return "journal file \(place.file), offset \(place.offset): \(reason). Bring the file back "
-      + "from a copy, or let this node join again as a new one"
+    return "journal file \(place.file), offset \(place.offset): \(reason). Restore the file from a "
+      + "backup, or let this node rejoin with an empty directory"
   }
 }

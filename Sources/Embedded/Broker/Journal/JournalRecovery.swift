@@ -82,7 +82,7 @@ package struct JournalRecovery: Sendable {
         files[files.count - 1].size += frame.payload.upperBound - place.offset
       } else {
         throw JournalDamage(
-          place: place, reason: "a record of the unknown kind \(frame.head.code)")
+          place: place, reason: "a record of unknown type \(frame.head.code)")
       }
       place.offset = frame.payload.upperBound
     }
@@ -96,7 +96,7 @@ package struct JournalRecovery: Sendable {
     _ bytes: UnsafeRawBufferPointer, at place: FilePlace
   ) throws(JournalDamage) {
     guard BatchHead.isAny(after: place, in: bytes, of: found.identity) else { return }
-    throw JournalDamage(place: place, reason: "a record that was synced is damaged")
+    throw JournalDamage(place: place, reason: "a synced record is corrupt")
   }
 
   /// Whether a file follows on what was read before it.
@@ -106,13 +106,14 @@ package struct JournalRecovery: Sendable {
     }
     if found.leftovers.contains(head.previous.file) {
       throw JournalDamage(
-        place: FilePlace(file: head.previous.file), reason: "the head of a synced file is damaged")
+        place: FilePlace(file: head.previous.file),
+        reason: "the header of a synced file is corrupt")
     }
     guard !files.isEmpty, found.end != head.previous else { return }
     let isHere = found.end.file == head.previous.file
     throw JournalDamage(
       place: isHere ? min(found.end, head.previous) : FilePlace(file: head.previous.file),
-      reason: isHere ? "a record that was synced is damaged" : "the file is missing")
+      reason: isHere ? "a synced record is corrupt" : "the file is missing")
   }
 }
 

@@ -93,9 +93,9 @@ final class PeerTable {
         take(message, from: connection, for: &node)
       }
       if !isUnderstood {
-        end(connection, "does not speak as nodes do", for: &node)
+        end(connection, "does not speak the inter-node protocol", for: &node)
       } else if connection.stream.isOver {
-        end(connection, "has closed the connection", for: &node)
+        end(connection, "closed the connection", for: &node)
       } else {
         hear(connection)
       }
@@ -119,11 +119,11 @@ final class PeerTable {
       places.contains(where: { $0.name == greeting.from })
     else {
       let text = String(decoding: message.prefix(100), as: UTF8.self)
-      return end(connection, "is not the node that was expected: '\(text)'", for: &node)
+      return end(connection, "is not the expected node: '\(text)'", for: &node)
     }
     let other = greeting.from
     if !connection.isOwn {
-      if let old = links[other] { end(old, "has begun another connection", for: &node) }
+      if let old = links[other] { end(old, "opened a new connection", for: &node) }
       connection.name = other
       links[other] = connection
       connection.send(PeerGreeting(from: name, to: other).bytes, at: node.now)
@@ -141,13 +141,13 @@ extension PeerTable {
     link.send(message, at: node.now)
     serve(link)
     if link.stream.unsent > Self.mostUnsent {
-      end(link, "takes less than it is sent", for: &node)
+      end(link, "is reading too slowly", for: &node)
     }
   }
 
   /// Gives the connection with a node up.
   func close(_ name: String, for node: inout RunningNode) {
-    if let link = links[name] { end(link, "is not understood", for: &node) }
+    if let link = links[name] { end(link, "sent an invalid message", for: &node) }
   }
 
   /// Sends what waits, as much as the others take.
@@ -241,7 +241,7 @@ extension PeerTable {
     triesAt[other] = node.now + Self.pause
     // That nobody answers is said once, when the connection was lost.
     guard connection.isUp else { return }
-    log(.warning, "lost \(other): it \(reason)")
+    log(.warning, "lost the connection to \(other): it \(reason)")
     node.tell(.peerLost(other))
   }
 

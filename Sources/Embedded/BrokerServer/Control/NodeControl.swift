@@ -32,7 +32,8 @@ package struct NodeControl: Sendable {
       throw SystemFailure(.failed, "the node at \(path)\(host.onName) answered \(error)")
     }
     if case .refused(let reason) = answer {
-      throw SystemFailure(.failed, "the node at \(path)\(host.onName) refused: \(reason)")
+      throw SystemFailure(
+        .failed, "the node at \(path)\(host.onName) rejected the request: \(reason)")
     }
     return answer
   }

@@ -26,7 +26,8 @@ package final class DataDirectory: Sendable {
       if lock >= 0 { close(lock) }
       throw code == EWOULDBLOCK
         ? SystemFailure(
-          .addressInUse, "another node uses \(path): end it, or name another directory by --data")
+          .addressInUse,
+          "another node uses \(path): stop it, or choose another directory with --data")
         : SystemFailure(.failed, "cannot lock \(path): \(systemMessage(code))")
     }
   }
@@ -65,7 +66,7 @@ package final class DataDirectory: Sendable {
   }
 
   func damage(_ damage: JournalDamage) -> SystemFailure {
-    SystemFailure(.failed, "the journal in \(path) is damaged: \(damage)")
+    SystemFailure(.failed, "the journal in \(path) is corrupt: \(damage)")
   }
 
   /// The numbers of the files that are there, in order.

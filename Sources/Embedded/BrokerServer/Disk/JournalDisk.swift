@@ -21,12 +21,12 @@ final class JournalDisk: Sendable {
   /// Starts the thread; it wakes `news` when there are events.
   init(in directory: DataDirectory, news: WakePipe) throws(SystemFailure) {
     guard let work = WakePipe() else {
-      throw SystemFailure(.failed, "cannot make a pipe for the disk: \(systemMessage())")
+      throw SystemFailure(.failed, "cannot create a pipe for disk I/O: \(systemMessage())")
     }
     self.work = work
     self.news = news
     guard startOwnThread({ self.run(in: directory) }) else {
-      throw SystemFailure(.failed, "cannot start a thread for the disk")
+      throw SystemFailure(.failed, "cannot start a thread for disk I/O")
     }
   }
 

@@ -80,7 +80,7 @@ struct JournalFiles: ~Copyable {
       if fsync(directory.descriptor) == 0 {
         hasNewNames = false
       } else {
-        try noteNoSpace("sync the name of", number)
+        try noteNoSpace("sync the directory entry of", number)
       }
     }
     defer { isFull = false }

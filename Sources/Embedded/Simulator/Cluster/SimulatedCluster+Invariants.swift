@@ -112,7 +112,7 @@ extension SimulatedCluster {
     do throws(JournalDamage) {
       try host.disk.readLogs()
     } catch {
-      violate("\(host.id) could not read its journal after a loss of power: \(error.description)")
+      violate("\(host.id) could not read its journal after a power failure: \(error.description)")
     }
   }
 

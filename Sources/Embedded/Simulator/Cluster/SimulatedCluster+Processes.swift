@@ -98,7 +98,7 @@ extension SimulatedCluster {
       }
     case .stopWriters, .resumeWriters: break
     case .stop(let damage):
-      violate("\(host.id) stops for its journal: \(damage.description)")
+      violate("\(host.id) stopped on a journal error: \(damage.description)")
       kill(host.id)
     }
   }

@@ -174,7 +174,7 @@ struct ClusterInvariants {
     let agreement = agreements[Int(member.group)]
     let name = "group \(member.group), term \(member.term)"
     if let other = agreement.leaders[member.term], other != member.node {
-      fail(.electionSafety, "\(name): \(other) and \(member.node) lead")
+      fail(.electionSafety, "\(name): \(other) and \(member.node) are both leaders")
     }
     agreements[Int(member.group)].leaders[member.term] = member.node
     // Votes may come so late that others have committed something in a later term, also entries
@@ -199,13 +199,15 @@ struct ClusterInvariants {
         different = index
         fail(
           .commitSafety,
-          "group \(member.group): \(member.node) commits another entry \(index) than others")
+          "group \(member.group): \(member.node) committed a different entry \(index) than other "
+            + "nodes")
       } else if let mark, agreements[group].committed[index - 1] == mark,
         let earlier = different.take()
       {
         fail(
           .logMatching,
-          "group \(member.group): \(member.node) has entry \(index) like others, not \(earlier)"
+          "group \(member.group): \(member.node) matches other nodes at entry \(index), but not at "
+            + "\(earlier)"
         )
       }
     }
@@ -250,7 +252,7 @@ extension ClusterInvariants {
       {
         fail(
           .durability,
-          "group \(group): entry \(index + 1) is committed, and on \(count) of "
+          "group \(group): entry \(index + 1) is committed, but is on only \(count) of "
             + "\(agreement.voters.count) disks")
         break
       }
@@ -269,12 +271,12 @@ extension ClusterInvariants {
     if let other, other != mark.digest {
       fail(
         .equalReplicas,
-        "\(mark.queue): \(node) holds something else than others at \(mark.applied)")
+        "\(mark.queue): the replica on \(node) diverged at index \(mark.applied)")
     }
   }
 
   /// The nodes that keep a plain queue.
   mutating func checkHomes(of queue: String, _ homes: [NodeID]) {
-    if homes.count > 1 { fail(.oneHome, "\(queue) is kept by \(homes)") }
+    if homes.count > 1 { fail(.oneHome, "\(queue) is hosted on several nodes: \(homes)") }
   }
 }

@@ -58,7 +58,7 @@ package final class SimulatedSystem: System {
       if whole == nodes.count { return }
       await pause(.milliseconds(50))
     }
-    throw SystemFailure(.timedOut, "the simulated nodes formed no cluster")
+    throw SystemFailure(.timedOut, "the simulated nodes did not form a cluster")
   }
 
   /// Queues need nothing before they are declared.

@@ -115,7 +115,7 @@ import Testing
     let failure = await #expect(throws: SystemFailure.self) {
       try await self.network([(other, "127.0.0.1")])
     }
-    #expect(failure?.description.contains("on h1 would listen at 127.0.0.1, where no") == true)
+    #expect(failure?.description.contains("on h1 would listen at 127.0.0.1, which") == true)
     let network = try await self.network([(other, "10.0.0.1")])
     // Its addresses are not those of this machine, so that both are claimed.
     #expect(other.claims.count == 1)
@@ -124,7 +124,7 @@ import Testing
     let twice = await #expect(throws: SystemFailure.self) {
       try await self.network([(other, "10.0.0.1"), (other, "10.0.0.1")])
     }
-    #expect(twice?.description == "the host h1 is there twice: name each host once")
+    #expect(twice?.description == "the host h1 is listed twice: list each host once")
   }
 
   /// What was claimed of a block is given back on every host, if it is taken on one of them.

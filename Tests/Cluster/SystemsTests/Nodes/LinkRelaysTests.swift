@@ -71,15 +71,15 @@ import Testing
     }
     let text = failure?.description ?? ""
     #expect(failure?.kind == .timedOut)
-    #expect(text.hasPrefix("the relay at /net/relay.sock on h2: "), "\(text)")
-    #expect(text.hasSuffix("; 1 of 2 relays did what they were told"), "\(text)")
+    #expect(text.hasPrefix("the TCP proxy at /net/relay.sock on h2: "), "\(text)")
+    #expect(text.hasSuffix("; 1 of 2 TCP proxies applied the command"), "\(text)")
   }
 
   @Test func aLinkThatNobodyHasIsNamed() async throws {
     let failure = await #expect(throws: SystemFailure.self) {
       try await cut([Direction(from: "n1", to: "n9")])
     }
-    #expect(failure?.description == "no relay has a link between n1 and n9")
+    #expect(failure?.description == "no TCP proxy has a link between n1 and n9")
     #expect(told.map(\.told) == [[], [], []])
   }
 }

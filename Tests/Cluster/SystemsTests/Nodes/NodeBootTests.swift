@@ -47,7 +47,7 @@ import Testing
     #expect(
       notices.all == [
         "n1 did not open its port 127.0.0.1:5001 within 120 s: second / third / fourth "
-          + "(/run/n1/logs/log); it is killed and started once more"
+          + "(/run/n1/logs/log); killing and restarting it"
       ])
     #expect(fixture.seconds == 130)
     #expect(fixture.ended == ["n1", "n1"])
@@ -78,7 +78,7 @@ import Testing
     }
     #expect(failure?.kind == .failed)
     #expect(
-      failure?.description.hasPrefix("n1 ended while it booted: no such thing as a free lunch")
+      failure?.description.hasPrefix("n1 exited during boot: no such thing as a free lunch")
         == true)
     #expect(notices.all.count == 1)
     #expect(fixture.seconds == 6)

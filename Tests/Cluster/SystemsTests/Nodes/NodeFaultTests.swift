@@ -23,7 +23,8 @@ import Testing
     let processes = fixture.processes
     let before = try #require(await processes.processID(of: n1))
     let running = try await failure { try await processes.launch(n1) }
-    #expect(running.description == "n1 cannot be started: it runs already (process \(before))")
+    #expect(
+      running.description == "n1 cannot be started: it is already running (process \(before))")
     try await processes.kill(n1)
     #expect(await processes.processID(of: n1) == nil)
     #expect(await processes.isSuspended(n1) == nil)
@@ -47,7 +48,7 @@ import Testing
         == "n1 cannot be paused: it was never started")
     #expect(
       try await failure { try await processes.resume(n1) }.description
-        == "n1 cannot go on: it does not run")
+        == "n1 cannot be resumed: it is not running")
     #expect(await processes.processID(of: n1) == nil)
     #expect(await processes.isSuspended(n1) == nil)
   }
@@ -57,7 +58,7 @@ import Testing
     try await fixture.processes.start(n1)
     let failure = try await failure { try await fixture.processes.kill(n1) }
     #expect(failure.kind == .timedOut)
-    #expect(failure.description == "n1 (process 1000) still runs 10 s after SIGKILL")
+    #expect(failure.description == "n1 (process 1000) is still running 10 s after SIGKILL")
     #expect(fixture.seconds == 10)
   }
 
@@ -69,7 +70,7 @@ import Testing
     #expect(slow.host.signals.map(\.signal) == [SIGTERM])
     #expect(
       try await failure { try await slow.processes.shutDown(n1) }.description
-        == "n1 cannot be stopped: it does not run")
+        == "n1 cannot be stopped: it is not running")
     let deaf = NodeFixture { _, _ in ScriptedProcess(termTime: nil) }
     deaf.host.append("cannot stop now\n", to: "/run/n1/logs/log")
     try await deaf.processes.start(n1)
@@ -77,7 +78,7 @@ import Testing
     #expect(failure.kind == .timedOut)
     #expect(
       failure.description
-        == "n1 (process 1000) still runs 60 s after it was asked to end: cannot stop now "
+        == "n1 (process 1000) is still running 60 s after the shutdown request: cannot stop now "
         + "(/run/n1/logs/log)")
     #expect(deaf.seconds == 60)
   }
@@ -97,10 +98,10 @@ import Testing
     try await processes.kill(n1)
     #expect(
       try await failure { try await processes.suspend(n1) }.description
-        == "n1 cannot be paused: it does not run")
+        == "n1 cannot be paused: it is not running")
     #expect(
       try await failure { try await processes.resume(n1) }.description
-        == "n1 cannot go on: it does not run")
+        == "n1 cannot be resumed: it is not running")
   }
 
   /// Nothing is stopped that the journal could not say how to continue.
@@ -126,7 +127,7 @@ import Testing
     #expect(try await failure { try await processes.resume(n1) }.kind == .timedOut)
     await processes.markLogs()
     #expect(
-      await processes.stop() == ["what runs on h1 is not known: h1 is out of reach"])
+      await processes.stop() == ["cannot list the processes on h1: h1 is out of reach"])
     fixture.host.refuse(nil)
     #expect(await processes.stop() == [])
     #expect(fixture.host.running == [])

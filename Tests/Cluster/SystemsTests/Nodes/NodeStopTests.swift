@@ -118,7 +118,7 @@ import Testing
     let failure = await #expect(throws: SystemFailure.self) {
       try await fixture.processes.launch(n1)
     }
-    #expect(failure?.description == "n1 is being started already")
+    #expect(failure?.description == "n1 is already being started")
     gate.open()
     try await start.value
     #expect(fixture.host.running.count == 1)
@@ -185,7 +185,7 @@ import Testing
     #expect(hosts.map(\.running.count) == [1, 1])
     #expect(journal.entries.map(\.host) == ["h1", "h2", "h1", "h2"])
     hosts[0].refuse(SystemFailure(.timedOut, "h1 is out of reach"))
-    #expect(await processes.stop() == ["what runs on h1 is not known: h1 is out of reach"])
+    #expect(await processes.stop() == ["cannot list the processes on h1: h1 is out of reach"])
     #expect(hosts.map(\.running.count) == [1, 0])
   }
 }

@@ -141,14 +141,15 @@ import TestSupport
     let system = try await RelayedNodes(relay: "/nowhere/stoat-node")
     let failure = await #expect(throws: SystemFailure.self) { try await system.start() }
     #expect(failure?.kind == .unavailable)
-    #expect(failure?.description.hasPrefix("there is no program /nowhere/stoat-node") == true)
+    #expect(
+      failure?.description.hasPrefix("cannot start the TCP proxy /nowhere/stoat-node") == true)
     #expect(await system.stop() == [])
   }
 
   @Test func aRelayThatEndsAtOnceShowsItsLog() async throws {
     let system = try await RelayedNodes(relay: "/bin/false")
     let failure = await #expect(throws: SystemFailure.self) { try await system.start() }
-    #expect(failure?.description.contains("(relay's log: nothing in") == true)
+    #expect(failure?.description.contains("(TCP proxy log: nothing in") == true)
     #expect(await system.stop() == [])
   }
 }

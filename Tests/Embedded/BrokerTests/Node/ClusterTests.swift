@@ -290,7 +290,7 @@ import Testing
     cluster.seats[2].disk = old
     try cluster.start(2)
     cluster.run(for: .seconds(15))
-    #expect(cluster.logs.count { $0.contains("this node begins anew") } == 1)
+    #expect(cluster.logs.count { $0.contains("this node rejoins") } == 1)
     #expect(cluster.report("q", 2)?.replica?.ready == 9)
   }
 
