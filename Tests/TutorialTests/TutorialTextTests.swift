@@ -45,7 +45,7 @@ import Testing
 
   @Test func wholeFilesAreThoseThatAreTested() throws {
     let files = try Self.blocks("swift")
-    #expect(files.count == 3)
+    #expect(files.count == 2)
     for file in files {
       let name = try #require(file.path.split(separator: "/").last)
       // In its own module a file sees what it needs without that import.
