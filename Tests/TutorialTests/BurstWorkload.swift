@@ -4,21 +4,21 @@ public import Operations
 
 @testable import Workloads
 
-/// Publishers that start by the clock, as batch jobs do: many messages at once, then none.
+/// Publishers that send bursts at fixed intervals, as batch jobs do.
 public struct BurstWorkload: Workload {
   /// The name on the command line.
   public static let name = "burst"
   /// One sentence for help.
-  public static let summary = "publish many messages at once, by the clock, then none for a while"
+  public static let summary = "publish bursts of messages at fixed intervals"
   /// The parameters and their defaults.
   public static let parameters = [
-    WorkloadParameter("burst-messages", 30, in: 1...10_000, "messages a publisher and burst"),
+    WorkloadParameter("burst-messages", 30, in: 1...10_000, "messages per publisher and burst"),
     WorkloadParameter(
       "burst-interval-ns", 3_000_000_000, in: 1_000_000...3_600_000_000_000,
-      "time from the begin of one burst to that of the next"),
+      "time between the starts of two bursts"),
     WorkloadParameter(
       "hold-ns", 40_000_000, in: 0...3_600_000_000_000,
-      "how long a consumer works on a message before it acknowledges it"),
+      "consumer processing time before the ack"),
   ]
 
   private let seed: UInt64
@@ -30,7 +30,7 @@ public struct BurstWorkload: Workload {
     settings = parameters
   }
 
-  /// One publisher and one consumer a node and queue.
+  /// One publisher and one consumer per node and queue.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
     let consumption = Consumption(prefetch: 1, hold: .nanoseconds(settings["hold-ns"]))
     var roster = ClientRoster()
@@ -50,7 +50,7 @@ public struct BurstWorkload: Workload {
   }
 }
 
-/// So many operations at once, and as many again after each interval, whatever became of them.
+/// Emits `size` operations per interval, without waiting for their outcomes.
 private struct Bursts<Base: Generator>: Generator {
   private var base: Base
   private let size: Int

@@ -8,7 +8,7 @@ package import Operations
 package struct PromptDelivery: Checker {
   /// The name on the command line.
   package static let name = "prompt-delivery"
-  /// What it judges.
+  /// The guarantees it checks.
   package static let guarantees: [Guarantee] = [.promptDelivery]
   /// The longest that a confirmed message may wait for its first delivery.
   package static let bound = Duration.seconds(3)
@@ -62,7 +62,7 @@ package struct PromptDelivery: Checker {
     messages[place].received = now
   }
 
-  /// What was found; called once, after the last event.
+  /// Returns the findings; called once, after the last event.
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
     try index.validate()
     return CheckerReport(findings: index.header.queues.map { finding($0) }, measures: [])

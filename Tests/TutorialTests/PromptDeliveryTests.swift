@@ -44,7 +44,7 @@ import Workloads
 
   @Test func nothingIsHeldOfNothing() throws {
     let idle = try finding(Story().history).judgement
-    #expect(idle == .notExercised("nothing could have broken it: 0 confirmed messages"))
+    #expect(idle == .notExercised("nothing could have violated it: 0 confirmed messages"))
     var story = Story()
     story.publish()
     let open = try finding(story.history).judgement
