@@ -97,7 +97,7 @@ extension Availability {
   private func witness(_ span: OfferedSide.Span, of queue: QueueDescription) -> Witness {
     Witness(
       from: span.from, to: span.to,
-      text: "\(queue.name) confirmed no publish for \(span.length.roundedText), from "
-        + "\(span.from.text) to \(span.to.text); the outage limit is \(bound.roundedText)")
+      text: "\(queue.name) confirmed no publish for \(span.length.text) from "
+        + "\(span.from.text); the outage limit is \(bound.roundedText)")
   }
 }

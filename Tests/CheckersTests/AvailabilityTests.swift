@@ -68,8 +68,7 @@ import Testing
       isHeld
         || finding.judgement
           == .notExercised(
-            "publishes were offered for 4.000000 s on end at most, and a pause of 5.000000 s is "
-              + "allowed")
+            "the load ran for 4 s, too short to test the 5 s outage limit")
     )
     #expect(finding.exercises.last == Exercise(.offeredMilliseconds, last))
   }
@@ -104,8 +103,7 @@ import Testing
       expected != nil
         || report.judgement(.boundedUnavailability)
           == .unknown(
-            "1 pause was longer than is allowed, while the harness itself was 6.000000 s late "
-              + "(event loop or relay)")
+            "1 outage exceeded the limit, but the harness lagged by 6 s (event loop or TCP proxy)")
     )
     let isTimed = lag < 1000
     let longest = report.measure(.longestUnavailability, of: QueueID(0))
@@ -220,16 +218,15 @@ import Testing
     #expect(finding.judgement == .violated)
     #expect(
       finding.witnesses.map(\.text) == [
-        "publishes were offered to mirrored for 5.001000 s from 6.001000 s and none was confirmed; "
-          + "a pause of 5.000000 s is allowed"
+        "mirrored confirmed no publish for 5.001000 s from 6.001000 s; the outage limit is 5 s"
       ])
   }
 
   @Test func nothingOfferedIsNotExercised() throws {
     let report = Story().check()
-    #expect(report.judgement(.boundedUnavailability) == .notExercised("no publish was offered"))
+    #expect(report.judgement(.boundedUnavailability) == .notExercised("no publish was attempted"))
     #expect(
-      report.measure(.longestUnavailability, of: QueueID(0)) == .absent("no publish was offered"))
+      report.measure(.longestUnavailability, of: QueueID(0)) == .absent("no publish was attempted"))
   }
 
   @Test func recoveryEndsWithTheFirstSuccessOfWhatWasInvokedAfterIt() throws {
@@ -262,7 +259,7 @@ import Testing
         == .unfinished)
     #expect(
       report.measure(.recovery(.start, FaultID(3), node: NodeID(2)), of: queue)
-        == .absent("no publish was offered after it"))
+        == .absent("no publish was attempted after it"))
     #expect(report.availability.count == 5)
   }
 

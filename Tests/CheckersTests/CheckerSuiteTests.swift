@@ -29,7 +29,7 @@ import Testing
     }
     #expect(
       UnknownChecker(name: "leger").description
-        == "there is no checker and no guarantee `leger`; checkers: "
+        == "unknown checker or guarantee `leger`; checkers: "
         + CheckerSuite.names.joined(separator: ", ") + "; guarantees: "
         + Guarantee.allCases.map(\.rawValue).joined(separator: ", "))
   }

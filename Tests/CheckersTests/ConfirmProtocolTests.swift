@@ -68,8 +68,8 @@ import Testing
     #expect(finding.judgement == .violated)
     #expect(
       finding.witnesses.map(\.text) == [
-        "number 1, with message 0.0, was written to session 0 (client 0 on n1) at 0.008000 s and "
-          + "never answered, while number 2 was and the session lived to the end of the run"
+        "publish number 1, with message 0.0, was written to session 0 (client 0 on n1) at 0.008000 "
+          + "s and never acked or nacked, although number 2 was and the session stayed open"
       ])
     #expect(finding.exercises.first == Exercise(.answeredPublishes, 1))
   }
@@ -115,8 +115,8 @@ import Testing
     }
     let contradiction = { (count: Int) in
       Judgement.unknown(
-        "what became of \(count) \(count == 1 ? "publish" : "publishes") is not what the recorded "
-          + "answers say")
+        "the outcome of \(count) \(count == 1 ? "publish" : "publishes") contradicts the recorded "
+          + "acks and nacks")
     }
     let outcomes: [(Outcome, Bool)] = [(.ok(.confirmed), true), (.info(.nacked), false)]
     for (outcome, sign) in outcomes {
@@ -146,14 +146,14 @@ import Testing
     story.publish()
     #expect(
       story.check().judgement(.confirmProtocol)
-        == .notExercised("nothing could have broken it: 0 answered publishes"))
+        == .notExercised("nothing could have violated it: 0 answered publishes"))
   }
 
   @Test func twiceIsWrong() throws {
     let texts = try texts(3, [answer(2), answer(2)])
     #expect(
       texts == [
-        "the ack of number 2 to session 0 at 0.014000 s answers a number that was answered before"
+        "the ack of number 2 to session 0 at 0.014000 s is for a number that was already answered"
       ])
     #expect(try self.texts(3, [answer(3, multiple: true), answer(1)]).count == 1)
     #expect(try self.texts(3, [answer(2), answer(2, positive: false)]).count == 1)
@@ -163,8 +163,8 @@ import Testing
   @Test func neverGivenIsWrong() throws {
     #expect(
       try texts(3, [answer(4)]) == [
-        "the ack of number 4 to session 0 at 0.013000 s answers a number that was never given: "
-          + "the highest given is 3"
+        "the ack of number 4 to session 0 at 0.013000 s is for a number that was never published: "
+          + "the highest is 3"
       ])
     #expect(try texts(0, [answer(1)]).count == 1)
     #expect(try texts(3, [answer(0)]).count == 1)

@@ -77,15 +77,15 @@ import Testing
       let text = one.report.findings.first?.witnesses.first?.text ?? ""
       #expect(
         text.hasSuffix(
-          "2 confirmed messages are missing so, 1 of which may have been taken "
-            + "by operations that ended in doubt: at least 1 are lost"))
+          "2 confirmed messages are missing, and indeterminate operations may have taken 1 of "
+            + "them: at least 1 are lost"))
       let both = try check(Self.two + crash + ["3 invoke dequeue"] + Self.drained)
       #expect(both.totals[.lost] == 0 && both.totals[.undrained] == 2)
       #expect(
         both.judgement(.atLeastOnce)
           == .unknown(
-            "2 confirmed messages were not delivered and may have been taken by operations that "
-              + "ended in doubt"))
+            "2 confirmed messages were not delivered and may have been taken by indeterminate "
+              + "operations"))
     }
   }
 
@@ -150,7 +150,7 @@ import Testing
     #expect(outcome.totals.phantoms == 1)
     #expect(outcome.judgement(.integrity) == .violated)
     let text = outcome.report.findings.first { $0.guarantee == .integrity }?.witnesses.first?.text
-    #expect(text?.hasPrefix("value 9, which nobody had published,") == true)
+    #expect(text?.hasPrefix("value 9, which was never published,") == true)
     let failed = try check(
       ["0 invoke enqueue 7", "0 fail enqueue 7", "1 invoke dequeue", "1 ok dequeue 7"])
     #expect(failed.totals[.failedYetDelivered].messages == 1)
@@ -161,7 +161,7 @@ import Testing
     #expect(without.judgement(.boundedUnavailability) == nil)
     #expect(
       without.report.measures.first { $0.key == .whole(.longestUnavailability) }?.value
-        == .absent("the history has no times"))
+        == .absent("the history has no timestamps"))
     let with = try check(Self.two, more: " :time 5")
     #expect(with.judgement(.boundedUnavailability)?.name == "not exercised")
   }

@@ -56,7 +56,7 @@ import Testing
   /// Nobody says that a message is gone that may still be there, or that somebody may have.
   @Test func whatMayNotBeGoneLeavesADoubt() {
     var story = story(seconds: 1...8, lost: [3])
-    let open = MeasureValue.absent("messages that nobody received may still be in mirrored")
+    let open = MeasureValue.absent("undelivered messages may still be in mirrored")
     #expect(kept(story) == open)
     var later = story
     later.drained()
@@ -66,7 +66,7 @@ import Testing
     story.drained()
     #expect(
       kept(story)
-        == .absent("messages that nobody received may have been taken unseen from mirrored"))
+        == .absent("indeterminate operations may have taken undelivered messages from mirrored"))
   }
 
   /// The figure is that of the same history without the confirms of what is gone.

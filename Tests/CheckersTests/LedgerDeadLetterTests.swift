@@ -113,8 +113,8 @@ import Testing
     let witness = try #require(report.witnesses(.deadLetters).first)
     #expect(
       witness.text.hasSuffix(
-        "was never delivered; mirrored was proved empty at 0.010000 s, quorum was proved empty at "
-          + "0.011000 s"))
+        "was never delivered; mirrored was confirmed empty at 0.010000 s, quorum was confirmed "
+          + "empty at 0.011000 s"))
     #expect(witness.to == Instant.zero + .milliseconds(11))
   }
 
@@ -124,8 +124,8 @@ import Testing
       #expect(
         report.judgement(guarantee)
           == .unknown(
-            "1 confirmed message was not delivered and the queue, or that of its dead letters, "
-              + "was not proved empty after that"))
+            "1 confirmed message was not delivered and the queue, or its dead-letter queue, was "
+              + "not confirmed empty afterwards"))
     }
   }
 
@@ -163,8 +163,8 @@ import Testing
     #expect(
       report.witnesses(.deadLetters).map(\.text) == [
         "message 0.0, published by client 0 on n1 at 0.007000 s, confirmed at 0.009000 s, was "
-          + "discarded from mirrored and never delivered as a dead letter; mirrored was proved "
-          + "empty at 0.012000 s, quorum was proved empty at 0.013000 s"
+          + "discarded from mirrored and never reached the dead-letter queue; mirrored was "
+          + "confirmed empty at 0.012000 s, quorum was confirmed empty at 0.013000 s"
       ])
   }
 
@@ -211,8 +211,8 @@ import Testing
     #expect(
       story.check().judgement(.deadLetters)
         == .unknown(
-          "1 message was discarded and not delivered as dead letters, and nothing proves that "
-            + "any is lost"))
+          "1 message was discarded and not delivered from the dead-letter queue, but the loss is "
+            + "not certain"))
   }
 
   /// The proof of the source has to settle the discard.
@@ -344,7 +344,7 @@ import Testing
       Story(header: header).history, criteria: Story.criteria, checkers: [Ledger.self])
     #expect(
       report.failures.map(\.reason) == [
-        "the dead letters of mirrored go round in a circle, so that nobody can tell how often a "
+        "the dead-letter routes of mirrored form a cycle, so the checker cannot tell how often a "
           + "message was moved"
       ])
   }

@@ -82,7 +82,7 @@ import Testing
     #expect(
       witness.text
         == "message 0.0, published by client 0 on n1 at 0.007000 s, confirmed at 0.009000 s, was "
-        + "never delivered; mirrored was proved empty at 0.010000 s")
+        + "never delivered; mirrored was confirmed empty at 0.010000 s")
   }
 
   @Test func confirmedWithoutProofIsUndrained() throws {

@@ -61,7 +61,8 @@ import Testing
     #expect(
       story.check().judgement(.exclusiveHold)
         == .unknown(
-          "1 time two sessions held a message, one of which the broker may have given up already"))
+          "two sessions held the same message 1 time, but the broker may already have closed one "
+            + "of them"))
   }
 
   @Test func aSettlementSentLaterProvesNothing() throws {

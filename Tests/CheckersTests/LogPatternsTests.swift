@@ -25,14 +25,14 @@ import Testing
   @Test func logsThatNobodyReadTestNothing() {
     #expect(
       check(Story()).judgement(.cleanLogs)
-        == .notExercised("nobody read the logs of the nodes"))
+        == .notExercised("the nodes' logs were not read"))
   }
 
   @Test func aLogThatNobodyReadLeavesADoubt() {
     var story = Story()
     story.log(2, .read)
     #expect(
-      check(story).judgement(.cleanLogs) == .unknown("nobody read the log of n1, n3"))
+      check(story).judgement(.cleanLogs) == .unknown("the log of n1, n3 was not read"))
   }
 
   @Test func aLineIsAViolationOfEveryQueue() throws {
@@ -47,8 +47,8 @@ import Testing
       #expect(finding.violations == 1)
       #expect(
         finding.witnesses.map(\.text) == [
-          "the log of n2 has inconsistent-database: running_partitioned_network (read then; when "
-            + "it was written is not known)"
+          "the log of n2 matches inconsistent-database: running_partitioned_network (timed when "
+            + "read; its timestamp is unknown)"
         ])
       #expect(report.measure(.log("inconsistent-database"), of: QueueID(queue)) == .count(1))
     }

@@ -42,8 +42,8 @@ import Testing
     #expect(finding.witnesses.count == 1)
     #expect(
       finding.witnesses[0].text.contains(
-        "counted 3 unacknowledged messages at") == true
-        && finding.witnesses[0].text.contains("of which live sessions held 1"))
+        "had 3 unacked messages at") == true
+        && finding.witnesses[0].text.contains("but live sessions held only 1"))
   }
 
   @Test func whatASessionHoldsIsNoOrphan() {
@@ -78,16 +78,16 @@ import Testing
   }
 
   @Test(arguments: [
-    (undrained([2, nil]), Duration.seconds(6), "somebody could not count what is unacknowledged"),
-    (undrained([]), .seconds(6), "somebody could not count what is unacknowledged"),
-    (undrained([2, 3]), .seconds(6), "what was unacknowledged changed while it was counted"),
+    (undrained([2, nil]), Duration.seconds(6), "a node could not count the unacked messages"),
+    (undrained([]), .seconds(6), "a node could not count the unacked messages"),
+    (undrained([2, 3]), .seconds(6), "the number of unacked messages changed between polls"),
     (
       undrained([2], isWell: false), .seconds(6),
-      "the cluster was not well when the messages were counted"
+      "the cluster was unhealthy when the messages were counted"
     ),
     (
       undrained([2]), .seconds(4),
-      "something had moved less than 5.000000 s before the messages were counted"
+      "the queue was active less than 5 s before its messages were counted"
     ),
   ])
   func whatIsNotSureIsUnknown(event: Event, pause: Duration, reason: String) {
@@ -98,6 +98,6 @@ import Testing
   }
 
   @Test func withoutACountNothingIsKnown() {
-    #expect(judgement(story) == .notExercised("nobody counted what is unacknowledged"))
+    #expect(judgement(story) == .notExercised("unacked messages were not counted"))
   }
 }

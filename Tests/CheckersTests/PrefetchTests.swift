@@ -41,8 +41,8 @@ import Testing
     #expect(witness.operations == [OperationID(0)])
     #expect(
       witness.text
-        == "session 2 (client 2 on n1) held 3 unsettled messages of mirrored at 0.021000 s, and "
-        + "its prefetch allows 2: tags 1, 2, 3")
+        == "session 2 (client 2 on n1) held 3 unacked messages from mirrored at 0.021000 s, over "
+        + "its prefetch limit of 2: tags 1, 2, 3")
     #expect(witness.from == Instant.zero + .milliseconds(21))
   }
 
@@ -96,7 +96,7 @@ import Testing
     for message in messages { story.deliver(message) }
     #expect(
       try finding(story).judgement
-        == .notExercised("nothing was pushed to a consumer with a prefetch"))
+        == .notExercised("no message was pushed to a consumer with a prefetch limit"))
   }
 
   @Test func aConsumerThatIsNeverFullTestsNothing() throws {

@@ -53,7 +53,7 @@ import Testing
   @Test func aYoungerOneIsWrong() throws {
     let wrong = try finding([listed([n1, n2, n3]), down(n1), listed([n3, n2])])
     #expect(wrong.judgement == .violated && wrong.violations == 1)
-    #expect(wrong.witnesses[0].text.contains("although n2 had mirrored it for longer"))
+    #expect(wrong.witnesses[0].text.contains("although n2 was an older mirror"))
     // A fault tells as well that the leader's node may have ended.
     let killed = [
       listed([n1, n2, n3]), fault(.kill, [n1]), fault(.kill, [n1], .proved), listed([n3, n2]),

@@ -52,7 +52,7 @@ import Testing
     let criteria = Criteria(minimumConfirmed: 3, unavailabilityBound: .seconds(5))
     #expect(
       reasons(good().check(criteria)) == [
-        "2 messages were confirmed and at least 3 are demanded"
+        "2 messages were confirmed and at least 3 are required"
       ])
   }
 
@@ -60,10 +60,10 @@ import Testing
     arguments: [
       (
         FaultStage.unproved,
-        "fault 3 (isolate) was injected and its effect was not seen: links still pass bytes"
+        "fault 3 (isolate) was injected but could not be verified: links still pass bytes"
       ),
       (.failed, "fault 3 (isolate) could not be injected: links still pass bytes"),
-      (.began, "fault 3 (isolate) began and the history does not say that it took effect"),
+      (.began, "fault 3 (isolate) began but was never verified"),
     ])
   func aFaultWithoutEvidenceExercisesNothing(stage: FaultStage, reason: String) {
     var story = good()
@@ -95,7 +95,7 @@ import Testing
       history, criteria: Story.criteria, checkers: Story.checkers)
     #expect(
       report.findings.allSatisfy {
-        $0.judgement == .unknown("the history ends before the run was done")
+        $0.judgement == .unknown("the history ends before the run finished")
       })
   }
 
@@ -111,7 +111,7 @@ import Testing
     }
     #expect(judgement([.undrained, .drained]) == .held)
     #expect(judgement([.drained, .undrained]) == .violated)
-    #expect(judgement([]) == .unknown("nobody tried to prove the queue empty"))
+    #expect(judgement([]) == .unknown("the queue was never checked for remaining messages"))
     var story = Story()
     story.consume(2, prefetch: 1)
     story.publish()
@@ -128,7 +128,7 @@ import Testing
     story.add(.broker(BrokerEvent(kind: .undrained, queue: QueueID(0), detail: detail)))
     #expect(
       story.check().judgement(.eventualDrain)
-        == .unknown("the queue could not be proved empty, and who was asked was not recorded"))
+        == .unknown("the queue was not confirmed empty, and the polled nodes were not recorded"))
     story.undrained(0, detail)
     #expect(story.check().judgement(.eventualDrain) == .violated)
   }
@@ -139,7 +139,7 @@ import Testing
     story.undrained(0, "3 ready on n2")
     #expect(
       story.check().witnesses(.eventualDrain).map(\.text) == [
-        "mirrored could not be proved empty by 0.010000 s: 3 ready on n2"
+        "mirrored was not confirmed empty by 0.010000 s: 3 ready on n2"
       ])
   }
 
@@ -150,7 +150,7 @@ import Testing
     story.undrained(0, "1 ready on n2")
     #expect(
       story.check().judgement(.eventualDrain)
-        == .notExercised("nobody consumed from the queue"))
+        == .notExercised("the queue had no consumers"))
     story.drained()
     #expect(story.check().judgement(.eventualDrain) == .held)
   }

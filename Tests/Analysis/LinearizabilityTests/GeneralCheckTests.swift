@@ -130,11 +130,11 @@ import Testing
     #expect(report.isVerified)
     #expect(
       report.lines == [
-        "Process 2 invoked read on line 8 and on line 10 got 3, which no order of the operations "
-          + "until then explains.",
-        "Up to the line before there is an order; another algorithm has confirmed this.",
-        "Before these operations it was 2.",
-        "At that return it can have been 2 or 5 or 4.",
+        "Process 2 invoked read on line 8 and on line 10 got 3, which no linearization of the "
+          + "preceding operations allows.",
+        "The history is linearizable up to the previous line (confirmed independently).",
+        "State before these operations: 2.",
+        "Possible states at that return: 2 or 5 or 4.",
         "   process  operation  invoked  returned  result",
         "   1        write 2    line 3   –         unknown; came before",
         "   3        cas 2 4    line 7   –         returned later, on line 11",

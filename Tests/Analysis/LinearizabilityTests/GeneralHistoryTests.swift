@@ -93,7 +93,7 @@ import Testing
     let doubt = try GeneralCheck.run(
       .register, RecordedText.edn(reads + ["1 invoke write 1", "1 info write 1"]))
     #expect(doubt.verdict == .linearizable)
-    #expect(doubt.functions.text == "2 reads, 0 writes succeeded; 1 write in doubt")
+    #expect(doubt.functions.text == "2 reads, 0 writes succeeded; 1 write indeterminate")
   }
 
   @Test(arguments: [
@@ -145,18 +145,18 @@ import Testing
     ("{:type :invoke, :key \"a\"}", "one of :process"),
     ("{:process 0, :type :invoke, :f :get, :key \"a\", :value \"b", "ends inside a string"),
     ("{:process 0, :type :invoke, :f :get, :key \"a\", :value", "ends inside its map"),
-    ("{:process 0, :type :go, :f :get, :key \"a\", :value nil}", ":go is none of"),
-    ("{:process x, :type :invoke, :f :get, :key \"a\", :value nil}", ":process is there twice"),
-    ("{:process 0, :process 0, :f :get, :key \"a\", :value nil}", ":process is there twice"),
-    ("{:process 0, :type :invoke, :f :get, :key \"a\", :value nil} 7", "something follows"),
-    ("7 {:key 1}", "neither"),
+    ("{:process 0, :type :go, :f :get, :key \"a\", :value nil}", ":go is not :invoke"),
+    ("{:process x, :type :invoke, :f :get, :key \"a\", :value nil}", ":process is duplicated"),
+    ("{:process 0, :process 0, :f :get, :key \"a\", :value nil}", ":process is duplicated"),
+    ("{:process 0, :type :invoke, :f :get, :key \"a\", :value nil} 7", "unexpected text"),
+    ("7 {:key 1}", "unknown format"),
   ]) func brokenStoresAreRefused(text: String, message: String) {
     for count in 0...1 {
       let before = count == 0 ? [] : RecordedText.store(["3 invoke get k nil"])
       let error = error(.kv, before + Array(text.utf8))
       #expect(error?.line == count + 1)
-      let isFirst = count == 0 || message != "neither"
-      #expect("\(error.map(\.description) ?? "")".contains(isFirst ? message : "has to be a map"))
+      let isFirst = count == 0 || message != "unknown format"
+      #expect("\(error.map(\.description) ?? "")".contains(isFirst ? message : "expected a map"))
     }
   }
 

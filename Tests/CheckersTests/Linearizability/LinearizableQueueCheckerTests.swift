@@ -40,9 +40,8 @@ import Testing
     #expect(witness.to == Instant(nanoseconds: 15_000_000))
     #expect(
       witness.text
-        == "ORDER: message 0.0 was confirmed at 0.009000 s before message 1.0 began to be "
-        + "published, which was dequeued by 0.015000 s, before anything that dequeued message 0.0 "
-        + "was invoked")
+        == "ORDER: message 0.0 was confirmed at 0.009000 s, before message 1.0 was published, but "
+        + "message 1.0 was dequeued by 0.015000 s, before any dequeue of message 0.0 began")
   }
 
   @Test func aQueueThatIsSaidToBeEmptyAndIsNot() {
@@ -63,24 +62,24 @@ import Testing
     failed.get(failed.publish(0, .fail(.returned)))
     #expect(
       try text(failed)
-        == "FRESH: dequeue 1 returned message 0.0 at 0.012000 s, and its publish certainly failed")
+        == "FRESH: dequeue 1 returned message 0.0 at 0.012000 s, but its publish definitely failed")
     var unpublished = Story()
     unpublished.get(MessageID(client: ClientID(0), sequence: 7))
     #expect(
       try text(unpublished)
-        == "FRESH: dequeue 0 returned message 0.7 at 0.009000 s, and nobody ever published it to "
+        == "FRESH: dequeue 0 returned message 0.7 at 0.009000 s, but it was never published to "
         + "this queue")
     var early = Story()
     early.get(MessageID(client: ClientID(0), sequence: 0))
     _ = early.publish(0)
     #expect(
       try text(early)
-        == "FRESH: dequeue 0 returned message 0.0 at 0.009000 s, and no publish of it to this "
-        + "queue that may have happened began before 0.010000 s")
+        == "FRESH: dequeue 0 returned message 0.0 at 0.009000 s, but it was not published to this "
+        + "queue until 0.010000 s")
     var foreign = Story()
     foreign.get(.foreign)
     #expect(
-      try text(foreign).hasPrefix("FRESH: dequeue 0 returned a message without an id of this run"))
+      try text(foreign).hasPrefix("FRESH: dequeue 0 returned a message with no ID from this run"))
   }
 
   @Test func whatWasReturnedOrNeverPublishedMustNotCome() {
@@ -242,14 +241,14 @@ import Testing
     var story = Story()
     story.deliver(story.publish())
     let reason =
-      "messages were pushed to consumers; only gets and takes are dequeues that begin and end"
+      "messages were pushed to consumers; linearizability needs polling with basic.get"
     #expect(self.reason(story) == .notExercised(reason))
     var consumer = Story()
     consumer.get(consumer.publish())
     _ = consumer.begin(.consume(prefetch: 1), client: 3, session: 3)
     #expect(self.reason(consumer) == .notExercised(reason))
     #expect(
-      self.reason(consumer, queue: 1) == .notExercised("no get and no take was answered"))
+      self.reason(consumer, queue: 1) == .notExercised("no dequeue was answered"))
   }
 
   @Test func deadLettersAreNotJudged() {

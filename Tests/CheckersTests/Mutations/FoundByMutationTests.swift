@@ -24,8 +24,8 @@ import Testing
     #expect(
       report.judgement(.atLeastOnce)
         == .unknown(
-          "1 confirmed message was given back, never delivered again, and may have been taken by "
-            + "operations that ended in doubt"))
+          "1 confirmed message was requeued and never redelivered, and may have been taken by "
+            + "indeterminate operations"))
   }
 
   /// Clean history 10, cut off in the middle: where a history ends before the run is done, the loss
@@ -40,7 +40,7 @@ import Testing
     #expect(report.totals.first?[.overlappingHolds].messages == 0)
     #expect(report.totals.first?.possibleOverlaps == 1)
     #expect(
-      report.judgement(.exclusiveHold) == .unknown("the history ends before the run was done"))
+      report.judgement(.exclusiveHold) == .unknown("the history ends before the run finished"))
     #expect(story.check().judgement(.exclusiveHold) == .violated)
   }
 

@@ -41,9 +41,8 @@ import Testing
     #expect(witness.message == message)
     #expect(
       witness.text
-        == "operation 1, invoked at 0.010000 s, found the queue empty by 0.012000 s, which at no "
-        + "instant in between it can have been: message 0.0 was surely ready from 0.009000 s until "
-        + "it was sent after 0.013000 s")
+        == "operation 1 found the queue empty between 0.010000 s and 0.012000 s, but it was never "
+        + "empty in that interval: message 0.0 was definitely ready from 0.009000 s to 0.013000 s")
   }
 
   @Test func anInstantIsEnough() {
@@ -76,7 +75,7 @@ import Testing
     var story = Story()
     story.publish()
     findEmpty(&story)
-    #expect(judgement(story) == .notExercised("at no time any message was surely ready"))
+    #expect(judgement(story) == .notExercised("no message was ever definitely ready"))
   }
 
   /// A channel keeps its order: what it gave back before it asked was back when it was answered.
@@ -94,7 +93,7 @@ import Testing
     #expect(judgement(story(2, action: .take)) == .violated)
     #expect(judgement(story(3)) == .held)
     let text = try #require(check(story(2)).witnesses(.emptyWhileReady).first?.text)
-    #expect(text.contains("which the same channel had given back at 0.013000 s"), "\(text)")
+    #expect(text.contains("had requeued message 0.0 at 0.013000 s"), "\(text)")
   }
 
   @Test func aChainOfMessagesKeepsTheQueueFull() {
@@ -219,9 +218,8 @@ import Testing
     #expect(
       finding.witnesses.first?.text
         == "message 0.2 was delivered to session 2 (client 2 on n1) at 0.018000 s and overtook "
-        + "message 0.0, which was before it and surely ready from 0.009000 s until it was sent "
-        + "after 0.020000 s; at least 2 in all, where what is given back goes to its original "
-        + "position")
+        + "message 0.0, which was ahead of it and definitely ready from 0.009000 s to 0.020000 s; "
+        + "it overtook at least 2 in all (expected requeue position: original)")
   }
 
   /// 0 is given back and was back for sure when the same channel asked again and got 1.
@@ -249,7 +247,7 @@ import Testing
     for policy in [RequeuePolicy.original, .front] {
       let finding = try position(story, policy).0
       #expect((finding.judgement == .violated) == isFound, "\(policy)")
-      let isSaid = finding.witnesses.first?.text.contains("given back at 0.016000 s") ?? false
+      let isSaid = finding.witnesses.first?.text.contains("requeued it at 0.016000 s") ?? false
       #expect(isSaid == isFound, "\(finding.witnesses)")
     }
     #expect(try position(story, .back).0.violations == 0)
@@ -317,7 +315,7 @@ import Testing
     story.get(story.publish())
     #expect(
       try position(story).0.judgement
-        == .notExercised("nothing was given back before something disturbed the brokers"))
+        == .notExercised("no message was requeued before the first disruption"))
   }
 
   @Test func nothingIsJudgedAfterADisturbance() throws {

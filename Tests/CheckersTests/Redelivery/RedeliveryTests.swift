@@ -43,8 +43,8 @@ import Testing
     #expect(witness.message == message)
     #expect(
       witness.text
-        == "message 0.0 was delivered again to session 2 (client 2 on n1) at 0.011000 s, and "
-        + "session 2 (client 2 on n1) had got it at 0.010000 s and did not give back")
+        == "message 0.0 was delivered again to session 2 (client 2 on n1) at 0.011000 s, but "
+        + "session 2 (client 2 on n1) had received it at 0.010000 s and never requeued it")
   }
 
   /// Nothing is sent to a session that is lost; so it was alive, and held the message.
@@ -117,9 +117,9 @@ import Testing
     let witness = try #require(report.witnesses(.feasibleChains).first)
     #expect(
       witness.text
-        == "message 0.0 was delivered to session 9 (client 3 on n2), sent no earlier than "
-        + "0.011000 s, at 0.012000 s, and session 2 (client 2 on n1) had got it at 0.010000 s and "
-        + "did not give back")
+        == "message 0.0 was delivered to session 9 (client 3 on n2), sent no earlier than 0.011000 "
+        + "s, at 0.012000 s, but session 2 (client 2 on n1) had received it at 0.010000 s and "
+        + "never requeued it")
     // If the first one is lost too, the broker may have taken the message back.
     story.lose(session: 2)
     #expect(count(story, .feasibleChains) == 0)
@@ -135,12 +135,12 @@ import Testing
     #expect(count(story, .feasibleChains) == 0)
     #expect(
       check(story).judgement(.feasibleChains)
-        == .notExercised("fault 0 (isolate) began and the history does not say that it took effect")
+        == .notExercised("fault 0 (isolate) began but was never verified")
     )
     story.fault(0, "isolate", .proved)
     #expect(
       check(story).judgement(.feasibleChains)
-        == .notExercised("no message came again before something disturbed the brokers"))
+        == .notExercised("no message was redelivered before the first disruption"))
     var other = Story()
     let message = other.publish()
     other.deliver(message)
@@ -224,9 +224,9 @@ import Testing
     let witness = try #require(report.witnesses(.exactlyOnceEffect).first)
     #expect(
       witness.text
-        == "message 0.0 was acked at 0.011000 s, which the empty queue settled at 0.012000 s, and "
-        + "was delivered to session 3 (client 3 on n2) at 0.013000 s and acked again: a second "
-        + "effect")
+        == "message 0.0 was processed twice: it was acked at 0.011000 s, the queue was confirmed "
+        + "empty at 0.012000 s, and session 3 (client 3 on n2) received it at 0.013000 s and acked "
+        + "it again")
     // It may have been sent before the proof to a session that was given up before it.
     story.lose(session: 3)
     story.drained()
@@ -259,10 +259,10 @@ import Testing
     #expect(report.finding(.exactlyOnceEffect, of: QueueID(0))?.violations == 2)
     #expect(
       report.witnesses(.exactlyOnceEffect).map(\.text) == [
-        "message \(never), confirmed at 0.009000 s, was never delivered, so that it had no effect, "
-          + "and gone when the queue was proved empty at 0.015000 s",
-        "message \(returned), confirmed at 0.012000 s, was delivered and never acked, so that it "
-          + "had no effect, and gone when the queue was proved empty at 0.015000 s",
+        "message \(never), confirmed at 0.009000 s, was never processed: it was never delivered, "
+          + "and the queue was confirmed empty at 0.015000 s",
+        "message \(returned), confirmed at 0.012000 s, was never processed: it was delivered but "
+          + "never acked, and the queue was confirmed empty at 0.015000 s",
       ])
   }
 
@@ -272,7 +272,7 @@ import Testing
     #expect(
       check(story).judgement(.exactlyOnceEffect)
         == .unknown(
-          "1 confirmed messages had no effect, and nobody can tell whether they still may"))
+          "1 confirmed message was not processed, but the loss is not certain"))
     story.deliver(message)
     story.drained()
     #expect(check(story).judgement(.exactlyOnceEffect)?.name == "unknown")
@@ -282,7 +282,7 @@ import Testing
     acked.settle(other)
     #expect(
       check(acked).judgement(.exactlyOnceEffect)
-        == .unknown("no ack was ever settled: the queue was not proved empty"))
+        == .unknown("no ack is known to have taken effect: the queue was not confirmed empty"))
   }
 
   @Test func discardedMessagesAndTakesInDoubtAccuseNobody() {

@@ -44,16 +44,16 @@ import Testing
   @Test func whatWasProvedEmptyAgrees() {
     var story = Story()
     story.publish()
-    #expect(judgement(story) == .notExercised("nobody counted what the replicas hold"))
+    #expect(judgement(story) == .notExercised("the replicas' messages were not counted"))
     story.drained()
     #expect(judgement(story) == .held)
-    #expect(judgement(story, 1) == .notExercised("nobody counted what the replicas hold"))
+    #expect(judgement(story, 1) == .notExercised("the replicas' messages were not counted"))
   }
 
   @Test func aPlainQueueHasOneReplica() {
     var story = Story(header: Story.chain)
     story.drained(2)
-    #expect(judgement(story, 2) == .notExercised("a plain queue has one replica"))
+    #expect(judgement(story, 2) == .notExercised("a classic queue has one replica"))
   }
 
   @Test func differentCountsAreFound() {
@@ -61,7 +61,7 @@ import Testing
     #expect(judgement(story) == .violated)
     #expect(
       check(story).witnesses(.replicasAgree).map(\.text) == [
-        "the replica of mirrored on n1 held 7 messages at 5.010000 s, and that on n2 4"
+        "at 5.010000 s, the replica of mirrored on n1 held 7 messages and the replica on n2 held 4"
       ])
     var emptied = story
     emptied.drained()
@@ -82,7 +82,7 @@ import Testing
       history, criteria: Story.criteria, checkers: [ReplicaAgreement.self])
     #expect(
       report.judgement(.replicasAgree)
-        == .unknown("replicas that held nothing were not recorded"))
+        == .unknown("empty replicas were not recorded"))
   }
 
   /// A replica that holds nothing while another one holds messages does not agree with it.
@@ -94,7 +94,7 @@ import Testing
     #expect(finding.exercises.last == Exercise(.countedReplicas, 3))
     #expect(
       finding.witnesses.map(\.text) == [
-        "the replica of mirrored on n1 held 1 messages at 5.010000 s, and that on n2 0"
+        "at 5.010000 s, the replica of mirrored on n1 held 1 messages and the replica on n2 held 0"
       ])
   }
 
@@ -109,7 +109,7 @@ import Testing
     #expect(
       judgement(story)
         == .unknown(
-          "something had moved less than 5.000000 s before the replicas were counted"))
+          "the queue was active less than 5 s before the replicas were counted"))
   }
 
   /// While the harness stood still messages may have moved that nobody read.
@@ -118,7 +118,7 @@ import Testing
     story.add(.watched(HarnessWatch(loopLag: .seconds(3))))
     #expect(
       judgement(story)
-        == .unknown("the harness itself was 3.000000 s late (event loop or relay)"))
+        == .unknown("the harness lagged by 3 s (event loop or TCP proxy)"))
   }
 
   @Test func anEmptyQueueProvesNothing() {
@@ -165,12 +165,12 @@ import Testing
     ),
     (changed { $0.queues[0].ready = nil }, "n1 could not count the queue"),
     (
-      changed { $0.isWell = false }, "the cluster was not well when the replicas were counted"
+      changed { $0.isWell = false }, "the cluster was unhealthy during the replica count"
     ),
-    (changed { $0.isWell = nil }, "whether the cluster was well was not recorded"),
-    (changed { $0.looks = nil }, "who was asked was not recorded"),
-    (changed { $0.replicas = [] }, "nobody counted the replicas one by one"),
-    (counts([1: [7, 4], 2: [7, 5]]), "what a replica held changed while it was counted"),
+    (changed { $0.isWell = nil }, "the cluster's health was not recorded"),
+    (changed { $0.looks = nil }, "the polled nodes were not recorded"),
+    (changed { $0.replicas = [] }, "messages were not counted per replica"),
+    (counts([1: [7, 4], 2: [7, 5]]), "a replica's message count changed between polls"),
   ]
 
   /// The reason is what was missing, and nothing else.

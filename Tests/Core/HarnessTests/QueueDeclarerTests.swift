@@ -19,14 +19,14 @@ import Testing
       return #expect(Bool(false), "\(code) is tried again")
     }
     #expect(failure.kind == .unavailable)
-    #expect(failure.description == "the broker refuses the clients: why")
+    #expect(failure.description == "the broker refused the clients: why")
     var declarer = QueueDeclarer(queues)
     #expect(declarer.receive(.opened(incarnation: 1)) != .wait)
     let answer = SessionOutcome.indefinite(.channelClosed(code: code), "why")
     guard case .fail(let refusal) = declarer.receive(.completed(OperationID(0), answer)) else {
       return #expect(Bool(false), "\(code) is tried again")
     }
-    #expect(refusal.description == "the broker refuses the declaration of first: why")
+    #expect(refusal.description == "the broker refused the declaration of first: why")
   }
 
   @Test(arguments: [320, 506, 541, nil] as [UInt16?]) func allElseIsTriedAgain(code: UInt16?) {

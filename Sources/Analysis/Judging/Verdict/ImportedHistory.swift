@@ -61,13 +61,13 @@ extension ImportedKnowledge {
     switch guarantee.facts.evidence {
     case .any, .flags:
       if gaps.contains(.deadLetters) {
-        return "the exported history does not record dead-lettering"
+        return "the exported history does not show dead-lettering"
       }
       return gaps.contains(.returns) && guarantee.facts.evidence == .any
-        ? "the exported history does not record requeues" : nil
+        ? "the exported history does not show requeues" : nil
     case .times:
       return knowsTimes && gaps.contains(.phases)
-        ? "the exported history does not record when the load ended" : nil
+        ? "the exported history does not show when the load ended" : nil
     case .own: return nil
     }
   }
@@ -77,11 +77,11 @@ extension ImportedKnowledge {
     if case .duration = measure.value { return knowsTimes ? nil : "the history has no timestamps" }
     guard case .whole(let name) = measure.key else { return nil }
     if gaps.contains(.deadLetters), Self.measuresOfQueues.contains(name) {
-      return "the exported history does not record dead letters"
+      return "the exported history does not show dead letters"
     }
-    if Self.measuresOfAcks.contains(name) { return "the history does not record acks" }
+    if Self.measuresOfAcks.contains(name) { return "the history does not show acks" }
     if !knowsFlags, Self.measuresOfFlags.contains(name) {
-      return "the history does not record the redelivered flag"
+      return "the history does not show the redelivered flag"
     }
     return nil
   }

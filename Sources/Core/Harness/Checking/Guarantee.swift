@@ -108,10 +108,9 @@ extension GuaranteeFacts {
 
   fileprivate static let flaggedRedelivery = GuaranteeFacts(
     promise: "redeliveries have the redelivered flag set, and definite first deliveries do not",
-    violation: "# message was redelivered without the redelivered flag, or had it set on its first "
+    violation: "# message was redelivered without the redelivered flag, or had it on first "
       + "delivery.",
-    "# messages were redelivered without the redelivered flag, or had it set on their first "
-      + "delivery.",
+    "# messages were redelivered without the redelivered flag, or had it on first delivery.",
     evidence: .flags,
     excerpt: ExcerptRules(
       .nearest,
