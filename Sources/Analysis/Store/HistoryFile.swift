@@ -65,14 +65,14 @@ package enum HistoryFile {
   /// What to do about an unreadable file that begins with `start`, if it is a common mistake.
   private static func advice(for start: [UInt8]) -> String? {
     if start.dropFirst(257).starts(with: "ustar".utf8) {
-      return "it is a tar archive, not a history; a bundle has to be named by its path"
+      return "it is a tar archive, not a history; pass a bundle by its path"
     }
     let compact = start.filter { $0 > 0x20 }
     let hasOwnKeys = ["\"stoat\":\"history\"", "\"event\":\""].contains { key in
       compact.indices.contains { compact[$0...].starts(with: key.utf8) }
     }
     guard hasOwnKeys else { return nil }
-    let wanted = "a history is JSON Lines (JSONL), one object a line. Convert it with"
+    let wanted = "a history is JSON Lines (JSONL), one object per line. Convert it with"
     if compact.starts(with: "[{\"".utf8) { return "it is a JSON array; \(wanted) jq -c '.[]'" }
     let firstLine = start.prefix { $0 != 0x0A }.filter { $0 > 0x20 }
     return firstLine == [UInt8(ascii: "{")] ? "it is indented JSON; \(wanted) jq -c ." : nil
@@ -108,7 +108,7 @@ package enum HistoryFile {
       history = try export.finish()
     } catch {
       throw StoreError.history(
-        path: reader.path, .unreadable("queue \(queue) is no Jepsen history: \(error.text)"))
+        path: reader.path, .unreadable("queue \(queue) cannot be written as EDN: \(error.text)"))
     }
     try OpenFile.creating(path).write(history.bytes)
     return ending

@@ -34,7 +34,7 @@ package final class JournalFile: Sendable {
   package func append(_ line: String) throws(StoreError) {
     guard !line.utf8.contains(UInt8(ascii: "\n")), line.utf8.count <= Self.maximumLineBytes else {
       throw .system(
-        action: "append a line of several lines or too long to", path: path, code: EINVAL)
+        action: "append a multi-line or oversized entry to", path: path, code: EINVAL)
     }
     try file.write(Array(line.utf8) + [UInt8(ascii: "\n")])
     try file.synchronize()

@@ -87,9 +87,9 @@ package enum PlainFile {
 
   private static func words(for fault: Gzip.Fault) -> String {
     switch fault {
-    case .damaged(let problem): "it is packed with gzip, and damaged: \(problem)"
+    case .damaged(let problem): "the gzip data is corrupt: \(problem)"
     case .tooLarge(let bytes):
-      "it is packed with gzip, and longer than \(bytes >> 20) MiB; unpack it first (gunzip -k)"
+      "it decompresses to more than \(bytes >> 20) MiB; decompress it first (gunzip -k)"
     }
   }
 }

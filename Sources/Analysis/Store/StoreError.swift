@@ -22,16 +22,16 @@ package enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     case .history(let path, let error): "\(path): \(error)"
     case .journal(let path, let line, let problem): "\(path): line \(line): \(problem)"
     case .stalled(let path, let after):
-      "\(path): the disk took nothing for \(after); events after that were dropped"
+      "\(path): writes stalled for \(after); later events were dropped"
     }
   }
 
   private static func advice(_ code: Int32) -> String {
     switch code {
-    case ENOSPC, EDQUOT: "; make room, or choose another directory for runs"
-    case EACCES, EPERM, EROFS: "; choose a directory that you may write to"
-    case ESPIPE: "; a pipe can be read only once, so store what comes from it in a file first"
-    case EMFILE, ENFILE: "; raise the limit of open files (ulimit -n)"
+    case ENOSPC, EDQUOT: "; free some disk space, or choose another directory for runs"
+    case EACCES, EPERM, EROFS: "; choose a writable directory"
+    case ESPIPE: "; a pipe can be read only once, so save the input to a file first"
+    case EMFILE, ENFILE: "; raise the open file limit (ulimit -n)"
     default: ""
     }
   }

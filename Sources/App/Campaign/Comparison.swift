@@ -244,7 +244,7 @@ package struct ComparisonFailure: Error, CustomStringConvertible {
 
   /// For people.
   package var description: String {
-    let rest = left.isEmpty ? "" : "; still there: \(left.joined(separator: ", "))"
+    let rest = left.isEmpty ? "" : "; not cleaned up: \(left.joined(separator: ", "))"
     return "\(cause) (the run's files are in \(directory)\(rest))"
   }
 }

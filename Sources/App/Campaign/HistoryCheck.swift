@@ -45,7 +45,7 @@ package struct HistoryCheck {
   package var unknownSystemNote: String? {
     guard plan == nil, !SystemLabel(reader.header.system).isKnown else { return nil }
     return "the header names the unknown system \"\(reader.header.system.prefix(80))\", so the "
-      + "history is checked like one of Stoat's own runs, which needs acks, proofs of emptiness "
+      + "history is checked like one of Stoat's own runs, which needs acks, queues confirmed empty "
       + "and enough confirmed messages; a history converted from Jepsen EDN needs a \"system\" "
       + "that begins with \"\(SystemLabel.imported)\""
   }

@@ -68,8 +68,7 @@ package enum Paths {
     guard access(path, X_OK) == 0 else {
       throw CommandFailure(
         ExitStatus.unavailable,
-        "the program stoat-node is missing: it has to lie beside stoat, at \(path); make build "
-          + "makes both")
+        "stoat-node is missing: expected it next to stoat, at \(path); make build builds both")
     }
     return path
   }

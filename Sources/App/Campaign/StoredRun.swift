@@ -23,7 +23,8 @@ struct StoredRun {
     guard header.seed == plan.seed else {
       throw PlanError(
         description: "\(directory.plan): the plan of \(plan.name) with seed \(plan.seed), but the "
-          + "history is that of \(header.name) with seed \(header.seed): they are of two runs")
+          + "history is that of \(header.name) with seed \(header.seed): they belong to different "
+          + "runs")
     }
     do throws(UnplannedQueue) {
       try HistoryJudge.requireQueues(of: reader.header, in: plan)
@@ -51,8 +52,8 @@ package struct NoRunError: Error, CustomStringConvertible {
 
   /// For people, with advice.
   package var description: String {
-    "\(path): not the directory of a run, which has a plan.json; to check the histories in it, "
-      + "name them"
+    "\(path): not a run directory: it has no plan.json; to check history files in it, pass their "
+      + "paths"
   }
 }
 

@@ -15,7 +15,7 @@ func runBroker(_ settings: ServerSettings) -> Int32 {
     try server.run()
     return ExitCode.success
   } catch {
-    report(LogLine.now(.error, "the node ends: \(error)"))
+    report(LogLine.now(.error, "node stopped: \(error)"))
     return ExitCode.failure
   }
 }

@@ -10,42 +10,49 @@ extension Invocation {
     "--plant-bug",
   ]
 
+  private static let logLimitDefaults = LogLimit.allCases.map { limit -> String in
+    String(repeating: " ", count: 29) + "\(limit.rawValue)=\(LogLimits()[limit])"
+  }.joined(separator: "\n")
+
   /// The options of `stoat-node broker`, for people.
   static let brokerOptionsText = """
-      --name NAME              the node's name in its cluster, default n1
-      --listen ADDRESS:PORT    where clients connect, default 127.0.0.1:5672
+      --name NAME              the node name (default: n1)
+      --listen ADDRESS:PORT    the address for client connections (default: 127.0.0.1:5672)
       --peer-listen ADDRESS:PORT
-                               where the other nodes connect
-      --peer NAME=ADDRESS:PORT another node and where it is reached; once for each of them
-      --data PATH              the directory of what it keeps, default ./stoat-data
-      --control PATH           the unix socket on which it answers questions
-      --net-tick TIME          how long another node may be silent, default 5s
-      --user NAME              the user that a new cluster begins with, default guest
-      --password TEXT          that user's password, default guest; everybody on this machine can
-                               read options, but not a file that is yours alone
-      --segment-size BYTES     the size at which the journal begins another file, default 64MiB
-      --memory-limit BYTES     what its queues may hold before publishers have to wait
-      --log-limit NAME=NUMBER  when logs of quorum queues are shortened, and what one message to
-                               another node has; may be repeated. The names are
-                               \(LogLimit.allNames.prefix(3).joined(separator: ", ")),
-                               \(LogLimit.allNames.dropFirst(3).joined(separator: ", "))
+                               the address for connections from other nodes (default: none)
+      --peer NAME=ADDRESS:PORT another node of the cluster; repeat for each (default: none)
+      --data PATH              the data directory (default: ./stoat-data)
+      --control PATH           the unix socket for status queries (default: none)
+      --net-tick TIME          how long until a silent peer is considered down (default: 5s)
+      --user NAME              the initial user of a new cluster (default: guest)
+      --password TEXT          that user's password (default: guest); other users can see command
+                               lines, so prefer a private --config file
+      --segment-size BYTES     the size of a journal segment (default: 64MiB)
+      --memory-limit BYTES     the queue memory at which publishers are blocked (default: 40% of
+                               the machine's memory)
+      --log-limit NAME=NUMBER  a snapshot or replication limit of quorum queues; may be repeated.
+                               The names and their defaults:
+    \(logLimitDefaults)
       --config PATH            a JSON file with any of these settings, or - for standard input;
-                               options outrank it
-      --plant-bug NAME         make this mistake on purpose, for tests of checkers
+                               options override it (default: none)
+      --plant-bug NAME         plant a bug, to test the checkers; may be repeated (default: none)
     """
 
   /// What `stoat-node broker --help` says.
   static let brokerHelpText = """
     usage: stoat-node broker [options], or stoat broker [options]
 
-    Serves AMQP 0-9-1, alone or as one node of a cluster.
+    Serves AMQP 0-9-1, standalone or as one node of a cluster.
 
     \(brokerOptionsText)
 
     TIME is a duration such as \(Duration.writtenForms).
     BYTES is a number, or a size such as \(ByteSize.writtenForms).
-    It ends in order with SIGTERM or SIGINT.
-    Exit codes: 0 ended in order, 64 bad usage, 70 could not start or go on.
+    The node shuts down gracefully on SIGTERM or SIGINT.
+    Exit codes: 0 graceful shutdown, 64 usage error, 70 startup or runtime failure.
+
+    Example:
+      stoat broker --listen 127.0.0.1:5673 --data broker-data
     """
 
   /// What the options of `stoat-node broker` ask for. Those of the command line outrank the file of
@@ -145,6 +152,6 @@ extension Invocation {
     if let endpoint = TCPEndpoint(text) { return endpoint }
     throw UsageError(
       message:
-        "\(option) takes an address in numbers and a port, like 127.0.0.1:5672, not '\(text)'")
+        "\(option) takes an IP address and a port, such as 127.0.0.1:5672, not '\(text)'")
   }
 }

@@ -34,26 +34,33 @@ enum Invocation {
            stoat-node broker [options]
            stoat-node --help | --version
 
+    Runs on the hosts of a test cluster. stoat starts it when needed.
+
     commands
-      relay   carry the bytes between the nodes of a cluster; cut, delay or pace them on command
-      agent   do on this host what a controller asks over standard input and output
-      broker  serve AMQP 0-9-1, alone or as one node of a cluster
+      relay   run the TCP proxy that partitions, delays or throttles traffic between nodes
+      agent   execute a controller's requests, received over standard input and output
+      broker  serve AMQP 0-9-1, standalone or as one node of a cluster
 
-    options of relay
-      --control PATH           the unix socket on which it takes commands
-      --max-lifetime SECONDS   end after this time (also 90m, 6h), default \(usualLifetime)
+    relay options
+      --control PATH           the unix socket for commands (required)
+      --max-lifetime SECONDS   exit after this time, e.g. 600 or 6h (default: \(usualLifetime))
 
-    options of agent
-      --directory PATH         where it keeps what it has to remember
-      --lock PATH              serve only if no other agent has locked this file
+    agent options
+      --directory PATH         the directory for the agent's state (required)
+      --lock PATH              serve only if no other agent has locked this file (default: no lock)
 
-    options of broker
+    broker options
     \(brokerOptionsText)
 
-    The relay keeps its state when its controller ends; SIGTERM, SIGINT or the command 'shutdown'
-    end it. The agent ends with its input; the daemons that it has started go on. The broker
-    ends in order with SIGTERM or SIGINT.
-    Exit codes: 0 ended in order, 64 bad usage, 70 could not start or go on.
+    The TCP proxy keeps its state when its controller exits; it stops on SIGTERM, SIGINT or the
+    command 'shutdown'. The agent exits when its input closes; daemons that it started keep
+    running. The broker shuts down gracefully on SIGTERM or SIGINT.
+    Exit codes: 0 graceful shutdown, 64 usage error, 70 startup or runtime failure.
+
+    Example:
+      stoat-node relay --control relay.sock --max-lifetime 6h
+      stoat-node agent --directory agent-state
+      stoat-node broker --listen 127.0.0.1:5673 --data broker-data
     """
 
   private static let usualLifetime = RelayEngine.Configuration.usualLifetime.components.seconds
@@ -62,7 +69,7 @@ enum Invocation {
   private static let commands = ["relay", "agent", "broker", "--help", "--version"]
 
   init(_ arguments: [String]) throws(UsageError) {
-    guard let command = arguments.first else { throw UsageError(message: "a command is missing") }
+    guard let command = arguments.first else { throw UsageError(message: "missing command") }
     switch command {
     case "--help", "-h", "help": self = .help(Self.helpText)
     case "--version": self = .version
@@ -90,7 +97,7 @@ enum Invocation {
       return .help(helpText)
     }
     guard let path = values["--directory"]?.last, !path.isEmpty else {
-      throw UsageError(message: "agent needs --directory PATH, where it keeps its files")
+      throw UsageError(message: "agent needs --directory PATH, the directory for its state")
     }
     return .agent(Agent(directory: path, lock: values["--lock"]?.last))
   }
@@ -137,7 +144,7 @@ enum Invocation {
     let nearest = known.map { (name: $0, distance: editDistance($0, word)) }
       .min { $0.distance < $1.distance }
     guard let nearest, nearest.distance <= max(2, word.count / 2) else {
-      return "unknown \(what) '\(word)'; known are \(known.joined(separator: ", "))"
+      return "unknown \(what) '\(word)'; expected one of \(known.joined(separator: ", "))"
     }
     return "unknown \(what) '\(word)'; did you mean '\(nearest.name)'?"
   }

@@ -12,9 +12,9 @@ func runRelay(_ options: Invocation.Relay) -> Int32 {
       controlPath: options.controlPath, maxLifetime: .seconds(options.lifetimeSeconds),
       stopDescriptor: try StopSignals.descriptor())
     let engine = try RelayEngine(configuration) { report("relay: \($0)") }
-    report("relay: process \(getpid()) takes commands at \(options.controlPath)")
+    report("relay: process \(getpid()) is listening for commands at \(options.controlPath)")
     engine.run()
-    report("relay: ended")
+    report("relay: stopped")
     return ExitCode.success
   } catch {
     report("stoat-node relay: \(error)")

@@ -13,7 +13,7 @@ import Systems
 struct AttachedBrokers {
   /// The environment variable; one that is set and empty is not taken for "a cluster of our own".
   static let variable = "STOAT_ATTACH"
-  private static let usage = "say where brokers are in one way only"
+  private static let usage = "use only one of them"
   private static let fileLimit = 1 << 20
 
   private var origin: String
@@ -71,7 +71,8 @@ struct AttachedBrokers {
     guard file != "-", stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
       status.st_mode & 0o077 != 0
     else { return }
-    Terminal.complain("others may read \(file), and passwords are in it: chmod 600 \(file)")
+    Terminal.complain(
+      "\(file) holds passwords and is accessible to other users: run chmod 600 \(file)")
   }
 
   /// The addresses, of which there is at least one. Warns of parts that will not do what the user
@@ -80,7 +81,7 @@ struct AttachedBrokers {
     guard !texts.isEmpty else {
       throw CommandFailure(
         ExitStatus.usage,
-        "\(origin) is empty: name a broker, or leave it out for a cluster of Stoat's own")
+        "\(origin) is empty: give an AMQP URI, or omit it to start a new cluster")
     }
     let addresses = try texts.enumerated().map { place, text -> AttachedAddress in
       do throws(SystemFailure) {

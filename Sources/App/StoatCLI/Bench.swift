@@ -5,7 +5,14 @@ import Store
 /// `stoat bench`: the benchmarks, ratios measured side by side in one process.
 struct Bench: ParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "The benchmarks.",
+    abstract: "Run benchmarks of Stoat itself.",
+    discussion: """
+      Each benchmark measures a component and a baseline in the same process and reports their \
+      ratio.
+
+      Example:
+        stoat bench history
+      """,
     subcommands: [BenchHistory.self, BenchCheck.self, BenchClient.self])
 }
 
@@ -13,15 +20,21 @@ struct Bench: ParsableCommand {
 struct BenchHistory: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "history",
-    abstract: "Events per second of one recording thread into the store, beside a plain write.")
+    abstract: "Measure how fast events are recorded.",
+    discussion: """
+      One thread records events to a history file. The baseline is a buffered write.
 
-  @Option(help: "Events a round.")
+      Example:
+        stoat bench history --events 1000000 --rounds 3
+      """)
+
+  @Option(help: "The number of events per round.")
   var events = 3_000_000
 
-  @Option(help: "Rounds; the medians are reported.")
+  @Option(help: "The number of rounds; medians are reported.")
   var rounds = 5
 
-  @Option(help: "Where to write; the files are removed.")
+  @Option(help: "The directory for temporary files.")
   var directory = "."
 
   func run() throws {
@@ -33,9 +46,9 @@ struct BenchHistory: ParsableCommand {
     let millions = (result.eventsPerSecond / 10_000).rounded() / 100
     let bytes = (result.bytesPerEvent * 10).rounded() / 10
     let ratio = (result.ratio * 100).rounded() / 100
-    Terminal.say("events a round        \(result.events), median of \(rounds)")
+    Terminal.say("events per round      \(result.events), median of \(rounds)")
     Terminal.say("recorded              \(millions) million events/s")
-    Terminal.say("on disk               \(bytes) bytes an event")
-    Terminal.say("plain buffered write  \(ratio) is the ratio of its time to that of recording")
+    Terminal.say("on disk               \(bytes) bytes per event")
+    Terminal.say("buffered write        \(ratio) times the recording time")
   }
 }

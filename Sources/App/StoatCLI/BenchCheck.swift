@@ -9,25 +9,28 @@ import Report
 struct BenchCheck: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check",
-    abstract: "How fast histories are read, ordered and judged, beside a plain pass over them.",
+    abstract: "Measure how fast histories are parsed and checked.",
     discussion: """
-      A correct queue with ten clients; medians of the rounds. The reference is a pass over the \
-      same operations in memory that sums one field.
+      Uses the history of a correct queue with ten clients. The baseline is an in-memory pass over \
+      the same operations that sums one field.
+
+      Example:
+        stoat bench check --operations 1000000 --crashed 20
       """)
 
-  @Option(help: "Lengths, in operations.")
+  @Option(help: "The history length in operations; may be repeated.")
   var operations = [10_000, 100_000, 1_000_000, 10_000_000]
 
-  @Option(help: "One operation in so many never returns; 0 for none.")
+  @Option(help: "One in this many operations never returns; 0 for none.")
   var crashed: UInt64 = 100
 
-  @Option(help: "Rounds; the medians are reported.")
+  @Option(help: "The number of rounds; medians are reported.")
   var rounds = 5
 
-  @Option(help: "Up to this length JSONL, EDN and each checker are measured, too.")
+  @Option(help: "Also measure JSONL, EDN and each checker, up to this history length.")
   var textOperations = 1_000_000
 
-  @Option(help: "Where to write; the files are removed.")
+  @Option(help: "The directory for temporary files.")
   var directory = "."
 
   func run() throws {
@@ -42,20 +45,21 @@ struct BenchCheck: ParsableCommand {
         hasText: count <= textOperations)
       let result = try bench.run()
       Terminal.say("\(Readable.count(count)) operations, one in \(crashed) never returns")
-      say("plain pass", result.reference, result)
+      say("baseline pass", result.reference, result)
       say("order", result.order, result)
       say("linearizable-fifo alone", result.check, result)
       for file in result.parse { say("parse \(file.name)", file.time, result) }
       for file in result.whole { say("\(file.name) to verdict", file.time, result) }
       for checker in result.checkers { say("checker \(checker.name)", checker.time, result) }
       let bytes = Double(result.bytes) / Double(count)
-      Terminal.say("  in memory while it checks  \((bytes * 10).rounded() / 10) bytes an operation")
+      Terminal.say(
+        "  memory while checking      \((bytes * 10).rounded() / 10) bytes per operation")
     }
   }
 
   private func say(_ what: String, _ time: Duration, _ result: CheckBenchResult) {
     let ratio = (time / result.reference * 10).rounded() / 10
     let name = what + String(repeating: " ", count: max(1, 27 - what.count))
-    Terminal.say("  \(name)\(Readable.duration(time)), \(ratio) plain passes")
+    Terminal.say("  \(name)\(Readable.duration(time)), \(ratio) times the baseline")
   }
 }

@@ -11,25 +11,28 @@ import Store
 struct BenchClient: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "client",
-    abstract: "Confirmed publishes and gets a second of both client libraries, side by side.",
+    abstract: "Compare the throughput of Stoat's client and rabbitmq-c.",
     discussion: """
-      Boots one RabbitMQ node. Persistent messages, one connection, so many unconfirmed publishes \
-      and unanswered gets at a time; the medians of the rounds, and of their ratios.
+      Starts one RabbitMQ node. Each client publishes and gets persistent messages over one \
+      connection. Reports the median rates and the median of their ratios.
+
+      Example:
+        stoat bench client --messages 10000 --bytes 4KiB
       """)
 
-  @Option(help: "Messages a round and client.")
+  @Option(help: "The number of messages per round and client.")
   var messages = 20_000
 
-  @Option(help: "The size of a message: bytes, or with a unit such as 4KiB.")
+  @Option(help: "The message size, in bytes or with a unit such as 4KiB.")
   var bytes = BodySize(bytes: 1_000)
 
-  @Option(help: "Publishes without a confirm, and gets without an answer, at any moment.")
+  @Option(help: "The maximum number of outstanding confirms, and of outstanding gets.")
   var window = 100
 
-  @Option(help: "Rounds; the medians are reported.")
+  @Option(help: "The number of rounds; medians are reported.")
   var rounds = 5
 
-  @Option(help: "Where the node's files go.")
+  @Option(help: "The directory for the node's files.")
   var runsDirectory = "runs"
 
   @OptionGroup(title: "System") var system: SystemArguments
@@ -52,7 +55,7 @@ struct BenchClient: AsyncParsableCommand {
         Terminal.tell("\(kind.rawValue): \(Self.text(figures))\n")
       }
     } end: {
-      for left in await system.stop() { Terminal.complain("still there: \(left)") }
+      for left in await system.stop() { Terminal.complain("not cleaned up: \(left)") }
     }
     for (index, kind) in bench.kinds.enumerated() {
       Terminal.say("\(kind.rawValue): \(Self.text(result.median(of: index)))")
@@ -61,14 +64,14 @@ struct BenchClient: AsyncParsableCommand {
     Terminal.say(
       "\(bench.kinds[0].rawValue) / \(bench.kinds[1].rawValue): "
         + "publishes \(Self.two(ratio.publishes)), gets \(Self.two(ratio.gets)), "
-        + "processor time \(Self.two(ratio.processor))")
+        + "CPU time \(Self.two(ratio.processor))")
   }
 
   private func makeSystem() async throws -> any Harness.System {
     let system = try system.spec()
     guard system.hosts == nil else {
       throw CommandFailure(
-        ExitStatus.usage, "both clients are on this machine: leave out --hosts and --host")
+        ExitStatus.usage, "this benchmark runs only on this machine: remove --hosts and --host")
     }
     let directory = try RunDirectory.create(
       under: Paths.absolute(runsDirectory), name: "bench-client", seed: 0,
@@ -90,7 +93,7 @@ struct BenchClient: AsyncParsableCommand {
 
   private static func text(_ figures: ClientBench.Figures) -> String {
     "\(Int(figures.publishes)) confirmed publishes/s, \(Int(figures.gets)) gets/s, "
-      + "\(two(figures.processor)) µs of processor time a message"
+      + "\(two(figures.processor)) µs of CPU time per message"
   }
 
   private static func two(_ value: Double) -> Double { (value * 100).rounded() / 100 }

@@ -6,10 +6,13 @@ import Glibc
 struct BrokerStart: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "broker",
-    abstract: "Run a node of our own broker, alone or as one of a cluster.",
+    abstract: "Run a node of the embedded broker.",
     discussion: """
-      The program stoat-node, which lies beside this one, takes its place: signals and exit codes \
-      are those of the node. stoat broker --help has its options.
+      Executes stoat-node broker from the same directory as stoat, so signals and exit codes are \
+      those of the node. See stoat broker --help for the options.
+
+      Example:
+        stoat broker --listen 127.0.0.1:5673 --data broker-data
       """)
 
   @Argument(parsing: .captureForPassthrough, help: "The options of stoat-node broker.")

@@ -6,21 +6,28 @@ import Store
 /// `stoat bundle`: a run in one file, signed if somebody wants to answer for it.
 struct Bundle: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Pack a run into one file for somebody else; stoat verify checks it there.",
+    abstract: "Pack a run into one file, optionally signed.",
     discussion: """
-      The bundle is a .tar.gz file with the manifest and the files that it lists. With --sign, \
-      ssh-keygen signs the manifest; anyone with the public key can then confirm that the files \
-      are the ones that you signed. stoat check, report and replay read bundles directly.
+      A bundle is a .tar.gz file with the manifest and the files that it lists. With --sign, \
+      ssh-keygen signs the manifest, so stoat verify detects changes by anyone who lacks the \
+      private key. The key's owner can still change the files and sign again. stoat check, report \
+      and replay read bundles directly.
+
+      Example:
+        stoat bundle runs/latest run.tar.gz --sign ~/.ssh/id_ed25519
       """)
 
-  @Argument(help: "The directory of the run.", completion: .directory)
+  @Argument(help: "The run directory.", completion: .directory)
   var directory: String
 
-  @Argument(help: "The file to write; it must not exist (usually NAME.tar.gz here).")
+  @Argument(help: "The file to write; it must not exist. (default: RUN-NAME.tar.gz)")
   var file: String?
 
   @Option(
-    help: "Sign the manifest first: a private SSH key, or a public key that is in the SSH agent.",
+    help: """
+      Sign the manifest with this private SSH key, or with the SSH agent's key for this public \
+      key. (default: unsigned)
+      """,
     completion: .file())
   var sign: String?
 
@@ -32,7 +39,7 @@ struct Bundle: AsyncParsableCommand {
     }
     let target = Paths.absolute(file ?? RunBundle.name(of: run) + RunBundle.suffix)
     if Paths.isFile(target) || Paths.isDirectory(target) {
-      throw CommandFailure(ExitStatus.usage, "\(target) exists; name another file")
+      throw CommandFailure(ExitStatus.usage, "\(target) exists; choose another file name")
     }
     if let sign { try await ManifestSignature.sign(run, with: sign) }
     for warning in try RunBundle.pack(run, to: target) { Terminal.complain("warning: \(warning)") }

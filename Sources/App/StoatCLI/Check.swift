@@ -27,34 +27,39 @@ struct BatchSummary {
     let judged = verdicts.filter { count($0.0) > 0 }.map { "\(count($0.0)) \($0.1)" }
     let refused = statuses.count { status in !verdicts.contains { $0.0 == status } }
     return "of \(statuses.count) files: \(judged.joined(separator: ", ")), "
-      + "\(refused) could not be judged"
+      + "\(refused) could not be checked"
   }
 }
 
 /// `stoat check`: judges recorded or imported histories again.
 struct Check: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Check stored runs, or histories on their own, again.",
+    abstract: "Check stored runs or history files.",
     discussion: """
-      Takes run directories and bundles (the plan says what is required) and history files: \
-      binary, JSONL or Jepsen EDN, told apart by their content (the default requirements apply). \
-      A history can also come from a pipe, or from standard input as -. Several are judged \
-      at the same time and answered in their order. With --checker general the histories are those \
-      of anything that has a model: Jepsen EDN, logs of jepsen.util, or lines of maps with a :key. \
-      A truncated or foreign file is named with its block or line, and gives exit code 65. Of \
-      several exit codes the worst counts: 70, for a file that cannot be written, before 65 and \
-      64, before 1, before 2, before 0.
+      Run directories and bundles are checked against the requirements of their plan, history \
+      files against the default requirements. The format (binary, JSONL or Jepsen EDN) is detected \
+      from the content. Several inputs are checked in parallel and reported in the order given. \
+      --checker general checks the linearizability of any object that has a model; it reads Jepsen \
+      EDN, jepsen.util logs, or lines of maps with a :key.
+
+      Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 65 truncated or unrecognized \
+      input, 70 write error. Unlike stoat compare, check exits with 1 even if the scenario expects \
+      the violation. With several inputs the first of 70, 65, 64, 1, 2, 0 that applies is returned.
+
+      Example:
+        stoat check runs/latest --explain
+        stoat check --checker general --model cas-register history.edn
       """)
 
   @Argument(
-    help: "Run directories, bundles, or histories: history.stoat, JSONL or Jepsen EDN; - is stdin.",
-    completion: .file())
+    help: "Run directories, bundles or history files; - is standard input.", completion: .file())
   var paths: [String]
 
   @Option(
     help: """
-      Let only this checker judge, or only this guarantee: \
-      \((CheckerSuite.choiceNames + [CheckJob.general]).joined(separator: ", ")).
+      Run only this checker or guarantee; may be repeated: \
+      \((CheckerSuite.choiceNames + [CheckJob.general]).joined(separator: ", ")). (default: all \
+      except general)
       """)
   var checker: [String] = []
 
@@ -62,36 +67,41 @@ struct Check: AsyncParsableCommand {
 
   @Option(
     help: """
-      Where the queues put a message that is given back, for requeue-position: \
-      \(RequeuePolicy.allCases.map(\.rawValue).joined(separator: ", ")). Default: what their kinds \
-      declare.
+      The expected position of a requeued message, for requeue-position: \
+      \(RequeuePolicy.allCases.map(\.rawValue).joined(separator: ", ")). (default: depends on the \
+      queue type)
       """)
   var requeuePolicy: String?
 
   @Flag(
     help: """
-      Print one line of JSON a history and checker; reasons go to standard error. A run with a \
-      control run prints the control's lines first, with PATH/control as their "file". Without \
-      --checker only what is required counts for the exit code, as in the report of the run.
+      Print one JSON line per history and checker; reasons go to standard error. The lines of a \
+      control run come first, with PATH/control as their "file". Without --checker, only required \
+      guarantees affect the exit code.
       """)
   var json = false
 
   @Flag(
-    help: "Check what is readable of a truncated binary or JSONL history; it is never valid.")
+    help: """
+      Check the readable part of a truncated binary or JSONL history. The verdict is never valid.
+      """)
   var partial = false
 
-  @Flag(help: "Write the reports of run directories anew, with what is found now.")
+  @Flag(help: "Rewrite the results and reports in each run directory.")
   var update = false
 
   @Flag(
     help: """
-      Print the least of the history that shows each violation, and draw it: on the terminal, and \
-      as SVG, beside an excerpt that can be checked on its own, in PATH/explained of a run or in \
-      PATH.explained of a file or bundle (stdin.explained for standard input).
+      Show a minimal counterexample for the first violation. Diagrams (SVG) and history excerpts \
+      that can be checked on their own are written to PATH/explained for a run, PATH.explained for \
+      a file or bundle, or stdin.explained.
       """)
   var explain = false
 
-  @Option(help: "How many histories are judged at the same time; the default is one a core.")
+  @Flag(help: "Print the full report instead of the summary.")
+  var verbose = false
+
+  @Option(help: "The number of histories to check in parallel. (default: one per core)")
   var jobs: Int?
 
   func run() async throws {
@@ -100,7 +110,7 @@ struct Check: AsyncParsableCommand {
     }
     guard !explain || !json else {
       throw CommandFailure(
-        ExitStatus.usage, "--explain is for people and --json is for programs: take one of them")
+        ExitStatus.usage, "use either --explain or --json, not both")
     }
     guard paths.count(where: { $0 == "-" }) < 2 else {
       throw CommandFailure(ExitStatus.usage, "standard input can be read only once: give - once")
@@ -108,7 +118,8 @@ struct Check: AsyncParsableCommand {
     let files = ParallelWork(paths, jobs: jobs)
     let job = CheckJob(
       task: try task(atATime: files.atATime), json: json, partial: partial, updates: update,
-      explains: explain, isOneOfMany: paths.count > 1, requeuePolicy: try policy())
+      explains: explain, isOneOfMany: paths.count > 1, requeuePolicy: try policy(),
+      isVerbose: verbose)
     var statuses: [Int32] = []
     await files.forEach(job.answer) { statuses.append($0.give()) }
     if let summary = BatchSummary(statuses) { Terminal.complain(summary.text) }
@@ -127,7 +138,7 @@ struct Check: AsyncParsableCommand {
     if checker.contains(where: { WrittenName.matches($0, CheckJob.general) }) {
       guard checker.count == 1 else {
         throw CommandFailure(
-          ExitStatus.usage, "--checker general reads other histories than the other checkers do")
+          ExitStatus.usage, "--checker general cannot be combined with other checkers")
       }
       return .general(try general.check(atATime: jobs))
     }

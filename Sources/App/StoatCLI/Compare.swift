@@ -10,40 +10,45 @@ import Scenarios
 /// `stoat compare`: the main job.
 struct Compare: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Run plain, mirrored and quorum queues under the same seeded workload and faults.",
+    abstract: "Run each queue type under the same workload and faults.",
     discussion: """
-      Boots a fresh cluster under relays, as an ordinary user; runs a control without faults, then \
-      the schedule; drains, checks, takes everything down and prints what each queue kind lost. \
-      Everything of the run is kept in a directory of its own under --runs-directory.
+      Starts a fresh cluster behind TCP proxies, without root. Runs a control without faults, then \
+      the scenario; drains the queues, checks the history and prints a summary per queue type. \
+      Each run is stored in its own directory under --runs-directory.
+
+      Example:
+        stoat compare --scenario split-brain --seed 1
+        stoat compare --scenario kill-leader --kinds quorum --seeds 1..10
       """)
 
   @OptionGroup(title: "Plan") var plan: PlanArguments
   @OptionGroup(title: "System") var system: SystemArguments
   @OptionGroup(title: "Output") var output: OutputArguments
 
-  @Flag(help: "Leave out the control run without faults.")
+  @Flag(help: "Skip the control run, which has no faults.")
   var noControl = false
 
   @Option(
     name: .customLong("repeat"),
-    help: "Run each plan so many times; what the repeats lost in common is told at the end.")
+    help: "Run each plan this many times, and report the losses that the runs have in common.")
   var repetitions = 1
 
   @Option(
     help: """
       The seeds to run, at most \(Self.mostSeeds): 1..10, 1-10 or 1,5,9. A single number is one \
-      seed. --schedule takes a list too; the schedules alternate, and each runs with every seed.
+      seed. --scenario also takes a comma-separated list; each scenario runs with every seed. \
+      (default: the value of --seed)
       """)
   var seeds: String?
 
   @Flag(
     help: """
-      Several runs use one cluster of RabbitMQ on this machine, each with fresh queues, after one \
-      control. Another one is booted after a run that is not valid.
+      Reuse one local RabbitMQ cluster for all runs, with fresh queues and a single control run. A \
+      new cluster is started after any run that is not valid.
       """)
   var oneCluster = false
 
-  @Option(help: "Start no new runs after this duration, e.g. 6h.")
+  @Option(help: "Start no new runs after this duration, e.g. 6h. (default: no limit)")
   var budget: TimeSpan?
 
   private static let mostSeeds = 10_000
@@ -53,11 +58,12 @@ struct Compare: AsyncParsableCommand {
     let spec = try system.spec()
     if oneCluster, spec.broker != .rabbitmq || spec.hosts != nil {
       throw CommandFailure(
-        ExitStatus.usage, "--one-cluster is for a RabbitMQ that is started on this machine")
+        ExitStatus.usage, "--one-cluster requires a RabbitMQ that Stoat starts on this machine")
     }
     if oneCluster, output.expect?.lowercased().contains("control:") == true {
       throw CommandFailure(
-        ExitStatus.usage, "with --one-cluster not every run has a control to expect something of")
+        ExitStatus.usage,
+        "--expect cannot use control: with --one-cluster, because not every run has a control")
     }
     let jobs = try await makeJobs(on: spec)
     let console = JobConsole(output)
@@ -111,7 +117,7 @@ struct Compare: AsyncParsableCommand {
     var reproduction = Reproduction(
       arguments: words.filter { $0 != "--one-cluster" }, isPlan: true,
       without: ["--repeat", "--seeds", "--seed", "--schedule", "--scenario", "--budget"])
-    reproduction.add("--schedule", schedule)
+    reproduction.add("--scenario", schedule)
     reproduction.add("--seed", "\(seed)")
     return reproduction
   }
@@ -136,7 +142,7 @@ struct Compare: AsyncParsableCommand {
     }
     let names = text.fields(separatedBy: ",").map { String($0.trimmingSpace) }
     guard !names.isEmpty else {
-      throw CommandFailure(ExitStatus.usage, "--schedule names no scenario")
+      throw CommandFailure(ExitStatus.usage, "--scenario names no scenario")
     }
     return names
   }
@@ -148,9 +154,16 @@ struct Compare: AsyncParsableCommand {
 /// `stoat test`: one plan on one system.
 struct Test: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Run one plan, as stoat plan prints it or a run directory keeps it, on one system.")
+    abstract: "Run a saved plan.",
+    discussion: """
+      Runs a plan that stoat plan printed or that an earlier run stored, without a control run, \
+      and checks the history.
 
-  @Argument(help: "The plan: a plan.json, or the directory of an earlier run.")
+      Example:
+        stoat test plan.json --rabbitmq 4.3.6
+      """)
+
+  @Argument(help: "A plan.json file, or the directory of an earlier run.")
   var planFile: String
 
   @OptionGroup(title: "System") var system: SystemArguments
@@ -168,15 +181,27 @@ struct Test: AsyncParsableCommand {
 /// `stoat plan`: prints a plan without running it.
 struct Plan: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Print the plan that these options make; stoat test runs it.",
-    discussion: "Workload parameters for --set:\n" + parameterHelp)
+    abstract: "Print a plan as JSON without running it.",
+    discussion: """
+      A plan fixes the cluster, queues, clients and fault times of a run. Run it with stoat test.
+
+      Example:
+        stoat plan --scenario kill-leader --set prefetch=10 > plan.json
+
+      Workload parameters for --set, with their defaults:
+      \(parameterHelp)
+      """)
 
   @OptionGroup(title: "Plan") var plan: PlanArguments
 
-  @Flag(help: "The plan of the control run instead.")
+  @Flag(help: "Print the plan of the control run instead.")
   var control = false
 
-  @Option(help: "For which RabbitMQ: a version of scripts/rabbitmq; it decides the usual kinds.")
+  @Option(
+    help: """
+      The RabbitMQ version to plan for, as unpacked by scripts/rabbitmq. It determines the default \
+      queue types. (default: the installed version)
+      """)
   var rabbitmq: String?
 
   func run() async throws {

@@ -9,17 +9,27 @@ import Systems
 /// `stoat doctor`: what this machine and others support, and how to get the rest.
 struct Doctor: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Say what this machine supports, or other hosts do, and how to get the rest.")
+    abstract: "Check that this machine or remote hosts can run tests.",
+    discussion: """
+      Lists the RabbitMQ installations and other prerequisites, and explains how to get what is \
+      missing.
 
-  @Option(help: "A RabbitMQ of the generic-unix kind, instead of Debian's package.")
+      Exit codes: 0 ready, 69 something is missing.
+
+      Example:
+        stoat doctor
+        stoat doctor --hosts hosts.yaml
+      """)
+
+  @Option(help: "The directory of a generic-unix RabbitMQ build. (default: the Debian package)")
   var rabbitmqHome: String?
 
   @OptionGroup(title: "Hosts") var hosts: HostArguments
 
-  @Flag(help: "Print an inventory to begin with, for --hosts.")
+  @Flag(help: "Print a template for the --hosts file.")
   var initHosts = false
 
-  @Flag(help: "Print the JSON Schema of inventories.")
+  @Flag(help: "Print the JSON Schema of the --hosts file.")
   var hostsSchema = false
 
   func run() async throws {
@@ -65,7 +75,7 @@ struct Doctor: AsyncParsableCommand {
     do {
       let found = try await RabbitMQInstallation.local(home: home)
       try found.checkErlang()
-      let kinds = found.kinds.map(\.rawValue).joined(separator: ", ")
+      let kinds = found.kinds.map(\.displayName).joined(separator: ", ")
       var finding = Finding(
         isGood: true,
         text: "RabbitMQ \(found.version) on Erlang \(found.erlangVersion), with \(kinds) queues; "
@@ -90,9 +100,9 @@ struct Doctor: AsyncParsableCommand {
   private func openFiles() -> Finding {
     let usual = PlanOptions().plan()
     do {
-      try JobRunner.ensureDescriptors(for: [usual], called: "the usual comparison")
+      try JobRunner.ensureDescriptors(for: [usual], called: "the default comparison")
       return Finding(
-        isGood: true, text: "open files: as many as the usual clients and links need")
+        isGood: true, text: "open files: the limit is high enough for the default plan")
     } catch {
       return Finding(isGood: false, text: CommandFailure(error).message)
     }
@@ -103,7 +113,7 @@ struct Doctor: AsyncParsableCommand {
     do throws(SystemFailure) {
       try await HostsAtHand.controller.claim("127.213.1.2", port: 0, whenFree: []).release()
       return Finding(
-        isGood: true, text: "addresses of 127.0.0.0/8 can be bound: links need no root")
+        isGood: true, text: "addresses in 127.0.0.0/8 can be bound: partitions need no root")
     } catch {
       return Finding(isGood: false, text: error.description)
     }

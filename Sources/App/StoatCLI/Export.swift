@@ -18,13 +18,17 @@ struct Export: ParsableCommand {
   private static let standardOutputs = ["/dev/stdout", "/dev/fd/1", "/proc/self/fd/1"]
 
   static let configuration = CommandConfiguration(
-    abstract: "Write a history as JSONL or Jepsen EDN; stoat check reads it again.",
+    abstract: "Convert a history to JSONL or Jepsen EDN.",
     discussion: """
-      JSONL has one event a line and holds all that the history does. Jepsen EDN has one operation \
-      a line and is about one queue: of a history with several queues each goes to a file of its \
-      own, whose name is made of the given one and the queue's, unless --queue chooses one. The \
-      EDN of a dead-letter queue has dequeues without enqueues, which Jepsen's total-queue checker \
-      calls invalid.
+      JSONL has one event per line and is lossless. Jepsen EDN has one operation per line and \
+      covers one queue: unless --queue selects one, each queue is written to its own file, with \
+      the queue's name added to the file name. stoat check reads both formats. The EDN of a \
+      dead-letter queue has dequeues without enqueues, which Jepsen's total-queue checker reports \
+      as invalid.
+
+      Example:
+        stoat export runs/latest history.jsonl
+        stoat export runs/latest history.edn
       """)
 
   @Argument(help: "A run directory, a bundle or a history file; - is standard input.")
@@ -33,19 +37,24 @@ struct Export: ParsableCommand {
   @Argument(help: "The file to write; it must not exist.")
   var output: String
 
-  @Option(help: "The format: jsonl, or edn for Jepsen. Default: what the name of the file says.")
+  @Option(help: "The output format. (default: edn if the file name ends in .edn, otherwise jsonl)")
   var format: Format?
 
-  @Option(help: "Which queue to write as EDN: its name, or its queue type if no other has that.")
+  @Option(
+    help: """
+      The queue to export as EDN: its name, or its queue type if that is unique. (default: all \
+      queues, one file each)
+      """)
   var queue: String?
 
-  @Flag(help: "Write what is readable of a truncated history; the copy looks whole.")
+  @Flag(
+    help: "Export the readable part of a truncated history. The copy is not marked as truncated.")
   var partial = false
 
   func validate() throws {
     if queue != nil, chosen != .edn { throw ValidationError("--queue needs --format edn") }
     if output == "-" {
-      throw ValidationError("- is no file: for a pipe write to /dev/stdout")
+      throw ValidationError("- is not a file name: use /dev/stdout to write to a pipe")
     }
   }
 
@@ -67,9 +76,9 @@ struct Export: ParsableCommand {
     let reader = try HistoryFile.open(file, acceptsStream: !input.isRun)
     let ending = try reader.forEach { _ in }
     if !ending.isComplete {
-      let problem = input.naming("\(reader.path) is not whole: \(ending)")
+      let problem = input.naming("\(reader.path) is incomplete: \(ending)")
       guard partial else {
-        throw CommandFailure(ExitStatus.corrupt, problem + " (--partial writes what is readable)")
+        throw CommandFailure(ExitStatus.corrupt, problem + " (--partial exports the readable part)")
       }
       Terminal.complain(problem)
     }
@@ -95,7 +104,7 @@ struct Export: ParsableCommand {
         throw CommandFailure(
           ExitStatus.usage,
           "there is no queue \(queue) in \(path)\(NearestName.suggestion(for: queue, among: names))"
-            + "; there are \(names.joined(separator: ", "))")
+            + "; its queues are \(names.joined(separator: ", "))")
       }
       return [(output, found)]
     }

@@ -15,29 +15,29 @@ struct GeneralArguments: ParsableArguments {
 
   @Option(
     help: """
-      What the operations were done to: \
-      \(ModelName.allCases.map(\.rawValue).joined(separator: ", ")).
+      The model to check against: \(ModelName.allCases.map(\.rawValue).joined(separator: ", ")). \
+      Required; there is no default.
       """)
   var model: String?
 
   @Option(
     help: """
-      What it was like before the first operation: a whole number or nil for registers, held or \
-      free, [1 2 3] for sets and queues, a text for the keys of kv. Default: nil, free, empty.
+      The initial state: an integer or nil for registers, held or free for locks, [1 2 3] for sets \
+      and queues, a string for the keys of kv. (default: nil, free or empty)
       """)
   var initial: String?
 
   @Option(
     help: """
-      How long a history may take, as 500ms, 30s or 1.5m; what is not decided by then is \
-      unknown. Default: \(Readable.duration(defaultTime)).
+      The time limit per history, e.g. 500ms or 1.5m. The verdict is unknown if it is exceeded. \
+      (default: \(Readable.duration(defaultTime)))
       """)
   var timeLimit: TimeSpan?
 
   @Option(
     help: """
-      What the tables of the search for one history may take, as 512MiB or 4GiB; what needs more \
-      is unknown. Default: \(defaultMemory.text), divided by the histories judged at the same time.
+      The memory limit for the search of one history, e.g. 512MiB. The verdict is unknown if it is \
+      exceeded. (default: \(defaultMemory.text), divided by the number of parallel jobs)
       """)
   var memoryLimit: ByteCount?
 
@@ -74,8 +74,8 @@ struct GeneralArguments: ParsableArguments {
     if model != nil || initial != nil || timeLimit != nil || memoryLimit != nil {
       throw CommandFailure(
         ExitStatus.usage,
-        "--model, --initial, --time-limit and --memory-limit belong to --checker general; all "
-          + "other checkers take a time that grows with the length of the history, and no more")
+        "--model, --initial, --time-limit and --memory-limit apply only to --checker general; the "
+          + "other checkers need no model or limits")
     }
   }
 }

@@ -11,28 +11,31 @@ import Store
 /// `stoat heal`: takes back what runs left on this machine.
 struct Heal: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Undo what interrupted runs left behind: links, processes, relays.",
+    abstract: "Clean up partitions and processes left by interrupted runs.",
     discussion: """
-      Reads the undo journals of the named run directories, or of all under --runs-directory, \
-      and takes back whatever is still in force. Where a journal is missing, empty or unreadable, \
-      it looks for processes that work in that directory and carry a run's mark. It touches \
-      nothing that those runs did not start.
+      Reads each run's undo journal and reverts whatever is still in effect. If a journal is \
+      missing, empty or unreadable, looks for processes that work in the run's directory and carry \
+      a run ID. Nothing that the runs did not start is touched.
 
-      What runs had on other hosts is taken back if these are named, as for the run itself. \
-      Without run directories whatever runs left in the hosts' own directories is healed as well, \
-      so that it may be done from any machine; hosts that a run still uses are refused.
+      To clean up remote hosts, name them as you did for the run. If no run directory is given, \
+      the hosts' own run directories are cleaned up too, so this works from any machine. Hosts \
+      that an active run uses are rejected.
+
+      Example:
+        stoat heal
+        stoat heal --hosts hosts.yaml --purge
       """)
 
-  @Argument(help: "Run directories; all under --runs-directory if there are none.")
+  @Argument(help: "Run directories. (default: all under --runs-directory)")
   var directories: [String] = []
 
   @Option(help: "Where to look for run directories.")
   var runsDirectory = usualDirectory
 
-  @Flag(help: "Heal runs that still go on, too: that breaks them.")
+  @Flag(help: "Also clean up active runs, which breaks them.")
   var force = false
 
-  @Flag(help: "Remove from other hosts the program that they were given, too.")
+  @Flag(help: "Also remove stoat-node from remote hosts.")
   var purge = false
 
   @OptionGroup(title: "Hosts") var hosts: HostArguments
@@ -61,7 +64,7 @@ struct Heal: AsyncParsableCommand {
     let strangers = names.compactMap(Self.refusal(of:))
     for name in names where Self.refusal(of: name) == nil {
       if !force, JournalFile.isHeld(RunDirectory(existing: name).undo) {
-        left.append("\(name) still goes on (--force heals it all the same)")
+        left.append("\(name) is still running (use --force to heal it anyway)")
         continue
       }
       for healer in await Self.healers(name, hosts, &unreadable) {
@@ -81,10 +84,10 @@ struct Heal: AsyncParsableCommand {
         left += outcome.left
       }
     }
-    let rest = left.isEmpty ? [] : ["still there: " + left.joined(separator: "; ")]
+    let rest = left.isEmpty ? [] : ["not cleaned up: " + left.joined(separator: "; ")]
     if !unreadable.isEmpty {
       let problem =
-        "not all undos can be read, so that more may be there: "
+        "some undo entries are unreadable, so the cleanup may be incomplete: "
         + unreadable.joined(separator: "; ")
       throw CommandFailure(
         ExitStatus.corrupt, ([problem] + rest + strangers).joined(separator: "; "))
@@ -114,8 +117,10 @@ struct Heal: AsyncParsableCommand {
       Terminal.say("nothing to undo: there is no \(place). \(Self.advice)")
       return []
     }
+    // `latest` is a link to one of the others.
+    let names = entries.filter { $0 != "latest" }
     // One that nobody may look into may be a run.
-    let runs = entries.map { "\(runsDirectory)/\($0)" }.filter { name in
+    let runs = names.map { "\(runsDirectory)/\($0)" }.filter { name in
       Paths.isDirectory(name) && Paths.readableEntries(of: name).map(Self.isRun) ?? true
     }
     if runs.isEmpty { Terminal.say("nothing to undo: no run is in \(place). \(Self.advice)") }
@@ -124,7 +129,7 @@ struct Heal: AsyncParsableCommand {
 
   private static let usualDirectory = "runs"
   private static let advice =
-    "For runs that were started elsewhere name their directories, or --runs-directory."
+    "For runs stored elsewhere, pass their directories or --runs-directory."
 
   /// Whether the names in a directory have any that a run leaves.
   private static func isRun(_ entries: [String]) -> Bool {
@@ -139,7 +144,7 @@ struct Heal: AsyncParsableCommand {
         + String(cString: strerror(errno))
     }
     if isRun(entries) { return nil }
-    return "\(name) is not a run directory, which has an undo.jsonl"
+    return "\(name) is not a run directory: it has no undo.jsonl"
   }
 
   /// What heals a run: its journal, and where that names no mark, the marks of what still works in
@@ -158,7 +163,7 @@ struct Heal: AsyncParsableCommand {
     if Healer.namesMark(lines, path: path) { return [journal] }
     Terminal.say(
       Terminal.printable(
-        "\(name): the journal names no mark; looking for what still works in the directory"))
+        "\(name): the journal has no run ID; looking for processes in the directory"))
     return [
       journal,
       await Healer(without: path, directory: Paths.absolute(name), on: hosts),

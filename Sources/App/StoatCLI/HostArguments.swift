@@ -10,27 +10,32 @@ import YAMLDocuments
 struct HostArguments: ParsableArguments {
   @Option(
     help: """
-      The hosts over which the nodes are spread, as a YAML file; stoat doctor --init-hosts prints \
-      one to begin with. Without hosts all nodes are on this machine.
+      A YAML file that lists remote hosts for the nodes; stoat doctor --init-hosts prints a \
+      template. (default: all nodes run on this machine)
       """)
   var hosts: String?
 
-  @Option(help: "The same on the command line: user@name:port, with commas between them.")
+  @Option(
+    help: "Remote hosts as comma-separated user@name:port, instead of --hosts. (default: none)")
   var host: String?
 
-  @Option(help: "A private key for these hosts; may be given several times.")
+  @Option(
+    help: """
+      A private SSH key for the hosts; may be repeated. (default: the SSH agent and the keys of \
+      your SSH configuration)
+      """)
   var identity: [String] = []
 
-  @Option(help: "The SSH configuration file (default: ~/.ssh/config and /etc/ssh/ssh_config).")
+  @Option(help: "The SSH configuration file. (default: ~/.ssh/config and /etc/ssh/ssh_config)")
   var sshConfig: String?
 
-  @Flag(help: "Trust hosts whose keys are not known yet, and remember them. Never a changed key.")
+  @Flag(help: "Trust and save unknown host keys. A changed key is still rejected.")
   var acceptNewHostKeys = false
 
   /// The hosts; nil if none are named.
   private func inventory() throws -> HostInventory? {
     if hosts != nil, host != nil {
-      throw CommandFailure(ExitStatus.usage, "name hosts by --hosts or by --host, not by both")
+      throw CommandFailure(ExitStatus.usage, "use either --hosts or --host, not both")
     }
     if let hosts {
       let text = try Paths.text(of: hosts)
@@ -47,7 +52,7 @@ struct HostArguments: ParsableArguments {
       ]
       guard let option = isGiven.first(where: \.1)?.0 else { return nil }
       throw CommandFailure(
-        ExitStatus.usage, "\(option) is about other hosts: name them by --hosts or --host")
+        ExitStatus.usage, "\(option) applies only to remote hosts: add --hosts or --host")
     }
     do throws(InventoryError) {
       return try HostInventory(destinations: host, identities: [])

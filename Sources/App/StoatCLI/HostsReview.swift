@@ -21,7 +21,7 @@ struct HostsReview {
 
   private static let labels = [
     "address", "directory", "machine", "processors", "memory", "free disk", "clock ahead by",
-    "RabbitMQ", "Erlang", "root", "cuts by nft", "packet faults",
+    "RabbitMQ", "Erlang", "root", "nft partitions", "packet faults",
   ]
 
   let spec: HostsSpec
@@ -52,11 +52,11 @@ struct HostsReview {
     if let twin = hosts.twin { return ["\(twin)"] }
     do throws(SystemFailure) {
       return try await hosts.closedWays().map { way in
-        "the way from \(way) is closed: let ports 12000 to 28319 of these hosts through, or name "
-          + "another address"
+        "cannot connect from \(way): open ports 12000 to 28319 between these hosts, or set another "
+          + "address"
       }
     } catch {
-      return ["whether the hosts reach each other is not known: \(error)"]
+      return ["cannot test connectivity between the hosts: \(error)"]
     }
   }
 

@@ -10,85 +10,111 @@ import Workloads
 /// The options that make a plan: what is given here overrides the scenario, which overrides what
 /// is usual.
 struct PlanArguments: ParsableArguments {
-  @Option(help: "The seed of all draws: decimal, or hexadecimal after 0x.")
+  @Option(help: "The seed for all random choices: decimal, or hexadecimal with 0x.")
   var seed = Seed(value: 1)
 
   @Option(
-    name: [.customLong("schedule"), .customLong("scenario")],
+    name: [.customLong("scenario"), .customLong("schedule")],
     help: """
-      The scenario: a name from stoat scenarios, a YAML file, or - for standard input. The default \
-      is losing; with --attach it is none, and simulate chooses faults at random.
+      A name from stoat scenarios, a YAML file, or - for standard input. (default: random faults \
+      in simulate, none on an attached cluster, otherwise losing)
       """,
     completion: .custom { _, _, _ in ScenarioFile.offers })
   var schedule: String?
 
   @Option(
     help: """
-      The queue types, separated by commas: plain (or classic), mirrored, quorum. The default is \
-      all that the broker has, so RabbitMQ 4 and --attach get plain,quorum.
+      Comma-separated queue types: classic (or plain), mirrored, quorum. (default: all three; \
+      classic,quorum on RabbitMQ 4, on an attached cluster and in simulate)
       """,
-    completion: .list(["plain", "mirrored", "quorum", "plain,quorum", "plain,mirrored,quorum"]))
+    completion: .list(["classic", "mirrored", "quorum", "classic,quorum", "mirrored,quorum"]))
   var kinds: String?
 
-  @Option(help: "The number of nodes (usually \(Scenario.usualNodes)).")
+  @Option(help: "The number of nodes, 1 to 9. (default: the scenario's, or \(Scenario.usualNodes))")
   var nodes: Int?
 
   @Option(
-    help: "What nodes do in a partition: ignore (usual), pause_minority, autoheal.",
+    help: """
+      The partition handling strategy: ignore, pause_minority or autoheal. (default: the \
+      scenario's, or ignore)
+      """,
     completion: .list(PartitionHandling.allCases.map(\.rawValue)))
   var partitionHandling: String?
 
   @Option(
     help: """
-      After how long without a sign of life a peer counts as down (usually 5s; RabbitMQ: 60s). The \
-      times of the schedule grow with it.
+      The net tick time, after which a silent peer is considered down. The scenario's times scale \
+      with it. (default: the scenario's, or 5s; RabbitMQ's own default is 60s)
       """)
   var netTick: TimeSpan?
 
-  @Option(help: "The replicas of a mirrored queue: a number, or all (the default; also 0).")
+  @Option(
+    help: """
+      The number of replicas of a mirrored queue, or all (also 0). (default: the scenario's, or all)
+      """)
   var mirrors: ReplicaOption?
 
-  @Option(help: "How new mirrors are synchronised: manual, automatic (usual).")
+  @Option(help: "The ha-sync-mode: manual or automatic. (default: the scenario's, or automatic)")
   var syncMode: String?
 
-  @Option(help: "Which mirrors may be promoted: always (usual), when-synced.")
+  @Option(
+    help: """
+      The ha-promote-on-failure setting: always or when-synced. (default: the scenario's, or always)
+      """)
   var promoteOnFailure: String?
 
-  @Option(help: "The initial members of a quorum queue: a number, or all (the default; also 0).")
+  @Option(
+    help: """
+      The initial number of members of a quorum queue, or all (also 0). (default: the scenario's, \
+      or all)
+      """)
   var groupSize: ReplicaOption?
 
-  @Option(help: "So many queues of each kind, which share the faults (usually 1).")
+  @Option(
+    help: """
+      The number of queues per queue type, all under the same faults. (default: the scenario's, or \
+      1)
+      """)
   var queues: Int?
 
   @Option(
-    help: "The workload (usually queue): \(Self.workloads.joined(separator: ", ")).",
+    help: """
+      The workload: \(Self.workloads.joined(separator: ", ")). (default: the scenario's, or queue)
+      """,
     completion: .list(Self.workloads))
   var workload: String?
 
   @Option(
     name: .customLong("set"),
-    help: "A parameter of the workload, as name=value; may be repeated. See stoat plan --help.")
+    help: """
+      Set a workload parameter, as name=value; may be repeated. See stoat plan --help for the \
+      parameters and their defaults.
+      """)
   var settings: [Assignments] = []
 
-  @Option(help: "The length of the load phase, instead of the scenario's: 90s, 1.5m, 1h30m.")
+  @Option(
+    help: """
+      The duration of the load phase, e.g. 90s or 1h30m. (default: set by the scenario or the \
+      simulator)
+      """)
   var load: TimeSpan?
 
   @Option(
-    help: "The longest a node may take to boot before it is killed and started once more: 90s.")
+    help: "How long a node may take to boot before it is killed and started again. (default: 90s)")
   var bootDeadline: TimeSpan?
 
   @Option(
     help: """
-      Require these guarantees besides, separated by commas: NAME for all kinds, or KIND:NAME. \
-      What is required has to have held; stoat plan shows it.
+      Additional guarantees that must hold, comma-separated: NAME for all queue types, or \
+      TYPE:NAME. stoat plan shows what is required. (default: none)
       """,
     completion: .list(Guarantee.allCases.map(\.rawValue)))
   var require: [String] = []
 
   @Option(
     help: """
-      Do not let the verdict depend on these guarantees: NAME for all kinds, or KIND:NAME. What is \
-      violated all the same is named.
+      Guarantees to exclude from the verdict: NAME for all queue types, or TYPE:NAME. Their \
+      violations are still reported. (default: none)
       """,
     completion: .list(Guarantee.allCases.map(\.rawValue)))
   var notRequire: [String] = []
@@ -111,7 +137,8 @@ struct PlanArguments: ParsableArguments {
     options.kinds = kinds
     if isAttached { options.cluster.nodes = addresses.count }
     guard !options.kinds.isEmpty, Set(options.kinds).count == options.kinds.count else {
-      throw CommandFailure(ExitStatus.usage, "--kinds needs at least one kind, each at most once")
+      throw CommandFailure(
+        ExitStatus.usage, "--kinds needs at least one queue type, each at most once")
     }
     try resolveCluster(&options)
     try resolveReplication(&options)

@@ -94,7 +94,7 @@ struct Seed: ExpressibleByArgument {
     let isHex = text.hasPrefix("0x")
     guard let number = isHex ? UInt64(text.dropFirst(2), radix: 16) : UInt64(text) else {
       RefusedValue.record(
-        argument, expected: "a whole number from 0 to \(UInt64.max), or hexadecimal after 0x")
+        argument, expected: "an integer from 0 to \(UInt64.max), or hexadecimal with 0x")
       return nil
     }
     value = number

@@ -13,20 +13,23 @@ import Store
 /// `stoat replay`: the plan of a run once more, and what came out then and now.
 struct Replay: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Run the plan of an earlier run once more, and say what came out then and now.",
+    abstract: "Run the plan of an earlier run again and compare the results.",
     discussion: """
-      The run's directory has all that it takes: the plan, with the faults of a schedule whose \
-      file is gone, and that of the control run. Broker, version, client and planted bugs are \
-      those of the run unless options say otherwise. A warning names every setting that differs.
+      Uses the plans stored with the run, so the scenario file is not needed. The broker, version, \
+      client and planted bugs default to those of the original run, not to the defaults listed \
+      below. A warning names every setting that differs.
+
+      Example:
+        stoat replay runs/latest
       """)
 
-  @Argument(help: "The directory of the run, or its bundle.", completion: .file())
+  @Argument(help: "A run directory or a bundle.", completion: .file())
   var directory: String
 
   @OptionGroup(title: "System") var system: SystemArguments
   @OptionGroup(title: "Output") var output: OutputArguments
 
-  @Flag(help: "Leave out the control run without faults.")
+  @Flag(help: "Skip the control run, which has no faults.")
   var noControl = false
 
   func run() async throws {
@@ -89,7 +92,7 @@ struct Replay: AsyncParsableCommand {
     guard !run.isAttached, SystemArguments.systems.contains(name) else {
       throw CommandFailure(
         ExitStatus.usage,
-        "the run was on \(identity.system) that somebody else had started: name it again by "
+        "the original run used an attached cluster (\(identity.system)): pass its URIs with "
           + "--attach-file"
       )
     }
@@ -110,18 +113,18 @@ struct Replay: AsyncParsableCommand {
       Terminal.complain(
         "warning: the replay differs from the original run: \(changes.joined(separator: "; "))")
     }
-    Terminal.say("Then \(before.verdict.rawValue), now \(after.verdict.rawValue).")
+    Terminal.say("Originally \(before.verdict.rawValue), now \(after.verdict.rawValue).")
     let (earlier, later) = (LostMessages(of: before.run), LostMessages(of: after.run))
     for kind in after.run.kinds {
       guard let old = RunLosses(before.run, kind), let now = RunLosses(after.run, kind),
         old.lost + now.lost > 0
       else { continue }
-      var text = "lost \(Readable.count(old.lost)) then, \(Readable.count(now.lost)) now"
+      var text = "lost \(Readable.count(old.lost)) originally, \(Readable.count(now.lost)) now"
       if let first = earlier.ofKind[kind], let second = later.ofKind[kind] {
         let same = Readable.count(first.intersection(second).count)
         text += "; \(same) of them are the same messages"
       }
-      Terminal.say("\(Readable.sentence(kind.rawValue)) \(text).")
+      Terminal.say("\(Readable.sentence(kind.displayName)) \(text).")
     }
   }
 }

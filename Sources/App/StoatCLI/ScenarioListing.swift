@@ -6,26 +6,30 @@ import Scenarios
 struct ScenarioListing: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "scenarios",
-    abstract: "List the scenarios for --schedule, or print one.",
+    abstract: "List the built-in scenarios, or print one.",
     discussion: """
-      With a name, or a file of your own, prints the YAML of that scenario; a file that is none \
-      gives exit code 65 and says what is wrong with it. docs/scenarios.md tells how to write one.
+      Given a name or a file, validates the scenario and prints its YAML. An invalid file gives \
+      exit code 65. See docs/scenarios.md for the format.
+
+      Example:
+        stoat scenarios
+        stoat scenarios kill-leader > mine.yaml
       """)
 
   @Argument(
-    help: "The name of a scenario, a YAML file, or - for standard input.",
+    help: "A scenario name, a YAML file, or - for standard input. (default: list all)",
     completion: .custom { _, _, _ in ScenarioFile.offers })
   var scenario: String?
 
   @Flag(help: "Print the JSON Schema of scenarios instead.")
   var schema = false
 
-  @Flag(help: "Print only the names, one a line, for scripts.")
+  @Flag(help: "Print only the names, one per line.")
   var names = false
 
   func validate() throws {
-    if schema, scenario != nil || names { throw ValidationError("--schema stands alone") }
-    if names, scenario != nil { throw ValidationError("--names lists all: it takes no scenario") }
+    if schema, scenario != nil || names { throw ValidationError("--schema must be used alone") }
+    if names, scenario != nil { throw ValidationError("--names takes no scenario") }
   }
 
   func run() throws {

@@ -48,7 +48,7 @@ struct SeedList {
   /// Throws if `--seed` was given as well.
   static func refuseSeedOption() throws {
     if ProgramArguments.has("--seed") {
-      throw CommandFailure(ExitStatus.usage, "name seeds by --seed or by --seeds, not by both")
+      throw CommandFailure(ExitStatus.usage, "use either --seed or --seeds, not both")
     }
   }
 

@@ -11,40 +11,48 @@ import Simulator
 /// `stoat simulate`: many seeds in virtual time.
 struct Simulate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Run the embedded broker with many seeds in virtual time, on all cores.",
+    abstract: "Run the embedded broker in a deterministic simulation.",
     discussion: """
-      Nodes, clients and the harness are those of real runs. Links, disks, processes and time are \
-      simulated, and the seed decides every random choice. By default each seed gets random \
-      faults, and the queue types are plain and quorum; --schedule runs a scenario instead. Each \
-      failing seed gets a line with the command that reproduces it. Exit codes: 0 no seed failed, \
-      1 a seed failed.
+      Nodes, clients and the harness run the same code as in real runs. The network, disks, \
+      processes and time are simulated, and the seed determines every random choice. By default \
+      each seed gets random faults, and the queue types are classic and quorum; --scenario runs a \
+      scenario instead. Each failing seed is printed with the command that reproduces it.
+
+      Exit codes: 0 no seed failed, 1 a seed failed.
+
+      Example:
+        stoat simulate --seeds 100
+        stoat simulate --plant-bug M4 --until-found --seeds 2000
       """)
 
   @OptionGroup(title: "Plan") var plan: PlanArguments
 
   @Option(
     help: """
-      How many seeds to run, starting at --seed; or the seeds themselves, as 1..10, 1-10 or 1,5,9. \
-      At most \(Self.mostSeeds).
+      The number of seeds to run, starting at --seed; or a list such as 1..10, 1-10 or 1,5,9. At \
+      most \(Self.mostSeeds).
       """)
   var seeds = "1"
 
-  @Option(help: "How many seeds run at the same time; 1 to 1024 (default: one per core).")
+  @Option(help: "The number of seeds to run in parallel, 1 to 1024. (default: one per core)")
   var jobs: Int?
 
-  @Flag(help: "Print the SHA-256 of each seed's history and of all steps of its nodes.")
+  @Flag(help: "Print a SHA-256 digest of each seed's history and node steps.")
   var digest = false
 
-  @Option(help: "A bug to plant in the nodes; may be repeated. \(Self.bugNames)")
+  @Option(help: "Plant a bug in the nodes; may be repeated: \(Self.bugNames). (default: none)")
   var plantBug: [String] = []
 
-  @Option(help: "A node, e.g. n3, whose host comes back with an empty disk after each kill-host.")
+  @Option(
+    help: """
+      A node, e.g. n3, that restarts with an empty disk after each kill-host fault. (default: none)
+      """)
   var loseDisk: String?
 
   @Flag(
     help: """
-      Stop at the first seed in which the responsible checker finds the planted bug. Exit codes \
-      then: 0 found, 1 not found.
+      Stop at the first seed in which the responsible checker finds the planted bug. The exit code \
+      is 0 if it is found, 1 if not.
       """)
   var untilFound = false
 
@@ -64,7 +72,8 @@ struct Simulate: AsyncParsableCommand {
     arguments.schedule = plan.schedule ?? ScenarioLibrary.none.name
     let options = try arguments.options(attachedTo: [], available: [.plain, .quorum])
     guard !options.kinds.contains(.mirrored) else {
-      throw CommandFailure(ExitStatus.usage, "our own broker has no mirrored queues yet")
+      throw CommandFailure(
+        ExitStatus.usage, "the embedded broker has no mirrored queues: use --kinds classic,quorum")
     }
     var system = SystemSpec(.simulated)
     _ = try PlantedBugs(names: plantBug)
@@ -83,11 +92,12 @@ struct Simulate: AsyncParsableCommand {
       unknown += isClean && (try? result.get())?.verdict != .valid ? 1 : 0
       pace.add(result)
     }
-    Terminal.say("\(count - failed) of \(count) seeds showed nothing wrong; \(pace.words)")
+    Terminal.say("\(failed) of \(count) seeds failed; \(pace.words)")
     if unknown > 0 {
       Terminal.say(
-        "in \(unknown) of those the verdict is unknown, as when a fault meets a node that is down "
-          + "already; all their confirmed messages are accounted for")
+        "\(unknown) of the passing seeds are inconclusive (verdict unknown), for example because a "
+          + "fault targeted a node that was already down; all their confirmed messages are "
+          + "accounted for")
     }
     if failed > 0 { throw ExitCode(1) }
   }
@@ -201,6 +211,6 @@ private struct Pace {
 
   var words: String {
     let ratio = processor > .zero ? Int((virtual / processor).rounded()) : 0
-    return "\(virtual.components.seconds) s of virtual time, \(ratio) s a second of processor time"
+    return "\(virtual.components.seconds) s of virtual time, \(ratio) s per CPU second"
   }
 }

@@ -10,12 +10,17 @@ package func runCommandLine() async { await Stoat.main() }
 struct Stoat: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "stoat",
-    abstract: "Finds out what a message broker's queues lose under faults, and proves it.",
+    abstract: "Test RabbitMQ queues for message loss, duplicates and ordering under faults.",
     discussion: """
-      stoat compare runs plain, mirrored and quorum queues through the same faults and says what \
-      each lost. Exit codes: 0 valid, or as expected, 1 invalid, 2 unknown, 64 bad usage, \
-      65 corrupt data, 69 something is missing or refused, 70 internal error, or something could \
-      not be written, 130 ended by Ctrl-C, SIGTERM or SIGHUP.
+      Start with stoat compare, which runs classic, mirrored and quorum queues under the same \
+      faults and checks what the clients observed.
+
+      Exit codes: 0 valid or as expected, 1 invalid, 2 unknown, 64 usage error, 65 corrupt data, \
+      69 a dependency is missing or access was denied, 70 internal or write error, 130 interrupted \
+      by SIGINT, SIGTERM or SIGHUP.
+
+      Example:
+        stoat compare --scenario split-brain --seed 1
       """,
     version: Surroundings.version,
     subcommands: [
@@ -79,8 +84,10 @@ struct Stoat: AsyncParsableCommand {
     guard let first = arguments.first, !first.hasPrefix("-"), first != "help" else { return nil }
     let names = configuration.subcommands.map { $0._commandName }
     if names.contains(first) { return nil }
-    if first.contains("://") { return "an address is no command: \(names.joined(separator: ", "))" }
-    return "there is no command \"\(first)\"\(NearestName.suggestion(for: first, among: names)); "
+    if first.contains("://") {
+      return "a URI is not a command; the commands are \(names.joined(separator: ", "))"
+    }
+    return "unknown command \"\(first)\"\(NearestName.suggestion(for: first, among: names)); "
       + "the commands are \(names.joined(separator: ", "))"
   }
 }

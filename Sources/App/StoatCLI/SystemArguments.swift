@@ -11,80 +11,82 @@ struct SystemArguments: ParsableArguments {
   static let systems = ["rabbitmq", "embedded"]
 
   @Option(
-    help: "The system under test: rabbitmq, or embedded, a small broker of our own.",
+    help: "The system under test: rabbitmq, or embedded (Stoat's own broker).",
     completion: .list(Self.systems))
   var system = "rabbitmq"
 
-  @Option(help: "A mistake that the embedded broker makes on purpose; may be repeated.")
+  @Option(help: "Plant a bug in the embedded broker; may be repeated. (default: none)")
   var plantBug: [String] = []
 
   @Option(
     help: """
-      A cluster that already runs, instead of one of our own: the AMQP URIs of its nodes, with \
-      commas between them. Only clients and their links are touched. Passwords belong into \
-      --attach-file, or into the environment variable STOAT_ATTACH.
+      Test an existing cluster, given as the comma-separated AMQP URIs of its nodes. Faults affect \
+      only Stoat's own connections. Put URIs with passwords in --attach-file or in the environment \
+      variable STOAT_ATTACH. (default: STOAT_ATTACH if set, otherwise start a new cluster)
       """)
   var attach: String?
 
   @Option(
     help: """
-      A private file with the URIs for --attach, or - for standard input. It may have blank lines \
-      and # comments.
+      Read the URIs for --attach from this file, or - for standard input. Blank lines and # \
+      comments are allowed. (default: none)
       """)
   var attachFile: String?
 
   @Option(
-    help: """
-      For amqps:// addresses: a PEM file with the certificates of those who vouch for the brokers; \
-      without it, whom this machine trusts.
-      """, completion: .file())
+    help: "CA certificates in PEM format, for amqps://. (default: the system trust store)",
+    completion: .file())
   var attachCA: String?
 
   @Option(
-    help: "For amqps:// addresses: a PEM file with our own certificate, if they ask for one.",
-    completion: .file())
+    help: "A client certificate in PEM format, for amqps://. (default: none)", completion: .file())
   var attachCertificate: String?
 
-  @Option(help: "The private key of that, if it is in another PEM file.", completion: .file())
+  @Option(
+    help: "The client's private key in PEM format. (default: read from the certificate file)",
+    completion: .file())
   var attachKey: String?
 
-  @Option(help: "The name in the brokers' certificates, if it is not that of the address.")
+  @Option(help: "The name to verify in the brokers' certificates. (default: the host in the URI)")
   var attachName: String?
 
   @Option(
-    help: "The client library: stoat, or rabbitmq-c, which shares no code with it.",
+    help: "The client library: stoat, or rabbitmq-c as an independent implementation.",
     completion: .list(ClientKind.allCases.map(\.rawValue)))
   var client = ClientKind.stoat.rawValue
 
-  @Option(help: "A RabbitMQ of the generic-unix kind, instead of Debian's package.")
+  @Option(help: "The directory of a generic-unix RabbitMQ build. (default: the Debian package)")
   var rabbitmqHome: String?
 
   @Option(
-    help: "A RabbitMQ that scripts/rabbitmq has unpacked, by its version; see stoat doctor.",
+    help: """
+      A RabbitMQ version unpacked by scripts/rabbitmq; stoat doctor lists them. (default: the \
+      Debian package)
+      """,
     completion: .custom { _, _, _ in UnpackedRabbitMQ.versions })
   var rabbitmq: String?
 
   @Option(
-    help: "The RabbitMQ that the fault upgrade goes on with, by its version.",
+    help: "The RabbitMQ version that the upgrade fault switches to. (default: none)",
     completion: .custom { _, _, _ in UnpackedRabbitMQ.versions })
   var upgradeTo: String?
 
-  @Flag(help: "Let RabbitMQ 4.0 to 4.2 keep its metadata in Khepri, as 4.3 does by itself.")
+  @Flag(help: "Use the Khepri metadata store on RabbitMQ 4.0 to 4.2; 4.3 uses it by default.")
   var khepri = false
 
-  @Option(help: "The second octet of the run's addresses 127.x.y.z, instead of a free one.")
+  @Option(help: "The second octet of the run's 127.x.y.z addresses. (default: any free one)")
   var netOctet: Int?
 
   @Flag(help: "Keep the nodes' data directories after the run.")
   var keepData = false
 
-  @Flag(help: "Leave on other hosts what the run has put there; environment.json says where.")
+  @Flag(help: "Keep the run's files on remote hosts; environment.json lists their paths.")
   var keepRemote = false
 
   @Option(
     help: """
-      What cuts the links between nodes: relay, or nft, which drops packets. That needs a host for \
-      each node, and root or sudo without a password there.
+      How to create network partitions: relay (TCP proxies) or nft (nftables drops packets). nft \
+      needs one host per node, with root or passwordless sudo.
       """)
   var cuts = "relay"
 
@@ -98,7 +100,7 @@ struct SystemArguments: ParsableArguments {
       spec.broker = try known("system", system.lowercased(), among: Self.systems) {
         Self.systems.contains($0) ? SystemSpec.Broker(rawValue: $0) : nil
       }
-      spec.cuts = try known("way to cut links", cuts.lowercased())
+      spec.cuts = try known("partition method", cuts.lowercased())
     }
     spec.client = try known("client", client.lowercased())
     spec.hosts = try hosts.spec()

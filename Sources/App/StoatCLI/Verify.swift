@@ -7,22 +7,26 @@ import Store
 /// `stoat verify`: whether the files of a run are what they were, and say what its history says.
 struct Verify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Check that nobody changed a run, and that its results follow from its history.",
+    abstract: "Verify the files, results and signature of a run.",
     discussion: """
-      Answers three questions: do the files match the digests of the manifest, do the recorded \
-      counts and verdicts follow from the plan and the history, and who signed the manifest? \
-      Where a checker was corrected after the run, both answers are shown. Wording, the \
-      environment and reports that another version rendered are protected only by the manifest \
-      and its signature. Exit codes: 0 verified, 65 a check failed, 2 a check could not be made.
+      Answers three questions: do the files match the digests in the manifest, do the recorded \
+      counts and verdicts follow from the plan and the history, and who signed the manifest? If a \
+      checker was fixed after the run, both results are shown. Wording, the environment and \
+      reports rendered by another version are protected only by the manifest and its signature.
+
+      Exit codes: 0 verified, 65 a check failed, 2 a check could not be made.
+
+      Example:
+        stoat verify run.tar.gz --signers allowed_signers
       """)
 
-  @Argument(help: "Run directories, or files that stoat bundle made.", completion: .file())
+  @Argument(help: "Run directories or bundles.", completion: .file())
   var runs: [String]
 
   @Option(
     help: """
-      Whose signatures are trusted: a file with a name and a public key a line, as ssh-keygen(1) \
-      has it for allowed signers. A run that none of them signed is not verified.
+      A file of trusted signers, in the allowed signers format of ssh-keygen(1). Verification \
+      fails unless one of them signed the run. (default: accept any key, or no signature)
       """,
     completion: .file())
   var signers: String?
@@ -46,7 +50,7 @@ struct Verify: AsyncParsableCommand {
     var worst: Int32 = 0
     for path in paths {
       guard Paths.isFile(path) || Paths.isDirectory(path) else {
-        throw CommandFailure(ExitStatus.usage, "there is no \(path)")
+        throw CommandFailure(ExitStatus.usage, "\(path): no such file or directory")
       }
       if paths.count > 1 { Terminal.say("== \(Readable.printable(path))") }
       switch try await verify(path: path, signers: signers) {

@@ -19,13 +19,13 @@ package enum HistoryError: Error, Hashable, Sendable, CustomStringConvertible {
   package var description: String {
     switch self {
     case .foreign(let found):
-      "not a history: it starts with \(found), neither like history.stoat nor like JSONL or EDN"
-        + " (--checker general reads logs of other things)"
+      "not a history: it starts with \(found); expected history.stoat, JSONL or EDN (for other "
+        + "logs use --checker general)"
     case .version(let version):
       "a history of format version \(version); this program reads versions "
         + "\(HistoryFormat.oldestVersion) to \(HistoryFormat.version)"
     case .noHeader:
-      "it ends before the first block is whole: nothing was recorded"
+      "it ends before the first block is complete: nothing was recorded"
     case .damaged(let block, let offset, let problem):
       "block \(block) is damaged at byte \(offset): \(problem)"
     case .line(let line, let problem):
@@ -60,7 +60,7 @@ package struct HistoryEnding: Hashable, Sendable, CustomStringConvertible {
 
   /// The ending in words.
   package var description: String {
-    if isComplete { return "\(events) events, the whole recording" }
+    if isComplete { return "\(events) events, the complete recording" }
     let reason = problem.map { ": \($0)" } ?? ""
     return "\(events) events can be read, up to block or line \(lastWholeBlock)\(reason)"
   }

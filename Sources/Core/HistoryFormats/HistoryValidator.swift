@@ -56,7 +56,7 @@ package struct HistoryValidator: Sendable {
     case .invoked(let invocation): return problem(with: invocation)
     case .written(let written):
       guard operations.contains(2 * UInt64(written.operation.rawValue)) else {
-        return "operation \(written.operation) is written and was never invoked"
+        return "operation \(written.operation) is written but was never invoked"
       }
       return problem(with: written.session)
     case .completed(let operation, let outcome): return problem(with: operation, outcome)
@@ -112,18 +112,18 @@ package struct HistoryValidator: Sendable {
   private mutating func problem(with operation: OperationID, _ outcome: Outcome) -> String? {
     // A history with a problem is not read on, so that it does not matter what is noted of it.
     let (isNew, isInvoked) = operations.insert(odd: 2 * UInt64(operation.rawValue) + 1)
-    guard isInvoked else { return "operation \(operation) ends and was never invoked" }
-    guard isNew else { return "operation \(operation) ends twice" }
+    guard isInvoked else { return "operation \(operation) completes but was never invoked" }
+    guard isNew else { return "operation \(operation) completes twice" }
     guard case .ok(.message(let receipt)) = outcome else { return nil }
     return problem(with: receipt.session)
   }
 
   private mutating func problem(with queue: QueueID) -> String? {
-    queues.contains(UInt64(queue.rawValue)) ? nil : "queue \(queue) is none of the header's"
+    queues.contains(UInt64(queue.rawValue)) ? nil : "queue \(queue) is not listed in the header"
   }
 
   private mutating func problem(with client: ClientID) -> String? {
-    clients.contains(UInt64(client.rawValue)) ? nil : "client \(client) is none of the header's"
+    clients.contains(UInt64(client.rawValue)) ? nil : "client \(client) is not listed in the header"
   }
 
   private mutating func problem(with session: SessionID) -> String? {
@@ -135,9 +135,9 @@ extension HarnessWatch {
   /// What cannot be; nil if everything can.
   fileprivate var problem: String? {
     if let share = stolenPerMille, share > 1_000 {
-      return "\(share) thousandths of the processor time were stolen"
+      return "the CPU steal time of \(share) per mille is out of range"
     }
     let isNegative = [loopLag, relayLag].contains { $0.map { $0 < .zero } ?? false }
-    return isNegative ? "the harness was early rather than late" : nil
+    return isNegative ? "the harness lag is negative" : nil
   }
 }

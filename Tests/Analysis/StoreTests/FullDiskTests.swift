@@ -14,7 +14,7 @@ import Testing
       try HistoryWriter(path: "/dev/full", header: Numbered.header)
     }
     #expect(error == .system(action: "write", path: "/dev/full", code: ENOSPC))
-    #expect(error?.description.contains("No space left on device; make room") == true)
+    #expect(error?.description.contains("No space left on device; free some") == true)
   }
 
   /// A pipe that is read from at first and then not takes a start and then nothing.
@@ -31,7 +31,7 @@ import Testing
     pipe.drain()
     let error = #expect(throws: StoreError.self) { try writer.close() }
     #expect(error == writer.failure)
-    #expect(error?.description.contains("events after that were dropped") == true)
+    #expect(error?.description.contains("later events were dropped") == true)
     #expect(pipe.drained().count > 4_096)
   }
 

@@ -23,7 +23,7 @@ import Testing
 
   @Test func trailingBytesAreIgnoredUnlessTheyStartAMember() throws {
     #expect(try Gzip.unpack(Self.hello + [0, 0, 0], limit: 18).count == 18)
-    #expect(throws: Gzip.Fault.damaged("it is cut off")) {
+    #expect(throws: Gzip.Fault.damaged("it is truncated")) {
       try Gzip.unpack(Self.hello + Gzip.magic, limit: 100)
     }
   }
@@ -31,7 +31,7 @@ import Testing
   @Test func aWrongChecksumIsReported() {
     var bytes = Self.hello
     bytes[bytes.count - 8] ^= 1
-    #expect(throws: Gzip.Fault.damaged("its check sum is another one")) {
+    #expect(throws: Gzip.Fault.damaged("its checksum does not match")) {
       try Gzip.unpack(bytes, limit: 100)
     }
   }

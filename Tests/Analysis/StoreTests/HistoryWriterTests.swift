@@ -41,7 +41,7 @@ import Testing
     let reader = try HistoryFile.open(path)
     let ending = try reader.forEach { _ in }
     #expect(!ending.isComplete)
-    #expect(ending.problem == "the recording was not ended in order")
+    #expect(ending.problem == "the recording was not closed properly")
     #expect(ending.lastWholeBlock == 5)
     try writer.close()
   }

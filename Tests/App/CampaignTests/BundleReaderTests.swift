@@ -72,7 +72,7 @@ struct BundleReaderTests {
   @Test(arguments: [
     ("../\u{301}out.txt", "component"), ("run/../../out", "component"), ("run//x", "component"),
     ("run/./report.md", "component"), ("./run/report.md", "more than once"),
-    ("run/report.md/x", "below a file"), ("run/a\nb", "control character"),
+    ("run/report.md/x", "inside a file"), ("run/a\nb", "control character"),
     ("beside.txt", "outside the run"), ("run2/plan.json", "outside the run"),
     ("run/explained/1.svg", "not in the manifest"), ("run/e\u{301}", "not in the manifest"),
     ("run/manifest.json.new", "not in the manifest"),

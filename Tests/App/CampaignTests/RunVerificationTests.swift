@@ -132,7 +132,7 @@ struct RunVerificationTests {
     try SmallFile.replace(directory.history, with: Array(bytes.dropLast(20)))
     try RunManifest(of: directory).write(to: directory)
     let complaints = try complaints()
-    #expect(complaints.contains("history.stoat: truncated since the run was judged"))
+    #expect(complaints.contains("history.stoat: truncated since the run was checked"))
   }
 
   @Test func aBundleHoldsWhatTheManifestLists() async throws {

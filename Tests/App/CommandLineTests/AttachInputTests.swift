@@ -10,10 +10,10 @@ import Testing
   private static let refused = ["--kinds", "mirrored"]
 
   private static let files: [(String, String)] = [
-    ("\u{FEFF}\(uri)\r\n", "plain,quorum"),
-    ("# staging, old\n\n  \(uri) # first\n", "plain,quorum"),
-    ("\"\(uri)\",\n'\(uri)2',\n", "plain,quorum"),
-    ("AMQP://app:SECRET@127.0.0.1:1", "plain,quorum"),
+    ("\u{FEFF}\(uri)\r\n", "classic,quorum"),
+    ("# staging, old\n\n  \(uri) # first\n", "classic,quorum"),
+    ("\"\(uri)\",\n'\(uri)2',\n", "classic,quorum"),
+    ("AMQP://app:SECRET@127.0.0.1:1", "classic,quorum"),
     ("\(uri)/%2F?heartbeat=30&password=SECRET", "query parameter heartbeat"),
     ("\(uri)/", "/%2F"), ("# \(uri)\n", "is empty"), ("\(uri)\napp:SECRET\n", "address 2"),
   ]
@@ -37,7 +37,7 @@ import Testing
       workingDirectory: scratch.path, input: Self.uri + "\n")
     let run = try await LocalHost().run(command, timeout: .seconds(60))
     #expect(run.ending == .exited(64), "\(run.errors)")
-    #expect(run.errors.contains("plain,quorum"), "\(run.errors)")
+    #expect(run.errors.contains("classic,quorum"), "\(run.errors)")
   }
 
   @Test func aURIInPlaceOfAFileIsNotPrinted() async throws {

@@ -166,7 +166,7 @@ import Testing
     #expect(run.output.contains("not exercised"), "\(run.output)")
     // Nobody can see from there whether a queue is mirrored, or reach nodes without an address.
     for (options, reason) in [
-      (["--kinds", "plain,mirrored"], "a policy of the cluster"), (["--nodes", "3"], "3 nodes"),
+      (["--kinds", "plain,mirrored"], "a cluster policy"), (["--nodes", "3"], "3 nodes"),
     ] {
       let refused = try await StoatProgram.run(
         ["compare", "--attach", uri, "--runs-directory", scratch.file("e")] + options)

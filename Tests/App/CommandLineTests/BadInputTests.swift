@@ -28,7 +28,7 @@ import TestSupport
       (["compare", "-q", "--runs-directory", "/proc/none"], "cannot create /proc/none"),
       (["heal", "/nonexistent"], "/nonexistent is not a run directory"),
       (["heal", "--runs-directory", "/nowhere"], "cannot look for runs in /nowhere"),
-      (["scenarios", "--names", "losing"], "--names lists all"),
+      (["scenarios", "--names", "losing"], "--names takes no scenario"),
       (["plan", "--schedule", "none", "--load", "0s"], "--load takes at least 1s"),
       (["plan", "--load", "20s"], "(start), at 31.7 s: --load has to be longer"),
       (["plan", "--require", "plain:dead-letters"], "those of --workload dead-letter can"),
@@ -36,7 +36,7 @@ import TestSupport
         ["plan", "--schedule", "none", "--kinds", "plain", "--require", "quorum:prefetch"],
         "--kinds has no quorum"
       ),
-      (["export", "history", "-"], "for a pipe write to /dev/stdout"),
+      (["export", "history", "-"], "use /dev/stdout"),
       (["compare", "--rabbitmq-home", ""], "--rabbitmq-home is empty"),
       (["check", "/nonexistent"], "/nonexistent"),
       (["bench", "history", "--rounds", "0"], "--rounds 1 to 99"),

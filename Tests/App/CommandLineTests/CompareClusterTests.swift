@@ -1,3 +1,4 @@
+import CanonicalJSON
 import HistoryFormats
 import Hosts
 import Glibc
@@ -20,7 +21,7 @@ import Testing
 
   /// The directory of the only run.
   private func run() throws -> RunDirectory {
-    let names = host.directoryEntries(runsDirectory)
+    let names = host.directoryEntries(runsDirectory).filter { $0 != "latest" }
     try #require(names.count == 1, "\(names)")
     return RunDirectory(existing: "\(runsDirectory)/\(names[0])")
   }
@@ -57,6 +58,41 @@ import Testing
     return words.dropFirst().map { $0 == "$(SEED)" ? "1" : String($0) }
   }
 
+  /// Linearizability is decided for both replicated types, and every recovery ends under load.
+  private func expectLinearizabilityAndRecovery(in run: RunDirectory) throws {
+    let text = String(decoding: try SmallFile.read(run.results), as: UTF8.self)
+    let results = JSONReader(try JSONValue(parsing: text), path: "results")
+    var judgements: [String: String] = [:]
+    var recoveries = 0
+    for queue in try results.object("run").array("queues") {
+      let name = try queue.string("name")
+      for finding in try queue.array("findings") {
+        let guarantee = try finding.string("guarantee")
+        judgements["\(name) \(guarantee)"] = try finding.string("judgement")
+      }
+      for measure in try queue.array("measures") {
+        guard try measure.string("name") == "recovery-start-3-n1" else { continue }
+        let keys = try measure.members().map { $0.name }
+        // A stall of the harness itself makes a time absent, but never unfinished.
+        #expect(keys.contains("duration_ns") || keys.contains("absent"), "\(name): \(keys)")
+        recoveries += 1
+      }
+    }
+    #expect(recoveries == 6)
+    #expect(judgements["stoat.split-brain.mirrored.polled linearizable-fifo"] == "violated")
+    #expect(judgements["stoat.split-brain.quorum.polled linearizable-bag"] == "held")
+  }
+
+  private func expectRecountAgrees(_ run: RunDirectory) async throws {
+    let script = ProjectFiles.root + "/scripts/recount"
+    let environment = ["PATH": "/usr/local/bin:/usr/bin:/bin", "STOAT": StoatProgram.path("stoat")]
+    let recount = try await host.run(
+      Command("/usr/bin/env", ["python3", script, run.path], environment: environment),
+      timeout: .seconds(120))
+    #expect(recount.ending == .exited(0), "\(recount.output)\(recount.errors)")
+    #expect(recount.output.contains("linearizable-fifo: violated, confirmed"), "\(recount.output)")
+  }
+
   /// What a newcomer sees first: a known loss, found, and named as what was expected.
   @Test func mirroredLosesQuorumDoesNot() async throws {
     let demo = try demo()
@@ -68,8 +104,10 @@ import Testing
     let known = "control:valid mirrored:lost>0 mirrored:invalid quorum:valid quorum:lost=0"
     let results = try await StoatProgram.run(["report", run.path, "--expect", known])
     #expect(results.ending == .exited(0), "\(results.output)\(results.errors)")
-    let plan = try await StoatProgram.run(["plan", "--schedule", "losing", "--seed", "1"]).output
+    let plan = try await StoatProgram.run(["plan"] + Array(demo.dropFirst())).output
     #expect(String(decoding: try SmallFile.read(run.plan), as: UTF8.self) + "\n" == plan)
+    try expectLinearizabilityAndRecovery(in: run)
+    try await expectRecountAgrees(run)
     let faults = try JournalFile.read(run.faults).lines
     #expect(faults.count { $0.contains("\"proved\"") } == 4, "\(faults)")
     let (_, ending) = try HistoryFile.open(run.history).readAll()
@@ -165,11 +203,11 @@ import Testing
     try host.write("", to: empty + "/undo.jsonl")
     let run = try await StoatProgram.run(["heal", empty])
     #expect(run.ending == .exited(0), "\(run.output)\(run.errors)")
-    #expect(run.output.contains("looking for what still works in the directory"))
+    #expect(run.output.contains("looking for processes in the directory"))
     // It keeps nobody from healing the others.
     let both = try await StoatProgram.run(["heal", scratch.file("nothing"), empty])
     #expect(both.ending == .exited(64), "\(both.output)\(both.errors)")
-    #expect(both.output.contains("looking for what still works in the directory"))
+    #expect(both.output.contains("looking for processes in the directory"))
     let nowhere = try await StoatProgram.run(["heal"], in: scratch.path)
     #expect(nowhere.ending == .exited(0) && nowhere.output.contains("there is no \(runsDirectory)"))
   }

@@ -132,9 +132,9 @@ import TestSupport
   @Test(arguments: [
     (["--checker", "general"], "needs a --model"),
     (["--checker", "general", "--model", "stack"], "there is no model \"stack\""),
-    (["--checker", "general", "--checker", "ledger", "--model", "kv"], "reads other histories"),
-    (["--model", "kv"], "belong to --checker general"),
-    (["--initial", "0"], "belong to --checker general"),
+    (["--checker", "general", "--checker", "ledger", "--model", "kv"], "cannot be combined"),
+    (["--model", "kv"], "apply only to --checker general"),
+    (["--initial", "0"], "apply only to --checker general"),
     (
       ["--checker", "general", "--model", "register", "--initial", "zero"],
       "takes a whole number or nil"
@@ -142,7 +142,7 @@ import TestSupport
     (["--requeue-policy", "bak"], "did you mean \"back\"?"),
     (["--checker", "general", "--model", "kv", "--memory-limit", "2"], "memory-limit"),
     (["--jobs", "0"], "--jobs takes 1 to 1024"),
-    (["--json", "--explain"], "take one of them"),
+    (["--json", "--explain"], "not both"),
   ])
   func wrongOptionsAreUsage(options: [String], problem: String) async throws {
     let result = try await StoatProgram.run(["check"] + options + ["nothing.edn"])

@@ -88,7 +88,7 @@ import TestSupport
     #expect(both.output.contains("== \(twice)\n") && both.output.contains("== \(lines)\n"))
     let folder = try await StoatProgram.run(["check", scratch.path])
     #expect(folder.ending == .exited(64), "\(folder.errors)")
-    #expect(folder.errors.contains("not the directory of a run"), "\(folder.errors)")
+    #expect(folder.errors.contains("not a run directory"), "\(folder.errors)")
   }
 
   @Test func reportsForPeople() async throws {

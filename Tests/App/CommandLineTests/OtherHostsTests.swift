@@ -171,13 +171,13 @@ import Testing
 
     let healed = try await StoatProgram.run(["heal", "--purge"] + options, in: scratch.path)
     #expect(healed.ending == .exited(0), "\(healed.output)\(healed.errors)")
-    #expect(healed.output.contains("ended the relay"), "\(healed.output)")
+    #expect(healed.output.contains("stopped the TCP proxy"), "\(healed.output)")
     #expect(host.processes(marked: token) == [])
     #expect(host.directoryEntries(scratch.file("h1")) == [])
     #expect(host.isAlive(stranger))
     host.signal(stranger, 9)
     let twice = try await StoatProgram.run(["heal"] + options, in: scratch.path)
-    #expect(twice.ending == .exited(0) && !twice.output.contains("ended"), "\(twice.output)")
+    #expect(twice.ending == .exited(0) && !twice.output.contains("stopped"), "\(twice.output)")
     // The servers live until here.
     expectNothingLeft(on: servers)
   }

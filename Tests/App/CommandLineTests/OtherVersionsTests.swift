@@ -24,7 +24,7 @@ import Testing
       ["compare", "--rabbitmq", "4.0.5", "--kinds", "mirrored"], in: scratch.path,
       environment: environment)
     #expect(result.ending == .exited(64), "\(result.output)\(result.errors)")
-    #expect(result.errors.contains("has no mirrored queues, which 4.0 has removed"))
+    #expect(result.errors.contains("has no mirrored queues, which were removed in 4.0"))
     let absent = try await StoatProgram.run(
       ["compare", "--rabbitmq", "4.9.9"], in: scratch.path, environment: environment)
     #expect(absent.ending == .exited(69) && absent.errors.contains("scripts/rabbitmq 4.9.9"))

@@ -51,7 +51,7 @@ import TestSupport
     #expect(refused.ending == .exited(65), "\(refused.errors)")
     #expect(refused.output.contains("cas-register: invalid"), "\(refused.output)")
     #expect(
-      refused.errors.contains("of 3 files: 1 invalid, 1 unknown, 1 could not be judged"),
+      refused.errors.contains("of 3 files: 1 invalid, 1 unknown, 1 could not be checked"),
       "\(refused.errors)")
   }
 

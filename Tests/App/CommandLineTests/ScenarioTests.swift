@@ -88,7 +88,7 @@ import Testing
       ),
       (["plan", "--set", "hold=80"], "such as 80s or 80ms, not \"80\""),
       (["scenarios", "loosing"], "did you mean \"losing\"?"),
-      (["scenarios", "losing", "--schema"], "--schema stands alone"),
+      (["scenarios", "losing", "--schema"], "--schema must be used alone"),
     ] as [([String], String)])
   func badUsage(arguments: [String], message: String) async throws {
     let result = try await StoatProgram.run(arguments)

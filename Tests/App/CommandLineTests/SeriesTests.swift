@@ -35,7 +35,7 @@ import Testing
     // Each run names the command that does it alone.
     let results = try #require(
       LocalHost().readText(scratch.file("runs/\(directories[0])/results.json")))
-    let command = try #require(results.firstRange(of: "--schedule none --seed 4"))
+    let command = try #require(results.firstRange(of: "--scenario none --seed 4"))
     #expect(!results[command.upperBound...].hasPrefix("."), "one seed, no range")
     #expect(!results.contains("--seeds"))
 
@@ -43,7 +43,7 @@ import Testing
       ["replay", scratch.file("runs/\(directories[0])"), "--quiet"] + output,
       timeout: .seconds(180))
     #expect(again.ending == .exited(0), "\(again.output)\(again.errors)")
-    #expect(again.output.contains("Then valid, now valid."), "\(again.output)")
+    #expect(again.output.contains("Originally valid, now valid."), "\(again.output)")
     #expect(try runs.count == 4)
   }
 
@@ -82,7 +82,7 @@ import Testing
     arguments: [
       (["--seeds", "5..4"], "--seeds"), (["--seeds", "1,1"], "--seeds"),
       (["--repeat", "0"], "--repeat takes 1 to 1000"),
-      (["--one-cluster"], "--one-cluster is for a RabbitMQ"),
+      (["--one-cluster"], "--one-cluster requires a RabbitMQ"),
     ])
   func whatIsNoSeriesIsRefused(options: [String], reason: String) async throws {
     let run = try await StoatProgram.run(

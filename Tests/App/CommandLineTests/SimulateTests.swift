@@ -83,6 +83,7 @@ import Testing
     let mistaken = plan + ["--plant-bug", "M1"]
     let simulated = try await StoatProgram.run(["simulate"] + mistaken, timeout: .seconds(120))
     #expect(simulated.ending == .exited(1) && simulated.output.contains("at-least-once violated"))
+    #expect(simulated.output.contains("1 of 1 seeds failed"), "\(simulated.output)")
     let real = try await StoatProgram.run(
       ["compare", "--system", "embedded", "--no-control", "--expect", "quorum:lost>0"] + mistaken,
       in: scratch.path, timeout: .seconds(300))

@@ -102,7 +102,7 @@ import TestSupport
     #expect(refused.ending == .exited(65), "\(refused.output)\(refused.errors)")
     #expect(throws: StoreError.self) { try SmallFile.read(copy) }
     let partial = try await StoatProgram.run(["export", path, copy, "--partial"])
-    #expect(partial.succeeded && partial.errors.contains("not whole"), "\(partial.errors)")
+    #expect(partial.succeeded && partial.errors.contains("is incomplete"), "\(partial.errors)")
   }
 
   @Test func aTruncatedHistoryNamesItsBlockAndIsCheckedOnRequest() async throws {

@@ -63,7 +63,7 @@ import Testing
       error
         == .damaged(
           block: block, offset: offset,
-          problem: "it is not chained to the block before: that has another digest than it says"))
+          problem: "the digest chain is broken: the previous block has a different digest"))
   }
 
   @Test func everyBlockIsChainedToTheOneBefore() throws {

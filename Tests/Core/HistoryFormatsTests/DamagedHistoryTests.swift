@@ -103,11 +103,11 @@ import Testing
     let without = Array(bytes[..<starts[2]] + bytes[starts[3]...])
     #expect(
       Reading(without).error
-        == .damaged(block: 2, offset: starts[2], problem: "it says that it is block 3"))
+        == .damaged(block: 2, offset: starts[2], problem: "its header has the block number 3"))
     let twice = Array(bytes[..<starts[3]] + bytes[starts[2]...])
     #expect(
       Reading(twice).error
-        == .damaged(block: 3, offset: starts[3], problem: "it says that it is block 2"))
+        == .damaged(block: 3, offset: starts[3], problem: "its header has the block number 2"))
   }
 
   @Test func whatFollowsTheEndBlockIsDamage() throws {

@@ -109,15 +109,15 @@ import Testing
 
   private static let wrong: [(UInt8, FieldList, String)] = [
     (EventTag.broker, broker(nil), "a broker event's kind is missing"),
-    (EventTag.broker, broker(14), "no kind of broker event has the number 14"),
-    (EventTag.broker, broker(1 << 40), "no kind of broker event has the number 1099511627776"),
+    (EventTag.broker, broker(14), "unknown broker event kind 14"),
+    (EventTag.broker, broker(1 << 40), "unknown broker event kind 1099511627776"),
     (EventTag.broker, broker(0) { $0.number(FieldKey.Broker.node, 1 << 32) }, "a number beyond 32"),
     (
       EventTag.broker, broker(0) { $0.list(FieldKey.Broker.log, FieldList()) },
       "evidence that a leader event cannot carry"
     ),
     (EventTag.broker, emptiness { _ in }, "a proof's openness is missing"),
-    (EventTag.broker, emptiness { $0.number(FieldKey.Emptiness.isOpen, 2) }, "neither yes nor no"),
+    (EventTag.broker, emptiness { $0.number(FieldKey.Emptiness.isOpen, 2) }, "invalid boolean"),
     (
       EventTag.broker, emptiness { $0.number(FieldKey.Emptiness.looks, 1 << 63) },
       "a number beyond 63 bits"

@@ -38,20 +38,20 @@ import Testing
     ([publish(5, 0), publish(5, 1)], "operation 5 is invoked twice or out of order"),
     ([publish(5, 0), publish(4, 1)], "operation 4 is invoked twice or out of order"),
     ([publish(0, 7), publish(1, 7)], "message 2.7 is published twice"),
-    ([.completed(OperationID(0), .ok(.confirmed))], "operation 0 ends and was never invoked"),
+    ([.completed(OperationID(0), .ok(.confirmed))], "operation 0 completes but was never invoked"),
     (
       [publish(0, 0), publish(9, 1), .completed(OperationID(8), .ok(.confirmed))],
-      "operation 8 ends and was never invoked"
+      "operation 8 completes but was never invoked"
     ),
     (
       [
         publish(0, 0), .completed(OperationID(0), .ok(.confirmed)),
         .completed(OperationID(0), .info(.timeout)),
-      ], "operation 0 ends twice"
+      ], "operation 0 completes twice"
     ),
     ([.phase(.done), .phase(.load)], "the load phase begins after the done phase"),
     ([.phase(.load), .phase(.load)], "the load phase begins after the load phase"),
-    ([get(0, client: 3)], "client 3 is none of the header's"),
+    ([get(0, client: 3)], "client 3 is not listed in the header"),
     (
       [
         .invoked(
@@ -60,20 +60,23 @@ import Testing
             action: .publish(MessageID(client: ClientID(3), sequence: 0))))
       ], "message 3.0 is published by client 2"
     ),
-    ([get(0, queue: 0)], "queue 0 is none of the header's"),
-    ([.broker(BrokerEvent(kind: .drained, queue: QueueID(9)))], "queue 9 is none of the header's"),
+    ([get(0, queue: 0)], "queue 0 is not listed in the header"),
+    (
+      [.broker(BrokerEvent(kind: .drained, queue: QueueID(9)))],
+      "queue 9 is not listed in the header"
+    ),
     (
       [
         .watched(HarnessWatch(stolenPerMille: 1_000)),
         .watched(HarnessWatch(stolenPerMille: 1_001)),
       ],
-      "1001 thousandths of the processor time were stolen"
+      "the CPU steal time of 1001 per mille is out of range"
     ),
     (
       [
         opened, get(0),
         .written(Written(operation: OperationID(1), session: SessionID(0), sequence: 0)),
-      ], "operation 1 is written and was never invoked"
+      ], "operation 1 is written but was never invoked"
     ),
     (
       [get(0), .written(Written(operation: OperationID(0), session: SessionID(0), sequence: 0))],

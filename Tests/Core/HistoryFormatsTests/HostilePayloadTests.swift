@@ -71,7 +71,7 @@ import Testing
   }
 
   private static let malformed: [([UInt8], String)] = [
-    ([0x01, 0x00], "no event has the tag 0x1"), ([0xFF, 0, 0, 0], "no event has the tag 0xff"),
+    ([0x01, 0x00], "unknown event tag 0x1"), ([0xFF, 0, 0, 0], "unknown event tag 0xff"),
     ([0x30], "the payload ends in the middle of a field"),
     ([0xB0, 1, 2], "the payload ends in the middle of a field"),
     ([0x30, 0x00, 0x01], "a number beyond 32 bits"),
@@ -80,7 +80,7 @@ import Testing
     ([0x62, 0, 0, 0xFF, 0xFF, 0x7F], "a count of 2097151, above 4096"),
     ([0x62, 0, 0, 9, 0x61], "the payload ends in the middle of a field"),
     ([0x62, 0, 0, 1, 0xFF], "a string that is not valid UTF-8"),
-    ([UInt8](repeating: 0xFF, count: 12), "no event has the tag 0xff"),
+    ([UInt8](repeating: 0xFF, count: 12), "unknown event tag 0xff"),
     ([0x30] + [UInt8](repeating: 0xFF, count: 12), "a number beyond 64 bits"),
   ]
 

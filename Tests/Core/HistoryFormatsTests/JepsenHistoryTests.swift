@@ -73,7 +73,8 @@ import Testing
     #expect(
       error(pair("1", "2"))
         == JepsenError(
-          line: 2, .syntax("an :enqueue ends with another :value than it was invoked with")))
+          line: 2,
+          .syntax("an :enqueue completes with a different :value than it was invoked with")))
     #expect(error(pair("1", "1")) == nil)
     #expect(error(pair("+1", "1")) == nil)
     #expect(error(pair("1", "nil")) == nil)
@@ -155,7 +156,7 @@ import Testing
   @Test func errorsReadWell() {
     #expect(
       error(line(3, "invoke") + line(3, "invoke"))?.description
-        == "line 2: process 3 invokes something before it has ended what it invoked last")
+        == "line 2: process 3 invokes an operation before its previous one has completed")
     #expect(
       error("{:process 0 :type :ook}")?.description
         == "line 1: column 19: :type is not :invoke, :ok, :fail or :info")

@@ -18,40 +18,40 @@ import Testing
   private func failure(_ text: String) -> JepsenError? { failure(Array(text.utf8)) }
 
   private static let wrong: [(text: String, line: Int, column: Int?, problem: String)] = [
-    ("x", 1, 1, "`x` cannot stand here, in a history; an operation is a map, `{:process 0, "),
-    ("\n  7", 2, 3, "`7` cannot stand here"),
+    ("x", 1, 1, "`x` is not allowed in a history; an operation is a map, `{:process 0, "),
+    ("\n  7", 2, 3, "`7` is not allowed"),
     ("{}", 1, 1, "an operation has no :process"),
     ("\n {:process 1 :type :ok}", 2, 2, "an operation has no :f"),
     ("{:process 1 :f :read}", 1, 1, "an operation has no :type"),
     ("{:process 1 :process 2}", 1, 21, "an operation has :process twice"),
-    ("{:process x", 1, 11, ":process is not a whole number or :nemesis"),
-    ("{:process :nemesi}", 1, 11, ":process is not a whole number or :nemesis"),
-    ("{:index 99999999999999999999}", 1, 9, ":index is not a whole number of at most 64 bits"),
-    ("{:time 1.5}", 1, 8, ":time is not a whole number"),
+    ("{:process x", 1, 11, ":process is not an integer or :nemesis"),
+    ("{:process :nemesi}", 1, 11, ":process is not an integer or :nemesis"),
+    ("{:index 99999999999999999999}", 1, 9, ":index is not an integer of at most 64 bits"),
+    ("{:time 1.5}", 1, 8, ":time is not an integer"),
     ("{:f read}", 1, 5, ":f is not a keyword"),
     ("{:redelivered 1}", 1, 15, ":redelivered is not true, false or nil"),
     ("{:value 007}", 1, 9, "a number is malformed"), ("{:value 1x}", 1, 9, "a number is malformed"),
     ("{:value 1.}", 1, 9, "a number is malformed"), ("{:value -2e}", 1, 9, "a number is"),
-    ("{:value :}", 1, 10, "a keyword is empty"), ("{:value }", 1, 9, "`}` cannot stand here"),
-    ("{:value 1 :x}", 1, 13, "`}` cannot stand here"),
-    ("{:value [1 (2]}", 1, 14, "`]` cannot stand here, in a form"),
+    ("{:value :}", 1, 10, "a keyword is empty"), ("{:value }", 1, 9, "`}` is not allowed"),
+    ("{:value 1 :x}", 1, 13, "`}` is not allowed"),
+    ("{:value [1 (2]}", 1, 14, "`]` is not allowed in a form"),
     ("{:value {:a}}", 1, 12, "a map has a key without a value"),
-    ("{:value 'a}", 1, 9, "`'` cannot stand here"),
-    ("{:value #'a}", 1, 10, "`'` cannot stand here"),
-    ("{:value \u{1}}", 1, 9, "the byte 0x01 cannot stand here"),
-    ("{:value \u{0}}", 1, 9, "the byte 0x00 cannot stand here"),
-    ("{:value \"\u{0}\"}", 1, 10, "the byte 0x00 cannot stand here, in a string"),
+    ("{:value 'a}", 1, 9, "`'` is not allowed"),
+    ("{:value #'a}", 1, 10, "`'` is not allowed"),
+    ("{:value \u{1}}", 1, 9, "the byte 0x01 is not allowed"),
+    ("{:value \u{0}}", 1, 9, "the byte 0x00 is not allowed"),
+    ("{:value \"\u{0}\"}", 1, 10, "the byte 0x00 is not allowed in a string"),
     ("[{:value 1\n", 2, 1, "the file ends inside an operation that begins on line 1"),
     ("{:value \"a\n", 2, 1, "the file ends inside a string that begins on line 1"),
     ("{:value [\n[]", 2, 3, "the file ends inside a collection that begins on line 1"),
     ("{:value \\", 1, 10, "the file ends inside a character"),
     ("{:value #", 1, 10, "the file ends inside a tag"), ("#_", 1, 3, "the file ends inside"),
     ("[\n", 2, nil, "the file ends inside the collection of its operations"),
-    ("[]\n[]", 2, 1, "something follows the collection of operations"),
-    ("[] {}", 1, 4, "something follows the collection of operations"),
-    ("[)", 1, 2, "`)` cannot stand here"), ("(]", 1, 2, "`]` cannot stand here"),
-    ("[[]]", 1, 2, "`[` cannot stand here"), ("#tag", 1, 5, "the file ends inside a tagged"),
-    ("#tag 5", 1, 6, "`5` cannot stand here, in a tagged operation"),
+    ("[]\n[]", 2, 1, "there is data after the collection of operations"),
+    ("[] {}", 1, 4, "there is data after the collection of operations"),
+    ("[)", 1, 2, "`)` is not allowed"), ("(]", 1, 2, "`]` is not allowed"),
+    ("[[]]", 1, 2, "`[` is not allowed"), ("#tag", 1, 5, "the file ends inside a tagged"),
+    ("#tag 5", 1, 6, "`5` is not allowed in a tagged operation"),
     ("{\"at\": 1}", 1, 6, "this is JSON"),
   ]
 
@@ -85,7 +85,7 @@ import Testing
   func depthIsBounded(opening: String) throws {
     let deep = "{:value " + String(repeating: opening, count: 1_000_000)
     let error = try #require(failure(deep))
-    #expect("\(error)".contains("forms lie more than 64 deep in each other"), "\(error)")
+    #expect("\(error)".contains("forms are nested more than 64 deep"), "\(error)")
   }
 
   @Test func tokensAreBounded() throws {

@@ -216,7 +216,7 @@ import Testing
     let start = "{:process 1 :type :invoke :f :drain}\n{:process 1 :type :invoke :f :dequeue}\n"
     let took = "{:process 1 :type :ok :f :dequeue :value 7}\n"
     let found = failure(start + took + "{:process 1 :type :ok :f :drain :value [7]}")
-    #expect(found?.line == 4 && found?.text.contains("dequeues of its own") == true)
+    #expect(found?.line == 4 && found?.text.contains("successful :dequeues") == true)
     for end in [":exhausted", "[]", "nil"] {
       #expect(failure(start + took + "{:process 1 :type :ok :f :drain :value \(end)}") == nil)
     }

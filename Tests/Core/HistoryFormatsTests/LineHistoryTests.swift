@@ -49,8 +49,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("", nil), ("\n  \n", nil), ("{\"end\":2}\n", "line 6: something follows"),
-    ("{\"at\":9,\"event\":\"phase\",\"phase\":\"done\"}\n", "line 6: something follows"),
+    ("", nil), ("\n  \n", nil), ("{\"end\":2}\n", "line 6: there is data after"),
+    ("{\"at\":9,\"event\":\"phase\",\"phase\":\"done\"}\n", "line 6: there is data after"),
   ]) func nothingFollowsTheEnd(rest: String, problem: String?) throws {
     let events = (0..<3).map { TimedEvent(at: Instant(nanoseconds: $0), .phase(.load)) }
     let history = History(header: EventSampler.header, events: events)
@@ -69,7 +69,7 @@ import Testing
     let lines = whole.split(separator: UInt8(ascii: "\n"))
     let without = Array((lines[..<2] + lines[3...]).joined(separator: [UInt8(ascii: "\n")]))
     let error = #expect(throws: HistoryError.self) { try History.decode(lines: without) }
-    #expect(error == .line(4, problem: "it ends after 3 events, and 2 came before"))
+    #expect(error == .line(4, problem: "the end line counts 3 events, but 2 were read"))
   }
 
   @Test func theFastReaderAgreesWithTheOther() throws {
@@ -158,7 +158,7 @@ import Testing
     ).lines
     bytes += Array((line + "\n").utf8)
     let error = #expect(throws: HistoryError.self) { try History.decode(lines: bytes) }
-    #expect(error == .line(3, problem: "the time 4 is earlier than 5 on a line before"))
+    #expect(error == .line(3, problem: "the time 4 is earlier than 5 on an earlier line"))
     let ordered = String(decoding: bytes, as: UTF8.self).replacing(#""at":4"#, with: #""at":5"#)
     #expect(try History.decode(lines: Array(ordered.utf8)).events.count == 2)
   }
@@ -177,10 +177,10 @@ import Testing
       let isInside = !ends.contains(cut - 1) && !ends.contains(cut)
       #expect(!ending.isComplete && ending.events == read.count)
       #expect(read == Array(events.prefix(ends.count { $0 > ends[0] && $0 <= cut })))
-      #expect(ending.problem?.contains("not whole") == isInside, "\(ending)")
+      #expect(ending.problem?.contains("is incomplete") == isInside, "\(ending)")
     }
     let error = #expect(throws: HistoryError.self) { try History.decode(lines: bytes.dropLast(9)) }
-    #expect(error?.description.contains("not whole") == true)
+    #expect(error?.description.contains("is incomplete") == true)
   }
 
   @Test func anEndIsALineOfItsOwn() throws {

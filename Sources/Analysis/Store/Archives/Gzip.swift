@@ -86,12 +86,12 @@ final class GzipDecoder {
 
   private static func problem(_ status: Int32, message: UnsafeMutablePointer<CChar>?) -> String {
     // There is always room for output, so zlib can only be waiting for input.
-    if status == Z_BUF_ERROR { return "it is cut off" }
+    if status == Z_BUF_ERROR { return "it is truncated" }
     guard let message else { return "zlib error \(status)" }
     let text = String(cString: message)
     switch text {
-    case "incorrect header check", "unknown compression method": return "it is no gzip file"
-    case "incorrect data check", "incorrect length check": return "its check sum is another one"
+    case "incorrect header check", "unknown compression method": return "it is not a gzip file"
+    case "incorrect data check", "incorrect length check": return "its checksum does not match"
     default: return text
     }
   }

@@ -36,7 +36,7 @@ struct MemberTree {
     var created: [TarArchive.Member] = []
     var path: [UInt8] = []
     for (index, component) in components.enumerated() {
-      guard kinds[path] != .file else { throw .invalidName(shown, reason: "lies below a file") }
+      guard kinds[path] != .file else { throw .invalidName(shown, reason: "is inside a file") }
       if index > 0 { path.append(Self.slash) }
       path.append(contentsOf: component)
       guard kinds[path] == nil else { continue }

@@ -25,7 +25,7 @@ package struct DistantRuns: Sendable {
         try await heal("\(directory)/\(name)", &outcome)
       }
     } catch {
-      outcome.left.append("what runs left on \(host.name) is not known: \(error)")
+      outcome.left.append("cannot list the runs on \(host.name): \(error)")
     }
     return outcome
   }

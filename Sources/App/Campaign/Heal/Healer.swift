@@ -54,11 +54,12 @@ package struct Healer: Sendable {
         undos += Self.undos(of: found, on: host.name)
         guard found.unseen > 0 else { continue }
         notes.append(
-          "\(path) names no mark, and \(Readable.counted(found.unseen, "process", "processes")) of "
-            + "this user\(host.onName) could not be looked into: what the run started of that is "
-            + "still there")
+          "\(path) has no run ID, and \(Readable.counted(found.unseen, "process", "processes")) of "
+            + "this user\(host.onName) could not be inspected: any that the run started are still "
+            + "running")
       } catch {
-        notes.append("\(path) names no mark, and nothing can be looked for\(host.onName): \(error)")
+        notes.append(
+          "\(path) has no run ID, and the search for processes failed\(host.onName): \(error)")
       }
     }
     self.undos = undos
@@ -100,7 +101,7 @@ package struct Healer: Sendable {
     }
     for undo in undos where !hosts.contains(where: { $0.name == undo.host }) {
       outcome.left.append(
-        "\(undo.what) was left alone: it is on the host \(undo.host), which is not at hand")
+        "\(undo.what) was skipped: it is on the host \(undo.host); add --hosts or --host")
     }
     return outcome
   }
@@ -110,13 +111,13 @@ extension Undo {
   /// What the undo is about, for people.
   fileprivate var what: String {
     switch self {
-    case .endMarked(let token, _): "whatever carries the mark \(token)"
-    case .continueProcess(let process, let what): "\(what) (process \(process.pid), stopped)"
+    case .endMarked(let token, _): "any process with the run ID \(token)"
+    case .continueProcess(let process, let what): "\(what) (process \(process.pid), paused)"
     case .endProcess(let process, let what): "\(what) (process \(process.pid))"
-    case .healRelay(let socket, _): "the relay at \(socket), with its cut links,"
-    case .endRelay(let socket, _): "the relay at \(socket)"
-    case .removeFilter(let table, _): "the nftables table inet \(table), with its cuts,"
-    case .removeDisorder: "what was done to packets"
+    case .healRelay(let socket, _): "the partition in the TCP proxy at \(socket)"
+    case .endRelay(let socket, _): "the TCP proxy at \(socket)"
+    case .removeFilter(let table, _): "the nftables table inet \(table)"
+    case .removeDisorder: "the netem packet fault"
     }
   }
 }

@@ -20,7 +20,7 @@ struct HostHealer {
     do throws(SystemFailure) {
       try await healInOrder(&outcome)
     } catch {
-      outcome.left.append("the rest on the host \(host.name) was left alone: \(error)")
+      outcome.left.append("further cleanup on the host \(host.name) was skipped: \(error)")
     }
   }
 
@@ -32,12 +32,12 @@ struct HostHealer {
     for case .healRelay(let socket, _) in undos {
       guard let relay = relays.first(where: { $0.path == socket }) else { continue }
       if (try? await relay.healAll()) != nil {
-        outcome.done.append("restored all links of the relay at \(socket)\(host.onName)")
+        outcome.done.append("restored all links of the TCP proxy at \(socket)\(host.onName)")
       }
     }
     for case .continueProcess(let process, let what) in undos where own.has(process) {
       if try await host.state(of: process) == .stopped, try await host.signal(process, SIGCONT) {
-        outcome.done.append("let \(what) (\(number(process))) go on")
+        outcome.done.append("resumed \(what) (\(number(process)))")
       }
     }
     for case .endProcess(let process, let what) in undos where !relayProcesses.contains(process.pid)
@@ -46,11 +46,11 @@ struct HostHealer {
         try await end(process, what, &outcome)
       } else if try await host.state(of: process) != .over {
         outcome.left.append(
-          "\(number(process)) (\(what)) carries none of the run's marks and was left alone")
+          "\(number(process)) (\(what)) does not carry the run ID and was skipped")
       }
     }
     for relay in relays where (try? await relay.shutdown()) != nil {
-      outcome.done.append("ended the relay at \(relay.path)\(host.onName)")
+      outcome.done.append("stopped the TCP proxy at \(relay.path)\(host.onName)")
     }
     for token in tokens { try await endMarked(token, &outcome) }
   }
@@ -69,10 +69,10 @@ struct HostHealer {
     guard undos.contains(.removeDisorder(host: host.name)) else { return }
     do throws(SystemFailure) {
       if try await PacketDisorder.remove(on: host) {
-        outcome.done.append("ended what was done to packets\(host.onName)")
+        outcome.done.append("removed the netem packet faults\(host.onName)")
       }
     } catch {
-      outcome.left.append("what was done to packets: \(error)")
+      outcome.left.append("the netem packet faults: \(error)")
     }
   }
 
@@ -120,9 +120,9 @@ struct HostHealer {
     // A stopped process does not see SIGTERM until it goes on.
     try await host.signal(process, SIGCONT)
     if try await host.end(process, grace: Self.grace) {
-      outcome.done.append("ended \(what) (\(number(process)))")
+      outcome.done.append("stopped \(what) (\(number(process)))")
     } else {
-      outcome.left.append("\(what) (\(number(process))) does not end, even on SIGKILL")
+      outcome.left.append("\(what) (\(number(process))) is still running after SIGKILL")
     }
   }
 
@@ -134,7 +134,7 @@ struct HostHealer {
     let left = try await host.endMarked(token, grace: Self.grace)
     outcome.left.append(contentsOf: left)
     if left.isEmpty {
-      outcome.done.append("ended \(found.count) more processes that the run had started")
+      outcome.done.append("stopped \(found.count) more processes that the run had started")
     }
   }
 }

@@ -81,8 +81,8 @@ extension Undo {
     guard let version = try reader.optional("version") else { return }
     guard try version.integer(in: 1...Int.max) <= formatVersion else {
       throw version.mismatch(
-        expected: "at most \(formatVersion), the last that this program knows: use the one that "
-          + "wrote the line")
+        expected: "at most \(formatVersion), the newest version that this Stoat reads: use the "
+          + "Stoat that wrote the journal")
     }
   }
 

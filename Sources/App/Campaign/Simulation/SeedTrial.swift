@@ -41,7 +41,7 @@ package struct SeedTrial: Sendable {
     // A broken invariant ends the run.
     case .failure where outcome.violations.contains(where: { $0.invariant != nil }): break
     case .failure(let error):
-      complaints.append(Complaint(.run, "the run came to no end: \(error)"))
+      complaints.append(Complaint(.run, "the run did not finish: \(error)"))
     }
     let judged = try HistoryJudge.judge(outcome.history, plan: plan)
     verdict = judged.verdict

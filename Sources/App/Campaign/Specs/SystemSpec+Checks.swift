@@ -23,27 +23,28 @@ extension SystemSpec {
     if client != .stoat, plan.clients?.contains(where: { $0.connectionOwner != nil }) == true {
       throw CommandFailure(
         ExitStatus.usage,
-        "only --client stoat has several channels a connection: take it, or "
+        "only --client stoat supports several channels per connection: use it, or "
           + "--set channels-per-connection=1")
     }
     let steps = plan.schedule.steps
     if upgradeTo == nil, let step = steps.first(where: { $0.fault.kind == .upgrade }) {
       throw CommandFailure(
         ExitStatus.usage,
-        "step \(step.id) upgrades nodes: --upgrade-to says to which version; stoat doctor lists "
-          + "what is there")
+        "step \(step.id) upgrades nodes: set the version with --upgrade-to; stoat doctor lists the "
+          + "available versions")
     }
     if cuts == .nft, let step = steps.first(where: { $0.fault.kind == .oneWayStream }) {
       throw CommandFailure(
         ExitStatus.usage,
-        "step \(step.id) is one-way-stream, which no loss of packets can do: leave out --cuts nft")
+        "step \(step.id) is one-way-stream, which dropping packets cannot produce: "
+          + "remove --cuts nft")
     }
     guard plan.schedule.disordersPackets else { return }
     guard let hosts else {
       throw CommandFailure(
         ExitStatus.unavailable,
-        "the schedule loses, doubles or reorders packets, which needs the kernels of hosts that "
-          + "have netem: name a host for each node by --hosts or --host")
+        "the scenario drops, duplicates or reorders packets, which needs hosts with netem: give a "
+          + "host for each node with --hosts or --host")
     }
     for host in hosts.hosts {
       try await PacketDisorder.check(host.host, mixing: plan.schedule.mixesDuplicatingNetems)
@@ -54,14 +55,14 @@ extension SystemSpec {
     guard plan.cluster.nodes == addresses.count else {
       throw CommandFailure(
         ExitStatus.usage,
-        "the plan has \(plan.cluster.nodes) nodes, and there are \(addresses.count) addresses of "
-          + "brokers: name one for each node")
+        "the plan has \(plan.cluster.nodes) nodes, but there are \(addresses.count) broker "
+          + "addresses: give one per node")
     }
     guard !plan.queues.contains(where: { $0.kind == .mirrored }) else {
       throw CommandFailure(
         ExitStatus.usage,
-        "whether a queue is mirrored decides a policy of the cluster, which nobody can see or set "
-          + "from here: use --kinds plain,quorum (plain are those that your policies may mirror)")
+        "mirroring is set by a cluster policy, which Stoat cannot read or change over AMQP: use "
+          + "--kinds classic,quorum (your policies may mirror the classic queues)")
     }
   }
 }

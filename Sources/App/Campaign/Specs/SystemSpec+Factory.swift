@@ -33,7 +33,7 @@ extension SystemSpec {
       nodeExecutable: try Paths.nodeExecutable(), netOctet: netOctet, keepData: keepsData)
     if cuts == .nft, hosts == nil {
       throw CommandFailure(
-        ExitStatus.usage, "--cuts nft needs a host for each node: name them by --hosts or --host")
+        ExitStatus.usage, "--cuts nft needs a host for each node: add --hosts or --host")
     }
     options.cutsPackets = cuts == .nft
     options.disordersPackets = plan?.schedule.disordersPackets ?? false
@@ -46,12 +46,12 @@ extension SystemSpec {
     _ options: ClusterOptions, on hosts: ReachedHosts?, for plan: TestPlan?
   ) throws -> SystemFactory {
     if usesKhepri {
-      throw CommandFailure(ExitStatus.usage, "--khepri is for RabbitMQ: leave out --system")
+      throw CommandFailure(ExitStatus.usage, "--khepri applies only to RabbitMQ: remove --system")
     }
     for queue in plan?.queues ?? [] where !EmbeddedSystem.kinds.contains(queue.kind) {
       throw CommandFailure(
         ExitStatus.usage,
-        "the embedded broker has no \(queue.kind.rawValue) queues yet: use --kinds "
+        "the embedded broker has no \(queue.kind.displayName) queues: use --kinds "
           + EmbeddedSystem.kinds.map(\.rawValue).joined(separator: ","))
     }
     for bug in plantedBugs {
@@ -75,7 +75,7 @@ extension SystemSpec {
   private func attached(on hosts: ReachedHosts?) throws -> SystemFactory {
     guard hosts == nil else {
       throw CommandFailure(
-        ExitStatus.usage, "a cluster that already runs has its hosts: leave out --hosts and --host")
+        ExitStatus.usage, "--hosts and --host do not apply to an attached cluster: remove them")
     }
     let program = try Paths.nodeExecutable()
     let given = [
@@ -84,7 +84,7 @@ extension SystemSpec {
     ].first { $0.1 != nil }
     if let given, !addresses.contains(where: \.isEncrypted) {
       throw CommandFailure(
-        ExitStatus.usage, "\(given.0) is for amqps:// addresses, and there is none")
+        ExitStatus.usage, "\(given.0) applies only to amqps:// addresses, and none was given")
     }
     return { request in
       var options = AttachedSystem.Options(nodeExecutable: program, netOctet: netOctet)

@@ -12,7 +12,7 @@ extension SystemSpec {
   ) async throws -> SystemFactory {
     guard plantedBugs.isEmpty else {
       throw CommandFailure(
-        ExitStatus.usage, "--plant-bug is for the embedded broker: add --system embedded")
+        ExitStatus.usage, "--plant-bug applies only to the embedded broker: add --system embedded")
     }
     let installation =
       hosts == nil ? try await RabbitMQInstallation.local(home: resolvedHome()) : nil
@@ -57,7 +57,7 @@ extension SystemSpec {
     guard let version else { return home }
     guard home == nil else {
       throw CommandFailure(
-        ExitStatus.usage, "choose a RabbitMQ by --rabbitmq or by --rabbitmq-home, not by both")
+        ExitStatus.usage, "use either --rabbitmq or --rabbitmq-home, not both")
     }
     return try await Self.home(of: version)
   }
@@ -93,7 +93,7 @@ extension RabbitMQInstallation {
   package static func local(home: String?) async throws -> RabbitMQInstallation {
     if home?.isEmpty == true {
       throw CommandFailure(
-        ExitStatus.usage, "--rabbitmq-home is empty: name a directory, or leave it out")
+        ExitStatus.usage, "--rabbitmq-home is empty: give a directory, or omit the option")
     }
     // Nodes have another working directory.
     return try await find(home: home.map(Paths.absolute), on: HostsAtHand.controller)
@@ -104,7 +104,7 @@ extension RabbitMQInstallation {
     let end = RabbitMQFeatures.endOfMirrors
     throw CommandFailure(
       ExitStatus.usage,
-      "RabbitMQ \(version) has no \(missing.rawValue) queues, which \(end) has removed: use "
+      "RabbitMQ \(version) has no \(missing.rawValue) queues, which were removed in \(end): use "
         + "--kinds \(kinds.map(\.rawValue).joined(separator: ",")), or a version before \(end)")
   }
 }

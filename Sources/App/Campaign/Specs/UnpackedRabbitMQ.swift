@@ -23,6 +23,7 @@ package enum UnpackedRabbitMQ {
     let others = versions.isEmpty ? "none" : versions.joined(separator: ", ")
     throw CommandFailure(
       ExitStatus.unavailable,
-      "RabbitMQ \(version) is not unpacked (\(others) is): scripts/rabbitmq \(version) fetches it")
+      "RabbitMQ \(version) is not unpacked (available: \(others)): run scripts/rabbitmq \(version) "
+        + "to download it")
   }
 }

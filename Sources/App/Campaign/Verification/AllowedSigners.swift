@@ -21,7 +21,7 @@ package struct AllowedSigners: Sendable {
     guard !principals.isEmpty else {
       throw SystemFailure(
         .failed,
-        "\(path) names no signer: a line has a name and then the key, as in "
+        "\(path) names no signer: each line needs a name and a public key, as in "
           + "`alice ssh-ed25519 AAAA…`")
     }
   }

@@ -38,11 +38,11 @@ enum CheckerCorrection: Hashable, Sendable {
     case .recoveryTimes: "a recovery has a duration only if publishers were interrupted"
     case .brokerEvents: "log lines have the time at which they were written"
     case .shortLoad: "a run whose load phase was cut short is not valid"
-    case .exerciseRules: "a guarantee holds only if the run exercised it and left no doubt"
+    case .exerciseRules: "a guarantee holds only if the run tested it conclusively"
     case .overtakingRules: "the expected position of a requeued message depends on the queue type"
     case .sendOrder: "the prefetch limit is used to decide which delivery was sent first"
     case .possibleLosses: "a message that may have been taken or may still be queued is not lost"
-    case .witnessChoice: "other operations may be named as witnesses"
+    case .witnessChoice: "other operations may be chosen as counterexamples"
     }
   }
 

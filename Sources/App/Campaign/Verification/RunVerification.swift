@@ -84,7 +84,7 @@ package struct RunVerification: Sendable {
   private mutating func verifyResults() throws {
     guard manifest != nil || access(directory.results, F_OK) == 0 else {
       return add(
-        .results, .unknown, "there is no results.json; stoat check --partial judges the history")
+        .results, .unknown, "there is no results.json; stoat check --partial checks the history")
     }
     let recheck = try ResultRecheck(directory)
     try verifyHistory(of: recheck.run)
@@ -116,9 +116,9 @@ package struct RunVerification: Sendable {
     if run.judged.truncation == nil {
       add(.files, .passed, "history.stoat: complete\(digests)")
     } else if run.recorded.warnings.contains(where: { $0.kind == .truncated }) {
-      add(.files, .passed, "history.stoat: truncated, as it was when the run was judged\(digests)")
+      add(.files, .passed, "history.stoat: truncated, as it was when the run was checked\(digests)")
     } else {
-      add(.files, .failed, "history.stoat: truncated since the run was judged")
+      add(.files, .failed, "history.stoat: truncated since the run was checked")
     }
   }
 

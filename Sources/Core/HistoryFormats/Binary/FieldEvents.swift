@@ -89,7 +89,7 @@ extension PayloadInput {
       switch key {
       case Key.fault: fault = FaultID(try input.number())
       case Key.name: event.name = try input.string()
-      case Key.stage: stage = try input.named("stage of a fault")
+      case Key.stage: stage = try input.named("fault stage")
       case Key.node:
         let node = NodeID(try input.number())
         try input.checkRoom(after: event.nodes.count, atMost: HistoryFormat.maximumFaultNodes)
@@ -115,7 +115,7 @@ extension PayloadInput {
     var event = BrokerEvent(kind: .leader)
     try fields { (input, key) throws(MalformedPayload) in
       switch key {
-      case Key.kind: kind = try input.named("kind of broker event")
+      case Key.kind: kind = try input.named("broker event kind")
       case Key.node: event.node = NodeID(try input.number())
       case Key.queue: event.queue = QueueID(try input.number())
       case Key.detail: event.detail = try input.string()
@@ -146,7 +146,7 @@ extension PayloadInput {
     let start = offset
     let number = try varint()
     guard let value = UInt8(exactly: number).flatMap({ Value(rawValue: $0) }) else {
-      throw MalformedPayload(offset: start, problem: "no \(what) has the number \(number)")
+      throw MalformedPayload(offset: start, problem: "unknown \(what) \(number)")
     }
     return value
   }

@@ -43,7 +43,7 @@ struct HistoryBlockScanner<Source: HistorySource> {
     if buffer.count < size {
       tear =
         buffer.isEmpty
-        ? "the recording was not ended in order"
+        ? "the recording was not closed properly"
         : "the file ends in the header of block \(wholeBlocks)"
       return nil
     }
@@ -52,11 +52,11 @@ struct HistoryBlockScanner<Source: HistorySource> {
         from: position, orDamage: "the block header does not match its checksum")
     }
     guard header.number == UInt32(truncatingIfNeeded: wholeBlocks) else {
-      throw damageAhead("it says that it is block \(header.number)")
+      throw damageAhead("its header has the block number \(header.number)")
     }
     guard header.isChained(to: previous) else {
       throw damageAhead(
-        "it is not chained to the block before: that has another digest than it says")
+        "the digest chain is broken: the previous block has a different digest")
     }
     let head = buffer
     try source.read(at: position + size, count: header.payloadBytes, into: &buffer)
@@ -114,7 +114,7 @@ struct HistoryBlockScanner<Source: HistorySource> {
 
   mutating func checkNothingFollows() throws(HistoryError) {
     try source.read(at: position, count: 1, into: &buffer)
-    if !buffer.isEmpty { throw damageAhead("there are bytes behind the end block") }
+    if !buffer.isEmpty { throw damageAhead("there is data after the end block") }
   }
 
   /// Nil, with the tear noted, if only zero bytes follow; otherwise the damage.
@@ -127,7 +127,7 @@ struct HistoryBlockScanner<Source: HistorySource> {
       guard buffer.allSatisfy({ $0 == 0 }) else { throw damageAhead(problem) }
       offset += buffer.count
     } while !buffer.isEmpty
-    tear = "block \(wholeBlocks) did not reach the disk whole: \(problem)"
+    tear = "block \(wholeBlocks) was only partly written: \(problem)"
     return nil
   }
 }

@@ -99,7 +99,7 @@ package struct HistoryDecoder<Source: HistorySource> {
         while let event = try decoder.next() {
           if decoder.count == 1, event.at != block.first {
             throw MalformedPayload(
-              offset: 0, problem: "the first event is not at the block's instant")
+              offset: 0, problem: "the first event does not match the block's timestamp")
           }
           if isValidated, let problem = validator.problem(with: event) {
             throw MalformedPayload(offset: decoder.offset, problem: problem)
@@ -126,7 +126,7 @@ package struct HistoryDecoder<Source: HistorySource> {
       let count = try input.varint()
       guard input.isAtEnd else {
         throw MalformedPayload(
-          offset: input.offset, problem: "something behind the count of events")
+          offset: input.offset, problem: "data after the event count")
       }
       return count
     }

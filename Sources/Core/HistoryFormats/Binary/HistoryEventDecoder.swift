@@ -50,7 +50,7 @@ package struct HistoryEventDecoder {
     context.at &+= passed
     guard let event = tag < EventTag.short ? try long(tag) : try short(tag & ~EventTag.short) else {
       throw MalformedPayload(
-        offset: start, problem: "no event has the tag 0x" + String(tag, radix: 16))
+        offset: start, problem: "unknown event tag 0x" + String(tag, radix: 16))
     }
     count += 1
     return TimedEvent(at: Instant(nanoseconds: context.at), event)
@@ -156,7 +156,7 @@ package struct HistoryEventDecoder {
     let bits = try input.varint()
     guard let defects = UInt8(exactly: bits).map(MessageDefects.init(rawValue:)), bits > 0,
       MessageDefects.all.isSuperset(of: defects)
-    else { throw MalformedPayload(offset: start, problem: "no such defects of a message: \(bits)") }
+    else { throw MalformedPayload(offset: start, problem: "unknown message defects: \(bits)") }
     receipt.defects = defects
     return receipt
   }
@@ -166,7 +166,7 @@ package struct HistoryEventDecoder {
     let start = input.offset
     let number = try input.varint()
     guard let breach = UInt8(exactly: number).flatMap(ProtocolBreach.init(rawValue:)) else {
-      throw MalformedPayload(offset: start, problem: "no such breach of the protocol: \(number)")
+      throw MalformedPayload(offset: start, problem: "unknown protocol violation: \(number)")
     }
     return SessionLoss(words, breach: breach)
   }

@@ -59,7 +59,7 @@ extension HistoryHeader {
       try input.fields { (_, _) throws(MalformedPayload) in false }
     }
     guard input.isAtEnd else {
-      throw MalformedPayload(offset: input.offset, problem: "bytes behind the end of the header")
+      throw MalformedPayload(offset: input.offset, problem: "data after the end of the header")
     }
     self.init(
       name: name, seed: seed, system: system, originUnixNanoseconds: origin, nodes: nodes,
@@ -74,7 +74,7 @@ extension QueueDescription {
     let offset = input.offset
     let code = try input.byte()
     guard let kind = QueueKind.allCases.first(where: { $0.code == code }) else {
-      throw MalformedPayload(offset: offset, problem: "no kind of queue has the number \(code)")
+      throw MalformedPayload(offset: offset, problem: "unknown queue type \(code)")
     }
     let target = try input.optionalNumber().map(QueueID.init)
     self.init(id: id, name: name, kind: kind, deadLetters: target)
@@ -87,7 +87,7 @@ extension ClientDescription {
     let offset = input.offset
     let code = try input.byte()
     guard let role = ClientRole.allCases.first(where: { $0.code == code }) else {
-      throw MalformedPayload(offset: offset, problem: "no role has the number \(code)")
+      throw MalformedPayload(offset: offset, problem: "unknown client role \(code)")
     }
     let node = NodeID(try input.number())
     self.init(id: id, role: role, node: node, queue: QueueID(try input.number()))

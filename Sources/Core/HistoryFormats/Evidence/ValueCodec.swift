@@ -90,7 +90,7 @@ extension PayloadInput {
     let start = offset
     let value = try varint()
     guard value <= 1 else {
-      throw MalformedPayload(offset: start, problem: "neither yes nor no: \(value)")
+      throw MalformedPayload(offset: start, problem: "invalid boolean: \(value)")
     }
     return value == 1
   }

@@ -2,7 +2,7 @@ extension EDNCursor {
   /// Skips one form of any kind and sees to it that it is EDN.
   mutating func skipForm() throws(EDNFault) {
     guard depth < Self.maximumDepth else {
-      throw fault("forms lie more than \(Self.maximumDepth) deep in each other")
+      throw fault("forms are nested more than \(Self.maximumDepth) deep")
     }
     depth += 1
     try skipSpace()

@@ -62,7 +62,7 @@ extension EDNCursor {
       return
     }
     throw fault(
-      "this is JSON; histories of Jepsen's are read as EDN, whose keys are keywords "
+      "this is JSON; Jepsen histories are read as EDN, whose keys are keywords "
         + "(`{:process 0, :type :invoke, …}`)")
   }
 
@@ -128,7 +128,7 @@ extension EDNCursor {
   private mutating func number(_ key: StaticString) throws(EDNFault) -> Int64? {
     if let number = integer(), number != .min { return number }
     if skip("nil     ", 3) { return nil }
-    throw unexpectedValue(of: "\(key)", "a whole number of at most 64 bits, or nil")
+    throw unexpectedValue(of: "\(key)", "an integer of at most 64 bits, or nil")
   }
 
   @inline(__always)
@@ -138,7 +138,7 @@ extension EDNCursor {
       place += 8
       return .nemesis
     }
-    throw unexpectedValue(of: ":process", "a whole number or :nemesis")
+    throw unexpectedValue(of: ":process", "an integer or :nemesis")
   }
 
   @inline(__always)

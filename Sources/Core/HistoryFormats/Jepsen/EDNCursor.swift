@@ -165,14 +165,14 @@ struct EDNCursor {
       isPrintable
       ? "`\(Character(Unicode.Scalar(byte)))`"
       : "the byte 0x" + (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: true)
-    return fault("\(name) cannot stand here, in \(what)")
+    return fault("\(name) is not allowed in \(what)")
   }
 
   /// The text from `start` to here.
   func text(from start: UnsafePointer<UInt8>) throws(EDNFault) -> String {
     let bytes = UnsafeBufferPointer(start: start, count: place - start)
     guard let text = String(validating: bytes, as: UTF8.self) else {
-      throw fault("the bytes from here on are not UTF-8", at: start)
+      throw fault("the text is not UTF-8", at: start)
     }
     return text
   }

@@ -54,23 +54,23 @@ extension JepsenError.Problem {
   fileprivate var text: String {
     switch self {
     case .syntax(let problem): problem
-    case .duplicateIndex(let index): "another operation has the :index \(index) too"
+    case .duplicateIndex(let index): "duplicate :index \(index)"
     case .endWithoutInvoke(let type, let function, let process):
-      "process \(process) ends :\(function) with :\(type.name) and has not invoked it"
+      "process \(process) completes :\(function) with :\(type.name) but has not invoked it"
     case .invokeWhileOpen(let process):
-      "process \(process) invokes something before it has ended what it invoked last"
-    case .retired(let process): "process \(process) goes on after an :info, which retires it"
+      "process \(process) invokes an operation before its previous one has completed"
+    case .retired(let process): "process \(process) continues after an :info, which retires it"
     case .enqueuedValue(let value):
-      "\(value) is enqueued; a value has to be a whole number, a string or a keyword"
+      "\(value) is enqueued; a value must be an integer, a string or a keyword"
     case .enqueuedTwice(let value):
-      "\(value) is enqueued a second time; values have to differ, so that each can be followed"
-    case .drained(let value): "a :drain ends with \(value), which is no collection of values"
+      "\(value) is enqueued a second time; values must be unique"
+    case .drained(let value): "a :drain returns \(value), which is not a collection of values"
     case .returnedCollection(let value, let function):
-      "a :\(function) returns \(value.prefix(80)) as a value; a value has to be a whole number, "
+      "a :\(function) returns \(value.prefix(80)) as a value; a value must be an integer, "
         + "a string or a keyword, and a batch a vector, list or set of values"
     case .notOfQueue(let function):
-      ":\(function) is not done to a queue; queues know :enqueue, :dequeue and :drain (--checker "
-        + "general judges other things)"
+      ":\(function) is not a queue operation; expected :enqueue, :dequeue or :drain (for other "
+        + "models use --checker general)"
     case .tooLong: "the history exceeds the limit of \(Int32.max - 1) operations"
     }
   }

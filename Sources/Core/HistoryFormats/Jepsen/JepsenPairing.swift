@@ -112,11 +112,11 @@ struct JepsenPairing {
       case .integer(let enqueued) = state.enqueued, value != enqueued
     {
       throw Failure(
-        problem: .syntax("an :enqueue ends with another :value than it was invoked with"))
+        problem: .syntax("an :enqueue completes with a different :value than it was invoked with"))
     }
     if state.hasTaken, let drained = operation.value.drained, !drained.isEmpty {
       throw Failure(
-        problem: .syntax("a :drain lists what it took, and has :dequeues of its own that did, too"))
+        problem: .syntax("a :drain returns values and also contains successful :dequeues"))
     }
     let began = state.open
     state.open = JepsenHistory.noPartner

@@ -161,7 +161,7 @@ package struct JepsenReader: ~Copyable {
   private mutating func advance(over cursor: inout EDNCursor) throws(EDNFault) {
     switch (surroundings, cursor.byte) {
     case (.closed, _):
-      throw cursor.fault("something follows the collection of operations")
+      throw cursor.fault("there is data after the collection of operations")
     case (.none, UInt8(ascii: "[")):
       surroundings = .collection(closing: UInt8(ascii: "]"))
       cursor.place += 1

@@ -61,7 +61,7 @@ package struct HistoryLineReader: Sendable {
       partial = []
       return HistoryEnding(
         isComplete: false, lastWholeBlock: lines, events: events,
-        problem: "the last line, \(lines + 1), is not whole: \(problem)")
+        problem: "the last line, \(lines + 1), is incomplete: \(problem)")
     }
     if !partial.isEmpty { try read([]) }
     try batch.hand(to: body)
@@ -138,7 +138,7 @@ package struct HistoryLineReader: Sendable {
     }
     if line.allSatisfy(Self.isSpace) { return }
     guard !hasEnded else {
-      throw .line(lines, problem: "something follows the line that says that the history ends")
+      throw .line(lines, problem: "there is data after the end line")
     }
     let value: JSONValue
     do throws(JSONError) { value = try JSONValue(parsing: line) } catch {
@@ -167,7 +167,7 @@ package struct HistoryLineReader: Sendable {
       throw .line(lines, problem: Self.problem(error))
     }
     guard expected == events else {
-      throw .line(lines, problem: "it ends after \(expected) events, and \(events) came before")
+      throw .line(lines, problem: "the end line counts \(expected) events, but \(events) were read")
     }
     hasEnded = true
   }
@@ -195,7 +195,7 @@ package struct HistoryLineReader: Sendable {
   private static func goesBack(_ at: Instant, after: Instant, _ line: Int) -> HistoryError {
     .line(
       line,
-      problem: "the time \(at.nanoseconds) is earlier than \(after.nanoseconds) on a line before")
+      problem: "the time \(at.nanoseconds) is earlier than \(after.nanoseconds) on an earlier line")
   }
 
   /// The header that the first line of a file holds.
