@@ -342,6 +342,9 @@ let targets: [Target] = [
       "Store", "Campaign", "stoat", "TestSupport",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
+    "Tests/App/StoatCLITests",
+    ["CanonicalJSON", "Hosts", "StoatCLI", "TestSupport", argumentParser]),
+  tests(
     "Tests/TutorialTests",
     [
       "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Checkers", "Judging",
