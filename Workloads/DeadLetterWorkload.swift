@@ -12,16 +12,16 @@ public struct DeadLetterWorkload: Workload {
     Publishing.parameters + [
       WorkloadParameter(
         "message-ttl-ns", 1_000_000_000, in: 1_000_000...3_600_000_000_000,
-        "how long a message may wait before it becomes a dead letter"),
+        "message TTL, after which a message is dead-lettered"),
       WorkloadParameter(
         "at-least-once", 1, in: 0...1,
-        "1: quorum queues keep a dead letter until its new queue has confirmed it"),
+        "1: quorum queues use the at-least-once dead-letter strategy"),
       WorkloadParameter(
-        "consumers-per-node", 1, in: 0...32, "consumers a node, of either queue"),
-      WorkloadParameter("prefetch", 5, in: 1...10_000, "most unacknowledged messages a consumer"),
+        "consumers-per-node", 1, in: 0...32, "consumers per node, on both queues"),
+      WorkloadParameter("prefetch", 5, in: 1...10_000, "maximum unacked messages per consumer"),
       WorkloadParameter(
         "hold-ns", 80_000_000, in: 0...3_600_000_000_000,
-        "how long a consumer works on a message before it settles it"),
+        "consumer processing time per message"),
       WorkloadParameter(
         "discarded-per-mille", 100, in: 0...1_000, "deliveries discarded by basic.nack"),
     ]

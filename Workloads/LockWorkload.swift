@@ -10,12 +10,12 @@ public struct LockWorkload: Workload {
   /// The name on the command line.
   public static let name = "lock"
   /// One sentence for help.
-  public static let summary = "one message, held while unacknowledged and then given back"
+  public static let summary = "one message as a lock: held while unacknowledged, then requeued"
   /// The parameters and their defaults.
   public static let parameters = [
-    WorkloadParameter("contenders-per-node", 2, in: 1...32, "consumers a node and queue"),
+    WorkloadParameter("contenders-per-node", 2, in: 1...32, "consumers per node and queue"),
     WorkloadParameter(
-      "hold-ns", 200_000_000, in: 0...3_600_000_000_000, "how long each holds the lock"),
+      "hold-ns", 200_000_000, in: 0...3_600_000_000_000, "how long a consumer holds the lock"),
   ]
   /// The one message.
   public static let minimumConfirmed = 1

@@ -6,15 +6,15 @@ import Operations
 struct Publishing {
   /// The parameters, with their defaults.
   static let parameters = [
-    WorkloadParameter("publishers-per-node", 1, in: 0...32, "publishers a node and queue"),
+    WorkloadParameter("publishers-per-node", 1, in: 0...32, "publishers per node and queue"),
     WorkloadParameter(
       "publish-interval-ns", 30_000_000, in: 0...3_600_000_000_000,
-      "open loop: mean time between two publishes of a publisher; 0: closed loop, by the window"),
+      "open loop: mean interval between publishes, per publisher; 0 selects a closed loop"),
     WorkloadParameter(
-      "window", 100, in: 1...10_000, "closed loop: most unconfirmed publishes of a publisher"),
+      "window", 100, in: 1...10_000, "closed loop: maximum outstanding confirms per publisher"),
     WorkloadParameter(
       "think-time-ns", 0, in: 0...3_600_000_000_000,
-      "closed loop: time between the end of a publish and the next of the publisher"),
+      "closed loop: pause after a publish completes, before the next one"),
     WorkloadParameter(
       "payload-min-bytes", 64, in: 24...1_048_576,
       "smallest message body, from 24; bodies shorter than 32 bytes are padded to 32"),
@@ -49,19 +49,34 @@ extension Publishing {
   func clients(
     nodes: [NodeID], queues: [QueueDescription], consuming consumption: Consumption
   ) -> [ClientPlan] {
+    let group = ConsumerGroup(perNode: settings["consumers-per-node"], consumption: consumption)
+    return clients(nodes: nodes, queues: queues) { _ in group }
+  }
+
+  /// Publishers on every node and queue, and the consumers for the queue at each index.
+  func clients(
+    nodes: [NodeID], queues: [QueueDescription], consumers: (Int) -> ConsumerGroup
+  ) -> [ClientPlan] {
     var roster = ClientRoster()
-    for queue in queues {
+    for (index, queue) in queues.enumerated() {
+      let group = consumers(index)
       for node in nodes {
         roster.add(settings["publishers-per-node"], .publisher, on: node, of: queue.id) {
           behaviour(of: $0)
         }
-        roster.add(settings["consumers-per-node"], .consumer, on: node, of: queue.id) { _ in
-          .consume(consumption)
+        roster.add(group.perNode, .consumer, on: node, of: queue.id) { _ in
+          .consume(group.consumption)
         }
       }
     }
     return roster.clients
   }
+}
+
+/// The consumers of one queue.
+struct ConsumerGroup {
+  let perNode: Int64
+  let consumption: Consumption
 }
 
 /// The clients of a plan as they are added one by one; their ids are dense from zero.

@@ -12,18 +12,16 @@ public struct QueueWorkload: Workload {
     Publishing.parameters + [
       WorkloadParameter(
         "consumers-per-node", 1, in: 0...32,
-        "consumers a node and queue to whom messages are pushed"
-      ),
-      WorkloadParameter("prefetch", 1, in: 1...10_000, "most unacknowledged messages of each"),
+        "basic.consume consumers per node and queue"),
+      WorkloadParameter("prefetch", 1, in: 1...10_000, "maximum unacked messages per consumer"),
       WorkloadParameter(
-        "getters-per-node", 0, in: 0...32, "consumers a node and queue that get messages one by one"
-      ),
+        "getters-per-node", 0, in: 0...32, "basic.get consumers per node and queue"),
       WorkloadParameter(
         "get-pause-ns", 50_000_000, in: 1_000_000...3_600_000_000_000,
-        "how long one waits after it found the queue empty"),
+        "pause after a basic.get that found the queue empty"),
       WorkloadParameter(
         "hold-ns", 80_000_000, in: 0...3_600_000_000_000,
-        "how long a consumer works on a message before it acknowledges it"),
+        "consumer processing time per message"),
     ]
 
   private let seed: UInt64

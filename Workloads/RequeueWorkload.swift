@@ -6,22 +6,22 @@ public struct RequeueWorkload: Workload {
   /// The name on the command line.
   public static let name = "requeue"
   /// One sentence for help.
-  public static let summary = "consumers give messages back by nack, reject and lost connections"
+  public static let summary = "consumers requeue messages by nack, reject and dropped connections"
   /// The parameters and their defaults.
   public static let parameters =
     Publishing.parameters + [
-      WorkloadParameter("consumers-per-node", 2, in: 1...32, "consumers a node and queue"),
-      WorkloadParameter("prefetch", 5, in: 1...10_000, "most unacknowledged messages a consumer"),
+      WorkloadParameter("consumers-per-node", 2, in: 1...32, "consumers per node and queue"),
+      WorkloadParameter("prefetch", 5, in: 1...10_000, "maximum unacked messages per consumer"),
       WorkloadParameter(
         "hold-ns", 20_000_000, in: 0...3_600_000_000_000,
-        "how long a consumer works on a message before it settles it"),
+        "consumer processing time per message"),
       WorkloadParameter(
-        "nacked-per-mille", 150, in: 0...1_000, "deliveries given back by basic.nack"),
+        "nacked-per-mille", 150, in: 0...1_000, "deliveries requeued by basic.nack"),
       WorkloadParameter(
-        "rejected-per-mille", 100, in: 0...1_000, "deliveries given back by basic.reject"),
+        "rejected-per-mille", 100, in: 0...1_000, "deliveries requeued by basic.reject"),
       WorkloadParameter(
         "dropped-per-mille", 5, in: 0...1_000,
-        "deliveries at which the consumer drops its connection, with all that it holds"),
+        "deliveries at which the consumer drops its connection, requeuing its unacked messages"),
     ]
 
   private let seed: UInt64

@@ -6,15 +6,15 @@ public struct SingleActiveConsumerWorkload: Workload {
   /// The name on the command line.
   public static let name = "single-active-consumer"
   /// One sentence for help.
-  public static let summary = "one of several consumers gets everything, until it is gone"
+  public static let summary = "a single active consumer, with failover to the waiting consumers"
   /// The parameters and their defaults.
   public static let parameters =
     Publishing.parameters + [
-      WorkloadParameter("consumers-per-node", 1, in: 1...32, "consumers a node and queue"),
-      WorkloadParameter("prefetch", 10, in: 1...10_000, "most unacknowledged messages a consumer"),
+      WorkloadParameter("consumers-per-node", 1, in: 1...32, "consumers per node and queue"),
+      WorkloadParameter("prefetch", 10, in: 1...10_000, "maximum unacked messages per consumer"),
       WorkloadParameter(
         "hold-ns", 5_000_000, in: 0...3_600_000_000_000,
-        "how long a consumer works on a message before it acknowledges it"),
+        "consumer processing time per message"),
       WorkloadParameter(
         "dropped-per-mille", 2, in: 0...1_000,
         "deliveries at which the consumer drops its connection, so that another takes over"),

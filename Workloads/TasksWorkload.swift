@@ -7,18 +7,18 @@ public struct TasksWorkload: Workload {
   /// The name on the command line.
   public static let name = "tasks"
   /// One sentence for help.
-  public static let summary = "slow workers with a long prefetch, several channels a connection"
+  public static let summary = "slow workers with a high prefetch, several channels per connection"
   /// The parameters and their defaults.
   public static let parameters =
     Publishing.parameters + [
-      WorkloadParameter("consumers-per-node", 2, in: 1...32, "workers a node and queue"),
-      WorkloadParameter("prefetch", 40, in: 1...10_000, "most unacknowledged messages of each"),
+      WorkloadParameter("consumers-per-node", 2, in: 1...32, "workers per node and queue"),
+      WorkloadParameter("prefetch", 40, in: 1...10_000, "maximum unacked messages per worker"),
       WorkloadParameter(
         "hold-ns", 1_500_000_000, in: 0...3_600_000_000_000,
-        "how long a worker works on a message before it acknowledges it"),
+        "worker processing time per message"),
       WorkloadParameter(
         "channels-per-connection", 5, in: 1...1_000,
-        "how many workers of a node share a connection, each with a channel of its own"),
+        "workers that share one connection, each with its own channel"),
     ]
 
   private let publishing: Publishing

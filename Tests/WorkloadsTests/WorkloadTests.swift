@@ -103,19 +103,56 @@ import Testing
     #expect(Set(supplies(1, 1)) == [.push(prefetch: 1), get])
   }
 
+  /// How the consumers of one queue receive messages.
+  private static func supplies(
+    _ workload: any Workload.Type, of queue: QueuePlan
+  ) -> [Consumption.Supply] {
+    clients(workload).filter { $0.description.queue == queue.id }.compactMap {
+      if case .consume(let consumption) = $0.behaviour { consumption.supply } else { nil }
+    }
+  }
+
+  @Test func polledQueuesHaveOnlyGetters() {
+    let getters = Array(repeating: Consumption.Supply.get(pause: .milliseconds(50)), count: 3)
+    let consumers = Array(repeating: Consumption.Supply.push(prefetch: 1), count: 3)
+    for queue in Self.queues(LinearizableWorkload.self) {
+      #expect(Self.supplies(LinearizableWorkload.self, of: queue) == getters)
+    }
+    let queues = Self.queues(PushPollWorkload.self)
+    #expect(queues.map(\.kind) == QueueKind.allCases + QueueKind.allCases)
+    for queue in queues {
+      let expected = queue.name.hasSuffix(".polled") ? getters : consumers
+      #expect(Self.supplies(PushPollWorkload.self, of: queue) == expected)
+    }
+  }
+
+  /// A broker that fails by itself in a run without faults is held to its claims under faults.
+  @Test func unplannedFailuresLeaveTheClaimsOfAFaultedRun() {
+    for var queue in Self.kinds {
+      let faulted = LinearizableWorkload.requirements(of: queue, isFaulted: true)
+      queue.requirements = LinearizableWorkload.requirements(of: queue, isFaulted: false)
+      queue.dropClaimsOfCalm()
+      #expect(queue.requirements == faulted)
+    }
+  }
+
   /// What a run requires follows from kind, workload, arguments and phase.
   @Test func whatIsRequiredFollowsFromKindWorkloadAndPhase() {
     let usual: [Guarantee] = [.atLeastOnce, .integrity, .confirmProtocol, .eventualDrain]
     let always: [Guarantee] = [.deliveryProtocol]
     let marks: [Guarantee] = [.flaggedRedelivery, .noResurrection, .channelOrder]
     for workload in WorkloadCatalogue.all where workload.name != DeadLetterWorkload.name {
+      let polls = [LinearizableWorkload.name, PushPollWorkload.name].contains(workload.name)
+      let calm: [Guarantee] =
+        [.exclusiveHold, .prefetch] + (polls ? [.linearizableFIFO, .linearizableBag] : [])
+      let ofQuorum: [Guarantee] = marks + (polls ? [.linearizableBag] : [])
       for queue in Self.queues(workload) {
         let control = workload.requirements(of: queue, isFaulted: false)
         #expect(control.required == usual)
-        #expect(control.claimed == always + marks + [.exclusiveHold, .prefetch])
+        #expect(control.claimed == always + marks + calm)
         let faulted = workload.requirements(of: queue, isFaulted: true)
         #expect(faulted.required == usual)
-        #expect(faulted.claimed == always + (queue.kind == .quorum ? marks : []))
+        #expect(faulted.claimed == always + (queue.kind == .quorum ? ofQuorum : []))
       }
     }
   }

@@ -145,7 +145,10 @@ package struct PlanOptions: Sendable {
 
   private func plan(of scenario: Scenario, name: String, load: Duration?) -> TestPlan {
     let (faults, length) = scenario.resolve(seed: seed, netTick: cluster.netTick)
-    return plan(name: name, faults: faults, load: load ?? length)
+    var resolved = plan(name: name, faults: faults, load: load ?? length)
+    // A length that the user gives is exact.
+    if load == nil { resolved.loadExtension = scenario.loadExtension ?? .zero }
+    return resolved
   }
 
   func plan(name: String, faults: FaultSchedule, load: Duration) -> TestPlan {

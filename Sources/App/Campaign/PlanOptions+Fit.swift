@@ -20,8 +20,8 @@ extension PlanOptions {
     for kind in scenario.kinds where !kinds.contains(kind) {
       throw CommandFailure(
         ExitStatus.usage,
-        "the scenario \(scenario.name) is aimed at a \(kind.rawValue) queue: "
-          + "--kinds has to have \(kind.rawValue)")
+        "the scenario \(scenario.name) targets a \(kind.displayName) queue: "
+          + "add \(kind.rawValue) to --kinds")
     }
     try checkLoad(of: plan)
     for change in requirementChanges { try check(change, of: plan) }
@@ -51,7 +51,7 @@ extension PlanOptions {
     throw CommandFailure(
       ExitStatus.usage,
       "the load phase of \(Readable.setting(plan.load)) ends before the last fault, \(last.id) "
-        + "(\(last.fault.name)), \(time): --load has to be longer than that")
+        + "(\(last.fault.name)), \(time): use a longer --load")
   }
 
   /// Some queue has to be there of which a change asks something.
@@ -61,13 +61,13 @@ extension PlanOptions {
     if let kind = change.kind, queues.isEmpty {
       throw CommandFailure(
         ExitStatus.usage,
-        "\(kind.rawValue):\(name) is about no queue: --kinds has no \(kind.rawValue)")
+        "\(kind.rawValue):\(name) applies to no queue: --kinds has no \(kind.rawValue)")
     }
     if change.isRequired, !queues.contains(where: { $0.required.contains(change.guarantee) }) {
       throw CommandFailure(
         ExitStatus.usage,
-        "--require \(name): no queue of the workload \(plan.workload.name) can be judged by it"
-          + (change.guarantee == .deadLetters ? "; those of --workload dead-letter can" : ""))
+        "--require \(name): no queue of the workload \(plan.workload.name) can be checked for it"
+          + (change.guarantee == .deadLetters ? "; use --workload dead-letter" : ""))
     }
   }
 }

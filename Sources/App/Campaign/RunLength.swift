@@ -47,7 +47,8 @@ package struct RunLength: Hashable, Sendable {
     let faults = (cluster.bootDeadline * 2 + cluster.netTick * 2) * plan.schedule.steps.count
     // Who hangs as the recovery ends is started once more, node by node.
     let recovery = deadlines.recovery + cluster.bootDeadline * 2 * cluster.nodes
-    return setup + plan.load + faults + deadlines.confirm + recovery + deadlines.drain
+    let load = plan.load + plan.loadExtension
+    return setup + load + faults + deadlines.confirm + recovery + deadlines.drain
   }
 }
 

@@ -29,7 +29,7 @@ package struct ScheduleDoubts {
         let ended = targets.flatMap { Self.ended(by: step, kind, of: $0, among: lasting) }
         if ended.isEmpty {
           sentences.append(
-            "\(Self.name(step)) has nothing to undo: no step before it does what it ends")
+            "\(Self.name(step)) has nothing to undo: no earlier step injects a matching fault")
         }
         lasting.removeAll { entry in ended.contains(entry) }
       } else if kind == .upgrade || kind == .restart {
@@ -46,8 +46,8 @@ package struct ScheduleDoubts {
       let end = entry.kind.endedBy?.rawValue ?? ""
       let waits = plan.deadlines.recovery + plan.deadlines.drain
       return
-        "\(Self.name(entry.step)) is never undone: without a later step \(end) the cluster may "
-        + "not be well in the end, so that nothing is proved, and the run waits for that for up to "
+        "\(Self.name(entry.step)) is never undone: without a later \(end) step the cluster may "
+        + "not recover, so no queue is confirmed empty, and the run waits for up to "
         + Readable.setting(waits)
     }
   }
@@ -76,7 +76,7 @@ package struct ScheduleDoubts {
     guard conditions.bandwidth > 0, !LinkShape.rates.contains(conditions.bandwidth) else {
       return nil
     }
-    return "bytes-per-second has to be from \(Readable.count(LinkShape.rates.lowerBound)) to "
+    return "bytes-per-second must be from \(Readable.count(LinkShape.rates.lowerBound)) to "
       + Readable.count(LinkShape.rates.upperBound)
   }
 

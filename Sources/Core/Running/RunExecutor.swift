@@ -58,9 +58,11 @@ package struct RunExecutor: Sendable {
   ) async throws -> RunOutcome {
     let watch = watch
     let occasions = Occasions(plan.schedule, queues: plan.queueDescriptions)
+    let traffic = TrafficWatch(plan, clients: clients)
     let pool = makePool(clients, plan.queueDescriptions) { event in
       recorder.record(event)
       occasions.observe(event.event)
+      traffic.observe(event.event)
       switch event.event {
       case .fault, .broker, .phase: watch(.event(event))
       default: break
@@ -69,7 +71,7 @@ package struct RunExecutor: Sendable {
     try await declare(through: pool)
     try await pool.enter(.setup)
     try await pool.start()
-    let phases = RunPhases(executor: self, pool: pool, occasions: occasions)
+    let phases = RunPhases(executor: self, pool: pool, occasions: occasions, traffic: traffic)
     let warnings: [String]
     do {
       warnings = try await phases.run()
@@ -118,7 +120,7 @@ package struct RunExecutor: Sendable {
         return "\(queue.name) is unknown"
       }
       guard state.leader == plan.leader else {
-        return "\(queue.name) is led by \(state.leader?.description ?? "nobody")"
+        return "\(queue.name) is led by \(state.leader?.description ?? "no node")"
       }
       let wanted = queue.replicas(among: plan.cluster.nodes)
       let ready = state.replicas.count { $0.online && $0.synchronised }

@@ -7,15 +7,17 @@ struct RunPhases: Sendable {
   let executor: RunExecutor
   let pool: any ClientPool
   let occasions: Occasions
+  let traffic: TrafficWatch
   /// What the nodes were seen to be, by the monitor and by those who wait for the cluster.
   private let states = NodeStateLog()
   private var plan: TestPlan { executor.plan }
   private var clock: any RunClock { executor.clock }
 
-  init(executor: RunExecutor, pool: any ClientPool, occasions: Occasions) {
+  init(executor: RunExecutor, pool: any ClientPool, occasions: Occasions, traffic: TrafficWatch) {
     self.executor = executor
     self.pool = pool
     self.occasions = occasions
+    self.traffic = traffic
   }
 
   /// Runs all phases and returns the warnings.
@@ -58,7 +60,7 @@ struct RunPhases: Sendable {
       let missing = snapshot.withoutSession
       if missing.isEmpty { return }
       if let refusal = snapshot.refusal {
-        throw SystemFailure(.unavailable, "the broker refuses the clients: \(refusal)")
+        throw SystemFailure(.unavailable, "the broker refused the client connections: \(refusal)")
       }
       if deadline.hasPassed(at: clock.now()) {
         let names = missing.map { "\($0.role.rawValue) \($0.id) of \($0.node)" }
@@ -80,10 +82,25 @@ struct RunPhases: Sendable {
       evidenceWithin: plan.cluster.netTick * 2, occasions: occasions,
       report: { pool.observe($0) })
     try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask { await injector.run(plan.schedule) }
+      group.addTask {
+        await injector.run(plan.schedule)
+        traffic.finishSchedule()
+      }
       try await clock.sleep(for: plan.load)
+      if plan.loadExtension > .zero { try await extendLoad() }
       try await pool.enter(.recovery)
       try await group.waitForAll()
+    }
+  }
+
+  /// Keeps the clients running until restarted nodes have served traffic, so that recovery time is
+  /// measured however long a boot takes. At the deadline the recovery is reported as unfinished.
+  private func extendLoad() async throws {
+    let deadline = Deadline(after: plan.loadExtension, from: clock.now())
+    defer { executor.watch(.waiting(nil)) }
+    while let reason = traffic.pendingReason, !deadline.hasPassed(at: clock.now()) {
+      tellWaiting(for: reason, until: deadline)
+      try await clock.sleep(for: RunExecutor.pollInterval)
     }
   }
 

@@ -35,6 +35,8 @@ package struct Scenario: Hashable, Sendable {
   package var workload: WorkloadChoice?
   /// When the load ends.
   package var ending: Ending
+  /// The most by which the load is extended until the cluster serves every publisher again.
+  package var loadExtension: Duration?
   /// The steps in the order in which they refer to each other.
   package var steps: [ScenarioStep]
   /// What RabbitMQ 3.10.8 makes of it, in the words of `--expect`.

@@ -46,7 +46,7 @@ struct ScenarioReader {
   /// The members of a scenario, in the order in which they are usually written.
   static let members = [
     "name", "summary", "nodes", "partition-handling", "net-tick", "mirroring", "group-size",
-    "queues", "workload", "tail", "load", "steps", "expect",
+    "queues", "workload", "tail", "load", "extend-load", "steps", "expect",
   ]
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
@@ -72,15 +72,16 @@ struct ScenarioReader {
       mirroring: root.optional("mirroring")?.mirroring(nodes: clusterSize),
       groupSize: root.optional("group-size")?.replicaCount(nodes: clusterSize),
       queues: root.optional("queues")?.integer(in: 1...Scenario.mostQueues),
-      workload: workload(), ending: ending(), steps: steps(nodes: clusterSize),
+      workload: workload(), ending: ending(), loadExtension: root.optional("extend-load")?.time(),
+      steps: steps(nodes: clusterSize),
       expectation: root.optional("expect")?.sentence(), yaml: yaml, file: file)
     if let named = scenario.mirroring?.named, !named.isEmpty, !named.contains(NodeID(1)) {
       throw try root.object("mirroring").member("nodes").mismatch(
-        expected: "n1 among them, where queues are declared")
+        expected: "a list that includes n1, where queues are declared")
     }
     if case .load(let load) = scenario.ending, load < scenario.latestBeginning {
       throw try root.member("load").mismatch(
-        expected: "at least \(scenario.latestBeginning.written), when the last step may begin")
+        expected: "at least \(scenario.latestBeginning.written), the latest start of the last step")
     }
     return scenario
   }
@@ -91,7 +92,7 @@ struct ScenarioReader {
       return try load.map { (load) throws(JSONError) in .load(try load.time()) }
         ?? .tail(Self.usualTail)
     }
-    if let load { throw load.superfluous("tail says when the load ends") }
+    if let load { throw load.superfluous("tail already sets the end of the load") }
     return .tail(try tail.time())
   }
 
@@ -167,7 +168,7 @@ extension JSONReader {
     try rejectUnknownMembers(allowed: ["replicas", "nodes", "sync", "promote"])
     let named = try optional("nodes").map { (list) throws(JSONError) in try list.namedNodes() }
     let replicas = try optional("replicas")
-    if named != nil, let replicas { throw replicas.superfluous("nodes says which they are") }
+    if named != nil, let replicas { throw replicas.superfluous("nodes already lists the replicas") }
     return Mirroring(
       replicas: try replicas?.replicaCount(nodes: nodes) ?? 0,
       syncMode: try optional("sync")?.writtenChoice() ?? .automatic,
@@ -181,7 +182,7 @@ extension JSONReader {
       let text = try name.string()
       guard let node = Self.mostNodes.first(where: { $0.description == text.lowercased() }),
         !nodes.contains(node)
-      else { throw name.mismatch(expected: "a node, n1 to n9, that is not named before") }
+      else { throw name.mismatch(expected: "a node, n1 to n9, that is not already listed") }
       nodes.append(node)
     }
     guard !nodes.isEmpty else { throw mismatch(expected: "at least one node") }
@@ -204,6 +205,6 @@ extension JSONReader {
 
   /// The error that this member has no place here.
   func superfluous(_ reason: String) -> JSONError {
-    mismatch(expected: "nothing here: \(reason)")
+    mismatch(expected: "no such key here: \(reason)")
   }
 }

@@ -11,7 +11,7 @@ package enum ScenarioSchema {
   package static let json: JSONValue = [
     "$schema": "https://json-schema.org/draft/2020-12/schema",
     "title": "Scenario",
-    "description": "A fault schedule of Stoat, with the cluster, the policies and the workload.",
+    "description": "A Stoat scenario: faults, cluster settings, policies and workload.",
     "type": "object",
     "additionalProperties": false,
     "required": ["name", "summary", "steps"],
@@ -23,7 +23,7 @@ package enum ScenarioSchema {
         "A duration such as \(Duration.writtenForms), in whole milliseconds; at most 24h."),
       "times": duration(
         DrawnTime.rangePattern,
-        "A time, or a range from which the seed draws: 8s..10s; its end is never drawn."),
+        "A duration, or a half-open range such as 8s..10s for a seeded random choice."),
       "name": [
         "type": "string", "pattern": .string("^\(ScenarioReader.namePattern)$"),
         "maxLength": .integer(Int64(ScenarioReader.limits.name)),
@@ -43,27 +43,29 @@ package enum ScenarioSchema {
   package static var text: String { json.text(pretty: true) }
 
   private static let properties: JSONValue = [
-    "name": reference("name", "In kebab case; part of the names of queues and directories."),
-    "summary": reference("sentence", "What happens; line breaks become spaces."),
-    "nodes": integer(1...9, "The number of nodes; 3 without it."),
+    "name": reference("name", "In kebab case; used in queue and directory names."),
+    "summary": reference("sentence", "A short description for reports; line breaks become spaces."),
+    "nodes": integer(1...9, "The number of nodes (default: 3)."),
     "partition-handling": choice(
-      PartitionHandling.self, "What nodes do in a partition; ignore without it."),
+      PartitionHandling.self, "The partition handling strategy (default: ignore)."),
     "net-tick": reference(
-      "time", "After how long without a sign of life a peer counts as down; 5s without it."),
-    "mirroring": reference("mirroring", "The policy of mirrored queues in the beginning."),
+      "time", "The time after which a silent peer is considered down (default: 5s)."),
+    "mirroring": reference("mirroring", "The initial policy of mirrored queues."),
     "group-size": replicas("The initial members of a quorum queue; all or 0 for all nodes."),
     "queues": integer(
-      1...Int64(Scenario.mostQueues), "How many queues there are of each kind; 1 without it."),
+      1...Int64(Scenario.mostQueues), "The number of queues of each type (default: 1)."),
     "workload": workload,
     "tail": reference(
-      "time", "How long clients go on after the last step may have begun; 12s without it."),
-    "load": reference("time", "How long clients go on in all, instead of tail."),
+      "time", "How long the load continues after the last step can start (default: 12s)."),
+    "load": reference("time", "The total length of the load phase; an alternative to tail."),
+    "extend-load": reference(
+      "time", "Extend the load by up to this long, until every publisher gets confirms again."),
     "steps": [
       "type": "array", "maxItems": .integer(Int64(ScenarioReader.stepLimit)),
       "prefixItems": [["$ref": "#/$defs/step", "not": ["required": ["after"]]]],
       "items": ["$ref": "#/$defs/step"],
     ],
-    "expect": reference("sentence", "What RabbitMQ 3.10.8 makes of it, as --expect takes it."),
+    "expect": reference("sentence", "The expected result, in the syntax of --expect."),
   ]
 
   private static let workload: JSONValue = [
@@ -87,14 +89,14 @@ package enum ScenarioSchema {
   private static let mirroring: JSONValue = [
     "type": "object", "additionalProperties": false, "not": ["required": ["replicas", "nodes"]],
     "properties": [
-      "replicas": replicas("all or 0 for all nodes, otherwise exactly so many; 1 for no mirror."),
+      "replicas": replicas("The replica count: all or 0 for all nodes, 1 for no mirror."),
       "nodes": [
-        "description": "Which nodes, instead; some may be missing in the cluster.",
+        "description": "The nodes that host replicas, instead of a count; they need not exist.",
         "type": "array", "minItems": 1, "maxItems": 9,
         "items": ["type": "string", "pattern": "^n[1-9]$"],
       ],
-      "sync": choice(SyncMode.self, "How new mirrors are synchronised; automatic without it."),
-      "promote": choice(Promotion.self, "Which mirrors may be promoted; always without it."),
+      "sync": choice(SyncMode.self, "How new mirrors synchronise (default: automatic)."),
+      "promote": choice(Promotion.self, "Which mirrors may be promoted (default: always)."),
     ],
   ]
 
@@ -106,18 +108,18 @@ package enum ScenarioSchema {
       "stall-every": ["stall-for"], "stall-for": ["stall-every"], "reordering": ["delay"],
     ],
     "properties": [
-      "delay": reference("time", "Added to the way of every byte."),
-      "jitter": reference("time", "At most so much more; the order stays."),
+      "delay": reference("time", "The latency added to all traffic."),
+      "jitter": reference("time", "The maximum random extra delay; order is preserved."),
       "bytes-per-second": [
         "description": "The bandwidth: a number of bytes, or a size such as 1MB.",
         "type": ["integer", "string"], "minimum": 1, "maximum": 10_000_000_000,
         "pattern": .string(size),
       ],
-      "stall-every": reference("time", "How often nothing passes for a while."),
-      "stall-for": reference("time", "For how long nothing passes then."),
-      "loss": text(share, "How many packets are lost; with --hosts only."),
-      "doubles": text(share, "How many packets come twice; with --hosts only."),
-      "reordering": text(share, "How many packets overtake others; with --hosts only."),
+      "stall-every": reference("time", "The interval between stalls."),
+      "stall-for": reference("time", "The length of each stall."),
+      "loss": text(share, "The packet loss rate; requires --hosts."),
+      "doubles": text(share, "The packet duplication rate; requires --hosts."),
+      "reordering": text(share, "The packet reordering rate; requires --hosts."),
     ],
   ]
 }

@@ -25,7 +25,7 @@ struct StepReader {
     let read = ScenarioStep(beginning: try beginning(), fault: try fault(kind))
     guard read.fewestNodes <= nodes else {
       throw try step.member("fault").mismatch(
-        expected: "nodes: \(read.fewestNodes) or more for it, not \(nodes)")
+        expected: "nodes: \(read.fewestNodes) or more for this step, not \(nodes)")
     }
     return read
   }
@@ -57,7 +57,7 @@ extension StepReader {
     for name in Self.beginnings { if let member = try step.optional(name) { given.append(member) } }
     guard given.count == 1 else {
       throw .field(
-        path: step.path, found: given.isEmpty ? "no beginning" : "\(given.count) beginnings",
+        path: step.path, found: given.isEmpty ? "no trigger" : "\(given.count) triggers",
         expected: "one of " + Self.beginnings.joined(separator: ", "))
     }
     if let when = try step.optional("when") {
@@ -67,12 +67,12 @@ extension StepReader {
         within: try step.member("within").time())
     }
     for name in ["delay", "within"] {
-      if let member = try step.optional(name) { throw member.superfluous("it goes with when") }
+      if let member = try step.optional(name) { throw member.superfluous("it requires when") }
     }
     if let at = try step.optional("at") { return .at(try at.drawnTime()) }
     let after = try step.member("after")
     guard !earlier.isEmpty else {
-      throw after.superfluous("there is no step before the first; say at or when")
+      throw after.superfluous("the first step has no previous step; use at or when")
     }
     return .after(try after.drawnTime())
   }
@@ -99,7 +99,7 @@ extension StepReader {
     var parameter: FaultParameter?
     if let kind = form.parameter { parameter = try self.parameter(kind) }
     guard let fault = form.fault(target, parameter) else {
-      throw step.mismatch(expected: "what \(kind.rawValue) takes")
+      throw step.mismatch(expected: "the parameters of \(kind.rawValue)")
     }
     return fault
   }
@@ -124,13 +124,13 @@ extension StepReader {
     guard let reader = try step.optional("step") else {
       guard earlier.contains(where: { $0.fault.kind.endedBy == .heal }) else {
         throw try step.member("fault").mismatch(
-          expected: "an earlier step that cuts or slows links, for heal to undo")
+          expected: "an earlier partition or slow-links step, for heal to undo")
       }
       return nil
     }
     let step = FaultID(try reader.integer(in: 0...UInt32.max))
     guard try reader.earlierStep(step, among: earlier).fault.kind.endedBy == .heal else {
-      throw reader.mismatch(expected: "a step that cuts or slows links; step \(step) does not")
+      throw reader.mismatch(expected: "a partition or slow-links step; step \(step) is neither")
     }
     return step
   }
@@ -141,7 +141,7 @@ extension StepReader {
     let kind: QueueKind
     if let found = QueueKind(written: name) { kind = found } else { kind = try reader.choice() }
     guard QueueKind.replicated.contains(kind) else {
-      throw reader.mismatch(expected: "mirrored or quorum: a plain queue has one replica")
+      throw reader.mismatch(expected: "mirrored or quorum: a classic queue has one replica")
     }
     return kind
   }
@@ -168,13 +168,13 @@ extension StepReader {
       throw reader.mismatch(expected: "stall-every and a shorter stall-for, or neither")
     }
     if conditions.packets.isHarmful, conditions.stallFor > .zero {
-      throw reader.mismatch(expected: "stalls or what happens to packets, not both in one step")
+      throw reader.mismatch(expected: "either stalls or packet faults, not both in one step")
     }
     if conditions.packets.reordered > 0, conditions.delay == .zero {
-      throw reader.mismatch(expected: "a delay with reordering: nothing else can be overtaken")
+      throw reader.mismatch(expected: "a delay with reordering: only delayed packets are reordered")
     }
     guard conditions != LinkConditions() else {
-      throw reader.mismatch(expected: "something that makes links worse")
+      throw reader.mismatch(expected: "at least one condition that degrades the links")
     }
     return conditions
   }
@@ -199,7 +199,7 @@ extension JSONReader {
 
   /// A share like `2%`, `2 %` or `0.5%`, in thousandths.
   fileprivate func permille() throws(JSONError) -> Int {
-    let refusal = mismatch(expected: "a share like 2% or 0.5%, from 0.1% to 100% in steps of 0.1%")
+    let refusal = mismatch(expected: "a percentage such as 2%, from 0.1% to 100% in steps of 0.1%")
     guard case .string(let text) = value, let sign = text.trimmingSpace.cut(atLast: "%"),
       sign.after.isEmpty
     else { throw refusal }

@@ -13,24 +13,24 @@ enum StepSchema {
   ]
 
   private static let properties: JSONValue = [
-    "at": ScenarioSchema.reference("times", "When it begins, counted from that of the load."),
+    "at": ScenarioSchema.reference("times", "The start time, from the start of the load."),
     "after": ScenarioSchema.reference(
-      "times", "When it begins, counted from the beginning of the previous step."),
+      "times", "The start time, from the start of the previous step."),
     "when": ScenarioSchema.text(
-      Occasion.pattern(), "It begins when this happens for the first time in the load."),
-    "delay": ScenarioSchema.reference("times", "How much later it begins then."),
+      Occasion.pattern(), "A trigger: the step starts when it first occurs during the load."),
+    "delay": ScenarioSchema.reference("times", "The delay after the trigger."),
     "within": ScenarioSchema.reference(
-      "time", "How long it waits, counted from the beginning of the load."),
-    "fault": ScenarioSchema.choice(FaultKind.self, "What it does."),
+      "time", "The deadline for the trigger, from the start of the load."),
+    "fault": ScenarioSchema.choice(FaultKind.self, "The fault to inject."),
     "target": target,
-    "conditions": ScenarioSchema.reference("conditions", "How bad the links become."),
+    "conditions": ScenarioSchema.reference("conditions", "The link conditions to apply."),
     "mirroring": ScenarioSchema.reference("mirroring", "The new policy."),
     "queues": [
-      "description": "The kind of queue whose leaders move.",
+      "description": "The queue type whose leaders are transferred.",
       "enum": .array(QueueKind.replicated.map { .string($0.rawValue) }),
     ],
     "step": ScenarioSchema.integer(
-      0...Int64(ScenarioReader.stepLimit - 1), "The step whose links are healed; else all are."),
+      0...Int64(ScenarioReader.stepLimit - 1), "The step to heal (default: all link faults)."),
   ]
 
   private static let target: JSONValue = [

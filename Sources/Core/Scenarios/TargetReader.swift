@@ -23,7 +23,7 @@ struct TargetReader {
     let meant = try followingSteps(members)
     let named = meant.compactMap(\.namedNode).count
     if kind.form.aim == .part, meant.contains(.all) || named >= max(2, nodes) {
-      throw reader.mismatch(expected: "not all nodes: \(kind.rawValue) needs others")
+      throw reader.mismatch(expected: "a subset of the nodes: \(kind.rawValue) needs two sides")
     }
     let groups: [FaultTarget] = [.minority, .half, .all]
     if kind.form.aim == .one, meant.count > 1 || meant.contains(where: { groups.contains($0) }) {

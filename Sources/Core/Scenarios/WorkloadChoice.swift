@@ -38,7 +38,7 @@ package struct ParameterChoice: Hashable, Sendable {
     let found = canonicalName(among: known)
     guard let parameter = parameters.first(where: { $0.name == found }) else {
       throw ParameterError(
-        "there is no parameter of the workload \(workload.name) \(JSONValue.string(name).text())"
+        "the workload \(workload.name) has no parameter \(JSONValue.string(name).text())"
           + "\(NearestName.suggestion(for: name, among: known)); known: "
           + known.joined(separator: ", "))
     }
@@ -122,7 +122,7 @@ extension Scenario {
       do throws(ParameterError) {
         let entry = try choice.entry(of: type)
         if entries.contains(where: { $0.name == entry.name }) {
-          throw ParameterError("\(entry.name) is set a second time")
+          throw ParameterError("\(entry.name) is set twice")
         }
         entries.append(entry)
       } catch {

@@ -106,11 +106,22 @@ struct PlanDigests {
       0x94825007b02d55c3, 0xab98ff76a5367fab, 0xac39cd6578824a1d, 0x808d9a1f520b4fd6,
       0x7d49551de18f1128, 0x6b0141444ce88e42,
     ],
+    "linearizable": [
+      0xea3ddcb07e039eae, 0xb73ce2d9acf72425, 0x45e925cbfe6f84aa, 0x9358c1b8db17ca55,
+      0x7c0339f03df6467f, 0xace012f5d298b281, 0xce9cd16d28b0f4e9, 0xdc0f353fdf295aa4,
+      0x7f5d42379cd99544, 0xffaf84d07a8d7dae,
+    ],
+    "push-poll": [
+      0x19cc4bda401a22e3, 0x15cfa83a4da6970c, 0x44ad5fb75ed29c33, 0x248efa98c85f7c64,
+      0xcee06f86bea7901e, 0x621b372c680f35ec, 0x38990b1cc93428e0, 0xa290ff6339506289,
+      0x9d26339da07911ad, 0x17626b2b6c17d4d7,
+    ],
   ]
 
   private static let scenariosOfTwo: [String: UInt64] = [
     "none": 0x5f66c1bac6fae270,
     "losing": 0x6bd3792c99284f4c,
+    "split-brain": 0xce60345946f2c297,
     "late-mirror": 0x803b02fdf720dd22,
     "autoheal": 0x5c1be10d38c07f04,
     "pause-minority": 0x87b9a2f0c8dc2470,

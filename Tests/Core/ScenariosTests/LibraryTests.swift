@@ -12,8 +12,8 @@ import Workloads
     #expect(Set(names).count == names.count)
     #expect(
       names == [
-        "none", "losing", "late-mirror", "autoheal", "pause-minority", "reconnect-minority",
-        "pause-leader",
+        "none", "losing", "split-brain", "late-mirror", "autoheal", "pause-minority",
+        "reconnect-minority", "pause-leader",
         "kill-leader", "kill-all", "restart-leader", "rolling-upgrade", "cold-upgrade",
         "kill-host", "one-way", "slow-links",
         "halves-5", "bridge-5", "ring-5", "reset-clients", "cut-clients", "transfer-leader",
@@ -33,6 +33,15 @@ import Workloads
       schedule.steps.map(\.trigger)
         == [9_897, 24_662, 27_662, 31_662].map { .at(.milliseconds($0)) })
     #expect(load == .milliseconds(43_662))
+  }
+
+  @Test(arguments: [1, 2, 3] as [UInt64])
+  func splitBrainHasTheFaultsOfLosing(seed: UInt64) throws {
+    let scenario = try #require(ScenarioLibrary.named("split-brain"))
+    let (schedule, _) = scenario.resolve(seed: seed, netTick: .seconds(5))
+    let (losing, _) = ScenarioLibrary.losing.resolve(seed: seed, netTick: .seconds(5))
+    #expect(schedule.steps == losing.steps)
+    #expect(scenario.loadExtension == .seconds(120))
   }
 
   @Test(arguments: ScenarioLibrary.all)

@@ -80,7 +80,7 @@ import YAMLDocuments
         "workload: {name: queue, set: {hold: quick}}", "scenario.workload.set.hold: found \"quick\""
       ),
       ("workload: {name: queue, set: {hold: [1]}}", "scenario.workload.set.hold: found a list"),
-      ("tail: 5s\nload: 6s", "mine.yaml:4: scenario.load: found \"6s\", expected nothing here"),
+      ("tail: 5s\nload: 6s", "mine.yaml:4: scenario.load: found \"6s\", expected no such key here"),
       ("load: 900ms", "scenario.load: found \"900ms\", expected at least 1s"),
       ("expect: \"\"", "scenario.expect: found \"\""),
       ("expect: [a]", "scenario.expect: found a list of 1"),
@@ -92,8 +92,8 @@ import YAMLDocuments
 
   @Test(
     arguments: [
-      ("fault: heal", "scenario.steps[1]: found no beginning, expected one of at, after, when"),
-      ("at: 1s, after: 2s, fault: heal", "scenario.steps[1]: found 2 beginnings"),
+      ("fault: heal", "scenario.steps[1]: found no trigger, expected one of at, after, when"),
+      ("at: 1s, after: 2s, fault: heal", "scenario.steps[1]: found 2 triggers"),
       ("at: 1s", "scenario.steps[1].fault: missing"),
       ("at: 1s, fault: isolat, target: n1", "did you mean \"isolate\"?"),
       ("at: 1, fault: heal", "scenario.steps[1].at: found 1, expected a duration with a unit"),
@@ -129,16 +129,16 @@ import YAMLDocuments
       ("at: 1s, fault: kill, target: step 1", "expected an earlier step: only step 0"),
       ("at: 1s, fault: kill, target: step 00", "scenario.steps[1].target: found \"step 00\""),
       ("at: 1s, fault: kill, target: [n1, 2]", "scenario.steps[1].target[1]: found 2"),
-      ("at: 1s, fault: heal, target: n1", "expected nothing here: heal has no target"),
-      ("at: 1s, fault: isolate, target: all", "expected not all nodes: isolate needs others"),
+      ("at: 1s, fault: heal, target: n1", "expected no such key here: heal has no target"),
+      ("at: 1s, fault: isolate, target: all", "a subset of the nodes: isolate needs two sides"),
       ("at: 1s, fault: ring", "scenario.steps[1].fault: found \"ring\", expected nodes: 4 or more"),
       ("at: 1s, fault: heal, step: 1", "scenario.steps[1].step: found 1, expected an earlier step"),
       ("at: 1s, fault: heal, step: first", "scenario.steps[1].step: found \"first\""),
-      ("at: 1s, fault: kill, target: n1, step: 0", "expected nothing here: kill has no step"),
+      ("at: 1s, fault: kill, target: n1, step: 0", "expected no such key here: kill has no step"),
       ("at: 1s, fault: kill, target: n1, conditions: {}", "kill has no conditions"),
       ("at: 1s, fault: slow-links, target: n1", "scenario.steps[1].conditions: missing"),
-      ("at: 1s, fault: slow-links, target: n1, conditions: {}", "something that makes links worse"),
-      ("at: 1s, fault: slow-links, target: n1, conditions: {delay: 0s}", "makes links worse"),
+      ("at: 1s, fault: slow-links, target: n1, conditions: {}", "degrades the links"),
+      ("at: 1s, fault: slow-links, target: n1, conditions: {delay: 0s}", "degrades the links"),
       ("at: 1s, fault: slow-links, target: n1, conditions: {bytes-per-second: 0}", "found 0"),
       ("at: 1s, fault: slow-links, target: n1, conditions: {stall-for: 1s}", "or neither"),
       (
@@ -149,9 +149,9 @@ import YAMLDocuments
         "at: 1s, fault: slow-links, target: n1, conditions: {loss: 1}",
         "scenario.steps[1].conditions.loss"
       ),
-      ("at: 1s, fault: slow-links, target: n1, conditions: {loss: 0%}", "a share like 2%"),
-      ("at: 1s, fault: slow-links, target: n1, conditions: {loss: 101%}", "a share like 2%"),
-      ("at: 1s, fault: slow-links, target: n1, conditions: {loss: 1.25%}", "a share like 2%"),
+      ("at: 1s, fault: slow-links, target: n1, conditions: {loss: 0%}", "a percentage such as"),
+      ("at: 1s, fault: slow-links, target: n1, conditions: {loss: 101%}", "a percentage such as"),
+      ("at: 1s, fault: slow-links, target: n1, conditions: {loss: 1.25%}", "a percentage such as"),
       ("at: 1s, fault: slow-links, target: n1, conditions: {reordering: 5%}", "expected a delay"),
       (
         "at: 1s, fault: slow-links, target: n1, conditions: {loss: 5%, stall-for: 1s, "
@@ -174,9 +174,9 @@ import YAMLDocuments
     arguments: [
       (
         ["after: 1s, fault: synchronise"],
-        "expected nothing here: there is no step before the first"
+        "expected no such key here: the first step has no previous step"
       ),
-      (["at: 1s, fault: heal"], "expected an earlier step that cuts or slows links"),
+      (["at: 1s, fault: heal"], "expected an earlier partition or slow-links step"),
       (["at: 1s, fault: kill, target: step 0"], "expected an earlier step: there is none"),
       (["when: step 0 proved, within: 1s, fault: synchronise"], "an earlier step: there is none"),
       (
@@ -185,13 +185,13 @@ import YAMLDocuments
       ),
       (
         ["at: 1s, fault: kill, target: n1", "after: 1s, fault: heal, step: 0"],
-        "step 0 does not"
+        "step 0 is neither"
       ),
       (
         [
           "at: 1s, fault: kill, target: all", "after: 1s, fault: restart, target: step 0",
           "after: 1s, fault: isolate, target: step 1",
-        ], "expected not all nodes"
+        ], "expected a subset of the nodes"
       ),
       (
         [
@@ -216,7 +216,7 @@ import YAMLDocuments
       ("{name: queue, set: {window: 5s}}", "window takes a whole number, not \"5s\""),
       ("{name: queue, set: {hold: 80}}", "such as 80s or 80ms, not \"80\""),
       ("{name: queue, set: {hold: 2h}}", "hold-ns takes 0s to 1h, not 2h"),
-      ("{name: queue, set: {hold: 1ms, hold-ns: 5}}", "hold-ns is set a second time"),
+      ("{name: queue, set: {hold: 1ms, hold-ns: 5}}", "hold-ns is set twice"),
     ])
   func theWorkload(choice: String, message: String) throws {
     let text = Sample.text([], head: "workload: \(choice)")

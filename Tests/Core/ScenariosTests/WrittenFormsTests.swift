@@ -105,8 +105,8 @@ import YAMLDocuments
     (Sample.text(["at: 1s, fault: kill, target: []"]), 5, "at least one target"),
     (Sample.text(["at: 1s, fault: kill, target: [n1, N1]"]), 5, "each target once"),
     (Sample.text(["at: 1s, fault: kill, target: [n1, n4]"]), 5, "n1 to n3"),
-    (Sample.text(["at: 1s, fault: isolate, target: [n1, n2, n3]"]), 5, "not all nodes"),
-    (Sample.text([Sample.cut, "at: 2s, fault: isolate, target: [step 0, n2, n3]"]), 6, "not all"),
+    (Sample.text(["at: 1s, fault: isolate, target: [n1, n2, n3]"]), 5, "a subset of the"),
+    (Sample.text([Sample.cut, "at: 2s, fault: isolate, target: [step 0, n2, n3]"]), 6, "subset"),
     (Sample.text(["at: 1s, fault: bridge, target: [n1, n2]"]), 5, "nodes: 4 or more"),
     (
       Sample.text(["at: 1s, fault: transfer-leader, queues: quorum, target: [n1, n2]"]), 5,
@@ -114,7 +114,7 @@ import YAMLDocuments
     ),
     (
       Sample.text(["at: 1s, fault: slow-links, target: n1, conditions: {loss: 1.05%}"]), 5,
-      "a share like"
+      "a percentage such as"
     ),
   ]
 

@@ -52,7 +52,7 @@ package struct RunSpec: Hashable, Sendable {
       throw format.mismatch(expected: "\"\(Self.format)\"")
     }
     guard version.value == .integer(Self.version) else {
-      throw version.mismatch(expected: "\(Self.version), the only version that this program reads")
+      throw version.mismatch(expected: "\(Self.version), the only supported version")
     }
     plan = try TestPlan(reader.object("plan"))
     control = try reader.optional("control").map(TestPlan.init)

@@ -31,6 +31,15 @@ public struct Requirements: Hashable, Sendable {
       required: [.atLeastOnce, .integrity, .confirmProtocol, .eventualDrain], claimed: claimed)
   }
 
+  /// The linearizability that a polled queue claims.
+  ///
+  /// Without faults every queue type is a FIFO queue. Under faults only a quorum queue claims
+  /// anything, and not the order: a fault requeues messages, and RabbitMQ does not promise where.
+  package static func linearizability(of kind: QueueKind, isFaulted: Bool) -> [Guarantee] {
+    guard isFaulted else { return [.linearizableFIFO, .linearizableBag] }
+    return kind == .quorum ? [.linearizableBag] : []
+  }
+
   /// Whether a violation of it counts.
   public func concern(_ guarantee: Guarantee) -> Bool {
     required.contains(guarantee) || claimed.contains(guarantee)
@@ -49,9 +58,13 @@ public struct Requirements: Hashable, Sendable {
 extension QueuePlan {
   /// Claims no longer what its kind claims only as long as nothing fails.
   package mutating func dropClaimsOfCalm() {
-    let always = Requirements.usual(of: kind, isFaulted: true).claimed
-    let calm = Requirements.usual(of: kind, isFaulted: false).claimed
+    let (always, calm) = (claimsOfType(isFaulted: true), claimsOfType(isFaulted: false))
     claimed.removeAll { calm.contains($0) && !always.contains($0) }
+  }
+
+  private func claimsOfType(isFaulted: Bool) -> [Guarantee] {
+    Requirements.usual(of: kind, isFaulted: isFaulted).claimed
+      + Requirements.linearizability(of: kind, isFaulted: isFaulted)
   }
 }
 

@@ -10,11 +10,11 @@ extension TestPlan {
   package init(_ plan: JSONReader) throws(JSONError) {
     try plan.rejectUnknownMembers(allowed: [
       "format_version", "generator_version", "name", "seed", "cluster", "leader", "queues",
-      "workload", "schedule", "load_ns", "deadlines", "criteria",
+      "workload", "schedule", "load_ns", "load_extension_ns", "deadlines", "criteria",
     ])
     let version = try plan.member("format_version")
     guard try version.integer(in: 1...Int.max) == Self.formatVersion else {
-      throw version.mismatch(expected: "\(Self.formatVersion), the only format this program reads")
+      throw version.mismatch(expected: "\(Self.formatVersion), the only supported format version")
     }
     let cluster = try ClusterPlan(plan.object("cluster"))
     try self.init(
@@ -28,6 +28,9 @@ extension TestPlan {
       load: plan.duration("load_ns"),
       deadlines: Deadlines(plan.object("deadlines")),
       criteria: Criteria(plan.object("criteria")))
+    if try plan.optional("load_extension_ns") != nil {
+      loadExtension = try plan.duration("load_extension_ns")
+    }
   }
 
   private static func queues(_ readers: [JSONReader]) throws(JSONError) -> [QueuePlan] {

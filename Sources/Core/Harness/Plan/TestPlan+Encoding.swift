@@ -4,20 +4,24 @@ import Operations
 extension TestPlan {
   /// The plan as `plan.json` holds it: integers and nanoseconds only, members in a fixed order.
   package var json: JSONValue {
-    [
-      "format_version": .integer(Int64(Self.formatVersion)),
-      "generator_version": .integer(Int64(generatorVersion)),
-      "name": .string(name),
-      "seed": .hex(seed),
-      "cluster": cluster.json,
-      "leader": .integer(Int64(leader.rawValue)),
-      "queues": .array(queues.map(\.json)),
-      "workload": workload.json,
-      "schedule": schedule.json,
-      "load_ns": .nanoseconds(load),
-      "deadlines": deadlines.json,
-      "criteria": criteria.json,
+    var members = [
+      JSONMember("format_version", .integer(Int64(Self.formatVersion))),
+      JSONMember("generator_version", .integer(Int64(generatorVersion))),
+      JSONMember("name", .string(name)),
+      JSONMember("seed", .hex(seed)),
+      JSONMember("cluster", cluster.json),
+      JSONMember("leader", .integer(Int64(leader.rawValue))),
+      JSONMember("queues", .array(queues.map(\.json))),
+      JSONMember("workload", workload.json),
+      JSONMember("schedule", schedule.json),
+      JSONMember("load_ns", .nanoseconds(load)),
     ]
+    // Omitted when zero, so that plans with a fixed load keep their digests.
+    if loadExtension > .zero {
+      members.append(JSONMember("load_extension_ns", .nanoseconds(loadExtension)))
+    }
+    members += [JSONMember("deadlines", deadlines.json), JSONMember("criteria", criteria.json)]
+    return .object(members)
   }
 
   /// The bytes of `plan.json`.

@@ -26,6 +26,9 @@ public struct TestPlan: Hashable, Sendable {
   public var schedule: FaultSchedule
   /// The length of the load phase.
   public var load: Duration
+  /// The most by which the load phase is extended until all steps have finished and every publisher
+  /// has had a confirm since; zero for a load phase of fixed length.
+  public var loadExtension = Duration.zero
   /// The longest that operations and phases may take.
   public var deadlines: Deadlines
   /// What has to be met before a guarantee counts as held.

@@ -4,7 +4,7 @@ extension ScenarioLibrary {
     """
     name: reset-clients
     summary: Reset client connections while many publishes are unconfirmed.
-    # Slow links around the leader make confirms late enough for many to be open at once.
+    # Slow links around the leader delay confirms, so that many are outstanding at once.
     tail: 12s
     steps:
       - at: 6s..8s
@@ -25,7 +25,7 @@ extension ScenarioLibrary {
     """,
     """
     name: cut-clients
-    summary: Cut the leader's node off from its clients for 14 s.
+    summary: Partition the leader's node from its clients for 14 s.
     tail: 12s
     steps:
       - at: 8s..10s

@@ -3,7 +3,7 @@ extension ScenarioLibrary {
   static let fiveNodes = [
     """
     name: halves-5
-    summary: Cut two of five nodes off, the leader among them, heal, kill and start the two.
+    summary: Isolate two of five nodes, including the leader, heal, kill and restart both.
     nodes: 5
     partition-handling: ignore
     workload: {name: queue, set: {publish-interval: 50ms, hold: 130ms}}
@@ -24,9 +24,9 @@ extension ScenarioLibrary {
     """,
     """
     name: bridge-5
-    summary: Two pairs of nodes that see only n1, which sees all; heal, restart all but n1.
-    # RabbitMQ makes more of it: a node that learns of the others through n1 drops n1 as well. So
-    # the sides that are left are not known, and all but one node are killed.
+    summary: Partition five nodes into two pairs bridged by n1, heal, restart all but n1.
+    # RabbitMQ escalates a partial partition: a node that detects it through n1 disconnects from n1
+    # too. The resulting sides are unpredictable, so all nodes but one are killed.
     nodes: 5
     partition-handling: ignore
     workload: {name: queue, set: {publish-interval: 50ms, hold: 130ms}}
@@ -48,8 +48,8 @@ extension ScenarioLibrary {
     """,
     """
     name: ring-5
-    summary: Every node sees another majority; heal, restart all but n1.
-    # As under bridge-5, which nodes see each other in the end is not known.
+    summary: Partition so that each node sees a different majority, heal, restart all but n1.
+    # As in bridge-5, the resulting sides are unpredictable.
     nodes: 5
     partition-handling: ignore
     workload: {name: queue, set: {publish-interval: 50ms, hold: 130ms}}

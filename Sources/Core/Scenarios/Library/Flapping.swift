@@ -3,9 +3,9 @@ extension ScenarioLibrary {
   static let sustainedFaults = [
     """
     name: flapping
-    summary: Twelve cuts that outlast the net-tick, half of them of leaders, and one that is killed.
-    # What so many elections leave behind: task queues, whose consumers hold many messages. Where
-    # metadata are in Mnesia, a partition may stay that only a restart ends.
+    summary: Twelve partitions longer than the net tick, half of them of leaders, then a kill.
+    # Tests repeated elections on task queues, whose consumers hold many unacked messages. With
+    # Mnesia as the metadata store, a partition may persist until a node is restarted.
     partition-handling: pause_minority
     queues: 10
     workload:
@@ -18,7 +18,7 @@ extension ScenarioLibrary {
     """,
     """
     name: flapping-elections
-    summary: The cuts of flapping, with kills and transfers between them, and shared connections.
+    summary: The partitions of flapping, plus kills, leader transfers and shared connections.
     partition-handling: pause_minority
     queues: 10
     workload:
@@ -31,9 +31,9 @@ extension ScenarioLibrary {
     """,
     """
     name: leader-change-while-down
-    summary: A node with consumers is killed; before it is back, another node leads the queue.
-    # The least of flapping after which quorum queues of RabbitMQ 4.3 keep messages for consumers
-    # that are long gone.
+    summary: Kill a node with consumers and transfer leadership before it restarts.
+    # The minimal case of flapping after which quorum queues of RabbitMQ 4.3 leave messages stuck
+    # unacked for consumers that no longer exist.
     queues: 3
     workload:
       name: queue

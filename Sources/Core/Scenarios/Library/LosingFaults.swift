@@ -3,9 +3,9 @@ extension ScenarioLibrary {
   static let losingFaults = [
     """
     name: losing
-    summary: Isolate the leader's node, heal, kill it, start it again.
-    # The isolated master drops its mirrors after the net-tick and then confirms alone; what it
-    # confirmed is thrown away when its node comes back.
+    summary: Isolate the leader's node, heal, kill and restart it.
+    # The isolated master drops its mirrors after the net tick and then confirms alone. Those
+    # messages are discarded when its node rejoins.
     partition-handling: ignore
     net-tick: 5s
     tail: 12s
@@ -24,10 +24,35 @@ extension ScenarioLibrary {
     expect: "mirrored:lost>0 quorum:valid"
     """,
     """
+    name: split-brain
+    summary: Isolate the leader, heal, kill and restart it, with pushed and polled queues.
+    # The faults of losing. Polled queues are checked for linearizability. Publishers outpace
+    # consumers, so the isolated master has a backlog to lose. The load is long enough to test the
+    # 60 s outage limit, and continues until the restarted node confirms publishes.
+    partition-handling: ignore
+    net-tick: 5s
+    workload: {name: push-poll, set: {publish-interval: 60ms, hold: 100ms}}
+    load: 62s
+    extend-load: 120s
+    steps:
+      - at: 8s..10s
+        fault: isolate
+        target: leader
+      - after: 14s..15s
+        fault: heal
+      - after: 3s
+        fault: kill
+        target: step 0
+      - after: 4s
+        fault: start
+        target: step 0
+    expect: "mirrored:lost>0 quorum:valid"
+    """,
+    """
     name: late-mirror
-    summary: Mirror a queue that has a backlog, kill the leader before its mirrors have it.
-    # The mirrors get what is new only; one of them becomes master without the old messages. The
-    # publishers are faster than the consumers: some 300 messages wait when the policy changes.
+    summary: Mirror a queue that has a backlog, kill the leader before its mirrors synchronise.
+    # The mirrors receive only new messages, so one is promoted without the backlog. Publishers
+    # outpace consumers: about 300 messages are ready when the policy changes.
     mirroring: {replicas: 1, sync: manual, promote: always}
     workload: {name: queue, set: {publish-interval: 30ms, hold: 80ms}}
     tail: 12s
@@ -46,7 +71,7 @@ extension ScenarioLibrary {
     """
     name: autoheal
     summary: Isolate the leader's node under autoheal, then heal.
-    # After the heal the losing side restarts and forgets what only it had confirmed.
+    # After the heal the losing side restarts and discards the messages that only it confirmed.
     partition-handling: autoheal
     tail: 20s
     steps:
@@ -60,7 +85,7 @@ extension ScenarioLibrary {
     """
     name: pause-minority
     summary: Isolate the leader's node under pause_minority, then heal.
-    # Channels that confirmed something before confirm nothing more; see reconnect-minority.
+    # Channels that have already sent a confirm stop confirming; see reconnect-minority.
     partition-handling: pause_minority
     tail: 20s
     steps:
@@ -73,8 +98,8 @@ extension ScenarioLibrary {
     """,
     """
     name: reconnect-minority
-    summary: Isolate the leader's node under pause_minority, let its clients connect anew, heal.
-    # A channel that has confirmed nothing before confirms all it has when the last peer is gone.
+    summary: Isolate the leader's node under pause_minority, reconnect its clients, heal.
+    # A channel that has sent no confirm yet confirms all its publishes when the last peer is lost.
     partition-handling: pause_minority
     tail: 20s
     steps:

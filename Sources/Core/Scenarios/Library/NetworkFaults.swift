@@ -3,7 +3,7 @@ extension ScenarioLibrary {
   static let networkFaults = [
     """
     name: one-way
-    summary: Let nothing pass from the leader's node for 14 s, heal, kill it, start it again.
+    summary: Block traffic from the leader's node for 14 s, heal, kill and restart it.
     partition-handling: ignore
     tail: 12s
     steps:
@@ -22,7 +22,7 @@ extension ScenarioLibrary {
     """,
     """
     name: slow-links
-    summary: Make the links around the leader's node slow, narrow and unsteady for 20 s.
+    summary: Add delay, jitter, stalls and a bandwidth limit to the leader's links for 20 s.
     tail: 12s
     steps:
       - at: 8s..10s

@@ -3,7 +3,7 @@ extension ScenarioLibrary {
   static let noFault = [
     """
     name: none
-    summary: No fault at all; the control.
+    summary: No faults; used for the control run.
     tail: 10s
     steps: []
     expect: "run:valid"

@@ -3,9 +3,9 @@ extension ScenarioLibrary {
   static let processFaults = [
     """
     name: pause-leader
-    summary: Stop the leader's process for 15 s, let it go on, kill it, start it again.
-    # It wakes up as master beside the one that was promoted meanwhile. Only a restart ends that
-    # split under ignore.
+    summary: Pause the leader's process for 15 s, resume, kill and restart it.
+    # It resumes as a second master beside the promoted mirror. Under ignore, only a restart ends
+    # that split brain.
     partition-handling: ignore
     tail: 12s
     steps:
@@ -25,7 +25,7 @@ extension ScenarioLibrary {
     """,
     """
     name: kill-leader
-    summary: Kill the leader's process and start it again.
+    summary: Kill the leader's process and restart it.
     tail: 12s
     steps:
       - at: 8s..10s
@@ -51,7 +51,7 @@ extension ScenarioLibrary {
     """,
     """
     name: restart-leader
-    summary: Stop the leader's node in order and start it again.
+    summary: Shut down the leader's node gracefully and restart it.
     tail: 30s
     steps:
       - at: 8s..10s
@@ -61,8 +61,8 @@ extension ScenarioLibrary {
     """,
     """
     name: rolling-upgrade
-    summary: Stop one node after another and start it with the next version on the same data.
-    # Which version that is, --upgrade-to says.
+    summary: Restart the nodes one at a time with the next version, keeping their data.
+    # Choose the version with --upgrade-to.
     tail: 90s
     steps:
       - at: 8s..10s
@@ -72,8 +72,8 @@ extension ScenarioLibrary {
     """,
     """
     name: cold-upgrade
-    summary: Stop all nodes in order and start them together with the next version.
-    # Which version that is, --upgrade-to says.
+    summary: Shut down all nodes gracefully and start them together with the next version.
+    # Choose the version with --upgrade-to.
     tail: 60s
     steps:
       - at: 8s..10s
@@ -88,8 +88,8 @@ extension ScenarioLibrary {
     """,
     """
     name: kill-host
-    summary: Take the leader's host off the network with all that it held, then start it again.
-    # Nobody is told that its connections are gone: the others notice after the net-tick.
+    summary: Crash the leader's host without closing its connections, then restart it.
+    # Peers get no TCP reset, so they detect the failure only after the net tick.
     tail: 12s
     steps:
       - at: 8s..10s

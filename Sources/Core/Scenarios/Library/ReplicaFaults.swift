@@ -35,8 +35,8 @@ extension ScenarioLibrary {
     """,
     """
     name: named-mirrors
-    summary: Name the nodes of the mirrors without the master, so that it has to move.
-    # Of the nodes that the last policy names, one does not exist.
+    summary: Set a mirroring policy that omits the master's node, forcing a promotion.
+    # The last policy also names a node that does not exist.
     mirroring: {nodes: [n1, n2], sync: automatic, promote: always}
     tail: 12s
     steps:
