@@ -10,9 +10,9 @@ SWIFT_CODE = Package.swift Sources Workloads Checkers Tests
 .PHONY: demo build install check test test-build soak bench format lint clean bootstrap bootstrap-tests
 .DEFAULT_GOAL := demo
 
-# Plain, mirrored and quorum queues of a real RabbitMQ under the same faults: about four minutes.
+# Classic, mirrored and quorum queues on RabbitMQ under the same faults: about four minutes.
 demo: build
-	$(STOAT) compare --system rabbitmq --schedule losing --seed $(SEED)
+	$(STOAT) compare --scenario split-brain --seed $(SEED)
 
 build: bootstrap
 	STOAT_TARGETS='stoat stoat-node' swift build $(SWIFT_FLAGS) $(BUILD_FLAGS)

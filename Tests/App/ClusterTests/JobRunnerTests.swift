@@ -68,7 +68,7 @@ import Testing
     await #expect(throws: CancellationError.self) { try await series.run(with: runner) }
     continuation.finish()
     #expect(await left == [])
-    let runs = LocalHost().directoryEntries(scratch.path)
+    let runs = LocalHost().directoryEntries(scratch.path).filter { $0 != "latest" }
     #expect(runs.count(where: { !$0.hasSuffix(SeriesRecord.suffix) }) == 1)
     #expect(series.outcome.unfinished.map(\.state) == [.interrupted, .notStarted])
     #expect(!runs.contains { Paths.isFile(scratch.file("\($0)/results.json")) })
