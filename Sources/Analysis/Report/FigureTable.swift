@@ -3,7 +3,7 @@ import Harness
 import Judging
 import Operations
 
-/// The figures, guarantees and verdicts of a run, one column a queue.
+/// The figures, guarantees and verdicts of a run, one column per queue type.
 struct FigureTable {
   private let run: RunResult
 
@@ -13,35 +13,48 @@ struct FigureTable {
 
   /// The table for terminals.
   var table: TextTable {
+    let types = run.queueTypes
     let figures = measures.map { measure in
       TextTable.Row(
-        label: measure.label, tone: measure.key == .whole(.lost) ? .strong : .plain,
-        cells: run.queues.map { Self.cell(measure, $0.figure(of: measure)) })
+        label: measure.label, tone: measure.isLossTotal ? .strong : .plain,
+        cells: types.map { Self.cell(measure, $0.figure(of: measure)) })
     }
     let judgements = guarantees.map { guarantee in
-      TextTable.Row(label: guarantee.rawValue, cells: run.queues.map { Self.cell(guarantee, $0) })
+      TextTable.Row(label: guarantee.rawValue, cells: types.map { Self.cell(guarantee, $0) })
     }
     let verdicts = TextTable.Row(
-      label: "verdict", tone: .strong,
-      cells: run.queues.map { queue in
-        TextTable.Cell(
-          text: queue.verdictWords, tone: queue.hasVerdict ? queue.verdict.tone : .faint)
-      })
+      label: "verdict", tone: .strong, cells: types.map { run.verdictCell(of: $0) })
     let line = TextTable.Row(label: "")
     return TextTable(
-      headings: run.queues.map { run.label(of: $0) },
+      headings: types.map(\.kind.displayName),
       rows: figures + [line] + judgements + [line, verdicts])
   }
 
-  /// The known figures that every report shows.
+  /// The kinds of loss that occurred.
+  private var lossKinds: [ReportedMeasure] {
+    let types = run.queueTypes
+    let found = MeasureCatalogue.lossKinds.filter { kind in types.contains { $0.hasAny(kind) } }
+    return found.map { kind in
+      var row = kind
+      row.label = "lost: " + kind.label
+      return row
+    }
+  }
+
+  /// The known figures that every report shows; the kinds of loss follow their total.
   var measures: [ReportedMeasure] {
-    let fixed = MeasureCatalogue.all.filter { measure in
+    let kindKeys = MeasureCatalogue.lossKinds.map(\.key)
+    var fixed = MeasureCatalogue.all.filter { measure in
       switch measure.presence {
       case .always: true
-      case .whenAny: run.queues.contains { ($0.count(measure.key) ?? 0) > 0 }
+      case .whenAny:
+        !kindKeys.contains(measure.key) && run.queues.contains { ($0.count(measure.key) ?? 0) > 0 }
       case .whereItDiffers(let other): run.queues.contains { $0.tells(measure.key, from: other) }
       case .detail: false
       }
+    }
+    if let total = fixed.firstIndex(where: \.isLossTotal) {
+      fixed.insert(contentsOf: lossKinds, at: total + 1)
     }
     return (fixed + derived.filter { $0.presence != .detail }).flatMap { measure in
       let isWorse = run.queues.contains { $0.isWorseAtNodes(measure.key) }
@@ -102,13 +115,16 @@ struct FigureTable {
       queue.findings.contains { $0.judgement.name == Judgement.notExercised("").name }
     }
     if isOpen {
-      lines.append("not exercised: this run could not have broken it, so it says nothing")
+      lines.append("not tested: this run could not have violated it")
+    }
+    if run.queues.contains(where: { $0.measures.contains { $0.value == .unfinished } }) {
+      lines.append("\(Readable.figure(.unfinished)): did not recover before the load ended")
     }
     if run.queues.contains(where: { !$0.required.isEmpty }) {
       lines.append("* required: the verdict depends on it")
     }
     if run.queues.contains(where: { !$0.claimed.isEmpty }) {
-      lines.append("+ claimed: a violation makes the run invalid, nothing else counts")
+      lines.append("+ claimed: only a violation affects the verdict")
     }
     if run.queues.contains(where: { $0.verdictWords == QueueResult.noClaim }) {
       lines.append("no claim: the plan requires nothing of this queue")
@@ -128,7 +144,7 @@ struct FigureTable {
     }
   }
 
-  private static func cell(_ measure: ReportedMeasure, _ value: MeasureValue?) -> TextTable.Cell {
+  static func cell(_ measure: ReportedMeasure, _ value: MeasureValue?) -> TextTable.Cell {
     var tone = Tone.plain
     if case .count(let count) = value, count > 0 {
       switch measure.concern {
@@ -140,12 +156,14 @@ struct FigureTable {
     return TextTable.Cell(text: Readable.figure(value), tone: tone)
   }
 
-  private static func cell(_ guarantee: Guarantee, _ queue: QueueResult) -> TextTable.Cell {
-    let finding = queue.finding(guarantee)
-    let mark =
-      queue.required.contains(guarantee) ? "*" : queue.claimed.contains(guarantee) ? "+" : ""
+  private static func cell(_ guarantee: Guarantee, _ type: QueueTypeResult) -> TextTable.Cell {
+    let finding = type.finding(guarantee)
+    let isRequired = type.queues.contains { $0.required.contains(guarantee) }
+    let isClaimed = type.queues.contains { $0.claimed.contains(guarantee) }
+    let decides = type.queues.contains { $0.decides(guarantee) }
     return TextTable.Cell(
-      text: finding.words, tone: finding.tone(isRequired: queue.decides(guarantee)), mark: mark)
+      text: finding.words, tone: finding.tone(isRequired: decides),
+      mark: isRequired ? "*" : isClaimed ? "+" : "")
   }
 }
 
@@ -165,6 +183,9 @@ extension QueueResult {
   /// What a queue has of which nothing is asked.
   static let noClaim = "no claim"
 
+  /// The verdict of a queue with claims, none of which is required or violated.
+  static let noViolation = "no claim violated"
+
   /// Whether there is anything to be valid or not.
   var hasVerdict: Bool { !required.isEmpty || verdict == .invalid }
 
@@ -172,6 +193,6 @@ extension QueueResult {
   /// held and nothing that it claims was violated, that.
   var verdictWords: String {
     if hasVerdict { return verdict.rawValue }
-    return claimed.isEmpty ? Self.noClaim : "no claim violated"
+    return claimed.isEmpty ? Self.noClaim : Self.noViolation
   }
 }

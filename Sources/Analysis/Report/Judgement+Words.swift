@@ -3,11 +3,11 @@ import Judging
 import Operations
 
 extension Finding? {
-  /// `held`, `violated (97)`, `unknown`, `not exercised`; a dash where nobody judged.
+  /// `held`, `violated (97)`, `unknown`, `not tested`; a dash where nobody judged.
   var words: String {
     guard let finding = self else { return Readable.absent }
     guard finding.judgement == .violated, finding.violations > 0 else {
-      return finding.judgement.name
+      return finding.judgement.reportedName
     }
     return "\(finding.judgement.name) (\(Readable.count(finding.violations)))"
   }

@@ -22,72 +22,73 @@ struct PlainSummary {
 
   /// Who lost how much, the worst first.
   var losses: String {
-    let order = run.queues.enumerated().sorted { a, b in
+    let order = run.queueTypes.enumerated().sorted { a, b in
       let (mine, other) = (a.element.losses?.total ?? 0, b.element.losses?.total ?? 0)
       return mine == other ? a.offset < b.offset : mine > other
     }
-    guard !order.isEmpty else { return "No queue was judged." }
+    guard !order.isEmpty else { return "No queue was checked." }
     var unit = " confirmed messages"
     let clauses = order.map { clause(about: $0.element, unit: &unit) }
-    return run.sentence(clauses.joined(separator: "; ")) + "."
+    return Readable.sentence(clauses.joined(separator: "; ")) + "."
   }
 
-  /// What one queue lost; the unit is said once.
-  private func clause(about queue: QueueResult, unit: inout String) -> String {
-    let name = run.label(of: queue)
-    guard let confirmed = queue.count(.confirmed) else {
+  /// What one queue type lost; the unit is said once.
+  private func clause(about type: QueueTypeResult, unit: inout String) -> String {
+    let name = type.kind.displayName
+    guard let confirmed = type.count(.confirmed) else {
       return "\(name) was not measured"
     }
     if confirmed == 0 { return "\(name) confirmed nothing" }
-    guard let losses = queue.losses else {
+    guard let losses = type.losses else {
       return "what \(name) lost is not known"
     }
-    if losses.total == 0, let doubt = run.doubtAboutMoreLosses(of: queue) {
+    if losses.total == 0, let doubt = run.doubtAboutMoreLosses(of: type.kind) {
       let said = unit
       unit = ""
-      return "whether \(name) lost any of \(Readable.count(confirmed))\(said) cannot be told: "
-        + doubt + open(queue)
+      return "whether \(name) lost any of \(Readable.count(confirmed))\(said) is unknown: "
+        + doubt + open(type)
     }
     let amount = losses.total == 0 ? "none" : Readable.count(losses.total)
     let said = unit
     unit = ""
     let kinds = losses.kinds.isEmpty ? "" : " (\(losses.kinds))"
-    return "\(name) lost \(amount) of \(Readable.count(confirmed))\(said)\(kinds)" + open(queue)
+    return "\(name) lost \(amount) of \(Readable.count(confirmed))\(said)\(kinds)" + open(type)
   }
 
-  /// What else of a queue may be lost; of what was not confirmed nothing was promised.
-  private func open(_ queue: QueueResult) -> String {
-    let counts = [(queue.openConfirmed, "confirmed"), (queue.openUnconfirmed, "unconfirmed")]
+  /// What else of a queue type may be lost; of what was not confirmed nothing was promised.
+  private func open(_ type: QueueTypeResult) -> String {
+    let queues = type.queues.filter { $0.openConfirmed + $0.openUnconfirmed > 0 }
+    guard let reason = queues.first?.openReason else { return "" }
+    let confirmed: Int = queues.reduce(0) { $0 + $1.openConfirmed }
+    let unconfirmed: Int = queues.reduce(0) { $0 + $1.openUnconfirmed }
+    let counts = [(confirmed, "confirmed"), (unconfirmed, "unconfirmed")]
     let parts = counts.filter { $0.0 > 0 }.map { "\(Readable.count($0.0)) \($0.1)" }
-    guard !parts.isEmpty else { return "" }
-    let total = queue.openConfirmed + queue.openUnconfirmed
-    return " (the fate of \(Readable.list(parts)) \(total == 1 ? "message" : "messages") is open: "
-      + "\(queue.openReason))"
+    let noun = confirmed + unconfirmed == 1 ? "message" : "messages"
+    return " (the outcome of \(Readable.list(parts)) \(noun) is unknown: \(reason))"
   }
 
   /// What came again without the mark, and what perhaps did.
   var duplicates: String {
-    let clauses = run.queues.compactMap { queue -> String? in
-      let sure = queue.count(.unflagged) ?? 0
-      let undecided = queue.count(.undecided) ?? 0
+    let clauses = run.queueTypes.compactMap { type -> String? in
+      let sure = type.count(.unflagged) ?? 0
+      let undecided = type.count(.undecided) ?? 0
       if sure + undecided == 0 { return nil }
-      let counted = sure > 0 ? Readable.count(sure) : "none for sure"
-      let more = sure > 0 ? "more " : ""
-      let open = undecided > 0 ? ", \(Readable.count(undecided)) \(more)cannot be told" : ""
-      return "\(run.label(of: queue)) \(counted)\(open)"
+      let open = undecided > 0 ? " and \(Readable.count(undecided)) undecided" : ""
+      return "\(type.kind.displayName) \(Readable.count(sure))\(open)"
     }
     if clauses.isEmpty { return "" }
-    return "Duplicates that were not marked as such: \(clauses.joined(separator: "; "))."
+    return "Duplicates without the redelivered flag: \(clauses.joined(separator: "; "))."
   }
 
   /// The longest time in which no publisher on any node got a confirm. The figure table has the
   /// times of single nodes.
   var unavailability: String {
-    let clauses = run.queues.compactMap { queue -> String? in
-      guard let outage = queue.duration(.longestUnavailability) else { return nil }
-      let text = "\(run.label(of: queue)) \(Readable.duration(outage))"
-      guard let kept = queue.duration(.longestWithoutKept) else {
-        let isLossy = (queue.losses?.total ?? 0) > 0
+    let clauses = run.queueTypes.compactMap { type -> String? in
+      let outages = type.queues.compactMap { $0.duration(.longestUnavailability) }
+      guard let outage = outages.max() else { return nil }
+      let text = "\(type.kind.displayName) \(Readable.duration(outage))"
+      guard let kept = type.queues.compactMap({ $0.duration(.longestWithoutKept) }).max() else {
+        let isLossy = (type.losses?.total ?? 0) > 0
         return text + (isLossy ? " (counting confirms of lost messages)" : "")
       }
       guard kept > outage else { return text }
@@ -101,21 +102,21 @@ struct PlainSummary {
     let courses = run.faultCourses
     if courses.isEmpty {
       return run.isImported
-        ? "Nothing is known of faults that had an effect." : "No faults were made."
+        ? "The history records no verified faults." : "No faults were injected."
     }
     let failed = courses.filter { $0.last?.event.stage == .failed }
     let done = courses.filter { $0.began != nil && $0.last?.event.stage != .failed }.map(\.deed)
     let doubtful = courses.filter { !$0.isProved }.count
-    var text = done.isEmpty ? "None of the planned faults was made." : ""
-    if !done.isEmpty { text = "Faults, by time of the run: \(done.joined(separator: ", "))." }
+    var text = done.isEmpty ? "None of the planned faults was injected." : ""
+    if !done.isEmpty { text = "Faults: \(done.joined(separator: ", "))." }
     if !failed.isEmpty {
       let labels = failed.map { "\($0.label) (\($0.last?.event.detail ?? ""))" }
-      text += " Could not be done: \(Readable.list(labels))."
+      text += " Failed to inject: \(Readable.list(labels))."
     }
     text +=
       doubtful == 0
-      ? " Each was proved to have worked."
-      : " No proof that \(doubtful) of \(courses.count) worked."
+      ? " All were verified."
+      : " \(doubtful) of \(courses.count) could not be verified."
     let idle = courses.compactMap { course -> String? in
       let queues = run.judgement.queuesWithoutTraffic(of: course.step.id)
       if queues.isEmpty { return nil }
@@ -136,11 +137,11 @@ struct PlainSummary {
     }
     var text = ""
     if !clauses.isEmpty {
-      text = "Violated, though nothing requires it: \(Readable.list(clauses))."
+      text = "Violated, but not required: \(Readable.list(clauses))."
     }
     if doubtful.isEmpty { return text }
     return text + (text.isEmpty ? "" : " ")
-      + "Claimed, and cannot be told: \(Readable.list(doubtful))."
+      + "Claimed, but unknown: \(Readable.list(doubtful))."
   }
 
   private func violatedUnasked(_ run: RunResult) -> [String] {
@@ -170,7 +171,7 @@ struct PlainSummary {
     }
     let broken = run.violations.filter(\.isRequired).map { violation in
       let promise = violation.finding.guarantee.facts.promise
-      return "\(run.label(of: violation.queue)) did not keep “\(promise)”"
+      return "\(run.label(of: violation.queue)) violated “\(promise)”"
     }
     if !broken.isEmpty { return (", because ", Readable.list(broken)) }
     if run.verdict == .valid { return ("; ", "everything that was required held") }
@@ -179,7 +180,7 @@ struct PlainSummary {
 
   /// The first of several problems as part of a sentence.
   private func clause(_ problems: [String]) -> String {
-    let first = problems.first ?? "nothing was judged"
+    let first = problems.first ?? "nothing was checked"
     return first.hasSuffix(".") ? String(first.dropLast()) : first
   }
 }

@@ -18,6 +18,8 @@ package struct ProgressTick: Sendable {
   package var nodesDown: [NodeID]
   /// What the run waits for, and how long at most; nil if it does not.
   package var waiting: (reason: String, left: Duration)?
+  /// How much of the planned load has run; nil outside the load phase.
+  package var load: (done: Duration, planned: Duration)?
 
   /// The state of a run.
   package init(
@@ -120,13 +122,14 @@ package struct ProgressLine: Sendable {
 
   private func line(_ tick: ProgressTick) -> String {
     var parts = ["\(title) \(tick.phase.name)", Readable.offset(tick.elapsed)]
+    if isTerminal, let load = tick.load { parts[1] = Self.bar(load.done, of: load.planned) }
     if let waiting = tick.waiting {
       let left = Readable.setting(.seconds(waiting.left.components.seconds))
       parts.append(
-        "waits, \(left) more at most: \(Readable.printable(String(waiting.reason.prefix(90))))")
+        "waiting up to \(left): \(Readable.printable(String(waiting.reason.prefix(90))))")
     }
     if let rate { parts.append("\(Readable.count(rate)) op/s") }
-    let confirmed = tick.confirmed.map { "\($0.kind.rawValue) \(Readable.count($0.count))" }
+    let confirmed = tick.confirmed.map { "\($0.kind.displayName) \(Readable.count($0.count))" }
     if !confirmed.isEmpty { parts.append("confirmed: " + confirmed.joined(separator: ", ")) }
     if !tick.activeFaults.isEmpty {
       parts.append("faults: " + tick.activeFaults.map(Readable.printable).joined(separator: ", "))
@@ -135,6 +138,18 @@ package struct ProgressLine: Sendable {
       parts.append("down: " + tick.nodesDown.map(\.description).joined(separator: ", "))
     }
     return parts.joined(separator: " · ")
+  }
+
+  /// `[####------] 27 s left`. A load may outlast its plan while it waits for a fault or a node.
+  private static func bar(_ done: Duration, of planned: Duration) -> String {
+    let cells = 10
+    guard done < planned, planned > .zero else {
+      return "[\(String(repeating: "#", count: cells))] finishing"
+    }
+    let filled = min(cells, max(0, Int(done / planned * Double(cells))))
+    let bar = String(repeating: "#", count: filled) + String(repeating: "-", count: cells - filled)
+    let seconds = (planned - done + .milliseconds(999)).components.seconds
+    return "[\(bar)] \(Readable.setting(.seconds(seconds))) left"
   }
 
   /// The last column stays free: some terminals wrap when it is written.

@@ -2,12 +2,21 @@ import Judging
 import Operations
 
 extension RunResult {
-  /// What a title calls the queues: `Plain and quorum queues`, `10 plain and 10 quorum queues`.
+  /// The first line of terminal reports: system, scenario, seed and duration.
+  var titleLine: String {
+    let parts: [String] = [
+      identity.system, "scenario \(Readable.printable(schedule.name))",
+      "seed \(identity.seedText)", "took \(Readable.duration(identity.duration))",
+    ]
+    return parts.joined(separator: " · ")
+  }
+
+  /// What a title calls the queues: `Classic and quorum queues`, `10 quorum queues`.
   var queuesInTitle: String {
     if queues.isEmpty { return "No queues" }
     let isCounted = queues.count > kinds.count
     let words = kinds.map { kind in
-      (isCounted ? "\(Readable.count(queues(of: kind).count)) " : "") + kind.rawValue
+      (isCounted ? "\(Readable.count(queues(of: kind).count)) " : "") + kind.displayName
     }
     return Readable.sentence(Readable.list(words)) + " queues"
   }
@@ -17,7 +26,7 @@ extension RunResult {
   func sentence(_ text: String) -> String {
     let beginsWithName = queues.contains { queue in
       text.hasPrefix(Readable.printable(queue.description.name))
-        && label(of: queue) != queue.kind.rawValue
+        && label(of: queue) != queue.kind.displayName
     }
     return beginsWithName ? text : Readable.sentence(text)
   }

@@ -3,7 +3,7 @@ import Harness
 package import Judging
 import Operations
 
-/// What is printed at the end of `stoat compare` and by `stoat report`.
+/// The full report on a run, which `--verbose` prints instead of `TerminalSummary`.
 package struct TerminalReport {
   let result: CompareResult
   let style: TerminalStyle
@@ -28,13 +28,7 @@ package struct TerminalReport {
       .joined(separator: "\n\n") + "\n"
   }
 
-  private var title: [String] {
-    let parts = [
-      run.identity.system, "schedule \(Readable.printable(run.schedule.name))",
-      "seed \(run.identity.seedText)", "\(Readable.duration(run.identity.duration)) in all",
-    ]
-    return wrapped(parts.joined(separator: " · ")).map(heading)
-  }
+  private var title: [String] { wrapped(run.titleLine).map(heading) }
 
   private var legend: [String] {
     FigureTable(run).legend.flatMap { wrapped($0, first: "  ", rest: "    ") }
@@ -44,10 +38,10 @@ package struct TerminalReport {
   private var controlLines: [String] {
     guard let control = result.control else { return [] }
     let verdict = style.paint(control.verdict.rawValue, control.verdict.tone)
-    let facts = control.queues.map { queue in
-      let lost = queue.losses.map { Readable.count($0.total) } ?? Readable.absent
-      let confirmed = Readable.figure(queue.figure(.confirmed))
-      return "\(control.label(of: queue)) lost \(lost) of \(confirmed)"
+    let facts = control.queueTypes.map { type -> String in
+      let lost = type.losses.map { Readable.count($0.total) } ?? Readable.absent
+      let confirmed = Readable.figure(control.figure(.confirmed, of: type.kind))
+      return "\(type.kind.displayName) lost \(lost) of \(confirmed)"
     }
     let doubts = control.problems.flatMap { wrapped($0, first: "  - ") }
     return [heading("Control run without faults:") + " " + verdict]
@@ -90,14 +84,14 @@ package struct TerminalReport {
   private var openLines: [String] {
     let open = run.openFindings
     if open.isEmpty { return [] }
-    return [heading("Not judged")]
+    return [heading("Unknown or not tested")]
       + open.flatMap { wrapped($0.text, first: "  ", rest: "    ") }
   }
 
   private var warningLines: [String] {
     let texts = run.doubts + run.warnings.filter { !$0.spoilsRun }.map(\.text)
     if texts.isEmpty { return [] }
-    return [heading("About the run itself")]
+    return [heading("Warnings")]
       + texts.flatMap { wrapped($0, first: "  ", rest: "    ") }
   }
 
@@ -113,16 +107,14 @@ package struct TerminalReport {
 
   private var expectedLines: [String] {
     guard let outcomes = result.outcomes else { return [] }
-    return [heading("Expected beforehand")]
+    return [heading("Expectation")]
       + outcomes.flatMap { wrapped($0.line, first: "  ", rest: "    ") }
   }
 
   private var verdictLines: [String] {
     let title = "Verdict:"
     let word = result.verdict.rawValue
-    let parts = run.queues.map { "\(run.label(of: $0)): \($0.verdictWords)" }
-    let reasons = parts.isEmpty ? "" : " (\(parts.joined(separator: ", ")))"
-    let lines = wrapped("\(title) \(word)\(reasons)", rest: "  ")
+    let lines = wrapped(result.verdictLine, rest: "  ")
     let rest = lines[0].dropFirst(title.count + 1 + word.count)
     return ["\(heading(title)) \(style.paint(word, result.verdict.tone))\(rest)"]
       + lines.dropFirst()

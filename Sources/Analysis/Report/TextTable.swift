@@ -30,16 +30,27 @@ struct TextTable {
   func lines(_ style: TerminalStyle) -> [String] {
     if headings.isEmpty { return [] }
     let labelWidth = rows.map(\.label.count).max() ?? 0
-    let slot = rows.contains { $0.cells.contains { !$0.mark.isEmpty } } ? 1 : 0
-    let widths = headings.indices.map { column in
-      rows.compactMap { column < $0.cells.count ? $0.cells[column].text.count : nil }
-        .reduce(headings[column].count, max)
-    }
+    let (slot, widths) = (markWidth, columnWidths)
     let room = style.width - Self.indent - labelWidth
     let parts = Self.parts(widths.map { Self.gap + $0 + slot }, room: room)
     return parts.enumerated().flatMap { number, columns in
       (number > 0 ? [""] : [])
         + part(columns, widths: widths, labelWidth: labelWidth, slot: slot, style)
+    }
+  }
+
+  /// The longest label with which all columns fit side by side.
+  func labelRoom(in width: Int) -> Int {
+    let extra = Self.gap + markWidth
+    return width - Self.indent - columnWidths.reduce(0) { $0 + $1 + extra }
+  }
+
+  private var markWidth: Int { rows.contains { $0.cells.contains { !$0.mark.isEmpty } } ? 1 : 0 }
+
+  private var columnWidths: [Int] {
+    headings.indices.map { column in
+      rows.compactMap { column < $0.cells.count ? $0.cells[column].text.count : nil }
+        .reduce(headings[column].count, max)
     }
   }
 

@@ -36,11 +36,11 @@ struct OpenFinding: Hashable {
   /// Whether a violation would have counted.
   var isClaimed: Bool
 
-  /// `unknown` or `not exercised`.
-  var words: String { judgement?.name ?? "unknown" }
+  /// `unknown` or `not tested`.
+  var words: String { judgement?.reportedName ?? "unknown" }
 
   /// Why.
-  var reason: String { judgement.map(\.reason) ?? "no checker judged it" }
+  var reason: String { judgement.map(\.reason) ?? "it was not checked" }
 
   /// The queues, the guarantee and the reason.
   var text: String {
@@ -106,7 +106,7 @@ extension RunResult {
 }
 
 extension QueueResult {
-  fileprivate func openFinding(_ guarantee: Guarantee) -> OpenFinding? {
+  func openFinding(_ guarantee: Guarantee) -> OpenFinding? {
     let judgement = finding(guarantee)?.judgement
     switch judgement {
     case .held, .violated: return nil

@@ -9,8 +9,7 @@ package import Store
 package struct StoredResults: Sendable {
   /// What is said of everything that is made from stored results alone.
   package static let caution =
-    "made again from results.json: its figures were not checked against the history, which stoat "
-    + "check does"
+    "rendered from results.json and not checked against the history; stoat check does that"
 
   /// Returns `result` with the plans in the run's directory as its origin. Throws `PlanError` if
   /// one is not the plan by which `result` was judged, so that one of the files was changed since.
@@ -43,9 +42,9 @@ package struct StoredResults: Sendable {
     guard digest != run.identity.planDigest else { return plan }
     throw PlanError(
       description:
-        "\(directory.plan): not the plan by which results.json was judged (its digest is "
+        "\(directory.plan): not the plan that produced results.json (its digest is "
         + "\(digest), and the results name \(run.identity.planDigest)): one of them was changed; "
-        + "stoat check judges the history by the plan that is there")
+        + "stoat check uses the current plan.json")
   }
 }
 

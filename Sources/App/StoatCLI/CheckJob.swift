@@ -33,6 +33,8 @@ struct CheckJob: Sendable {
   var isOneOfMany: Bool
   /// Where queues put what is given back, if somebody said it.
   var requeuePolicy: RequeuePolicy?
+  /// Whether the full report is printed instead of the summary.
+  var isVerbose = false
 
   /// The answer about the history, run or bundle at `path`.
   func answer(_ path: String) -> CheckAnswer {
@@ -84,13 +86,25 @@ struct CheckJob: Sendable {
     try refuse(warnings.first { $0.kind == .truncated }?.text)
     // Of several reports each says which file it is about.
     if isOneOfMany { answer.text.append(Readable.printable("== \(input.name)")) }
-    answer.text.append(TerminalReport(result, style: Self.style).text)
+    answer.text.append(text(of: result, about: input))
     if updates, input.isRun {
       answer.writings.append { [result] in ResultFiles(result).write().trouble }
     }
     if explains { try explain(input, checked.check, checked.judged, CheckerSuite.choices, &answer) }
     noteUnknownSystem(of: checked.check, result.verdict, &answer)
     return result.verdict
+  }
+
+  private func text(of result: CompareResult, about input: HistoryArgument) -> String {
+    if isVerbose { return TerminalReport(result, style: Self.style).text }
+    // The explanation needs the rest of the screen.
+    if explains { return TerminalSummary(result, style: Self.style).brief }
+    // The verdict alone decides the exit code of `check`.
+    var checked = result
+    checked.expectation = nil
+    let footer = SummaryFooter(about: input.name, exitCode: result.verdict.exitCode)
+    let reserved = isOneOfMany ? 1 : 0
+    return TerminalSummary(checked, style: Self.style, footer: footer, reserved: reserved).text
   }
 
   /// What each checker says.
@@ -163,9 +177,7 @@ struct CheckJob: Sendable {
     return line.verdict
   }
 
-  static var style: TerminalStyle {
-    TerminalStyle(colour: Terminal.hasColour, width: Terminal.width)
-  }
+  static var style: TerminalStyle { Terminal.style }
 
   private func check(_ input: HistoryArgument) throws -> HistoryCheck {
     var check =

@@ -3,7 +3,6 @@ import Harness
 import Judging
 import Locks
 import Report
-import Store
 
 /// Shows jobs on the terminal: progress, results, and what an interrupt does to them.
 final class JobConsole: Sendable {
@@ -17,15 +16,26 @@ final class JobConsole: Sendable {
     self.output = output
   }
 
-  /// Runs a job and prints its report.
-  func run(_ job: Job) async throws -> Job.Outcome {
+  /// Runs a job and prints its summary or report. The caller may print `reserved` more lines.
+  func run(_ job: Job, reserved: Int = 0) async throws -> Job.Outcome {
     let outcome = try await withRunner(shared: nil, series: nil) { try await $0.run(job) }
-    let style = TerminalStyle(colour: Terminal.hasColour, width: Terminal.width)
-    Terminal.say(TerminalReport(outcome.result, style: style, files: outcome.files).text)
-    if let error = outcome.writeError {
-      throw CommandFailure(ExitStatus.failure, "not all reports: \(error)")
+    let (result, style) = (outcome.result, Terminal.style)
+    var footer = SummaryFooter(
+      about: result.run.identity.directory,
+      exitCode: outcome.writeError == nil ? outcome.exitCode : ExitStatus.failure)
+    footer.remark = outcome.remark
+    if job.expectation == nil, result.outcomes?.allSatisfy(\.isMet) == false {
+      footer.remark = "To ignore the expectation, pass --expect verdict."
     }
-    Self.conclude(outcome, isExplicit: job.expectation != nil)
+    if output.verbose {
+      Terminal.say(TerminalReport(result, style: style, files: outcome.files).text)
+      Terminal.say(footer.text(of: result, style: style))
+    } else {
+      Terminal.say(TerminalSummary(result, style: style, footer: footer, reserved: reserved).text)
+    }
+    if let error = outcome.writeError {
+      throw CommandFailure(ExitStatus.failure, "some reports could not be written: \(error)")
+    }
     return outcome
   }
 
@@ -49,7 +59,7 @@ final class JobConsole: Sendable {
       Terminal.complain("warning: later reports may not list the unfinished runs: \(error)")
     }
     if let path = try outcome.writePage() {
-      Terminal.say("Read   \(Readable.printable(path)), in a browser")
+      Terminal.say("Report: \(Readable.printable(path))")
     }
   }
 
@@ -65,7 +75,7 @@ final class JobConsole: Sendable {
   ) async throws -> Value {
     let runner = JobRunner(runsDirectory: output.runsDirectory, shared: shared) { self.show($0) }
     let stop: @Sendable () async -> Void = {
-      for left in await runner.stop() { Terminal.complain("still there: \(left)") }
+      for left in await runner.stop() { Terminal.complain("could not be stopped or removed: \(left)") }
     }
     return try await InterruptWatch.run {
       do {
@@ -123,38 +133,15 @@ final class JobConsole: Sendable {
       if let remark = outcome.remark, remarks.withLock({ $0.insert(remark).inserted }) {
         Terminal.say("  " + Readable.printable(remark))
       }
-      if let error = outcome.writeError { Terminal.complain("not all reports: \(error)") }
+      if let error = outcome.writeError {
+        Terminal.complain("some reports could not be written: \(error)")
+      }
+      if output.verbose {
+        Terminal.say(TerminalReport(result, style: Terminal.style, files: outcome.files).text)
+      }
     case .failed(let index, let failure): Terminal.complain("\(name(index)): \(failure.message)")
     case .budgetSpent(let index):
-      Terminal.say("the budget is spent: \(index) of \(jobs.count) runs were begun")
+      Terminal.say("the time budget is spent: \(index) of \(jobs.count) runs were started")
     }
-  }
-
-  /// Prints whether the run came out as expected.
-  private static func conclude(_ outcome: Job.Outcome, isExplicit: Bool) {
-    let result = outcome.result
-    if let remark = outcome.remark { Terminal.say(Readable.printable(remark)) }
-    guard let outcomes = result.outcomes else { return }
-    guard outcomes.allSatisfy(\.isMet) else {
-      let optOut = isExplicit ? "" : " To ignore the expectation, pass --expect verdict."
-      return Terminal.say("Not as expected, so the exit code is \(outcome.exitCode).\(optOut)")
-    }
-    let directory = RunDirectory(existing: result.run.identity.directory)
-    let path = Readable.printable(directory.path)
-    let program = ProgramArguments.program
-    let isViolated = result.run.queues.flatMap(\.findings).contains { $0.judgement == .violated }
-    Terminal.say(
-      """
-      As expected: \(result.expectation?.text ?? ""). So the exit code is 0; the verdict stays \
-      \(result.verdict.rawValue).
-
-      Read   \(Readable.printable(directory.page)), in a browser
-      """)
-    if isViolated { Terminal.say("Then   \(program) check --explain \(path)") }
-    Terminal.say(
-      """
-      \(isViolated ? "      " : "Then  ") \(program) scenarios, and compare with --schedule NAME \
-      or another --seed
-      """)
   }
 }

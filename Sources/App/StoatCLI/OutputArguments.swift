@@ -9,20 +9,23 @@ import Workloads
 
 /// The options about what comes out.
 struct OutputArguments: ParsableArguments {
-  @Option(help: "Where the run's directory is made.")
+  @Option(help: "Where to store runs. The link 'latest' there points to the last finished run.")
   var runsDirectory = "runs"
 
   @Option(
     help: """
       The expected outcome, e.g. 'mirrored:lost>0 quorum:longest-unavailability<7.5s': exit code 0 \
       if it is met, 1 if not. By default the scenario's own expectation is used where it applies, \
-      and violations beyond it fail the run. 'scenario' judges by that expectation alone; \
+      and violations beyond it fail the run. 'scenario' uses that expectation alone; \
       'verdict' ignores it.
       """)
   var expect: String?
 
-  @Flag(name: .shortAndLong, help: "No progress.")
+  @Flag(name: .shortAndLong, help: "Do not show progress.")
   var quiet = false
+
+  @Flag(help: "Print the full report instead of the summary.")
+  var verbose = false
 
   /// The job of a spec, judged as `--expect` says; `scenario` is what its scenario expects.
   func job(_ spec: RunSpec, reproduce: String, scenario: ScenarioExpectation? = nil) throws -> Job {
@@ -31,7 +34,7 @@ struct OutputArguments: ParsableArguments {
     case nil: job.scenarioExpectation = scenario
     case "verdict": break
     case "scenario" where scenario?.expectation == nil:
-      throw CommandFailure(ExitStatus.usage, "--expect scenario: the schedule expects nothing")
+      throw CommandFailure(ExitStatus.usage, "--expect scenario: the scenario has no expectation")
     case "scenario": job.expectation = scenario?.expectation
     default: job.expectation = try Self.expectation(expect)
     }
@@ -60,6 +63,7 @@ struct Reproduction {
   var text: String
 
   private static let outputOptions: Set<String> = ["--expect", "--runs-directory"]
+  private static let outputFlags: Set<String> = ["-q", "--quiet", "--verbose"]
 
   /// `isPlan` says that the plan is given, so that there is no seed to name; the options `without`
   /// are left out, each with its value.
@@ -77,7 +81,7 @@ struct Reproduction {
         continue
       }
       let name = argument.cut(atFirst: "=")?.before ?? argument
-      if outputOptions.contains(name) || argument == "-q" || argument == "--quiet" { continue }
+      if outputOptions.contains(name) || Self.outputFlags.contains(argument) { continue }
       kept.append(Self.quoted(Passwords.hidden(inArgument: argument)))
     }
     if !isPlan, !arguments.contains(where: { $0.hasPrefix("--seed") }) { kept += ["--seed", "1"] }
@@ -89,7 +93,8 @@ struct Reproduction {
     text += (text.isEmpty ? "" : " ") + "\(option) \(Self.quoted(value))"
   }
 
-  private static func quoted(_ argument: String) -> String {
+  /// The argument as one word for a shell.
+  static func quoted(_ argument: String) -> String {
     let plain = argument.unicodeScalars.allSatisfy {
       ("a"..."z").contains($0) || ("A"..."Z").contains($0) || ("0"..."9").contains($0)
         || "-_=.,:/@%+".unicodeScalars.contains($0)

@@ -16,6 +16,7 @@ final class ProgressDesk: Sendable {
     var active: [FaultID: ActiveFault] = [:]
     var down: [NodeID] = []
     var waiting: Waiting?
+    var loadBegan: Instant?
   }
   private let state: Lock<State>
   private let isQuiet: Bool
@@ -37,9 +38,9 @@ final class ProgressDesk: Sendable {
   func hear(_ signal: ComparisonSignal) {
     state.withLock { state in
       switch signal {
-      case .directory(let path): state.writer.message("the run's files: \(path)")
+      case .directory(let path): state.writer.message("run directory: \(path)")
       case .clusterDirectory(let path):
-        state.writer.message("the cluster's logs, and its undos for stoat heal: \(path)")
+        state.writer.message("cluster directory (logs, and the undo log for stoat heal): \(path)")
       case .system(let system): state.system = system
       case .boot: state.writer.message(Self.beginning(state))
       case .teardown: state.writer.message(Self.ending(state))
@@ -58,7 +59,7 @@ final class ProgressDesk: Sendable {
   /// Says that the run is being taken down.
   func noteInterrupt() {
     state.withLock { state in
-      state.writer.message("interrupted: \(Self.ending(state)); a report needs a whole run")
+      state.writer.message("interrupted: \(Self.ending(state)); an incomplete run has no report")
     }
   }
 
@@ -66,13 +67,13 @@ final class ProgressDesk: Sendable {
     let count = state.plan.cluster.nodes
     let nodes = count == 1 ? "1 node" : "\(count) nodes"
     return isGuest(state)
-      ? "starting the relay to \(nodes) that already \(count == 1 ? "runs" : "run")"
+      ? "starting the TCP proxy to the existing cluster of \(nodes)"
       : "booting \(nodes)"
   }
 
   private static func ending(_ state: State) -> String {
     isGuest(state)
-      ? "ending the relay; the brokers are left as they are" : "taking the cluster down"
+      ? "stopping the TCP proxy; the brokers keep running" : "taking the cluster down"
   }
 
   /// Whether the cluster is somebody else's.
@@ -84,6 +85,7 @@ final class ProgressDesk: Sendable {
     state.phase = .setup
     state.active = [:]
     state.waiting = nil
+    state.loadBegan = nil
     state.writer = writer(plan.name, isQuiet)
   }
 
@@ -93,7 +95,9 @@ final class ProgressDesk: Sendable {
     case .waiting(let waiting): state.waiting = waiting
     case .event(let event):
       switch event.event {
-      case .phase(let phase): state.phase = phase
+      case .phase(let phase):
+        state.phase = phase
+        state.loadBegan = phase == .load ? event.at : nil
       case .fault(let fault): note(fault, &state)
       case .broker(let broker): note(broker, &state)
       default: break
@@ -102,14 +106,24 @@ final class ProgressDesk: Sendable {
   }
 
   private static func tick(_ snapshot: Snapshot, _ state: State) -> ProgressTick {
-    let counts = zip(state.plan.queues, snapshot.progress.queues)
+    var confirmed: [ConfirmedCount] = []
+    for (queue, progress) in zip(state.plan.queues, snapshot.progress.queues) {
+      if let place = confirmed.firstIndex(where: { $0.kind == queue.kind }) {
+        confirmed[place].count += progress.confirmed
+      } else {
+        confirmed.append(ConfirmedCount(queue.kind, progress.confirmed))
+      }
+    }
     var tick = ProgressTick(
       phase: snapshot.phase, elapsed: snapshot.now - .zero,
       operations: snapshot.progress.queues.reduce(0) { $0 + $1.confirmed + $1.delivered },
-      confirmed: counts.map { ConfirmedCount($0.kind, $1.confirmed) },
+      confirmed: confirmed,
       activeFaults: state.active.sorted { $0.key < $1.key }.map(\.value.text),
       nodesDown: state.down)
     tick.waiting = state.waiting.map { ($0.reason, $0.left) }
+    if let began = state.loadBegan {
+      tick.load = (done: snapshot.now - began, planned: state.plan.load)
+    }
     return tick
   }
 
@@ -122,7 +136,7 @@ final class ProgressDesk: Sendable {
       if active.kind?.lasts != true || fault.stage == .failed { state.active[fault.fault] = nil }
     }
     if fault.stage == .failed || fault.stage == .unproved {
-      state.writer.message("\(active.text) was not exercised: \(fault.detail)")
+      state.writer.message("\(active.text) was not verified: \(fault.detail)")
     }
   }
 

@@ -9,7 +9,14 @@ import Store
 /// stories of the HTML report come from their histories.
 struct ReportAgain: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "report", abstract: "Print the reports of runs again, or a table of many runs.")
+    commandName: "report", abstract: "Print the report of a stored run, or a table of many runs.",
+    discussion: """
+      Reports are rendered from results.json. To check the history again, use stoat check.
+
+      Examples:
+        stoat report runs/latest --verbose
+        stoat report runs --format table
+      """)
 
   enum Format: String, ExpressibleByArgument, CaseIterable {
     case text
@@ -30,18 +37,21 @@ struct ReportAgain: ParsableCommand {
 
   @Option(
     help: """
-      What to print: text, markdown, html (of several runs a page about all of them), json, \
-      junit (one document for all runs), table (one Markdown table, a line a run) or matrix \
-      (what all runs say together, as Markdown: guarantees by schedule and queue, comparisons).
+      What to print: text, markdown, html (one page for all runs), json, junit (one document for \
+      all runs), table (Markdown, one row per run) or matrix (Markdown, guarantees by scenario \
+      and queue type).
       """)
   var format = Format.text
 
   @Option(
     help: """
-      Print only how each run met this expectation, or with --format junit and json the reports \
-      with it; exit code 1 if one did not.
+      Check each run against this expectation and print only the outcome; exit code 1 if any run \
+      does not meet it. With --format junit or json, the outcome is added to the report.
       """)
   var expect: String?
+
+  @Flag(help: "With --format text, print the full report instead of the summary.")
+  var verbose = false
 
   func run() throws {
     let expectation = try OutputArguments.expectation(expect)
@@ -60,7 +70,7 @@ struct ReportAgain: ParsableCommand {
     if format == .junit || format == .json {
       say(runs, unfinished)
     } else {
-      Terminal.complain("what follows is \(StoredResults.caution)")
+      Terminal.complain("this output is \(StoredResults.caution)")
       for run in runs {
         for outcome in expectation.outcomes(for: run.result) {
           Terminal.say(Readable.printable("\(run.source.name): \(outcome.line)"))
@@ -72,7 +82,6 @@ struct ReportAgain: ParsableCommand {
   }
 
   private func say(_ runs: [RunSelection.Run], _ unfinished: [UnfinishedRun]) {
-    let style = TerminalStyle(colour: Terminal.hasColour, width: Terminal.width)
     var results = runs.map(\.result)
     let isPageOfOneRun = format == .html && runs.count == 1 && unfinished.isEmpty
     // These reports have a place in which they can say that they were made again.
@@ -80,11 +89,12 @@ struct ReportAgain: ParsableCommand {
       let remark = RunWarning(.other, "this report was \(StoredResults.caution)")
       for place in results.indices { results[place].run.warnings.append(remark) }
     } else if !runs.isEmpty {
-      Terminal.complain("what follows is \(StoredResults.caution)")
+      Terminal.complain("this output is \(StoredResults.caution)")
     }
     switch format {
     case .text:
-      for result in results { Terminal.say(TerminalReport(result, style: style).text) }
+      let texts = results.map { text(of: $0) }
+      Terminal.say(texts.joined(separator: "\n\n"))
       sayUnfinished(unfinished)
     case .markdown:
       for result in results { Terminal.say(MarkdownReport(result).text) }
@@ -102,6 +112,12 @@ struct ReportAgain: ParsableCommand {
       let lost = Self.lostMessages(of: runs)
       Terminal.say(CampaignMarkdown(results, lost: lost, unfinished: unfinished).text)
     }
+  }
+
+  private func text(of result: CompareResult) -> String {
+    if verbose { return TerminalReport(result, style: Terminal.style).text }
+    let footer = SummaryFooter(about: result.run.identity.directory, exitCode: nil)
+    return TerminalSummary(result, style: Terminal.style, footer: footer).text
   }
 
   private func sayUnfinished(_ unfinished: [UnfinishedRun]) {
@@ -133,7 +149,7 @@ struct ReportAgain: ParsableCommand {
     guard Paths.isFile(path) else {
       throw CommandFailure(
         ExitStatus.usage,
-        "\(directory) has no results.json: it is no run, or one that ended before it had results")
+        "\(directory) has no results.json: it is not a run directory, or the run did not finish")
     }
     let text = try Paths.text(of: path)
     do throws(JSONError) {

@@ -27,6 +27,8 @@ struct RunSelection {
 
   init(_ paths: [String]) throws {
     for path in paths { try add(path, Self.depth) }
+    let distinct = Set(LatestLink.distinct(runs.map(\.source.name)))
+    runs.removeAll { !distinct.contains($0.source.name) }
     for bundle in foundBundles {
       let isKnown = runs.contains { $0.result.isCopy(of: bundle.result) }
       if !isKnown { runs.append(bundle) }
@@ -46,7 +48,7 @@ struct RunSelection {
   var emptiness: CommandFailure {
     CommandFailure(
       ExitStatus.usage,
-      skipped.count == 1 ? skipped[0] : "none of the paths is or holds a run that has results")
+      skipped.count == 1 ? skipped[0] : "none of the paths contains a run with results")
   }
 
   /// Says what was left out.
@@ -73,12 +75,13 @@ struct RunSelection {
           interruptedIn: path))
     } else if depth > 0 {
       let slash = path.utf8.last == UInt8(ascii: "/") ? "" : "/"
-      for name in Paths.readableEntries(of: path) ?? [] { try add(path + slash + name, depth - 1) }
+      let entries = (Paths.readableEntries(of: path) ?? []).map { path + slash + $0 }
+      for entry in LatestLink.distinct(entries) { try add(entry, depth - 1) }
     }
     // Below a named directory only runs are of interest.
     if isRun || isNamed, runs.count + foundBundles.count + skipped.count == before {
       skipped.append(
-        "\(path) has no results.json: it is no run, or one that ended before it had results")
+        "\(path) has no results.json: it is not a run directory, or the run did not finish")
     }
   }
 

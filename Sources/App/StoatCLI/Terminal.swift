@@ -12,6 +12,9 @@ enum Terminal {
   /// Whether standard output may be coloured.
   static var hasColour: Bool { isatty(STDOUT_FILENO) == 1 && getenv("NO_COLOR") == nil }
 
+  /// How reports look on standard output.
+  static var style: TerminalStyle { TerminalStyle(colour: hasColour, width: width) }
+
   /// The width in columns; 100 where it is unknown.
   static var width: Int {
     var size = winsize()

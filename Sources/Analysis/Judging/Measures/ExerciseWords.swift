@@ -13,3 +13,10 @@ extension Exercise {
   /// `222 repeats`, for people.
   fileprivate var words: String { "\(Readable.count(count)) \(kind.words(count))" }
 }
+
+extension Judgement {
+  /// The name in prose and tables; `name` is the one in files and expectations.
+  package var reportedName: String {
+    if case .notExercised = self { "not tested" } else { name }
+  }
+}

@@ -9,48 +9,53 @@ package enum MeasureCatalogue {
 
   private static let fates: [ReportedMeasure] = [
     ReportedMeasure(.attempts, meaning: "messages that publishers tried to publish"),
-    ReportedMeasure(.confirmed, meaning: "the broker told the publisher that it has the message"),
+    ReportedMeasure(.confirmed, meaning: "the publisher received a confirm"),
     ReportedMeasure(.delivered, meaning: "confirmed and received by a consumer at least once"),
     ReportedMeasure(
       .lost, concern: .grave,
-      meaning: "confirmed, yet no consumer ever got it, although the queue was proved empty"),
+      meaning: "confirmed, but gone without being consumed; the total of all kinds of loss"),
     ReportedMeasure(
       .deadLettered, "dead-lettered", shown: .whenAny,
-      meaning: "confirmed and received from the queue for dead letters only"),
-    ReportedMeasure(.recovered, meaning: "not confirmed, yet received (allowed)"),
-    ReportedMeasure(.vanished, meaning: "not confirmed and never received (allowed)"),
-    ReportedMeasure(.refused, meaning: "certainly not published: nothing of it was sent"),
-    ReportedMeasure(.returned, meaning: "sent back by the broker as unroutable"),
+      meaning: "confirmed and received only from the dead-letter queue"),
+    ReportedMeasure(
+      .recovered, "unconfirmed but delivered", meaning: "received without a confirm (allowed)"),
+    ReportedMeasure(
+      .vanished, "unconfirmed and undelivered",
+      meaning: "nacked or unanswered, and never received (allowed; not a loss)"),
+    ReportedMeasure(.refused, "not sent", meaning: "the publish failed before anything was sent"),
+    ReportedMeasure(.returned, meaning: "returned by the broker as unroutable"),
     ReportedMeasure(
       .undrained, concern: .notable,
-      meaning: "sent and not received, but not proved gone, or perhaps taken in doubt: open"),
+      meaning: "sent and not received; the outcome is unknown, because the queue was not "
+        + "confirmed empty or an indeterminate operation may have taken the message"),
     ReportedMeasure(
-      .undrainedConfirmed, "open and confirmed", concern: .notable, shown: .whenAny,
-      meaning: "those of the undrained that the broker had confirmed; of the others nothing was "
-        + "promised"),
+      .undrainedConfirmed, "undrained and confirmed", concern: .notable, shown: .whenAny,
+      meaning: "undrained messages that the broker had confirmed; these may be lost"),
     ReportedMeasure(
-      .doubtful, shown: .detail,
-      meaning: "nobody can tell whether it was published: no answer, or a negative one"),
+      .doubtful, "indeterminate", shown: .detail,
+      meaning: "nacked or unanswered, so the publish may or may not have taken effect"),
   ]
 
   private static let anomalies: [ReportedMeasure] = [
     ReportedMeasure(
       .unflagged, "unflagged duplicates", concern: .grave,
-      meaning: "delivered again without the mark that it is a redelivery"),
-    ReportedMeasure(.redelivered, meaning: "delivered more than once, marked as such (allowed)"),
+      meaning: "delivered again without the redelivered flag"),
+    ReportedMeasure(
+      .redelivered, meaning: "delivered more than once, with the redelivered flag set (allowed)"),
     ReportedMeasure(
       .undecided, "undecided duplicates", concern: .notable, shown: .whenAny,
-      meaning: "delivered again without the mark, and perhaps sent first: nobody can tell"),
+      meaning: "delivered again without the redelivered flag, but possibly sent before the other "
+        + "delivery"),
     ReportedMeasure(
-      .flaggedFirstDeliveries, "flagged at first", concern: .notable, shown: .whenAny,
-      meaning: "received for the first time and marked as a redelivery: sent before to somebody "
-        + "who did not read it, or marked without a reason"),
+      .flaggedFirstDeliveries, "first delivery, redelivered set", concern: .notable,
+      shown: .whenAny,
+      meaning: "first received with the redelivered flag set: an earlier delivery was never "
+        + "read, or the flag is wrong"),
     ReportedMeasure(
-      .unreturned, "given back, open", concern: .notable, shown: .whenAny,
-      meaning: "confirmed, given back or lost with its consumer, and neither delivered again nor "
-        + "proved gone: open"),
+      .unreturned, "requeued and undrained", concern: .notable, shown: .whenAny,
+      meaning: "confirmed and requeued, then neither delivered again nor known to be gone"),
     ReportedMeasure(
-      .phantom, "phantoms", concern: .grave, meaning: "delivered, though nobody published it"),
+      .phantom, "phantoms", concern: .grave, meaning: "delivered, but never published"),
     ReportedMeasure(
       .corrupt, concern: .grave, shown: .whenAny,
       meaning: "delivered with a body or properties that differ from what was published"),
@@ -64,20 +69,21 @@ package enum MeasureCatalogue {
       .deliveredAfterAck, "delivered after ack", concern: .notable, shown: .whenAny,
       meaning: "delivered again after a consumer had acknowledged it"),
     ReportedMeasure(
-      .failedYetDelivered, "failed, yet delivered", concern: .grave, shown: .whenAny,
-      meaning: "delivered, though its publish certainly failed"),
+      .failedYetDelivered, "failed but delivered", concern: .grave, shown: .whenAny,
+      meaning: "delivered, although its publish definitely failed"),
     ReportedMeasure(
       .resurrected, concern: .grave, shown: .whenAny,
-      meaning: "delivered again after its ack was settled by a proof of emptiness"),
+      meaning: "delivered again after it was acked and the queue was confirmed empty"),
     ReportedMeasure(
-      .droppedUnacknowledged, "dropped unacknowledged", concern: .grave, shown: .whenAny,
-      meaning: "confirmed and delivered, never acknowledged, and gone when proved empty"),
+      .droppedUnacknowledged, "requeued, then disappeared", concern: .grave, shown: .whenAny,
+      meaning: "confirmed and delivered, never acked, and gone when the queue was confirmed "
+        + "empty"),
     ReportedMeasure(
-      .lostDeadLetter, "lost dead letters", concern: .grave, shown: .whenAny,
-      meaning: "discarded by a consumer, and never received as a dead letter"),
+      .lostDeadLetter, "missing from the dead-letter queue", concern: .grave, shown: .whenAny,
+      meaning: "rejected by a consumer and never received as a dead letter"),
     ReportedMeasure(
       .deadLetteredAgain, "dead-lettered again", concern: .notable, shown: .whenAny,
-      meaning: "received as a dead letter more than once, unmarked"),
+      meaning: "received as a dead letter more than once, without the redelivered flag"),
     ReportedMeasure(
       .deadLettersIn, "dead letters in", shown: .detail,
       meaning: "messages of other queues that were received here as dead letters"),
@@ -93,24 +99,23 @@ package enum MeasureCatalogue {
       meaning: "deliveries that were the first of their message"),
     ReportedMeasure(.duplicated, shown: .detail, meaning: "messages delivered more than once"),
     ReportedMeasure(
-      .repeats, shown: .detail,
-      meaning: "deliveries after the first one of their message: marked, surely unmarked, or "
-        + "undecided"),
+      .repeats, "duplicate deliveries", shown: .detail,
+      meaning: "all deliveries after the first delivery of a message"),
     ReportedMeasure(
-      .flaggedRepeats, "flagged repeats", shown: .detail,
-      meaning: "those of them that were marked as redelivered"),
+      .flaggedRepeats, "duplicate deliveries, flagged", shown: .detail,
+      meaning: "duplicate deliveries with the redelivered flag set"),
     ReportedMeasure(
-      .unflaggedRepeats, "unflagged repeats", shown: .detail,
-      meaning: "those of them that surely had to be marked and were not"),
+      .unflaggedRepeats, "duplicate deliveries, unflagged", shown: .detail,
+      meaning: "duplicate deliveries that definitely needed the redelivered flag and lacked it"),
     ReportedMeasure(
       .possibleOverlaps, "possible overlaps", shown: .detail,
-      meaning: "pairs of holds that may have overlapped and may not have"),
+      meaning: "pairs of consumers that may have held the same message at the same time"),
     ReportedMeasure(
-      .takenInDoubt, "taken in doubt", shown: .whenAny,
-      meaning: "dequeues and drains of which nobody can tell what they took"),
+      .takenInDoubt, "indeterminate removals", shown: .whenAny,
+      meaning: "dequeues and drains that may have removed messages without reporting them"),
     ReportedMeasure(
-      .refutedProofs, "refuted proofs", concern: .notable, shown: .whenAny,
-      meaning: "proofs that the queue was empty which a message contradicts that came later"),
+      .refutedProofs, "false empty states", concern: .notable, shown: .whenAny,
+      meaning: "times a message arrived after the queue was confirmed empty"),
   ]
 
   private static let redeliveries: [ReportedMeasure] = [
@@ -128,9 +133,9 @@ package enum MeasureCatalogue {
       meaning: "gets, takes and drains that found the queue empty"),
     ReportedMeasure(
       .overtakingDeliveries, "overtaking deliveries", shown: .whenAny,
-      meaning: "deliveries that surely overtook an older message that was ready"),
+      meaning: "deliveries that definitely overtook an older ready message"),
     ReportedMeasure(
-      .overtaken, shown: .detail, meaning: "messages that were surely overtaken while ready"),
+      .overtaken, shown: .detail, meaning: "messages that were definitely overtaken while ready"),
     ReportedMeasure(
       .mostOvertaken, "most overtaken", shown: .whenAny,
       meaning: "the most messages that one delivery overtook, at least"),
@@ -139,40 +144,54 @@ package enum MeasureCatalogue {
   private static let answers: [ReportedMeasure] = [
     ReportedMeasure(
       .answeredDequeues, "answered dequeues", shown: .detail,
-      meaning: "gets and takes that brought a message or found the queue empty"),
+      meaning: "gets and takes that returned a message or found the queue empty"),
     ReportedMeasure(
-      .dequeuesInDoubt, "dequeues in doubt", shown: .detail,
-      meaning: "gets and takes of which nobody can tell what they took"),
+      .dequeuesInDoubt, "indeterminate dequeues", shown: .detail,
+      meaning: "gets and takes with an unknown outcome"),
     ReportedMeasure(
-      .drainsInDoubt, "drains in doubt", shown: .detail,
-      meaning: "drains of which nobody can tell what they took"),
-    ReportedMeasure(.answers, shown: .detail, meaning: "confirms of either kind that came"),
+      .drainsInDoubt, "indeterminate drains", shown: .detail,
+      meaning: "drains with an unknown outcome"),
+    ReportedMeasure(.answers, shown: .detail, meaning: "acks and nacks that publishers received"),
     ReportedMeasure(
       .multipleAnswers, "multiple answers", shown: .detail,
       meaning: "confirms that answered several publishes at once"),
-    ReportedMeasure(.nacked, shown: .whenAny, meaning: "publishes that got a negative confirm"),
-    ReportedMeasure(.returns, shown: .detail, meaning: "messages sent back as unroutable"),
+    ReportedMeasure(
+      .nacked, shown: .whenAny, meaning: "publishes that the broker answered with basic.nack"),
+    ReportedMeasure(.returns, shown: .detail, meaning: "messages returned as unroutable"),
     ReportedMeasure(.unanswered, shown: .detail, meaning: "publishes that never got an answer"),
     ReportedMeasure(
-      .mostWaiting, "most waiting", shown: .detail,
-      meaning: "the most messages that were confirmed and not yet received, at one time"),
+      .mostWaiting, "largest backlog", shown: .detail,
+      meaning: "the most messages that were confirmed and not yet received at one time"),
   ]
 
   private static let times: [ReportedMeasure] = [
     ReportedMeasure(
-      .longestUnavailability, "longest unavailability", unit: .time,
+      .longestUnavailability, "longest outage", unit: .time,
       meaning: "longest time in which publishers kept trying and nothing was confirmed"),
     ReportedMeasure(
-      .longestWithoutKept, "longest, kept only", unit: .time,
+      .longestWithoutKept, "outage ignoring lost confirms", unit: .time,
       shown: .whereItDiffers(from: .longestUnavailability),
-      meaning: "longest time in which publishers kept trying and nothing was confirmed, if the "
-        + "confirms of messages that nobody received, and that are gone, count as none"),
+      meaning: "longest outage, ignoring confirms of lost messages"),
   ]
 }
 
 extension MeasureCatalogue {
   private static let rows = Dictionary(
     all.map { ($0.key, $0) }, uniquingKeysWith: { first, _ in first })
+
+  /// The rows beneath `lost`, which add up to it.
+  package static var lossKinds: [ReportedMeasure] {
+    let undelivered = ReportedMeasure(
+      .lost, "never delivered", concern: .grave, shown: .whenAny,
+      meaning: "confirmed, but no consumer received it, and the queue was confirmed empty")
+    let others: [MeasureName] = [.droppedUnacknowledged, .lostDeadLetter]
+    let kinds: [ReportedMeasure] = [undelivered] + others.map { measure($0) }
+    return kinds.map { kind in
+      var row = kind
+      row.isLossKind = true
+      return row
+    }
+  }
 
   /// The row of a figure of the whole queue.
   package static func measure(_ name: MeasureName) -> ReportedMeasure {
@@ -191,7 +210,7 @@ extension MeasureCatalogue {
     case .log(let pattern):
       ReportedMeasure(
         key, "log: \(pattern)", shown: .detail,
-        meaning: "lines of all nodes' logs that tell of this; the same for every queue")
+        meaning: "matching lines in the logs of all nodes; the same for every queue")
     case .other: nil
     }
   }
@@ -210,15 +229,15 @@ extension MeasureCatalogue {
   private static func recovery(_ restoration: Restoration, _ fault: FaultID) -> ReportedMeasure {
     let what: (label: String, meaning: String) =
       switch restoration {
-      case .heal: ("heal", "the repair of the links")
+      case .heal: ("heal", "the heal of the network")
       case .start: ("restart", "the start of the killed node")
-      case .resume: ("resume", "the moment in which the paused node went on")
+      case .resume: ("resume", "the resume of the paused node")
       }
     return ReportedMeasure(
       .recovery(restoration, fault, node: nil), "recovery after \(what.label)",
       longLabel: "recovery after \(what.label) (fault \(fault))", unit: .time,
       meaning: "from \(what.meaning) to the first confirm of a publish that began later; not "
-        + "interrupted: nobody had to wait for a confirm for a second then; not by the end: none "
-        + "was confirmed while anybody published")
+        + "interrupted: no publisher waited a second for a confirm; not during load: did not "
+        + "recover before the load ended")
   }
 }

@@ -104,7 +104,7 @@ package enum Readable {
     case .count(let count): self.count(count)
     case .duration(let duration): self.duration(duration)
     case .uninterrupted: "not interrupted"
-    case .unfinished: "not by the end"
+    case .unfinished: "not during load"
     case .absent, nil: absent
     }
   }

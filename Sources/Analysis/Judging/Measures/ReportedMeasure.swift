@@ -45,6 +45,11 @@ package struct ReportedMeasure: Hashable, Sendable {
   package var meaning: String
   /// Whether the row shows, of the times for the publishers of each node, the worst.
   package var isOfWorstNode = false
+  /// Whether the row shows one kind of loss, beneath the total.
+  package var isLossKind = false
+
+  /// Whether the row shows the total of all kinds of loss.
+  package var isLossTotal: Bool { key == .whole(.lost) && !isLossKind }
 
   /// The name in results.json and in expectations.
   package var name: String { key.description }
@@ -57,7 +62,7 @@ package struct ReportedMeasure: Hashable, Sendable {
     row.isOfWorstNode = true
     row.label += ", worst node"
     row.longLabel += ", worst node"
-    row.meaning = "the same for the publishers of the node that were worst off"
+    row.meaning = "the same for the publishers on the worst node"
     return row
   }
 

@@ -82,7 +82,7 @@ package struct CheckLine: Hashable, Sendable {
     if queues.isEmpty { mistrust("the history has no queue") }
     for queue in queues {
       let description = queue.result.description
-      if queue.guarantees.isEmpty { mistrust("the history does not show what \(checker) judges") }
+      if queue.guarantees.isEmpty { mistrust("the history does not show what \(checker) checks") }
       for guarantee in queue.guarantees {
         take(
           queue.result.finding(guarantee), about: "\(description.name): \(guarantee.rawValue)")
@@ -100,7 +100,7 @@ package struct CheckLine: Hashable, Sendable {
   }
 
   private mutating func take(_ finding: Finding?, about what: String) {
-    guard let finding else { return mistrust("\(what) was not judged") }
+    guard let finding else { return mistrust("\(what) was not checked") }
     verdict = max(verdict, finding.judgement.verdict)
     switch finding.judgement {
     case .held: hold(finding)
@@ -108,7 +108,7 @@ package struct CheckLine: Hashable, Sendable {
       reasons.append("\(what) violated, \(Readable.counted(finding.violations, "time"))")
       if witness == nil { witness = finding.witnesses.first }
     case .unknown(let reason), .notExercised(let reason):
-      reasons.append("\(what) \(finding.judgement.name), \(reason)")
+      reasons.append("\(what) \(finding.judgement.reportedName): \(reason)")
     }
   }
 
@@ -205,11 +205,33 @@ extension CheckLine {
   package var plainText: String {
     let always = Self.ledgerCounts.map(\.rawValue)
     let figures = counts.filter { $0.value ?? 0 != 0 || always.contains($0.name) }
-      .map { "\($0.name) \($0.value.map { String($0) } ?? "unknown")" }
+      .compactMap { text(of: $0) }
     var lines = ["\(file): \(checker): \(verdict.rawValue)"].map(Readable.printable)
     if !figures.isEmpty { lines.append(figures.joined(separator: ", ")) }
     lines += reasons.map(Readable.printable)
     if let witness { lines.append(Readable.printable(witness.text)) }
     return lines.joined(separator: "\n  ")
+  }
+
+  /// A count under its label in reports; nil for a kind of loss, which `lost` includes.
+  private func text(of count: Count) -> String? {
+    let figure = count.value.map { String($0) } ?? "unknown"
+    guard let name = MeasureName(rawValue: count.name) else { return "\(count.name) \(figure)" }
+    if let undelivered = value(of: .lost) {
+      if name == .droppedUnacknowledged || name == .lostDeadLetter { return nil }
+      if name == .lost {
+        var losses = SureLosses()
+        losses.undelivered = undelivered
+        losses.givenBack = value(of: .droppedUnacknowledged) ?? 0
+        losses.deadLetters = value(of: .lostDeadLetter) ?? 0
+        return "lost \(losses.total)" + (losses.kinds.isEmpty ? "" : " (\(losses.kinds))")
+      }
+    }
+    return "\(MeasureCatalogue.measure(name).label) \(figure)"
+  }
+
+  private func value(of name: MeasureName) -> Int? {
+    guard let value = counts.first(where: { $0.name == name.rawValue })?.value else { return nil }
+    return Int(value)
   }
 }

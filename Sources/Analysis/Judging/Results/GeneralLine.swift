@@ -74,16 +74,16 @@ package struct GeneralLine: Hashable, Sendable {
   }
 
   private static let doubtOfOrder =
-    "nothing numbers the lines and their times contradict their order: each operation is taken to "
-    + "reach from the earlier to the later of both, which accuses nobody"
+    "the lines have no index and their times contradict their order: each operation is widened to "
+    + "cover both, which cannot cause a false violation"
 
   /// The line for people: the verdict, the figures, the reason.
   package var plainText: String {
-    let parts = outcome.parts > 1 ? ", \(Readable.count(outcome.parts)) keys judged one by one" : ""
+    let parts = outcome.parts > 1 ? ", \(Readable.count(outcome.parts)) keys checked separately" : ""
     var lines = [
       Readable.printable("\(file): general, \(outcome.model.rawValue): \(verdict.rawValue)"),
       "\(Readable.count(outcome.operations)) operations, \(Readable.count(outcome.inDoubt)) of "
-        + "them in doubt\(parts)",
+        + "them indeterminate\(parts)",
     ]
     if !outcome.functions.isEmpty { lines.append(Readable.printable(outcome.functions.text)) }
     if outcome.isOrderInDoubt { lines.append(Self.doubtOfOrder) }

@@ -42,9 +42,14 @@ package struct LedgerBalance {
     }
   }
 
+  /// The ledger's own figure `lost` is only one kind of loss.
+  private static func label(_ name: MeasureName) -> String {
+    let kind = MeasureCatalogue.lossKinds.first { $0.key == .whole(name) }
+    return (kind ?? MeasureCatalogue.measure(name)).label
+  }
+
   private func line(_ rule: (total: MeasureName, parts: [MeasureName])) -> Line {
-    let words =
-      "\(rule.total.rawValue) = \(rule.parts.map(\.rawValue).joined(separator: " + "))"
+    let words = Self.label(rule.total) + " = " + rule.parts.map(Self.label).joined(separator: " + ")
     let parts = rule.parts.compactMap { queue.count($0) }
     guard let total = queue.count(rule.total), parts.count == rule.parts.count else {
       return Line(rule: words, figures: "", holds: nil)

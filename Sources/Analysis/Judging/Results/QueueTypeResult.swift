@@ -43,7 +43,7 @@ package struct QueueTypeResult: Hashable, Sendable {
     if case .log = measure.key { return .count(most) }
     let sum = measure.key.isMaximum ? most : counts.reduce(0, +)
     // "No loss" needs a measurement of every queue.
-    if measure.key == .whole(.lost), sum == 0, counts.count < queues.count { return nil }
+    if measure.isLossTotal, sum == 0, counts.count < queues.count { return nil }
     return .count(sum)
   }
 
@@ -51,6 +51,21 @@ package struct QueueTypeResult: Hashable, Sendable {
   package func count(_ name: MeasureName) -> Int? {
     guard case .count(let count) = figure(of: MeasureCatalogue.measure(name)) else { return nil }
     return count
+  }
+
+  /// Whether the count of a row is above zero.
+  package func hasAny(_ measure: ReportedMeasure) -> Bool {
+    guard case .count(let count) = figure(of: measure) else { return false }
+    return count > 0
+  }
+
+  /// The slowest recovery of any queue after any fault; nil if none was measured.
+  package var recovery: MeasureValue? {
+    let times = queues.flatMap(\.measures).compactMap { measure -> MeasureValue? in
+      guard case .recovery(_, _, let node) = measure.key, node == nil else { return nil }
+      return measure.value
+    }
+    return times.max(by: MeasureValue.isBetter)
   }
 }
 

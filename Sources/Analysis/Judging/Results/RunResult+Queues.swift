@@ -20,7 +20,7 @@ extension RunResult {
       count += 1
       if count > 1 { return Readable.printable(queue.description.name) }
     }
-    return count == 1 ? queue.kind.rawValue : Readable.printable(queue.description.name)
+    return count == 1 ? queue.kind.displayName : Readable.printable(queue.description.name)
   }
 
   /// A figure over all queues of a kind: counts are added, the highest maximum and the longest time
@@ -63,9 +63,10 @@ extension MeasureValue {
 }
 
 extension QueueResult {
-  /// The figure that a row shows.
+  /// The figure that a row shows; the row `lost` shows the total of all kinds of loss.
   package func figure(of measure: ReportedMeasure) -> MeasureValue? {
-    measure.isOfWorstNode ? worstNode(measure.key) : figure(measure.key)
+    if measure.isLossTotal, let losses { return .count(losses.total) }
+    return measure.isOfWorstNode ? worstNode(measure.key) : figure(measure.key)
   }
 
   /// Of the same times for the publishers of each node the worst; nil if there are none.

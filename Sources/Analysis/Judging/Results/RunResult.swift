@@ -86,15 +86,15 @@ extension RunResult {
       warnings.append(
         RunWarning(
           .otherPlan,
-          "the history that it was judged by now is another one than before: history.stoat or "
+          "the history differs from the one that was checked before: history.stoat or "
             + "results.json was changed"))
     }
     if digest != before.identity.planDigest {
       warnings.append(
         RunWarning(
           .otherPlan,
-          "the plan that it was judged by now is another one than before (digest \(digest), not "
-            + "\(before.identity.planDigest)): one of plan.json and results.json was changed"))
+          "the plan differs from the one that was checked before (digest \(digest), not "
+            + "\(before.identity.planDigest)): plan.json or results.json was changed"))
     }
     reproduce = before.reproduce
     for warning in before.warnings where !warnings.contains(warning) {

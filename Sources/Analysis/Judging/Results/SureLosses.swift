@@ -34,16 +34,16 @@ package struct SureLosses: Hashable, Sendable {
 }
 
 extension SureLosses {
-  /// Of what the losses consist, where that is not that nobody ever got them: `10 never delivered,
-  /// 2 given back and gone`; empty if there is nothing to say.
+  /// Of what the losses consist, where that is not that nobody ever got them: `10 never delivered;
+  /// 2 requeued, then disappeared`; empty if there is nothing to say.
   package var kinds: String {
     if total == undelivered { return "" }
     let parts = [
-      (undelivered, "never delivered"), (givenBack, "given back and gone"),
-      (deadLetters, "discarded and never a dead letter"),
+      (undelivered, "never delivered"), (givenBack, "requeued, then disappeared"),
+      (deadLetters, "missing from the dead-letter queue"),
     ]
     return parts.filter { $0.0 > 0 }.map { "\(Readable.count($0.0)) \($0.1)" }
-      .joined(separator: ", ")
+      .joined(separator: "; ")
   }
 }
 
@@ -97,11 +97,11 @@ extension RunResult {
     case .held: return nil
     case .violated:
       if queue.openConfirmed == 0 { return nil }
-      return "the fate of \(Readable.counted(queue.openConfirmed, "confirmed message")) is open, "
-        + "since \(queue.openReason)"
+      return "the outcome of \(Readable.counted(queue.openConfirmed, "confirmed message")) is "
+        + "unknown, since \(queue.openReason)"
     case .unknown(let reason): return "\(promise) is unknown, since \(reason)"
-    case .notExercised(let reason): return "\(promise) was not exercised, since \(reason)"
-    case nil: return "nobody judged \(promise)"
+    case .notExercised(let reason): return "\(promise) was not tested, since \(reason)"
+    case nil: return "\(promise) was not checked"
     }
   }
 }

@@ -25,10 +25,10 @@ package struct CampaignTable {
 
   private var table: String {
     let headings = kinds.flatMap { kind in
-      ["lost", "confirmed", "repeats", "longest gap"].map { "\(kind.rawValue) \($0)" }
+      ["lost", "confirmed", "duplicates", "longest outage"].map { "\(kind.displayName) \($0)" }
     }
     let isLabelled = Set(summary.labels).count > 1 || !summary.unfinished.isEmpty
-    let first = isLabelled ? ["schedule", "seed"] : ["seed"]
+    let first = isLabelled ? ["scenario", "seed"] : ["seed"]
     let rows = zip(results, summary.labels).map { result, label -> [String] in
       var row = isLabelled ? [MarkdownText.plain(label)] : []
       row.append(result.run.identity.seedText)
@@ -60,16 +60,17 @@ package struct CampaignTable {
   }
 
   private static let legend =
-    "Repeats are deliveries after the first one of their message: marked as redelivered / surely "
-    + "unmarked / unmarked, and perhaps sent first, so that nobody can tell."
+    "Duplicates are deliveries after the first: with the redelivered flag / definitely without it "
+    + "/ without it, but possibly sent first."
 
   /// What was lost, `?` where a run cannot tell; what is open beside it, since that may be lost
   /// too.
   private static func words(_ losses: SureLosses?) -> String {
     guard let losses else { return Readable.absent }
     let lost = Readable.count(losses.total)
-    let open = losses.open == 0 ? "" : " (\(Readable.count(losses.open)) open)"
-    return (losses.total > 0 ? "**\(lost)**" : lost) + open
+    let open = losses.open == 0 ? "" : "\(Readable.count(losses.open)) unknown"
+    let notes = [losses.kinds, open].filter { !$0.isEmpty }.joined(separator: "; ")
+    return (losses.total > 0 ? "**\(lost)**" : lost) + (notes.isEmpty ? "" : " (\(notes))")
   }
 
   /// The totals, a sentence a kind and one for the runs; Markdown already.
@@ -84,7 +85,7 @@ package struct CampaignTable {
 
   private func total(_ kind: QueueKind, in cohort: CampaignSummary.Cohort) -> String {
     let runs = cohort.results.map(\.run).filter { !$0.queues(of: kind).isEmpty }
-    var text = "**\(kind.rawValue)** " + losses(kind, runs)
+    var text = "**\(kind.displayName)** " + losses(kind, runs)
     let verdicts = Verdict.allCases.compactMap { verdict -> String? in
       let count = runs.filter { run in
         run.queues(of: kind).map(\.verdict).max() == verdict
@@ -101,8 +102,7 @@ package struct CampaignTable {
     let told = runs.compactMap { RunLosses($0, kind) }
     let silent = runs.count - told.count
     if told.isEmpty {
-      return
-        "was not seen to lose anything, and none of \(Readable.counted(silent, "run")) can tell"
+      return "showed no loss, but none of \(Readable.counted(silent, "run")) can tell"
     }
     let lost = told.map(\.lost)
     let total = lost.reduce(0, +)
@@ -111,7 +111,7 @@ package struct CampaignTable {
       + "\(Readable.counted(told.count, "run")): \(Readable.count(total)) of "
       + Readable.count(told.reduce(0) { $0 + $1.confirmed })
     if total > 0, told.count > 1, let least = lost.min(), let most = lost.max() {
-      text += ", \(Readable.count(least)) to \(Readable.count(most)) a run"
+      text += ", \(Readable.count(least)) to \(Readable.count(most)) per run"
     }
     return text + (silent == 0 ? "" : "; \(Readable.counted(silent, "more run")) cannot tell")
   }
@@ -122,6 +122,6 @@ package struct CampaignTable {
     let proved = results.filter { $0.run.faultCourses.allSatisfy(\.isProved) }.count
     let control = controls.isEmpty ? "" : "Control runs valid: \(valid) of \(controls.count). "
     return control + "Runs in which every planned fault "
-      + "was proved: \(proved) of \(results.count)."
+      + "was verified: \(proved) of \(results.count)."
   }
 }

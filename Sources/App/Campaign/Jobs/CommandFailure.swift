@@ -74,7 +74,7 @@ package func known<Value>(
   if let value = find(WrittenName.find(name, among: names) ?? name) { return value }
   throw CommandFailure(
     ExitStatus.usage,
-    "there is no \(what) \"\(name)\"\(NearestName.suggestion(for: name, among: names)); "
+    "unknown \(what) \"\(name)\"\(NearestName.suggestion(for: name, among: names)); "
       + "known: \(names.joined(separator: ", "))")
 }
 

@@ -7,6 +7,7 @@ import Judging
 import Locks
 import RemoteHosts
 import Simulator
+import Store
 import Workloads
 
 /// Executes specs, one at a time: reaches the hosts, runs the plans, checks the histories and
@@ -80,6 +81,11 @@ package final class JobRunner: Sendable {
     result.run.warnings += doubts.map { RunWarning(.other, $0) }
     let (files, error) = ResultFiles(result).write()
     if let error { result.run.warnings.append(RunWarning(.historyWrite, error)) }
+    do throws(StoreError) {
+      try LatestLink.update(to: RunDirectory(existing: result.run.identity.directory))
+    } catch {
+      observe(.warning(error.description))
+    }
     return Job.Outcome(
       result: result, files: files, writeError: error, remark: decision?.remark,
       isExpectationExplicit: job.expectation != nil)

@@ -1,0 +1,110 @@
+import Environment
+import Harness
+import Judging
+import Operations
+
+/// One problem of one queue type, with all guarantees that report it.
+struct DistinctViolation {
+  /// The most serious first; guarantees that are not listed follow.
+  private static let ranking: [Guarantee] = [
+    .atLeastOnce, .deadLetters, .replicasAgree, .integrity, .noResurrection, .linearizableBag,
+    .linearizableFIFO, .exactlyOnceEffect, .eventualDrain, .noOrphans, .exclusiveHold,
+    .channelOrder, .flaggedRedelivery,
+  ]
+
+  let kind: QueueKind
+  /// The finding that stands for the problem; it counts the violations of all queues of the type.
+  let finding: Finding
+  /// The finding's guarantee, then those that only restate it.
+  private(set) var guarantees: [Guarantee]
+  /// Whether the verdict depends on it.
+  private(set) var isRequired: Bool
+
+  /// The violations of a run: required ones first, then by seriousness. The broker logs, which all
+  /// queues share, appear once.
+  static func all(in run: RunResult) -> [DistinctViolation] {
+    let unranked = Guarantee.allCases.filter { !ranking.contains($0) && $0 != .cleanLogs }
+    let order: [Guarantee] = ranking + unranked + [.cleanLogs]
+    let types = run.queueTypes
+    var found: [DistinctViolation] = []
+    for guarantee in order {
+      for type in types {
+        guard let finding = type.finding(guarantee), finding.judgement == .violated else {
+          continue
+        }
+        let isRequired = type.queues.contains { $0.decides(guarantee) && $0.violates(guarantee) }
+        if let place = found.firstIndex(where: { $0.covers(guarantee, of: type) }) {
+          if guarantee != .cleanLogs { found[place].guarantees.append(guarantee) }
+          if isRequired { found[place].isRequired = true }
+        } else {
+          found.append(
+            DistinctViolation(
+              kind: type.kind, finding: finding, guarantees: [guarantee], isRequired: isRequired))
+        }
+      }
+    }
+    return found.filter(\.isRequired) + found.filter { !$0.isRequired }
+  }
+
+  /// Whether a violation of `guarantee` only restates this one.
+  private func covers(_ guarantee: Guarantee, of type: QueueTypeResult) -> Bool {
+    if guarantee == .cleanLogs { return isAboutLogs }
+    guard type.kind == kind else { return false }
+    if guarantee == .linearizableFIFO { return finding.guarantee == .linearizableBag }
+    // A lost message is never processed; one that is processed twice is another problem.
+    return guarantee == .exactlyOnceEffect && finding.guarantee == .atLeastOnce
+      && (type.count(.effectsAfterSettledAck) ?? 0) == 0
+  }
+
+  var isLoss: Bool { finding.guarantee == .atLeastOnce || finding.guarantee == .deadLetters }
+  var isAboutLogs: Bool { finding.guarantee == .cleanLogs }
+
+  /// What happened, as a short clause.
+  var clause: String {
+    let count = max(1, finding.violations)
+    return switch finding.guarantee {
+    case .atLeastOnce: "\(Readable.counted(count, "confirmed message")) lost"
+    case .deadLetters: "\(Readable.counted(count, "dead letter")) lost"
+    case .replicasAgree: "replicas diverged"
+    case .integrity: "phantom or corrupt messages were delivered"
+    case .noResurrection: "acked messages were delivered again"
+    case .linearizableBag, .linearizableFIFO: "operations were not linearizable"
+    case .exactlyOnceEffect: "messages were processed twice or never"
+    case .eventualDrain: "the final drain did not complete"
+    case .noOrphans: "messages were stuck unacked"
+    case .exclusiveHold: "two consumers held the same message"
+    case .channelOrder: "messages were delivered out of order"
+    case .flaggedRedelivery: "the redelivered flag was wrong"
+    case .prefetch: "the prefetch limit was exceeded"
+    case .boundedUnavailability: "an outage exceeded the limit"
+    case .emptyWhileReady: "ready messages were not returned"
+    case .requeuePosition: "deliveries overtook ready messages"
+    case .oldestPromoted: "the wrong mirror was promoted"
+    case .cleanLogs: "the broker logged a crash or an inconsistency"
+    default: "\(finding.guarantee.rawValue) was violated"
+    }
+  }
+
+  /// How the first counterexample relates to the verified faults, such as `during fault "kill n1"`;
+  /// nil if it does not. For a loss this is when the message was published.
+  func timing(among faults: [FaultSpan]) -> String? {
+    guard let witness = finding.witnesses.first else { return nil }
+    let looksAhead = isLoss || finding.guarantee == .boundedUnavailability
+    let instant = looksAhead ? witness.from : witness.to
+    let verified = faults.filter(\.isProved).sorted { $0.from < $1.from }
+    if let fault = verified.last(where: { $0.overlaps(instant, instant) }) {
+      return "during fault \"\(fault.label)\""
+    }
+    if looksAhead, let fault = verified.first(where: { $0.overlaps(instant, witness.to) }) {
+      let isClose = fault.from - instant < .seconds(1)
+      return "\(isClose ? "at the start of" : "before") fault \"\(fault.label)\""
+    }
+    return verified.last(where: { $0.from <= instant }).map { "after fault \"\($0.label)\"" }
+  }
+}
+
+extension QueueResult {
+  fileprivate func violates(_ guarantee: Guarantee) -> Bool {
+    finding(guarantee)?.judgement == .violated
+  }
+}

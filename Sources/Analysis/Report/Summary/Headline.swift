@@ -1,0 +1,80 @@
+import Harness
+import Judging
+import Operations
+
+/// The one-sentence answer of a run: what was violated first, what is unknown last.
+struct Headline {
+  private let result: CompareResult
+  private let types: [QueueTypeResult]
+  private let violations: [DistinctViolation]
+  private var run: RunResult { result.run }
+
+  init(_ result: CompareResult) {
+    self.result = result
+    types = result.run.queueTypes
+    violations = DistinctViolation.all(in: result.run)
+  }
+
+  var text: String {
+    if types.isEmpty { return "No queue was checked." }
+    let lossy = types.filter { Self.lost($0) > 0 }.sorted { Self.lost($0) > Self.lost($1) }
+    var clauses: [String] = []
+    if !lossy.isEmpty { clauses.append(losses(of: lossy)) }
+    let other = violations.first { lossy.isEmpty || $0.isRequired && !$0.isLoss }
+    if let other { clauses.append(clause(about: other, isFirst: lossy.isEmpty)) }
+    if let control = result.control, control.verdict != .valid {
+      clauses.append("the control run without faults was \(control.verdict.rawValue)")
+    }
+    if clauses.isEmpty, result.verdict != .valid {
+      clauses.append("no violation was found, but the run is inconclusive")
+    }
+    clauses += remainder(types.filter { Self.lost($0) == 0 }, isBrief: !lossy.isEmpty)
+    return Readable.sentence(Readable.printable(clauses.joined(separator: "; "))) + "."
+  }
+
+  private static func lost(_ type: QueueTypeResult) -> Int { type.count(.lost) ?? 0 }
+
+  private static func names(_ types: [QueueTypeResult]) -> String {
+    Readable.list(types.map(\.kind.displayName))
+  }
+
+  private func losses(of lossy: [QueueTypeResult]) -> String {
+    var parts: [String] = []
+    for type in lossy {
+      let confirmed = Readable.count(type.count(.confirmed) ?? 0)
+      let share = "lost \(Readable.count(Self.lost(type))) of \(confirmed)"
+      let name = type.kind.displayName
+      guard parts.isEmpty else {
+        parts.append("\(name) \(share)")
+        continue
+      }
+      let first = violations.first { $0.isLoss && $0.kind == type.kind }
+      let timing = first?.timing(among: run.faultSpans).map { ", the first published \($0)" }
+      parts.append("\(name) queues \(share) confirmed messages\(timing ?? "")")
+    }
+    return parts.joined(separator: "; ")
+  }
+
+  private func clause(about violation: DistinctViolation, isFirst: Bool) -> String {
+    var text = violation.clause
+    if !violation.isAboutLogs { text += " in \(violation.kind.displayName) queues" }
+    if isFirst, let timing = violation.timing(among: run.faultSpans) { text += " " + timing }
+    return violation.isRequired ? text : text + " (this does not affect the verdict)"
+  }
+
+  /// The queue types without a definite loss.
+  private func remainder(_ types: [QueueTypeResult], isBrief: Bool) -> [String] {
+    let safe = types.filter { RunLosses(run, $0.kind) != nil }
+    let idle = types.filter { $0.count(.confirmed) == 0 }
+    let open = types.filter { RunLosses(run, $0.kind) == nil && $0.count(.confirmed) != 0 }
+    var clauses: [String] = []
+    if !safe.isEmpty {
+      let confirmed: Int = safe.reduce(0) { $0 + ($1.count(.confirmed) ?? 0) }
+      let whole = "queues lost none of \(Readable.counted(confirmed, "confirmed message"))"
+      clauses.append("\(Self.names(safe)) \(isBrief ? "lost none" : whole)")
+    }
+    if !idle.isEmpty { clauses.append("\(Self.names(idle)) queues confirmed nothing") }
+    if !open.isEmpty { clauses.append("loss is unknown for \(Self.names(open)) queues") }
+    return clauses
+  }
+}

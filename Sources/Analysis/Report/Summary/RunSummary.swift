@@ -1,0 +1,43 @@
+import Harness
+package import Judging
+import Operations
+
+/// The answer of a run in a sentence and a small table. Every report opens with it.
+package struct RunSummary {
+  /// One sentence that leads with the most serious finding.
+  package let headline: String
+  /// The guarantees that the run tested for no queue type.
+  let untested: [Guarantee]
+  /// One column per queue type.
+  let table: TextTable
+
+  package init(_ result: CompareResult) {
+    let types = result.run.queueTypes
+    headline = Headline(result).text
+    table = SummaryTable(run: result.run, types: types).table
+    untested = Guarantee.allCases.filter { guarantee in
+      let judgements = types.compactMap { $0.judgement(of: guarantee) }
+      return !judgements.isEmpty && judgements.allSatisfy(\.isUntested)
+    }
+  }
+
+  /// An empty cell above the labels, then the queue types.
+  package var header: [String] { [""] + table.headings }
+
+  /// A label, then one cell per queue type. The kinds of loss are indented beneath `lost`.
+  package var rows: [[String]] {
+    table.rows.map { row in [row.label] + row.cells.map(\.text) }
+  }
+
+  /// `Not tested: prefetch, requeue-position.`; nil if everything was tested.
+  package var notTested: String? {
+    if untested.isEmpty { return nil }
+    return "Not tested: \(untested.map(\.rawValue).joined(separator: ", "))."
+  }
+}
+
+extension Judgement {
+  fileprivate var isUntested: Bool {
+    if case .notExercised = self { true } else { false }
+  }
+}

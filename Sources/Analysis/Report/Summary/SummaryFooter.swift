@@ -1,0 +1,61 @@
+import Harness
+package import Judging
+
+/// The end of a terminal report: expectation, exit code, and what to do next.
+package struct SummaryFooter: Sendable {
+  /// The program as the user can type it.
+  package var program = "stoat"
+  /// The run or history as an argument of `check`, quoted for the shell; nil if it cannot be read
+  /// again.
+  package var argument: String?
+  /// The path of the HTML report; nil if there is none.
+  package var report: String?
+  /// The exit code of the command; nil if it does not depend on the result.
+  package var exitCode: Int32?
+  /// Why an expectation does not apply, or how to ignore one that is not met.
+  package var remark: String?
+
+  package init() {}
+
+  /// The footer on its own, to follow the full report.
+  package func text(of result: CompareResult, style: TerminalStyle) -> String {
+    lines(of: result, SummaryLayout(style: style)).joined(separator: "\n")
+  }
+
+  func lines(of result: CompareResult, _ layout: SummaryLayout) -> [String] {
+    var lines = layout.paragraph(outcome(of: result), limit: layout.isCompact ? 1 : 4)
+    if lines == [""] { lines = [] }
+    if let report {
+      lines += layout.verbatim("Report", report, fallback: "report.html in the run directory")
+    }
+    let next = nextStep(after: result)
+    lines += layout.verbatim("Next", next.command, fallback: next.fallback)
+    if result.run.reproduce.isEmpty { return lines }
+    return lines
+      + layout.verbatim("Reproduce", result.run.reproduce, fallback: "see report.md or --verbose")
+  }
+
+  private func outcome(of result: CompareResult) -> String {
+    var sentences: [String] = exitCode.map { ["Exit code \($0)."] } ?? []
+    if let outcomes = result.outcomes {
+      let unmet = outcomes.filter { !$0.isMet }.map(\.line).joined(separator: "; ")
+      let terms = result.expectation?.text ?? ""
+      sentences.append(unmet.isEmpty ? "As expected: \(terms)." : "Expectation \(unmet).")
+    }
+    if let remark { sentences.append(remark) }
+    return sentences.joined(separator: " ")
+  }
+
+  private func nextStep(after result: CompareResult) -> (command: String, fallback: String) {
+    let isViolated = result.run.queues.contains { queue in
+      queue.findings.contains { $0.judgement == .violated }
+    }
+    if !isViolated, result.verdict == .valid {
+      let advice = "--verbose shows what was checked; stoat scenarios lists other faults"
+      return (advice, advice)
+    }
+    let option = isViolated ? "--explain" : "--verbose"
+    let advice = "run stoat check with \(option)"
+    return (argument.map { "\(program) check \(option) \($0)" } ?? advice, advice)
+  }
+}

@@ -1,0 +1,91 @@
+import Harness
+import Judging
+import Operations
+
+/// The table of a summary: loss, duplicates, order, linearizability and outage per queue type.
+struct SummaryTable {
+  let run: RunResult
+  let types: [QueueTypeResult]
+
+  var table: TextTable {
+    var rows = [count("confirmed", .confirmed), count("nacked", .nacked)]
+    rows.append(row("lost", tone: .strong, lost))
+    for kind in MeasureCatalogue.lossKinds where types.contains(where: { $0.hasAny(kind) }) {
+      rows.append(row("  - " + kind.label) { FigureTable.cell(kind, $0.figure(of: kind)) })
+    }
+    if types.contains(where: { ($0.losses?.open ?? 0) > 0 }) {
+      rows.append(row("confirmed, outcome unknown") { Self.cell($0.losses?.open) })
+    }
+    rows.append(row("duplicate deliveries", Self.duplicates))
+    rows.append(count("out of order", .outOfOrder))
+    rows.append(row("linearizable", Self.linearizable))
+    rows.append(count("longest outage, cluster-wide", .longestUnavailability))
+    rows.append(row("slowest recovery") { TextTable.Cell(text: Readable.figure($0.recovery)) })
+    rows.append(row("verdict", tone: .strong) { run.verdictCell(of: $0) })
+    return TextTable(headings: types.map(\.kind.displayName), rows: rows)
+  }
+
+  private func row(
+    _ label: String, tone: Tone = .plain, _ cell: (QueueTypeResult) -> TextTable.Cell
+  ) -> TextTable.Row {
+    TextTable.Row(label: label, tone: tone, cells: types.map(cell))
+  }
+
+  private func count(_ label: String, _ name: MeasureName) -> TextTable.Row {
+    let measure = MeasureCatalogue.measure(name)
+    return row(label) { FigureTable.cell(measure, $0.figure(of: measure)) }
+  }
+
+  /// Zero is shown only if the run could have detected a loss.
+  private func lost(_ type: QueueTypeResult) -> TextTable.Cell {
+    guard let total = type.count(.lost) else { return Self.cell(nil) }
+    if total > 0 { return TextTable.Cell(text: Readable.count(total), tone: .bad) }
+    let isKnown = type.count(.confirmed) == 0 || RunLosses(run, type.kind) != nil
+    return isKnown ? Self.cell(0) : TextTable.Cell(text: "unknown", tone: .doubtful)
+  }
+
+  private static func duplicates(_ type: QueueTypeResult) -> TextTable.Cell {
+    if let all = type.count(.repeats) { return cell(all) }
+    let names: [MeasureName] = [.flaggedRepeats, .unflaggedRepeats, .undecided]
+    let parts = names.compactMap { type.count($0) }
+    return cell(parts.isEmpty ? nil : parts.reduce(0, +))
+  }
+
+  private static func linearizable(_ type: QueueTypeResult) -> TextTable.Cell {
+    // What no unordered queue can do, no FIFO queue can.
+    let isViolated = type.judgement(of: .linearizableBag) == .violated
+    let judgement: Judgement? = isViolated ? .violated : type.judgement(of: .linearizableFIFO)
+    switch judgement {
+    case .held: return TextTable.Cell(text: "yes", tone: .good)
+    case .violated: return TextTable.Cell(text: "no", tone: .bad)
+    case .unknown: return TextTable.Cell(text: "unknown", tone: .doubtful)
+    case .notExercised, nil: return TextTable.Cell(text: "not tested", tone: .faint)
+    }
+  }
+
+  private static func cell(_ count: Int?) -> TextTable.Cell {
+    TextTable.Cell(text: count.map { Readable.count($0) } ?? Readable.absent)
+  }
+}
+
+extension RunResult {
+  /// The verdict on a queue type; none is valid in a run that is itself in doubt.
+  func verdictCell(of type: QueueTypeResult) -> TextTable.Cell {
+    guard type.queues.contains(where: \.hasVerdict) else {
+      let isClaimed = type.queues.contains { !$0.claimed.isEmpty }
+      return TextTable.Cell(
+        text: isClaimed ? QueueResult.noViolation : QueueResult.noClaim, tone: .faint)
+    }
+    let verdict: Verdict = doubts.isEmpty ? type.verdict : max(type.verdict, .unknown)
+    return TextTable.Cell(text: verdict.rawValue, tone: verdict.tone)
+  }
+}
+
+extension CompareResult {
+  /// `Verdict: invalid (mirrored: invalid, quorum: valid)`.
+  var verdictLine: String {
+    let parts = run.queueTypes.map { "\($0.kind.displayName): \(run.verdictCell(of: $0).text)" }
+    return "Verdict: \(verdict.rawValue)"
+      + (parts.isEmpty ? "" : " (\(parts.joined(separator: ", ")))")
+  }
+}

@@ -1,0 +1,19 @@
+import Campaign
+import Report
+import Store
+
+extension SummaryFooter {
+  /// The footer for the run, bundle or history at `path`. Paths below the working directory are
+  /// shown relative to it.
+  init(about path: String, exitCode: Int32?) {
+    self.init()
+    let here = Paths.absolute("")
+    let relative = path.hasPrefix(here) ? String(path.dropFirst(here.count)) : path
+    let shown = relative.isEmpty || relative.hasPrefix("-") ? path : relative
+    let page = RunDirectory(existing: shown).page
+    self.exitCode = exitCode
+    program = ProgramArguments.program
+    argument = StreamSpool.isStream(path) ? nil : Reproduction.quoted(shown)
+    report = Paths.isFile(page) ? page : nil
+  }
+}
