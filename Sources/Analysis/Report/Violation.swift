@@ -40,7 +40,7 @@ struct OpenFinding: Hashable {
   var words: String { judgement?.reportedName ?? "unknown" }
 
   /// Why.
-  var reason: String { judgement.map(\.reason) ?? "it was not checked" }
+  var reason: String { judgement.map(\.reason) ?? "no checker covered it" }
 
   /// The queues, the guarantee and the reason.
   var text: String {

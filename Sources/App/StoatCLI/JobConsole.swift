@@ -75,7 +75,7 @@ final class JobConsole: Sendable {
   ) async throws -> Value {
     let runner = JobRunner(runsDirectory: output.runsDirectory, shared: shared) { self.show($0) }
     let stop: @Sendable () async -> Void = {
-      for left in await runner.stop() { Terminal.complain("could not be stopped or removed: \(left)") }
+      for left in await runner.stop() { Terminal.complain("not cleaned up: \(left)") }
     }
     return try await InterruptWatch.run {
       do {

@@ -13,7 +13,7 @@ struct ReportAgain: ParsableCommand {
     discussion: """
       Reports are rendered from results.json. To check the history again, use stoat check.
 
-      Examples:
+      Example:
         stoat report runs/latest --verbose
         stoat report runs --format table
       """)
@@ -46,7 +46,8 @@ struct ReportAgain: ParsableCommand {
   @Option(
     help: """
       Check each run against this expectation and print only the outcome; exit code 1 if any run \
-      does not meet it. With --format junit or json, the outcome is added to the report.
+      does not meet it. With --format junit or json, the outcome is added to the report. \
+      (default: none)
       """)
   var expect: String?
 

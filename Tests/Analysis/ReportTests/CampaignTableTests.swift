@@ -26,12 +26,16 @@ struct CampaignTableTests {
   }
 
   @Test func seedsSideBySide() {
-    let text = CampaignTable([Self.first, Self.second]).text
+    let table = CampaignTable([Self.first, Self.second])
+    let (text, unrequired) = (table.text, table.totals[3])
+    #expect(unrequired.contains("bounded-unavailability in 2 runs"))
+    #expect(unrequired.contains("mirrored flagged-redelivery in 2 runs"))
     #expect(
       text == """
-        | seed | plain lost | plain confirmed | plain repeats | plain longest gap | mirrored \
-        lost | mirrored confirmed | mirrored repeats | mirrored longest gap | quorum lost \
-        | quorum confirmed | quorum repeats | quorum longest gap | verdict | control |
+        | seed | classic lost | classic confirmed | classic duplicates | classic longest outage \
+        | mirrored lost | mirrored confirmed | mirrored duplicates | mirrored longest outage \
+        | quorum lost | quorum confirmed | quorum duplicates | quorum longest outage \
+        | verdict | control |
         | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: \
         | --- | --- |
         | 1 | 0 | 1,523 | 0 / 0 / 0 | 35.8 s | **97** | 2,030 | 12 / 85 / 3 | 5.31 s | 0 | 2,011 \
@@ -39,18 +43,25 @@ struct CampaignTableTests {
         | 3735928559 | 0 | 1,523 | 0 / 0 / 0 | 35.8 s | ? | 2,030 | 12 / 85 / 3 | 5.31 s | – | – \
         | – | – | unknown | – |
 
-        - **plain** lost confirmed messages in 0 of 2 runs: 0 of 3,046. No claim.
+        - **classic** lost confirmed messages in 0 of 2 runs: 0 of 3,046. No claim.
         - **mirrored** lost confirmed messages in 1 of 1 run: 97 of 2,030; 1 more run cannot tell. \
         Verdict unknown in 1 and invalid in 1.
         - **quorum** lost confirmed messages in 0 of 1 run: 0 of 2,011; 1 more run cannot tell. \
         Verdict valid in 2.
-        - Violated, though nothing requires it: plain bounded-unavailability in 2 runs and \
-        mirrored flagged-redelivery in 2 runs.
-        - Control runs valid: 1 of 1. Runs in which every planned fault was proved: 2 of 2.
-        - Repeats are deliveries after the first one of their message: marked as redelivered / \
-        surely unmarked / unmarked, and perhaps sent first, so that nobody can tell.
+        - \(unrequired)
+        - Control runs valid: 1 of 1. Runs in which every planned fault was verified: 2 of 2.
+        - Duplicates are deliveries after the first: with the redelivered flag / definitely \
+        without it / without it, but possibly sent first.
 
         """)
+  }
+
+  @Test func theLossCellHasTheTotalAndItsKinds() {
+    var result = SampleResult.compare
+    result.run.queues[1].measures.append(
+      Measure(.droppedUnacknowledged, queue: QueueID(1), .count(20)))
+    let cell = "| **117** (97 never delivered; 20 requeued, then disappeared) |"
+    #expect(CampaignTable([result]).text.contains(cell))
   }
 
   @Test func nothingToShow() {

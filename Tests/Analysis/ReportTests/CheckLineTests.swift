@@ -86,10 +86,10 @@ import Testing
     let unknown = line(all(.held, but: .unknown("why")))
     #expect(unknown.verdict == .unknown && unknown.reasons == ["b: integrity unknown, why"])
     let idle = line(all(.held, but: .notExercised("idle")))
-    #expect(idle.verdict == .unknown && idle.reasons == ["b: integrity not exercised, idle"])
+    #expect(idle.verdict == .unknown && idle.reasons == ["b: integrity not tested, idle"])
     #expect(line(all(.unknown("why"), but: .violated)).verdict == .invalid)
     #expect(line(all(.violated, but: .unknown("why"))).witness == nil, "it has none")
-    #expect(line(Array(all(.held).dropLast())).reasons == ["b: integrity was not judged"])
+    #expect(line(Array(all(.held).dropLast())).reasons == ["b: integrity was not checked"])
     #expect(line(all(.held), doubt: "torn").verdict == .unknown)
     #expect(line(all(.held, but: .violated), doubt: "torn").verdict == .invalid)
     #expect(line([], queues: []).reasons == ["the history has no queue"])
@@ -101,7 +101,17 @@ import Testing
     #expect(line.verdict == .valid && line.witness == nil)
     let nothing = Self.line("f", "c", Self.queues, [], [])
     #expect(nothing.verdict == .unknown)
-    #expect(nothing.reasons.allSatisfy { $0 == "the history does not show what c judges" })
+    #expect(nothing.reasons.allSatisfy { $0 == "the history does not show what c checks" })
+  }
+
+  @Test func peopleGetTheTotalLossAndProgramsTheStoredFigure() {
+    let measures = [
+      Measure(.lost, queue: QueueID(0), .count(0)),
+      Measure(.droppedUnacknowledged, queue: QueueID(0), .count(20)),
+    ]
+    let found = line(all(.held, but: .violated), measures)
+    #expect(found.plainText.contains("lost 20 (20 requeued, then disappeared)"))
+    #expect(found.counts.contains(CheckLine.Count(name: "lost", value: 0)))
   }
 
   @Test func people() {
@@ -112,8 +122,9 @@ import Testing
     #expect(
       line(all(.held, but: .violated), measures).plainText == """
         x/y.edn: ledger: invalid
-          attempts 5, confirmed unknown, lost unknown, recovered unknown, vanished unknown, \
-        phantom unknown, duplicated unknown, unflagged unknown
+          attempts 5, confirmed unknown, lost unknown, unconfirmed but delivered unknown, \
+        unconfirmed and undelivered unknown, phantoms unknown, duplicated unknown, \
+        unflagged duplicates unknown
           b: integrity violated, 2 times
           gone "for" good
         """)

@@ -23,7 +23,8 @@ struct LedgerBalanceTests {
     #expect(lines[0].figures == "55 = 1 + 2 + 30 + 4 + 5 + 6 + 7")
     #expect(
       lines[0].rule
-        == "attempts = refused + returned + delivered + recovered + vanished + lost + undrained")
+        == "attempts = not sent + returned + delivered + unconfirmed but delivered + "
+        + "unconfirmed and undelivered + never delivered + undrained")
     #expect(lines[1].holds == nil)
   }
 

@@ -24,8 +24,8 @@ import Testing
     var result = SampleResult.compare
     result.run.queues[1].description.name = "orders"
     result.run.queues.append(result.run.queues[1])
-    #expect(result.run.queuesInTitle == "1 plain, 2 mirrored and 1 quorum queues")
-    #expect(PlainSummary(result).losses.hasPrefix("orders lost "))
+    #expect(result.run.queuesInTitle == "1 classic, 2 mirrored and 1 quorum queues")
+    #expect(PlainSummary(result).losses.hasPrefix("Mirrored lost 194 of 4,060 "))
     #expect(PlainSummary(result).verdictReason.hasPrefix("orders "))
     #expect(PlainSummary(SampleResult.compare).losses.hasPrefix("Mirrored lost "))
   }
@@ -34,8 +34,8 @@ import Testing
     #expect(
       Self.sample([(1, .whole(.undecided), .count(3)), (2, .whole(.undecided), .count(61))])
         .duplicates
-        == "Duplicates that were not marked as such: mirrored 85, 3 more cannot be told; quorum "
-        + "none for sure, 61 cannot be told.")
+        == "Duplicates without the redelivered flag: mirrored 85 and 3 undecided; quorum 0 and 61 "
+        + "undecided.")
     #expect(Self.sample([(1, .whole(.unflagged), .count(0))]).duplicates == "")
   }
 
@@ -49,7 +49,7 @@ import Testing
       (2, .whole(.longestWithoutKept), .absent("nobody knows")),
     ]
     let text = Self.sample(all).unavailability
-    #expect(text.contains("plain 35.8 s, mirrored 5.31 s (11.1 s ignoring"))
+    #expect(text.contains("classic 35.8 s, mirrored 5.31 s (11.1 s ignoring"))
     #expect(text.contains("quorum 10.6 s") && !text.contains("28.9"))
     #expect(Self.sample([]).unavailability.contains("mirrored 5.31 s (counting confirms of lost"))
   }
@@ -102,8 +102,8 @@ import Testing
     result.run.queues[2].measures.append(
       Measure(.recovery(.heal, FaultID(1), node: NodeID(1)), queue: QueueID(2), .unfinished))
     let page = MarkdownReport(result).text
-    #expect(page.contains("| recovery after heal, worst node | – | – | not by the end |"))
-    #expect(page.contains("| recovery after heal, n1 | – | – | not by the end |"))
+    #expect(page.contains("| recovery after heal, worst node | – | – | not during load |"))
+    #expect(page.contains("| recovery after heal, n1 | – | – | not during load |"))
     #expect(try ResultsFile.read(ResultsFile.text(result)) == result)
     // Nobody waited for a second; whether anybody did for a millisecond is not known.
     let terms = "quorum:recovery-heal-1<1s quorum:recovery-heal-1<1ms"

@@ -32,6 +32,19 @@ struct ProgressTests {
     #expect(line.finish() == "")
   }
 
+  @Test(arguments: [
+    (0, "[----------] 40 s left"), (13, "[###-------] 27 s left"), (41, "[##########] finishing"),
+  ])
+  func onlyATerminalShowsABarWithTheTimeLeft(seconds: Int, bar: String) {
+    var tick = Self.tick(50, operations: 0)
+    tick.load = (done: .seconds(seconds), planned: .seconds(40))
+    for isTerminal in [true, false] {
+      var line = ProgressLine(title: "losing", isTerminal: isTerminal, width: 80)
+      let text = line.tick(tick)
+      #expect(text.contains(bar) == isTerminal)
+    }
+  }
+
   @Test(arguments: [0, 20, 33, 47, 80, 200])
   func aTerminalLineNeverReachesTheLastColumn(width: Int) {
     var line = ProgressLine(title: "losing", isTerminal: true, width: width)

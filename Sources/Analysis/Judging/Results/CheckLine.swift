@@ -108,7 +108,7 @@ package struct CheckLine: Hashable, Sendable {
       reasons.append("\(what) violated, \(Readable.counted(finding.violations, "time"))")
       if witness == nil { witness = finding.witnesses.first }
     case .unknown(let reason), .notExercised(let reason):
-      reasons.append("\(what) \(finding.judgement.reportedName): \(reason)")
+      reasons.append("\(what) \(finding.judgement.reportedName), \(reason)")
     }
   }
 

@@ -79,7 +79,8 @@ package struct GeneralLine: Hashable, Sendable {
 
   /// The line for people: the verdict, the figures, the reason.
   package var plainText: String {
-    let parts = outcome.parts > 1 ? ", \(Readable.count(outcome.parts)) keys checked separately" : ""
+    let parts =
+      outcome.parts > 1 ? ", \(Readable.count(outcome.parts)) keys checked separately" : ""
     var lines = [
       Readable.printable("\(file): general, \(outcome.model.rawValue): \(verdict.rawValue)"),
       "\(Readable.count(outcome.operations)) operations, \(Readable.count(outcome.inDoubt)) of "

@@ -3,7 +3,7 @@ import Judging
 /// Fits text into a bounded number of terminal lines.
 struct SummaryLayout {
   let style: TerminalStyle
-  /// Whether space is so short that paragraphs get one line and blank lines are left out.
+  /// Whether space is so short that paragraphs get half their lines.
   var isCompact = false
 
   /// The lines of a paragraph, at most `limit` of them; an ellipsis shows where it was cut.
@@ -27,9 +27,10 @@ struct SummaryLayout {
 
   /// One line with as many items as fit, and the number of the others.
   func list(_ items: [String], title: String, tone: Tone = .plain) -> [String] {
+    let longest = max(16, style.width - title.count - 20)
     func line(_ count: Int) -> String {
       let more = count < items.count ? " and \(Readable.count(items.count - count)) more" : ""
-      let shown = items.prefix(count).map { Readable.shortened($0, to: 32) }
+      let shown = items.prefix(count).map { Readable.shortened($0, to: longest) }
       return "\(title): \(shown.joined(separator: ", "))\(more)"
     }
     if items.isEmpty { return [] }

@@ -38,19 +38,24 @@ package struct TerminalSummary {
 
   /// The summary, without a newline at its end.
   ///
-  /// Where it is too long, counterexamples get shorter, then fewer; last, all else is compacted.
+  /// Where it is too long, counterexamples get shorter and blank lines go; then there are fewer
+  /// counterexamples; last, all else is compacted.
   package var text: String {
     let compact = SummaryLayout(style: style, isCompact: true)
     let most = min(violations.count, Self.maximumRows / 2)
+    let forms: [(length: Int, isSpaced: Bool)] = [(3, true), (2, true), (2, false), (1, false)]
     for layout in [SummaryLayout(style: style), compact] {
       for shown in (min(1, most)...most).reversed() {
-        for length in [3, 2, 1] {
-          let candidate = lines(layout, shown: shown, exampleLength: length)
-          if rows(of: candidate) <= rowLimit { return candidate.joined(separator: "\n") }
+        for form in forms {
+          let parts = sections(layout, shown: shown, exampleLength: form.length)
+          let gap: [String] = form.isSpaced ? [""] : []
+          let lines: [String] = Array(parts.joined(separator: gap))
+          if rows(of: lines) <= rowLimit { return lines.joined(separator: "\n") }
         }
       }
     }
-    return lines(compact, shown: 0, exampleLength: 1).joined(separator: "\n")
+    let least: [String] = sections(compact, shown: 0, exampleLength: 1).flatMap { $0 }
+    return least.joined(separator: "\n")
   }
 
   /// Only the answer and the verdict.
@@ -70,7 +75,7 @@ package struct TerminalSummary {
     }
   }
 
-  private func lines(_ layout: SummaryLayout, shown: Int, exampleLength: Int) -> [String] {
+  private func sections(_ layout: SummaryLayout, shown: Int, exampleLength: Int) -> [[String]] {
     var opening: [String] = layout.isCompact ? [] : layout.paragraph(run.titleLine, tone: .faint)
     opening += layout.paragraph(summary.headline, limit: 4, tone: .strong, rest: "")
     var findings = faultLine(layout)
@@ -90,9 +95,8 @@ package struct TerminalSummary {
     findings += layout.list(summary.untested.map(\.rawValue), title: "Not tested", tone: .faint)
     var closing = layout.paragraph(result.verdictLine, tone: result.verdict.tone)
     closing += footer.lines(of: result, layout)
-    let sections: [[String]] = [opening, layout.lines(of: summary.table), findings, closing]
-    let gap: [String] = layout.isCompact ? [] : [""]
-    return Array(sections.filter { !$0.isEmpty }.joined(separator: gap))
+    let all: [[String]] = [opening, layout.lines(of: summary.table), findings, closing]
+    return all.filter { !$0.isEmpty }
   }
 
   private func faultLine(_ layout: SummaryLayout) -> [String] {
