@@ -6,9 +6,12 @@ package struct LogPattern: Hashable, Sendable {
   package let name: String
   /// What a line has to contain.
   package let text: String
+  /// For an entry of several lines: what the first line that is not kept contains.
+  package let end: String?
 
   /// A pattern.
-  package init(_ name: String, _ text: String) {
+  package init(_ name: String, _ text: String, continuedUntil end: String? = nil) {
+    self.end = end
     self.name = name
     self.text = text
   }
@@ -18,17 +21,20 @@ package struct LogPattern: Hashable, Sendable {
 package struct LogSearch {
   /// The lines that match, in their order; at most so many of each name.
   package private(set) var found: [LogLine] = []
-  private let wanted: [(name: String, text: [UInt8])]
+  private let wanted: [(name: String, text: [UInt8], end: String?)]
   private let limit: Int
   private let characters: Int
   /// The beginning of a line whose end has not come, as far as it is kept.
   private var open: [UInt8] = []
+  /// Set while the last line found may continue. Every line of one entry has the same prefix: time,
+  /// level and process.
+  private var entry: (prefix: [UInt8], end: String)?
   /// The most bytes of a line that are looked at.
   private static let longestLine = 1 << 20
 
   /// A search for patterns, of each name at most `limit` lines with at most so many characters.
   package init(_ patterns: [LogPattern], limit: Int, characters: Int) {
-    wanted = patterns.map { (name: $0.name, text: Array($0.text.utf8)) }
+    wanted = patterns.map { (name: $0.name, text: Array($0.text.utf8), end: $0.end) }
     self.limit = limit
     self.characters = characters
   }
@@ -60,14 +66,33 @@ package struct LogSearch {
   }
 
   private mutating func match(_ line: ArraySlice<UInt8>, time: (Substring) -> Int64?) {
-    guard let pattern = wanted.first(where: { Self.does(line, contain: $0.text) }),
-      found.count(where: { $0.pattern == pattern.name }) < limit
-    else { return }
+    guard let pattern = wanted.first(where: { Self.does(line, contain: $0.text) }) else {
+      return continueEntry(with: line)
+    }
+    entry = nil
+    guard found.count(where: { $0.pattern == pattern.name }) < limit else { return }
     let text = String(decoding: line, as: UTF8.self)
     found.append(
       LogLine(
         pattern: pattern.name, line: String(text.prefix(characters)),
         unixNanoseconds: time(text[...])))
+    if let end = pattern.end, let start = line.firstRange(of: pattern.text)?.lowerBound {
+      entry = (prefix: Array(line[..<start]), end: end)
+    }
+  }
+
+  /// Appends a line to the last one found if both belong to one entry.
+  private mutating func continueEntry(with line: ArraySlice<UInt8>) {
+    guard let current = entry, let last = found.indices.last else { return }
+    guard line.starts(with: current.prefix), found[last].line.count < characters,
+      !Self.does(line, contain: Array(current.end.utf8))
+    else {
+      entry = nil
+      return
+    }
+    let rest = line.dropFirst(current.prefix.count).drop { $0 == UInt8(ascii: " ") }
+    let joined = found[last].line + " " + String(decoding: rest, as: UTF8.self)
+    found[last].line = String(joined.prefix(characters))
   }
 
   /// Logs are long and mostly uninteresting: bytes are compared, only hits become text.

@@ -7,8 +7,8 @@ extension NodeProcesses {
   /// The bytes of a log that are read at once, and of all of it: more than a disk has room for.
   private static let piece = 4 << 20
   private static let mostBytes = 1 << 36
-  /// The characters of a line that are kept.
-  private static let mostCharacters = 300
+  /// The characters of a line that are kept: enough for the reason in a crash report.
+  private static let mostCharacters = 600
 
   /// Notes how long the logs are now: what follows belongs to the next run.
   package func markLogs() async {

@@ -1,0 +1,20 @@
+import Operations
+import Testing
+
+@testable import Systems
+
+@Suite struct RabbitMQCrashReportTests {
+  /// The fourth line ends the report, or belongs to another process.
+  @Test(arguments: ["<0.1.0>     ancestors: [a]", "<0.2.0>     other"])
+  func aCrashReportKeepsItsProcessAndReason(fourth: String) {
+    let lines = [
+      "<0.1.0>   crasher:", "<0.1.0>     initial call: a:b/1", "<0.1.0>     exception exit: boom",
+      fourth, "<0.1.0>     links: []",
+    ]
+    var search = LogSearch(LogPattern.rabbitMQ, limit: 5, characters: 600)
+    search.take(Array(lines.joined(separator: "\n").utf8), time: { _ in nil })
+    search.finish(time: { _ in nil })
+    let expected = "<0.1.0>   crasher: initial call: a:b/1 exception exit: boom"
+    #expect(search.found.map(\.line) == [expected])
+  }
+}
