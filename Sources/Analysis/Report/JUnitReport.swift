@@ -60,6 +60,17 @@ package struct JUnitReport {
   }
 }
 
+extension MatrixTable.Mark {
+  /// The `type` of an error, which programs read.
+  fileprivate var name: String {
+    switch self {
+    case .notExercised: "not exercised"
+    case .notJudged: "not judged"
+    case .held, .violated, .unknown: word
+    }
+  }
+}
+
 /// A run as a test suite.
 private struct Suite {
   /// Nil for a run without results.
@@ -153,7 +164,9 @@ private struct Case {
 
   /// A guarantee that is required of a queue.
   init(_ guarantee: Guarantee, of queue: QueueResult, in run: RunResult, suite: String) {
-    className = "\(suite).\(run.label(of: queue))"
+    // CI tracks a case by its name, so this is the stored name of the type, not the displayed one.
+    let isAlone = run.queues.count(where: { $0.kind == queue.kind }) == 1
+    className = "\(suite).\(isAlone ? queue.kind.rawValue : queue.description.name)"
     name = guarantee.rawValue
     let cell = MatrixTable.Cell(guarantee, of: queue, in: run, isLinked: false)
     switch cell.mark {
@@ -167,7 +180,7 @@ private struct Case {
         lines: witnesses + ["Reproduce: \(run.reproduce)"])
     case .unknown, .notExercised, .notJudged:
       state = .open(
-        kind: cell.mark.word, message: cell.reason.isEmpty ? cell.mark.word : cell.reason,
+        kind: cell.mark.name, message: cell.reason.isEmpty ? cell.mark.word : cell.reason,
         lines: [])
     }
   }

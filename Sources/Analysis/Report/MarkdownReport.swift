@@ -3,26 +3,32 @@ import Harness
 package import Judging
 import Operations
 
-/// The report of a run for people who were not there: report.md.
+/// report.md: a summary that fits a pull-request comment, then the main results.
+///
+/// Phases, broker events and all examples of a violation are only in the HTML report.
 package struct MarkdownReport {
+  /// The most examples of a violation.
+  private static let exampleLimit = 3
+
   let result: CompareResult
   let files: [ReportFile]
+  private let scenarioSummary: String?
   var run: RunResult { result.run }
 
   /// A report on `result`; `files` are named at its end.
-  package init(_ result: CompareResult, files: [ReportFile] = []) {
+  package init(_ result: CompareResult, files: [ReportFile] = [], scenarioSummary: String? = nil) {
     self.result = result
     self.files = files
+    self.scenarioSummary = scenarioSummary
   }
 
   /// The report, with a newline at its end.
   package var text: String {
     let sections = [
-      opening, section("What each queue did", figures), section("Guarantees", guarantees),
-      section("Violations", violations), section("Control run", control),
-      section("Faults and their evidence", faults), section("Phases", phases),
-      section("What the broker did", brokerEvents), section("Environment", environment),
-      section("About the run itself", warnings), section("Not judged", openFindings),
+      opening, section("Violations", violations), section("Broker crashes", crashes),
+      section("Guarantees", guarantees), section("Counts and times", figures),
+      section("Faults", faults), section("Control run", control), section("Warnings", warnings),
+      section("Not tested or unknown", openFindings), section("Environment", environment),
       section("Threats to validity", MarkdownText.list(ThreatsToValidity(result).items)),
       section("Files", fileList),
     ]
@@ -34,36 +40,48 @@ package struct MarkdownReport {
   }
 
   private var opening: String {
+    let summary = RunSummary(result)
     let title =
-      "# \(run.queuesInTitle) of \(MarkdownText.plain(run.identity.system)) under the schedule "
+      "# \(run.queuesInTitle) of \(MarkdownText.plain(run.identity.system)) in the scenario "
       + MarkdownText.code(run.schedule.name)
-    return [
-      title, "**Verdict: \(result.verdict.rawValue).** " + MarkdownText.plain(summary),
-      MarkdownText.list((result.outcomes ?? []).map { MarkdownText.plain($0.line) }),
-      "To see it again:", MarkdownText.block([run.reproduce]),
-    ].filter { !$0.isEmpty }.joined(separator: "\n\n")
+    let rows = summary.rows.map { row in row.map { MarkdownText.plain($0) } }
+    let outcomes = (result.outcomes ?? []).map { MarkdownText.plain("Expectation \($0.line)") }
+    let parts: [String] = [
+      title, "**Verdict: \(result.verdict.rawValue).** " + MarkdownText.plain(summary.headline),
+      run.queues.isEmpty ? "" : table(summary.header, rows),
+      scenarioSummary.map { "Scenario: " + MarkdownText.plain($0) } ?? "",
+      MarkdownText.plain(summary.notTested ?? ""), MarkdownText.list(outcomes), "Reproduce:",
+      MarkdownText.block([run.reproduce]),
+    ]
+    return parts.filter { !$0.isEmpty }.joined(separator: "\n\n")
   }
 
-  private var summary: String { PlainSummary(result).text }
+  /// A table with a label and then one figure per queue type in each row.
+  private func table(_ headings: [String], _ rows: [[String]]) -> String {
+    MarkdownText.table(headings, figures: Set(headings.indices.dropFirst()), rows)
+  }
 
   private var figures: String {
     if run.queues.isEmpty { return "" }
-    let table = FigureTable(run)
-    let known = (table.measures + table.details).map { measure in
-      [measure.label] + run.queues.map { Readable.figure($0.figure(of: measure)) }
+    let all = FigureTable(run)
+    let types = run.queueTypes
+    let details = all.details.filter { measure in
+      measure.unit == .time || types.contains { $0.hasAny(measure) }
     }
-    let others = table.otherMeasures.map { key in
-      [MarkdownText.plain(key.description)] + run.queues.map { Readable.figure($0.figure(key)) }
+    let others = all.otherMeasures.map { ReportedMeasure($0, meaning: "") }
+    let rows = (all.measures + details + others).map { measure -> [String] in
+      [MarkdownText.plain(measure.label)] + types.map { Readable.figure($0.figure(of: measure)) }
     }
-    let legend = (table.measures + table.details).filter { $0.key.ofWholeQueue == $0.key }
-      .map { "**\($0.label)**: \($0.meaning)" }
-    return MarkdownText.table(
-      headings(""), figures: Set(1...max(1, run.queues.count)), known + others)
-      + "\n\n" + MarkdownText.list(legend + absences(table))
+    let legend = all.measures.filter { measure in
+      measure.concern != .neutral && types.contains { $0.hasAny(measure) }
+    }
+    let notes = legend.map { "**\($0.label)**: \($0.meaning)" } + absences
+    let parts = [table([""] + run.kinds.map(\.displayName), rows), MarkdownText.list(notes)]
+    return parts.filter { !$0.isEmpty }.joined(separator: "\n\n")
   }
 
   /// Why figures are missing where a checker said so.
-  private func absences(_ table: FigureTable) -> [String] {
+  private var absences: [String] {
     run.queues.flatMap { queue in
       queue.measures.compactMap { measure in
         guard case .absent(let reason) = measure.value, !reason.isEmpty else { return nil }
@@ -74,29 +92,21 @@ package struct MarkdownReport {
     }
   }
 
-  func headings(_ first: String) -> [String] {
-    [first] + run.queues.map { MarkdownText.plain(run.label(of: $0)) }
-  }
-
   private var guarantees: String {
     if run.queues.isEmpty { return "" }
-    let rows = FigureTable(run).guarantees.map { guarantee in
-      [guarantee.rawValue, guarantee.facts.promise]
-        + run.queues.map { queue in
-          let finding = queue.finding(guarantee)
-          let isHeld = finding?.judgement == .held
-          let over = isHeld ? finding?.exerciseWords ?? "" : ""
-          let words = finding.words + (over.isEmpty ? "" : " " + over)
-          if queue.decides(guarantee) { return "**\(words)**" }
-          return queue.claimed.contains(guarantee) ? words + " +" : words
-        }
+    let types = run.queueTypes
+    let rows = FigureTable(run).guarantees.map { guarantee -> [String] in
+      [guarantee.rawValue, guarantee.facts.promise] + types.map { cell(guarantee, of: $0) }
     }
-    let verdicts = ["verdict", ""] + run.queues.map { "**\($0.verdictWords)**" }
-    return MarkdownText.table(
-      ["guarantee", "what it promises"] + headings("").dropFirst(), rows + [verdicts])
-      + "\n\nBold: the verdict depends on it. +: claimed, so that only a violation counts. “Not "
-      + "exercised”: this run could not have broken it, so it says nothing. “No claim”: the plan "
-      + "requires nothing of this queue."
+    let headings = ["guarantee", "meaning"] + run.kinds.map(\.displayName)
+    return MarkdownText.table(headings, rows)
+      + "\n\nBold: the verdict depends on it. +: claimed, so only a violation affects the verdict."
+  }
+
+  private func cell(_ guarantee: Guarantee, of type: QueueTypeResult) -> String {
+    let words = type.finding(guarantee).words
+    if type.queues.contains(where: { $0.decides(guarantee) }) { return "**\(words)**" }
+    return type.queues.contains { $0.claimed.contains(guarantee) } ? words + " +" : words
   }
 
   private var violations: String {
@@ -105,26 +115,12 @@ package struct MarkdownReport {
       let note = violation.isRequired ? "" : " (not required)"
       let title =
         "### \(MarkdownText.plain(violation.subject(in: run))): \(guarantee.rawValue)\(note)"
-      var parts = [title, MarkdownText.plain(violation.sentence)]
-      if !violation.finding.witnesses.isEmpty { parts.append(witnesses(violation.finding)) }
-      return (parts + ["To see it again:", MarkdownText.block([run.reproduce])])
-        .joined(separator: "\n\n")
+      let examples = violation.finding.witnesses
+        .prefix(violation.isRequired ? Self.exampleLimit : 1)
+        .map { "\(offset($0.from)): \(MarkdownText.plain(Readable.shortened($0.text, to: 400)))" }
+      let parts = [title, MarkdownText.plain(violation.sentence), MarkdownText.list(examples)]
+      return parts.filter { !$0.isEmpty }.joined(separator: "\n\n")
     }.joined(separator: "\n\n")
-  }
-
-  private func witnesses(_ finding: Finding) -> String {
-    let rows = finding.witnesses.map { witness in
-      [
-        offset(witness.from), offset(witness.to), witness.message?.description ?? "",
-        MarkdownText.plain(witness.text),
-      ]
-    }
-    let table = MarkdownText.table(
-      ["from", "to", "message", "what happened"], figures: [0, 1], rows)
-    let left = finding.violations - finding.witnesses.count
-    if left <= 0 { return table }
-    return table + "\n\nThe first \(Readable.count(finding.witnesses.count)) of "
-      + "\(Readable.count(finding.violations)); times are those of the history."
   }
 
   /// An instant since the run's origin, as in the history.

@@ -9,16 +9,16 @@ extension RunResult {
   var lengths: [(name: String, value: String)] {
     let whole = identity.duration
     guard let history = historyLength, whole - history >= .seconds(1) else {
-      return [("took", Readable.duration(whole))]
+      return [("duration", Readable.duration(whole))]
     }
     return [
       (
         "history",
-        "\(Readable.duration(history)); all times in this report count from its beginning"
+        "\(Readable.duration(history)); all times in this report count from its start"
       ),
       (
-        "took in all",
-        "\(Readable.duration(whole)), with everything that came before and after the history"
+        "total duration",
+        "\(Readable.duration(whole)), including cluster startup, control run and shutdown"
       ),
     ]
   }
@@ -27,9 +27,9 @@ extension RunResult {
   var lookWords: String {
     let pause = environment.first { $0.name == EnvironmentSetting.lookInterval }?.value
     return pause.map {
-      "The cluster is asked \($0) after its last answers, so that a change may be seen that much "
-        + "late, and later still while nodes are slow to answer."
-    } ?? "How often the cluster was asked is not known: a change may be older."
+      "The cluster is polled \($0) after each response, so a change may be seen that much later, "
+        + "or later still if nodes respond slowly."
+    } ?? "The polling interval is unknown, so a change may be older than shown."
   }
 
   /// The environment without what reports say of the plan anyway.

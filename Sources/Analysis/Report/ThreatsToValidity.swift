@@ -23,46 +23,42 @@ struct ThreatsToValidity {
 
   private var netTick: String {
     let used = Readable.setting(run.cluster.netTick)
-    let text = "**Net tick.** Nodes here give up an unreachable peer after \(used)"
+    let text = "**Net tick.** Nodes considered an unreachable peer down after \(used)"
     if run.cluster.netTick == .seconds(60) { return text + ", RabbitMQ's default." }
-    return text + "; RabbitMQ's default is 60 s. Partitions of the same length have other effects "
-      + "there: shorter ones may pass unnoticed."
+    return text + "; RabbitMQ's default is 60 s. With another net tick time, the same partition "
+      + "has other effects, and a short one may go undetected."
   }
 
   private var attached: String {
-    "**A cluster of somebody else.** Stoat did not start it: its settings, machines, load and "
-      + "network are what they are, and nothing is known of them here. Faults befall the "
-      + "connections of clients only, through a relay between them and the brokers."
+    "**Attached cluster.** Stoat did not start the cluster and does not know its settings, "
+      + "machines, load or network. Faults affect only client connections, through a TCP proxy."
   }
 
   private var relays: String {
     if run.droppedPackets {
-      return "**Packets between nodes, relays for clients.** Links between nodes were cut by "
-        + "dropping their packets. The links of clients, and all other troubles of links, are "
-        + "those of a process that passes bytes on, and every message takes one more hop."
+      return "**Packet filters between nodes, TCP proxies for clients.** Partitions dropped the "
+        + "packets between nodes. Client connections and other link faults go through a TCP "
+        + "proxy, which adds one hop."
     }
-    let streams =
-      "Links between nodes are byte streams through a process that stops passing bytes on"
+    let streams = "Links between nodes go through TCP proxies, which stop forwarding in a partition"
     if run.disorderedPackets {
-      return "**Relays beside a network.** \(streams) when they are cut; packets were lost, "
-        + "doubled or reordered by the kernels of the hosts. Every message takes one more hop."
+      return "**TCP proxies and packet faults.** \(streams). The hosts' kernels lost, duplicated "
+        + "or reordered packets. The proxies add one hop."
     }
-    return "**Relays, not a network.** \(streams). Losing, doubling, reordering or damaging single "
-      + "packets cannot be shown this way, and every message takes one more hop."
+    return "**TCP proxies, not a network.** \(streams). They cannot lose, duplicate, reorder or "
+      + "corrupt single packets, and they add one hop."
   }
 
   private var clients: String {
-    "**Clients stay with their node.** While that is down or cut off they publish nothing, or what "
-      + "they publish is refused, and they connect to it again. Applications that go on through "
-      + "another node wait for less time, and are refused less."
+    "**Clients do not fail over.** A client reconnects to the same node, and cannot publish while "
+      + "that node is down or partitioned. Applications that fail over see shorter outages."
   }
 
   private var kills: [String] {
     guard run.schedule.steps.contains(where: { $0.name == "kill" }) else { return [] }
     return [
-      "**Kills are not power cuts.** `kill -9` ends a process, but the kernel keeps what the "
-        + "process had written; data that was never synced to disk survives here and would not "
-        + "survive a power cut."
+      "**A kill is not a power failure.** After `kill -9` the kernel keeps what the process wrote, "
+        + "so data that was never synced to disk survives."
     ]
   }
 
@@ -70,12 +66,12 @@ struct ThreatsToValidity {
     let hosts = run.hosts
     guard hosts.count > 1 else {
       let place = hosts.first.map { "All nodes were on \($0) and share" }
-      return "**One machine.** \(place ?? "All nodes and all clients share") its processors, disk "
-        + "and clock: times are not those of a cluster of machines, and clocks cannot disagree."
+      return "**One machine.** \(place ?? "All nodes and all clients share") its CPUs, disk and "
+        + "clock. Timings differ from those of separate machines, and there is no clock skew."
     }
-    return "**Hosts as they are.** The nodes were spread over \(Readable.list(hosts)), the clients "
-      + "ran beside the controller. Whether these are machines of their own, and how their clocks "
-      + "agree, is not known here; all times are by the controller's clock."
+    return "**Remote hosts.** The nodes ran on \(Readable.list(hosts)), and the clients on the "
+      + "controller. Stoat does not know whether the hosts share hardware or have clock skew; all "
+      + "times are from the controller's clock."
   }
 
   /// How many messages wait when a fault strikes depends on the consumers, and what waits can be
@@ -88,9 +84,9 @@ struct ThreatsToValidity {
       calm.isEmpty ? "Messages waited for consumers." : "Consumers were slower than publishers."
     let others = calm.isEmpty ? "" : "; in the control run without faults \(Readable.list(calm))"
     return [
-      "**\(title)** So many confirmed messages waited at one time: \(Readable.list(waiting))"
-        + "\(others). What waits in a queue can be lost with a node, so that the number of lost "
-        + "messages depends on how fast consumers are."
+      "**\(title)** Peak backlog of confirmed messages: \(Readable.list(waiting))\(others). A "
+        + "backlog can be lost with a node, so the number of lost messages depends on consumer "
+        + "speed."
     ]
   }
 
@@ -107,12 +103,12 @@ struct ThreatsToValidity {
   }
 
   private var sample: String {
-    "**One run.** What was not lost in one run may be lost in the next: timing differs although "
-      + "the plan is the same. “Held” means that this run did not break it."
+    "**One run.** Timing differs between runs of the same plan, so the next run may lose what this "
+      + "one kept. “Held” means only that this run found no violation."
   }
 
   private var noControl: String {
-    "**No control run.** Nothing shows that the same workload is free of violations without faults."
+    "**No control run.** The same workload was not checked without faults."
   }
 
   /// What the run has no word on.
@@ -123,13 +119,13 @@ struct ThreatsToValidity {
     let missing = Trouble.allCases.filter {
       !tried.contains($0) && !(wasPartitioned && $0 == .partitions)
     }.map(\.rawValue)
-    let never = ["clock changes", "full or failing disks", "power cuts", "changes of membership"]
+    let never = ["clock changes", "full or failing disks", "power failures", "membership changes"]
     let spans = run.faultSpans.filter(\.isProved)
     let isOverlapping = spans.indices.contains { place in
       spans[..<place].contains { $0.overlaps(spans[place].from, spans[place].from) }
     }
     let together = isOverlapping ? [] : ["several faults at once"]
-    return "**Not tried in this run:** "
+    return "**Faults not tested:** "
       + "\((missing + never + together).joined(separator: ", "))."
   }
 }

@@ -9,10 +9,15 @@ import Store
 
 /// One violation of a history: the least that shows it, in words and as a drawing.
 package struct HistoryExplanation: Sendable {
+  /// With the verdict and the paths of its files, a brief explanation fills at most 35 lines.
+  static let briefLimit = 24
+
   /// A name of its own for files: `at-least-once-0-orders`.
   package var name: String
   /// For a terminal, line by line.
   package var lines: [String]
+  /// The same in at most `briefLimit` lines.
+  package var briefLines: [String]
   /// The drawing as an SVG file.
   package var drawing: String
   /// The least of the history as a JSONL file; nil where there is none.
@@ -59,14 +64,36 @@ extension HistoryCheck {
       refuted: judged.held(by: choices).map { name(ofGuarantee: $0.guarantee, $0.queue) })
   }
 
+  /// The picture of each queue that lost messages, as an SVG file, the largest loss first.
+  package func pictures(of judged: Judged) throws -> [(name: String, drawing: String)] {
+    let lossy = judged.run.queues.filter { ($0.losses?.total ?? 0) > 0 }
+      .sorted { ($0.losses?.total ?? 0) > ($1.losses?.total ?? 0) }
+    if lossy.isEmpty { return [] }
+    let header = reader.header
+    let identity = RunIdentity(
+      name: header.name, seed: header.seed, systemName: header.system, systemVersion: "",
+      directory: path, planDigest: "", startedAtUnixNanoseconds: header.originUnixNanoseconds,
+      duration: judged.length)
+    let run = RunResult(judged, identity: identity, reproduce: "")
+    var traces = RunTraces(of: run, queues: header.queues)
+    _ = try reader.forEach { traces.observe($0) }
+    var pictures: [(name: String, drawing: String)] = []
+    for queue in lossy.prefix(Self.explanationLimit) {
+      guard let file = PictureFile(of: queue, in: run, traces: traces) else { continue }
+      pictures.append((name: "losses-\(queue.description.id)", drawing: file.text))
+    }
+    return pictures
+  }
+
   private func explanation(
     _ excerpt: Excerpt, _ criteria: Criteria, _ style: TerminalStyle
   ) -> HistoryExplanation {
     let minimal = excerpt.minimalWitness(criteria: criteria)
     let names = HistoryNames(reader.imported)
+    let text = ExplanationText(minimal, names: names, style: style)
     return HistoryExplanation(
-      name: name(ofGuarantee: minimal.guarantee, minimal.queue),
-      lines: ExplanationText(minimal, names: names, style: style).lines,
+      name: name(ofGuarantee: minimal.guarantee, minimal.queue), lines: text.lines,
+      briefLines: text.lines(atMost: HistoryExplanation.briefLimit),
       drawing: DiagramDrawing(IntervalDiagram(minimal, names: names)).text,
       excerpt: minimal.history.linesWithEnd)
   }
@@ -82,9 +109,10 @@ extension GeneralLine {
   package func explanation(style: TerminalStyle) -> HistoryExplanation? {
     guard let counterexample else { return nil }
     let model = outcome.model
+    let text = ExplanationText(counterexample, model: model, style: style)
     return HistoryExplanation(
-      name: model.rawValue,
-      lines: ExplanationText(counterexample, model: model, style: style).lines,
+      name: model.rawValue, lines: text.lines,
+      briefLines: text.lines(atMost: HistoryExplanation.briefLimit),
       drawing: DiagramDrawing(IntervalDiagram(counterexample, model: model)).text)
   }
 }

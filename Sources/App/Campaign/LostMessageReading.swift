@@ -1,4 +1,3 @@
-import Harness
 package import Judging
 import Operations
 import Report
@@ -7,11 +6,11 @@ import Store
 extension LostMessages {
   /// The messages that the run in `result` lost, read from the history in its directory.
   ///
-  /// A kind of queue is left out where what nobody received is not just what the run counts as
+  /// A kind of queue is left out where the missing messages are not just what the run counts as
   /// lost, and all are if the history cannot be read.
   package init(of run: RunResult) {
     self.init()
-    let isLossy = run.queues.contains { ($0.count(.lost) ?? 0) > 0 }
+    let isLossy = run.queues.contains { ($0.losses?.total ?? 0) > 0 }
     var confirms: ConfirmTrace?
     if isLossy {
       let directory = RunDirectory(existing: run.identity.directory)
@@ -23,10 +22,10 @@ extension LostMessages {
     for kind in run.kinds {
       var messages: Set<MessageID> = []
       let isKnown = run.queues(of: kind).allSatisfy { queue in
-        guard let lost = queue.count(.lost) else { return false }
-        if lost == 0 { return true }
-        guard let missing = confirms?.missingMessages(of: queue.description.id),
-          missing.count == lost
+        guard let losses = queue.losses else { return false }
+        if losses.total == 0 { return true }
+        guard let missing = confirms?.missingMessages(of: queue.description.id, losses: losses),
+          missing.count == losses.total
         else {
           return false
         }

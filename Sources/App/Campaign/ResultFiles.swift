@@ -3,6 +3,7 @@ import Environment
 import Glibc
 package import Judging
 package import Report
+import Scenarios
 package import Store
 
 /// What a run's directory contains of its result besides plan, history and records: results.json
@@ -41,7 +42,7 @@ package struct ResultFiles {
     // The directory may be moved, and its reports with it.
     let own = Self.files(of: directory).map { ReportFile($0.path.lastPathName, about: $0.about) }
     return [
-      (directory.report, MarkdownReport(result, files: own).text),
+      (directory.report, Self.markdown(of: result, in: directory, files: own)),
       (directory.page, Self.page(of: result, in: directory, files: own)),
       (directory.junit, JUnitReport([result]).text),
     ]
@@ -49,10 +50,10 @@ package struct ResultFiles {
 
   private static func files(of directory: RunDirectory) -> [ReportFile] {
     [
-      ReportFile(directory.page, about: "the report, for browsers"),
-      ReportFile(directory.report, about: "the report as plain text"),
-      ReportFile(directory.results, about: "the figures"),
-      ReportFile(directory.junit, about: "the verdicts, for systems that show tests"),
+      ReportFile(directory.page, about: "the full report"),
+      ReportFile(directory.report, about: "the summary and main results, in Markdown"),
+      ReportFile(directory.results, about: "all results, as JSON"),
+      ReportFile(directory.junit, about: "the verdicts, for CI"),
       ReportFile(directory.history, about: "the history"),
     ]
   }
@@ -62,11 +63,33 @@ package struct ResultFiles {
   package static func page(
     of result: CompareResult, in directory: RunDirectory, files: [ReportFile]
   ) -> String {
+    let summary = scenarioSummary(of: result.run, in: directory)
+    let tracing = RunTracing(directory: directory)
     do {
-      let traces = try RunTracing(directory: directory).traces(of: result.run)
-      return HTMLReport(result, traces: traces, files: files).text
+      let traces = try tracing.traces(of: result.run)
+      // Reducing a counterexample needs plan.json too; the rest of the page does not.
+      let examples = (try? tracing.counterexamples(of: result.run)) ?? []
+      return HTMLReport(
+        result, traces: traces, files: files, scenarioSummary: summary, counterexamples: examples
+      ).text
     } catch {
-      return HTMLReport(result, traces: nil, gap: "\(error)", files: files).text
+      return HTMLReport(
+        result, traces: nil, gap: "\(error)", files: files, scenarioSummary: summary
+      ).text
     }
+  }
+
+  /// The Markdown report of the run in a directory.
+  package static func markdown(
+    of result: CompareResult, in directory: RunDirectory, files: [ReportFile] = []
+  ) -> String {
+    let summary = scenarioSummary(of: result.run, in: directory)
+    return MarkdownReport(result, files: files, scenarioSummary: summary).text
+  }
+
+  /// Older runs store no summary; the built-in scenario of that name stands in.
+  private static func scenarioSummary(of run: RunResult, in directory: RunDirectory) -> String? {
+    let spec = try? RunSpec(in: directory)
+    return spec?.summary ?? ScenarioLibrary.named(run.schedule.name)?.summary
   }
 }

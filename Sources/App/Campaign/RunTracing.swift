@@ -1,3 +1,4 @@
+import Harness
 package import Judging
 import Operations
 package import Report
@@ -23,5 +24,21 @@ package struct RunTracing: Sendable {
     var traces = RunTraces(of: run, queues: header.queues, clients: header.clients)
     _ = try reader.forEach { traces.observe($0) }
     return traces
+  }
+
+  /// For each queue type that is not linearizable, the counterexample of its first violation.
+  package func counterexamples(of run: RunResult) throws -> [MinimalWitness] {
+    let guarantees: [Guarantee] = [.linearizableFIFO, .linearizableBag]
+    let findings = run.queueTypes.compactMap { type -> Finding? in
+      let all = guarantees.flatMap { guarantee in type.queues.compactMap { $0.finding(guarantee) } }
+      return all.first { $0.judgement == .violated && !$0.witnesses.isEmpty }
+    }
+    if findings.isEmpty { return [] }
+    let stored = try StoredRun(directory)
+    var selectors = ExcerptSelector.selectors(header: stored.reader.header, findings: findings)
+    _ = try stored.reader.forEach { event in
+      for number in selectors.indices { selectors[number].observe(event) }
+    }
+    return selectors.map { $0.finish().minimalWitness(criteria: stored.plan.criteria) }
   }
 }

@@ -15,31 +15,52 @@ extension CheckJob {
     let found = try check.explanations(of: choices, in: judged, style: Self.style)
     add(found.explanations, about: input, refuted: found.refuted, to: &answer)
     if found.explanations.isEmpty {
-      answer.text.append("\nNothing is violated, so nothing to explain.")
+      answer.text.append("\nNo guarantee is violated, so there is nothing to explain.")
+    } else if input.isRun {
+      addPictures(try check.pictures(of: judged), about: input, to: &answer)
     }
-    if found.omitted > 0 {
-      answer.text.append(
-        "\n\(Readable.counted(found.omitted, "more violation")) not explained; --checker chooses "
-          + "some.")
+    let hidden = isVerbose ? 0 : max(0, found.explanations.count - 1)
+    if hidden + found.omitted > 0 {
+      let advice =
+        hidden > 0
+        ? "--verbose shows more, with every step" : "select checkers with --checker to see them"
+      let count = Readable.counted(hidden + found.omitted, "more violation")
+      answer.text.append("\(count) not shown; \(advice).")
     }
   }
 
-  /// Prints explanations, and writes their drawings and excerpts; those with `refuted` names, which
-  /// may have been written earlier, go.
+  private func addPictures(
+    _ pictures: [(name: String, drawing: String)], about input: HistoryArgument,
+    to answer: inout CheckAnswer
+  ) {
+    let directory = input.explanationDirectory
+    let files = pictures.map {
+      ExplainedFile(name: $0.name + ".svg", bytes: Array($0.drawing.utf8))
+    }
+    for file in files.prefix(isVerbose ? files.count : 1) {
+      answer.text.append(Readable.printable("  losses:  \(directory)/\(file.name)"))
+    }
+    answer.writings.append { ExplainedFile.write(files, to: directory, removing: []) }
+  }
+
+  /// Prints the first explanation in brief, or with `isVerbose` all in full, and writes the files
+  /// of all; those with `refuted` names, which may have been written earlier, go.
   func add(
     _ explanations: [HistoryExplanation], about input: HistoryArgument, refuted: [String],
     to answer: inout CheckAnswer
   ) {
     let directory = input.explanationDirectory
     var files: [ExplainedFile] = []
-    for explanation in explanations {
-      answer.text.append("\n" + explanation.lines.joined(separator: "\n"))
+    for (place, explanation) in explanations.enumerated() {
       let stem = Self.fileName(explanation.name)
+      var lines = isVerbose ? explanation.lines : explanation.briefLines
       files.append(ExplainedFile(name: stem + ".svg", bytes: Array(explanation.drawing.utf8)))
-      answer.text.append(Readable.printable("  drawing: \(directory)/\(stem).svg"))
-      guard let excerpt = explanation.excerpt else { continue }
-      files.append(ExplainedFile(name: stem + ".jsonl", bytes: excerpt))
-      answer.text.append(Readable.printable("  excerpt: \(directory)/\(stem).jsonl"))
+      lines.append(Readable.printable("  drawing: \(directory)/\(stem).svg"))
+      if let excerpt = explanation.excerpt {
+        files.append(ExplainedFile(name: stem + ".jsonl", bytes: excerpt))
+        lines.append(Readable.printable("  excerpt: \(directory)/\(stem).jsonl"))
+      }
+      if isVerbose || place == 0 { answer.text.append("\n" + lines.joined(separator: "\n")) }
     }
     answer.writings.append { [files] in
       ExplainedFile.write(files, to: directory, removing: refuted.map(Self.fileName))

@@ -32,27 +32,27 @@ struct CampaignReportTests {
 
   @Test func conclusionsAreAboutRunsWithFaults() {
     let summary = CampaignSummary(Self.results)
-    #expect(summary.title == "8 runs of rabbitmq 3.10.8 under 2 fault schedules")
+    #expect(summary.title == "8 runs of rabbitmq 3.10.8 under 2 scenarios")
     #expect(
       summary.conclusions == [
-        "Plain queues lost confirmed messages in 0 of 7 runs with faults: 0 of 10,661; 1 more "
-          + "run cannot tell.",
+        "Classic queues lost confirmed messages in 0 of 7 runs with faults: 0 of 10,661; 1 more "
+          + "run inconclusive.",
         "Mirrored queues lost confirmed messages in 8 of 8 runs with faults: 776 of 16,240.",
         "Quorum queues lost confirmed messages in 0 of 7 runs with faults: 0 of 14,077; 1 more "
-          + "run cannot tell.",
-        "Violated, though nothing requires it: plain bounded-unavailability in 7 runs and mirrored "
+          + "run inconclusive.",
+        "Violated but not required: classic bounded-unavailability in 7 runs and mirrored "
           + "flagged-redelivery in 7 runs.",
         "The verdict was unknown in 1 and invalid in 7.",
-        "In 1 run not every planned fault was proved; they count as not exercised, unless "
-          + "something was violated.",
+        "In 1 run a planned fault was not verified; such runs count as not tested unless "
+          + "they found a violation.",
       ])
   }
 
   /// Runs of one schedule say something about others of it.
   @Test func conclusionsAboutOneScheduleHaveBounds() {
     let conclusions = CampaignSummary(Array(Self.results.dropLast())).conclusions
-    #expect(conclusions[0].hasSuffix("At most 34.8 % of such runs do (95 % confidence)."))
-    #expect(conclusions[1].hasSuffix("At least 65.2 % of such runs do (95 % confidence)."))
+    #expect(conclusions[0].contains("At most 34.8 % of such runs lose messages (95 %"))
+    #expect(conclusions[1].contains("At least 65.2 % of such runs lose messages (95 %"))
   }
 
   /// A run is known by what is in it, not by the path under which it was named.
@@ -69,7 +69,7 @@ struct CampaignReportTests {
     #expect(summary.doubles == 2)
     #expect(
       summary.conclusions.last
-        == "The 3 runs have 2 plans: the others repeat one of them. Runs were named 2 times more "
+        == "The 3 runs have 2 plans: the others repeat one of them. Some runs were named more "
         + "than once; each counts once.")
     #expect(summary.matrix.cell(.atLeastOnce, .mirrored, under: "losing")?.violated == 3)
   }
@@ -108,10 +108,10 @@ struct CampaignReportTests {
       ])
     #expect(
       sections[1].rows == [
-        ["losing", "plain and mirrored", "7", "0", "7", "0", "0", "0.016"],
+        ["losing", "classic and mirrored", "7", "0", "7", "0", "0", "0.016"],
         ["losing", "mirrored and quorum", "7", "7", "0", "0", "0", "0.016"],
-        ["all with faults", "plain and mirrored", "7", "0", "7", "0", "0", "0.016"],
-        ["all with faults", "plain and quorum", "7", "0", "0", "0", "7", "1"],
+        ["all with faults", "classic and mirrored", "7", "0", "7", "0", "0", "0.016"],
+        ["all with faults", "classic and quorum", "7", "0", "0", "0", "7", "1"],
         ["all with faults", "mirrored and quorum", "7", "7", "0", "0", "0", "0.016"],
       ])
     #expect(
@@ -139,7 +139,7 @@ struct CampaignReportTests {
     let cell = row.cells[0][1]
     #expect(cell.mark == .violated && cell.note == "1 of 1" && cell.isRequired)
     #expect(cell.reason.hasPrefix("runs/2025-01-31-losing-1: "))
-    #expect(row.cells[0][2].reason == "up to 95.0 % of such runs may break it")
+    #expect(row.cells[0][2].reason == "up to 95.0 % of such runs may violate it")
   }
 
   @Test func whatWasNotProvedIsNotHeld() throws {
@@ -147,20 +147,20 @@ struct CampaignReportTests {
     let row = try #require(tables[0].rows.first { $0.guarantee == .atLeastOnce })
     #expect(tables[0].groups[2].title == "kill|leader, 1 run")
     #expect(row.cells[2].allSatisfy { $0.mark == .notExercised })
-    #expect(tables[0].groups[2].faults[0].shortcoming == "not proved in 1 of 1 run")
+    #expect(tables[0].groups[2].faults[0].shortcoming == "not verified in 1 of 1 run")
   }
 
   @Test func thePageIsWellFormedAndEscapes() throws {
     let page = CampaignPage(Self.results).text
     let body = try #require(page.split(separator: "<!DOCTYPE html>\n").first)
     let document = try ParsedXML(String(body))
-    #expect(document.all("h1").map(\.text) == ["8 runs of rabbitmq 3.10.8 under 2 fault schedules"])
+    #expect(document.all("h1").map(\.text) == ["8 runs of rabbitmq 3.10.8 under 2 scenarios"])
     #expect(document.all("code").contains { $0.text == "runs/<3>" })
     #expect(
       document.all("h2").map(\.text) == [
-        "The strongest guarantee that held", "Guarantees by schedule and queue",
-        "At least once: the kinds in the same runs",
-        "The share of confirmed messages that was lost", "What was counted", "Runs",
+        "The strongest guarantee that held", "Guarantees by scenario and queue type",
+        "At-least-once: queue types compared in the same runs",
+        "Loss rate of confirmed messages", "Counts per run", "Runs",
         "Threats to validity",
       ])
     #expect(document.all("td").contains { $0.text.hasPrefix("✗ violated 7 of 7") })
@@ -174,7 +174,7 @@ struct CampaignReportTests {
 
   @Test func theSameAsMarkdown() {
     let text = CampaignMarkdown(Self.results).text
-    #expect(text.hasPrefix("# 8 runs of rabbitmq 3.10.8 under 2 fault schedules\n\n- Plain"))
+    #expect(text.hasPrefix("# 8 runs of rabbitmq 3.10.8 under 2 scenarios\n\n- Classic"))
     #expect(text.contains("| losing | mirrored and quorum | 7 | 7 | 0 | 0 | 0 | 0.016 |"))
     #expect(text.contains("violated 7 of 7 \\*"))
     #expect(text.contains("kill\\|leader"))

@@ -139,7 +139,7 @@ struct ChartTests {
     let bars = document.all("rect").filter { $0.attributes["class"]?.hasPrefix("bar") == true }
     #expect(bars.map { $0.attributes["class"] } == ["bar", "bar undoing", "bar unproved"])
     #expect(Set(bars.compactMap { $0.attributes["y"] }).count == 2)
-    #expect(document.all("text").map(\.text).contains("isolate n2, not proved"))
+    #expect(document.all("text").map(\.text).contains("isolate n2, not verified"))
     let hatched = document.all("rect").filter { $0.attributes["style"] != nil }
     #expect(hatched.map { $0.attributes["style"] } == ["fill:url(#c-wide-hatch)"])
     #expect(document.all("pattern").map { $0.attributes["id"] } == ["c-wide-hatch"])
@@ -151,6 +151,17 @@ struct ChartTests {
     let document = try ParsedXML(ChartDrawing(chart, .wide).markup.source)
     let peaks = document.all("text").filter { $0.attributes["class"] == "peak" }
     #expect(peaks.map(\.text) == ["▲ 900 confirmed"])
+  }
+
+  @Test(arguments: [0.0, 4.0]) func numbersAtOneInstantStayApartAndInside(at: Double) throws {
+    var chart = Self.chart()
+    let notes = (1...12).map { Chart.Note(at: Self.second(at), number: $0) }
+    chart.lanes = [Chart.Lane(label: "n1", notes: notes)]
+    let document = try ParsedXML(ChartDrawing(chart, .narrow).markup.source)
+    let places = document.values(of: "cx").compactMap { Double($0) }
+    #expect(places.count == 12)
+    #expect(zip(places, places.dropFirst()).allSatisfy { $1 - $0 >= 16 })
+    #expect(places.allSatisfy { $0 >= 8 && $0 <= ChartLayout.narrow.width - 8 })
   }
 
   @Test func marksThatWouldCoverEachOtherAreOne() throws {

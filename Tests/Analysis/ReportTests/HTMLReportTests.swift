@@ -22,12 +22,11 @@ struct HTMLReportTests {
     let document = try ParsedXML(Self.page)
     #expect(
       document.all("h2").map(\.text) == [
-        "What was tested", "What came out", "What that does not prove", "To see it again",
-        "Guarantees under these faults", "The queues side by side",
-        "Throughput and latency over time", "The ledger: one fate for every message",
-        "What was violated, and how", "What was not exercised or is unknown",
-        "Threats to validity", "Faults and their evidence", "The control run without faults",
-        "Environment and course of the run", "Files",
+        "What was tested", "Verdict", "Limits of this result", "Reproduce",
+        "Guarantees under these faults", "Results by queue type",
+        "Throughput and latency over time", "Message outcomes", "Violations",
+        "Not tested or unknown", "Threats to validity", "Faults", "Control run without faults",
+        "Environment and events", "Files",
       ])
     #expect(document.all("h1").count == 1)
     #expect(document.elements[0].attributes["lang"] == "en")
@@ -104,12 +103,12 @@ struct HTMLReportTests {
   }
 
   @Test(arguments: [
-    "✗ Invalid", "Mirrored did not keep “every confirmed message is delivered”.",
-    "Clients tried to publish 1,800 messages in 46.0 s and consumed meanwhile",
-    "isolate n1 from 10.8 s until 24.8 s; its effect was proved",
+    "✗ Invalid", "Mirrored queue: leaders, confirms and losses",
+    "Clients tried to publish 1,800 messages in 46.0 s while consuming",
+    "isolate n1 from 10.8 s until 24.8 s; verified",
     "stoat compare --system rabbitmq --schedule losing --seed 1", "✓ The totals reconcile",
-    "One run: what held here may break in the next", "No consumer ever received it.",
-    "4 of 4 directed links stalled, 61440 bytes held", "Net tick.",
+    "means only that it found no violation", "No consumer ever received it.",
+    "4 of 4 directed links", "Net tick.",
     "runs/2025-01-31-losing-1/history.stoat",
   ])
   func aReaderFinds(text: String) throws {
@@ -121,11 +120,33 @@ struct HTMLReportTests {
     let document = try ParsedXML(Self.page)
     let figures = document.all("figure").map(\.text)
     #expect(figures.count == 3)
-    for (figure, kind) in zip(figures, ["plain", "mirrored", "quorum"]) {
+    for (figure, kind) in zip(figures, ["classic", "mirrored", "quorum"]) {
       #expect(figure.hasPrefix(kind))
       #expect(figure.contains("messages/s") && figure.contains("latency"))
       #expect(figure.contains("70 s"))
     }
+  }
+
+  @Test func theOpeningHasTheSummaryAndTheCommandOnlyOnce() throws {
+    let result = SampleResult.compare
+    let page = HTMLReport(result, traces: nil, scenarioSummary: "Isolates <one> node.").text
+    let document = try ParsedXML(page)
+    let header = try #require(document.all("header").first).text
+    #expect(header.contains("Isolates <one> node."))
+    #expect(header.contains(RunSummary(result).headline))
+    #expect(document.all("pre").map(\.text) == [result.run.reproduce])
+  }
+
+  @Test func aLinearizabilityCounterexampleIsDrawn() throws {
+    let minimal = try #require(WitnessHistory.disordered.minimal(.linearizableFIFO))
+    var result = SampleResult.compare
+    result.run.queues[0].findings.append(
+      SampleResult.finding(
+        0, .linearizableFIFO, .violated, violations: 1, witnesses: [minimal.original]))
+    let document = try ParsedXML(HTMLReport(result, traces: nil, counterexamples: [minimal]).text)
+    #expect(document.all("svg").map { $0.attributes["class"] } == ["diagram"])
+    #expect(document.all("text").contains { $0.text == "take (op 2) → 0.1" })
+    #expect(document.all("style").count == 1)
   }
 
   @Test func aPageWithoutAHistorySaysSo() throws {
@@ -143,10 +164,10 @@ struct HTMLReportTests {
       try ParsedXML(Self.page(CompareResult(run: SampleResult.control))).all("body").first
     ).text
     #expect(body.contains("✓ Valid"))
-    #expect(body.contains("Everything that was required held."))
-    #expect(body.contains("No faults were made."))
-    #expect(body.contains("nothing shows that the same workload is free of violations"))
-    #expect(!body.contains("What was violated, and how"))
+    #expect(body.contains(PlainSummary(CompareResult(run: SampleResult.control)).verdictReason))
+    #expect(body.contains("No faults were injected."))
+    #expect(body.contains("There was no control run"))
+    #expect(!body.contains("Violations"))
   }
 
   @Test func aRunWithoutQueuesIsAPageAllTheSame() throws {
@@ -157,7 +178,7 @@ struct HTMLReportTests {
       try ParsedXML(Self.page(CompareResult(run: run))).all("body").first
     ).text
     #expect(body.contains("? Unknown"))
-    #expect(body.contains("no queue was judged"))
+    #expect(body.contains("no queue was checked"))
   }
 
   @Test func doubtsAndFaultsWithoutEvidenceStandOut() throws {
@@ -168,10 +189,10 @@ struct HTMLReportTests {
     }
     let document = try ParsedXML(Self.page(result))
     let body = try #require(document.all("body").first).text
-    #expect(body.contains("isolate n1 from 5.8 s until 19.8 s; has no evidence"))
-    #expect(body.contains("Why the run as a whole is not valid"))
-    #expect(document.all("td").contains { $0.text == "? without evidence" })
-    #expect(document.all("td").contains { $0.text == "○ not exercised* required" })
+    #expect(body.contains("isolate n1 from 5.8 s until 19.8 s; was not verified"))
+    #expect(body.contains("Why the run is not valid"))
+    #expect(document.all("td").contains { $0.text == "? not verified" })
+    #expect(document.all("td").contains { $0.text == "○ not tested* required" })
   }
 }
 
@@ -229,7 +250,8 @@ struct HostilePageTests {
     for (second, event) in events.enumerated() {
       traces.observe(TimedEvent(at: SampleResult.at(20 + Double(second)), event))
     }
-    return HTMLReport(result, traces: traces, files: [ReportFile(nasty, about: nasty)]).text
+    let files = [ReportFile(nasty, about: nasty)]
+    return HTMLReport(result, traces: traces, files: files, scenarioSummary: nasty).text
   }
 
   @Test func foreignTextNeverBecomesMarkup() throws {

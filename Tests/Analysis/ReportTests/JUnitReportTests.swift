@@ -102,7 +102,7 @@ struct JUnitReportTests {
     #expect(errors.map { $0["type"] } == ["unknown", "not exercised", "unknown", "unknown"])
     #expect(
       errors.map { $0["message"] } == [
-        "not drained", "too few", "no checker judged it", "the history ends early",
+        "not drained", "too few", "no checker covered it", "the history ends early",
       ])
     #expect(document.all("testsuite").last?.attributes["errors"] == "4")
     #expect(document.all("skipped").isEmpty)

@@ -43,7 +43,7 @@ import Testing
       (4, BrokerEvent(kind: .nodeUp, node: NodeID(1))),
       (5, BrokerEvent(kind: .leader, node: NodeID(2), queue: QueueID(0))),
     ])
-    #expect(row.map(\.label) == ["n1", "n1 + n3", "n1 (silent) + n3", "n1 + n3"])
+    #expect(row.map(\.label) == ["n1", "n1 + n3", "n1 (down) + n3", "n1 + n3"])
   }
 
   @Test func ofAnOldHistoryOnlyOneIsKnown() {

@@ -18,11 +18,11 @@ struct MatrixTableTests {
     let matrix = MatrixTable(SampleResult.compare)
     #expect(matrix.groups.map(\.title) == ["no faults", "isolate n1 + kill n1"])
     #expect(
-      matrix.groups.map(\.queues) == Array(repeating: ["plain", "mirrored", "quorum"], count: 2))
+      matrix.groups.map(\.queues) == Array(repeating: ["classic", "mirrored", "quorum"], count: 2))
     #expect(
       matrix.groups[1].faults == [
         MatrixTable.FaultMention("isolate n1, 5.8 s to 19.8 s"),
-        MatrixTable.FaultMention("kill n1, 22.8 s to 26.8 s (over at 41.2 s)"),
+        MatrixTable.FaultMention("kill n1, 22.8 s to 26.8 s (recovered at 41.2 s)"),
       ])
     #expect(matrix.rows.allSatisfy { $0.cells.map(\.count) == [3, 3] })
     #expect(
@@ -49,12 +49,21 @@ struct MatrixTableTests {
         == "the consumers' connections were lost at the same time")
   }
 
+  @Test func queuesOfOneTypeShareAColumn() throws {
+    var result = SampleResult.compare
+    var second = SampleResult.mirrored
+    second.description.id = QueueID(3)
+    result.run.queues.append(second)
+    #expect(MatrixTable(result).groups[1].queues.count == 3)
+    #expect(try Self.cell(result, .atLeastOnce, group: 1, queue: 1).note == "194")
+  }
+
   @Test func requiredAndJudgedByNobodyIsUnknown() throws {
     var result = SampleResult.compare
     result.run.queues[2].required.append(.noResurrection)
     let cell = try Self.cell(result, .noResurrection, group: 1, queue: 2)
     #expect(
-      cell == MatrixTable.Cell(.unknown, isRequired: true, reason: "no checker judged it"))
+      cell == MatrixTable.Cell(.unknown, isRequired: true, reason: "no checker covered it"))
   }
 
   @Test(arguments: [FaultStage.began, .unproved, .failed])
@@ -97,7 +106,7 @@ struct MatrixTableTests {
       ])
     let document = try ParsedXML("<div>" + MatrixMarkup(matrix).markup.source + "</div>")
     let cells = document.all("td").map(\.text)
-    #expect(cells == ["", "✗ violated 3 of 10 runs", "✓ held", "○ not exercised"])
+    #expect(cells == ["", "✗ violated 3 of 10 runs", "✓ held", "○ not tested"])
     #expect(
       document.all("th").map { $0.attributes["scope"] }
         == ["colgroup", "colgroup", "col", "col", "col", "row"])
@@ -105,6 +114,6 @@ struct MatrixTableTests {
     #expect(document.all("a").map { $0.attributes["href"] } == ["#there"])
     #expect(document.values(of: "title") == ["w\"y"])
     #expect(
-      document.all("li").map(\.text) == ["kill: never began, so that nothing counts as exercised"])
+      document.all("li").map(\.text) == ["kill: never began, so no guarantee counts as tested"])
   }
 }

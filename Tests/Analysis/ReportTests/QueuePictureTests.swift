@@ -56,6 +56,50 @@ struct QueuePictureTests {
     #expect(picture.lowerBound < tested.lowerBound)
   }
 
+  @Test func thePictureIsAFileOfItsOwn() throws {
+    let traces = Self.synthetic.traces
+    let file = try #require(PictureFile(of: Self.run.queues[1], in: Self.run, traces: traces))
+    let document = try ParsedXML(file.text)
+    #expect(document.elements.first?.name == "svg" && document.all("style").count == 1)
+    #expect(document.values(of: "class").contains("area wrong"))
+    #expect(PictureFile(of: Self.run.queues[2], in: Self.run, traces: traces) == nil)
+  }
+
+  /// Of four confirmed messages one is acked, one never delivered, and two are requeued for good.
+  @Test func requeuedMessagesThatDisappearAreMarked() throws {
+    var witness = WitnessHistory()
+    for kind in [SettlementKind.ack, .requeue, .reject] {
+      let message = witness.publish()
+      witness.deliver(message, to: 1)
+      witness.settle(1, kind)
+    }
+    _ = witness.publish()
+    witness.drained()
+    let (result, traces) = SyntheticRun.judge(witness.history)
+    let queue = try #require(result.run.queues.first)
+    let picture = try #require(QueuePicture(of: queue, in: result.run, traces))
+    #expect(queue.losses?.total == 3 && picture.missing.count == 3 && picture.isLost)
+    #expect(picture.headline?.contains("2 requeued, then disappeared") == true)
+    let bar = try ParsedXML(FateBar(run: result.run, layout: .wide).markup.source)
+    #expect(bar.all("desc").map(\.text) == ["quorum: 1 delivered (not lost) and 3 lost."])
+  }
+
+  @Test(arguments: [true, false]) func missingDeadLettersAreMarked(arrives: Bool) {
+    var witness = WitnessHistory()
+    let message = witness.publish()
+    witness.deliver(message, to: 1)
+    witness.settle(1, .discard)
+    if arrives { witness.take(message, by: 2) }
+    var source = Self.queue
+    source.deadLetters = QueueID(1)
+    var trace = ConfirmTrace(queues: [source])
+    for event in witness.history.events { trace.observe(event) }
+    var losses = SureLosses()
+    losses.deadLetters = 1
+    #expect(trace.missing(of: source.id, losses: losses).count == (arrives ? 0 : 1))
+    #expect(trace.missing(of: source.id).isEmpty)
+  }
+
   // MARK: - The trace
 
   private static let queue = QueueDescription(id: QueueID(0), name: "q", kind: .quorum)

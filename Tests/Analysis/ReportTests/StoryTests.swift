@@ -75,11 +75,11 @@ struct StoryTests {
     #expect(
       story.sentences == [
         "Client 3, connected to n1, published it at 16.204 s.", "It was confirmed 12.0 ms later.",
-        "In force then: isolate n1 (since 5.800 s); later kill n1 (since 22.800 s).",
+        "Active faults: isolate n1 (since 5.800 s); later kill n1 (since 22.800 s).",
         "The queue was led by n1, as last seen at 0.500 s, then by n2 from 17.500 s.",
-        "No consumer ever received it.", "The queue was proved empty at 71.000 s (3 replicas).",
+        "No consumer ever received it.", "The queue was confirmed empty at 71.000 s (3 replicas).",
       ])
-    #expect(story.marks.map(\.name) == ["published", "confirmed", "proved empty: lost"])
+    #expect(story.marks.map(\.name) == ["published", "confirmed", "queue empty: lost"])
     #expect(story.marks.map(\.shape) == [.plain, .good, .bad])
   }
 
@@ -87,13 +87,13 @@ struct StoryTests {
     let story = try #require(try Self.stories(Self.losing, of: .atLeastOnce).first)
     #expect(
       story.steps.map(\.text) == [
-        "client 3 decided to publish it to the mirrored queue",
-        "first byte handed to the connection to n1, as publish 57 of that session", "confirmed",
-        "n2 was seen to lead the queue", "heal began",
-        "heal proved (0 of 4 links hold bytes back)", "kill n1 began",
-        "kill n1 proved (process 4711 is gone)", "start n1 began",
-        "start n1 proved (process 4890 accepts clients)", "the recovery phase began",
-        "the drain phase began", "the queue was proved empty (3 replicas)",
+        "client 3 began to publish it to the mirrored queue",
+        "sent to n1, sequence number 57", "confirmed",
+        "n2 is the queue leader", "heal began",
+        "heal verified (0 of 4 links hold bytes back)", "kill n1 began",
+        "kill n1 verified (process 4711 is gone)", "start n1 began",
+        "start n1 verified (process 4890 accepts clients)", "the recovery phase began",
+        "the drain phase began", "the queue was confirmed empty (3 replicas)",
       ])
     #expect(story.steps.map(\.at) == story.steps.map(\.at).sorted())
     #expect(story.steps.filter { $0.kind == .key }.map(\.text).count == 2)
@@ -122,21 +122,20 @@ struct StoryTests {
         ),
       ]
     let story = try #require(try Self.stories(events, of: .flaggedRedelivery).first)
-    #expect(story.gist == "published at 4.800 s, in doubt, received twice")
+    #expect(story.gist == "published at 4.800 s, indeterminate, received twice")
     let message = story.steps.filter { $0.kind != .context }.map(\.text)
     #expect(
       message == [
-        "client 3 decided to publish it to the mirrored queue",
-        "first byte handed to the connection to n1, as publish 18 of that session",
-        "the publish ended in doubt: no answer before the deadline",
-        "n1 confirmed it, when the publish had another end already",
-        "delivered from the mirrored queue to client 4 on n1, tag 6, not marked as redelivered",
-        "client 4 on n1 lost its session (reset) with the message unsettled",
-        "delivered again from the mirrored queue to client 7 on n2, tag 3, not marked as "
-          + "redelivered",
+        "client 3 began to publish it to the mirrored queue",
+        "sent to n1, sequence number 18",
+        "the publish is indeterminate: timed out",
+        "n1 confirmed it, after the publish had already ended",
+        "delivered from the mirrored queue to client 4 on n1, tag 6, redelivered=false",
+        "client 4 on n1 lost its session (reset) with the message unacked",
+        "delivered again from the mirrored queue to client 7 on n2, tag 3, redelivered=false",
         "client 7 acknowledged it",
       ])
-    #expect(story.sentences.contains { $0.hasPrefix("No fault was in force then; later isolate") })
+    #expect(story.sentences.contains { $0.hasPrefix("No fault was active; later isolate") })
     #expect(
       story.sentences.contains(
         "It was delivered to client 4 on n1 at 4.900 s and to client 7 on n2 at 20.100 s. It was "
@@ -159,7 +158,7 @@ struct StoryTests {
         ]
       let story = try #require(try Self.stories(events, of: .flaggedRedelivery).first)
       let texts = story.steps.map(\.text)
-      #expect(!texts.contains { $0.contains("another end already") }, "\(texts)")
+      #expect(!texts.contains { $0.contains("already ended") }, "\(texts)")
       #expect(texts.filter { $0.contains("confirmed") } == ["confirmed"], "\(texts)")
     }
   }
@@ -170,7 +169,7 @@ struct StoryTests {
     #expect(story.marks.isEmpty)
     #expect(story.steps.first?.text == "isolate n1 began")
     #expect(
-      story.sentences.first?.hasPrefix("No fault was in force then; later isolate n1") == true)
+      story.sentences.first?.hasPrefix("No fault was active; later isolate n1") == true)
   }
 
   /// Each side of a partition may have a leader of its own, and none of them is left out.
@@ -194,9 +193,17 @@ struct StoryTests {
     let story = try #require(Self.teller(Self.losing).stories(of: violation).first)
     #expect(story.title == "At 20.000 s" && story.steps.isEmpty)
     #expect(
-      story.sentences == ["No fault was in force then (isolate n1 was over at 19.900 s)."])
+      story.sentences == ["No fault was active (isolate n1 ended at 19.900 s)."])
     let markup = StoryMarkup(story, nil).markup(of: .atLeastOnce, isFirst: true).source
     #expect(!markup.contains("<table"))
+  }
+
+  @Test func aNodeStateIsToldOnce() {
+    let state = NodeState(
+      hasProcess: true, isPortOpen: true, isServing: true, partitioned: [], unseen: [])
+    let event = BrokerEvent(kind: .nodeState, node: NodeID(1), evidence: .node(state))
+    let text = StepWords { _ in "q" }.words(for: event)
+    #expect(text.ranges(of: "client port open").count == 1, "\(text)")
   }
 
   @Test func sessionsThatTheHarnessClosesAfterTheRunAreNoLoss() throws {

@@ -47,7 +47,7 @@ package struct CampaignSummary {
     for result in results {
       let directory = result.run.identity.directory
       if let control = result.control {
-        entries += Self.entries(control, named: directory + ", its control", in: columns[next])
+        entries += Self.entries(control, named: directory + ", control run", in: columns[next])
         next += 1
       }
       entries += Self.entries(result.run, named: directory, in: columns[next])

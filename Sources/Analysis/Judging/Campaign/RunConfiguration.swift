@@ -76,7 +76,7 @@ struct RunConfiguration: Hashable, Sendable {
       Setting("partition handling", value: run.cluster.partitionHandling.rawValue, .cluster),
       Setting("net tick", value: Readable.setting(run.cluster.netTick), .cluster),
       Setting("hosts", text: attached ?? started, .cluster),
-      Setting("partitions by", value: run.droppedPackets ? "nftables" : "relay", .cluster),
+      Setting("partitions by", value: run.droppedPackets ? "nftables" : "TCP proxy", .cluster),
     ]
   }
 
@@ -84,7 +84,7 @@ struct RunConfiguration: Hashable, Sendable {
     let kinds = QueueKind.allCases.filter { !run.queues(of: $0).isEmpty }
     let counts = kinds.map { kind -> String in
       let count = run.queues(of: kind).count
-      return count == 1 ? kind.rawValue : "\(count) \(kind.rawValue)"
+      return count == 1 ? kind.displayName : "\(count) \(kind.displayName)"
     }
     let steps = run.schedule.steps.map { $0.target.isEmpty ? $0.name : "\($0.name) \($0.target)" }
     let required = kinds.flatMap { kind -> [Setting] in

@@ -41,8 +41,8 @@ package struct WitnessReduction {
     }
     guard let start = start() else {
       return unproved(
-        failure.map { "the checker cannot judge the excerpt by itself: \($0)" }
-          ?? "the events about these messages alone show nothing; what else happened decides"
+        failure.map { "the checker cannot check the excerpt on its own: \($0)" }
+          ?? "the events of these messages alone do not show it"
       )
     }
     let selection = reduced(start)

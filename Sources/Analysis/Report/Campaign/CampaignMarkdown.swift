@@ -46,9 +46,9 @@ package struct CampaignMarkdown {
         })
     }
     let legend =
-      "Held: put to the test in so many runs, and nothing contradicts it. Violated: in how many of "
-      + "the runs. \\* required by the plan. How much runs without a violation prove, stands above."
-    return (["## Guarantees by schedule and queue", legend] + tables).joined(separator: "\n\n")
+      "Held: tested in this many runs, with no violation. Violated: in how many of the runs. "
+      + "\\* required by the plan. The table above bounds the rate of violations."
+    return (["## Guarantees by scenario and queue type", legend] + tables).joined(separator: "\n\n")
   }
 
   private var runs: String {
@@ -60,7 +60,7 @@ package struct CampaignMarkdown {
       ]
     }
     return "## Runs\n\n"
-      + MarkdownText.table(["run", "schedule", "seed", "verdict", "to see it again"], rows)
+      + MarkdownText.table(["run", "scenario", "seed", "verdict", "reproduce"], rows)
   }
 }
 

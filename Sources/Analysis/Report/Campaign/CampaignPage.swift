@@ -27,7 +27,7 @@ package struct CampaignPage {
 
   private var opening: Markup {
     .tag(
-      "header", [:], .tag("p", ["class": "eyebrow"], "Stoat report on many runs"),
+      "header", [:], .tag("p", ["class": "eyebrow"], "Stoat report on multiple runs"),
       .tag("h1", [:], Markup(summary.title)), list(summary.conclusions.map { "\($0)" }), dots)
   }
 
@@ -37,7 +37,7 @@ package struct CampaignPage {
     if pictures.allSatisfy(\.isEmpty) { return Markup() }
     return .tag(
       "figure", [:],
-      joining: [.tag("figcaption", [:], "Confirmed messages that were lost, a dot a run")]
+      joining: [.tag("figcaption", [:], "Lost messages, one dot per run")]
         + pictures)
   }
 
@@ -60,7 +60,7 @@ package struct CampaignPage {
   private var sections: [Markup] {
     let tables = summary.sections.map { markup($0) }
     let matrix = section(
-      "Guarantees by schedule and queue",
+      "Guarantees by scenario and queue type",
       Markup(joining: MatrixTable.tables(summary).map { MatrixMarkup($0).markup }))
     return tables.prefix(1) + [matrix] + tables.dropFirst()
   }
@@ -70,7 +70,7 @@ package struct CampaignPage {
       "Runs",
       MarkupTable(
         caption: "Runs",
-        headings: ["run", "schedule", "seed", "verdict", "to see it again"].map {
+        headings: ["run", "scenario", "seed", "verdict", "reproduce"].map {
           MarkupTable.Cell(Markup($0))
         },
         rows: zip(summary.results, summary.labels).map { result, label -> [MarkupTable.Cell] in

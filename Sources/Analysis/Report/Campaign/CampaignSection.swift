@@ -36,7 +36,7 @@ extension CampaignSection {
     }
     self.init(
       title: "Unfinished runs", intro: "They have no results, so no figure includes them.",
-      headings: ["schedule", "seeds", "state", "reason", "directory", "runs"], figuresFrom: 5,
+      headings: ["scenario", "seeds", "state", "reason", "directory", "runs"], figuresFrom: 5,
       rows: rows)
   }
 
@@ -82,11 +82,10 @@ extension CampaignSummary {
     let ladder = Readable.list(GuaranteeLadder.rungs.map(\.rawValue))
     return CampaignSection(
       title: "The strongest guarantee that held",
-      intro: "From weak to strong: \(ladder). One counts only if it and all before it were put to "
-        + "the test and no run contradicts them. The number is that of the runs that tested it; "
-        + "the share is the highest rate of violations that so many runs without one still allow "
-        + "(exact, 95 % confidence).",
-      headings: ["schedule"] + kinds.map(\.rawValue), figuresFrom: kinds.count + 1,
+      intro: "From weakest to strongest: \(ladder). A guarantee counts only if it and all weaker "
+        + "ones were tested and never violated. Shown are the number of runs that tested it and "
+        + "the upper bound on its rate of violations (exact, 95 % confidence).",
+      headings: ["scenario"] + kinds.map(\.displayName), figuresFrom: kinds.count + 1,
       rows: matrix.columns.map { column in
         let fault = column == GuaranteeMatrix.noFault ? nil : column
         return [column] + kinds.map { strongest($0, under: fault) }
@@ -112,7 +111,8 @@ extension CampaignSummary {
         let comparison = comparison(.atLeastOnce, pair, under: fault)
         let differs = comparison.onlyFirst + comparison.onlySecond > 0
         guard comparison.runs > 0, differs || fault == nil || faults.count == 1 else { return nil }
-        return [fault ?? "all with faults", "\(pair.first.rawValue) and \(pair.second.rawValue)"]
+        let types = "\(pair.first.displayName) and \(pair.second.displayName)"
+        return [fault ?? "all with faults", types]
           + [
             comparison.runs, comparison.onlyFirst, comparison.onlySecond, comparison.both,
             comparison.neither,
@@ -120,13 +120,13 @@ extension CampaignSummary {
       }
     }
     return CampaignSection(
-      title: "At least once: the kinds in the same runs",
+      title: "At-least-once: queue types compared in the same runs",
       intro: "A pair is one run: both queues in one cluster, under the same operations and faults. "
         + "p is the probability of a difference at least as large if there were none (McNemar, "
         + "exact, two-sided); with fewer than six runs that differ it cannot fall below 0.05. "
-        + "Schedules under which no two kinds differ are left out.",
+        + "Scenarios in which no two queue types differ are omitted.",
       headings: [
-        "schedule", "kinds", "runs", "only the first lost", "only the second lost", "both",
+        "scenario", "queue types", "runs", "only the first lost", "only the second lost", "both",
         "neither", "p",
       ],
       figuresFrom: 2, rows: rows)
@@ -139,7 +139,7 @@ extension CampaignSummary {
         let runs = losses(kind, under: fault)
         guard let rate = LossRate.rate(of: runs), rate > 0 else { return nil }
         return [
-          fault, kind.rawValue, Readable.count(runs.count),
+          fault, kind.displayName, Readable.count(runs.count),
           Readable.count(runs.reduce(0) { $0 + $1.lost }),
           Readable.count(runs.reduce(0) { $0 + $1.confirmed }), Readable.share(rate),
           Self.words(LossRate.interval(of: runs)),
@@ -147,27 +147,25 @@ extension CampaignSummary {
       } + pairs.compactMap { difference($0, under: fault) }
     }
     return CampaignSection(
-      title: "The share of confirmed messages that was lost",
-      intro: "Intervals resample whole runs (95 %, percentile bootstrap): losses of one run come "
-        + "together, so that messages are no sample. Without two runs there is none, and of fewer "
-        + "than six it is little more than the least and the most. What lost nothing is left out: "
-        + "what so many runs prove of it, stands above.",
-      headings: ["schedule", "queues", "runs", "lost", "confirmed", "share", "interval"],
+      title: "Loss rate of confirmed messages",
+      intro: "Intervals resample whole runs (95 %, percentile bootstrap), since the losses of one "
+        + "run are correlated. An interval needs two runs; with fewer than six it is little more "
+        + "than the range. Queue types without losses are omitted.",
+      headings: ["scenario", "queue type", "runs", "lost", "confirmed", "rate", "interval"],
       figuresFrom: 2, rows: rows)
   }
 
   /// How much of what repeats of a plan lost is the same.
   private var repeats: CampaignSection {
     CampaignSection(
-      title: "The same plan again",
-      intro:
-        "Runs with one seed have the same operations and faults, and what the cluster makes of "
-        + "them can differ. A message lost in each of them is lost by the faults; one lost in "
-        + "some, by chance as well.",
-      headings: ["schedule", "seed", "queues", "lost", "in each run", "in any"], figuresFrom: 3,
+      title: "Repeated runs of one plan",
+      intro: "Runs with the same seed have the same operations and faults, but the cluster's "
+        + "timing differs. A message that is lost in only some of them depends on that timing.",
+      headings: ["scenario", "seed", "queue type", "lost", "in every run", "in any run"],
+      figuresFrom: 3,
       rows: repeatedLosses.map { losses in
         [
-          losses.schedule, String(losses.seed), losses.kind.rawValue,
+          losses.schedule, String(losses.seed), losses.kind.displayName,
           losses.lost.map(Readable.count).joined(separator: " · "),
           losses.inEach.map(Readable.count) ?? Readable.absent,
           losses.inAny.map(Readable.count) ?? Readable.absent,
@@ -184,8 +182,9 @@ extension CampaignSummary {
       let second = LossRate.rate(of: runs.map(\.second)), first > 0 || second > 0
     else { return nil }
     return [
-      fault, "\(pair.first.rawValue) minus \(pair.second.rawValue)", Readable.count(runs.count), "",
-      "", Readable.share(first - second), Self.words(LossRate.interval(ofDifference: runs)),
+      fault, "\(pair.first.displayName) minus \(pair.second.displayName)",
+      Readable.count(runs.count), "", "", Readable.share(first - second),
+      Self.words(LossRate.interval(ofDifference: runs)),
     ]
   }
 
@@ -200,15 +199,14 @@ extension CampaignSummary {
       .confirmed, .lost, .flaggedRepeats, .unflaggedRepeats, .undecided, .longestUnavailability,
     ]
     return CampaignSection(
-      title: "What was counted",
-      intro: "One value a run in the order of the runs; of more than five the least and the most. "
-        + "Repeats are deliveries after the first one of their message: marked as redelivered, "
-        + "surely unmarked, or undecided, which are unmarked and were perhaps sent first. The "
-        + "longest gap is the longest time in which publishers kept trying and nothing was "
-        + "confirmed; confirms of what was lost count there.",
+      title: "Counts per run",
+      intro: "One value per run, in order; the range if there are more than five. Duplicate "
+        + "deliveries are counted by their redelivered flag: set, missing, or undecided (missing, "
+        + "but the broker may have sent that copy first). The longest outage is the longest time "
+        + "without a confirm while clients published; confirms of lost messages count.",
       headings: [
-        "schedule", "queue", "confirmed", "lost", "marked repeats", "unmarked", "undecided",
-        "longest gap",
+        "scenario", "queue type", "confirmed", "lost", "duplicates, flag set", "flag missing",
+        "undecided", "longest outage",
       ],
       figuresFrom: 2,
       rows: matrix.columns.flatMap { column -> [[String]] in
@@ -216,7 +214,7 @@ extension CampaignSummary {
         return kinds.compactMap { kind -> [String]? in
           let runs = runs.filter { !$0.queues(of: kind).isEmpty }
           if runs.isEmpty { return nil }
-          return [column, kind.rawValue] + names.map { name in values(name, kind, runs) }
+          return [column, kind.displayName] + names.map { name in values(name, kind, runs) }
         }
       })
   }

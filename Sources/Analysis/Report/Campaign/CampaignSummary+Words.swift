@@ -12,7 +12,7 @@ extension CampaignSummary {
     let rest = unfinished.isEmpty ? "" : "; \(Readable.count(unfinished.count)) did not finish"
     if results.isEmpty { return "No run has results" + rest }
     let schedules = Set(faults.compactMap { runs(under: $0).first?.schedule.name }).count
-    let scope = schedules > 0 ? " under \(Readable.counted(schedules, "fault schedule"))" : ""
+    let scope = schedules > 0 ? " under \(Readable.counted(schedules, "scenario"))" : ""
     return "\(Readable.counted(results.count, "run")) of \(Readable.list(systems))\(scope)\(rest)"
   }
 
@@ -48,14 +48,14 @@ extension CampaignSummary {
     let runs = faulted.compactMap { RunLosses($0, kind) }
     let lossy = runs.filter { $0.lost > 0 }
     let all = faulted.count
-    let name = Readable.sentence(kind.rawValue)
+    let name = Readable.sentence(kind.displayName)
     if all == 0 { return "\(name): there was no run with faults." }
     if runs.isEmpty {
-      return "\(name) queues were not seen to lose anything, and none of "
-        + "\(Readable.counted(all, "run")) with faults can tell."
+      return "\(name) queues had no definite loss; the result is inconclusive in "
+        + "\(Readable.counted(all, "run")) with faults."
     }
     let silent = all - runs.count
-    let rest = silent == 0 ? "" : "; \(Readable.counted(silent, "more run")) cannot tell"
+    let rest = silent == 0 ? "" : "; \(Readable.counted(silent, "more run")) inconclusive"
     let lost = lossy.reduce(0) { $0 + $1.lost }
     let confirmed = runs.reduce(0) { $0 + $1.confirmed }
     // Runs of several schedules are no sample of one.
@@ -71,10 +71,10 @@ extension CampaignSummary {
     guard runs > 2 else { return "" }
     if lossy == 0 {
       let most = ExactBinomial.upperBound(events: 0, runs: runs)
-      return " At most \(Readable.share(most)) of such runs do (95 % confidence)."
+      return " At most \(Readable.share(most)) of such runs lose messages (95 % confidence)."
     }
     let least = ExactBinomial.lowerBound(events: lossy, runs: runs)
-    return " At least \(Readable.share(least)) of such runs do (95 % confidence)."
+    return " At least \(Readable.share(least)) of such runs lose messages (95 % confidence)."
   }
 
   /// What was violated though no verdict depends on it.
@@ -87,11 +87,11 @@ extension CampaignSummary {
           }
         }
         if count == 0 { return nil }
-        return "\(kind.rawValue) \(guarantee.rawValue) in \(Readable.counted(count, "run"))"
+        return "\(kind.displayName) \(guarantee.rawValue) in \(Readable.counted(count, "run"))"
       }
     }
     return clauses.isEmpty
-      ? "" : "Violated, though nothing requires it: \(Readable.list(clauses))."
+      ? "" : "Violated but not required: \(Readable.list(clauses))."
   }
 
   private var verdicts: String {
@@ -115,16 +115,16 @@ extension CampaignSummary {
       sentences.append(
         doubles == 1
           ? "One run was named more than once and counts once."
-          : "Runs were named \(Readable.count(doubles)) times more than once; each counts once.")
+          : "Some runs were named more than once; each counts once.")
     }
     return sentences.joined(separator: " ")
   }
 
   private var proofs: String {
     let doubtful = results.filter { !$0.run.faultCourses.allSatisfy(\.isProved) }
-    if doubtful.isEmpty { return faults.isEmpty ? "" : "Every planned fault was proved." }
-    return "In \(Readable.counted(doubtful.count, "run")) not every planned fault was proved; they "
-      + "count as not exercised, unless something was violated."
+    if doubtful.isEmpty { return faults.isEmpty ? "" : "Every planned fault was verified." }
+    return "In \(Readable.counted(doubtful.count, "run")) a planned fault was not verified; such "
+      + "runs count as not tested unless they found a violation."
   }
 }
 

@@ -15,8 +15,7 @@ struct ChartDrawing {
 
   /// The SVG element.
   var markup: Markup {
-    let id = "\(chart.id)-\(layout.name)"
-    let height = PathData.number(axisTop + ChartLayout.axisHeight)
+    let height = PathData.number(self.height)
     let width = PathData.number(layout.width)
     return .tag(
       "svg",
@@ -27,9 +26,19 @@ struct ChartDrawing {
       ],
       .tag("title", ["id": "\(id)-title"], Markup(chart.title)),
       .tag("desc", ["id": "\(id)-desc"], Markup(chart.description)),
-      hatch(id), bandTints(id), strips, marks, LaneDrawing(self, top: lanesTop).markup, panels,
-      timeAxis)
+      content)
   }
+
+  /// Everything that is drawn, without the element around it.
+  var content: Markup {
+    Markup(joining: [
+      hatch(id), bandTints(id), strips, marks, LaneDrawing(self, top: lanesTop).markup, panels,
+      timeAxis,
+    ])
+  }
+
+  var height: Double { axisTop + ChartLayout.axisHeight }
+  private var id: String { "\(chart.id)-\(layout.name)" }
 
   private var hasLeaders: Bool { !chart.leaders.isEmpty }
   private var leaderTop: Double { ChartLayout.stripHeight * Double(1 + lanes.count) }
@@ -153,7 +162,7 @@ struct ChartDrawing {
     let right = x(band.over ?? end)
     let next = lane.map { x($0.from) }.filter { $0 > left }.min() ?? layout.width
     let word = band.label.split(separator: " ").first.map(String.init) ?? ""
-    let names = (band.isProved ? [] : ["\(band.label), not proved"]) + [band.label, word]
+    let names = (band.isProved ? [] : ["\(band.label), not verified"]) + [band.label, word]
     for name in names {
       let width = layout.textWidth(name) + 8
       if width <= right - left { return text(name, left + 4, y, "band") }

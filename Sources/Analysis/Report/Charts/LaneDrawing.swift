@@ -4,7 +4,8 @@ import Environment
 /// frame where it does not answer; with the numbers of what is told of it, and a frame around the
 /// time in which several led at once.
 struct LaneDrawing {
-  private static let stride = 34.0
+  private static let stride = 36.0
+  private static let ringRadius = 8.0
   private static let captionHeight = 16.0
 
   private let drawing: ChartDrawing
@@ -23,10 +24,11 @@ struct LaneDrawing {
   }
 
   var markup: Markup {
-    Markup(
-      joining: chart.lanes.enumerated().map { place, lane in
-        self.lane(lane, middle: top + Self.stride * (Double(place) + 0.7))
-      }) + Markup(joining: chart.disputes.map(dispute))
+    let lanes = chart.lanes.enumerated().map { place, lane in
+      self.lane(lane, middle: top + Self.stride * (Double(place) + 0.78))
+    }
+    // Frames come first, so that they do not cross the numbers.
+    return disputes + Markup(joining: lanes)
   }
 
   private func lane(_ lane: Chart.Lane, middle: Double) -> Markup {
@@ -35,14 +37,14 @@ struct LaneDrawing {
       markup += bar(.zero, drawing.end, middle, height: 6, "lane")
       for segment in lane.leads {
         markup += bar(segment.from, segment.to ?? drawing.end, middle, height: 14, "lane leads")
-        markup += name("leads", of: segment, middle, "lane-name leads")
+        markup += name("leader", of: segment, middle, "lane-name leads")
       }
       for segment in lane.silent {
         markup += bar(segment.from, segment.to ?? drawing.end, middle, height: 14, "lane silent")
-        markup += name("silent", of: segment, middle, "lane-name")
+        markup += name("down", of: segment, middle, "lane-name")
       }
     }
-    return markup + notes(lane.notes, y: middle - 14)
+    return markup + notes(lane.notes, y: middle - 17)
   }
 
   private func bar(
@@ -67,34 +69,48 @@ struct LaneDrawing {
     return drawing.text(label, left + 4, middle + 4, style)
   }
 
-  /// Numbers in circles, each beside the one before it where they would cover each other.
+  /// Numbers in circles, moved aside where they would cover each other or leave the picture.
   private func notes(_ notes: [Chart.Note], y: Double) -> Markup {
+    let step = 2 * Self.ringRadius + 2
+    let last = drawing.layout.width - Self.ringRadius - 1
     var markup = Markup()
     var free = -Double.infinity
-    for note in notes.sorted(by: { $0.at < $1.at }) {
-      let x = max(free, drawing.x(note.at))
-      free = x + 17
+    for (place, note) in notes.sorted(by: { $0.at < $1.at }).enumerated() {
+      let limit = last - step * Double(notes.count - 1 - place)
+      let x = min(limit, max(free, drawing.x(note.at)))
+      free = x + step
       markup += .tag(
         "circle",
-        ["class": "note-ring", "cx": PathData.number(x), "cy": PathData.number(y), "r": "7.5"])
+        [
+          "class": "note-ring", "cx": PathData.number(x), "cy": PathData.number(y),
+          "r": PathData.number(Self.ringRadius),
+        ])
       markup += drawing.text("\(note.number)", x, y + 3.5, "note-number", anchor: "middle")
     }
     return markup
   }
 
-  private func dispute(_ segment: Chart.Segment) -> Markup {
-    let left = drawing.x(segment.from)
-    let right = drawing.x(segment.to ?? drawing.end)
+  /// A frame for each period with several leaders, and its label unless that would cover another.
+  private var disputes: Markup {
     let bottom = top + Self.stride * Double(chart.lanes.count) + 2
-    let frame = Markup.tag(
-      "rect",
-      [
-        "class": "dispute", "x": PathData.number(left), "y": PathData.number(top + 2),
-        "width": PathData.number(max(2, right - left)),
-        "height": PathData.number(bottom - top - 2),
-      ])
-    let width = drawing.layout.textWidth(segment.label)
-    let place = min(left, max(drawing.layout.left, drawing.layout.width - width))
-    return frame + drawing.text(segment.label, place, bottom + 13, "dispute-name")
+    var markup = Markup()
+    var free = -Double.infinity
+    for segment in chart.disputes {
+      let left = drawing.x(segment.from)
+      let right = drawing.x(segment.to ?? drawing.end)
+      markup += .tag(
+        "rect",
+        [
+          "class": "dispute", "x": PathData.number(left), "y": PathData.number(top + 2),
+          "width": PathData.number(max(2, right - left)),
+          "height": PathData.number(bottom - top - 2),
+        ])
+      let width = drawing.layout.textWidth(segment.label)
+      let place = min(left, max(drawing.layout.left, drawing.layout.width - width))
+      guard place >= free else { continue }
+      markup += drawing.text(segment.label, place, bottom + 13, "dispute-name")
+      free = place + width + 8
+    }
+    return markup
   }
 }

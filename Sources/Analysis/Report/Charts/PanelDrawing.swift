@@ -22,11 +22,7 @@ struct PanelDrawing {
       markup += .tag("path", ["class": "area", "d": area(line.values)])
     }
     if let wrong = panel.wrong {
-      markup += .tag(
-        "path",
-        [
-          "class": panel.isWrongCertain ? "area wrong" : "area open", "d": area(wrong.values),
-        ])
+      markup += .tag("path", ["class": wrongStyle, "d": area(wrong.values)])
     }
     // What is named first is drawn last, on top of the others.
     for line in panel.lines.reversed() {
@@ -34,6 +30,8 @@ struct PanelDrawing {
     }
     return panel.namesPeaks ? markup + peaks : markup
   }
+
+  private var wrongStyle: String { panel.isWrongCertain ? "area wrong" : "area open" }
 
   private func y(_ value: Double) -> Double {
     bottom - panel.axis.height(value) * height
@@ -51,8 +49,22 @@ struct PanelDrawing {
     let baseline = top - 8
     var heading = drawing.text(panel.title, layout.left, baseline, "panel-title")
     var right = layout.width - layout.right
+    if let wrong = panel.wrong {
+      let left = right - layout.textWidth(wrong.label)
+      var sample = PathData()
+      sample.move(left - 13, baseline)
+      sample.vertical(baseline - 9)
+      sample.horizontal(left - 4)
+      Self.end(&sample, left - 4, baseline)
+      heading += drawing.text(wrong.label, left, baseline, "key")
+      heading += .tag("path", ["class": wrongStyle, "d": sample.text])
+      right = left - 21
+    }
+    let titleEnd = layout.left + layout.textWidth(panel.title)
     for line in panel.lines.reversed() {
       let left = right - layout.textWidth(line.label)
+      // Beside the key of the losses, a narrow panel has no room for that of its only line.
+      if panel.wrong != nil, left - layout.sample - 4 < titleEnd { break }
       var sample = PathData()
       sample.move(left - layout.sample - 4, baseline - 4)
       sample.horizontal(left - 4)

@@ -95,7 +95,7 @@ struct RunCharts {
       default: continue
       }
       let isKnown = record.event.kind == .leader || !segments.isEmpty
-      let names = leaders.map { silent.contains($0) ? "\($0) (silent)" : "\($0)" }
+      let names = leaders.map { silent.contains($0) ? "\($0) (down)" : "\($0)" }
       let label = names.isEmpty ? "?" : names.joined(separator: " + ")
       guard isKnown, segments.last?.label != label else { continue }
       if !segments.isEmpty { segments[segments.count - 1].to = record.at }
@@ -113,16 +113,16 @@ struct RunCharts {
       + "\(Readable.duration(time.end)), in steps of \(Readable.setting(self.series.binWidth))."
     let most = series.bins.map(\.confirmed).max() ?? 0
     let rate = Int((Double(most) / self.series.binWidth.seconds).rounded())
-    text += " At most \(Readable.count(rate)) a second were confirmed."
+    text += " At most \(Readable.count(rate)) per second were confirmed."
     if let median = series.latency.quantile(perMille: 500) {
       text +=
-        " Half of the confirms came within \(Readable.duration(median)), the last one after "
+        " The median confirm latency was \(Readable.duration(median)), the maximum "
         + "\(Readable.duration(series.latency.longest))."
     }
     for span in spans {
       let end = span.undone.map { " to " + offset($0) } ?? " to the end"
       text +=
-        " \(span.label)\(span.isProved ? "" : " (not proved)") from \(offset(span.from))\(end)."
+        " \(span.label)\(span.isProved ? "" : " (not verified)") from \(offset(span.from))\(end)."
     }
     for leader in leaders { text += " \(leader.label) led from \(offset(leader.from))." }
     return text

@@ -42,10 +42,14 @@ package struct DiagramDrawing {
   }
 
   /// The file.
-  package var text: String { markup.source + "\n" }
+  package var text: String {
+    let style = Markup.tag("style", [:], Markup(whole: Palette.declarations), Self.sheet)
+    return markup(id: "explanation", style: style).source + "\n"
+  }
 
-  /// The element, with its title and description for readers that do not see it.
-  var markup: Markup {
+  /// The element, with its title and description for readers that do not see it. A page that has
+  /// the style sheet needs no `style`.
+  func markup(id: String, style: Markup = Markup()) -> Markup {
     let height = PathData.number(bottom)
     let width = PathData.number(Self.width)
     return .tag(
@@ -53,12 +57,12 @@ package struct DiagramDrawing {
       [
         "xmlns": "http://www.w3.org/2000/svg", "role": "img", "width": width, "height": height,
         "viewBox": "0 0 \(width) \(height)",
-        "aria-labelledby": "explanation-title explanation-desc",
+        "class": "diagram", "aria-labelledby": "\(id)-title \(id)-desc",
         "font-size": PathData.number(Self.fontSize),
       ],
-      .tag("title", ["id": "explanation-title"], Markup(diagram.title)),
-      .tag("desc", ["id": "explanation-desc"], Markup(description)),
-      .tag("style", [:], Markup(whole: Palette.declarations), Self.sheet),
+      .tag("title", ["id": "\(id)-title"], Markup(diagram.title)),
+      .tag("desc", ["id": "\(id)-desc"], Markup(description)),
+      style,
       .tag("rect", ["class": "ground", "width": "100%", "height": "100%"]),
       heading, grounds, grid, axis, lanes, legend, closing)
   }
@@ -69,7 +73,7 @@ package struct DiagramDrawing {
         + lane.rows.map { row in
           let range =
             row.from == row.to ? "step \(row.from + 1)" : "steps \(row.from + 1) to \(row.to + 1)"
-          return "\(row.text) (\(range)\(row.weight == .wrong ? ", what cannot be" : ""))"
+          return "\(row.text) (\(range)\(row.weight == .wrong ? ", the violation" : ""))"
         }.joined(separator: ", ")
     }
     return ([diagram.meaning, diagram.finding] + rows + diagram.notes).joined(separator: " ")

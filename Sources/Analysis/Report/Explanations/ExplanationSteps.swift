@@ -86,12 +86,12 @@ extension StepWords {
     let from = "(\(names.name(of: invocation.operation)), \(label(invocation.queue)))"
     switch invocation.action {
     case .publish: return nil
-    case .get: return "\(who) asked for a message \(from)"
-    case .take: return "\(who) asked to take a message \(from)"
-    case .drain: return "\(who) began to take until nothing is left \(from)"
+    case .get: return "\(who) sent basic.get \(from)"
+    case .take: return "\(who) began a dequeue \(from)"
+    case .drain: return "\(who) began to drain the queue \(from)"
     case .consume(let prefetch):
-      let limit = prefetch == 0 ? "without a limit" : "for \(prefetch) at a time"
-      return "\(who) asked for messages \(limit) \(from)"
+      let limit = prefetch == 0 ? "unlimited prefetch" : "prefetch \(prefetch)"
+      return "\(who) began to consume with \(limit) \(from)"
     }
   }
 
@@ -99,9 +99,9 @@ extension StepWords {
     switch outcome {
     case .ok(.empty): "found the queue empty"
     case .ok: "was accepted"
-    case .fail: "certainly failed"
-    case .info where names.areImported: "ended in doubt"
-    case .info(let doubt): "ended in doubt: \(doubt.words)"
+    case .fail: "definitely failed"
+    case .info where names.areImported: "is indeterminate"
+    case .info(let doubt): "is indeterminate: \(doubt.words)"
     }
   }
 }

@@ -14,12 +14,15 @@ package struct ExplanationText {
   private let diagram: IntervalDiagram
   private let steps: [(label: String, text: String)]
   private let style: TerminalStyle
+  /// What the short form keeps of the notes.
+  private let evidence: [String]
 
   /// The text of a minimal witness.
   package init(
     _ minimal: MinimalWitness, names: HistoryNames = .own, style: TerminalStyle
   ) {
     diagram = IntervalDiagram(minimal, names: names)
+    evidence = minimal.evidenceSentences
     self.style = style
     let columns = diagram.columns
     steps = ExplanationSteps(minimal, names: names).steps.map { step in
@@ -32,6 +35,7 @@ package struct ExplanationText {
   /// The text of a counterexample of a general model.
   package init(_ example: CounterexampleReport, model: ModelName, style: TerminalStyle) {
     diagram = IntervalDiagram(example, model: model)
+    evidence = Array(diagram.notes.dropFirst())
     let columns = diagram.columns
     steps = diagram.events.map { event in
       ("\(String(event.column + 1).padded(to: 3))  \(columns[event.column])", event.text)
@@ -45,6 +49,36 @@ package struct ExplanationText {
       + wrap(diagram.meaning) + wrap(diagram.finding) + [""]
       + TextDiagram(diagram, style: style).lines + [""]
       + diagram.notes.flatMap { wrap($0) } + stepLines
+  }
+
+  /// At most `limit` lines: everything if it fits, else no steps and fewer rows of the drawing.
+  package func lines(atMost limit: Int) -> [String] {
+    let all: [String] = lines
+    if all.count <= limit { return all }
+    var head = wrap(diagram.title, lines: 2)
+    head[0] = style.paint(head[0], .bad)
+    head += wrap(diagram.meaning, lines: 2)
+    head += wrap(diagram.finding, lines: 5)
+    let notes = Array(evidence.flatMap { wrap($0) }.prefix(5))
+    var count = diagram.lanes.flatMap(\.rows).count
+    var shown: [String]
+    repeat {
+      let part = diagram.keeping(count)
+      shown = head + [""]
+      shown += TextDiagram(part, style: style).lines
+      if part.omittedRows > 0 {
+        shown.append("\(Readable.counted(part.omittedRows, "more row")) not shown.")
+      }
+      shown += notes
+      count -= 1
+    } while shown.count > limit && count > 0
+    return Array(shown.prefix(limit))
+  }
+
+  private func wrap(_ text: String, lines limit: Int) -> [String] {
+    let all = wrap(text)
+    guard all.count > limit else { return all }
+    return Array(all.prefix(limit - 1)) + [cut(all[limit - 1] + " …")]
   }
 
   private var stepLines: [String] {

@@ -15,7 +15,7 @@ extension IntervalDiagram {
     let part = example.part.map { " (key \($0))" } ?? ""
     title = "not linearizable as a \(model.rawValue)\(part)"
     meaning =
-      "Promised: each operation takes effect at one instant between its invocation and its return."
+      "Guarantee: each operation takes effect at one instant between invocation and return."
     finding = "Found: \(example.unplaced)"
     columns = lines.map { "line \($0)" }
     axis = "line"
@@ -56,23 +56,23 @@ extension IntervalDiagram {
   }
 
   private static func notes(_ example: CounterexampleReport, omitted: Int) -> [String] {
-    var notes = ["Not to scale: equal steps in the order of the lines."]
+    var notes = ["Not to scale: steps follow the order of the lines."]
     if !example.statesBefore.isEmpty {
       notes.append(
-        "Before these operations it was \(example.statesBefore.joined(separator: " or ")).")
+        "State before these operations: \(example.statesBefore.joined(separator: " or ")).")
     }
     if !example.statesAtReturn.isEmpty {
       notes.append(
-        "When the marked operation returned it can have been "
+        "Possible states when the marked operation returned: "
           + "\(example.statesAtReturn.joined(separator: " or ")).")
     }
     if omitted > 0 { notes.append("\(Readable.counted(omitted, "more row")) not drawn.") }
     notes.append(
       example.isVerified
-        ? "Verified: another algorithm finds no order up to here, and one up to the line before."
+        ? "Verified by a second algorithm: the history is linearizable only before this line."
         : example.isShortest
-          ? "There is no order up to here, and one up to the line before."
-          : "A shorter beginning may have no order either: there was no time or memory to tell.")
+          ? "The history is linearizable only before this line."
+          : "A shorter prefix may fail too; the search reached its time or memory limit.")
     return notes
   }
 }

@@ -12,11 +12,11 @@ extension IntervalDiagram {
     let (rows, omitted) = source.draft.shown(near: minimal.witness.to)
     let instants = DiagramDraft.instants(of: rows)
     let queue = header.queues.first { $0.id == minimal.queue }
-    let who = queue.map { names.areImported ? $0.name : "\($0.name) (\($0.kind.rawValue))" }
+    let who = queue.map { names.areImported ? $0.name : "\($0.name) (\($0.kind.displayName))" }
     title =
       "\(minimal.guarantee.rawValue) violated by "
-      + (minimal.guarantee == .cleanLogs ? "the logs, the same for every queue" : who ?? "a queue")
-    meaning = "Promised: \(minimal.guarantee.facts.promise)."
+      + (minimal.guarantee == .cleanLogs ? "the broker logs" : who ?? "a queue")
+    meaning = "Guarantee: \(minimal.guarantee.facts.promise)."
     finding = "Found: \(names.text(minimal.witness.statement))."
     lanes = DiagramDraft.lanes(of: rows, over: instants) { key in
       switch key {
@@ -32,7 +32,7 @@ extension IntervalDiagram {
     axis = "time"
     omittedRows = omitted
     notes =
-      ["Not to scale: equal steps in the order of time; what shares a step shares the instant."]
+      ["Not to scale: each step is one instant, in order of time."]
       + (omitted > 0 ? ["\(Readable.counted(omitted, "more row")) not drawn."] : [])
       + (minimal.witness.text == minimal.original.text
         ? [] : ["In the whole history: \(names.text(minimal.original.statement))."])
@@ -53,7 +53,7 @@ extension MinimalWitness {
   /// How far it was reduced, and what that proves.
   var evidenceSentences: [String] {
     let kept =
-      "Left: \(Readable.counted(history.events.count, "event")) and "
+      "Counterexample: \(Readable.counted(history.events.count, "event")) and "
       + "\(Readable.counted(messages.count, "message")), of "
       + "\(Readable.counted(history.events.count + removedEvents, "event")) and "
       + "\(Readable.counted(messages.count + removedMessages, "message"))."
@@ -61,19 +61,15 @@ extension MinimalWitness {
     case .alone(let isMinimal):
       let rest =
         !isMinimal
-        ? "Less of it may be enough too."
-        : messages.isEmpty
-          ? ""
-          : messages.count == 1
-            ? "Without this message it would not."
-            : "Without any one more of these messages it would not."
+        ? "It may not be minimal."
+        : messages.isEmpty ? "" : "It is minimal."
       return [
         kept,
-        "Verified: judged on its own, what is left violates \(guarantee.rawValue)."
+        "Verified: checked on its own, it violates \(guarantee.rawValue)."
           + (rest.isEmpty ? "" : " \(rest)"),
       ]
     case .wholeHistory(let reason):
-      return [kept, "This alone proves nothing, the whole history does: \(reason)."]
+      return [kept, "The violation needs the whole history: \(reason)."]
     }
   }
 }

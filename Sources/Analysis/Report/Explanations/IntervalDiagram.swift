@@ -97,6 +97,30 @@ package struct IntervalDiagram: Hashable, Sendable {
     lanes.flatMap(\.rows).filter { $0.kind == .proof }.map(\.from)
   }
 
+  /// The diagram with at most `count` rows: the weightiest, then faults, then the latest.
+  func keeping(_ count: Int) -> IntervalDiagram {
+    let rows = lanes.flatMap(\.rows)
+    let ranks = rows.map { row -> Int in
+      row.weight >= .key ? row.weight.rawValue + 1 : row.kind == .fault ? 2 : row.weight.rawValue
+    }
+    let order = rows.indices.sorted { (first: Int, second: Int) -> Bool in
+      if ranks[first] != ranks[second] { return ranks[first] > ranks[second] }
+      return rows[first].from == rows[second].from
+        ? first < second : rows[first].from > rows[second].from
+    }
+    let kept = Set(order.prefix(count))
+    var diagram = self
+    diagram.lanes = []
+    diagram.omittedRows += rows.count - kept.count
+    var start = 0
+    for lane in lanes {
+      let own = lane.rows.indices.filter { kept.contains(start + $0) }.map { lane.rows[$0] }
+      if !own.isEmpty { diagram.lanes.append(Lane(label: lane.label, rows: own)) }
+      start += lane.rows.count
+    }
+    return diagram
+  }
+
   /// What began and ended, in the order of the columns.
   var events: [(column: Int, text: String)] {
     var events: [(column: Int, text: String)] = []
@@ -125,20 +149,20 @@ package struct IntervalDiagram: Hashable, Sendable {
 
     var words: String {
       switch self {
-      case .wrong: "what cannot be"
-      case .key: "what it contradicts"
-      case .operation: "operation, invoked to returned"
-      case .doubt: "in doubt: may take effect later, or never"
-      case .hold: "message held since received"
+      case .wrong: "the violation"
+      case .key: "conflicts with it"
+      case .operation: "operation, from invocation to return"
+      case .doubt: "indeterminate: may take effect later or never"
+      case .hold: "unacked since delivery"
       case .acked: "acknowledged"
-      case .returned: "given back"
-      case .discarded: "thrown away"
-      case .lost: "lost with its session"
+      case .returned: "requeued"
+      case .discarded: "rejected"
+      case .lost: "session lost"
       case .open: "no end in the history"
-      case .later: "returned later than this shows"
+      case .later: "returns after the last step"
       case .fault: "fault"
-      case .proof: "queue proved empty"
-      case .moment: "seen at that moment"
+      case .proof: "queue confirmed empty"
+      case .moment: "observed event"
       }
     }
 

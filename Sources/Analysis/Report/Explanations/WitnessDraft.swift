@@ -100,7 +100,7 @@ struct WitnessDraft {
       drains[invocation.client] = invocation.operation
       label = "drain\(origin(invocation.queue))"
     case .consume(let prefetch):
-      label = prefetch == 0 ? "consume, no limit" : "consume, prefetch \(prefetch)"
+      label = prefetch == 0 ? "consume, unlimited prefetch" : "consume, prefetch \(prefetch)"
     }
     let isNamed = witness.operations.contains(invocation.operation)
     first[invocation.client] = first[invocation.client] ?? invocation.operation
@@ -110,7 +110,7 @@ struct WitnessDraft {
       DiagramDraft.Row(
         lane: .client(invocation.client),
         label: self.label(label, of: invocation.operation),
-        result: "no answer",
+        result: "no response",
         kind: .doubt, weight: isNamed ? .key : .other, from: at, end: .open))
   }
 
@@ -150,17 +150,17 @@ struct WitnessDraft {
     case .ok(.accepted): draft.rows[row].result = ""
     case .ok(.empty):
       let isDrain = actions[operation] == .drain
-      draft.rows[row].result = isDrain ? "at its end the queue was empty" : "found the queue empty"
+      draft.rows[row].result = isDrain ? "drained the queue" : "empty"
     case .ok(.message(let receipt)):
       draft.rows[row].result = name(receipt)
       received.insert(receipt.message)
       if named.contains(receipt.message) { draft.rows[row].weight = .key }
       if actions[operation] != .take { hold(receipt, at, isNew: false) }
     case .fail where names.areImported: draft.rows[row].result = "failed"
-    case .fail(.notWritten): draft.rows[row].result = "failed, nothing was sent"
+    case .fail(.notWritten): draft.rows[row].result = "failed, not sent"
     case .fail(.returned): draft.rows[row].result = "failed, returned"
     case .info(let doubt):
-      draft.rows[row].result = names.areImported ? "in doubt" : "in doubt (\(doubt.short))"
+      draft.rows[row].result = "indeterminate" + (names.areImported ? "" : " (\(doubt.short))")
       draft.rows[row].kind = .doubt
     }
     if isWrong(operation, outcome, at) { draft.rows[row].weight = .wrong }
@@ -177,9 +177,9 @@ struct WitnessDraft {
   // MARK: - Messages
 
   private func name(_ receipt: Receipt) -> String {
-    let flag = receipt.redelivered && names.knowsFlags ? ", flagged as redelivered" : ""
+    let flag = receipt.redelivered && names.knowsFlags ? ", redelivered" : ""
     let isAboutFlags = minimal.guarantee == .flaggedRedelivery && !receipt.redelivered
-    return names.name(of: receipt.message) + (isAboutFlags ? ", not flagged" : flag)
+    return names.name(of: receipt.message) + (isAboutFlags ? ", redelivered=false" : flag)
   }
 
   private mutating func receive(_ receipt: Receipt, from queue: QueueID, _ at: Instant) {
@@ -213,8 +213,8 @@ struct WitnessDraft {
       let (end, word): (IntervalDiagram.End, String) =
         switch settlement.kind {
         case .ack: (.acked, "acked")
-        case .requeue, .reject: (.returned, "given back")
-        case .discard: (.discarded, "thrown away")
+        case .requeue, .reject: (.returned, "requeued")
+        case .discard: (.discarded, "rejected")
         }
       finish(hold, end, word, at)
     }
@@ -236,12 +236,12 @@ struct WitnessDraft {
   }
 
   private mutating func take(_ answer: ConfirmAnswer, _ at: Instant) {
-    let word = answer.positive ? "confirm" : "negative confirm"
-    let many = answer.multiple ? " and all before" : ""
+    let word = answer.positive ? "confirm" : "nack"
+    let many = answer.multiple ? " (multiple)" : ""
     let isWrong = at == witness.from && witness.message == nil
     addMoment(
-      lane(of: answer.session), "\(word) of number \(answer.sequence)\(many)", at, isKey: true,
-      isWrong: isWrong)
+      lane(of: answer.session), "\(word) of sequence number \(answer.sequence)\(many)", at,
+      isKey: true, isWrong: isWrong)
   }
 
   // MARK: - Brokers and faults
@@ -260,23 +260,24 @@ struct WitnessDraft {
     let queue = event.queue.map { queueName($0) } ?? "the queue"
     let node = event.node.map { "\($0)" } ?? "a node"
     switch event.kind {
-    case .drained: addMoment(.brokers, "\(queue) proved empty", at, isKey: true, kind: .proof)
+    case .drained: addMoment(.brokers, "\(queue) confirmed empty", at, isKey: true, kind: .proof)
     case .emptied:
-      addMoment(.brokers, "\(queue) found empty over the protocol", at, isKey: true, kind: .proof)
+      addMoment(.brokers, "\(queue) reported empty over AMQP", at, isKey: true, kind: .proof)
     case .undrained:
-      addMoment(.brokers, "\(queue) not proved empty", at, isKey: true, isWrong: at == witness.to)
+      addMoment(
+        .brokers, "\(queue) not confirmed empty", at, isKey: true, isWrong: at == witness.to)
     case .leader: addMoment(.brokers, "\(node) leads \(queue)", at)
-    case .nodeDown: addMoment(.brokers, "\(node) seen down", at)
-    case .partitioned: addMoment(.brokers, "partition seen", at)
-    case .bootRetried: addMoment(.brokers, "\(node) hung in boot", at)
+    case .nodeDown: addMoment(.brokers, "\(node) is down", at)
+    case .partitioned: addMoment(.brokers, "partition reported", at)
+    case .bootRetried: addMoment(.brokers, "\(node) hung during boot", at)
     case .logged:
       guard case .matched(let found) = event.log else { return }
       addMoment(
         .brokers, "\(node) logged \(found.pattern): \(found.line)", at, isKey: true, isWrong: true)
-    case .unsynchronised: addMoment(.brokers, "a replica lacks messages", at, isKey: true)
-    case .synchronised: addMoment(.brokers, "all replicas have everything", at, isKey: true)
+    case .unsynchronised: addMoment(.brokers, "a replica is unsynchronised", at, isKey: true)
+    case .synchronised: addMoment(.brokers, "all replicas are synchronised", at, isKey: true)
     case .replicas:
-      addMoment(.brokers, "\(node) leads \(queue): \(event.detail)", at, isKey: true)
+      addMoment(.brokers, "\(node) leads \(queue): \(event.displayDetail)", at, isKey: true)
     case .nodeUp, .nodeState, .healed: break
     }
   }
@@ -291,7 +292,7 @@ struct WitnessDraft {
       draft.rows.append(
         DiagramDraft.Row(
           lane: .faults, label: nodes.isEmpty ? fault.name : "\(fault.name) \(nodes)",
-          result: "not proved", kind: .fault, weight: .context, from: at, end: .open))
+          result: "not verified", kind: .fault, weight: .context, from: at, end: .open))
       return
     }
     let row: Int
@@ -303,7 +304,7 @@ struct WitnessDraft {
         DiagramDraft.Row(
           lane: .faults, label: fault.name, kind: .fault, weight: .context, from: at))
     }
-    draft.rows[row].result = fault.stage.name
+    draft.rows[row].result = fault.stage.words
     if kind?.lasts != true || fault.stage == .failed {
       draft.rows[row].to = at
       draft.rows[row].end = .plain
@@ -360,11 +361,21 @@ extension Doubt {
   /// Why nobody can tell, in a word or two.
   var short: String {
     switch self {
-    case .timeout: "no answer in time"
+    case .timeout: "timed out"
     case .connectionLost: "connection lost"
     case .channelClosed(let code): "channel closed, \(code)"
-    case .nacked: "negative confirm"
+    case .nacked: "nacked"
     case .runEnded: "run ended"
+    }
+  }
+}
+
+extension FaultStage {
+  fileprivate var words: String {
+    switch self {
+    case .proved: "verified"
+    case .began, .unproved: "not verified"
+    case .failed: "failed"
     }
   }
 }

@@ -9,7 +9,22 @@ extension HTMLReport {
     fold("Environment", environment)
       + (run.timeline.phases.isEmpty ? Markup() : fold("Phases", phases))
       + (run.timeline.brokerEvents.isEmpty
-        ? Markup() : fold("What the broker did, as seen from outside", brokerEvents))
+        ? Markup() : fold("Broker events", brokerEvents))
+  }
+
+  /// The crashes in the brokers' logs, by process and reason.
+  var crashes: Markup {
+    let rows = run.crashGroups.map { group in
+      group.cells.enumerated().map { place, text in
+        MarkupTable.Cell(Markup(text), style: place == 1 ? "text" : nil)
+      }
+    }
+    if rows.isEmpty { return Markup() }
+    let table = MarkupTable(
+      caption: "Crashes in the broker logs, by process and reason",
+      headings: CrashGroup.headings.map { MarkupTable.Cell(Markup($0)) }, rows: rows)
+    let caveat = run.crashCaveat
+    return table.markup + (caveat.isEmpty ? Markup() : paragraph(Markup(caveat), "note"))
   }
 
   private var environment: Markup {
@@ -25,7 +40,7 @@ extension HTMLReport {
         ? []
         : [
           ("partition handling", run.cluster.partitionHandling.rawValue),
-          ("net tick", Readable.setting(run.cluster.netTick)),
+          ("net tick time", Readable.setting(run.cluster.netTick)),
         ]) + run.otherSettings.map { ($0.name, $0.value) }
     return .tag(
       "dl", ["class": "facts"],
@@ -47,7 +62,7 @@ extension HTMLReport {
       caption: "Phases of the run",
       headings: [
         MarkupTable.Cell("phase"), MarkupTable.Cell("began", style: "number"),
-        MarkupTable.Cell("took", style: "number"), MarkupTable.Cell("what happens"),
+        MarkupTable.Cell("duration", style: "number"), MarkupTable.Cell("purpose"),
       ], rows: rows
     ).markup
   }
@@ -59,7 +74,7 @@ extension HTMLReport {
         MarkupTable.Cell("\(record.event.kind.words(for: record.event))"),
         MarkupTable.Cell("\(record.event.node?.description ?? "")"),
         MarkupTable.Cell("\(record.event.queue.map(queueLabel) ?? "")"),
-        MarkupTable.Cell("\(record.event.detail)"),
+        MarkupTable.Cell("\(record.event.displayDetail)", style: "text"),
       ]
     }
     let headings =
@@ -75,5 +90,27 @@ extension HTMLReport {
 
   private func queueLabel(_ id: QueueID) -> String {
     run.queues.first { $0.description.id == id }.map { run.label(of: $0) } ?? "queue \(id)"
+  }
+}
+
+extension BrokerEventKind {
+  /// What was learnt, for people.
+  fileprivate func words(for event: BrokerEvent) -> String {
+    switch self {
+    case .leader: "queue leader"
+    case .drained: "confirmed empty"
+    case .emptied: "reported empty over AMQP"
+    case .undrained: "not confirmed empty"
+    case .nodeUp: "node is " + event.serviceWords
+    case .nodeDown: "node is not responding"
+    case .bootRetried: "boot hung, restarted"
+    case .healed: "no responding node reports a partition"
+    case .partitioned: "partition reported"
+    case .unsynchronised: "a mirror is unsynchronised"
+    case .synchronised: "all mirrors are synchronised"
+    case .logged: "log entry"
+    case .nodeState: "node status"
+    case .replicas: "replicas, oldest first"
+    }
   }
 }

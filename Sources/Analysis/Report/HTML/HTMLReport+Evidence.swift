@@ -20,20 +20,20 @@ extension HTMLReport {
     if !rows.isEmpty {
       content +=
         MarkupTable(
-          caption: "Guarantees without a judgement (* required)",
-          headings: ["guarantee", "queue", "judgement", "why"].map { MarkupTable.Cell("\($0)") },
+          caption: "Guarantees without a result (* required)",
+          headings: ["guarantee", "queue", "result", "reason"].map { MarkupTable.Cell("\($0)") },
           rows: rows
         ).markup
     }
     if !doubts.isEmpty {
       content +=
-        .tag("h3", [:], "Why the run as a whole is not valid") + list(doubts.map { "\($0)" })
+        .tag("h3", [:], "Why the run is not valid") + list(doubts.map { "\($0)" })
     }
     if !warnings.isEmpty {
-      content += .tag("h3", [:], "Warnings about the run itself") + list(warnings.map { "\($0)" })
+      content += .tag("h3", [:], "Warnings") + list(warnings.map { "\($0)" })
     }
     return content.isEmpty
-      ? paragraph("Every guarantee that was looked at was put to the test.") : content
+      ? paragraph("Every checked guarantee was tested.") : content
   }
 
   /// What keeps the result from holding elsewhere.
@@ -51,47 +51,40 @@ extension HTMLReport {
         MarkupTable.Cell.figure(course.step.plannedWords),
         .figure(course.began.map(offset) ?? Readable.absent),
         MarkupTable.Cell(
-          course.isProved ? "✓ proved" : .tag("strong", [:], "? \(course.shortWord)"),
+          course.isProved ? "✓ verified" : .tag("strong", [:], "? \(course.shortWord)"),
           style: course.isProved ? "good" : "doubtful"),
-        MarkupTable.Cell("\(course.last?.event.detail ?? "")"),
+        MarkupTable.Cell("\(course.last?.event.displayDetail ?? "")"),
         MarkupTable.Cell("\(run.trafficWords(of: course.step.id))"),
       ]
     }
-    if rows.isEmpty { return paragraph("The schedule has no faults.") }
+    if rows.isEmpty { return paragraph("The scenario has no faults.") }
     let headings = [
       MarkupTable.Cell("no.", style: "number"), MarkupTable.Cell("fault"),
-      MarkupTable.Cell("aimed at"), MarkupTable.Cell("planned", style: "number"),
+      MarkupTable.Cell("target"), MarkupTable.Cell("planned", style: "number"),
       MarkupTable.Cell("began", style: "number"), MarkupTable.Cell("result"),
       MarkupTable.Cell("evidence"), MarkupTable.Cell("traffic"),
     ]
     return MarkupTable(
-      caption: "The steps of the schedule “\(run.schedule.name)”", headings: headings, rows: rows
+      caption: "The steps of the scenario “\(run.schedule.name)”", headings: headings, rows: rows
     ).markup
-      + paragraph(
-        "Times are those of the history, since the run began; the load began at "
-          + "\(offset(run.timeline.loadBegan)). A fault without evidence counts as not exercised. "
-          + "Traffic: publishes that were unanswered when the fault began or began while it was in "
-          + "force, and messages that consumers held or got then; without any, nothing about the "
-          + "queue was put to the test.", "note")
+      + paragraph(Markup(run.faultTableNote), "note")
   }
 
   /// The same workload without faults.
   var control: Markup {
     guard let control = result.control else {
-      return paragraph(
-        "There was none: nothing shows that the same workload is free of violations without "
-          + "faults.")
+      return paragraph("There was no control run: the workload was not checked without faults.")
     }
     let tone = control.verdict.tone.style
     let verdict = "\(control.verdict.symbol) \(control.verdict.rawValue)"
     let text: Markup =
       "The same workload without faults, \(Readable.duration(control.identity.duration)): "
       + "\(.tag("strong", ["class": tone], Markup(verdict))). "
-      + "What is wrong here is not the faults’ doing."
+      + "A violation here is not caused by the faults."
     let measures = FigureTable(control).presentMeasures
     return paragraph(text) + list(control.problems.map { "\($0)" })
       + (control.queues.isEmpty || measures.isEmpty
-        ? Markup() : figureTable("Figures of the control run", measures, of: control))
+        ? Markup() : figureTable("Counts of the control run", measures, of: control))
   }
 
   var fileList: Markup {
@@ -100,14 +93,23 @@ extension HTMLReport {
 }
 
 extension FaultCourse {
-  /// What came of a fault that was not proved.
-  fileprivate var shortWord: String {
+  /// What came of a fault, in a word or two.
+  var shortWord: String {
     switch last?.event.stage {
-    case .proved: "proved"
-    case .began, .unproved: "without evidence"
+    case .proved: "verified"
+    case .began, .unproved: "not verified"
     case .failed: "failed"
     case nil: "never began"
     }
+  }
+}
+
+extension RunResult {
+  /// How to read the table of faults.
+  var faultTableNote: String {
+    "Times count from the start of the history; the load began at "
+      + "\(Readable.offset(timeline.loadBegan - .zero)). A fault that was not verified tests "
+      + "nothing. Traffic is the publishes and deliveries in flight while the fault was active."
   }
 }
 

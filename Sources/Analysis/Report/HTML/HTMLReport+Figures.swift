@@ -3,15 +3,15 @@ import Judging
 import Operations
 
 extension HTMLReport {
-  /// The figures of the queues, one column each, with what they mean.
+  /// The figures of the queue types, one column each, with what they mean.
   var figures: Markup {
     if run.queues.isEmpty { return Markup() }
     let table = FigureTable(run)
-    let main = figureTable("Figures of each queue", table.measures.filter(isTelling), of: run)
+    let main = figureTable("Counts and times", table.measures.filter(isTelling), of: run)
     var rest = Markup()
     if !table.details.isEmpty {
       rest = fold(
-        "More figures", figureTable("More figures of each queue", table.details, of: run))
+        "More counts and times", figureTable("Details", table.details, of: run))
     }
     return main + absences + others(table) + rest
   }
@@ -23,41 +23,30 @@ extension HTMLReport {
       || run.queues.contains { ($0.count(measure.key) ?? 0) != 0 }
   }
 
-  /// A table of measures and verdicts, one column a queue.
+  /// A table of measures and verdicts, one column per queue type.
   func figureTable(_ caption: String, _ measures: [ReportedMeasure], of run: RunResult) -> Markup {
     let headings =
-      [MarkupTable.Cell("figure")]
-      + run.queues.map { MarkupTable.Cell("\(run.label(of: $0))", style: "number") }
-      + [MarkupTable.Cell("what it means")]
-    let rows = measures.map { measure in
-      [
-        MarkupTable.Cell(
-          "\(measure.label)", style: measure.key == .whole(.lost) ? "strong" : nil)
-      ]
-        + run.queues.map { figure(measure, of: $0) }
-        + [MarkupTable.Cell("\(measure.meaning)", style: "faint meaning")]
-    }
-    let verdicts = run.queues.map { queue in
-      MarkupTable.Cell.figure(
-        queue.verdictWords, tone: queue.hasVerdict ? queue.verdict.tone : .faint)
+      [MarkupTable.Cell("measure")] + run.typeHeadings + [MarkupTable.Cell("meaning")]
+    let rows = measures.map { row($0, of: run) }
+    let verdicts = run.queueTypes.map { type -> MarkupTable.Cell in
+      let cell = run.verdictCell(of: type)
+      return .figure(cell.text, tone: cell.tone)
     }
     let last =
       [MarkupTable.Cell("verdict", style: "strong")] + verdicts
-      + [MarkupTable.Cell("over what the plan requires", style: "faint meaning")]
+      + [MarkupTable.Cell("based on the required guarantees", style: "faint meaning")]
     return MarkupTable(caption: caption, headings: headings, rows: rows + [last]).markup
   }
 
-  private func figure(_ measure: ReportedMeasure, of queue: QueueResult) -> MarkupTable.Cell {
-    let value = queue.figure(of: measure)
-    var tone = Tone.plain
-    if case .count(let count) = value, count > 0 {
-      switch measure.concern {
-      case .grave: tone = .bad
-      case .notable: tone = .doubtful
-      case .neutral: break
-      }
+  /// A measure's label, its figure for each queue type, and its meaning.
+  func row(_ measure: ReportedMeasure, of run: RunResult) -> [MarkupTable.Cell] {
+    let style: String? = measure.isLossTotal ? "strong" : measure.isLossKind ? "part" : nil
+    let figures = run.queueTypes.map { type -> MarkupTable.Cell in
+      let cell = FigureTable.cell(measure, type.figure(of: measure))
+      return .figure(cell.text, tone: cell.tone)
     }
-    return .figure(Readable.figure(value), tone: tone)
+    return [MarkupTable.Cell(Markup(measure.label), style: style)] + figures
+      + [MarkupTable.Cell(Markup(measure.meaning), style: "faint meaning")]
   }
 
   /// Why figures are missing where a checker said so.
@@ -76,15 +65,21 @@ extension HTMLReport {
   private func others(_ table: FigureTable) -> Markup {
     let keys = table.otherMeasures
     if keys.isEmpty { return Markup() }
-    let headings =
-      [MarkupTable.Cell("figure")]
-      + run.queues.map { MarkupTable.Cell("\(run.label(of: $0))", style: "number") }
-    let rows = keys.map { key in
-      [MarkupTable.Cell("\(key.description)")]
-        + run.queues.map { MarkupTable.Cell.figure(Readable.figure($0.figure(key))) }
+    let headings = [MarkupTable.Cell("measure")] + run.typeHeadings
+    let rows = keys.map { key -> [MarkupTable.Cell] in
+      let measure = ReportedMeasure(key, meaning: "")
+      return [MarkupTable.Cell("\(key.description)")]
+        + run.queueTypes.map { MarkupTable.Cell.figure(Readable.figure($0.figure(of: measure))) }
     }
     return MarkupTable(
-      caption: "Figures without a description", headings: headings, rows: rows, style: "compact"
+      caption: "Other measures", headings: headings, rows: rows, style: "compact"
     ).markup
+  }
+}
+
+extension RunResult {
+  /// One column heading per queue type.
+  var typeHeadings: [MarkupTable.Cell] {
+    kinds.map { MarkupTable.Cell(Markup($0.displayName), style: "number") }
   }
 }

@@ -8,46 +8,36 @@ extension HTMLReport {
   ]
   private static let anomalies: [MeasureName] = [
     .redelivered, .unflagged, .undecided, .resurrected, .deliveredAfterAck, .overlappingHolds,
-    .outOfOrder,
-    .failedYetDelivered, .droppedUnacknowledged, .lostDeadLetter, .deadLetteredAgain, .phantom,
+    .outOfOrder, .failedYetDelivered, .deadLetteredAgain, .phantom,
   ]
 
   /// The fates with their sum, the anomalies, and whether the totals reconcile.
   var ledger: Markup {
     if run.queues.isEmpty { return Markup() }
-    return paragraph(
-      "Every publish that was tried has exactly one fate, and the fates add up to the attempts. "
-        + "Anomalies come on top; a message may have several.")
-      + table("Fates", of: "fate", Self.fates, total: .attempts)
-      + table("Anomalies", of: "anomaly", Self.anomalies)
-      + balance
+    let kinds = MeasureCatalogue.lossKinds
+    // Of the kinds of loss, only the first is an outcome of the publish.
+    let outcomes = (Self.fates + [.attempts]).map { name -> ReportedMeasure in
+      kinds.first { $0.key == .whole(name) } ?? MeasureCatalogue.measure(name)
+    }
+    let intro = paragraph(
+      "Every attempted publish has exactly one outcome, so the outcomes add up to the attempts. A "
+        + "message that was lost after its first delivery has the outcome “delivered”. A message "
+        + "may also have several anomalies.")
+    return Markup(joining: [
+      intro, table("Lost messages", of: "kind", [MeasureCatalogue.measure(.lost)] + kinds),
+      table("Outcomes", of: "outcome", outcomes),
+      table("Anomalies", of: "anomaly", Self.anomalies.map { MeasureCatalogue.measure($0) }),
+      balance,
+    ])
   }
 
-  private func table(
-    _ caption: String, of kind: String, _ names: [MeasureName], total: MeasureName? = nil
-  ) -> Markup {
+  private func table(_ caption: String, of kind: String, _ measures: [ReportedMeasure]) -> Markup {
     let headings =
-      [MarkupTable.Cell("\(kind)")]
-      + run.queues.map { MarkupTable.Cell("\(run.label(of: $0))", style: "number") }
-      + [MarkupTable.Cell("what it means")]
-    let known = names.filter { name in run.queues.contains { $0.figure(name) != nil } }
+      [MarkupTable.Cell("\(kind)")] + run.typeHeadings + [MarkupTable.Cell("meaning")]
+    let known = measures.filter { measure in run.queues.contains { $0.figure(measure.key) != nil } }
     if known.isEmpty { return Markup() }
-    let rows = (known + [total].compactMap(\.self)).map { name in
-      row(MeasureCatalogue.measure(name), isTotal: name == total)
-    }
+    let rows = known.map { row($0, of: run) }
     return MarkupTable(caption: caption, headings: headings, rows: rows).markup
-  }
-
-  private func row(_ measure: ReportedMeasure, isTotal: Bool) -> [MarkupTable.Cell] {
-    let label: Markup = isTotal ? "\(measure.label) (sum)" : "\(measure.label)"
-    let figures = run.queues.map { queue in
-      let isGrave = measure.concern == .grave && (queue.count(measure.key) ?? 0) > 0
-      return MarkupTable.Cell.figure(
-        Readable.figure(queue.figure(measure.key)),
-        tone: isGrave ? .bad : isTotal ? .strong : .plain)
-    }
-    return [MarkupTable.Cell(label, style: isTotal ? "strong" : nil)] + figures
-      + [MarkupTable.Cell("\(measure.meaning)", style: "faint meaning")]
   }
 
   private var balance: Markup {
@@ -56,7 +46,7 @@ extension HTMLReport {
     }
     let known = lines.filter { $0.1.holds != nil }
     if known.isEmpty {
-      return paragraph("Whether the totals reconcile cannot be checked: figures are missing.")
+      return paragraph("The totals cannot be reconciled, because some counts are missing.")
     }
     let wrong = known.filter { $0.1.holds == false }.count
     let verdict: Markup =
@@ -67,15 +57,16 @@ extension HTMLReport {
         "✗ \(Readable.counted(wrong, "total")) of \(Readable.count(known.count)) do not reconcile")
     let rows = known.map { label, line in
       [
-        MarkupTable.Cell("\(label)"), MarkupTable.Cell("\(line.rule)", style: "faint"),
+        MarkupTable.Cell("\(label)", style: "text"),
+        MarkupTable.Cell("\(line.rule)", style: "faint"),
         MarkupTable.Cell(
           "\(line.holds == true ? "✓" : "✗") \(line.figures)",
           style: line.holds == true ? nil : "bad"),
       ]
     }
     let table = MarkupTable(
-      caption: "Sums over the figures of this report",
-      headings: [MarkupTable.Cell("queue"), MarkupTable.Cell("rule"), MarkupTable.Cell("figures")],
+      caption: "Sums per queue, with the measure names of results.json",
+      headings: [MarkupTable.Cell("queue"), MarkupTable.Cell("rule"), MarkupTable.Cell("counts")],
       rows: rows)
     return fold("\(verdict) \(.tag("span", ["class": "note"], "(the sums)"))", table.markup)
   }

@@ -20,7 +20,7 @@ struct MatrixMarkup {
   /// The table, its legend, and the evidence of the faults.
   var markup: Markup { table + legend + evidence }
 
-  private static let caption = "Guarantees by faults and queue"
+  private static let caption = "Guarantees by faults and queue type"
 
   private var table: Markup {
     let head = Markup.tag("thead", [:], groupRow, queueRow)
@@ -34,7 +34,7 @@ struct MatrixMarkup {
     let groups = matrix.groups.map { group in
       let isProved = group.faults.allSatisfy { $0.shortcoming == nil }
       let note: Markup =
-        isProved ? "" : .tag("span", ["class": "note doubtful"], "not all proved")
+        isProved ? "" : .tag("span", ["class": "note doubtful"], "not all verified")
       return Markup.tag(
         "th", ["scope": "colgroup", "colspan": "\(max(1, group.queues.count))"],
         "\(group.title)\(note)")
@@ -87,17 +87,17 @@ struct MatrixMarkup {
     switch mark {
     case .held:
       return isMany
-        ? "put to the test in so many runs, and nothing contradicts it"
-        : "put to the test, and nothing contradicts it"
+        ? "tested in this many runs, with no violation"
+        : "tested, with no violation"
     case .violated:
-      return "something in the history contradicts it; the number says "
+      return "the history violates it; the number says "
         + (isMany ? "in how many of the runs" : "how often")
-    case .unknown: return "it cannot be told"
+    case .unknown: return "the history does not decide it"
     case .notExercised:
       return isMany
-        ? "these runs could not have broken it, so they say nothing"
-        : "this run could not have broken it, so it says nothing"
-    case .notJudged: return "no checker looked at it"
+        ? "these runs could not have detected a violation"
+        : "this run could not have detected a violation"
+    case .notJudged: return "no checker ran for it"
     }
   }
 
@@ -111,12 +111,12 @@ struct MatrixMarkup {
     let title = Markup.tag("strong", [:], Markup(group.title))
     let intro: Markup =
       group.faults.count > 1 && !matrix.isOfManyRuns
-      ? "\(title) is one run with all of these faults; it cannot tell which of them broke what:"
+      ? "\(title) is one run, which cannot attribute a violation to one of these faults:"
       : "\(title):"
     let faults = group.faults.map { fault -> Markup in
-      guard let shortcoming = fault.shortcoming else { return "\(fault.text): proved" }
-      let scope = matrix.isOfManyRuns ? " in those" : ""
-      let words = "\(shortcoming), so that nothing counts as exercised\(scope)"
+      guard let shortcoming = fault.shortcoming else { return "\(fault.text): verified" }
+      let scope = matrix.isOfManyRuns ? " in those runs" : ""
+      let words = "\(shortcoming), so no guarantee counts as tested\(scope)"
       return "\(fault.text): \(.tag("span", ["class": "doubtful"], Markup(words)))"
     }
     return .tag("p", ["class": "note"], intro)

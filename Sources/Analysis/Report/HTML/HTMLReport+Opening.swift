@@ -6,7 +6,8 @@ import Operations
 extension HTMLReport {
   /// What the report is about, in a line.
   var title: String {
-    "\(run.queuesInTitle) of \(run.identity.system) under the schedule “\(run.schedule.name)”"
+    let scenario = Readable.shortened(run.schedule.name, to: 60)
+    return "\(run.queuesInTitle) of \(run.identity.system) in the scenario “\(scenario)”"
   }
 
   /// The verdict, and in plain words what was tested, what came out, what that does not prove.
@@ -18,65 +19,45 @@ extension HTMLReport {
     let columns = Markup.tag(
       "div", ["class": "columns"],
       .tag("div", [:], .tag("h2", [:], "What was tested"), tested),
-      .tag("div", [:], .tag("h2", [:], "What came out"), outcome),
-      .tag("div", [:], .tag("h2", [:], "What that does not prove"), limits))
+      .tag("div", [:], .tag("h2", [:], "Verdict"), outcome),
+      .tag("div", [:], .tag("h2", [:], "Limits of this result"), limits))
     let again =
-      Markup.tag("h2", ["class": "small"], "To see it again") + command(run.reproduce)
+      Markup.tag("h2", ["class": "small"], "Reproduce") + command(run.reproduce)
       + paragraph(
-        "The seed fixes the plan: the same operations and faults. What the cluster makes of it "
-          + "can differ from run to run. Whoever has the run's directory needs no schedule file: "
-          + "stoat replay DIRECTORY.", "note")
+        "The seed determines the operations and faults, but the cluster's timing differs between "
+          + "runs. With the run's directory, stoat replay DIRECTORY needs no scenario file.", "note"
+      )
+    let summary = RunSummary(result)
+    let about = scenarioSummary.map { paragraph(Markup($0), "faint") } ?? Markup()
     return .tag(
-      "header", [:], paragraph("\(eyebrow)", "eyebrow"), .tag("h1", [:], Markup(title)), banner,
-      tiles, pictures, columns, again)
+      "header", [:], paragraph("\(eyebrow)", "eyebrow"), .tag("h1", [:], Markup(title)), about,
+      banner(summary), overview(summary), pictures, columns, again)
   }
 
-  private var banner: Markup {
+  private func banner(_ summary: RunSummary) -> Markup {
     .tag(
       "div", ["class": "verdict \(result.verdict.tone.style ?? "")"],
       .tag("strong", [:], "\(result.verdict.symbol) \(Readable.sentence(result.verdict.rawValue))"),
-      paragraph("\(PlainSummary(result).verdictReason)"),
-      result.outcomes == nil ? Markup() : paragraph("What was expected beforehand:"),
-      list((result.outcomes ?? []).map { "\($0.line)" }))
+      paragraph(Markup(summary.headline)))
   }
 
-  /// A tile a queue: what it lost, the one figure that matters most.
-  private var tiles: Markup {
+  /// The table of the summary, one column per queue type.
+  private func overview(_ summary: RunSummary) -> Markup {
     if run.queues.isEmpty { return Markup() }
-    return .tag("ul", ["class": "tiles"], joining: run.queues.map(tile))
-  }
-
-  private func tile(_ queue: QueueResult) -> Markup {
-    let losses = queue.losses
-    let doubt = losses?.total == 0 ? run.doubtAboutMoreLosses(of: queue) : nil
-    let lost = doubt == nil ? losses?.total : nil
-    let confirmed = queue.count(.confirmed)
-    let hasClaim = queue.hasVerdict
-    let tone = hasClaim ? queue.verdict.tone.style : "faint"
-    let symbol = hasClaim ? queue.verdict.symbol + " " : ""
-    let open = queue.openConfirmed
-    var figure = Markup.tag(
-      "span", ["class": (lost ?? 0) > 0 ? "figure bad" : "figure"],
-      "\(lost.map(Readable.count) ?? (doubt == nil ? Readable.absent : "?")) lost")
-    if open > 0 {
-      figure += .tag("span", ["class": "figure doubtful"], "\(Readable.count(open)) open")
+    let rows = summary.table.rows.map { row -> [MarkupTable.Cell] in
+      let label = String(row.label.drop { $0 == " " || $0 == "-" })
+      let style = label == row.label ? row.tone.style : "part"
+      let cells = row.cells.map { MarkupTable.Cell.figure($0.text, tone: $0.tone) }
+      return [MarkupTable.Cell(Markup(label), style: style)] + cells
     }
-    let rest =
-      "of \(confirmed.map(Readable.count) ?? Readable.absent) confirmed"
-      + (losses.map { $0.kinds.isEmpty ? "" : ": \($0.kinds)" } ?? "")
-      + (doubt.map { "; cannot be told: \($0)" } ?? "")
-      + (open > 0 && doubt == nil ? "; open: \(queue.openReason)" : "")
-    return .tag(
-      "li", [:],
-      .tag(
-        "span", ["class": "name"], .tag("span", [:], "\(run.label(of: queue))"),
-        .tag("span", ["class": tone], "\(symbol)\(queue.verdictWords)")),
-      figure, .tag("span", ["class": "faint"], "\(rest)"))
+    let headings = summary.header.map { MarkupTable.Cell(Markup($0), style: "number") }
+    let table = MarkupTable(caption: "Summary", headings: headings, rows: rows, style: "summary")
+    return table.markup + (summary.notTested.map { paragraph(Markup($0), "note") } ?? Markup())
   }
 
   private var tested: Markup {
     let attempts = run.queues.compactMap { $0.count(.attempts) }.reduce(0, &+)
-    let labels = run.queues.map { run.label(of: $0) }
+    let labels = run.kinds.map(\.displayName)
     let load = run.timeline.phases.first { $0.phase == .load }
     let time = load.flatMap { load in load.to.map { Readable.duration($0 - load.from) } }
     var text =
@@ -84,13 +65,13 @@ extension HTMLReport {
       + "\(Readable.counted(run.cluster.nodes, "node")) of \(run.identity.system). "
       + "Clients tried to publish \(Readable.counted(attempts, "message"))"
     text += time.map { " in \($0)" } ?? ""
-    text += " and consumed meanwhile; after that, the queues were to be emptied."
+    text += " while consuming; then they drained the queues."
     let spans = run.faultSpans
     let faults = run.faultCourses.filter { !$0.step.isUndo }.map { course in
       deed(course, spans.first { $0.fault == course.step.id })
     }
-    if faults.isEmpty { return paragraph("\(text)") + paragraph("No faults were made.") }
-    return paragraph("\(text)") + paragraph("Meanwhile:") + list(faults)
+    if faults.isEmpty { return paragraph("\(text)") + paragraph("No faults were injected.") }
+    return paragraph("\(text)") + paragraph("Faults:") + list(faults)
   }
 
   private func deed(_ course: FaultCourse, _ span: FaultSpan?) -> Markup {
@@ -98,39 +79,35 @@ extension HTMLReport {
     let end = span.undone.map { " until " + offset($0) + span.aftermath } ?? ""
     let proof: Markup =
       course.isProved
-      ? "its effect was proved"
+      ? "verified"
       : "\(.tag("strong", ["class": "doubtful"], Markup(course.shortcoming)))"
     return "\(.tag("code", [:], Markup(course.label))) from \(offset(span.from))\(end); \(proof)"
   }
 
   private var outcome: Markup {
     let summary = PlainSummary(result)
-    return list(
-      [
-        summary.losses, summary.duplicates, summary.unavailability, summary.control,
-        summary.unasked,
-      ]
-      .filter { !$0.isEmpty }.map { "\($0)" })
+    var items = [summary.verdictReason, summary.control, summary.unasked]
+    items += (result.outcomes ?? []).map { "Expectation \($0.line)" }
+    return list(items.filter { !$0.isEmpty }.map { Markup($0) })
   }
 
   private var limits: Markup {
     var items: [Markup] = [
-      "One run: what held here may break in the next. “Held” means only that this run did not "
-        + "break it."
+      "This is one run. “Held” means only that it found no violation."
     ]
     if !run.openFindings.isEmpty {
       items.append(
-        "\(.tag("a", ["href": "#\(Section.open.rawValue)"], "Some guarantees")) were not exercised "
-          + "or could not be judged.")
+        "\(.tag("a", ["href": "#\(Section.open.rawValue)"], "Some guarantees")) were not tested "
+          + "or are unknown.")
     }
     if !run.isAttached, run.cluster.netTick != .seconds(60) {
       items.append(
-        "Nodes gave up an unreachable peer after \(Readable.setting(run.cluster.netTick)), not "
-          + "after RabbitMQ’s default of 60 s.")
+        "The net tick time was \(Readable.setting(run.cluster.netTick)), not RabbitMQ’s default "
+          + "of 60 s.")
     }
     items.append(Markup(markdown: ThreatsToValidity(result).untried))
     items.append(
-      "What else stands between this run and yours: "
+      "For other differences from your deployment, see "
         + "\(.tag("a", ["href": "#\(Section.threats.rawValue)"], "threats to validity")).")
     return list(items)
   }

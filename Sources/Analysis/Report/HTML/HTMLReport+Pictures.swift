@@ -4,25 +4,27 @@ import Judging
 import Operations
 
 extension HTMLReport {
-  /// What became of all publishes, and a picture of each queue; of those that lost nothing and
-  /// broke nothing it is folded.
+  /// The outcomes of all publishes, and a picture of each queue. Only the first queue of each type
+  /// that lost messages or broke a guarantee is unfolded.
   var pictures: Markup {
     guard let traces else { return Markup() }
     let fates = FateBar(run: run, layout: .wide).markup + FateBar(run: run, layout: .narrow).markup
     let queues = run.queues.compactMap { QueuePicture(of: $0, in: run, traces) }
-    let ranked = queues.filter(\.isTelling) + queues.filter { !$0.isTelling }
-    return .tag(
-      "div", ["class": "pictures"], fates,
-      Markup(
-        joining: ranked.map { picture in
-          let name = run.label(of: picture.queue)
-          let label = name == picture.queue.kind.rawValue ? Readable.sentence(name) : name
-          let title = "\(label) queue: who led it, what was confirmed, what was lost"
-          if picture.isTelling {
-            return paragraph("\(title)", "picture-title") + content(of: picture)
-          }
-          return fold("\(title)", content(of: picture))
-        }))
+    let lossy = queues.filter { !$0.missing.isEmpty }
+    var shownKinds: [QueueKind] = []
+    var shown = Markup()
+    var folded = Markup()
+    for picture in lossy + queues.filter(\.missing.isEmpty) {
+      if picture.isTelling, !shownKinds.contains(picture.queue.kind) {
+        shownKinds.append(picture.queue.kind)
+        shown += paragraph(Markup(picture.title), "picture-title") + content(of: picture)
+      } else {
+        let lost = picture.queue.losses?.total ?? 0
+        let note = lost > 0 ? " (\(Readable.count(lost)) lost)" : ""
+        folded += fold(Markup(picture.title + note), content(of: picture))
+      }
+    }
+    return .tag("div", ["class": "pictures"], fates, shown, folded)
   }
 
   private func content(of picture: QueuePicture) -> Markup {
@@ -38,7 +40,7 @@ extension HTMLReport {
     let items: [Markup] = picture.notes.map { note in
       "\(.tag("span", ["class": "faint"], "\(Readable.moment(note.at))")) \(note.text)"
     }
-    let end = Markup.tag("a", ["href": "#\(Section.run.rawValue)"], "at the end")
+    let end = Markup.tag("a", ["href": "#\(Section.run.rawValue)"], "in the broker events")
     let more =
       picture.omittedNotes == 0
       ? Markup()
@@ -54,7 +56,7 @@ extension HTMLReport {
     if picture.missing.isEmpty || boundaries.isEmpty { return Markup() }
     let stages = Array(0...boundaries.count)
     let headings =
-      [MarkupTable.Cell("through")]
+      [MarkupTable.Cell("confirmed by")]
       + stages.map { MarkupTable.Cell("\(stage($0, boundaries))", style: "number") }
     let rows = picture.lanes.map { lane in
       [MarkupTable.Cell("\(lane.node?.description ?? "an unknown node")")]
@@ -69,8 +71,9 @@ extension HTMLReport {
         }
     }
     return MarkupTable(
-      caption: "Confirmed messages that nobody received, by node and by what was broken when they "
-        + "were confirmed", headings: headings, rows: rows, style: "compact"
+      caption: "\(picture.isLost ? "Lost" : "Unconsumed") of confirmed messages, by node and by "
+        + "the fault that was active at the confirm", headings: headings, rows: rows,
+      style: "compact"
     ).markup
   }
 
@@ -81,7 +84,7 @@ extension HTMLReport {
       guard let from else { return false }
       return span.from <= from && span.undone.map { $0 > from } ?? true
     }
-    let name = inForce.isEmpty ? "nothing" : Readable.list(inForce.map(\.label))
+    let name = inForce.isEmpty ? "no fault" : Readable.list(inForce.map(\.label))
     if stage == boundaries.count { return "\(name), from \(offset(boundaries[stage - 1]))" }
     return "\(name), until \(offset(boundaries[stage]))"
   }

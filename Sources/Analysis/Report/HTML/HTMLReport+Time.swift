@@ -23,23 +23,22 @@ extension HTMLReport {
 
   private func reading(_ series: RunSeries) -> Markup {
     var text =
-      "All charts have the same axes; a step is \(Readable.setting(series.binWidth)). A message is "
-      + "offered when a client publishes it. Its latency runs from the intended time of "
-      + "that to its confirm and is shown at that time; what was never confirmed has none, and "
-      + "shows as the gap between offered and confirmed. ▲ marks where a line is cut off at "
-      + "the top. Of fewer than a hundred confirms there is no p99, only the longest time. "
-      + "Dotted lines across a chart are changes of the leader as they were seen from outside. "
+      "All charts have the same axes, in bins of \(Readable.setting(series.binWidth)). Offered "
+      + "messages are those that clients tried to publish. Latency runs from the scheduled time of "
+      + "a publish to its confirm, and is plotted at the scheduled time; unconfirmed messages show "
+      + "only as the gap between offered and confirmed. ▲ marks a value above the axis. A bin with "
+      + "fewer than 100 confirms has no p99. Dotted vertical lines are observed leader changes. "
       + run.lookWords
     let spans = run.faultSpans
     if !spans.isEmpty {
-      text += " Red bands are faults in force, paler while they were being undone."
+      text += " Red bands are active faults, paler during recovery."
     }
     if spans.contains(where: { !$0.isProved }) {
-      text += " Hatched ones were not proved to have worked."
+      text += " Hatched bands are faults that were not verified."
     }
     if series.omittedOperations > 0 {
       text +=
-        " \(Readable.counted(series.omittedOperations, "operation")) were left out: too many were "
+        " \(Readable.counted(series.omittedOperations, "operation")) were omitted: too many were "
         + "open at once."
     }
     return "\(text)"
@@ -54,7 +53,8 @@ extension HTMLReport {
       guard let latency = series.queues.first(where: { $0.queue == queue.description.id })?.latency
       else { return nil }
       return [
-        MarkupTable.Cell("\(run.label(of: queue))"), .figure(Readable.count(latency.count)),
+        MarkupTable.Cell("\(run.label(of: queue))", style: "text"),
+        .figure(Readable.count(latency.count)),
       ]
         + columns.map { column in
           .figure(

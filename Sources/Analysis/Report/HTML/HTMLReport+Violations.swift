@@ -26,6 +26,7 @@ extension HTMLReport {
     var content =
       Markup.tag("h3", ["id": anchor], title)
       + paragraph("\(violation.sentence)", "strong \(tone)")
+    content += counterexample(of: violation, id: "\(anchor)-diagram")
     if let teller {
       content += Markup(
         joining: teller.stories(of: violation).enumerated().map { place, story in
@@ -38,13 +39,20 @@ extension HTMLReport {
           ).markup(of: guarantee, isFirst: place == 0)
         })
     } else {
-      content += paragraph("The stories of these violations are missing: \(gap).", "doubtful")
+      content += paragraph("There are no message traces: \(gap).", "doubtful")
     }
     return .tag(
       "article", ["aria-labelledby": anchor],
-      content + (hasAllStories ? Markup() : witnesses(violation.finding))
-        + paragraph("To see it again:")
-        + command(run.reproduce))
+      content + (hasAllStories ? Markup() : witnesses(violation.finding)))
+  }
+
+  private func counterexample(of violation: Violation, id: String) -> Markup {
+    let minimal = counterexamples.first {
+      $0.guarantee == violation.finding.guarantee && $0.queue == violation.queue.description.id
+    }
+    guard let minimal else { return Markup() }
+    let drawing = DiagramDrawing(IntervalDiagram(minimal)).markup(id: id)
+    return MarkupTable.scrolling(drawing, label: "Counterexample")
   }
 
   private func witnesses(_ finding: Finding) -> Markup {
@@ -53,20 +61,20 @@ extension HTMLReport {
       [
         MarkupTable.Cell.figure(offset(witness.from)), .figure(offset(witness.to)),
         MarkupTable.Cell("\(witness.message?.description ?? Readable.absent)"),
-        MarkupTable.Cell("\(witness.text)"),
+        MarkupTable.Cell("\(witness.text)", style: "text"),
       ]
     }
     let kept = Readable.count(finding.witnesses.count)
     let isAll = finding.violations <= finding.witnesses.count
     let caption =
-      isAll ? "All \(kept) witnesses" : "The first \(kept) of \(Readable.count(finding.violations))"
+      isAll ? "All \(kept) examples" : "The first \(kept) of \(Readable.count(finding.violations))"
     let table = MarkupTable(
       caption: caption,
       headings: [
         MarkupTable.Cell("from", style: "number"), MarkupTable.Cell("to", style: "number"),
         MarkupTable.Cell("message"), MarkupTable.Cell("what happened"),
       ], rows: rows, hasRowHeaders: false)
-    return fold("What the checker said of \(isAll ? "each" : "the first \(kept)")", table.markup)
+    return fold("Examples from the checker", table.markup)
   }
 }
 

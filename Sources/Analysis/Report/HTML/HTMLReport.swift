@@ -13,18 +13,24 @@ package struct HTMLReport {
   let traces: RunTraces?
   let gap: String
   let files: [ReportFile]
+  let scenarioSummary: String?
+  let counterexamples: [MinimalWitness]
   var run: RunResult { result.run }
 
   /// A report on `result`. Without `traces` of the run's history there are no charts and stories,
-  /// and the report says why: `gap`. `files` are named at its end.
+  /// and the report says why: `gap`. `files` are named at its end, and `counterexamples` are drawn
+  /// at their violations.
   package init(
     _ result: CompareResult, traces: RunTraces?, gap: String = "the run's history was not read",
-    files: [ReportFile] = []
+    files: [ReportFile] = [], scenarioSummary: String? = nil,
+    counterexamples: [MinimalWitness] = []
   ) {
     self.result = result
     self.traces = traces
     self.gap = gap
     self.files = files
+    self.scenarioSummary = scenarioSummary
+    self.counterexamples = counterexamples
   }
 
   /// The page, with a newline at its end.
@@ -32,29 +38,30 @@ package struct HTMLReport {
     HTMLDocument.text(
       title: "\(result.verdict.rawValue): \(title)",
       body: [
-        .tag("a", ["class": "skip", "href": "#\(Section.matrix.rawValue)"], "To the results"),
+        .tag("a", ["class": "skip", "href": "#\(Section.matrix.rawValue)"], "Skip to the results"),
         .tag("main", [:], opening + sections),
       ])
   }
 
   /// The parts of the page after its opening, in order.
   enum Section: String, CaseIterable {
-    case matrix, queues, time, operations, ledger, violations, open, threats, faults, control, run,
-      files
+    case matrix, queues, time, operations, ledger, violations, crashes, open, threats, faults,
+      control, run, files
 
     var title: Markup {
       switch self {
       case .matrix: "Guarantees under these faults"
-      case .queues: "The queues side by side"
+      case .queues: "Results by queue type"
       case .time: "Throughput and latency over time"
-      case .operations: "Every operation"
-      case .ledger: "The ledger: one fate for every message"
-      case .violations: "What was violated, and how"
-      case .open: "What was not exercised or is unknown"
+      case .operations: "All operations"
+      case .ledger: "Message outcomes"
+      case .violations: "Violations"
+      case .crashes: "Broker crashes"
+      case .open: "Not tested or unknown"
       case .threats: "Threats to validity"
-      case .faults: "Faults and their evidence"
-      case .control: "The control run without faults"
-      case .run: "Environment and course of the run"
+      case .faults: "Faults"
+      case .control: "Control run without faults"
+      case .run: "Environment and events"
       case .files: "Files"
       }
     }
@@ -68,6 +75,7 @@ package struct HTMLReport {
     case .operations: timeline
     case .ledger: ledger
     case .violations: violations
+    case .crashes: crashes
     case .open: openFindings
     case .threats: threats
     case .faults: faults

@@ -2,7 +2,9 @@
 enum ReportStyle {
   /// Everything for the page's head.
   static var sheet: Markup {
-    .tag("style", [:], Markup(whole: Palette.declarations), page, blocks, tables, charts, media)
+    .tag(
+      "style", [:], Markup(whole: Palette.declarations), page, blocks, tables, charts,
+      DiagramDrawing.sheet, media)
   }
 
   /// Folds what is secondary, which is open without a script and on paper.
@@ -35,7 +37,7 @@ enum ReportStyle {
         overflow-wrap: anywhere; }
       main { max-width: 60rem; margin: 0 auto; padding: 2rem 1.25rem 4rem; }
       main.wide { max-width: 74rem; }
-      h1, h2, h3, h4 { line-height: 1.25; text-wrap: balance; overflow-wrap: break-word; }
+      h1, h2, h3, h4 { line-height: 1.25; text-wrap: balance; overflow-wrap: anywhere; }
       h1 { font-size: 1.7rem; margin: .25rem 0 1.25rem; font-weight: 650; }
       h2 { font-size: 1.25rem; margin: 3.25rem 0 .75rem; padding-top: 1rem;
         border-top: 1px solid var(--line); font-weight: 650; }
@@ -73,13 +75,6 @@ enum ReportStyle {
       .verdict strong { display: block; font-size: 1.3rem; line-height: 1.3; }
       .verdict p { margin: .15rem 0 0; color: var(--ink); }
       .verdict ul { color: var(--ink); }
-      .tiles { display: grid; grid-template-columns: repeat(auto-fit, minmax(13rem, 1fr));
-        gap: .75rem; margin: 1.5rem 0; padding: 0; list-style: none; max-width: none; }
-      .tiles li { background: var(--raised); border-radius: 6px; padding: .8rem 1rem; margin: 0; }
-      .tiles .name { display: flex; justify-content: space-between; gap: .5rem;
-        font-weight: 650; }
-      .tiles .figure { display: block; font-size: 1.6rem; line-height: 1.3; font-weight: 650;
-        font-variant-numeric: tabular-nums; }
       .columns { display: grid; grid-template-columns: repeat(auto-fit, minmax(17rem, 1fr));
         gap: .5rem 2rem; }
       .columns h2, h2.small { margin: 1rem 0 .25rem; padding: 0; border: 0; font-size: 1.05rem; }
@@ -107,11 +102,14 @@ enum ReportStyle {
       th, td { text-align: left; vertical-align: top; padding: .35rem .6rem;
         border-bottom: 1px solid var(--line); overflow-wrap: break-word; }
       thead th { font-weight: 650; vertical-align: bottom; border-bottom-width: 2px; }
+      td.text, th.text { overflow-wrap: anywhere; min-width: 10rem; }
       tbody th { font-weight: 400; }
       th .note { display: block; }
       td.number, th.number { text-align: right; font-variant-numeric: tabular-nums; }
       td.number { white-space: nowrap; }
       tr.total th, tr.total td { border-top: 2px solid var(--line); font-weight: 650; }
+      tbody th.part { padding-left: 1.6rem; }
+      table.summary { width: auto; min-width: 60%; font-size: 1rem; }
       table.compact { width: auto; }
       table.matrix th, table.matrix td { border: 1px solid var(--line); }
       table.matrix thead th { text-align: center; }
@@ -130,7 +128,7 @@ enum ReportStyle {
 
       """)
 
-  private static let charts = Markup(
+  static let charts = Markup(
     trusted: """
       figure { margin: 1.25rem 0 2rem; }
       figcaption { font-weight: 650; margin-bottom: .25rem; }
@@ -168,6 +166,9 @@ enum ReportStyle {
       .chart .dispute { fill: none; stroke: var(--bad); stroke-width: 1.8;
         stroke-dasharray: 6 3; }
       .chart .dispute-name { fill: var(--bad); font-weight: 650; }
+      .chart .note-number { font-size: 10px; }
+      .chart .peak { paint-order: stroke; stroke: var(--ground); stroke-width: 3px; }
+      svg.diagram { display: block; width: 100%; min-width: 44rem; height: auto; }
       .chart .note-ring { fill: var(--ground); stroke: var(--ink); }
       .chart .run { fill: var(--good-tint); stroke: var(--good); }
       .chart .run.lossy { fill: var(--bad); stroke: var(--ground); stroke-width: .6; }
@@ -217,7 +218,7 @@ enum ReportStyle {
         main { max-width: none; padding: 0; }
         nav, .skip { display: none; }
         h2, h3, h4, figcaption, summary, caption, thead { break-after: avoid; }
-        figure, .tiles li, tr { break-inside: avoid; }
+        figure, tr { break-inside: avoid; }
         .scroll { overflow: visible; }
         svg.wide { display: block; }
         svg.narrow { display: none; }

@@ -59,9 +59,9 @@ extension MatrixTable.Group {
         return MatrixTable.FaultMention(
           fault.step.name + target,
           shortcoming: unproved.isEmpty
-            ? nil : "not proved in \(unproved.count) of \(Readable.counted(runs.count, "run"))")
+            ? nil : "not verified in \(unproved.count) of \(Readable.counted(runs.count, "run"))")
       },
-      queues: summary.kinds.map(\.rawValue))
+      queues: summary.kinds.map(\.displayName))
   }
 }
 
@@ -80,8 +80,8 @@ extension MatrixTable.Cell {
         .violated, note: "\(Readable.count(cell.violated)) of \(Readable.count(cell.runs))",
         isRequired: isRequired, reason: words)
     case .held:
-      let bound = cell.upperBound.map { "up to \(Readable.share($0)) of such runs may break it" }
-      let rest = "\(Readable.counted(others, "run")) did not put it to the test"
+      let bound = cell.upperBound.map { "up to \(Readable.share($0)) of such runs may violate it" }
+      let rest = "\(Readable.counted(others, "run")) did not test it"
       self.init(
         .held,
         note: Readable.count(cell.held) + (others > 0 ? " of \(Readable.count(cell.runs))" : ""),

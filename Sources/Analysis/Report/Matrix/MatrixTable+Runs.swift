@@ -22,8 +22,8 @@ extension MatrixTable {
         Row(
           guarantee,
           cells: runs.enumerated().map { place, run in
-            run.queues.map { queue in
-              Cell(guarantee, of: queue, in: run, isLinked: place == linked)
+            run.queueTypes.map { type in
+              Cell(guarantee, of: type, in: run, isLinked: place == linked)
             }
           })
       })
@@ -46,11 +46,25 @@ extension MatrixTable.Group {
         return MatrixTable.FaultMention(
           course.label + time, shortcoming: course.isProved ? nil : course.shortcoming)
       },
-      queues: run.queues.map { run.label(of: $0) })
+      queues: run.kinds.map(\.displayName))
   }
 }
 
 extension MatrixTable.Cell {
+  /// The most serious cell among the queues of a type, with the violations of all of them.
+  init(_ guarantee: Guarantee, of type: QueueTypeResult, in run: RunResult, isLinked: Bool) {
+    let cells = type.queues.map {
+      MatrixTable.Cell(guarantee, of: $0, in: run, isLinked: isLinked)
+    }
+    let order: [MatrixTable.Mark] = [.violated, .unknown, .held, .notExercised]
+    let worst = order.first { mark in cells.contains { $0.mark == mark } }
+    let candidates = cells.filter { $0.mark == worst }
+    self = candidates.first(where: \.isRequired) ?? candidates.first ?? MatrixTable.Cell(.notJudged)
+    if mark == .violated, let finding = type.finding(guarantee) {
+      note = Readable.count(max(1, finding.violations))
+    }
+  }
+
   /// How a guarantee of a queue came out.
   init(_ guarantee: Guarantee, of queue: QueueResult, in run: RunResult, isLinked: Bool) {
     let isRequired = queue.decides(guarantee)
@@ -80,8 +94,8 @@ extension MatrixTable.Mark {
     case .held: "held"
     case .violated: "violated"
     case .unknown: "unknown"
-    case .notExercised: "not exercised"
-    case .notJudged: "not judged"
+    case .notExercised: "not tested"
+    case .notJudged: "not checked"
     }
   }
 

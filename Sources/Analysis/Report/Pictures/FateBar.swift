@@ -2,10 +2,12 @@ import Harness
 import Judging
 import Operations
 
-/// What became of all publishes of each queue, as one bar of a hundred per cent a queue.
+/// The outcomes of all publishes, as one bar of a hundred per cent per queue type.
 struct FateBar {
   private static let rowHeight = 26.0
   private static let barHeight = 18.0
+  /// Even a single lost message is visible.
+  private static let leastLostWidth = 4.0
 
   /// The fates in the order in which they are shown, each with its class in the style sheet.
   private static let fates: [(name: MeasureName, style: String)] = [
@@ -18,12 +20,12 @@ struct FateBar {
 
   /// The bars; nothing if nobody published anything.
   var markup: Markup {
-    let rows = run.queues.filter { ($0.count(.attempts) ?? 0) > 0 }
+    let rows = run.queueTypes.filter { ($0.count(.attempts) ?? 0) > 0 }
     if rows.isEmpty { return Markup() }
     let id = "fates-\(layout.name)"
     let height = PathData.number(Self.rowHeight * Double(rows.count))
-    let words = rows.map { queue in
-      "\(run.label(of: queue)): \(Readable.list(shares(of: queue).map(\.label)))"
+    let words = rows.map { type in
+      "\(type.kind.displayName): \(Readable.list(shares(of: type).map(\.label)))"
     }
     return .tag(
       "svg",
@@ -33,31 +35,44 @@ struct FateBar {
         "aria-labelledby": "\(id)-title \(id)-desc",
         "font-size": PathData.number(layout.fontSize),
       ],
-      .tag("title", ["id": "\(id)-title"], "What became of the publishes of each queue"),
+      .tag("title", ["id": "\(id)-title"], "Outcomes of publishes by queue type"),
       .tag("desc", ["id": "\(id)-desc"], Markup(words.joined(separator: ". ") + ".")),
       Markup(
-        joining: rows.enumerated().map { place, queue in
-          row(queue, top: Self.rowHeight * Double(place))
+        joining: rows.enumerated().map { place, type in
+          row(type, top: Self.rowHeight * Double(place))
         }))
   }
 
-  private func shares(
-    of queue: QueueResult
-  ) -> [(count: Int, label: String, style: String)] {
-    Self.fates.compactMap { fate in
-      let count = queue.count(fate.name) ?? 0
-      let label = MeasureCatalogue.measure(fate.name).label
-      return count > 0 ? (count, "\(Readable.count(count)) \(label)", fate.style) : nil
+  private func shares(of type: QueueTypeResult) -> [(count: Int, label: String, style: String)] {
+    let measured = type.queues.compactMap(\.losses).reduce(SureLosses(), +)
+    // The ledger counts a message that was lost after its delivery as delivered.
+    var lostLater = measured.total - measured.undelivered
+    var shares: [(count: Int, label: String, style: String)] = []
+    for fate in Self.fates {
+      var count = fate.name == .lost ? measured.total : type.count(fate.name) ?? 0
+      var label = fate.name == .lost ? "lost" : MeasureCatalogue.measure(fate.name).label
+      if fate.style == "kept", lostLater > 0 {
+        let moved = min(count, lostLater)
+        count -= moved
+        lostLater -= moved
+        label += " (not lost)"
+      }
+      if count > 0 { shares.append((count, "\(Readable.count(count)) \(label)", fate.style)) }
     }
+    return shares
   }
 
-  private func row(_ queue: QueueResult, top: Double) -> Markup {
-    let shares = shares(of: queue)
+  private func row(_ type: QueueTypeResult, top: Double) -> Markup {
+    let shares = self.shares(of: type)
     let total = max(1, shares.reduce(0) { $0 + $1.count })
-    var markup = text(run.label(of: queue), layout.left - 8, top + 13, "gutter", anchor: "end")
-    var left = layout.left
+    let names = run.kinds.map { layout.textWidth($0.displayName) + 8 }
+    var left = max(layout.left, names.max() ?? 0)
+    var markup = text(type.kind.displayName, left - 8, top + 13, "gutter", anchor: "end")
+    let reserved = shares.contains { $0.style == "lost" } ? Self.leastLostWidth : 0
+    let room = layout.width - layout.right - left - reserved
     for share in shares {
-      let width = layout.plotWidth * Double(share.count) / Double(total)
+      let proportional = room * Double(share.count) / Double(total)
+      let width = share.style == "lost" ? proportional + reserved : proportional
       markup += .tag(
         "rect",
         [

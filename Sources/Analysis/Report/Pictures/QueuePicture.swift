@@ -19,7 +19,7 @@ struct QueuePicture {
   let queue: QueueResult
   let run: RunResult
   let traces: RunTraces
-  /// Confirmed messages that nobody received, by time.
+  /// Confirmed messages that were lost or had not arrived when the history ended, by time.
   let missing: [ConfirmTrace.Missing]
   /// What is told beneath, in order, and how much more there would be.
   let notes: [Note]
@@ -30,7 +30,7 @@ struct QueuePicture {
     self.queue = queue
     self.run = run
     self.traces = traces
-    missing = traces.confirms.missing(of: queue.description.id)
+    missing = traces.confirms.missing(of: queue.description.id, losses: queue.losses)
     let all = Self.notes(of: queue, in: run, StepWords { _ in "the queue" })
     notes = Array(all.prefix(Self.noteLimit))
     omittedNotes = all.count - notes.count
@@ -42,17 +42,34 @@ struct QueuePicture {
     traces.confirms.queues.first { $0.queue == queue.description.id }?.lanes ?? []
   }
 
-  /// Whether what nobody received is surely gone.
-  var isLost: Bool { !missing.isEmpty && queue.count(.lost) == missing.count }
+  /// Whether the missing messages are exactly those that the ledger counts as lost.
+  var isLost: Bool { !missing.isEmpty && queue.losses?.total == missing.count }
 
-  /// Who lost what when, in a sentence; nil if everything was received.
+  /// `Mirrored queue`, or the name and type if the run has several queues of that type.
+  var name: String {
+    let type = Readable.sentence(queue.kind.displayName)
+    if run.queues(of: queue.kind).count == 1 { return "\(type) queue" }
+    return "\(type) queue \(Readable.shortened(Readable.printable(queue.description.name), to: 48))"
+  }
+
+  var title: String { "\(name): leaders, confirms and losses" }
+
+  /// The loss total with its kinds, and what else the marks in the picture include.
+  private var amount: String {
+    let losses = queue.losses ?? SureLosses()
+    let marked =
+      "\(Readable.counted(missing.count, "confirmed message")) had not been consumed when the "
+      + "history ended"
+    if losses.total == 0 { return marked }
+    let kinds = losses.kinds.isEmpty ? "" : " (\(losses.kinds))"
+    let verb = losses.total == 1 ? "was" : "were"
+    let lost = "\(Readable.counted(losses.total, "confirmed message")) \(verb) lost\(kinds)"
+    return isLost ? lost : "\(lost). In the picture, \(marked)"
+  }
+
+  /// Who lost what when, in a sentence; nil if nothing is missing.
   var headline: String? {
     guard let first = missing.first, let last = missing.last else { return nil }
-    let count = Readable.counted(missing.count, "confirmed message")
-    let what =
-      isLost
-      ? "\(count) \(missing.count == 1 ? "was" : "were") lost"
-      : "\(count) had not come to anybody when the history ended"
     let shares = lanes.map { lane in (lane.node, missing.count { $0.node == lane.node }) }
       .filter { $0.1 > 0 }.sorted { $0.1 > $1.1 }
     let names = shares.map { node, number in
@@ -63,7 +80,7 @@ struct QueuePicture {
       first.at == last.at
       ? "at \(Readable.moment(first.at))"
       : "between \(Readable.moment(first.at)) and \(Readable.moment(last.at))"
-    return "\(what): confirmed through \(Readable.list(names)) \(time)."
+    return "\(amount): confirmed through \(Readable.list(names)) \(time)."
   }
 
   /// What the brokers did and said, as far as it concerns this queue.
@@ -74,7 +91,8 @@ struct QueuePicture {
     for record in run.timeline.brokerEvents where record.at >= run.timeline.loadBegan {
       let event = record.event
       guard event.queue == nil || event.queue == queue.description.id else { continue }
-      let note = Note(at: record.at, node: event.node, text: words.words(for: event))
+      let text = words.words(for: event, isBrief: true)
+      let note = Note(at: record.at, node: event.node, text: text)
       // Every node may say the same of itself; each is told once.
       if notes.contains(where: { $0.node == note.node && $0.text == note.text }) { continue }
       notes.append(note)
@@ -92,7 +110,7 @@ extension QueuePicture {
     let panels = confirmPanels + [backlog]
     return Chart(
       id: "picture-\(queue.description.id)",
-      title: "The \(run.label(of: queue)) queue: who led it, what was confirmed, what was lost",
+      title: title,
       description: description, time: time, binWidth: trace.binWidth,
       phases: run.timeline.phases.filter { $0.phase != .done }.map(\.segment), leaders: [],
       bands: run.faultSpans.map(\.band), lanes: nodeLanes(leaders), disputes: disputes(leaders),
@@ -105,11 +123,13 @@ extension QueuePicture {
       let number = lane.confirmed.reduce(0, +)
       let name = lane.node?.description ?? "An unknown node"
       return "\(name) confirmed \(Readable.count(number)), "
-        + "\(Readable.count(missing.count { $0.node == lane.node })) of them never received"
+        + "\(Readable.count(missing.count { $0.node == lane.node })) of them \(markLabel)"
     }
     let disputes = disputes(leaderChanges).map { $0.label }
     return (nodes + disputes).joined(separator: ". ") + "."
   }
+
+  private var markLabel: String { isLost ? "lost" : "not consumed" }
 
   // MARK: - Nodes
 
@@ -209,23 +229,23 @@ extension QueuePicture {
         isFirstLineFilled: true,
         isWrongCertain: isLost,
         wrong: lost.contains { $0 > 0 }
-          ? Chart.Line(
-            label: isLost ? "lost" : "never received", weight: .first, values: rates(lost)) : nil,
+          ? Chart.Line(label: markLabel, weight: .first, values: rates(lost)) : nil,
         share: 0.4, namesPeaks: true)
     }
   }
 
-  /// What waits in this queue, and in the others to compare.
+  /// The backlog of this queue, and of its counterpart in each other queue type.
   private var backlog: Chart.Panel {
     let own = queue.description.id
-    let traced = traces.confirms.queues
-    let order = traced.filter { $0.queue == own } + traced.filter { $0.queue != own }
+    let position = run.queues(of: queue.kind).firstIndex { $0.description.id == own } ?? 0
+    let others = run.queueTypes.filter { $0.kind != queue.kind }
+      .compactMap { $0.queues.dropFirst(position).first }
     let weights: [Chart.Weight] = [.first, .second, .third]
-    let lines = zip(order, weights).map { trace, weight in
-      let label = run.queues.first { $0.description.id == trace.queue }.map { run.label(of: $0) }
+    let lines = zip([queue] + others, weights).map { shown, weight -> Chart.Line in
+      let trace = traces.confirms.queues.first { $0.queue == shown.description.id }
+      let waiting: [Int] = trace?.waiting ?? []
       return Chart.Line(
-        label: label ?? "queue \(trace.queue)", weight: weight,
-        values: trace.waiting.map { Double($0) })
+        label: shown.kind.displayName, weight: weight, values: waiting.map { Double($0) })
     }
     let most = lines.flatMap(\.values).compactMap(\.self).max() ?? 1
     return Chart.Panel(

@@ -33,7 +33,7 @@ struct RunDots {
         }
         if told.isEmpty { return nil }
         return Row(
-          label: fault, kind: kind.rawValue, runs: told, silent: runs.count - told.count)
+          label: fault, kind: kind.displayName, runs: told, silent: runs.count - told.count)
       }
     }
     axis = .rates(upTo: Double(rows.flatMap { $0.runs.map(\.lost) }.max() ?? 0))
@@ -71,7 +71,7 @@ struct RunDots {
         "aria-labelledby": "\(id)-title \(id)-desc",
         "font-size": PathData.number(layout.fontSize),
       ],
-      .tag("title", ["id": "\(id)-title"], "Lost messages, a dot a run"),
+      .tag("title", ["id": "\(id)-title"], "Lost messages, one dot per run"),
       .tag("desc", ["id": "\(id)-desc"], Markup(whole: words)), content)
   }
 
@@ -118,8 +118,8 @@ struct RunDots {
     }
     if row.silent > 0 {
       markup += text(
-        "\(Readable.counted(row.silent, "run")) cannot tell", layout.width - layout.right, base - 1,
-        "gutter", anchor: "end")
+        "\(Readable.counted(row.silent, "run")) inconclusive", layout.width - layout.right,
+        base - 1, "gutter", anchor: "end")
     }
     return (markup, Double(levels) * step)
   }

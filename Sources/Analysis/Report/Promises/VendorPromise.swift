@@ -62,12 +62,12 @@ extension HTMLReport {
   var promises: Markup {
     let identity = run.identity
     let rows = VendorPromise.all(of: identity.systemName).flatMap { promise in
-      run.queues.filter { promise.kind ?? $0.kind == $0.kind }.map { queue in
-        let finding = queue.finding(promise.guarantee)
+      run.queueTypes.filter { promise.kind ?? $0.kind == $0.kind }.map { type in
+        let finding = type.finding(promise.guarantee)
         let address = promise.address(version: identity.systemVersion)
         return [
           MarkupTable.Cell("\(promise.guarantee.rawValue)"),
-          MarkupTable.Cell("\(run.label(of: queue))"),
+          MarkupTable.Cell("\(type.kind.displayName)"),
           MarkupTable.Cell(.tag("a", ["href": address], Markup(promise.words))),
           MarkupTable.Cell("\(finding.words)", style: finding.tone(isRequired: true).style),
         ]
@@ -77,8 +77,8 @@ extension HTMLReport {
     return fold(
       "What the documentation of \(identity.system) says",
       MarkupTable(
-        caption: "Documented, and seen in this run",
-        headings: ["guarantee", "queue", "documented", "in this run"].map {
+        caption: "Documented and observed behaviour",
+        headings: ["guarantee", "queue type", "documented", "in this run"].map {
           MarkupTable.Cell(Markup($0))
         }, rows: rows
       ).markup)

@@ -16,19 +16,19 @@ struct StepWords {
     switch event.kind {
     case .invoked(let client, let queue):
       let who = message.map { names.name(of: client, publishing: $0) } ?? "client \(client)"
-      return ("\(who) decided to publish it to \(label(queue))", false)
+      return ("\(who) began to publish it to \(label(queue))", false)
     case .written(let party, let sequence):
-      let number = sequence > 0 ? ", as publish \(sequence) of that session" : ""
-      return ("first byte handed to the connection to \(node(party))\(number)", false)
+      let number = sequence > 0 ? ", sequence number \(sequence)" : ""
+      return ("sent to \(node(party))\(number)", false)
     case .ended(let outcome): return (words(for: outcome), outcome.isConfirmed)
     case .answered(let party, let positive, let multiple):
       let with = multiple ? ", together with earlier publishes" : ""
-      let word = positive ? "confirmed" : "refused"
-      let late = Self.hasEnded(earlier) ? ", when the publish had another end already" : ""
+      let word = positive ? "confirmed" : "nacked"
+      let late = Self.hasEnded(earlier) ? ", after the publish had already ended" : ""
       return ("\(node(party)) \(word) it\(with)\(late)", true)
     case .returned(let party): return ("\(node(party)) returned it as unroutable", true)
     case .delivered(let party, let queue, let tag, let redelivered):
-      let mark = redelivered ? "marked as redelivered" : "not marked as redelivered"
+      let mark = redelivered ? "redelivered=true" : "redelivered=false"
       let tags = names.areImported ? "" : ", tag \(tag)"
       let flags = names.knowsFlags ? ", \(mark)" : ""
       let from = queue.map { " from \(label($0))" } ?? ""
@@ -38,7 +38,7 @@ struct StepWords {
     case .settled(let party, let kind): return ("\(client(party)) \(kind.words)", kind.isFinal)
     case .holdLost(let party, let reason):
       let why = reason.isEmpty ? "" : " (\(reason))"
-      return ("\(text(party)) lost its session\(why) with the message unsettled", false)
+      return ("\(text(party)) lost its session\(why) with the message unacked", false)
     }
   }
 
@@ -61,43 +61,47 @@ struct StepWords {
     case .ok(.confirmed): "confirmed"
     case .ok: "accepted"
     case .fail where names.areImported: "the publish failed"
-    case .info where names.areImported: "the publish ended in doubt"
-    case .fail(.notWritten): "the publish failed: nothing of it was sent"
+    case .info where names.areImported: "the publish is indeterminate"
+    case .fail(.notWritten): "the publish failed: it was not sent"
     case .fail(.returned): "the publish failed: returned as unroutable"
-    case .info(let doubt): "the publish ended in doubt: \(doubt.words)"
+    case .info(let doubt): "the publish is indeterminate: \(doubt.words)"
     }
   }
 
   func words(for fault: FaultEvent) -> String {
     let nodes = fault.nodes.map(\.description).joined(separator: "+")
     let what = nodes.isEmpty ? fault.name : "\(fault.name) \(nodes)"
-    let detail = fault.detail.isEmpty ? "" : " (\(fault.detail))"
+    let detail = fault.detail.isEmpty ? "" : " (\(fault.displayDetail))"
     switch fault.stage {
     case .began: return "\(what) began"
-    case .proved: return "\(what) proved\(detail)"
-    case .unproved: return "\(what) done, its effect not seen\(detail)"
+    case .proved: return "\(what) verified\(detail)"
+    case .unproved: return "\(what) injected, but not verified\(detail)"
     case .failed: return "\(what) failed\(detail)"
     }
   }
 
-  func words(for event: BrokerEvent) -> String {
+  /// `isBrief` names the pattern that a log line matched instead of quoting the line.
+  func words(for event: BrokerEvent, isBrief: Bool = false) -> String {
     let node = event.node.map { "\($0) " } ?? ""
-    let detail = event.detail.isEmpty ? "" : " (\(event.detail))"
+    let detail = event.detail.isEmpty ? "" : " (\(event.displayDetail))"
     switch event.kind {
-    case .leader: return "\(node)was seen to lead the queue\(detail)"
-    case .drained: return "the queue was proved empty\(detail)"
-    case .emptied: return "the queue was found empty over the protocol\(detail)"
-    case .undrained: return "the queue could not be proved empty\(detail)"
-    case .nodeUp: return "\(node)was seen to \(event.serviceWords)\(detail)"
-    case .nodeDown: return "\(node)was seen not to answer\(event.stateWords)\(detail)"
-    case .bootRetried: return "\(node)hung in boot and was started again\(detail)"
-    case .healed: return "no node that answered reported a partition any more\(detail)"
+    case .leader: return "\(node)is the queue leader\(detail)"
+    case .drained: return "the queue was confirmed empty\(detail)"
+    case .emptied: return "the queue was reported empty over AMQP\(detail)"
+    case .undrained: return "the queue could not be confirmed empty\(detail)"
+    case .nodeUp: return "\(node)is \(event.serviceWords)\(detail)"
+    case .nodeDown: return "\(node)is not responding\(event.stateWords ?? detail)"
+    case .bootRetried: return "\(node)hung during boot and was restarted\(detail)"
+    case .healed: return "no responding node reports a partition\(detail)"
     case .partitioned: return "a node reported a partition\(detail)"
-    case .unsynchronised: return "a mirror lacked messages\(detail)"
-    case .synchronised: return "all mirrors had everything\(detail)"
-    case .logged: return "\(node)logged\(detail)"
-    case .replicas: return "\(node)saw the queue's replicas\(detail)"
-    case .nodeState: return "\(node)was seen\(event.stateWords)\(detail)"
+    case .unsynchronised: return "a mirror is unsynchronised\(detail)"
+    case .synchronised: return "all mirrors are synchronised\(detail)"
+    case .logged:
+      if let crash = BrokerCrash(event) { return "\(node)logged a crash: \(crash.text)" }
+      let pattern = String(event.detail.prefix { $0 != ":" })
+      return isBrief ? "\(node)logged \(pattern)" : "\(node)logged\(detail)"
+    case .replicas: return "\(node)reported the queue's replicas\(detail)"
+    case .nodeState: return "\(node)status\(event.stateWords ?? detail)"
     }
   }
 
@@ -119,15 +123,15 @@ extension BrokerEvent {
   /// clients, so that the one does not say the other.
   var serviceWords: String {
     guard case .node(let state) = evidence, let isPortOpen = state.isPortOpen else {
-      return "run, whether it takes clients is not known"
+      return "running, client port not checked"
     }
-    return isPortOpen ? "run and to take clients" : "run, its port for clients closed"
+    return isPortOpen ? "running and accepting clients" : "running, client port closed"
   }
 
-  /// What else was seen of a node at that look; empty where that was not recorded.
-  fileprivate var stateWords: String {
-    guard case .node(let state) = evidence else { return "" }
-    return ": \(state)"
+  /// The node's state, which `detail` only repeats; nil where it was not recorded.
+  fileprivate var stateWords: String? {
+    guard case .node(let state) = evidence else { return nil }
+    return ": \(StoredDetail.reworded(state.description))"
   }
 }
 
@@ -135,10 +139,10 @@ extension Doubt {
   /// Why nobody can tell, for people.
   var words: String {
     switch self {
-    case .timeout: "no answer before the deadline"
+    case .timeout: "timed out"
     case .connectionLost: "the connection was lost"
     case .channelClosed(let code): "the broker closed the channel (\(code))"
-    case .nacked: "a negative confirm"
+    case .nacked: "nacked"
     case .runEnded: "the run ended first"
     }
   }
@@ -148,9 +152,9 @@ extension SettlementKind {
   fileprivate var words: String {
     switch self {
     case .ack: "acknowledged it"
-    case .requeue: "gave it back to the queue"
-    case .discard: "threw it away"
-    case .reject: "rejected it back to the queue"
+    case .requeue: "requeued it with basic.nack"
+    case .discard: "rejected it without requeue"
+    case .reject: "requeued it with basic.reject"
     }
   }
 }

@@ -87,7 +87,7 @@ struct StoryTeller {
     let operations = witness.operations.map(\.description).joined(separator: ", ")
     let suffix = operations.isEmpty ? "" : " (operation \(operations))"
     if let message = witness.message {
-      return message == .foreign ? "A foreign message" : "Message \(message)\(suffix)"
+      return message == .foreign ? "An unrecognised message" : "Message \(message)\(suffix)"
     }
     if witness.from == witness.to { return "At \(Readable.moment(witness.from))\(suffix)" }
     return "From \(Readable.moment(witness.from)) to \(Readable.moment(witness.to))\(suffix)"

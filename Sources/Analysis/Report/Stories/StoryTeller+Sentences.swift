@@ -39,9 +39,9 @@ extension StoryTeller {
     let after = Readable.duration(time)
     switch outcome {
     case .ok: return "It was confirmed \(after) later."
-    case .fail(.notWritten): return "The publish certainly failed: nothing of it was sent."
+    case .fail(.notWritten): return "The publish failed: it was not sent."
     case .fail(.returned): return "The broker returned it \(after) later as unroutable."
-    case .info(let doubt): return "The publish ended in doubt \(after) later: \(doubt.words)."
+    case .info(let doubt): return "The publish was indeterminate after \(after): \(doubt.words)."
     }
   }
 
@@ -51,10 +51,10 @@ extension StoryTeller {
     let later = spans.filter { !then.contains($0) && $0.overlaps(from, to) }
     var text =
       then.isEmpty
-      ? "No fault was in force then" : "In force then: \(Readable.list(then.map(describe)))"
+      ? "No fault was active" : "Active faults: \(Readable.list(then.map(describe)))"
     let last = spans.last { span in span.over.map { $0 < from } ?? false }
     if then.isEmpty, let last, let over = last.over {
-      text += " (\(last.label) was over at \(Readable.moment(over)))"
+      text += " (\(last.label) ended at \(Readable.moment(over)))"
     }
     if !later.isEmpty { text += "; later \(Readable.list(later.map(describe)))" }
     return text + "."
@@ -66,7 +66,7 @@ extension StoryTeller {
       $0.event.kind == .leader && $0.event.queue == queue && $0.event.node != nil
     }
     guard let leader = leaders.last(where: { $0.at <= from }) else {
-      return "Who led the queue then is not known."
+      return "The queue's leader at that time is unknown."
     }
     let text =
       "The queue was led by \(leader.event.leaderWords), as last seen at "
@@ -80,19 +80,19 @@ extension StoryTeller {
   }
 
   private func describe(_ span: FaultSpan) -> String {
-    let proof = span.isProved ? "" : ", not proved"
+    let proof = span.isProved ? "" : ", not verified"
     return "\(span.label) (since \(Readable.moment(span.from))\(proof))"
   }
 
   private func deliveries(_ events: [LifeEvent]) -> String {
     let deliveries = events.compactMap { event -> String? in
       guard case .delivered(let party, _, _, let redelivered) = event.kind else { return nil }
-      let mark = redelivered ? ", marked as redelivered" : ""
+      let mark = redelivered ? " (redelivered)" : ""
       return "to \(text(party)) at \(Readable.moment(event.at))\(mark)"
     }
     if deliveries.isEmpty { return "No consumer ever received it." }
     let shown = Readable.list(Array(deliveries.prefix(4)))
-    let more = deliveries.count > 4 ? " and \(deliveries.count - 4) times more" : ""
+    let more = deliveries.count > 4 ? " and \(deliveries.count - 4) more times" : ""
     let isAcked = events.contains { event in
       if case .settled(_, .ack) = event.kind { true } else { false }
     }
@@ -106,10 +106,10 @@ extension StoryTeller {
         && (record.event.kind == .drained || record.event.kind == .undrained)
     }
     guard let last = proofs.last else { return "" }
-    let detail = last.event.detail.isEmpty ? "" : " (\(last.event.detail))"
+    let detail = last.event.detail.isEmpty ? "" : " (\(last.event.displayDetail))"
     return last.event.kind == .drained
-      ? "The queue was proved empty at \(Readable.moment(last.at))\(detail)."
-      : "The queue could not be proved empty by \(Readable.moment(last.at))\(detail)."
+      ? "The queue was confirmed empty at \(Readable.moment(last.at))\(detail)."
+      : "The queue could not be confirmed empty by \(Readable.moment(last.at))\(detail)."
   }
 
   /// The message's life in a few words: `published at 16.204 s, confirmed, never received`.
@@ -122,7 +122,7 @@ extension StoryTeller {
       case .invoked: words.append("published at \(Readable.moment(event.at))")
       case .ended(.ok): words.append("confirmed")
       case .ended(.fail): words.append("failed")
-      case .ended(.info): words.append("in doubt")
+      case .ended(.info): words.append("indeterminate")
       case .delivered: deliveries += 1
       default: break
       }
@@ -142,11 +142,11 @@ extension StoryTeller {
       case .invoked: return Story.Moment(at: event.at, name: "published", shape: .plain)
       case .ended(.ok): return Story.Moment(at: event.at, name: "confirmed", shape: .good)
       case .ended(.fail): return Story.Moment(at: event.at, name: "failed", shape: .bad)
-      case .ended(.info): return Story.Moment(at: event.at, name: "in doubt", shape: .plain)
+      case .ended(.info): return Story.Moment(at: event.at, name: "indeterminate", shape: .plain)
       case .delivered:
         deliveries += 1
         return Story.Moment(
-          at: event.at, name: deliveries > 1 ? "again" : "received",
+          at: event.at, name: deliveries > 1 ? "duplicate" : "received",
           shape: deliveries > 1 ? .bad : .good)
       case .settled(_, .ack): return Story.Moment(at: event.at, name: "acked", shape: .plain)
       default: return nil
@@ -160,7 +160,7 @@ extension StoryTeller {
     if let proof, let last = moments.last, proof.at >= last.at {
       moments.append(
         Story.Moment(
-          at: proof.at, name: isLost ? "proved empty: lost" : "proved empty",
+          at: proof.at, name: isLost ? "queue empty: lost" : "queue empty",
           shape: isLost ? .bad : .plain))
     }
     return moments

@@ -12,12 +12,12 @@ extension HTMLReport {
     }
     let left =
       trace.omitted > 0
-      ? " \(Readable.counted(trace.omitted, "later operation")) had no room here." : ""
+      ? " \(Readable.counted(trace.omitted, "later operation")) not shown." : ""
     let help =
-      "A row is a client; what it published, got or was given lies on it from its beginning to "
-      + "its answer or acknowledgement. Drag and turn the wheel, or use the keys: ← → move, "
-      + "+ − zoom, ↑ ↓ choose a client, N and P its next and previous operation, L the next that "
-      + "was confirmed and never received, 0 shows all.\(left)"
+      "Each row is a client, and each bar an operation from its start to its response or ack. "
+      + "Drag and scroll, or use the keys: ← → move, + − zoom, ↑ ↓ select a client, N and P its "
+      + "next and previous operation, L the next message that was confirmed and never delivered, "
+      + "0 shows all.\(left)"
     let keys = OperationTrace.Fate.allCases.reversed().map { fate in
       Markup.tag(
         "li", [:], .tag("span", ["class": "swatch", "data-fate": "\(fate.rawValue)"]),
@@ -28,7 +28,7 @@ extension HTMLReport {
         "div", ["class": "timeline", "id": "timeline"],
         .tag(
           "noscript", [:],
-          paragraph("This picture needs a script. The charts above and below do not.", "note")),
+          paragraph("This timeline needs JavaScript. The other charts do not.", "note")),
         .tag(
           "canvas",
           [
@@ -71,16 +71,16 @@ extension OperationTrace.Fate {
   /// For people.
   fileprivate var words: String {
     switch self {
-    case .empty: "nothing there"
+    case .empty: "empty response"
     case .acknowledged: "delivered and acknowledged"
-    case .kept: "confirmed, and received by somebody"
-    case .recovered: "not confirmed, and received all the same"
-    case .refused: "refused"
-    case .givenBack: "delivered and given back"
-    case .again: "delivered again"
-    case .open: "without an answer, and never received"
-    case .unsettled: "delivered and never settled"
-    case .missing: "confirmed, and received by nobody"
+    case .kept: "confirmed and delivered"
+    case .recovered: "unconfirmed, but delivered"
+    case .refused: "not sent, returned or failed"
+    case .givenBack: "delivered and requeued"
+    case .again: "duplicate delivery"
+    case .open: "indeterminate and never delivered"
+    case .unsettled: "delivered and never acked"
+    case .missing: "confirmed and never delivered"
     }
   }
 }

@@ -192,7 +192,7 @@ enum TimelineScript {
               }
             }
           }
-          said.textContent = "Everything that was confirmed was received.";
+          said.textContent = "Every confirmed message was delivered.";
         }
         canvas.addEventListener("keydown", function (event) {
           if (event.ctrlKey || event.metaKey || event.altKey) return;

@@ -1,5 +1,5 @@
 package import Environment
-import Judging
+package import Judging
 package import Operations
 
 /// What was confirmed of each queue over time, through which node, and which of it nobody received.
@@ -34,13 +34,24 @@ package struct ConfirmTrace: Sendable {
     fileprivate var waitingNow = 0
   }
 
-  /// A confirmed message that nobody received.
+  /// How far consumers got with a message.
+  fileprivate enum Progress: Hashable, Sendable {
+    case undelivered
+    /// Delivered, and then requeued or never settled.
+    case unacked
+    /// Rejected, and not yet delivered from the dead-letter queue.
+    case discarded
+    case finished
+  }
+
+  /// A confirmed message that no consumer received, or that none finished with.
   package struct Missing: Hashable, Sendable {
     /// When it was confirmed.
     package var at: Instant
     /// Through which node.
     package var node: NodeID?
     fileprivate var queue: Int
+    fileprivate var progress: Progress
   }
 
   private struct Publish: Sendable {
@@ -61,30 +72,49 @@ package struct ConfirmTrace: Sendable {
   private let places: [QueueID: Int]
   private var nodes: [ClientID: NodeID] = [:]
   private var open: [OperationID: Publish] = [:]
-  /// By message with an open publish: whether somebody has received it already.
-  private var early: [MessageID: Bool] = [:]
+  /// By queue: whether it has a dead-letter queue.
+  private let hasDeadLetters: [Bool]
+  /// The messages whose publish is still open.
+  private var early: [MessageID: Progress] = [:]
   private var missing: [MessageID: Missing] = [:]
+  /// The confirmed messages that were delivered and are not finished.
+  private var unfinished: [MessageID: Missing] = [:]
+  /// Open takes; their messages need no ack.
+  private var takes: Set<OperationID> = []
+  private var held: [SessionID: HeldTags] = [:]
   private var bin = 0
 
   /// A trace of nothing; `boundaries` are in order.
   package init(queues: [QueueDescription], boundaries: [Instant] = []) {
     self.queues = queues.map { Queue(queue: $0.id) }
     self.boundaries = boundaries
+    hasDeadLetters = queues.map { $0.deadLetters != nil }
     places = Dictionary(
       queues.enumerated().map { ($1.id, $0) }, uniquingKeysWith: { first, _ in first })
   }
 
-  /// The confirmed messages of a queue that nobody received, by time.
-  package func missing(of queue: QueueID) -> [Missing] {
-    missing.values.filter { queues[$0.queue].queue == queue }.sorted {
+  /// The confirmed messages of a queue that nobody received, by time. If `losses` counts requeued
+  /// messages or dead letters, those that never came back are included.
+  package func missing(of queue: QueueID, losses: SureLosses? = nil) -> [Missing] {
+    candidates(of: queue, losses).values.sorted {
       ($0.at, $0.node?.rawValue ?? 0) < ($1.at, $1.node?.rawValue ?? 0)
     }
   }
 
   /// The numbers of the same messages; nil if too many were followed to know them all.
-  package func missingMessages(of queue: QueueID) -> Set<MessageID>? {
+  package func missingMessages(of queue: QueueID, losses: SureLosses? = nil) -> Set<MessageID>? {
     if omitted > 0 { return nil }
-    return Set(missing.filter { queues[$0.value.queue].queue == queue }.keys)
+    return Set(candidates(of: queue, losses).keys)
+  }
+
+  private func candidates(of queue: QueueID, _ losses: SureLosses?) -> [MessageID: Missing] {
+    var found = missing.filter { queues[$0.value.queue].queue == queue }
+    guard let losses else { return found }
+    for (message, known) in unfinished where queues[known.queue].queue == queue {
+      let counted = known.progress == .discarded ? losses.deadLetters : losses.givenBack
+      if counted > 0 { found[message] = known }
+    }
+    return found
   }
 
   /// The stage of an instant.
@@ -99,43 +129,82 @@ package struct ConfirmTrace: Sendable {
     case .sessionOpened(let opening): nodes[opening.client] = opening.node
     case .invoked(let invocation): invoke(invocation)
     case .completed(let operation, let outcome): complete(operation, outcome, at: event.at)
-    case .delivered(let delivery): receive(delivery.receipt.message)
+    case .delivered(let delivery): receive(delivery.receipt, isTaken: false)
+    case .settled(let settlement): settle(settlement)
+    case .sessionLost(let session, _): held[session] = nil
     default: break
     }
   }
 
   private mutating func invoke(_ invocation: Invocation) {
+    if invocation.action == .take { takes.insert(invocation.operation) }
     guard case .publish(let message) = invocation.action, let queue = places[invocation.queue]
     else { return }
-    guard open.count + missing.count < Self.messageLimit else {
+    guard open.count + missing.count + unfinished.count < Self.messageLimit else {
       omitted += 1
       return
     }
     open[invocation.operation] = Publish(
       message: message, queue: queue, node: nodes[invocation.client])
-    early[message] = false
+    early[message] = .undelivered
   }
 
   private mutating func complete(_ operation: OperationID, _ outcome: Outcome, at: Instant) {
     guard let publish = open.removeValue(forKey: operation) else {
-      if case .ok(.message(let receipt)) = outcome { receive(receipt.message) }
+      let isTake = takes.remove(operation) != nil
+      if case .ok(.message(let receipt)) = outcome { receive(receipt, isTaken: isTake) }
       return
     }
-    let wasReceived = early.removeValue(forKey: publish.message) ?? false
+    let progress = early.removeValue(forKey: publish.message) ?? .undelivered
     guard outcome.isConfirmed else { return }
     let lane = lane(of: publish.node, in: publish.queue)
     queues[publish.queue].lanes[lane].confirmed.count(in: bin)
     queues[publish.queue].lanes[lane].byStage[stage(of: at)] += 1
-    if wasReceived { return }
-    missing[publish.message] = Missing(at: at, node: publish.node, queue: publish.queue)
-    queues[publish.queue].waitingNow += 1
+    let known = Missing(at: at, node: publish.node, queue: publish.queue, progress: progress)
+    if progress == .undelivered {
+      missing[publish.message] = known
+      queues[publish.queue].waitingNow += 1
+    } else {
+      unfinished[publish.message] = known
+      record(progress, of: publish.message)
+    }
   }
 
-  private mutating func receive(_ message: MessageID) {
+  private mutating func receive(_ receipt: Receipt, isTaken: Bool) {
+    let message = receipt.message
     if let known = missing.removeValue(forKey: message) {
       queues[known.queue].waitingNow -= 1
-    } else if early[message] != nil {
-      early[message] = true
+      unfinished[message] = known
+    }
+    record(isTaken ? .finished : .unacked, of: message)
+    if isTaken || message == .foreign { return }
+    let packed = Int(message.client.rawValue) << 32 | Int(message.sequence)
+    _ = held[receipt.session, default: HeldTags()].add(receipt.tag, packed)
+  }
+
+  private mutating func settle(_ settlement: Settlement) {
+    var settled: [Int] = []
+    if settlement.multiple {
+      let last = settlement.tag == 0 ? UInt64.max : settlement.tag
+      settled = held[settlement.session]?.remove(upTo: last) ?? []
+    } else if let packed = held[settlement.session]?.remove(settlement.tag) {
+      settled = [packed]
+    }
+    guard settlement.kind.isFinal else { return }
+    for packed in settled {
+      let message = MessageID(
+        client: ClientID(UInt32(packed >> 32)), sequence: UInt32(truncatingIfNeeded: packed))
+      record(settlement.kind == .ack ? .finished : .discarded, of: message)
+    }
+  }
+
+  private mutating func record(_ progress: Progress, of message: MessageID) {
+    if let before = early[message] {
+      if before != .finished { early[message] = progress }
+    } else if var known = unfinished[message] {
+      known.progress = progress
+      let isOver = progress == .finished || (progress == .discarded && !hasDeadLetters[known.queue])
+      unfinished[message] = isOver ? nil : known
     }
   }
 

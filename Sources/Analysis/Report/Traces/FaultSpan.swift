@@ -30,7 +30,7 @@ extension FaultSpan {
   /// is started is not back yet.
   var aftermath: String {
     guard let undone, let over, over - undone >= .seconds(1) else { return "" }
-    return " (over at \(Readable.offset(over - .zero)))"
+    return " (recovered at \(Readable.offset(over - .zero)))"
   }
 }
 

@@ -41,7 +41,7 @@ import Testing
       #expect(document.values(of: "href").isEmpty && !text.contains("url(http"))
       let words = document.all("title")[0].text + document.all("desc")[0].text
       #expect(words.contains(minimal.guarantee.rawValue))
-      #expect(words.contains("what cannot be"))
+      #expect(words.contains("the violation"))
     }
   }
 

@@ -24,8 +24,8 @@ import Testing
     let diagram = try diagram(.lost, .atLeastOnce)
     #expect(diagram.lanes.map(\.label) == ["publisher, client 0 on n1", "brokers", "faults"])
     #expect(texts(diagram, .wrong) == ["publish 0.1 (op 2) → confirmed, never received"])
-    #expect(texts(diagram, .key) == ["orders proved empty"])
-    #expect(texts(diagram, .context) == ["kill n1 → proved", "start n1 → proved"])
+    #expect(texts(diagram, .key) == ["orders confirmed empty"])
+    #expect(texts(diagram, .context) == ["kill n1 → verified", "start n1 → verified"])
     #expect(diagram.cuts.count == 1)
     // The start ends what the kill began.
     let faults = try #require(diagram.lanes.last).rows
@@ -36,10 +36,10 @@ import Testing
 
   @Test func aWrongDeliveryIsMarked() throws {
     let diagram = try diagram(.unflagged, .flaggedRedelivery)
-    #expect(texts(diagram, .wrong) == ["receives 0.0, not flagged → acked"])
+    #expect(texts(diagram, .wrong) == ["receives 0.0, redelivered=false → acked"])
     #expect(
       texts(diagram, .key)
-        == ["publish 0.0 (op 0) → confirmed", "receives 0.0, not flagged → given back"])
+        == ["publish 0.0 (op 0) → confirmed", "receives 0.0, redelivered=false → requeued"])
   }
 
   @Test func theOperationThatCannotBePlacedIsMarked() throws {
@@ -69,7 +69,7 @@ import Testing
     var unproved = minimal
     unproved.evidence = .wholeHistory("of the rest")
     let notes = IntervalDiagram(unproved).notes
-    #expect(notes.contains { $0.contains("proves nothing") && $0.contains("of the rest") })
+    #expect(notes.contains { $0.contains("needs the whole history") && $0.contains("of the rest") })
     #expect(!notes.contains { $0.contains("Verified") })
   }
 
@@ -96,7 +96,7 @@ import Testing
     #expect(texts(diagram, .wrong) == ["read → 3"])
     #expect(diagram.axis == "line" && diagram.columns.last == "line 6")
     #expect(diagram.lanes.contains { $0.rows.contains { $0.kind == .doubt && $0.end == .open } })
-    #expect(diagram.notes.contains { $0.contains("Before these operations it was 1") })
+    #expect(diagram.notes.contains { $0.contains("State before these operations: 1") })
     let lines = ExplanationText(
       example, model: .register, style: TerminalStyle(colour: false, width: 60)
     ).lines

@@ -13,10 +13,10 @@ import Testing
     #expect(
       ExplanationText(minimal, style: style).lines.joined(separator: "\n") == """
         linearizable-fifo violated by orders (quorum)
-        Promised: the queue behaves like a single one, first in, first out.
-        Found: ORDER: message 0.0 was confirmed at 0.006000 s before message 0.1
-        began to be published, which was dequeued by 0.011000 s, before anything
-        that dequeued message 0.0 was invoked.
+        Guarantee: the queue is linearizable as a FIFO queue.
+        Found: ORDER: message 0.0 was confirmed at 0.006000 s, before message
+        0.1 was published, but message 0.1 was dequeued by 0.011000 s, before
+        any dequeue of message 0.0 began.
 
         step                             1    2    3    4    5    6    7    8
         publisher, client 0 on n1
@@ -26,29 +26,26 @@ import Testing
         ▶ take (op 2) → 0.1                                  ┣━━━━┫
         consumer, client 2 on n3
           take (op 3) → 0.0                                            ┣━━━━┫
-        ▶ what cannot be   ━ what it contradicts
-        ├─┤ operation, invoked to returned
+        ▶ the violation   ━ conflicts with it
+        ├─┤ operation, from invocation to return
 
-        Not to scale: equal steps in the order of time; what shares a step
-        shares the instant.
-        Left: 15 events and 2 messages, of 15 events and 2 messages.
-        Verified: judged on its own, what is left violates linearizable-fifo.
-        Without any one more of these messages it would not.
+        Not to scale: each step is one instant, in order of time.
+        Counterexample: 15 events and 2 messages, of 15 events and 2 messages.
+        Verified: checked on its own, it violates linearizable-fifo. It is
+        minimal.
 
         Step by step:
              0.000000 s  the load phase began
-          1  0.004000 s  0.0: client 0 decided to publish it to queue orders
+          1  0.004000 s  0.0: client 0 began to publish it to queue orders
           2  0.006000 s  0.0: confirmed
-          3  0.007000 s  0.1: client 0 decided to publish it to queue orders
+          3  0.007000 s  0.1: client 0 began to publish it to queue orders
           4  0.009000 s  0.1: confirmed
-          5  0.010000 s  client 1 asked to take a message (operation 2, queue
-                         orders)
-          6  0.011000 s  0.1: delivered to client 1 on n2, tag 1, not marked as
-                         redelivered
-          7  0.012000 s  client 2 asked to take a message (operation 3, queue
-                         orders)
-          8  0.013000 s  0.0: delivered to client 2 on n3, tag 1, not marked as
-                         redelivered
+          5  0.010000 s  client 1 began a dequeue (operation 2, queue orders)
+          6  0.011000 s  0.1: delivered to client 1 on n2, tag 1,
+                         redelivered=false
+          7  0.012000 s  client 2 began a dequeue (operation 3, queue orders)
+          8  0.013000 s  0.0: delivered to client 2 on n3, tag 1,
+                         redelivered=false
              0.014000 s  the done phase began
         """)
   }
@@ -72,6 +69,16 @@ import Testing
       // The bars are there even where the names take all the room.
       #expect(lines.contains { $0.contains("━") })
     }
+  }
+
+  @Test(arguments: [60, 100]) func theShortFormKeepsTheViolation(width: Int) throws {
+    let minimal = try #require(WitnessHistory.crowded(50, limit: 48).minimal(.prefetch))
+    let text = ExplanationText(minimal, style: TerminalStyle(colour: false, width: width))
+    let lines = text.lines(atMost: 24)
+    #expect(text.lines.count > 24 && lines.count <= 24)
+    #expect(lines.contains { $0.hasPrefix("▶ receives") })
+    #expect(lines.contains { $0.hasSuffix("more rows not shown.") })
+    #expect(text.lines(atMost: 1_000) == text.lines)
   }
 
   @Test func colourChangesNothingElse() throws {

@@ -1,0 +1,94 @@
+import Environment
+import Judging
+import Operations
+
+/// What a crash report in a broker's log says, without what differs between equal crashes.
+struct BrokerCrash: Hashable {
+  private static let unknown = "unknown"
+
+  /// The initial call or the name of the process: `rabbit_channel:init/1`.
+  var process: String
+  /// The exit reason, and the function that raised it if the report names it.
+  var reason: String
+
+  /// Nil unless the event is a crash in a log. It reads the detail, since results.json has no more.
+  init?(_ event: BrokerEvent) {
+    guard event.kind == .logged,
+      let report = event.detail.wholeMatch(of: #/(?s)crash(?:-report)?: (.*)/#)?.output.1
+    else { return nil }
+    let text = String(report).replacing(#/(?:#[A-Za-z]+)?<\d+(?:\.\d+)+>/#, with: "<id>")
+    let call = text.firstMatch(of: #/initial call: (\S+)/#)?.output.1
+    let name = text.firstMatch(of: #/CRASH REPORT Process ([^<\s]\S*)/#)?.output.1
+    process = (call ?? name).map { String($0) } ?? Self.unknown
+    let start = #/(?:exception [a-z]+|with reason|Fatal error): (.+)/#
+    let rest = text.firstMatch(of: start)?.output.1
+    reason = rest.map { Self.reason(in: String($0)) } ?? Self.unknown
+  }
+
+  /// The text before the stack trace, and the top frame of that. A gen_server has the trace of the
+  /// original error inside its exit reason.
+  private static func reason(in text: String) -> String {
+    var term = text[...]
+    var site = ""
+    if let frame = text.firstMatch(of: #/,\s*\[\{([a-z]\w*),\s*([a-z]\w*),\s*(\d+|\[)/#) {
+      let (_, module, function, arity) = frame.output
+      term = text[..<frame.range.lowerBound]
+      if term.hasPrefix("{") { term = term.dropFirst() }
+      site = " in \(module):\(function)" + (arity == "[" ? "" : "/\(arity)")
+    } else if let frame = text.firstMatch(of: #/ in (?:function +)?(\w+:\S+\/\d+)/#) {
+      term = text[..<frame.range.lowerBound]
+      site = " in \(frame.output.1)"
+    }
+    return Readable.shortened(String(term), to: 120) + site
+  }
+
+  /// Process and reason in one phrase.
+  var text: String { "process \(process), reason \(reason)" }
+}
+
+/// Crashes of the same process for the same reason.
+struct CrashGroup: Hashable {
+  var crash: BrokerCrash
+  var count = 0
+  var nodes: [NodeID] = []
+  var first: Instant
+
+  static let headings = ["process", "reason", "crashes", "nodes", "first at"]
+
+  /// One text per heading.
+  var cells: [String] {
+    [crash.process, crash.reason, Readable.count(count), nodeNames, Readable.offset(first - .zero)]
+  }
+
+  /// The group in one line.
+  var line: String {
+    let place = nodes.isEmpty ? "" : " on \(nodeNames)"
+    return "\(Readable.counted(count, "crash", "crashes"))\(place): \(crash.text)"
+  }
+
+  private var nodeNames: String { nodes.map(\.description).joined(separator: ", ") }
+}
+
+extension RunResult {
+  /// The crashes in the brokers' logs by process and reason, in the order of their first time.
+  var crashGroups: [CrashGroup] {
+    var groups: [CrashGroup] = []
+    for record in timeline.brokerEvents {
+      guard let crash = BrokerCrash(record.event) else { continue }
+      let place = groups.firstIndex { $0.crash == crash } ?? groups.count
+      if place == groups.count { groups.append(CrashGroup(crash: crash, first: record.at)) }
+      groups[place].count += 1
+      if let node = record.event.node, !groups[place].nodes.contains(node) {
+        groups[place].nodes.append(node)
+      }
+    }
+    return groups
+  }
+
+  /// A caveat for the crash counts; empty if all broker events were kept.
+  var crashCaveat: String {
+    let omitted = timeline.omittedBrokerEvents
+    if omitted == 0 { return "" }
+    return "Not counted: \(Readable.counted(omitted, "later broker event")) in the history."
+  }
+}
