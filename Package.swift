@@ -88,8 +88,8 @@ let targets: [Target] = [
   module(.pure, "Sources/Base/Environment", ["CChecksum"]),
   module(.shell, "Sources/Base/Locks"),
   module(.pure, "Sources/Base/Digests", ["CCrypto"]),
-  module(.pure, "Sources/Base/CanonicalJSON"),
-  module(.pure, "Sources/Base/YAMLDocuments", ["CanonicalJSON", yams]),
+  module(.pure, "Sources/Base/CanonicalJSON", ["Environment"]),
+  module(.pure, "Sources/Base/YAMLDocuments", ["Environment", "CanonicalJSON", yams]),
 
   // Core
   module(.pure, "Sources/Core/Operations", ["Environment"]),
@@ -117,7 +117,9 @@ let targets: [Target] = [
   module(.shell, "Sources/Cluster/Sockets", ["CLinux", "Environment", "Hosts"]),
   module(.shell, "Sources/Cluster/Relays", ["CLinux", "Environment", "Hosts", "Sockets"]),
   module(.shell, "Sources/Cluster/Agent", ["Environment", "Locks", "Hosts"]),
-  module(.shell, "Sources/Cluster/SSH", ["CLibSSH", "Environment", "Locks", "Hosts"]),
+  module(
+    .shell, "Sources/Cluster/SSH",
+    ["CCrypto", "CLibSSH", "Environment", "Locks", "Digests", "Hosts"]),
   module(
     .shell, "Sources/Cluster/RemoteHosts",
     ["Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments", "Hosts", "Agent", "SSH"]),
@@ -194,7 +196,7 @@ let targets: [Target] = [
     .shell, "Sources/App/StoatCLI",
     [
       "CNode", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations",
-      "HistoryFormats", "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Hosts",
+      "HistoryFormats", "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH",
       "RemoteHosts", "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Simulator",
       "Store", "Linearizability", "Judging", "Report", "Campaign", "Benchmarks", argumentParser,
     ]),
@@ -318,9 +320,10 @@ let targets: [Target] = [
   tests(
     "Tests/App/CampaignTests",
     [
-      "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats", "Harness",
-      "Scenarios", "Workloads", "Checkers", "Hosts", "RemoteHosts", "Systems", "Clients", "Store",
-      "Linearizability", "Judging", "Report", "Campaign", "TestSupport",
+      "CZlib", "Environment", "Digests", "CanonicalJSON", "YAMLDocuments", "Operations",
+      "HistoryFormats", "Harness", "Scenarios", "Workloads", "Checkers", "Hosts", "RemoteHosts",
+      "Systems", "Clients", "Store", "Linearizability", "Judging", "Report", "Campaign",
+      "TestSupport",
     ]),
   tests(
     "Tests/App/ClusterTests",

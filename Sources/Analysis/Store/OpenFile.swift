@@ -1,3 +1,4 @@
+import CArchive
 import Glibc
 
 /// An open file, which is closed when nobody holds it any more.

@@ -1,3 +1,4 @@
+import CArchive
 import Glibc
 
 /// The directory of one run and the names of what is in it.

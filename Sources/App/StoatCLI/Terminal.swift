@@ -1,4 +1,5 @@
 import Campaign
+import Environment
 import Glibc
 import Judging
 import Report
@@ -62,7 +63,7 @@ enum Terminal {
 
   /// Text in which nothing can command a terminal; its lines stay.
   static func printable(_ text: String) -> String {
-    text.split(separator: "\n", omittingEmptySubsequences: false)
+    text.fields(separatedBy: "\n", omittingEmpty: false)
       .map { Readable.printable(String($0)) }.joined(separator: "\n")
   }
 

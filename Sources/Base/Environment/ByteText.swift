@@ -14,7 +14,7 @@ extension StringProtocol {
 
   /// The lines without their LF or CRLF. A final line end starts no further line.
   package var textLines: [String] {
-    var lines = utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+    var lines = Array(utf8).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     if lines.last?.isEmpty == true { lines.removeLast() }
     return lines.map {
       String(decoding: $0.dropLast($0.last == UInt8(ascii: "\r") ? 1 : 0), as: UTF8.self)

@@ -1,3 +1,4 @@
+import CLibSSH
 import Environment
 import Glibc
 

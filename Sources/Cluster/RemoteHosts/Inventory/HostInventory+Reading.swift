@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Environment
 package import YAMLDocuments
 
 extension HostInventory {
@@ -86,7 +87,7 @@ extension HostEntry {
   private static func isPath(_ text: String) -> Bool {
     (2...201).contains(text.utf8.count) && text.hasPrefix("/")
       && text.utf8.allSatisfy { isPlain($0, besides: "._/+@-") }
-      && !text.split(separator: "/").contains("..")
+      && !text.fields(separatedBy: "/").contains("..")
   }
 
   private static func isPlain(_ byte: UInt8, besides others: StaticString) -> Bool {
