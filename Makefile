@@ -25,14 +25,16 @@ install: build
 
 # Tests that start processes run one at a time within a lane, because exit tests cannot stand other
 # children in their process. There are two lanes: with more, RabbitMQ boots time out on two cores.
-PROCESS_TESTS = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Systems|Relays|Cluster|Clients|CommandLine|Liar)Tests\.
+PROCESS_TESTS = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Systems|Relays|Cluster|Clients|CommandLine|Liar|StoatCLI)Tests\.
 SECOND_LANE = ^(CommandLine|Hosts|Relays)Tests\.
 test: test-build
 	@scripts/test/all '$(PROCESS_TESTS)' '$(SECOND_LANE)'
 
 # One test target and only what it depends on: make check T=Broker, or with a filter F=Journal.
+# The checkers' randomised tests run a tenth of their seeds, unless QUICK=0.
+QUICK = 1
 check: bootstrap-tests
-	@scripts/test/one '$(T)' '$(F)' '$(PROCESS_TESTS)' $(SWIFT_FLAGS) $(BUILD_FLAGS)
+	@STOAT_QUICK=$(QUICK) scripts/test/one '$(T)' '$(F)' '$(PROCESS_TESTS)' $(SWIFT_FLAGS) $(BUILD_FLAGS)
 
 test-build: bootstrap-tests
 	swift build $(SWIFT_FLAGS) $(BUILD_FLAGS) --build-tests

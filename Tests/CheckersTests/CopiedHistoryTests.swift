@@ -36,7 +36,7 @@ import Testing
   }
 
   @Test func copiesOfRightHistoriesAreNotAccused() throws {
-    for seed in 0..<1_000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<1_000) {
       for letters in [LegalBroker.Letters.none, .kept] {
         let history = LegalBroker.make(seed: seed, isCalm: seed % 2 == 0, letters: letters)
         try #require(try accusations(history) == [], "seed \(seed) \(letters)")
@@ -45,7 +45,7 @@ import Testing
   }
 
   @Test func copiesOfAnyHistoriesAreNotAccusedOfMore() throws {
-    for seed in 0..<1_500 as Range<UInt64> {
+    for seed in Sample.seeds(0..<1_500) {
       let accusations = try accusations(RandomHistory.make(seed: seed))
       try #require(accusations == [], "seed \(seed): \(accusations)")
     }
@@ -53,7 +53,7 @@ import Testing
 
   /// A right history whose times contradict its order, however they do, stays unaccused.
   @Test func timesThatContradictTheOrderAccuseNobody() throws {
-    for seed in 0..<1_500 as Range<UInt64> {
+    for seed in Sample.seeds(0..<1_500) {
       let history = try RandomQueue.make(seed: seed, losing: false).history
       // What was a moment earlier in truth stands behind, and nothing but the times tell.
       var operations = history.operations

@@ -16,7 +16,9 @@ import Testing
     var atLeastOnce: Verdict? { findings.first { $0.guarantee == .atLeastOnce }?.judgement.verdict }
   }
 
-  private static let enqueues = (1...3).flatMap { ["0 invoke enqueue \($0)", "0 ok enqueue \($0)"] }
+  private static let enqueues = (1...3).flatMap {
+    ["0 invoke enqueue \($0)", "0 ok enqueue \($0)"]
+  }
 
   private func imported(_ lines: [String]) throws -> JepsenImport {
     let maps = lines.map { line in

@@ -170,20 +170,21 @@ import Testing
   @Test func aCorrectQueueIsNeverAccused() throws {
     var doubts = 0
     var held = 0
-    for seed in 0..<10_000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<10_000) {
       let outcome = try check(RandomQueue.make(seed: seed, losing: false).history)
       try #require(outcome.totals[.lost] == 0, "seed \(seed)")
       try #require(outcome.judgement(.integrity) != .violated, "seed \(seed)")
       if outcome.totals.excused > 0 { doubts += 1 }
       if outcome.judgement(.atLeastOnce) == .held { held += 1 }
     }
+    guard Sample.isComplete else { return }
     #expect(doubts > 500 && held > 500)
   }
 
   /// What is lost is counted exactly where nothing crashed, and never overrated where it did.
   @Test(arguments: [false, true]) func lossesAreFound(canCrash: Bool) throws {
     var found = 0
-    for seed in 0..<5_000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<5_000) {
       let (history, queue) = try RandomQueue.make(seed: seed, losing: true, canCrash: canCrash)
       let outcome = try check(history)
       let lost = outcome.totals[.lost]
@@ -191,12 +192,13 @@ import Testing
       try #require(canCrash || lost == queue.lost, "seed \(seed)")
       if lost > 0 { found += 1 }
     }
+    guard Sample.isComplete else { return }
     #expect(found > 500)
   }
 
   /// What the ledger says of a history it says of its export too.
   @Test(arguments: [false, true]) func exportsAreJudgedLikeTheirOriginals(isCalm: Bool) throws {
-    for seed in 0..<2_000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<2_000) {
       let history = LegalBroker.make(seed: seed, isCalm: isCalm)
       let own = try #require(
         CheckerSuite.check(history, criteria: Story.criteria).totals.first)

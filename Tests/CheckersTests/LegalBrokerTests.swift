@@ -20,7 +20,7 @@ import Testing
     var possible = 0
     var filled = 0
     var held: [Guarantee: Int] = [:]
-    for seed in (part * 10_000)..<((part + 1) * 10_000) {
+    for seed in Sample.seeds((part * 10_000)..<((part + 1) * 10_000)) {
       let report = CheckerSuite.check(LegalBroker.make(seed: seed), criteria: Story.criteria)
       try #require(report.failures == [], "seed \(seed)")
       for guarantee in guarantees {
@@ -38,6 +38,7 @@ import Testing
       ambiguous += totals.undecided + totals[.deliveredAfterAck].deliveries
       possible += totals.possibleOverlaps
     }
+    guard Sample.isComplete else { return }
     for guarantee in guarantees {
       #expect(held[guarantee, default: 0] > 4000, "\(guarantee) is hardly ever held")
     }
@@ -50,7 +51,7 @@ import Testing
 
   /// Without any loss of a session every delivery is the first one or was requeued.
   @Test func aCalmBrokerHasNoAnomaliesAtAll() throws {
-    for seed in 0..<3000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<3000) {
       let history = LegalBroker.make(seed: seed, isCalm: true)
       let totals = try #require(
         CheckerSuite.check(history, criteria: Story.criteria).totals.first)

@@ -11,7 +11,7 @@ import Testing
   @Test(arguments: [true, false]) func keptLettersAreNeverAccused(isCalm: Bool) throws {
     var held = 0
     var again = 0
-    for seed in 0..<6000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<6000) {
       let history = LegalBroker.make(seed: seed, isCalm: isCalm, letters: .kept)
       let report = CheckerSuite.check(history, criteria: Story.criteria)
       try #require(report.failures == [], "seed \(seed)")
@@ -30,13 +30,14 @@ import Testing
       }
       again += report.totals[1][.deadLetteredAgain].deliveries
     }
+    guard Sample.isComplete else { return }
     #expect(held > 4000)
     #expect(isCalm ? again == 0 : again > 100)
   }
 
   @Test(arguments: [true, false]) func droppedLettersAreFound(isCalm: Bool) throws {
     var found = 0
-    for seed in 0..<3000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<3000) {
       let (history, dropped) = LegalBroker.makeWithDrops(
         seed: seed, isCalm: isCalm, letters: .dropped)
       let report = CheckerSuite.check(history, criteria: Story.criteria)
@@ -50,6 +51,7 @@ import Testing
       if isCalm { try #require(witnesses == missing, "seed \(seed)") }
       if finding.judgement == .violated { found += 1 }
     }
+    guard Sample.isComplete else { return }
     #expect(found > 500)
   }
 

@@ -162,7 +162,7 @@ import Testing
   @Test func mutilatedHistoriesAreSurvived() {
     var draws = SeededGenerator(seed: 0xBAD)
     var failures = 0
-    for seed in 0..<5000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<5000) {
       var history = RandomHistory.make(seed: seed)
       for _ in 0..<3 {
         let place = draws.index(of: history.events.count)
@@ -179,6 +179,7 @@ import Testing
       #expect(report.findings.count == judged.reduce(0, +))
       failures += report.failures.count
     }
+    guard Sample.isComplete else { return }
     #expect(failures > 1000)
   }
 }

@@ -235,7 +235,7 @@ import Testing
 
   @Test(arguments: 0..<2 as Range<UInt64>) func theNaiveCountAgrees(part: UInt64) throws {
     var violations = 0
-    for seed in (part * 1000)..<((part + 1) * 1000) {
+    for seed in Sample.seeds((part * 1000)..<((part + 1) * 1000)) {
       let history = RandomHistory.make(seed: seed, steps: 150)
       let report = CheckerSuite.check(
         history, criteria: Story.criteria, checkers: [Prefetch.self])
@@ -253,6 +253,7 @@ import Testing
         violations += expected
       }
     }
+    guard Sample.isComplete else { return }
     #expect(violations > 500)
   }
 }

@@ -110,7 +110,7 @@ struct PlainSummary {
     var text = done.isEmpty ? "None of the planned faults was injected." : ""
     if !done.isEmpty { text = "Faults: \(done.joined(separator: ", "))." }
     if !failed.isEmpty {
-      let labels = failed.map { "\($0.label) (\($0.last?.event.detail ?? ""))" }
+      let labels = failed.map { "\($0.label) (\($0.last?.event.displayDetail ?? ""))" }
       text += " Failed to inject: \(Readable.list(labels))."
     }
     text +=

@@ -143,7 +143,7 @@ package struct ProgressLine: Sendable {
   /// `[####------] 27 s left`. A load may outlast its plan while it waits for a fault or a node.
   private static func bar(_ done: Duration, of planned: Duration) -> String {
     let cells = 10
-    guard done < planned, planned > .zero else {
+    guard planned > done, planned > .zero else {
       return "[\(String(repeating: "#", count: cells))] finishing"
     }
     let filled = min(cells, max(0, Int(done / planned * Double(cells))))

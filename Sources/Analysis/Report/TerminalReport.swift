@@ -21,8 +21,8 @@ package struct TerminalReport {
   package var text: String {
     let sections = [
       title, wrapped(PlainSummary(result).text), FigureTable(run).table.lines(style), legend,
-      controlLines, heldLines, violationLines, openLines, warningLines, fileLines, expectedLines,
-      verdictLines,
+      controlLines, heldLines, violationLines, crashLines, openLines, warningLines, fileLines,
+      expectedLines, verdictLines,
     ]
     return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }
       .joined(separator: "\n\n") + "\n"
@@ -79,6 +79,11 @@ package struct TerminalReport {
       lines += wrapped("First: " + witness.text, first: "    ", rest: "      ")
     }
     return lines + ["    Reproduce: " + Readable.printable(run.reproduce)]
+  }
+
+  private var crashLines: [String] {
+    let lines = run.crashGroups.flatMap { wrapped($0.line, first: "  ", rest: "    ") }
+    return lines.isEmpty ? [] : [heading("Broker crashes")] + lines
   }
 
   private var openLines: [String] {

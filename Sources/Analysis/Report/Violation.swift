@@ -18,6 +18,7 @@ struct Violation {
 
   /// What it means, in plain words.
   var sentence: String {
+    if finding.guarantee == .exactlyOnceEffect, let text = queue.effectViolations { return text }
     let lost = queue.count(.lost) ?? finding.violations
     return finding.guarantee.violationSentence(
       max(1, finding.violations), undelivered: lost >= finding.violations)

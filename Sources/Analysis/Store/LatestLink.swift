@@ -1,3 +1,4 @@
+import CArchive
 import Environment
 import Glibc
 

@@ -115,7 +115,7 @@ struct Check: AsyncParsableCommand {
     guard paths.count(where: { $0 == "-" }) < 2 else {
       throw CommandFailure(ExitStatus.usage, "standard input can be read only once: give - once")
     }
-    let files = ParallelWork(paths, jobs: jobs)
+    let files = ParallelWork(LatestLink.distinct(paths), jobs: jobs)
     let job = CheckJob(
       task: try task(atATime: files.atATime), json: json, partial: partial, updates: update,
       explains: explain, isOneOfMany: paths.count > 1, requeuePolicy: try policy(),

@@ -55,7 +55,7 @@ struct Heal: AsyncParsableCommand {
   }
 
   private func heal(_ others: [ReachedHost]) async throws {
-    let names = directories.isEmpty ? try runs() : directories
+    let names = directories.isEmpty ? try runs() : LatestLink.distinct(directories)
     let hosts = [HostsAtHand.controller] + others.map { $0.host as any Host }
     var left: [String] = []
     var unreadable: [String] = []

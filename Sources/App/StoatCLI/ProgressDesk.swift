@@ -136,7 +136,7 @@ final class ProgressDesk: Sendable {
       if active.kind?.lasts != true || fault.stage == .failed { state.active[fault.fault] = nil }
     }
     if fault.stage == .failed || fault.stage == .unproved {
-      state.writer.message("\(active.text) was not verified: \(fault.detail)")
+      state.writer.message("\(active.text) was not verified: \(fault.displayDetail)")
     }
   }
 
@@ -145,7 +145,7 @@ final class ProgressDesk: Sendable {
     case .nodeDown: if let node = broker.node { state.down.append(node) }
     case .nodeUp: state.down.removeAll { $0 == broker.node }
     case .bootRetried:
-      state.writer.message("\(broker.node.map(\.description) ?? ""): \(broker.detail)")
+      state.writer.message("\(broker.node.map(\.description) ?? ""): \(broker.displayDetail)")
     case .leader, .drained, .undrained, .healed, .partitioned, .unsynchronised, .synchronised,
       .logged, .nodeState, .emptied, .replicas:
       break

@@ -38,7 +38,7 @@ struct Replay: AsyncParsableCommand {
     let spec = try source.namingErrors { try makeSpec(of: before.run, in: source.directory) }
     let job = try output.job(
       spec, reproduce: before.run.reproduce, scenario: ScenarioExpectation(recordedIn: before))
-    let outcome = try await JobConsole(output).run(job)
+    let outcome = try await JobConsole(output).run(job, reserved: 4)
     tell(before, outcome.result)
     Glibc.exit(outcome.exitCode)
   }
@@ -51,6 +51,7 @@ struct Replay: AsyncParsableCommand {
       control: noControl || !Paths.isFile(control.plan) ? nil : PlanFile.read(control.path),
       system: makeSystem(of: run, stored: stored?.system))
     if stored?.plan == spec.plan { spec.seedlessDigest = stored?.seedlessDigest }
+    spec.summary = stored?.summary
     return spec
   }
 

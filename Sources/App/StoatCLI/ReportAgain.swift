@@ -98,7 +98,10 @@ struct ReportAgain: ParsableCommand {
       Terminal.say(texts.joined(separator: "\n\n"))
       sayUnfinished(unfinished)
     case .markdown:
-      for result in results { Terminal.say(MarkdownReport(result).text) }
+      for (result, run) in zip(results, runs) {
+        let directory = RunDirectory(existing: run.source.directory)
+        Terminal.say(ResultFiles.markdown(of: result, in: directory))
+      }
       sayUnfinished(unfinished)
     case .html:
       if isPageOfOneRun { return sayPage(of: results[0], from: runs[0].source) }

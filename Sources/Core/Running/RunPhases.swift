@@ -60,7 +60,7 @@ struct RunPhases: Sendable {
       let missing = snapshot.withoutSession
       if missing.isEmpty { return }
       if let refusal = snapshot.refusal {
-        throw SystemFailure(.unavailable, "the broker refused the client connections: \(refusal)")
+        throw SystemFailure(.unavailable, "the broker refused the clients: \(refusal)")
       }
       if deadline.hasPassed(at: clock.now()) {
         let names = missing.map { "\($0.role.rawValue) \($0.id) of \($0.node)" }

@@ -76,34 +76,35 @@ struct ExpectationTests {
     ("", "the expectation is empty; write for example \"mirrored:lost>0 quorum:valid\""),
     (
       "quorum",
-      "in the expected \"quorum\": a term needs a ':', as in \"mirrored:lost>0\" or "
+      "invalid expectation \"quorum\": a term needs a ':', as in \"mirrored:lost>0\" or "
         + "\"quorum:valid\""
     ),
     (
       "mirored:lost>0",
-      "in the expected \"mirored:lost>0\": there is no subject \"mirored\" "
+      "invalid expectation \"mirored:lost>0\": unknown subject \"mirored\" "
         + "(did you mean \"mirrored\"?); known: plain, mirrored, quorum, run, control"
     ),
     (
       "run:vaild",
-      "in the expected \"run:vaild\": there is no verdict \"vaild\" (did you mean \"valid\"?); "
+      "invalid expectation \"run:vaild\": unknown verdict \"vaild\" (did you mean \"valid\"?); "
         + "known: valid, unknown, invalid"
     ),
     (
       "mirrored:lost",
-      "in the expected \"mirrored:lost\": say what \"lost\" should be, as in \"lost>0\""
+      "invalid expectation \"mirrored:lost\": \"lost\" needs a comparison, as in \"lost>0\""
     ),
     (
       "mirrored:lost=>0",
-      "in the expected \"mirrored:lost=>0\": \"=>\" is not a comparison; there are > >= < <= = !="
+      "invalid expectation \"mirrored:lost=>0\": \"=>\" is not a comparison; use one of "
+        + "> >= < <= = !="
     ),
     (
       "mirrored:lost>many",
-      "in the expected \"mirrored:lost>many\": \"many\" is not a whole number"
+      "invalid expectation \"mirrored:lost>many\": \"many\" is not an integer"
     ),
     (
       "mirrored:lost>5s",
-      "in the expected \"mirrored:lost>5s\": lost is a count; write it without \"s\""
+      "invalid expectation \"mirrored:lost>5s\": lost is a count; write it without \"s\""
     ),
   ])
   func badInput(text: String, message: String) {

@@ -50,18 +50,18 @@ import Testing
     }
   }
 
-  @Test func sentencesAreThoseOfOldReports() {
+  @Test func sentencesCountTheViolations() {
     #expect(
       Guarantee.atLeastOnce.violationSentence(2, undelivered: false)
-        == "2 confirmed messages were never delivered, or gone before a consumer had acknowledged "
-        + "them, when the queue was proved empty.")
+        == "2 confirmed messages were lost: never delivered, or requeued and then never "
+        + "redelivered.")
     #expect(
       Guarantee.noResurrection.violationSentence(1, undelivered: true)
-        == "1 message came again after its acknowledgement had been settled.")
+        == "1 message was redelivered after its ack had taken effect.")
     #expect(
       Guarantee.boundedUnavailability.violationSentence(2, undelivered: true)
-        == "2 spans in which publishers kept trying and nothing was confirmed were longer than is "
-        + "allowed.")
+        == "2 outages exceeded the limit: publishers kept trying and got no "
+        + "confirms.")
   }
 
   @Test func importedHistoriesShowOnlySomeGuarantees() {

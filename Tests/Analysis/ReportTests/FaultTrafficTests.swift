@@ -163,7 +163,7 @@ import Testing
     let names = run.queues[0].findings.map(\.judgement.name)
     #expect(names == ["not exercised", "violated", "unknown"])
     #expect(run.verdict == .unknown)
-    #expect(run.queues[0].findings[0].judgement.reason.hasPrefix("fault 2 (kill) met no traffic"))
+    #expect(run.queues[0].findings[0].judgement.reason.hasPrefix("fault 2 (kill) saw no traffic"))
     #expect(run.queuesWithoutTraffic(of: FaultID(2)).count == 1)
     #expect(run.queuesWithoutTraffic(of: FaultID(1)).isEmpty)
   }

@@ -201,7 +201,7 @@ import Testing
     let judged = try HistoryJudge.judge(history, plan: plan)
     let line = judged.line(about: "f", of: try choice("ledger"))
     #expect(judged.verdict == .unknown && line.verdict == .unknown)
-    #expect(line.reasons.contains("other: integrity was not judged"))
+    #expect(line.reasons.contains("other: integrity was not checked"))
   }
 
   @Test func whatIsMissingFromARunKeepsEverythingFromBeingValid() throws {
@@ -212,7 +212,7 @@ import Testing
     let cases: [(History, [String])] = [
       (history(isWhole: false), ["the run ended early", "fault 4 (heal) never began"]),
       (history(), ["fault 4 (heal) never began"]),
-      (history(faults: [fault(.began)]), ["fault 4 (heal) has no evidence"]),
+      (history(faults: [fault(.began)]), ["fault 4 (heal) was not verified"]),
       (history(faults: [fault(.began), fault(.proved)]), []),
     ]
     for (history, doubts) in cases {

@@ -56,19 +56,19 @@ import Testing
 
   @Test func aRunAndItsHistoryAreOfDifferentLengths() {
     #expect(
-      SampleResult.faulted.lengths.map(\.name) == ["history", "took in all"])
+      SampleResult.faulted.lengths.map(\.name) == ["history", "total duration"])
     #expect(SampleResult.faulted.lengths[0].value.hasPrefix("72.0 s; all times"))
-    #expect(SampleResult.faulted.lengths[1].value.hasPrefix("3 min 34 s, with everything"))
+    #expect(SampleResult.faulted.lengths[1].value.hasPrefix("3 min 34 s, including cluster"))
     var alone = SampleResult.faulted
     alone.identity.duration = .seconds(72)
-    #expect(alone.lengths.map { [$0.name, $0.value] } == [["took", "72.0 s"]])
+    #expect(alone.lengths.map { [$0.name, $0.value] } == [["duration", "72.0 s"]])
   }
 
   @Test func howLateAChangeIsSeenIsSaid() {
     var run = SampleResult.faulted
-    #expect(run.lookWords.hasPrefix("How often the cluster was asked is not known"))
+    #expect(run.lookWords.hasPrefix("The polling interval is unknown"))
     run.environment.append(EnvironmentSetting(EnvironmentSetting.lookInterval, "1 s"))
-    #expect(run.lookWords.hasPrefix("The cluster is asked 1 s after its last answers"))
+    #expect(run.lookWords.hasPrefix("The cluster is polled 1 s after each response"))
     let page = HTMLReport(CompareResult(run: run), traces: nil).text
     #expect(page.contains(run.lookWords))
   }
@@ -80,7 +80,7 @@ import Testing
     result.run.queues[1].measures.append(
       Measure(.mostWaiting, queue: QueueID(1), .count(waiting)))
     let items = ThreatsToValidity(result).items
-    #expect(items.contains { $0.contains("at one time: mirrored 102 of 2,030.") } == isSaid)
+    #expect(items.contains { $0.contains("messages: mirrored 102 of 2,030.") } == isSaid)
     #expect(!items.contains { $0.contains("slower than publishers") })
     // Without faults nobody else kept them waiting.
     result.control?.queues[1].measures.append(

@@ -103,7 +103,7 @@ struct ResultsFileTests {
     ),
     (
       "\"name\": \"isolate\"", "\"nam\": \"isolate\"",
-      "results.run.schedule.steps[0].name: found nothing, expected this member"
+      "results.run.schedule.steps[0].name: missing required key"
     ),
     (
       "\"judgement\": \"violated\"", "\"judgement\": \"held\"",

@@ -49,8 +49,8 @@ struct VerdictTests {
     #expect(result.run.verdict == .valid)
     #expect(
       PlainSummary(result).text.hasSuffix(
-        "Verdict: invalid, because of the control run: plain: 1 confirmed message was never "
-          + "delivered, although the queue was proved empty at the end."))
+        "Verdict: invalid, because of the control run: classic: 1 confirmed message was never "
+          + "delivered, and the queue was empty at the end."))
   }
 
   @Test func aViolationOutranksEveryDoubt() {
@@ -73,9 +73,9 @@ struct VerdictTests {
 
   @Test(arguments: [
     (FaultStage.proved, Verdict.valid, []),
-    (.began, .unknown, ["fault 2 (kill) has no evidence"]),
-    (.unproved, .unknown, ["fault 2 (kill) has no evidence: process 4711 is gone"]),
-    (.failed, .unknown, ["fault 2 (kill) could not be done: process 4711 is gone"]),
+    (.began, .unknown, ["fault 2 (kill) was not verified"]),
+    (.unproved, .unknown, ["fault 2 (kill) was not verified: process 4711 is gone"]),
+    (.failed, .unknown, ["fault 2 (kill) could not be injected: process 4711 is gone"]),
   ])
   func aFaultWithoutEvidenceIsADoubt(stage: FaultStage, expected: Verdict, doubts: [String]) throws
   {
@@ -101,8 +101,8 @@ struct VerdictTests {
     #expect(run.verdict == .unknown)
     let result = CompareResult(run: run)
     let text = TerminalReport(result, style: TerminalStyle(colour: false)).text
-    #expect(text.contains("Verdict: unknown: no queue was judged."))
-    #expect(MarkdownReport(result).text.contains("- no queue was judged"))
+    #expect(text.contains("Verdict: unknown: no queue was checked."))
+    #expect(MarkdownReport(result).text.contains("- no queue was checked"))
   }
 
   @Test func reportsOfCheckersAreJoinedByQueue() {

@@ -114,11 +114,12 @@ import Testing
     #expect(text.contains("<title>\(verdict.rawValue): "), "seed \(seed)")
     let banner = "<strong>\(verdict.symbol) \(Readable.sentence(verdict.rawValue))</strong>"
     #expect(text.contains(banner), "seed \(seed)")
-    for queue in result.run.queues {
-      let lost = queue.losses?.total ?? 0
-      if lost > 0 { #expect(text.contains(">\(Readable.count(lost)) lost<"), "seed \(seed)") }
-      guard result.run.doubtAboutMoreLosses(of: queue) != nil, lost == 0 else { continue }
-      #expect(text.contains(">? lost<"), "seed \(seed)")
+    let row = text.split(separator: "</tr>").first { $0.contains(">lost</th>") } ?? ""
+    for type in result.run.queueTypes {
+      guard let losses = type.losses, losses.confirmed > 0 else { continue }
+      let isKnown = losses.total > 0 || result.run.doubtAboutMoreLosses(of: type.kind) == nil
+      let cell = isKnown ? Readable.count(losses.total) : "unknown"
+      #expect(row.contains(">\(cell)</td>"), "seed \(seed): \(row)")
     }
   }
 

@@ -77,7 +77,7 @@ import Testing
     #expect(failure?.description.contains("one of them was changed") == true)
     let after = try RunCheck.ofDirectory(directory.path, updating: before)
     #expect(after.run.identity.planDigest != before.run.identity.planDigest)
-    #expect(after.run.doubts.contains { $0.contains("another one than before") })
+    #expect(after.run.doubts.contains { $0.contains("differs from the one that was") })
     #expect(after.verdict != .valid)
     // Results alone are all that there is.
     try FileManager.default.removeItem(atPath: directory.plan)
@@ -100,7 +100,7 @@ import Testing
     similar.queues[0].kind = .mirrored
     try SmallFile.replace(directory.plan, with: Array(similar.canonicalText.utf8))
     let doubts = try RunCheck.ofDirectory(directory.path).run.doubts
-    #expect(doubts.contains { $0.contains("they may be of two runs") }, "\(doubts)")
+    #expect(doubts.contains { $0.contains("they may be from different runs") }, "\(doubts)")
   }
 
   @Test func aLoadPhaseThatWasCutShortIsADoubt() throws {

@@ -27,7 +27,7 @@ struct ScheduleDoubtsTests {
   @Test func aPartitionThatIsNeverHealed() throws {
     let doubts = try doubts("  - {at: 5s, fault: isolate, target: n1}")
     #expect(doubts.count == 1)
-    #expect(doubts[0].hasPrefix("step 0 (isolate n1) is never undone: without a later step heal"))
+    #expect(doubts[0].hasPrefix("step 0 (isolate n1) is never undone: without a later heal step"))
     #expect(doubts[0].hasSuffix("for up to 5 min 00 s"))
   }
 
@@ -55,7 +55,7 @@ struct ScheduleDoubtsTests {
   @Test func aStartWithoutAKill() throws {
     #expect(
       try doubts("  - {at: 5s, fault: start, target: n1}") == [
-        "step 0 (start n1) has nothing to undo: no step before it does what it ends"
+        "step 0 (start n1) has nothing to undo: no earlier step injects a matching fault"
       ])
   }
 

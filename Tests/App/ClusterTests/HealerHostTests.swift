@@ -41,9 +41,9 @@ import Testing
       ], on: [one, two])
     #expect(
       outcome.done == [
-        "let n1 (process 1000 on h1) go on", "ended n1 (process 1000 on h1)",
-        "ended n2 (process 1000 on h2)",
-        "ended 1 more processes that the run had started",
+        "resumed n1 (process 1000 on h1)", "stopped n1 (process 1000 on h1)",
+        "stopped n2 (process 1000 on h2)",
+        "stopped 1 more processes that the run had started",
       ])
     #expect(outcome.left == [])
     #expect(one.running + two.running == [])
@@ -62,12 +62,12 @@ import Testing
         .endRelay(socket: "/r", host: "h2"),
       ], on: [one])
     #expect(outcome.done == [])
-    let end = " was left alone: it is on the host h2, which is not at hand"
+    let end = " was skipped: it is on the host h2; add --hosts or --host"
     #expect(
       outcome.left == [
-        "whatever carries the mark run\(end)", "n2 (process 1000)\(end)",
-        "n2 (process 1000, stopped)\(end)", "the relay at /r, with its cut links,\(end)",
-        "the relay at /r\(end)",
+        "any process with the run ID run\(end)", "n2 (process 1000)\(end)",
+        "n2 (process 1000, paused)\(end)", "the partition in the TCP proxy at /r\(end)",
+        "the TCP proxy at /r\(end)",
       ])
     #expect(one.running == [first])
     #expect(two.running == [second])
@@ -89,8 +89,8 @@ import Testing
     #expect(relay.told == ["heal", "shutdown"])
     #expect(
       outcome.done == [
-        "restored all links of the relay at /r on h1", "ended n1 (process 1000 on h1)",
-        "ended the relay at /r on h1", "ended 1 more processes that the run had started",
+        "restored all links of the TCP proxy at /r on h1", "stopped n1 (process 1000 on h1)",
+        "stopped the TCP proxy at /r on h1", "stopped 1 more processes that the run had started",
       ])
     #expect(outcome.left == [])
   }
@@ -115,12 +115,12 @@ import Testing
     let elsewhere = try await start("other/n1", on: two)
     let healer = await Healer(without: "undo.jsonl", directory: "/run", on: [one, two])
     let outcome = await healer.heal()
-    #expect(outcome.done == ["ended 1 more processes that the run had started"])
+    #expect(outcome.done == ["stopped 1 more processes that the run had started"])
     #expect(outcome.left == [] && one.running == [] && two.running == [elsewhere])
     two.refuse(SystemFailure(.timedOut, "h2 is out of reach"))
     #expect(
       await Healer(without: "undo.jsonl", directory: "/run", on: [one, two]).notes == [
-        "undo.jsonl names no mark, and nothing can be looked for on h2: h2 is out of reach"
+        "undo.jsonl has no run ID, and the search for processes failed on h2: h2 is out of reach"
       ])
   }
 
@@ -134,8 +134,8 @@ import Testing
         .endMarked(token: "run", host: "h1"), .endMarked(token: "run", host: "h2"),
         .endProcess(second, what: "n2"),
       ], on: [one, two])
-    #expect(outcome.done == ["ended n2 (process 1000 on h2)"])
-    #expect(outcome.left == ["the rest on the host h1 was left alone: h1 is out of reach"])
+    #expect(outcome.done == ["stopped n2 (process 1000 on h2)"])
+    #expect(outcome.left == ["further cleanup on the host h1 was skipped: h1 is out of reach"])
   }
 
   @Test func whatDoesNotEndIsNamed() async throws {
@@ -145,7 +145,7 @@ import Testing
       [.endMarked(token: "run", host: "h1"), .endProcess(process, what: "n1")], on: [one])
     #expect(
       outcome.left == [
-        "n1 (process 1000 on h1) does not end, even on SIGKILL", "process 1000 on h1: /n1",
+        "n1 (process 1000 on h1) is still running after SIGKILL", "process 1000 on h1: /n1",
       ])
   }
 
@@ -193,7 +193,7 @@ import Testing
     #expect(healer.problems.first?.hasPrefix("undo.jsonl:1.version: found") == true)
     if version == "2" {
       #expect(
-        healer.problems.first?.contains("at most 1, the last that this program knows") == true)
+        healer.problems.first?.contains("at most 1, the newest version") == true)
     }
     #expect(await healer.heal() == Healer.Outcome())
     #expect(one.running == [process])

@@ -38,7 +38,7 @@ import Testing
       .endMarked(token: "healer-a"), .endProcess(process, what: "a sleeper"),
     ])
     #expect(outcome.left == [])
-    #expect(outcome.done == ["ended a sleeper (process \(process.pid))"])
+    #expect(outcome.done == ["stopped a sleeper (process \(process.pid))"])
     #expect(!host.isAlive(process))
   }
 
@@ -65,7 +65,7 @@ import Testing
     #expect(outcome.done == [])
     #expect(
       outcome.left == [
-        "process \(process.pid) (it) carries none of the run's marks and was left alone"
+        "process \(process.pid) (it) does not carry the run ID and was skipped"
       ])
     #expect(host.isStopped(process) == true)
     host.signal(process, 18)  // SIGCONT
@@ -96,7 +96,7 @@ import Testing
     let healer = await Healer(without: "undo.jsonl", directory: scratch.path, on: [host])
     let outcome = await healer.heal()
     #expect(
-      outcome.left == [] && outcome.done == ["ended 1 more processes that the run had started"])
+      outcome.left == [] && outcome.done == ["stopped 1 more processes that the run had started"])
     #expect(!host.isAlive(run) && host.isAlive(elsewhere) && host.isAlive(unmarked))
     for process in [elsewhere, unmarked] {
       #expect(try await host.end(process, grace: .seconds(5)))

@@ -68,6 +68,6 @@ import Testing
     let run = try await StoatProgram.run(
       ["compare", "--attach", uris.joined(separator: ", "), "--no-control"], in: scratch.path)
     #expect(run.ending == .exited(69), "\(run.output)\(run.errors)")
-    #expect(run.errors.contains("not of one cluster"), "\(run.errors)")
+    #expect(run.errors.contains("not in the same cluster"), "\(run.errors)")
   }
 }

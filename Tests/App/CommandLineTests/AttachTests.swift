@@ -34,7 +34,7 @@ import Testing
         ], timeout: .seconds(180))
       #expect(run.ending == .exited(0), "\(run.output)\(run.errors)")
       #expect(run.output.contains("4.0.5"), "\(run.output)")
-      #expect(run.output.contains("plain: valid, quorum: valid"), "\(run.output)")
+      #expect(run.output.contains("classic: valid, quorum: valid"), "\(run.output)")
     }
   }
 
@@ -110,7 +110,7 @@ import Testing
           target: n1
       """)
     let run = try await StoatProgram.run(
-      ["compare", "--schedule", schedule, "--runs-directory", scratch.file("b")],
+      ["compare", "--verbose", "--schedule", schedule, "--runs-directory", scratch.file("b")],
       environment: ["STOAT_ATTACH": uri], timeout: .seconds(180))
     // Nothing is lost, and that the queues are empty is proved over the protocol.
     #expect(run.ending == .exited(0), "\(run.output)\(run.errors)")
@@ -148,7 +148,7 @@ import Testing
           "--runs-directory", scratch.file("a"),
         ])
       #expect(run.ending == .exited(69), "\(run.output)\(run.errors)")
-      #expect(run.errors.contains("the broker refuses the clients: "), "\(run.errors)")
+      #expect(run.errors.contains("the broker refused the clients: "), "\(run.errors)")
       #expect(run.errors.contains(code), "\(run.errors)")
       #expect(ContinuousClock.now - began < .seconds(20))
     }
@@ -163,7 +163,7 @@ import Testing
         "kill-leader", "--no-control", "--load", "18s", "--runs-directory", scratch.file("c"),
       ], timeout: .seconds(180))
     #expect(run.ending == .exited(2), "\(run.output)\(run.errors)")
-    #expect(run.output.contains("not exercised"), "\(run.output)")
+    #expect(run.output.contains("not verified"), "\(run.output)")
     // Nobody can see from there whether a queue is mirrored, or reach nodes without an address.
     for (options, reason) in [
       (["--kinds", "plain,mirrored"], "a cluster policy"), (["--nodes", "3"], "3 nodes"),

@@ -30,8 +30,8 @@ import TestSupport
       (["heal", "--runs-directory", "/nowhere"], "cannot look for runs in /nowhere"),
       (["scenarios", "--names", "losing"], "--names takes no scenario"),
       (["plan", "--schedule", "none", "--load", "0s"], "--load takes at least 1s"),
-      (["plan", "--load", "20s"], "(start), at 31.7 s: --load has to be longer"),
-      (["plan", "--require", "plain:dead-letters"], "those of --workload dead-letter can"),
+      (["plan", "--load", "20s"], "(start), at 31.7 s: use a longer --load"),
+      (["plan", "--require", "plain:dead-letters"], "use --workload dead-letter"),
       (
         ["plan", "--schedule", "none", "--kinds", "plain", "--require", "quorum:prefetch"],
         "--kinds has no quorum"

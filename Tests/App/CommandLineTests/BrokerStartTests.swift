@@ -20,7 +20,7 @@ import Testing
     host.signal(process, SIGTERM)
     #expect(await host.awaitExit(of: [process], timeout: .seconds(30)).isEmpty)
     let log = host.readText(scratch.file("log")) ?? ""
-    #expect(log.hasSuffix("[info] ended in order\n"), "\(log)")
+    #expect(log.hasSuffix("[info] shut down gracefully\n"), "\(log)")
   }
 
   @Test(

@@ -27,7 +27,8 @@ import Testing
       "BUNDLE": ProjectFiles.root + "/Tests/Fixtures/4bac84a/signed.tar.gz",
     ]
     return try await LocalHost().run(
-      Command("/bin/sh", ["-c", command], environment: environment, workingDirectory: scratch.path),
+      Command(
+        "/bin/sh", ["-c", command], environment: environment, workingDirectory: scratch.path),
       timeout: .seconds(60))
   }
 

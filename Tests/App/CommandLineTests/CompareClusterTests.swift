@@ -189,7 +189,7 @@ import Testing
         ],
         environment: ["PATH": "/usr/bin:/bin", "HOME": "/tmp"]), timeout: .seconds(60))
     #expect(run.ending == .exited(69), "\(run.ending) \(run.errors)")
-    #expect(run.errors.contains("this plan needs") && run.errors.contains("may have 150"))
+    #expect(run.errors.contains("this plan needs") && run.errors.contains("limit is 150"))
     #expect(!host.isDirectory(runsDirectory))
   }
 
@@ -224,7 +224,7 @@ import Testing
           "-c", "\"$0\" \"$@\" & echo $! > \(pid); wait $!; echo $? > \(status)",
           StoatProgram.path("stoat"), "compare", "--nodes", "1", "--kinds", "plain,quorum",
           "--schedule", "none", "--no-control", "--load", "6s", "--runs-directory", runsDirectory,
-          "--expect", "run:unknown", "--system", "embedded",
+          "--expect", "run:unknown", "--system", "embedded", "--verbose",
         ], environment: ["PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": "/tmp"],
         workingDirectory: scratch.path, output: output))
     let boots = await eventually(within: .seconds(120)) {

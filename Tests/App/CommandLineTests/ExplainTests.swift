@@ -19,7 +19,7 @@ import TestSupport
     let result = try await StoatProgram.run(["check", "--explain", path])
     #expect(result.ending == .exited(1), "\(result.errors)")
     #expect(result.output.contains("1 message, of"), "\(result.output)")
-    #expect(result.output.contains("Verified: judged on its own"), "\(result.output)")
+    #expect(result.output.contains("Verified: checked on its own"), "\(result.output)")
     let stem = "\(path).explained/at-least-once-0-lost_edn"
     #expect(result.output.contains("drawing: \(stem).svg"), "\(result.output)")
     let alone = try await StoatProgram.run(
@@ -37,16 +37,28 @@ import TestSupport
       ["check", "--explain", "--checker", "linearizable-bag", path])
     #expect(result.ending == .exited(1), "\(result.errors)")
     #expect(result.output.contains("returned value 99 at"), "\(result.output)")
-    #expect(result.output.contains("Verified: judged on its own"), "\(result.output)")
+    #expect(result.output.contains("Verified: checked on its own"), "\(result.output)")
     #expect(result.output.contains("process 1\n"), "\(result.output)")
     for word in ["client", "flagged", "tag ", "operation 2", "on n0", "2.0"] {
       #expect(!result.output.contains(word), "\(word): \(result.output)")
     }
     let twice = try scratch.write("twice.edn", Self.lost.replacing("[7]", with: "[7 7 99]"))
-    let report = try await StoatProgram.run(["check", "--explain", twice])
+    let report = try await StoatProgram.run(["check", "--verbose", "--explain", twice])
     #expect(report.output.contains("First: value 8, published by process 0"), "\(report.output)")
     for word in ["client", "flagged as", "marked", "tag ", "on n0", "2.0", "after ack  "] {
       #expect(!report.output.contains(word), "\(word): \(report.output)")
+    }
+  }
+
+  @Test func theFirstViolationFitsOneScreenAndAllFilesAreWritten() async throws {
+    let scratch = try ScratchDirectory()
+    let path = try scratch.write("two.edn", Self.lost.replacing("[7]", with: "[7 99]"))
+    let result = try await StoatProgram.run(["check", "--explain", path])
+    #expect(result.output.count { $0 == "\n" } <= 35, "\(result.output)")
+    #expect(result.output.ranges(of: "drawing: ").count == 1, "\(result.output)")
+    #expect(result.output.contains("--verbose"), "\(result.output)")
+    for name in ["at-least-once", "integrity"] {
+      #expect(LocalHost().resolvedPath("\(path).explained/\(name)-0-two_edn.svg") != nil)
     }
   }
 
@@ -57,7 +69,7 @@ import TestSupport
     _ = try scratch.write("lost.edn.explained", "a file where the directory would be")
     let result = try await StoatProgram.run(["check", "--explain", path])
     #expect(result.ending == .exited(70), "\(result.errors)")
-    #expect(result.output.contains("Verified: judged on its own"), "\(result.output)")
+    #expect(result.output.contains("Verified: checked on its own"), "\(result.output)")
     #expect(result.errors.contains("cannot create \(path).explained"), "\(result.errors)")
   }
 

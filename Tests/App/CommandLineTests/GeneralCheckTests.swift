@@ -51,7 +51,8 @@ import TestSupport
     #expect(lines.allSatisfy { $0["checker"] == "general" && $0["model"] == "register" })
     #expect(lines[0]["witness"]?["verified"] == .bool(true))
     #expect(lines[1]["witness"] == .null)
-    #expect(result.errors.contains("broken.edn: line 5: process 2 ends :read"), "\(result.errors)")
+    #expect(
+      result.errors.contains("broken.edn: line 5: process 2 completes :read"), "\(result.errors)")
   }
 
   /// The time counts from the first byte on, and no file is too large for an answer.
@@ -63,11 +64,11 @@ import TestSupport
     let arguments = ["check", "--checker", "general", "--model", "register", path]
     let hurried = try await StoatProgram.run(arguments + ["--time-limit", "1ms"])
     #expect(hurried.ending == .exited(2), "\(hurried.output)\(hurried.errors)")
-    #expect(hurried.output.contains("the time was over"), "\(hurried.output)")
+    #expect(hurried.output.contains("timed out"), "\(hurried.output)")
     #expect(truncate(path, 300 << 20) == 0)
     let large = try await StoatProgram.run(arguments)
     #expect(large.ending == .exited(65), "\(large.output)")
-    #expect(large.errors.contains("more than 256 MiB"), "\(large.errors)")
+    #expect(large.errors.contains("larger than 256 MiB"), "\(large.errors)")
   }
 
   @Test func explanationsAreDrawn() async throws {
@@ -115,7 +116,7 @@ import TestSupport
       let result = try await StoatProgram.run(
         ["check", "--checker", "general", "--model", model, "--time-limit", "900ms", file])
       #expect(result.ending == .exited(isRight ? 0 : 1), "\(result.output)\(result.errors)")
-      #expect(result.output.contains("64 of them in doubt"), "\(result.output)")
+      #expect(result.output.contains("64 of them indeterminate"), "\(result.output)")
     }
   }
 
@@ -131,13 +132,13 @@ import TestSupport
 
   @Test(arguments: [
     (["--checker", "general"], "needs a --model"),
-    (["--checker", "general", "--model", "stack"], "there is no model \"stack\""),
+    (["--checker", "general", "--model", "stack"], "unknown model \"stack\""),
     (["--checker", "general", "--checker", "ledger", "--model", "kv"], "cannot be combined"),
     (["--model", "kv"], "apply only to --checker general"),
     (["--initial", "0"], "apply only to --checker general"),
     (
       ["--checker", "general", "--model", "register", "--initial", "zero"],
-      "takes a whole number or nil"
+      "takes an integer or nil"
     ),
     (["--requeue-policy", "bak"], "did you mean \"back\"?"),
     (["--checker", "general", "--model", "kv", "--memory-limit", "2"], "memory-limit"),

@@ -26,7 +26,7 @@ import Testing
   }
 
   private func run() throws -> RunDirectory {
-    let names = host.directoryEntries(scratch.file("runs"))
+    let names = host.directoryEntries(scratch.file("runs")).filter { $0 != LatestLink.name }
     try #require(names.count == 1, "\(names)")
     return RunDirectory(existing: scratch.file("runs/\(names[0])"))
   }

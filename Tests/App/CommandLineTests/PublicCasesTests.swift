@@ -45,7 +45,7 @@ import TestSupport
     let bad = "\(Self.folder)/failed-cas.log"
     let both = try await StoatProgram.run(general + [open, bad])
     #expect(both.ending == .exited(1), "\(both.errors)")
-    #expect(both.output.contains("no operation returned"), "\(both.output)")
+    #expect(both.output.contains("no operation completed"), "\(both.output)")
     let refused = try await StoatProgram.run(
       general + ["\(Self.folder)/goes-on-after-info.edn", open, bad])
     #expect(refused.ending == .exited(65), "\(refused.errors)")

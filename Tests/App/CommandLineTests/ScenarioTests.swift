@@ -56,11 +56,12 @@ import Testing
       ("n4", "n5", "mine.yaml:7: scenario.steps[0].target: found \"n5\", expected n1 to n4"),
       ("resume", "resum", "mine.yaml:8: scenario.steps[1].fault: found \"resum\""),
       ("queue", "quue", "mine.yaml:5: scenario.workload.name: found \"quue\""),
-      ("hold", "hodl", "mine.yaml:5: scenario.workload.set.hodl: there is no parameter"),
+      ("hold", "hodl", "mine.yaml:5: scenario.workload.set.hodl: the workload queue has no"),
       ("5ms", "2h", "hold-ns takes 0s to 1h, not 2h"),
       ("nodes: 4", "nodes: [4", "mine.yaml:"),
       (
-        "steps:", "expect: \"quorum:fine\"\nsteps:", "mine.yaml:6: scenario.expect: in the expected"
+        "steps:", "expect: \"quorum:fine\"\nsteps:",
+        "mine.yaml:6: scenario.expect: invalid expectation"
       ),
     ])
   func anUnreadableFileNamesFieldAndValue(find: String, replace: String, message: String)
@@ -84,7 +85,7 @@ import Testing
       (["plan", "--schedule", "halves-5", "--nodes", "1"], "needs at least 2 nodes, not 1"),
       (
         ["plan", "--schedule", "transfer-leader", "--kinds", "quorum"],
-        "--kinds has to have mirrored"
+        "add mirrored to --kinds"
       ),
       (["plan", "--set", "hold=80"], "such as 80s or 80ms, not \"80\""),
       (["scenarios", "loosing"], "did you mean \"losing\"?"),

@@ -16,6 +16,7 @@ import Testing
   private var runs: [String] {
     get throws {
       try FileManager.default.contentsOfDirectory(atPath: scratch.file("runs")).sorted()
+        .filter { $0 != "latest" }
     }
   }
 
@@ -45,6 +46,13 @@ import Testing
     #expect(again.ending == .exited(0), "\(again.output)\(again.errors)")
     #expect(again.output.contains("Originally valid, now valid."), "\(again.output)")
     #expect(try runs.count == 4)
+
+    // The link names the replay, which a report of the directory counts once.
+    let checked = try await StoatProgram.run(["check", scratch.file("runs/latest")])
+    #expect(checked.ending == .exited(0), "\(checked.output)\(checked.errors)")
+    #expect(checked.output.count(where: \.isNewline) <= 35, "\(checked.output)")
+    let all = try await StoatProgram.run(["report", scratch.file("runs")])
+    #expect(all.output.ranges(of: "Verdict: valid").count == 3, "\(all.output)")
   }
 
   /// Its workers share a connection, too.
@@ -71,7 +79,7 @@ import Testing
       ["compare", "--schedule", "none", "--load", "2s", "--seeds", "1..3", "--no-control"] + system
         + ["--budget", "1s", "--runs-directory", scratch.file("runs")], timeout: .seconds(180))
     #expect(series.ending == .exited(0), "\(series.output)\(series.errors)")
-    #expect(series.output.contains("the budget is spent: 1 of 3 runs were begun"))
+    #expect(series.output.contains("budget is spent: 1 of 3 runs were started"))
     let table = try await StoatProgram.run(["report", scratch.file("runs"), "--format", "table"])
     for text in [series.output, table.output] {
       #expect(text.contains("| none | 2..3 | not started | the time budget"), "\(text)")

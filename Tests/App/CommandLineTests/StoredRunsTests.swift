@@ -20,10 +20,10 @@ import Testing
   static let cases: [Case] = [
     Case(
       description: "a fault after all traffic exercises nothing", command: ["check"],
-      runs: ["clean-faulted"], codes: [2], has: ["met no traffic"], lacks: ["lost none"]),
+      runs: ["clean-faulted"], codes: [2], has: ["saw no traffic"], lacks: ["lost none"]),
     Case(
       description: "the same for one guarantee", command: ["check", "--checker", "at-least-once"],
-      runs: ["clean-faulted"], codes: [2], has: ["met no traffic"]),
+      runs: ["clean-faulted"], codes: [2], has: ["saw no traffic"]),
     Case(
       description: "the same for programs", command: ["check", "--json"],
       runs: ["clean-faulted"], codes: [2]),
@@ -44,22 +44,22 @@ import Testing
     Case(
       description: "nothing was delivered and nothing proved",
       command: ["report", "--expect", "mirrored:lost=0"], runs: ["undrained-unproved"], codes: [1],
-      has: ["NOT met", "which is not all that can be"]),
+      has: ["NOT met", "true value may be higher"]),
     Case(
       description: "nothing was delivered: nobody says that nothing was lost",
-      command: ["report"], runs: ["undrained-unproved"], codes: [0], has: ["cannot be told"],
+      command: ["report"], runs: ["undrained-unproved"], codes: [0], has: ["loss is unknown"],
       lacks: ["lost none"]),
     Case(
       description: "a message that was given back and is gone is lost",
       command: ["report", "--expect", "mirrored:lost=0"], runs: ["dropped"], codes: [1],
-      has: ["1 given back and gone"]),
+      has: ["1 requeued, then disappeared"]),
     Case(
       description: "and the headline says so", command: ["report"], runs: ["dropped"], codes: [0],
-      has: ["lost 1 of 150", "1 given back and gone"], lacks: ["lost none of 150"]),
+      has: ["lost 1 of 150", "requeued, then disappeared"], lacks: ["lost none of 150"]),
     Case(
       description: "sure losses count over many runs",
       command: ["report", "--format", "matrix"], runs: ["clean-faulted", "lost-unproved"],
-      codes: [0], has: ["in 1 of 1 run", "1 more run cannot tell"], lacks: ["in 0 of 1 run"]),
+      codes: [0], has: ["in 1 of 1 run", "1 more run inconclusive"], lacks: ["in 0 of 1 run"]),
     Case(
       description: "a lossy run alone was measured", command: ["report", "--format", "matrix"],
       runs: ["lost-unproved"], codes: [0], has: ["in 1 of 1 run"], lacks: ["nothing was measured"]),

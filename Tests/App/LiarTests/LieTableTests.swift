@@ -3,21 +3,21 @@ import Liar
 import TestSupport
 import Testing
 
-/// docs/adversary.md tells of every lie what finds it, and where it is told.
+/// docs/data/broker-lies.csv lists each lie, the guarantee that catches it, and where it runs.
 @Suite struct LieTableTests {
-  /// The cells of each row whose first cell is a name in backticks.
+  /// The cells of each row below the header. No cell contains a comma.
   private static func rows(_ text: String) -> [[String]] {
-    text.split(separator: "\n").filter { $0.hasPrefix("| `") }.map { line in
-      line.split(separator: "|").map { $0.drop { $0 == " " } }.map { cell in
-        String(cell.reversed().drop { $0 == " " }.reversed())
+    text.split(separator: "\n").dropFirst().map { line in
+      line.split(separator: ",").map { cell in
+        String(cell)
       }
     }
   }
 
   @Test func theTableIsTrue() throws {
-    let page = try ProjectFiles.text("docs/adversary.md")
+    let page = try ProjectFiles.text("docs/data/broker-lies.csv")
     let rows = Self.rows(page)
-    #expect(rows.map { $0[0] } == Lie.allCases.map { "`\($0.rawValue)`" })
+    #expect(rows.map { $0[0] } == Lie.allCases.map { $0.rawValue })
     for (row, lie) in zip(rows, Lie.allCases) {
       try #require(row.count == 5, "\(row)")
       #expect(!row[1].isEmpty && row[2] == lie.guarantee.rawValue, "\(lie)")

@@ -37,7 +37,7 @@ struct LieTrial {
       let result = try await StoatProgram.run(
         [
           "compare", "--attach", "amqp://\(real.user)@127.0.0.1:\(proxy.port)", "--no-control",
-          "--runs-directory", runs,
+          "--verbose", "--runs-directory", runs,
         ] + settings.arguments, timeout: .seconds(300))
       let found = try violations(of: runs)
       return LieTrial(
@@ -122,7 +122,7 @@ struct LieTrial {
   ) throws -> (violated: Set<String>, isDecisive: Bool) {
     var violated: Set<String> = []
     var isDecisive = false
-    for name in LocalHost().directoryEntries(runs) {
+    for name in LocalHost().directoryEntries(runs) where name != LatestLink.name {
       let file = RunDirectory(existing: "\(runs)/\(name)").results
       let results = JSONReader(try JSONValue(parsing: SmallFile.read(file)), path: "results")
       for queue in try results.member("run").array("queues") {

@@ -67,7 +67,7 @@ func expectFound(_ lie: Lie, in trial: LieTrial) {
     #expect(ending == .exited(1), "\(lie): \(trial.words)")
   } else {
     #expect(ending == .exited(0), "\(lie): \(trial.words)")
-    #expect(trial.words.contains("though nothing requires it"), "\(lie): \(trial.words)")
+    #expect(trial.words.contains("but not required"), "\(lie): \(trial.words)")
   }
 }
 

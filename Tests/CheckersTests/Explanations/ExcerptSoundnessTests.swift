@@ -24,7 +24,7 @@ import Testing
   ) throws {
     var held: [Guarantee: Int] = [:]
     let count = Self.histories / 2
-    for seed in (part * count)..<((part + 1) * count) {
+    for seed in Sample.seeds((part * count)..<((part + 1) * count)) {
       let history = LegalBroker.makeQuirky(seed: seed).history
       var draws = SeededGenerator(seed: seed, stream: 0xE8CE)
       let messages = Self.messages(of: history, using: &draws)
@@ -41,6 +41,7 @@ import Testing
         }
       }
     }
+    guard Sample.isComplete else { return }
     for guarantee in Self.reducible {
       #expect(held[guarantee, default: 0] > Int(count) / 25, "\(guarantee): \(held)")
     }
@@ -49,7 +50,7 @@ import Testing
   /// The same of brokers to which much is given back, and who take much back by themselves.
   @Test func partsOfWhatIsGivenBackAreLegal() throws {
     var held: [Guarantee: Int] = [:]
-    for seed in 0..<Self.histories {
+    for seed in Sample.seeds(0..<Self.histories) {
       let history =
         seed % 4 == 0
         ? LendingBroker.make(seed: seed)
@@ -68,6 +69,7 @@ import Testing
         if finding.judgement == .held { held[guarantee, default: 0] += 1 }
       }
     }
+    guard Sample.isComplete else { return }
     for guarantee in Redelivery.guarantees {
       #expect(held[guarantee, default: 0] > Int(Self.histories) / 60, "\(guarantee): \(held)")
     }

@@ -19,9 +19,10 @@ import Testing
     var reduced: [Guarantee: Int] = [:]
     var whole: [Guarantee: Int] = [:]
     let count = Self.histories / 2
-    for seed in (part * count)..<((part + 1) * count) {
+    for seed in Sample.seeds((part * count)..<((part + 1) * count)) {
       try Self.requireReduced(seed: seed, &reduced, &whole)
     }
+    guard Sample.isComplete else { return }
     // No mutator gives a session again what it holds, and few let a message overtake.
     for guarantee in ExcerptSoundnessTests.reducible
     where guarantee != .feasibleChains && guarantee != .requeuePosition {
@@ -68,7 +69,7 @@ import Testing
     ]
   ) func defectsAreReduced(defect: ReturningBroker.Defect, guarantee: Guarantee) throws {
     var found = 0
-    for seed in 0..<Self.histories {
+    for seed in Sample.seeds(0..<Self.histories) {
       let history = ReturningBroker.make(
         seed: seed, policy: .original, defect: defect, isCalm: seed % 4 > 0)
       let report = CheckerSuite.check(
@@ -79,6 +80,7 @@ import Testing
       let minimal = Self.minimal(history, finding)
       try Self.requireMinimal(minimal, finding, "seed \(seed), \(guarantee)")
     }
+    guard Sample.isComplete else { return }
     #expect(found > Int(Self.histories) / 10, "\(found)")
   }
 

@@ -283,7 +283,7 @@ import Testing
       .init(operations: 20, clients: 3, crashes: 9, batches: 2, givesBack: true),
     ]
     var seen: [Judgement?: Int] = [:]
-    for seed in 0..<6000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<6000) {
       var (operations, values) = RandomQueueOperations.any(
         shapes[Int(seed % 3)], seed: seed)
       operations = QueueHistory.completingBatches(operations)
@@ -298,13 +298,14 @@ import Testing
       try #require(found == expected, "seed \(seed): \(operations)")
       for judgement in found { seen[judgement, default: 0] += 1 }
     }
+    guard Sample.isComplete else { return }
     #expect(seen.count == 2)
     #expect(seen.values.allSatisfy { $0 > 2000 }, "\(seen)")
   }
 
   @Test func aBrokerThatLendsMessagesIsNeverAccused() throws {
     var (repeats, doubts, empties) = (0, 0, 0)
-    for seed in 0..<10_000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<10_000) {
       let history = LendingBroker.make(seed: seed)
       let report = check(history)
       try #require(report.failures == [], "seed \(seed)")
@@ -317,6 +318,7 @@ import Testing
       doubts += figures.doubts
       empties += figures.empties
     }
+    guard Sample.isComplete else { return }
     #expect(repeats > 2000 && doubts > 5000 && empties > 5000, "\(repeats) \(doubts) \(empties)")
   }
 }

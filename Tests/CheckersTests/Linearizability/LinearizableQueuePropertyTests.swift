@@ -32,7 +32,7 @@ import Testing
     var fifo = Tally()
     var bag = Tally()
     let count = Self.histories / 2
-    for seed in (part * count)..<((part + 1) * count) {
+    for seed in Sample.seeds((part * count)..<((part + 1) * count)) {
       let shape = Self.small[Int(seed % UInt64(Self.small.count))]
       let (operations, values) = RandomQueueOperations.any(shape, seed: seed)
       guard operations.count <= QueueSearch.maximumOperations else { continue }
@@ -42,6 +42,7 @@ import Testing
       try compare(
         LinearizableBag.firstViolation(in: log), operations, isOrdered: false, seed, &bag)
     }
+    guard Sample.isComplete else { return }
     for (tally, names) in [
       (fifo, ["FRESH", "REPEAT", "ORDER", "LOST", "EMPTY"]), (bag, ["FRESH", "REPEAT", "EMPTY"]),
     ] {
@@ -72,7 +73,7 @@ import Testing
   /// Where a crashed get may give back what it took, nothing legal may be called wrong.
   @Test func whatComesBackAccusesNobody() throws {
     var (legal, wrong) = (0, 0)
-    for seed in 0..<max(20_000, Self.histories / 10) {
+    for seed in Sample.seeds(0..<max(20_000, Self.histories / 10)) {
       let shape = Shape(operations: 10, clients: 3, crashes: 5, givesBack: true)
       let (operations, values) = RandomQueueOperations.any(shape, seed: seed)
       let log = try QueueOperations(ordering: operations, values: values)
@@ -90,6 +91,7 @@ import Testing
           "seed \(seed): \(violation) \(operations)")
       }
     }
+    guard Sample.isComplete else { return }
     #expect(legal > 5000 && wrong > 5000)
   }
 
@@ -127,7 +129,7 @@ import Testing
 
   /// The order in which the operations are handed over says nothing, apart from batches.
   @Test func theOrderOfTheArrayDoesNotMatter() throws {
-    for seed in 0..<2000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<2000) {
       var (operations, values) = RandomQueueOperations.any(Shape(operations: 30), seed: seed)
       let verdict =
         LinearizableFIFO.firstViolation(

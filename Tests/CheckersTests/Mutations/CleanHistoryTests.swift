@@ -17,7 +17,7 @@ import Testing
   @Test(arguments: 0..<2 as Range<UInt64>) func nobodyIsAccused(part: UInt64) throws {
     var held: [Guarantee: Int] = [:]
     let count = Self.histories / 2
-    for seed in (part * count)..<((part + 1) * count) {
+    for seed in Sample.seeds((part * count)..<((part + 1) * count)) {
       let history = LegalBroker.makeQuirky(seed: seed).history
       let report = CheckerSuite.check(history, criteria: Story.criteria)
       try #require(report.failures == [], "seed \(seed)")
@@ -28,6 +28,7 @@ import Testing
         if finding.judgement == .held { held[finding.guarantee, default: 0] += 1 }
       }
     }
+    guard Sample.isComplete else { return }
     // The temptations were there: everything was put to the test, but for a bound on silence that
     // is longer than these histories; `stallPublishes` breaks it.
     for guarantee in CheckerSuite.all.flatMap({ $0.guarantees })
@@ -38,7 +39,7 @@ import Testing
 
   /// Nothing that a correct broker does is taken for a broken file.
   @Test func cleanHistoriesContradictNothing() {
-    for seed in 0..<2_000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<2_000) {
       let history = LegalBroker.makeQuirky(seed: seed).history
       #expect(HistoryValidator.problem(with: history.header) == nil)
       var validator = HistoryValidator(history.header)
@@ -52,7 +53,7 @@ import Testing
   @Test func everyQuirkOccurs() {
     var counts: [Quirk: Int] = [:]
     var shown: [Quirk: Int] = [:]
-    for seed in 0..<2000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<2000) {
       let (history, forced, unseen) = LegalBroker.makeQuirky(seed: seed)
       let census = QuirkCensus(history)
       for quirk in Quirk.allCases {
@@ -61,6 +62,7 @@ import Testing
         if quirk == forced, count > 0 { shown[quirk, default: 0] += 1 }
       }
     }
+    guard Sample.isComplete else { return }
     for quirk in Quirk.allCases {
       // Each was forced in a hundred of them.
       #expect(shown[quirk, default: 0] > 45, "\(quirk): \(shown)")

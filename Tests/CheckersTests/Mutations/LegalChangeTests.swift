@@ -102,7 +102,7 @@ import Testing
 
   @Test(arguments: Change.allCases) func legalChangesAccuseNobody(change: Change) throws {
     var changed = 0
-    for seed in 0..<(CleanHistoryTests.histories / 4) {
+    for seed in Sample.seeds(0..<(CleanHistoryTests.histories / 4)) {
       var history = LegalBroker.makeQuirky(seed: seed).history
       var draws = SeededGenerator(seed: seed, stream: 0x1E6A1C)
       guard change.apply(to: &history.events, using: &draws) else { continue }
@@ -115,6 +115,7 @@ import Testing
           "seed \(seed): \(finding.guarantee) \(finding.witnesses.map(\.text))")
       }
     }
+    guard Sample.isComplete else { return }
     #expect(changed > CleanHistoryTests.histories / 10)
   }
 }

@@ -14,7 +14,7 @@ import Testing
     var applied = Array(repeating: 0, count: HistoryMutator.all.count)
     let count = CleanHistoryTests.histories / 2
     var mutated = 0
-    for seed in (part * count)..<((part + 1) * count) {
+    for seed in Sample.seeds((part * count)..<((part + 1) * count)) {
       let facts = HistoryFacts(LegalBroker.makeQuirky(seed: seed).history)
       var draws = SeededGenerator(seed: seed, stream: 0x3A7A7E)
       // Those that had the fewest chances come first.
@@ -29,6 +29,7 @@ import Testing
         break
       }
     }
+    guard Sample.isComplete else { return }
     #expect(mutated == count)
     for (mutator, number) in zip(HistoryMutator.all, applied) {
       #expect(number > Int(count) / 100, "\(mutator.name): \(applied)")
@@ -39,7 +40,7 @@ import Testing
   @Test func allWrongsOfAHistoryAreFound() throws {
     var mutated = 0
     var broken: Set<Guarantee> = []
-    for seed in 0..<(CleanHistoryTests.histories / 10) {
+    for seed in Sample.seeds(0..<(CleanHistoryTests.histories / 10)) {
       let facts = HistoryFacts(LegalBroker.makeQuirky(seed: seed).history)
       for (place, mutator) in HistoryMutator.all.enumerated() {
         var draws = SeededGenerator(seed: seed, stream: 0x3A7A7E, index: UInt64(place + 1))
@@ -48,6 +49,7 @@ import Testing
         broken.formUnion(try Self.requireFound(mutation, "seed \(seed)"))
       }
     }
+    guard Sample.isComplete else { return }
     #expect(mutated > CleanHistoryTests.histories)
     #expect(broken == Set(Guarantee.allCases))
   }

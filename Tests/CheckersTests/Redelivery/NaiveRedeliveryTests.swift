@@ -101,7 +101,7 @@ import Testing
   /// Of a broker that does anything whatever.
   @Test func randomHistoriesAgree() throws {
     var seen: [String: Int] = [:]
-    for seed in 0..<4000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<4000) {
       let policy = RequeuePolicy.allCases[Int(seed / 7 % 3)]
       let header = seed % 3 == 0 ? RandomHistory.headers[1] : Story.header
       let isLong = seed % 4 == 0
@@ -110,6 +110,7 @@ import Testing
       if isLong { history.events = withoutExcuses(history.events) }
       try compare(history, policy, &seen, "seed \(seed)")
     }
+    guard Sample.isComplete else { return }
     // The others need brokers that are right most of the time, see below.
     for guarantee in [Guarantee.feasibleChains, .exactlyOnceEffect] {
       #expect(seen[guarantee.rawValue, default: 0] > 500, "\(seen)")
@@ -119,7 +120,7 @@ import Testing
   /// Of brokers with one defect, judged by any policy.
   @Test func historiesWithDefectsAgree() throws {
     var seen: [String: Int] = [:]
-    for seed in 0..<2400 as Range<UInt64> {
+    for seed in Sample.seeds(0..<2400) {
       let defects = ReturningBroker.Defect.allCases
       let policy = RequeuePolicy.allCases[Int(seed / 5 % 3)]
       var history = ReturningBroker.make(
@@ -128,6 +129,7 @@ import Testing
       if seed % 11 == 0 { history.events.removeLast(Int(seed) % history.events.count) }
       try compare(history, policy, &seen, "seed \(seed)")
     }
+    guard Sample.isComplete else { return }
     #expect(seen.count == 4 && seen.values.allSatisfy { $0 > 20 }, "\(seen)")
   }
 }

@@ -29,7 +29,7 @@ import Testing
   @Test(arguments: [LegalBroker.Letters.none, .kept])
   func theLegalBrokerIsNeverAccused(letters: LegalBroker.Letters) throws {
     var held: [Guarantee: Int] = [:]
-    for seed in 0..<Self.histories {
+    for seed in Sample.seeds(0..<Self.histories) {
       let history = LegalBroker.make(seed: seed, isCalm: seed % 4 == 0, letters: letters)
       for policy in [RequeuePolicy.front, .original] {
         let report = try check(history, policy)
@@ -39,6 +39,7 @@ import Testing
         }
       }
     }
+    guard Sample.isComplete else { return }
     #expect(held[.feasibleChains, default: 0] > 5000, "\(held)")
     if letters == .none {
       #expect(held[.exactlyOnceEffect, default: 0] > 5000, "\(held)")
@@ -48,7 +49,7 @@ import Testing
   /// What it lends comes back anywhere.
   @Test func theLendingBrokerIsNeverAccused() throws {
     var empties = 0
-    for seed in 0..<Self.histories {
+    for seed in Sample.seeds(0..<Self.histories) {
       let report = try check(LendingBroker.make(seed: seed), .original)
       for guarantee in guarantees where guarantee != .requeuePosition {
         let finding = try finding(report, guarantee)
@@ -56,13 +57,14 @@ import Testing
         if guarantee == .emptyWhileReady, finding.judgement == .held { empties += 1 }
       }
     }
+    guard Sample.isComplete else { return }
     #expect(empties > 1000, "\(empties)")
   }
 
   @Test(arguments: RequeuePolicy.allCases)
   func aBrokerThatTakesBackIsNeverAccused(policy: RequeuePolicy) throws {
     var held: [Guarantee: Int] = [:]
-    for seed in 0..<Self.histories {
+    for seed in Sample.seeds(0..<Self.histories) {
       let history = ReturningBroker.make(
         seed: seed, policy: policy, mayDisturb: seed % 2 == 0)
       let report = try check(history, policy)
@@ -72,12 +74,13 @@ import Testing
         if finding.judgement == .held { held[guarantee, default: 0] += 1 }
       }
     }
+    guard Sample.isComplete else { return }
     for guarantee in guarantees { #expect(held[guarantee, default: 0] > 200, "\(held)") }
   }
 
   /// Histories that are cut off accuse nobody either.
   @Test func aBeginningIsNeverAccused() throws {
-    for seed in 0..<Self.histories / 2 {
+    for seed in Sample.seeds(0..<Self.histories / 2) {
       var history = ReturningBroker.make(seed: seed, policy: .front, mayDisturb: seed % 2 == 0)
       history.events.removeLast(Int(seed) % history.events.count)
       for finding in try check(history, .front).findings {
@@ -93,7 +96,7 @@ import Testing
     ]
   ) func aDefectIsFound(defect: ReturningBroker.Defect, guarantee: Guarantee) throws {
     var found = 0
-    for seed in 0..<1000 as Range<UInt64> {
+    for seed in Sample.seeds(0..<1000) {
       let history = ReturningBroker.make(
         seed: seed, policy: .original, defect: defect, isCalm: seed % 4 > 0)
       let report = try check(history, .original)
@@ -105,6 +108,7 @@ import Testing
         try #require(finding.violations == 0, "seed \(seed): \(finding)")
       }
     }
+    guard Sample.isComplete else { return }
     #expect(found > 200, "\(found)")
   }
 

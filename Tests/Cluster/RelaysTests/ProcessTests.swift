@@ -155,7 +155,7 @@ func text(of path: String) throws -> String {
 
   @Test(
     arguments: [
-      ([], 64, "a command is missing"), (["realy"], 64, "did you mean 'relay'"),
+      ([], 64, "missing command"), (["realy"], 64, "did you mean 'relay'"),
       (["relay"], 64, "--control PATH"),
       (["relay", "--contrl", "x"], 64, "did you mean '--control'"),
       (["relay", "--control"], 64, "needs a value"),

@@ -34,7 +34,8 @@ import Testing
   @Test(arguments: ["3.8.9", "3.10.8", "3.13.7", "4.0.5", "4.2.1", "4.3.6"])
   func othersSayTheSame(version: String) {
     let features = installation(version).features
-    let position: RequeuePolicy = features.redeliveries == nil && version != "3.8.9" ? .back : .front
+    let position: RequeuePolicy =
+      features.redeliveries == nil && version != "3.8.9" ? .back : .front
     #expect(RequeuePolicy.declared(by: .quorum, of: "rabbitmq \(version)") == position)
     let greeting = BrokerGreeting(product: "RabbitMQ", version: version)
     #expect(greeting.hasMirroredQueues == features.hasMirrors)

@@ -48,7 +48,7 @@ import Testing
         1_796_128_039_000_001_000, nil, 1_796_151_440_500_000_000, 1_796_131_641_000_000_000,
         1_796_131_642_000_000_000,
       ])
-    #expect(found.first?.line == "2026-12-01 13:27:19.000001+01:00 [error] <0.1.0>   crasher:")
+    #expect(found.first?.line.hasSuffix("crasher: initial call: rabbit_reader:init/3") == true)
   }
 
   /// Before 3.9 a line had milliseconds and no offset; our nodes write in UTC.

@@ -89,7 +89,7 @@ import Testing
       (["node": 4], "x.node: found 4, expected a whole number from 1 to 3"),
       (["leader_of": "queue"], "x.leader_of: found \"queue\", expected one of plain, "),
       (["same_as_step": 2], "x.same_as_step: found 2, expected a whole number from 0 to 1"),
-      (["leader": "plain"], "x.leader: found an unknown member, expected one of nodes, leader_of"),
+      (["leader": "plain"], "x.leader: found an unknown key, expected one of nodes, leader_of"),
     ] as [(JSONValue, String)])
   func aTargetThatNobodyUnderstandsIsNamed(json: JSONValue, message: String) {
     let error = #expect(throws: JSONError.self) {
@@ -101,7 +101,7 @@ import Testing
   @Test(
     arguments: [
       ([:], 2, "expected leader_change, unsynchronised, unconfirmed or proved"),
-      (["unconfirmed": "plain"], 2, "x.count: found nothing, expected this member"),
+      (["unconfirmed": "plain"], 2, "x.count: missing required key"),
       (
         ["unconfirmed": "plain", "count": 0], 2, "x.count: found 0, expected a whole number from 1"
       ),

@@ -23,7 +23,7 @@ import Testing
       ("\"leader\": 1", "\"leader\": 4", "plan.leader: found 4"),
       ("\"isolate\"", "\"melt\"", "plan.schedule.steps[0].fault: found \"melt\""),
       ("\"same_as_step\": 0", "\"same_as_step\": 7", "plan.schedule.steps[2].target.same_as_step"),
-      ("\"load_ns\"", "\"laod_ns\"", "plan.laod_ns: found an unknown member"),
+      ("\"load_ns\"", "\"laod_ns\"", "plan.laod_ns: found an unknown key"),
       ("\"mirrored\",", "\"miror\",", "plan.queues[1].kind: found \"miror\""),
       ("\"at-least-once\"", "\"at-lest-once\"", "did you mean \"at-least-once\"?"),
       ("\"format_version\": 1", "\"format_version\": 2", "plan.format_version: found 2"),

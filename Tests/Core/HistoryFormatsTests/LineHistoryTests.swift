@@ -116,10 +116,10 @@ import Testing
 
   private static let wrongLines: [(String, String)] = [
     (#"{"at":1,"event":"phase","phase":"drian"}"#, #"(did you mean "drain"?)"#),
-    (#"{"at":1,"event":"phase"}"#, "event.phase: found nothing, expected this member"),
+    (#"{"at":1,"event":"phase"}"#, "event.phase: missing required key"),
     (#"{"at":1,"event":"fase","phase":"drain"}"#, #"event.event: found "fase", expected one of"#),
     (#"{"at":1.5,"event":"phase","phase":"drain"}"#, "column 7: a number with a fraction"),
-    (#"{"at":1,"event":"phase","phase":"drain","x":1}"#, "event.x: found an unknown member"),
+    (#"{"at":1,"event":"phase","phase":"drain","x":1}"#, "event.x: found an unknown key"),
     (#"{"at":1,"event":"phase","phase":"drain""#, "column 40: the end of the text"),
     (#"{"at":1,"event":"written","op":-1,"session":0,"sequence":1}"#, "event.op: found -1"),
     (#"{"at":1,"event":"written","op":1,"session":0,"sequence":"x"}"#, "event.sequence: found"),
@@ -201,7 +201,7 @@ import Testing
   @Test func theFirstLineHasToBeAHeader() throws {
     let cases: [(String, String)] = [
       ("", "nothing was recorded"), ("{}\n", "line 1: not the header of a history"),
-      ("{\"stoat\":\"history\"}\n", "line 1: header.version: found nothing"),
+      ("{\"stoat\":\"history\"}\n", "line 1: header.version: missing"),
       ("{\"stoat\":\"history\",\"version\":3}\n", "format version 3"),
       ("{\"stoat\":\"history\",\"version\":0}\n", "format version 0"),
       ("{\"stoat\":\"history\",\"version\":2}\n", "line 1: header."),

@@ -34,7 +34,7 @@ import YAMLDocuments
 
   @Test func sixteenLevelsAreReadAndThenRefusedForWhatTheyAre() {
     let text = "a: " + String(repeating: "[", count: 15) + String(repeating: "]", count: 15)
-    #expect(complaint(text)?.contains("scenario.a: found an unknown member") == true)
+    #expect(complaint(text)?.contains("scenario.a: found an unknown key") == true)
     let deeper =
       "a: [" + String(repeating: "[", count: 15) + String(repeating: "]", count: 15) + "]"
     #expect(complaint(deeper)?.contains("nested too deeply; the limit is 16 levels") == true)
@@ -55,7 +55,7 @@ import YAMLDocuments
     let text = "a: &a [x]\nb: &b [*a, *a, *a]\nc: [*b, *b, *b]\n"
     #expect(
       complaint(text)
-        == "x:1: scenario.a: found an anchor (&), expected none, as there are no aliases")
+        == "x:1: scenario.a: found an anchor (&), expected none: aliases are not supported")
     #expect(complaint("? {? {? x : 1} : 1} : 1\n*x : 3\n") != nil)
     #expect(complaint(String(repeating: "? ", count: 9))?.contains("complex YAML keys") == true)
   }

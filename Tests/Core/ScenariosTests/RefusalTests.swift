@@ -18,7 +18,7 @@ import YAMLDocuments
 
   @Test(
     arguments: [
-      ("name: a\nsumary: b\n", "mine.yaml:2: scenario.sumary: found an unknown member, expected "),
+      ("name: a\nsumary: b\n", "mine.yaml:2: scenario.sumary: found an unknown key, expected "),
       ("name: a\nsumary: b\n", "did you mean \"summary\"?"),
       ("name: a\nsteps: []\n", "scenario.summary: missing required key"),
       ("name: 1st\nsummary: b\nsteps: []\n", "mine.yaml:1: scenario.name: found \"1st\""),
@@ -44,8 +44,8 @@ import YAMLDocuments
       ("name: a\n---\nname: b\n", "mine.yaml:2: invalid YAML: but found another document"),
       ("name: a\u{0}\n", "invalid YAML: control characters are not allowed"),
       ("a: b\nname: a\u{7}\n", "mine.yaml:2: invalid YAML: control characters are not allowed"),
-      ("? [a, b]\n: c\n", "mine.yaml:1: scenario: found a name that is no plain text"),
-      ("\(String(repeating: "k", count: 65)): 1\n", "scenario: found a name of 65 bytes"),
+      ("? [a, b]\n: c\n", "mine.yaml:1: scenario: found a key that is not a string"),
+      ("\(String(repeating: "k", count: 65)): 1\n", "scenario: found a key of 65 bytes"),
       ("\"a\\eb\": 1\n", "without control characters"),
       ("name: !!binary aGFsbG8=\n", "mine.yaml:1: scenario.name: found a tag (!)"),
       ("steps: !mine []\n", "scenario.steps: found a tag (!)"),
@@ -72,7 +72,7 @@ import YAMLDocuments
       ("mirroring: {replicas: 4}", "scenario.mirroring.replicas: found 4, expected"),
       ("mirroring: {sync: later}", "scenario.mirroring.sync: found \"later\""),
       ("mirroring: {promote: allways}", "did you mean \"always\"?"),
-      ("mirroring: {copies: 2}", "scenario.mirroring.copies: found an unknown member"),
+      ("mirroring: {copies: 2}", "scenario.mirroring.copies: found an unknown key"),
       ("group-size: 4", "scenario.group-size: found 4"),
       ("workload: [queue]", "scenario.workload: found a list of 1, expected an object"),
       ("workload: {set: {hold: 1s}}", "scenario.workload.name: missing"),

@@ -134,7 +134,12 @@ extension ExpectationTerm {
     switch demand {
     case .verdict(let wanted): return verdict(worst, of: run, wanted)
     case .judgement(let guarantee, let wanted):
-      let judgements = queues.compactMap { run.judgement.judgement(of: guarantee, for: $0) }
+      var judgements = queues.compactMap { run.judgement.judgement(of: guarantee, for: $0) }
+      // Only polled queues can test linearizability; a pushed queue beside them does not count.
+      if [.linearizableFIFO, .linearizableBag].contains(guarantee) {
+        let tested = judgements.filter { if case .notExercised = $0 { false } else { true } }
+        if !tested.isEmpty { judgements = tested }
+      }
       guard let found = judgements.max(by: { $0.verdict < $1.verdict }) else {
         return missing("\(guarantee.rawValue) was not checked")
       }

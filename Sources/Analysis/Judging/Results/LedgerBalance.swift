@@ -29,7 +29,7 @@ package struct LedgerBalance {
     self.queue = queue
   }
 
-  /// The equations of docs/checkers.md that can be checked with the figures of a result.
+  /// The equations of the ledger that can be checked with the figures of a result.
   package var lines: [Line] {
     let isMoved = [MeasureName.deadLettersIn, .deadLettersOut].contains {
       (queue.count($0) ?? 0) > 0

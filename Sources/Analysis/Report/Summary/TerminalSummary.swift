@@ -87,6 +87,9 @@ package struct TerminalSummary {
       findings += layout.paragraph("\(more); --verbose shows all.", tone: .doubtful)
     }
     findings += logLine(layout)
+    for group in run.crashGroups.prefix(layout.isCompact ? 0 : 3) {
+      findings += layout.paragraph(group.line, limit: 2, first: "  ", rest: "    ")
+    }
     findings += layout.first(
       of: unknowns, title: "Unknown", limit: layout.isCompact ? 1 : 3, tone: .doubtful)
     findings += controlLines(layout)

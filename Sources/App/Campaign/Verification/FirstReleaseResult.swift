@@ -6,7 +6,9 @@ import Store
 
 /// Turns today's result of a run into what the first release recorded; see `CheckerCorrection`.
 struct FirstReleaseResult {
-  private static let addedGuarantees: [Guarantee] = [.deliveryProtocol, .oldestPromoted, .noOrphans]
+  private static let addedGuarantees: [Guarantee] = [
+    .deliveryProtocol, .oldestPromoted, .noOrphans,
+  ]
   private static let addedMeasures: [MeasureName] = [
     .undrainedConfirmed, .corrupt, .repeats, .flaggedRepeats, .unflaggedRepeats, .undecided,
     .flaggedFirstDeliveries, .unreturned, .refutedProofs, .mostWaiting, .longestWithoutKept,

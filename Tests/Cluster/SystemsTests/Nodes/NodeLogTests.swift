@@ -39,12 +39,12 @@ import Testing
 
   @Test func aPatternHasItsLimitAndALineItsLength() async throws {
     let fixture = NodeFixture(boot: .zero)
-    let long = String(repeating: "é", count: 400)
+    let long = String(repeating: "é", count: 700)
     for number in 1...5 { fixture.host.append("CRASH REPORT \(number) \(long)\n", to: log) }
     fixture.host.append("Global hang\n", to: log)
     let lines = await fixture.processes.logLines(of: n1, matching: patterns, limit: 2)?.lines ?? []
     #expect(lines.map(\.pattern) == ["crash", "crash", "hang"])
-    #expect(lines.map(\.line.count) == [300, 300, 11])
+    #expect(lines.map(\.line.count) == [600, 600, 11])
   }
 
   @Test func anEmptyPatternMatchesEveryLine() async throws {
