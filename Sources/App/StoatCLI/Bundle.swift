@@ -41,7 +41,10 @@ struct Bundle: AsyncParsableCommand {
     if Paths.isFile(target) || Paths.isDirectory(target) {
       throw CommandFailure(ExitStatus.usage, "\(target) exists; choose another file name")
     }
-    if let sign { try await ManifestSignature.sign(run, with: sign) }
+    if let key = sign {
+      // Ctrl-C at the passphrase prompt then ends in exit(), which removes the scratch directory.
+      try await InterruptWatch.run({ try await ManifestSignature.sign(run, with: key) }, end: {})
+    }
     for warning in try RunBundle.pack(run, to: target) { Terminal.complain("warning: \(warning)") }
     Terminal.say(Readable.printable(target))
   }

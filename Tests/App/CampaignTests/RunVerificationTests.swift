@@ -91,6 +91,23 @@ struct RunVerificationTests {
       ])
   }
 
+  @Test func aDeletedPlanIsAMissingFile() throws {
+    try FileManager.default.removeItem(atPath: directory.plan)
+    #expect(try complaints().contains("plan.json: listed in the manifest, but missing"))
+  }
+
+  @Test func aKeyCannotStandInForADeletedCount() {
+    let measure: JSONValue = ["name": "lost", "count": .integer(3)]
+    let honest: JSONValue = ["name": "q", "measures": .array([measure])]
+    let forged: JSONValue = ["name": "q", "measures": .array([]), "measures[lost]": .integer(3)]
+    func facts(_ queue: JSONValue) -> ResultFacts {
+      let run: JSONValue = ["queues": .array([queue])]
+      return ResultFacts(document: ["run": run])
+    }
+    let places: [String] = facts(forged).differences(from: facts(honest)).map { $0.place }
+    #expect(places.contains("run.queues[q].measures[lost]"))
+  }
+
   @Test func withoutAManifestNothingIsKnownOfChanges() throws {
     try FileManager.default.removeItem(atPath: "\(directory.path)/\(RunManifest.name)")
     #expect(try RunVerification(of: directory.path).isGood == nil)

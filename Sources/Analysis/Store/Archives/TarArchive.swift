@@ -1,3 +1,5 @@
+import Glibc
+
 /// Gzip-compressed tar archives that hold only directories and regular files.
 ///
 /// The reader accepts an archive only if GNU tar would extract the same files from it. Reading and
@@ -66,7 +68,10 @@ package enum TarArchive {
       for member in try tree.add(entry.name, isDirectory: entry.isDirectory, size: entry.size) {
         let target = "\(directory)/\(member.path)"
         if member.isDirectory {
-          try RunDirectory.makeDirectories(target)
+          // Without its parents: `directory` must stay removed after an interrupt.
+          guard mkdir(target, 0o755) == 0 else {
+            throw StoreError.system(action: "create", path: target, code: errno)
+          }
         } else {
           try reader.copyData(to: OpenFile.creating(target))
         }

@@ -63,7 +63,10 @@ struct ResultFacts {
     case .bool, .integer, .string: set(place, to: Self.text(value))
     case .object(let members):
       for member in members where !Self.proseKeys.contains(member.name) {
-        add(member.value, at: "\(place).\(member.name)", key: member.name)
+        // Unquoted, a key such as `measures[lost]` could stand in for a deleted value.
+        let isPath = member.name.utf8.contains { ".[".utf8.contains($0) }
+        let name = isPath ? "\"\(member.name)\"" : member.name
+        add(member.value, at: "\(place).\(name)", key: member.name)
       }
     case .array(let elements):
       for (index, element) in elements.enumerated() {

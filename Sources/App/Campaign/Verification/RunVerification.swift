@@ -39,8 +39,8 @@ package struct RunVerification: Sendable {
   /// Checks a run directory, or an unpacked bundle. Throws `NoRunError` if it is not a run.
   package init(of path: String, isBundle: Bool = false) throws {
     directory = RunDirectory(existing: path)
-    guard access(directory.plan, F_OK) == 0 else { throw NoRunError(path: path) }
     verifyManifest(isBundle: isBundle)
+    guard manifest != nil || access(directory.plan, F_OK) == 0 else { throw NoRunError(path: path) }
     do {
       try verifyResults()
     } catch let error as JSONError {

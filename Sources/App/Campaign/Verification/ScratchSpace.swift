@@ -35,7 +35,8 @@ enum ScratchSpace {
   }
 
   static func remove(_ path: String) {
-    LocalHost().remove(path)
+    // After an interrupt, another thread may still be unpacking into it.
+    for _ in 0..<10 where access(path, F_OK) == 0 { LocalHost().remove(path) }
     state.withLock { state in state.directories.removeAll { $0 == path } }
   }
 
