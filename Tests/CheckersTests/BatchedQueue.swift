@@ -35,7 +35,7 @@ struct BatchedQueue {
   }
 
   private mutating func dequeue() {
-    let size = draws.index(of: 4)
+    let size = 1 + draws.index(of: 3)
     let batch = Array(content.prefix(size))
     content.removeFirst(batch.count)
     let value = collection(batch)

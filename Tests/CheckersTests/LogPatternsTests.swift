@@ -71,7 +71,7 @@ import Testing
     let witnesses = report.witnesses(.cleanLogs)
     #expect(
       witnesses.map(\.text).prefix(2) == [
-        "the log of n2 has crash: 19", "the log of n1 has crash: 24",
+        "the log of n2 matches crash: 19", "the log of n1 matches crash: 24",
       ])
     // A line from the future is one of a clock that says something else.
     #expect(witnesses.map { $0.from.nanoseconds / 1_000_000_000 } == [19, 24, 50])
@@ -80,7 +80,7 @@ import Testing
       history, criteria: Criteria(minimumConfirmed: 0, unavailabilityBound: .zero, witnessLimit: 1),
       checkers: [LogPatterns.self])
     #expect(few.finding(.cleanLogs, of: QueueID(0))?.violations == 3)
-    #expect(few.witnesses(.cleanLogs).map(\.text) == ["the log of n2 has crash: 19"])
+    #expect(few.witnesses(.cleanLogs).map(\.text) == ["the log of n2 matches crash: 19"])
   }
 
   /// What is found stands, whether or not everything was read.

@@ -35,5 +35,16 @@ extension RunResult {
   /// The environment without what reports say of the plan anyway.
   var otherSettings: [EnvironmentSetting] {
     environment.filter { $0 != EnvironmentSetting("nodes", "\(cluster.nodes)") }
+      .map { EnvironmentSetting(Self.displayNames[$0.name] ?? $0.name, $0.value) }
   }
+
+  /// The names of settings are keys in environment.json, so they are reworded only for display.
+  private static let displayNames = [
+    "cuts between nodes": "network partitions",
+    "disorder of packets between nodes": "packet faults",
+    "pause between looks at the cluster": "cluster polling interval",
+    "deadline of confirms": "confirm timeout",
+    "relay lag, worst": "TCP proxy lag, worst",
+    "relays apart in a fault, worst": "fault timing skew between TCP proxies, worst",
+  ]
 }

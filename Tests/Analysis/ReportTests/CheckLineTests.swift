@@ -124,7 +124,7 @@ import Testing
         x/y.edn: ledger: invalid
           attempts 5, confirmed unknown, lost unknown, unconfirmed but delivered unknown, \
         unconfirmed and undelivered unknown, phantoms unknown, duplicated unknown, \
-        unflagged duplicates unknown
+        missing redelivered flag unknown
           b: integrity violated, 2 times
           gone "for" good
         """)

@@ -32,7 +32,7 @@ struct TerminalReportTests {
   @Test(arguments: [
     "attempts 2,040 2,040 2,040", "confirmed 1,523 2,030 2,011", "lost 0 97 0",
     "lost: never delivered 0 97 0", "unconfirmed and undelivered 12 8 8", "not sent 502 0 0",
-    "unflagged duplicates 0 85 0", "overlapping holds – 61 –", "nacked – – 7",
+    "missing redelivered flag 0 85 0", "overlapping holds – 61 –", "nacked – – 7",
     "longest outage 35.8 s 5.31 s 10.6 s", "recovery after restart – 1.24 s 2.05 s",
     "at-least-once held violated (97)* held*", "exclusive-hold not tested unknown not tested",
     "verdict no claim invalid valid", "* required: the verdict depends on it",

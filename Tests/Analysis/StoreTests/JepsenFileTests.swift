@@ -44,7 +44,7 @@ import Testing
 
   @Test(arguments: [
     ("{:process 0 :type :ook}", "line 1: column 19: :type is not"),
-    ("\n{:process 0 :type :ok :f :read}", "line 2: process 0 ends :read with :ok"),
+    ("\n{:process 0 :type :ok :f :read}", "line 2: process 0 completes :read with :ok"),
     ("\n{:process 0 :type :invoke :f :read}", "line 2: :read is not a queue operation"),
     ("[", "line 1: the file ends inside the collection of its operations"),
   ])

@@ -64,7 +64,7 @@ import Testing
     #expect(try line("empty.edn", "[]").verdict == .unknown)
     let confirms = try line("confirms.edn", whole, "confirm-protocol")
     #expect(confirms.verdict == .unknown && confirms.witness == nil)
-    #expect(confirms.reasons == ["the history does not show what confirm-protocol judges"])
+    #expect(confirms.reasons == ["the history does not show what confirm-protocol checks"])
     #expect(try line("times.edn", whole, "availability").verdict == .unknown)
   }
 

@@ -117,9 +117,10 @@ import Testing
     let again = try await StoatProgram.run(["report", run.path])
     #expect(again.output.contains("mirrored: invalid, quorum: valid)"), "\(again.output)")
     let page = String(decoding: try SmallFile.read(run.page), as: UTF8.self)
-    #expect(page.contains("<figcaption>mirrored</figcaption>") && page.contains("never received"))
+    let caption = "<figcaption>stoat.split-brain.mirrored</figcaption>"
+    #expect(page.contains(caption) && page.contains("never received"))
     let made = try await StoatProgram.run(["report", run.path, "--format", "html"])
-    #expect(made.output.contains("<figcaption>mirrored</figcaption>"), "\(made.errors)")
+    #expect(made.output.contains(caption), "\(made.errors)")
     let junit = String(decoding: try SmallFile.read(run.junit), as: UTF8.self)
     // What was expected is green, and says what it is.
     #expect(!junit.contains("<failure"), "\(junit)")

@@ -70,13 +70,13 @@ import Testing
 
   @Test func aRunLongerThanItsRelayIsBadUsage() async throws {
     for arguments in [["plan", "--load", "9000h"], ["compare", "--load", "9000h"]] {
-      try await expect(64, arguments, says: "choose a shorter load phase")
+      try await expect(64, arguments, says: "(331 days). Use --load")
     }
     let plan = try await StoatProgram.run(["plan", "--nodes", "1", "--schedule", "none"]).output
     let place = try #require(plan.firstRange(of: "\"load_ns\": "))
     let file = try scratch.write(
       "plan.json", plan[..<place.upperBound] + "999999" + plan[place.upperBound...])
-    try await expect(64, ["test", file], says: "choose a shorter load phase")
+    try await expect(64, ["test", file], says: "(331 days). Use --load")
     #expect(!LocalHost().isDirectory(scratch.file("runs")))
     let day = try await StoatProgram.run(["plan", "--load", "24h"])
     #expect(day.ending == .exited(0), "\(day.errors)")

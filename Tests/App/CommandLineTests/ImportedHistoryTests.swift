@@ -51,7 +51,8 @@ import TestSupport
     let wrong = try scratch.write("wrong.edn", Self.confirmed + "{:process 1 :type :ok :f :read}")
     let result = try await StoatProgram.run(["check", "--json", wrong, good])
     #expect(result.ending == .exited(65), "\(result.errors)")
-    #expect(result.errors.contains("wrong.edn: line 3: process 1 ends :read"), "\(result.errors)")
+    #expect(
+      result.errors.contains("wrong.edn: line 3: process 1 completes :read"), "\(result.errors)")
     #expect(result.output.contains("\"verdict\":\"valid\""))
   }
 

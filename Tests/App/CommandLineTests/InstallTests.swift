@@ -30,7 +30,7 @@ struct InstallTests {
     try #require(installed.succeeded, "\(installed.errors)")
     let program = prefix + "/bin/stoat"
     for file in ["man/man1/stoat.compare.1", "bash-completion/completions/stoat"] {
-      #expect(LocalHost().readText("\(prefix)/share/\(file)")?.contains("--schedule") == true)
+      #expect(LocalHost().readText("\(prefix)/share/\(file)")?.contains("--scenario") == true)
     }
 
     // Another root, with the program, what it loads, and a run in one file.
@@ -51,7 +51,11 @@ struct InstallTests {
     _ = try await StoatProgram.run(["check", "--update", stored])
     let packed = try await StoatProgram.run(["bundle", stored, jail + "/run.tar.gz"])
     #expect(packed.ending == .exited(0), "\(packed.errors)")
-    let verified = try await run("/usr/sbin/chroot", [jail, "/stoat", "verify", "run.tar.gz"])
+    // libdispatch traps if it finds no /proc while its workers are busy.
+    try RunDirectory.makeDirectories(jail + "/proc")
+    let namespaces = ["--mount", "--pid", "--fork", "--mount-proc=\(jail)/proc"]
+    let verified = try await run(
+      "/usr/bin/unshare", namespaces + ["/usr/sbin/chroot", jail, "/stoat", "verify", "run.tar.gz"])
     #expect(verified.ending == .exited(0), "\(verified.output)\(verified.errors)")
     #expect(verified.output.hasSuffix("verified\n"))
   }

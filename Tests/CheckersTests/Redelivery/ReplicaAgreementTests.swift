@@ -156,7 +156,7 @@ import Testing
       changed { evidence in
         evidence.replicas.append(
           ReplicaCount(seenBy: NodeID(1), replica: NodeID(3), depth: nil, isOnline: false))
-      }, "the replica on n3 was not there"
+      }, "the replica on n3 was offline"
     ),
     (
       changed { evidence in

@@ -14,7 +14,8 @@ import Testing
 
   @Test func aDirectoryFromWhichNothingRuns() async throws {
     let text = try await refusal(SeveralHosts(2, mount: "noexec"))
-    #expect(text.hasPrefix("host a: programs in ") && text.contains("noexec"), "\(text)")
+    #expect(
+      text.hasPrefix("host a: cannot execute programs in ") && text.contains("noexec"), "\(text)")
   }
 
   @Test func aFullDisk() async throws {

@@ -103,7 +103,7 @@ import YAMLDocuments
       ("at: 2s..2000ms, fault: heal", "expected a range whose end is later"),
       ("at: 2s..3, fault: heal", "expected a range such as 8s..10s"),
       ("at: 2s..25h, fault: heal", "expected at most 24h"),
-      ("at: 1s, delay: 2s, fault: heal", "scenario.steps[1].delay: found \"2s\", expected nothing"),
+      ("at: 1s, delay: 2s, fault: heal", "scenario.steps[1].delay: found \"2s\", expected no such"),
       ("at: 1s, within: 2s, fault: heal", "scenario.steps[1].within: found \"2s\""),
       ("when: step 0 proved, fault: heal", "scenario.steps[1].within: missing"),
       ("when: step 0 proved, within: 1s..2s, fault: heal", "scenario.steps[1].within: found"),
@@ -155,7 +155,7 @@ import YAMLDocuments
       ("at: 1s, fault: slow-links, target: n1, conditions: {reordering: 5%}", "expected a delay"),
       (
         "at: 1s, fault: slow-links, target: n1, conditions: {loss: 5%, stall-for: 1s, "
-          + "stall-every: 2s}", "expected stalls or"
+          + "stall-every: 2s}", "expected either stalls or"
       ),
       ("at: 1s, fault: set-mirroring", "scenario.steps[1].mirroring: missing"),
       ("at: 1s, fault: set-mirroring, mirroring: {replicas: 4}", "from 0 to 3"),
@@ -210,7 +210,10 @@ import YAMLDocuments
     arguments: [
       ("{name: quue}", "mine.yaml:3: scenario.workload.name: found \"quue\", expected one of"),
       ("{name: quue}", "did you mean \"queue\"?"),
-      ("{name: queue, set: {widow: 5}}", "mine.yaml:3: scenario.workload.set.widow: there is no"),
+      (
+        "{name: queue, set: {widow: 5}}",
+        "mine.yaml:3: scenario.workload.set.widow: the workload queue has no"
+      ),
       ("{name: queue, set: {widow: 5}}", "did you mean \"window\"?"),
       ("{name: queue, set: {window: 0}}", "window takes 1 to 10000, not 0"),
       ("{name: queue, set: {window: 5s}}", "window takes a whole number, not \"5s\""),

@@ -34,4 +34,28 @@ import Testing
     }
     #expect(queues.filter(\.isQuorum).map(\.name) == ["orders.quorum"])
   }
+
+  @Test func theDataOfFormat2OpensWhole() async throws {
+    let directory = try ScratchDirectory()
+    let settings = try NodeProcess.cluster(1, in: directory)[0]
+    try FileManager.default.copyItem(
+      atPath: ProjectFiles.root + "/Tests/Fixtures/broker-data-2", toPath: settings.directory)
+    let node = try await NodeProcess(settings, in: directory)
+
+    let client = WireClient(settings.listen)
+    for queue in ["orders.classic", "orders.quorum"] {
+      var bodies: [String] = []
+      while case .ok(.message(let message)) = try await client.perform(
+        .get(queue: queue, noAck: true))
+      {
+        bodies.append(String(decoding: message.body, as: UTF8.self))
+      }
+      #expect(bodies == (1...3).map { "\(queue) \($0)" })
+    }
+    guard case .queues(let queues) = try await node.ask(.queues(nil)) else {
+      Issue.record("the node lists no queues")
+      return
+    }
+    #expect(!queues.map(\.name).contains("gone"))
+  }
 }

@@ -197,12 +197,16 @@ final class ScriptedCluster {
     copy.members.insert(next, at: 0)
     // What no majority has is forgotten, without an answer.
     copy.pending = []
-    lead(copy)
+    lead(copy, keepsGets: true)
   }
 
-  /// A new leader knows of no consumer and holds nothing out.
-  private func lead(_ copy: QueueCopy) {
-    for holder in copy.holders { copy.requeue(holder.session) }
+  /// A new leader knows of no consumer and requeues unacked messages. A quorum queue replicates
+  /// what basic.get took, so that stays with its session.
+  private func lead(_ copy: QueueCopy, keepsGets: Bool = false) {
+    for holder in copy.holders {
+      let isPushed = copy.consumers.contains { $0.session === holder.session }
+      if isPushed || !keepsGets { copy.requeue(holder.session) }
+    }
     for consumer in copy.consumers { consumer.session.cancelConsumer(consumer.incarnation) }
     copy.consumers = []
   }

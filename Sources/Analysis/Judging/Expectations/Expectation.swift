@@ -136,7 +136,8 @@ extension ExpectationTerm {
     case .judgement(let guarantee, let wanted):
       var judgements = queues.compactMap { run.judgement.judgement(of: guarantee, for: $0) }
       // Only polled queues can test linearizability; a pushed queue beside them does not count.
-      if [.linearizableFIFO, .linearizableBag].contains(guarantee) {
+      let hasPolledTwin = queues.contains { $0.description.name.hasSuffix(".polled") }
+      if hasPolledTwin, [.linearizableFIFO, .linearizableBag].contains(guarantee) {
         let tested = judgements.filter { if case .notExercised = $0 { false } else { true } }
         if !tested.isEmpty { judgements = tested }
       }

@@ -38,7 +38,7 @@ package enum MeasureCatalogue {
 
   private static let anomalies: [ReportedMeasure] = [
     ReportedMeasure(
-      .unflagged, "unflagged duplicates", concern: .grave,
+      .unflagged, "missing redelivered flag", concern: .grave,
       meaning: "delivered again without the redelivered flag"),
     ReportedMeasure(
       .redelivered, meaning: "delivered more than once, with the redelivered flag set (allowed)"),
@@ -102,10 +102,10 @@ package enum MeasureCatalogue {
       .repeats, "duplicate deliveries", shown: .detail,
       meaning: "all deliveries after the first delivery of a message"),
     ReportedMeasure(
-      .flaggedRepeats, "duplicate deliveries, flagged", shown: .detail,
+      .flaggedRepeats, "duplicates, redelivered flag set", shown: .detail,
       meaning: "duplicate deliveries with the redelivered flag set"),
     ReportedMeasure(
-      .unflaggedRepeats, "duplicate deliveries, unflagged", shown: .detail,
+      .unflaggedRepeats, "duplicates, no redelivered flag", shown: .detail,
       meaning: "duplicate deliveries that definitely needed the redelivered flag and lacked it"),
     ReportedMeasure(
       .possibleOverlaps, "possible overlaps", shown: .detail,

@@ -70,7 +70,9 @@ package struct SeedTrial: Sendable {
   private static func story(of outcome: SimulatedRun.Outcome) -> [String] {
     let faults = outcome.history.events.compactMap { event -> String? in
       guard case .fault(let fault) = event.event else { return nil }
-      return "\(event.at.text) \(fault.name) \(fault.nodes) \(fault.stage): \(fault.detail)"
+      // Simulated histories store a node's incarnation as "life N".
+      let detail = fault.displayDetail.replacing("life ", with: "incarnation ")
+      return "\(event.at.text) \(fault.name) \(fault.nodes) \(fault.stage): \(detail)"
     }
     return faults + outcome.log
   }

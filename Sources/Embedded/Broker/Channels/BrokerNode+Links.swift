@@ -193,7 +193,9 @@ extension BrokerNode {
   mutating func endLinks(to queue: UInt32) {
     for session in sessions.indices.reversed() {
       guard let link = sessions[session].link(to: queue) else { continue }
-      end(link, of: session, isAccepted: true, nil)
+      // An at-least-once dead letter that did not arrive stays in its source queue.
+      let isAccepted = sessions[session].client != nil
+      end(link, of: session, isAccepted: isAccepted, nil)
       removeIfDone(session)
     }
   }

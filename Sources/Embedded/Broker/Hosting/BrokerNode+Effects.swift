@@ -62,7 +62,12 @@ extension BrokerNode {
       post(.purged(session, count: UInt32(clamping: count)), of: queue)
     case .deadLetter(let message): bury(message, from: queue)
     case .forward(let letter): forward(letter, from: queue)
-    case .unused: change(.removeQueues([queue]), then: .nothing)
+    case .unused:
+      // The removal may wait long for a majority, and cannot be withdrawn.
+      if let place = place(ofHome: queue), homes[place].queue.limits.expiry != nil {
+        homes[place].isBeingDeleted = true
+      }
+      change(.removeQueues([queue]), then: .nothing)
     case .cancelled, .activated, .dropped: break
     }
   }
