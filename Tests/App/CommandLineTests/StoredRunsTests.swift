@@ -19,7 +19,7 @@ import Testing
 
   static let cases: [Case] = [
     Case(
-      description: "a fault after all traffic exercises nothing", command: ["check"],
+      description: "a fault after all traffic exercises nothing", command: ["check", "--verbose"],
       runs: ["clean-faulted"], codes: [2], has: ["saw no traffic"], lacks: ["lost none"]),
     Case(
       description: "the same for one guarantee", command: ["check", "--checker", "at-least-once"],

@@ -77,7 +77,7 @@ import Testing
     let failure = await #expect(throws: SystemFailure.self) { try await system.start() }
     #expect(failure?.kind == .timedOut)
     let text = failure?.description ?? ""
-    #expect(text.contains("relay.sock on h1 did not answer 'pid' within"), "\(text)")
+    #expect(text.contains("relay.sock on h1 did not answer 'pid' in "), "\(text)")
     #expect(text.contains("(TCP proxy log: it began"), "\(text)")
     #expect((10...20).contains((clock.now() - .zero).components.seconds))
     #expect(await system.stop() == [])

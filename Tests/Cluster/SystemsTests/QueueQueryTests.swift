@@ -34,7 +34,7 @@ import Testing
     let failure = #expect(throws: SystemFailure.self) {
       try query.answer([line], layout, from: speaker)
     }
-    #expect(failure?.description.hasPrefix(speaker) == true)
+    #expect(failure?.description.contains("from \(speaker): ") == true)
   }
 
   @Test func errorOfTheNodeIsPassedOn() {
