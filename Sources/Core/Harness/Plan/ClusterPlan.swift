@@ -10,6 +10,8 @@ public struct ClusterPlan: Hashable, Sendable {
   public var netTick: Duration
   /// The longest a node may take to boot before it is killed and started once more.
   public var bootDeadline: Duration
+  /// The user's own configuration of the nodes.
+  package var configuration = BrokerConfiguration()
 
   /// A cluster.
   public init(
@@ -30,6 +32,8 @@ public enum PartitionHandling: String, Hashable, Sendable, CaseIterable {
   case pauseMinority = "pause_minority"
   /// After the heal the losing side restarts.
   case autoheal
+  /// A node pauses when it reaches none of the listed nodes; the configuration lists them.
+  case pauseIfAllDown = "pause_if_all_down"
 }
 
 /// A queue of the plan.
@@ -50,6 +54,10 @@ public struct QueuePlan: Hashable, Sendable {
   public var required: [Guarantee]
   /// What it claims besides: a violation counts, a run that did not test it is none the worse.
   public var claimed: [Guarantee]
+  /// The keys of its policy, except those that `mirroring` holds.
+  package var policy = QueueSettings()
+  /// The keys of its operator policy.
+  package var operatorPolicy = QueueSettings()
 
   /// A queue.
   public init(
@@ -97,6 +105,8 @@ public struct QueueOptions: Hashable, Sendable {
   /// How often a quorum queue takes a message back before it drops it (`x-delivery-limit`); zero
   /// for as often as the broker does by itself. Other kinds have no such limit.
   public var deliveryLimit: Int
+  /// The user's own arguments, with their `x-` prefix. They override Stoat's defaults.
+  package var arguments = QueueSettings()
 
   /// Options.
   public init(
@@ -123,6 +133,8 @@ public struct Mirroring: Hashable, Sendable {
   /// `ha-mode` `nodes`: the nodes that are to have a replica, whether or not there are such; empty
   /// if `replicas` says how many.
   public var named: [NodeID]
+  /// `ha-promote-on-shutdown`; nil for RabbitMQ's default, `when-synced`.
+  package var promoteOnShutdown: Promotion?
 
   /// A policy.
   public init(

@@ -10,7 +10,7 @@ extension TestPlan {
   package init(_ plan: JSONReader) throws(JSONError) {
     try plan.rejectUnknownMembers(allowed: [
       "format_version", "generator_version", "name", "seed", "cluster", "leader", "queues",
-      "workload", "schedule", "load_ns", "load_extension_ns", "deadlines", "criteria",
+      "workload", "schedule", "load_ns", "load_extension_ns", "traffic", "deadlines", "criteria",
     ])
     let version = try plan.member("format_version")
     guard try version.integer(in: 1...Int.max) == Self.formatVersion else {
@@ -31,6 +31,7 @@ extension TestPlan {
     if try plan.optional("load_extension_ns") != nil {
       loadExtension = try plan.duration("load_extension_ns")
     }
+    if let given = try plan.optional("traffic") { traffic = try Traffic(given) }
   }
 
   private static func queues(_ readers: [JSONReader]) throws(JSONError) -> [QueuePlan] {
@@ -45,13 +46,16 @@ extension TestPlan {
 extension ClusterPlan {
   init(_ reader: JSONReader) throws(JSONError) {
     try reader.rejectUnknownMembers(allowed: [
-      "nodes", "partition_handling", "net_tick_ns", "boot_deadline_ns",
+      "nodes", "partition_handling", "net_tick_ns", "boot_deadline_ns", "configuration",
     ])
     try self.init(
       nodes: reader.integer("nodes", in: 1...9),
       partitionHandling: reader.choice("partition_handling"),
       netTick: reader.duration("net_tick_ns"),
       bootDeadline: reader.duration("boot_deadline_ns"))
+    if let given = try reader.optional("configuration") {
+      configuration = try BrokerConfiguration(given)
+    }
   }
 }
 
@@ -59,7 +63,7 @@ extension QueuePlan {
   init(_ reader: JSONReader, id: UInt32, of queues: Int) throws(JSONError) {
     try reader.rejectUnknownMembers(allowed: [
       "id", "name", "kind", "mirroring", "group_size", "options", "required",
-      "claimed",
+      "claimed", "policy", "operator_policy",
     ])
     let given: UInt32 = try reader.integer("id", in: id...id)
     var required: [Guarantee] = []
@@ -74,13 +78,17 @@ extension QueuePlan {
       groupSize: reader.integer("group_size", in: 0...9),
       options: QueueOptions(reader.object("options"), queues: queues), required: required,
       claimed: claimed)
+    if let given = try reader.optional("policy") { policy = try QueueSettings(given) }
+    if let given = try reader.optional("operator_policy") {
+      operatorPolicy = try QueueSettings(given)
+    }
   }
 }
 
 extension Mirroring {
   init(_ reader: JSONReader) throws(JSONError) {
     try reader.rejectUnknownMembers(allowed: [
-      "replicas", "sync_mode", "promote_on_failure", "nodes",
+      "replicas", "sync_mode", "promote_on_failure", "nodes", "promote_on_shutdown",
     ])
     var named: [NodeID] = []
     if try reader.optional("nodes") != nil {
@@ -89,6 +97,9 @@ extension Mirroring {
     try self.init(
       replicas: reader.integer("replicas", in: 0...9), syncMode: reader.choice("sync_mode"),
       promoteOnFailure: reader.choice("promote_on_failure"), named: named)
+    if try reader.optional("promote_on_shutdown") != nil {
+      promoteOnShutdown = try reader.choice("promote_on_shutdown") as Promotion
+    }
   }
 }
 
@@ -96,7 +107,7 @@ extension QueueOptions {
   init(_ reader: JSONReader, queues: Int) throws(JSONError) {
     try reader.rejectUnknownMembers(allowed: [
       "message_ttl_ns", "dead_letters", "dead_letters_surely", "single_active_consumer",
-      "expiry_ns", "delivery_limit",
+      "expiry_ns", "delivery_limit", "arguments",
     ])
     var target: QueueID?
     if let given = try reader.optional("dead_letters") {
@@ -108,6 +119,7 @@ extension QueueOptions {
       deadLettersSurely: reader.bool("dead_letters_surely"),
       singleActiveConsumer: reader.bool("single_active_consumer"),
       expiry: reader.duration("expiry_ns"), deliveryLimit: limit ?? 0)
+    if let given = try reader.optional("arguments") { arguments = try QueueSettings(given) }
   }
 }
 

@@ -20,6 +20,7 @@ extension TestPlan {
     if loadExtension > .zero {
       members.append(JSONMember("load_extension_ns", .nanoseconds(loadExtension)))
     }
+    if traffic != Traffic() { members.append(JSONMember("traffic", traffic.json)) }
     members += [JSONMember("deadlines", deadlines.json), JSONMember("criteria", criteria.json)]
     return .object(members)
   }
@@ -30,12 +31,14 @@ extension TestPlan {
 
 extension ClusterPlan {
   var json: JSONValue {
-    [
-      "nodes": .integer(Int64(nodes)),
-      "partition_handling": .string(partitionHandling.rawValue),
-      "net_tick_ns": .nanoseconds(netTick),
-      "boot_deadline_ns": .nanoseconds(bootDeadline),
+    var members = [
+      JSONMember("nodes", .integer(Int64(nodes))),
+      JSONMember("partition_handling", .string(partitionHandling.rawValue)),
+      JSONMember("net_tick_ns", .nanoseconds(netTick)),
+      JSONMember("boot_deadline_ns", .nanoseconds(bootDeadline)),
     ]
+    if !configuration.isEmpty { members.append(JSONMember("configuration", configuration.json)) }
+    return .object(members)
   }
 }
 
@@ -50,6 +53,10 @@ extension QueuePlan {
     // Plans of the first generators know no claims.
     if !claimed.isEmpty {
       members.append(JSONMember("claimed", .array(claimed.map { .string($0.rawValue) })))
+    }
+    if !policy.isEmpty { members.append(JSONMember("policy", policy.json)) }
+    if !operatorPolicy.isEmpty {
+      members.append(JSONMember("operator_policy", operatorPolicy.json))
     }
     return .object(members)
   }
@@ -66,6 +73,9 @@ extension Mirroring {
     if !named.isEmpty {
       members.append(
         JSONMember("nodes", .array(named.map { .integer(Int64($0.rawValue)) })))
+    }
+    if let promoteOnShutdown {
+      members.append(JSONMember("promote_on_shutdown", .string(promoteOnShutdown.rawValue)))
     }
     return .object(members)
   }
@@ -84,6 +94,7 @@ extension QueueOptions {
     if deliveryLimit > 0 {
       members.append(JSONMember("delivery_limit", .integer(Int64(deliveryLimit))))
     }
+    if !arguments.isEmpty { members.append(JSONMember("arguments", arguments.json)) }
     return .object(members)
   }
 }

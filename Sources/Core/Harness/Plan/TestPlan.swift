@@ -22,6 +22,8 @@ public struct TestPlan: Hashable, Sendable {
   public var queues: [QueuePlan]
   /// What clients do.
   public var workload: WorkloadPlan
+  /// How the clients differ from the workload's own.
+  package var traffic = Traffic()
   /// The faults; times count from the beginning of the load phase.
   public var schedule: FaultSchedule
   /// The length of the load phase.
