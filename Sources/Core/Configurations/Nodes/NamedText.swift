@@ -1,0 +1,10 @@
+/// The text of an input file, with the name that error messages use for it.
+package struct NamedText: Hashable, Sendable {
+  package var name: String
+  package var text: String
+
+  package init(name: String, text: String) {
+    self.name = name
+    self.text = text
+  }
+}
