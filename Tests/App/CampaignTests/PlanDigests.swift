@@ -135,6 +135,7 @@ struct PlanDigests {
     "flapping": 0x80b296a4fa2c7c3e,
     "flapping-elections": 0x718225111262c9d6,
     "leader-change-while-down": 0x2a343e1931350e4f,
+    "many-consumers": 0xd81e324d9a9b3703,
     "kill-host": 0x04dc355fc5641729,
     "one-way": 0xd7995628646b7ff1,
     "slow-links": 0xf070df1ae1293881,

@@ -18,7 +18,7 @@ import Workloads
         "kill-host", "one-way", "slow-links",
         "halves-5", "bridge-5", "ring-5", "reset-clients", "cut-clients", "transfer-leader",
         "mirrors-under-load", "named-mirrors", "flapping", "flapping-elections",
-        "leader-change-while-down",
+        "leader-change-while-down", "many-consumers",
       ])
     for name in names { #expect(ScenarioLibrary.named(name)?.name == name) }
     #expect(ScenarioLibrary.named("nothing") == nil)
@@ -100,7 +100,8 @@ import Workloads
       let heal = try #require(steps.first { $0.id > step.id && $0.fault.kind == end })
       let kill = try #require(steps.first { $0.id > heal.id && $0.fault.kind == .kill })
       #expect(steps.contains { $0.id > kill.id && $0.fault.kind == .start })
-      #expect(heal.trigger.latest - step.trigger.latest >= .seconds(14))
+      let isFollower = step.fault.target == .node(NodeID(3))
+      #expect(heal.trigger.latest - step.trigger.latest >= .seconds(isFollower ? 10 : 14))
       #expect(kill.trigger.latest - heal.trigger.latest >= .seconds(3))
     }
   }

@@ -45,6 +45,21 @@ extension ScenarioLibrary {
       - {after: 3s..4s, fault: start, target: step 0}
     expect: "quorum:valid"
     """,
+    """
+    name: many-consumers
+    summary: Partition a follower while 48 consumers of one queue take and requeue messages.
+    # With more than 32 consumers, the replicas of a quorum queue diverge before RabbitMQ 4.1.1.
+    workload:
+      name: requeue
+      set: {consumers-per-node: 16, publish-interval: 50ms, dropped-per-mille: 0}
+    tail: 8s
+    steps:
+      - {at: 6s, fault: isolate, target: n3}
+      - {after: 12s, fault: heal}
+      - {after: 35s, fault: kill, target: n3}  # The restart ends Mnesia's partition.
+      - {after: 3s, fault: start, target: n3}
+    expect: "quorum:valid"
+    """,
   ]
 
   /// Who is cut off in one round after the other, and how.
