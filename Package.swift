@@ -98,6 +98,7 @@ let targets: [Target] = [
     ["Environment", "Digests", "CanonicalJSON", "Operations"]),
   module(
     .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
+  module(.pure, "Sources/Core/Configurations", []),
   module(
     .pure, "Sources/Core/Scenarios",
     ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
@@ -233,6 +234,7 @@ let targets: [Target] = [
     ["Environment", "Digests", "CanonicalJSON", "Operations", "HistoryFormats", "TestSupport"],
     exclude: ["FirstFormat"], optimized: true),
   tests("Tests/Core/HarnessTests", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
+  tests("Tests/Core/ConfigurationsTests", []),
   tests(
     "Tests/Core/ScenariosTests",
     [

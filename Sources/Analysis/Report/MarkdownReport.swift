@@ -27,7 +27,8 @@ package struct MarkdownReport {
     let sections = [
       opening, section("Violations", violations), section("Broker crashes", crashes),
       section("Guarantees", guarantees), section("Counts and times", figures),
-      section("Faults", faults), section("Control run", control), section("Warnings", warnings),
+      section("Latency", latency), section("Faults", faults), section("Control run", control),
+      section("Warnings", warnings), section("Configuration", ConfigurationSection(run).markdown),
       section("Not tested or unknown", openFindings), section("Environment", environment),
       section("Threats to validity", MarkdownText.list(ThreatsToValidity(result).items)),
       section("Files", fileList),
@@ -78,6 +79,13 @@ package struct MarkdownReport {
     let notes = legend.map { "**\($0.label)**: \($0.meaning)" } + absences
     let parts = [table([""] + run.kinds.map(\.displayName), rows), MarkdownText.list(notes)]
     return parts.filter { !$0.isEmpty }.joined(separator: "\n\n")
+  }
+
+  private var latency: String {
+    let (headings, rows) = (LatencyTable.headings, LatencyTable(run).rows)
+    if rows.isEmpty { return "" }
+    return MarkdownText.table(headings, figures: Set(headings.indices.dropFirst(2)), rows)
+      + "\n\n" + LatencyTable.note
   }
 
   /// Why figures are missing where a checker said so.

@@ -34,7 +34,8 @@ extension RunResult {
 
   /// The environment without what reports say of the plan anyway.
   var otherSettings: [EnvironmentSetting] {
-    environment.filter { $0 != EnvironmentSetting("nodes", "\(cluster.nodes)") }
+    ConfigurationFacts(environment).others
+      .filter { $0 != EnvironmentSetting("nodes", "\(cluster.nodes)") }
       .map { EnvironmentSetting(Self.displayNames[$0.name] ?? $0.name, $0.value) }
   }
 

@@ -21,8 +21,8 @@ package struct TerminalReport {
   package var text: String {
     let sections = [
       title, wrapped(PlainSummary(result).text), FigureTable(run).table.lines(style), legend,
-      controlLines, heldLines, violationLines, crashLines, openLines, warningLines, fileLines,
-      expectedLines, verdictLines,
+      controlLines, heldLines, violationLines, crashLines, openLines, warningLines,
+      configurationLines, fileLines, expectedLines, verdictLines,
     ]
     return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }
       .joined(separator: "\n\n") + "\n"
@@ -33,6 +33,12 @@ package struct TerminalReport {
   private var legend: [String] {
     FigureTable(run).legend.flatMap { wrapped($0, first: "  ", rest: "    ") }
       .map { style.paint($0, .faint) }
+  }
+
+  private var configurationLines: [String] {
+    ConfigurationSection(run).lists.flatMap { list in
+      [heading(list.title)] + list.items.flatMap { wrapped($0, first: "  ", rest: "    ") }
+    }
   }
 
   private var controlLines: [String] {

@@ -50,6 +50,7 @@ extension ExpectationTerm {
     QueueKind.allCases.map { ($0.rawValue, .kind($0)) } + [("run", .run), ("control", .control)]
   private static let measures =
     MeasureCatalogue.all.map(\.name) + ["recovery-heal-1", "recovery-start-3"]
+    + LatencyFigure.named.map(\.name)
   private static let judgements = [
     Judgement.held, .violated, .unknown(""), .notExercised(""),
   ].map(\.expectedName)
@@ -82,13 +83,19 @@ extension ExpectationTerm {
       if MeasureCatalogue.measure(MeasureKey(claim)) != nil {
         throw error(text, "\"\(claim)\" needs a comparison, as in \"\(claim)>0\"")
       }
+      if LatencyFigure.named.contains(where: { $0.name == claim }) {
+        throw error(text, "\"\(claim)\" needs a comparison, as in \"\(claim)<100ms\"")
+      }
       throw error(text, unknown("verdict or measure", claim, among: verdicts + measures))
     }
     let name = String(claim[..<sign])
     let rest = claim[sign...]
     let symbol = String(rest.prefix(while: \.isComparisonSign))
+    let value = String(rest.dropFirst(symbol.count))
+    if let figure = LatencyFigure.named.first(where: { $0.name == name })?.figure {
+      return try .latency(figure, relation(symbol, in: text), duration(value, in: text))
+    }
     if let guarantee = Guarantee(rawValue: name) {
-      let value = String(rest.dropFirst(symbol.count))
       if symbol == Relation.equal.rawValue, judgements.contains(value) {
         return .judgement(guarantee, value)
       }
@@ -99,12 +106,30 @@ extension ExpectationTerm {
       throw error(
         text, unknown("measure", name, among: measures + Guarantee.allCases.map(\.rawValue)))
     }
+    return try .measure(
+      measure.key, relation(symbol, in: text), number(value, of: measure, in: text))
+  }
+
+  private static func relation(
+    _ symbol: String, in text: String
+  ) throws(ExpectationError) -> Relation {
     guard let relation = Relation(rawValue: symbol) else {
       let known = Relation.allCases.map(\.rawValue).joined(separator: " ")
       throw error(text, "\"\(symbol)\" is not a comparison; use one of \(known)")
     }
-    let value = String(rest.dropFirst(symbol.count))
-    return .measure(measure.key, relation, try number(value, of: measure, in: text))
+    return relation
+  }
+
+  private static func duration(
+    _ value: String, in text: String
+  ) throws(ExpectationError) -> Duration {
+    guard let duration = Duration(written: value) else {
+      throw error(
+        text,
+        "\"\(value)\" is not a duration of at most 292 years; write for example "
+          + Duration.writtenForms)
+    }
+    return duration
   }
 
   /// A whole number; for a time with its unit, in nanoseconds.
@@ -120,14 +145,7 @@ extension ExpectationTerm {
       }
       if unit.isEmpty { return number }
       throw error(text, "\(measure.name) is a count; write it without \"\(unit)\"")
-    case .time:
-      guard let duration = Duration(written: value) else {
-        throw error(
-          text,
-          "\"\(value)\" is not a duration of at most 292 years; write for example "
-            + Duration.writtenForms)
-      }
-      return duration.nanoseconds
+    case .time: return try duration(value, in: text).nanoseconds
     }
   }
 

@@ -32,6 +32,7 @@ extension ExpectationTerm {
     case .verdict(let verdict): return verdict == judgement.verdict
     case .judgement(let expected, let name):
       return expected == guarantee && name == judgement.expectedName
+    case .latency: return false
     case .measure(let key, let relation, _):
       return key == .whole(.lost) && !relation.isUpperBound && guarantee == .atLeastOnce
         && judgement == .violated

@@ -10,6 +10,7 @@ package import Operations
 /// Terms are separated by spaces; all have to be met:
 /// - `KIND:MEASURE OP VALUE`, where KIND is a kind of queue, OP one of `>` `>=` `<` `<=` `=` `!=`,
 ///   and VALUE a whole number or a duration such as `7.5s`;
+/// - `KIND:LATENCY OP DURATION`, as in `quorum:p99<100ms`;
 /// - `KIND:GUARANTEE=JUDGEMENT`, with `held`, `violated`, `unknown` or `not-exercised`;
 /// - `KIND:VERDICT`, `run:VERDICT` or `control:VERDICT`, with `valid`, `invalid` or `unknown`.
 ///
@@ -51,6 +52,8 @@ package struct ExpectationTerm: Hashable, Sendable {
     case judgement(Guarantee, String)
     /// A measure that stands in this relation to a value: a count, or nanoseconds.
     case measure(MeasureKey, Relation, Int64)
+    /// A latency percentile that stands in this relation to a time.
+    case latency(LatencyFigure, Relation, Duration)
   }
 
   /// A comparison.
@@ -149,6 +152,12 @@ extension ExpectationTerm {
         term: text, isMet: found.expectedName == wanted, actual: found.proseName + reason)
     case .measure(let key, let relation, let wanted):
       return outcome(of: key, relation, wanted, run, kind)
+    case .latency(let figure, let relation, let limit):
+      let found = figure.compare(relation, limit, in: QueueTypeResult(kind: kind, queues: queues))
+      if found.isMet, relation.isUpperBound, let shortcoming = run.judgement.shortcomings.first {
+        return missing("\(found.actual), but the true value may be higher: \(shortcoming)")
+      }
+      return ExpectationOutcome(term: text, isMet: found.isMet, actual: found.actual)
     }
   }
 

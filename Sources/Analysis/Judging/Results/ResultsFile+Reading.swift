@@ -190,6 +190,7 @@ extension QueueResult {
     if try reader.optional("claimed") != nil {
       claimed = try reader.list("claimed") { (claimed) throws(JSONError) in try claimed.choice() }
     }
+    if let given = try reader.optional("latency") { latency = try QueueLatency(given) }
     try reader.check(verdict)
   }
 }

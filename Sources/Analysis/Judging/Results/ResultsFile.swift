@@ -28,7 +28,9 @@ import Operations
 ///       claimed [guarantee] (may be missing), findings [{guarantee, judgement, reason, violations,
 ///         exercises [{kind, count}] (what it was held over; may be missing), witnesses}],
 ///       measures [{name, and one of count, duration_ns, uninterrupted (true), unfinished (true),
-///         absent (the reason)}]
+///         absent (the reason)}],
+///       latency {confirm, end_to_end (each {count, p50_ns … max_ns} or null), unanswered} (may be
+///         null or missing)
 ///     a witness: message ("client.sequence", "foreign" or null), operations [id], from_ns, to_ns,
 ///       text
 ///
@@ -139,6 +141,7 @@ extension QueueResult {
       "claimed": .array(claimed.map { .string($0.rawValue) }),
       "findings": .array(findings.map(\.json)),
       "measures": .array(measures.map(\.json)),
+      "latency": latency?.json ?? .null,
     ]
   }
 }

@@ -212,13 +212,14 @@ package struct EnvironmentSetting: Hashable, Sendable {
         EnvironmentSetting(
           "mirroring",
           "\(replicas), synchronised \(mirrored.syncMode.rawValue), promoted "
-            + mirrored.promoteOnFailure.rawValue))
+            + mirrored.promoteOnFailure.rawValue
+            + (mirrored.promoteOnShutdown.map { ", on shutdown \($0.rawValue)" } ?? "")))
     }
     if let quorum = plan.queues.first(where: { $0.kind == .quorum }) {
       let members = quorum.groupSize == 0 ? "all nodes" : "\(quorum.groupSize)"
       settings.append(EnvironmentSetting("members of quorum queues", members))
     }
-    return settings
+    return settings + ConfigurationFacts.settings(of: plan)
   }
 
   /// A parameter of a workload, whose name ends with its unit: `publish-interval 30 ms`.

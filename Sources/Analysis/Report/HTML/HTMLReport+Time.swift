@@ -7,7 +7,7 @@ extension HTMLReport {
   /// Throughput and latency of each queue on one time axis.
   var overTime: Markup {
     guard let traces else {
-      return paragraph("There are no charts: \(gap).", "doubtful")
+      return paragraph("There are no charts: \(gap).", "doubtful") + latencies
     }
     if traces.series.queues.allSatisfy(\.bins.isEmpty) { return Markup() }
     let charts = RunCharts(run, traces)
@@ -18,7 +18,7 @@ extension HTMLReport {
           ChartDrawing(chart, .wide).markup, ChartDrawing(chart, .narrow).markup)
       }
     }
-    return paragraph(reading(traces.series)) + Markup(joining: figures) + latencies(traces.series)
+    return paragraph(reading(traces.series)) + Markup(joining: figures) + latencies
   }
 
   private func reading(_ series: RunSeries) -> Markup {
@@ -44,27 +44,16 @@ extension HTMLReport {
     return "\(text)"
   }
 
-  private func latencies(_ series: RunSeries) -> Markup {
-    let columns = [("p50", 500), ("p90", 900), ("p99", 990), ("p99.9", 999), ("max", 1000)]
-    let headings =
-      [MarkupTable.Cell("queue"), MarkupTable.Cell("confirms", style: "number")]
-      + columns.map { MarkupTable.Cell("\($0.0)", style: "number") }
-    let rows = run.queues.compactMap { queue -> [MarkupTable.Cell]? in
-      guard let latency = series.queues.first(where: { $0.queue == queue.description.id })?.latency
-      else { return nil }
-      return [
-        MarkupTable.Cell("\(run.label(of: queue))", style: "text"),
-        .figure(Readable.count(latency.count)),
-      ]
-        + columns.map { column in
-          .figure(
-            latency.distinctQuantile(perMille: column.1).map { Readable.duration($0) }
-              ?? Readable.absent)
-        }
+  private var latencies: Markup {
+    let rows = LatencyTable(run).rows.map { row in
+      row.prefix(2).map { MarkupTable.Cell(Markup($0)) }
+        + row.dropFirst(2).map { MarkupTable.Cell.figure($0) }
     }
-    return MarkupTable(
-      caption: "Latency of all confirmed publishes", headings: headings, rows: rows,
-      style: "compact"
-    ).markup
+    if rows.isEmpty { return Markup() }
+    let headings = LatencyTable.headings.enumerated().map { index, heading in
+      MarkupTable.Cell(Markup(heading), style: index < 2 ? nil : "number")
+    }
+    let table = MarkupTable(caption: "Latency", headings: headings, rows: rows, style: "compact")
+    return table.markup + paragraph(Markup(LatencyTable.note), "note")
   }
 }

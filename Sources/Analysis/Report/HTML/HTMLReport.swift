@@ -46,7 +46,7 @@ package struct HTMLReport {
   /// The parts of the page after its opening, in order.
   enum Section: String, CaseIterable {
     case matrix, queues, time, operations, ledger, violations, crashes, open, threats, faults,
-      control, run, files
+      control, configuration, run, files
 
     var title: Markup {
       switch self {
@@ -61,6 +61,7 @@ package struct HTMLReport {
       case .threats: "Threats to validity"
       case .faults: "Faults"
       case .control: "Control run without faults"
+      case .configuration: "Configuration"
       case .run: "Environment and events"
       case .files: "Files"
       }
@@ -80,6 +81,7 @@ package struct HTMLReport {
     case .threats: threats
     case .faults: faults
     case .control: control
+    case .configuration: ConfigurationSection(run).markup
     case .run: course
     case .files: fileList
     }

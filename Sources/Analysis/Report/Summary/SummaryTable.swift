@@ -21,6 +21,9 @@ struct SummaryTable {
     rows.append(row("linearizable", Self.linearizable))
     rows.append(count("longest outage, cluster-wide", .longestUnavailability))
     rows.append(row("slowest recovery") { TextTable.Cell(text: Readable.figure($0.recovery)) })
+    if types.contains(where: { $0.latency?.confirm != nil }) {
+      rows.append(row("confirm latency, p99", Self.latency))
+    }
     rows.append(row("verdict", tone: .strong) { run.verdictCell(of: $0) })
     return TextTable(headings: types.map(\.kind.displayName), rows: rows)
   }
@@ -49,6 +52,10 @@ struct SummaryTable {
     let names: [MeasureName] = [.flaggedRepeats, .unflaggedRepeats, .undecided]
     let parts = names.compactMap { type.count($0) }
     return cell(parts.isEmpty ? nil : parts.reduce(0, +))
+  }
+
+  private static func latency(_ type: QueueTypeResult) -> TextTable.Cell {
+    TextTable.Cell(text: type.latency?.confirm?.shown(.p99) ?? Readable.absent)
   }
 
   private static func linearizable(_ type: QueueTypeResult) -> TextTable.Cell {

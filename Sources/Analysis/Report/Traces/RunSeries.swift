@@ -144,11 +144,3 @@ package struct SeriesBin: Hashable, Sendable {
     latency.add(other.latency)
   }
 }
-
-extension Instant {
-  /// The time since an earlier instant, saturating at the ends of the clock.
-  func elapsed(since earlier: Instant) -> Duration {
-    let (difference, overflow) = nanoseconds.subtractingReportingOverflow(earlier.nanoseconds)
-    return .nanoseconds(overflow ? (nanoseconds < 0 ? .min : .max) : difference)
-  }
-}

@@ -1,5 +1,3 @@
-import Environment
-
 /// Counts lengths of time in buckets, each at most 1/64 as wide as the times in it.
 ///
 /// The layout is that of HdrHistogram with two significant digits: below 2^17 ns buckets of 1024

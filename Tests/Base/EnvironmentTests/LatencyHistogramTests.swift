@@ -1,7 +1,6 @@
 import Environment
 import Testing
 
-@testable import Report
 
 struct LatencyHistogramTests {
   /// The value of nearest rank in a sorted list.
