@@ -13,6 +13,13 @@ package struct Traffic: Hashable, Sendable {
   /// Whether messages are published with delivery mode 1.
   package var isTransient = false
 
+  /// The most publishers, and the most consumers, of a queue.
+  package static let maximumClients = 288
+  /// The sizes of message bodies. The largest is RabbitMQ 4's default `max_message_size`.
+  package static let messageSizes: ClosedRange<Int64> = 24...16_777_216
+  /// The prefetch counts; 0 is unlimited.
+  package static let prefetches: ClosedRange<Int64> = 0...10_000
+
   package init() {}
 
   package var json: JSONValue {
@@ -28,8 +35,8 @@ package struct Traffic: Hashable, Sendable {
     try reader.rejectUnknownMembers(allowed: [
       "producers", "consumers", "resend", "auto_ack", "transient",
     ])
-    producers = try reader.optional("producers")?.integer(in: 0...288)
-    consumers = try reader.optional("consumers")?.integer(in: 0...288)
+    producers = try reader.optional("producers")?.integer(in: 0...Self.maximumClients)
+    consumers = try reader.optional("consumers")?.integer(in: 0...Self.maximumClients)
     resendsUnconfirmed = try reader.bool("resend")
     acknowledgesAutomatically = try reader.bool("auto_ack")
     isTransient = try reader.bool("transient")
