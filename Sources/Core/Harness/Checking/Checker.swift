@@ -50,6 +50,8 @@ public struct Criteria: Hashable, Sendable {
   public var requeuePolicy: RequeuePolicy?
   /// The queues that were declared with a delivery limit. Plans do not store this list.
   public var deliveryLimitedQueues: [QueueID] = []
+  /// The losses and duplicates that policies and client choices allow. Not stored either.
+  package var allowances: [QueueAllowance] = []
 
   /// Criteria.
   public init(

@@ -1,0 +1,118 @@
+import Environment
+import Operations
+
+extension TestPlan {
+  /// An upper bound for the properties of a test message, which quorum queues count as its bytes.
+  private static let propertyBytes = 256
+  /// How long a broker may take to miss the heartbeats of a client.
+  private static let heartbeatTimeout = Duration.seconds(10)
+
+  /// What the checkers allow, for each queue with a dropping policy or a relevant client choice.
+  package var queueAllowances: [QueueAllowance] {
+    queues.map { allowance(of: $0) }.filter {
+      $0.canLose || $0.resendsUnconfirmed || $0.policy.rejectsPublishes
+    }
+  }
+
+  private func allowance(of queue: QueuePlan) -> QueueAllowance {
+    var policy = queue.dropPolicy
+    if queue.options.deadLetters != nil {
+      policy.messageTTL = nil
+      policy.deliveryLimit = nil
+      if policy.dropsHead { policy = DropPolicy() }
+    }
+    var allowance = QueueAllowance(queue: queue.id, policy: policy)
+    let overhead = queue.kind == .quorum ? Self.propertyBytes : 0
+    allowance.largestMessage = largestBody.map { $0 + overhead }
+    allowance.acknowledgesAutomatically = traffic.acknowledgesAutomatically
+    allowance.isTransient = traffic.isTransient && queue.kind != .quorum
+    allowance.resendsUnconfirmed = traffic.resendsUnconfirmed
+    allowance.partitionsStopNodes = cluster.partitionHandling != .ignore
+    allowance.detectionTime = max(cluster.netTick * 2, Self.heartbeatTimeout)
+    return allowance
+  }
+
+  /// Nil for a workload that chooses its own body sizes.
+  private var largestBody: Int? {
+    let sizes = workload.settings.entries.filter {
+      $0.name == "payload-min-bytes" || $0.name == "payload-max-bytes"
+    }
+    return sizes.map { max(MessageBody.minimumBytes, Int(clamping: $0.value)) }.max()
+  }
+
+  /// One sentence for each loss or duplicate that the policies and client choices allow.
+  package var allowances: [String] {
+    var rules: [(text: String, kinds: [QueueKind])] = []
+    for queue in queues {
+      for text in allowance(of: queue).policy.sentences {
+        let place = rules.firstIndex { $0.text == text } ?? rules.count
+        if place == rules.count { rules.append((text, [])) }
+        if !rules[place].kinds.contains(queue.kind) { rules[place].kinds.append(queue.kind) }
+      }
+    }
+    var sentences = rules.map { rule in
+      "In \(rule.kinds.map(\.displayName).joined(separator: " and ")) queues, \(rule.text)."
+    }
+    if traffic.acknowledgesAutomatically {
+      sentences.append(
+        "With automatic acks, messages in flight to a consumer may be lost when its connection, a "
+          + "node or the network fails.")
+    }
+    if traffic.isTransient, queues.contains(where: { $0.kind != .quorum }) {
+      sentences.append(
+        "Classic and mirrored queues may lose transient messages when a node that holds them "
+          + "stops or restarts; quorum queues may not.")
+    }
+    if traffic.resendsUnconfirmed {
+      sentences.append(
+        "Publishers resend unconfirmed messages, so consumers may receive a message more than "
+          + "once, without the redelivered flag.")
+    }
+    return sentences
+  }
+
+  /// Stops requiring the guarantees that a policy or client choice may leave untested. They stay
+  /// claimed, so a violation still counts.
+  package mutating func adaptRequirements() {
+    for place in queues.indices {
+      let allowance = self.allowance(of: queues[place])
+      var untestable: [Guarantee] = []
+      if allowance.canLose {
+        untestable += [.exactlyOnceEffect, .linearizableFIFO, .linearizableBag]
+      }
+      if allowance.policy.rejectsPublishes { untestable.append(.boundedUnavailability) }
+      if allowance.acknowledgesAutomatically {
+        untestable += [
+          .flaggedRedelivery, .exclusiveHold, .prefetch, .feasibleChains, .requeuePosition,
+        ]
+      }
+      let moved = queues[place].required.filter { untestable.contains($0) }
+      let claimed = queues[place].claimed
+      queues[place].required.removeAll { moved.contains($0) }
+      queues[place].claimed += moved.filter { !claimed.contains($0) }
+    }
+  }
+}
+
+extension DropPolicy {
+  fileprivate var sentences: [String] {
+    var sentences: [String] = []
+    if let messageTTL {
+      sentences.append(
+        "a message may be dropped after \(messageTTL.nanoseconds / 1_000_000) ms (message-ttl)")
+    }
+    let effect = dropsHead ? "the oldest messages may be dropped" : "publishes may be nacked"
+    if let maxLength {
+      sentences.append("\(effect) when more than \(maxLength) are ready (max-length)")
+    }
+    if let maxLengthBytes {
+      sentences.append(
+        "\(effect) when more than \(maxLengthBytes) bytes are ready (max-length-bytes)")
+    }
+    if let deliveryLimit {
+      sentences.append(
+        "a message may be dropped when its requeues exceed \(deliveryLimit) (delivery-limit)")
+    }
+    return sentences
+  }
+}
