@@ -18,7 +18,8 @@ public struct DeadLetterWorkload: Workload {
         "1: quorum queues use the at-least-once dead-letter strategy"),
       WorkloadParameter(
         "consumers-per-node", 1, in: 0...32, "consumers per node, on both queues"),
-      WorkloadParameter("prefetch", 5, in: 1...10_000, "maximum unacked messages per consumer"),
+      WorkloadParameter(
+        "prefetch", 5, in: Traffic.prefetches, "maximum unacked messages per consumer; 0: unlimited"),
       WorkloadParameter(
         "hold-ns", 80_000_000, in: 0...3_600_000_000_000,
         "consumer processing time per message"),

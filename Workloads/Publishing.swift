@@ -16,11 +16,11 @@ struct Publishing {
       "think-time-ns", 0, in: 0...3_600_000_000_000,
       "closed loop: pause after a publish completes, before the next one"),
     WorkloadParameter(
-      "payload-min-bytes", 64, in: 24...1_048_576,
+      "payload-min-bytes", 64, in: Traffic.messageSizes,
       "smallest message body, from 24; bodies shorter than 32 bytes are padded to 32"),
     WorkloadParameter(
-      "payload-max-bytes", 1024, in: 24...1_048_576,
-      "largest message body, from payload-min-bytes to 1MiB"),
+      "payload-max-bytes", 1024, in: Traffic.messageSizes,
+      "largest message body, from payload-min-bytes to 16MiB"),
   ]
 
   let seed: UInt64

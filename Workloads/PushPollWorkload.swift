@@ -16,7 +16,8 @@ public struct PushPollWorkload: Workload {
   private static let pushParameters = [
     WorkloadParameter(
       "consumers-per-node", 1, in: 1...32, "basic.consume consumers per node and queue"),
-    WorkloadParameter("prefetch", 1, in: 1...10_000, "maximum unacked messages per consumer"),
+    WorkloadParameter(
+      "prefetch", 1, in: Traffic.prefetches, "maximum unacked messages per consumer; 0: unlimited"),
   ]
 
   /// Those of `linearizable`. Its claims are not tested on a pushed queue, and so do not count.

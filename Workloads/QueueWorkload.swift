@@ -13,7 +13,8 @@ public struct QueueWorkload: Workload {
       WorkloadParameter(
         "consumers-per-node", 1, in: 0...32,
         "basic.consume consumers per node and queue"),
-      WorkloadParameter("prefetch", 1, in: 1...10_000, "maximum unacked messages per consumer"),
+      WorkloadParameter(
+        "prefetch", 1, in: Traffic.prefetches, "maximum unacked messages per consumer; 0: unlimited"),
       WorkloadParameter(
         "getters-per-node", 0, in: 0...32, "basic.get consumers per node and queue"),
       WorkloadParameter(

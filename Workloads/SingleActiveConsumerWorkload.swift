@@ -11,7 +11,8 @@ public struct SingleActiveConsumerWorkload: Workload {
   public static let parameters =
     Publishing.parameters + [
       WorkloadParameter("consumers-per-node", 1, in: 1...32, "consumers per node and queue"),
-      WorkloadParameter("prefetch", 10, in: 1...10_000, "maximum unacked messages per consumer"),
+      WorkloadParameter(
+        "prefetch", 10, in: Traffic.prefetches, "maximum unacked messages per consumer; 0: unlimited"),
       WorkloadParameter(
         "hold-ns", 5_000_000, in: 0...3_600_000_000_000,
         "consumer processing time per message"),

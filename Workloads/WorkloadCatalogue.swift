@@ -17,10 +17,10 @@ public enum WorkloadCatalogue {
 }
 
 extension TestPlan {
-  /// The clients of its workload; nil if there is no workload of that name.
+  /// The clients of its workload and traffic; nil if there is no workload of that name.
   public var clients: [ClientPlan]? {
-    WorkloadCatalogue.named(workload.name)?.init(seed: seed, parameters: workload.settings)
-      .clients(nodes: nodes, queues: queueDescriptions)
+    guard let type = WorkloadCatalogue.named(workload.name) else { return nil }
+    return ClientLayout(of: self, workload: type).clients
   }
 
   /// The same; throws if there is no workload of that name.

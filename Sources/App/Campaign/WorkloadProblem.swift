@@ -11,6 +11,11 @@ struct WorkloadProblem: Equatable {
   /// above what a broker takes; beyond it, the controller never catches up with its own schedule.
   static let maximumRate: Int64 = 1_000_000
 
+  /// Above this message size, the publishers' buffers need a limit in bytes too.
+  private static let largeMessage: Int64 = 1 << 20
+  /// The most bytes of large messages that may wait for confirms while the broker is stalled.
+  private static let maximumUnconfirmedBytes: Int64 = 4 << 30
+
   private static let intervalName = "publish-interval-ns"
 
   /// The parameters that cause it.
@@ -36,9 +41,13 @@ struct WorkloadProblem: Equatable {
     return nil
   }
 
-  /// More clients than the checkers accept, or a message rate above `maximumRate`.
+  /// Traffic that the workload does not support, more clients than the checkers accept, too many
+  /// large messages, or a message rate above `maximumRate`.
   static func ofLoad(in plan: TestPlan) -> WorkloadProblem? {
-    guard let clients = plan.clients else { return nil }
+    guard let type = WorkloadCatalogue.named(plan.workload.name) else { return nil }
+    let layout = ClientLayout(of: plan, workload: type)
+    if let problem = layout.problem { return WorkloadProblem(settings: [], description: problem) }
+    let clients = layout.clients
     let entries = plan.workload.settings.entries
     guard clients.count <= HistoryIndex.maximumIdentifiers else {
       return WorkloadProblem(
@@ -47,9 +56,10 @@ struct WorkloadProblem: Equatable {
           + "\(Readable.count(HistoryIndex.maximumIdentifiers)). Use fewer queues or fewer clients "
           + "per node")
     }
+    let publishers = clients.filter { $0.description.role == .publisher }.count
+    if let problem = ofLargeMessages(in: plan, publishers: publishers) { return problem }
     guard let interval = entries.first(where: { $0.name == intervalName }), interval.value > 0
     else { return nil }
-    let publishers = clients.filter { $0.description.role == .publisher }.count
     let perSecondAtOneNanosecond = Int64(publishers) * 1_000_000_000
     let shortest = perSecondAtOneNanosecond / maximumRate
     guard interval.value < shortest else { return nil }
@@ -61,6 +71,26 @@ struct WorkloadProblem: Equatable {
       description: "\(intervalName)=\(interval.value) (nanoseconds) with "
         + "\(Readable.counted(publishers, "publisher")) means \(rate) messages per second; the "
         + "limit is \(limit). Use an interval of \(advice)")
+  }
+
+  /// A paced publisher keeps what it offers until the confirm deadline; an unpaced one its window.
+  private static func ofLargeMessages(in plan: TestPlan, publishers: Int) -> WorkloadProblem? {
+    let entries = plan.workload.settings.entries
+    func value(_ name: String) -> Int64 { entries.first { $0.name == name }?.value ?? 0 }
+    let largest = value("payload-max-bytes")
+    guard largest > largeMessage else { return nil }
+    let mean = (value("payload-min-bytes") + largest) / 2
+    let interval = value(intervalName)
+    let perPublisher =
+      interval > 0 ? max(1, plan.deadlines.confirm.nanoseconds / interval) : value("window")
+    let bytes = Double(mean) * Double(perPublisher) * Double(publishers)
+    guard bytes > Double(maximumUnconfirmedBytes) else { return nil }
+    let advice = interval > 0 ? "a lower --rate" : "a smaller --set window"
+    return WorkloadProblem(
+      settings: entries.filter { $0.name == "payload-max-bytes" || $0.name == intervalName },
+      description: "messages of up to \(ByteSize.written(Int(largest))) could make the publishers "
+        + "buffer more than \(ByteSize.written(Int(maximumUnconfirmedBytes))) during a fault. Use "
+        + "\(advice), a smaller --size or fewer queues")
   }
 
   /// The first problem of either kind.

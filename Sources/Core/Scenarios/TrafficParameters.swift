@@ -40,9 +40,12 @@ package struct TrafficParameters: Hashable, Sendable {
   }
 
   package static func size(written text: String) -> ClosedRange<Int64>? {
-    let parts = text.cut(atFirst: "..")
-    guard let smallest = ByteSize.bytes(written: parts?.before ?? text),
-      let largest = ByteSize.bytes(written: parts?.after ?? text), smallest <= largest,
+    let bytes = Array(text.utf8)
+    let dots = bytes.indices.first { bytes[$0...].starts(with: "..".utf8) }
+    let lower = dots.map { String(decoding: bytes[..<$0], as: UTF8.self) } ?? text
+    let upper = dots.map { String(decoding: bytes[($0 + 2)...], as: UTF8.self) } ?? text
+    guard let smallest = ByteSize.bytes(written: lower),
+      let largest = ByteSize.bytes(written: upper), smallest <= largest,
       Traffic.messageSizes.contains(Int64(smallest)), Traffic.messageSizes.contains(Int64(largest))
     else { return nil }
     return Int64(smallest)...Int64(largest)

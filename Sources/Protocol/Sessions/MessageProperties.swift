@@ -9,10 +9,11 @@ package enum MessageProperties {
   /// The header that repeats the message id; brokers add headers of their own beside it.
   package static let header = "stoat-message"
 
-  /// Those of a message: persistent, with its id as message id and in a header.
-  package static func of(_ message: MessageID) -> BasicProperties {
+  /// Those of a message: its delivery mode, and its id as message id and in a header.
+  package static func of(_ message: MessageID, isTransient: Bool = false) -> BasicProperties {
     let name = message.description
     var properties = BasicProperties.persistent
+    if isTransient { properties.deliveryMode = 1 }
     properties.type = type
     properties.messageID = name
     properties.headers = [header: .longString(LongString(name))]
@@ -20,9 +21,12 @@ package enum MessageProperties {
   }
 
   /// Whether they lack or differ in what `message` was published with.
-  package static func differ(_ properties: BasicProperties, of message: MessageID) -> Bool {
+  package static func differ(
+    _ properties: BasicProperties, of message: MessageID, isTransient: Bool = false
+  ) -> Bool {
     let name = message.description
-    return !properties.isPersistent || properties.type != type || properties.messageID != name
+    return properties.isPersistent == isTransient || properties.type != type
+      || properties.messageID != name
       || properties.headers?[header] != .longString(LongString(name))
   }
 }
@@ -34,7 +38,9 @@ extension SessionReceipt {
     recognisedBy bodies: MessageBody
   ) {
     var (message, defects) = bodies.decode(body)
-    if message != .foreign, MessageProperties.differ(properties, of: message) {
+    if message != .foreign,
+      MessageProperties.differ(properties, of: message, isTransient: bodies.isTransient)
+    {
       defects.insert(.properties)
     }
     self.init(tag: tag, message: message, redelivered: redelivered, defects: defects)

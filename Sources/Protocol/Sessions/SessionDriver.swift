@@ -72,7 +72,10 @@ package struct SessionDriver: Sendable {
   /// A session that waits for `start`.
   package init(_ settings: SessionSettings) {
     machine = SessionMachine(settings.configuration)
-    translations = [SessionTranslation(body: settings.body, queueDefaults: settings.queueDefaults)]
+    translations = [
+      SessionTranslation(
+        body: settings.body, queueDefaults: settings.queueDefaults, noAck: settings.noAck)
+    ]
   }
 
   /// Gives another client a channel on the connection, before `start`; returns its lane.

@@ -14,6 +14,7 @@ package struct SessionTranslation: Sendable {
 
   private let body: MessageBody
   private let queueDefaults: QueueDefaults
+  private let noAck: Bool
   private var incarnation: UInt32 = 0
   private var settlements: [UInt64: (tag: UInt64, multiple: Bool, kind: SettlementKind)] = [:]
   private var nextSettlement: UInt64 = 1 << 32
@@ -21,9 +22,10 @@ package struct SessionTranslation: Sendable {
   private var counting: Set<UInt64> = []
 
   /// A translation that makes and recognises messages of one run.
-  package init(body: MessageBody, queueDefaults: QueueDefaults = .planOnly) {
+  package init(body: MessageBody, queueDefaults: QueueDefaults = .planOnly, noAck: Bool = false) {
     self.body = body
     self.queueDefaults = queueDefaults
+    self.noAck = noAck
   }
 
   /// Appends the AMQP commands for one command of the harness.
@@ -33,13 +35,13 @@ package struct SessionTranslation: Sendable {
     switch command {
     case .publish(let operation, let queue, let message, let bytes):
       let publication = Publication(
-        routingKey: queue, properties: MessageProperties.of(message),
+        routingKey: queue, properties: MessageProperties.of(message, isTransient: body.isTransient),
         body: body.encode(message, bytes: bytes))
       commands.append(.init(token: UInt64(operation.rawValue), .publish(publication)))
     case .get(let operation, let queue):
-      commands.append(.init(token: UInt64(operation.rawValue), .get(queue: queue, noAck: false)))
+      commands.append(.init(token: UInt64(operation.rawValue), .get(queue: queue, noAck: noAck)))
     case .consume(let operation, let queue, let prefetch):
-      let request = ConsumeRequest(queue: queue, consumerTag: Self.consumerTag)
+      let request = ConsumeRequest(queue: queue, consumerTag: Self.consumerTag, noAck: noAck)
       commands.append(
         .init(token: Self.silentToken, .qos(prefetchCount: UInt16(clamping: prefetch))))
       commands.append(.init(token: UInt64(operation.rawValue), .consume(request)))

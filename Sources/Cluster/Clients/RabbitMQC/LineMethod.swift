@@ -6,11 +6,9 @@ enum LineMethod: Hashable, Sendable {
   case selectConfirms
   /// Through the default exchange, mandatory; of the properties only what `MessageProperties` has.
   case publish(queue: String, properties: BasicProperties, body: [UInt8])
-  /// With manual acknowledgement.
-  case get(queue: String)
+  case get(queue: String, noAck: Bool = false)
   case limitPrefetch(UInt16)
-  /// With manual acknowledgement.
-  case consume(queue: String)
+  case consume(queue: String, noAck: Bool = false)
   case declare(QueueDeclaration)
   case ack(tag: UInt64, multiple: Bool)
   case nack(tag: UInt64, multiple: Bool, requeue: Bool)

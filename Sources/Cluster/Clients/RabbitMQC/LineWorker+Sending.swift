@@ -23,15 +23,15 @@ extension LineWorker {
       return transmit(AMQP_CONFIRM_SELECT_METHOD, &select, over: connection)
     case .publish(let queue, let properties, let body):
       return publish(body, properties, to: queue, over: connection)
-    case .get(let queue):
+    case .get(let queue, let noAck):
       return queue.withAMQPBytes { queue in
-        var get = amqp_basic_get_t(ticket: 0, queue: queue, no_ack: 0)
+        var get = amqp_basic_get_t(ticket: 0, queue: queue, no_ack: noAck ? 1 : 0)
         return transmit(AMQP_BASIC_GET_METHOD, &get, over: connection)
       }
     case .limitPrefetch(let count):
       var qos = amqp_basic_qos_t(prefetch_size: 0, prefetch_count: count, global: 0)
       return transmit(AMQP_BASIC_QOS_METHOD, &qos, over: connection)
-    case .consume(let queue): return consume(queue, over: connection)
+    case .consume(let queue, let noAck): return consume(queue, noAck: noAck, over: connection)
     case .declare(let declaration): return declare(declaration, over: connection)
     case .ack(let tag, let multiple):
       return amqp_basic_ack(connection, Self.channel, tag, multiple ? 1 : 0)
@@ -73,12 +73,15 @@ extension LineWorker {
     }
   }
 
-  private func consume(_ queue: String, over connection: amqp_connection_state_t) -> Int32 {
+  private func consume(
+    _ queue: String, noAck: Bool, over connection: amqp_connection_state_t
+  ) -> Int32 {
     queue.withAMQPBytes { queue in
       RabbitMQMachine.consumerTag.withAMQPBytes { tag in
         var consume = amqp_basic_consume_t()
         consume.queue = queue
         consume.consumer_tag = tag
+        consume.no_ack = noAck ? 1 : 0
         return transmit(AMQP_BASIC_CONSUME_METHOD, &consume, over: connection)
       }
     }

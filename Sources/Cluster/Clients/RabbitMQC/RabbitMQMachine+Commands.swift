@@ -12,14 +12,14 @@ extension RabbitMQMachine {
     switch command {
     case .publish(let operation, let queue, let message, let bytes):
       let method = LineMethod.publish(
-        queue: queue, properties: MessageProperties.of(message),
+        queue: queue, properties: MessageProperties.of(message, isTransient: body.isTransient),
         body: body.encode(message, bytes: bytes))
       admit(operation, method, until: now + configuration.confirmTimeout)
     case .get(let operation, let queue):
-      admit(operation, .get(queue: queue), until: now + timeout)
+      admit(operation, .get(queue: queue, noAck: noAck), until: now + timeout)
     case .consume(let operation, let queue, let prefetch):
       admit(nil, .limitPrefetch(UInt16(clamping: prefetch)), until: now + timeout)
-      admit(operation, .consume(queue: queue), until: now + timeout)
+      admit(operation, .consume(queue: queue, noAck: noAck), until: now + timeout)
     case .settle(let incarnation, let tag, let multiple, let kind):
       let settlement = Settlement(
         incarnation: incarnation, tag: tag, multiple: multiple, kind: kind)
@@ -138,7 +138,8 @@ extension LineMethod {
   /// Whether the name of the queue fits into a short string.
   fileprivate var isEncodable: Bool {
     switch self {
-    case .publish(let queue, _, _), .get(let queue), .consume(let queue): queue.utf8.count <= 255
+    case .publish(let queue, _, _), .get(let queue, _), .consume(let queue, _):
+      queue.utf8.count <= 255
     case .declare(let declaration): declaration.queue.utf8.count <= 255
     default: true
     }

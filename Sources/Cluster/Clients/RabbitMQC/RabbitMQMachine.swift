@@ -99,6 +99,7 @@ struct RabbitMQMachine: Sendable {
   let configuration: SessionConfiguration
   let body: MessageBody
   let queueDefaults: QueueDefaults
+  let noAck: Bool
   var phase = Phase.idle
   var incarnation: UInt32 = 0
   var failures = 0
@@ -122,6 +123,7 @@ struct RabbitMQMachine: Sendable {
     configuration = settings.configuration
     body = settings.body
     queueDefaults = settings.queueDefaults
+    noAck = settings.noAck
   }
 
   /// Takes an input and gives back what to do, in order.

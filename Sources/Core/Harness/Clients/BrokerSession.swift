@@ -23,11 +23,11 @@ extension BrokerSession {
 
 /// What a client asks of its session.
 package enum SessionCommand: Hashable, Sendable {
-  /// Publish to a queue through the default exchange: mandatory, persistent, confirmed.
+  /// Publish to a queue through the default exchange: mandatory and confirmed.
   case publish(OperationID, queue: String, message: MessageID, bytes: Int)
-  /// Get one message with manual acknowledgement.
+  /// Get one message; the session's settings say whether it must be acknowledged.
   case get(OperationID, queue: String)
-  /// Start a consumer with manual acknowledgement.
+  /// Start a consumer; the session's settings say whether it acknowledges.
   case consume(OperationID, queue: String, prefetch: Int)
   /// Answer a delivery of this incarnation; dropped if the incarnation is gone.
   case settle(incarnation: UInt32, tag: UInt64, multiple: Bool, kind: SettlementKind)

@@ -34,10 +34,17 @@ extension Interpreter {
     var consumer = ConsumerState.idle(retryAt: .zero)
     var held = Deque<Held>()
     var flush = ConsumerFlush.none
+    /// Nil unless it resends unconfirmed messages.
+    var resender: Resender?
+    let acknowledgesAutomatically: Bool
+    let consumesOnlyInDrain: Bool
 
     init(_ plan: ClientPlan) {
       description = plan.description
       behaviour = plan.behaviour
+      resender = plan.resendsUnconfirmed ? Resender() : nil
+      acknowledgesAutomatically = plan.acknowledgesAutomatically
+      consumesOnlyInDrain = plan.consumesOnlyInDrain
     }
 
     var isPublisher: Bool {
@@ -60,7 +67,8 @@ extension Interpreter {
       let situation = Situation(
         now: now, loadBegan: loadBegan, outstanding: clients[index].outstanding,
         isOpen: clients[index].session != nil)
-      switch generator.next(in: situation) {
+      let resend = clients[index].resender?.step(at: now)
+      switch resend ?? generator.next(in: situation) {
       case .exhausted: return nil
       case .wait(let until): return until
       case .invoke(let request, let due):
@@ -82,6 +90,7 @@ extension Interpreter {
       let message = MessageID(client: client.id, sequence: clients[index].published)
       clients[index].published += 1
       let operation = invoke(.publish(message), by: index, due: due, at: now, into: &actions)
+      clients[index].resender?.begin(operation, publishing: message, bytes: bytes)
       actions.append(
         .submit(
           client.id, .publish(operation, queue: queue, message: message, bytes: bytes)))
@@ -96,6 +105,7 @@ extension Interpreter {
     _ index: Int, _ consumption: Consumption, at now: Instant, into actions: inout [Action]
   ) -> Instant? {
     guard phase != .setup, phase != .done, let session = clients[index].session else { return nil }
+    if clients[index].consumesOnlyInDrain, phase != .drain { return nil }
     settleDue(index, session, at: now, into: &actions)
     let due = clients[index].held.first?.due
     guard case .idle(let retryAt) = clients[index].consumer else { return due }
@@ -109,7 +119,9 @@ extension Interpreter {
     _ index: Int, _ session: Client.Session, at now: Instant, into actions: inout [Action]
   ) {
     let client = clients[index].description.id
-    while let held = clients[index].held.first, held.due <= now || phase == .drain {
+    while let held = clients[index].held.first,
+      held.due <= now || phase == .drain || clients[index].held.count > Self.maximumHeld
+    {
       clients[index].held.removeFirst()
       guard held.incarnation == session.incarnation else { continue }
       switch phase == .drain ? .settle(.ack) : held.choice {
@@ -132,7 +144,9 @@ extension Interpreter {
     let queue = queueNames[Int(client.queue.rawValue)]
     clients[index].outstanding += 1
     switch supply {
-    case .push(let prefetch):
+    case .push(let limit):
+      // A prefetch limits unacknowledged messages, and with automatic acks there are none.
+      let prefetch = clients[index].acknowledgesAutomatically ? 0 : limit
       let action = Operations.Action.consume(prefetch: UInt16(clamping: prefetch))
       let operation = invoke(action, by: index, at: now, into: &actions)
       clients[index].consumer = .asked(operation)

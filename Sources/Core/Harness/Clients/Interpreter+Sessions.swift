@@ -85,17 +85,29 @@ extension Interpreter {
         Delivery(
           queue: clients[index].description.queue, receipt: Receipt(receipt, session: session))),
       at: now, into: &actions)
-    hold(receipt, incarnation: incarnation, of: index, at: now)
+    hold(receipt, incarnation: incarnation, of: index, at: now, into: &actions)
   }
 
   private mutating func hold(
-    _ receipt: SessionReceipt, incarnation: UInt32, of index: Int, at now: Instant
+    _ receipt: SessionReceipt, incarnation: UInt32, of index: Int, at now: Instant,
+    into actions: inout [Action]
   ) {
     count({ $0.delivered += 1 }, for: index)
+    let isAutomatic = clients[index].acknowledgesAutomatically
+    if isAutomatic, let session = clients[index].session(of: incarnation) {
+      let ack = Settlement(session: session, tag: receipt.tag, multiple: false, kind: .ack)
+      record(.settled(ack), at: now, into: &actions)
+    }
     guard case .consume(let consumption) = clients[index].behaviour else { return }
     let choice = consumption.answers.choice(
       of: clients[index].description.id, number: clients[index].received)
     clients[index].received += 1
+    if isAutomatic {
+      if choice == .drop, phase != .drain, clients[index].session(of: incarnation) != nil {
+        actions.append(.submit(clients[index].description.id, .drop))
+      }
+      return
+    }
     clients[index].held.append(
       Client.Held(
         due: now + consumption.hold, incarnation: incarnation, tag: receipt.tag, choice: choice))
@@ -106,12 +118,13 @@ extension Interpreter {
     into actions: inout [Action]
   ) {
     clients[index].outstanding -= 1
+    clients[index].resender?.end(operation, isConfirmed: outcome == .confirmed, at: now)
     if clients[index].consumer == .asked(operation) { answered(index, outcome, at: now) }
     if outcome == .confirmed { count({ $0.confirmed += 1 }, for: index) }
     if outcome == .empty { count({ $0.emptyGets += 1 }, for: index) }
     record(.completed(operation, history(outcome, of: index)), at: now, into: &actions)
     if case .message(let incarnation, let receipt) = outcome {
-      hold(receipt, incarnation: incarnation, of: index, at: now)
+      hold(receipt, incarnation: incarnation, of: index, at: now, into: &actions)
     }
   }
 

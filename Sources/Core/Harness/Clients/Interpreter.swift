@@ -33,6 +33,8 @@ package struct Interpreter: Sendable {
 
   /// The most operations a client may have unanswered; a generator that wants more waits.
   package static let maximumOutstanding = 20_000
+  /// The most deliveries that a consumer holds; beyond it, the oldest are settled early.
+  package static let maximumHeld = 50_000
   /// How long a consumer waits before it asks again for a consumer that was refused.
   package static let consumeRetry = Duration.milliseconds(500)
 

@@ -15,10 +15,13 @@ package struct MessageBody: Hashable, Sendable {
 
   /// What tells this run's messages from another's.
   package var nonce: UInt64
+  /// Whether the run's messages have delivery mode 1. It does not change their bodies.
+  package var isTransient: Bool
 
   /// Bodies of the run with this nonce.
-  package init(nonce: UInt64) {
+  package init(nonce: UInt64, isTransient: Bool = false) {
     self.nonce = nonce
+    self.isTransient = isTransient
   }
 
   /// The body of a message with `bytes` bytes, at least `minimumBytes`.

@@ -19,7 +19,7 @@ public protocol Workload: Sendable {
   /// The workload with resolved parameters.
   init(seed: UInt64, parameters: WorkloadSettings)
   /// The clients for these nodes and queues, with ids dense from zero; the order is part of the
-  /// plan.
+  /// plan. With `--producers` or `--consumers` it is also called with nodes that repeat.
   func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan]
 }
 
@@ -110,6 +110,12 @@ public struct ClientPlan: Sendable {
   /// An earlier client of the same node, with a connection of its own, on which this one has its
   /// channel; nil if it has its own.
   public var connectionOwner: ClientID?
+  /// Whether it publishes a message again when a publish ends without a confirm.
+  package var resendsUnconfirmed = false
+  /// Whether its session consumes and gets with `no-ack`.
+  package var acknowledgesAutomatically = false
+  /// Whether it is a consumer that stays idle until the drain.
+  package var consumesOnlyInDrain = false
 
   /// A client.
   public init(_ description: ClientDescription, _ behaviour: ClientBehaviour) {
@@ -130,7 +136,7 @@ public enum ClientBehaviour: Sendable {
 public struct Consumption: Hashable, Sendable {
   /// How messages come to it.
   public enum Supply: Hashable, Sendable {
-    /// The broker pushes them, at most so many unacknowledged ones.
+    /// The broker pushes them, at most so many unacknowledged ones; 0 for no limit.
     case push(prefetch: Int)
     /// It gets one after the other, and waits so long after an empty answer.
     case get(pause: Duration)

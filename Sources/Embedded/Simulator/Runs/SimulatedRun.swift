@@ -54,7 +54,7 @@ package struct SimulatedRun {
           connect: { node, name, report in
             let settings = SessionSettings(
               name: name, credentials: system.credentials, deadlines: plan.deadlines,
-              body: MessageBody(nonce: plan.seed))
+              body: MessageBody(nonce: plan.seed), traffic: plan.traffic)
             return system.session(to: node, settings: settings, report: report)
           }, sink: sink)
       },
