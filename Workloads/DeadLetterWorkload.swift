@@ -19,7 +19,7 @@ public struct DeadLetterWorkload: Workload {
       WorkloadParameter(
         "consumers-per-node", 1, in: 0...32, "consumers per node, on both queues"),
       WorkloadParameter(
-        "prefetch", 5, in: Traffic.prefetches, "maximum unacked messages per consumer; 0: unlimited"),
+        "prefetch", 5, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
       WorkloadParameter(
         "hold-ns", 80_000_000, in: 0...3_600_000_000_000,
         "consumer processing time per message"),

@@ -17,7 +17,7 @@ public struct PushPollWorkload: Workload {
     WorkloadParameter(
       "consumers-per-node", 1, in: 1...32, "basic.consume consumers per node and queue"),
     WorkloadParameter(
-      "prefetch", 1, in: Traffic.prefetches, "maximum unacked messages per consumer; 0: unlimited"),
+      "prefetch", 1, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
   ]
 
   /// Those of `linearizable`. Its claims are not tested on a pushed queue, and so do not count.

@@ -14,7 +14,7 @@ public struct QueueWorkload: Workload {
         "consumers-per-node", 1, in: 0...32,
         "basic.consume consumers per node and queue"),
       WorkloadParameter(
-        "prefetch", 1, in: Traffic.prefetches, "maximum unacked messages per consumer; 0: unlimited"),
+        "prefetch", 1, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
       WorkloadParameter(
         "getters-per-node", 0, in: 0...32, "basic.get consumers per node and queue"),
       WorkloadParameter(

@@ -12,7 +12,7 @@ public struct RequeueWorkload: Workload {
     Publishing.parameters + [
       WorkloadParameter("consumers-per-node", 2, in: 1...32, "consumers per node and queue"),
       WorkloadParameter(
-        "prefetch", 5, in: Traffic.prefetches, "maximum unacked messages per consumer; 0: unlimited"),
+        "prefetch", 5, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
       WorkloadParameter(
         "hold-ns", 20_000_000, in: 0...3_600_000_000_000,
         "consumer processing time per message"),

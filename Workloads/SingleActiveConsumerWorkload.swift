@@ -12,7 +12,7 @@ public struct SingleActiveConsumerWorkload: Workload {
     Publishing.parameters + [
       WorkloadParameter("consumers-per-node", 1, in: 1...32, "consumers per node and queue"),
       WorkloadParameter(
-        "prefetch", 10, in: Traffic.prefetches, "maximum unacked messages per consumer; 0: unlimited"),
+        "prefetch", 10, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
       WorkloadParameter(
         "hold-ns", 5_000_000, in: 0...3_600_000_000_000,
         "consumer processing time per message"),

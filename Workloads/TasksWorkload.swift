@@ -13,7 +13,7 @@ public struct TasksWorkload: Workload {
     Publishing.parameters + [
       WorkloadParameter("consumers-per-node", 2, in: 1...32, "workers per node and queue"),
       WorkloadParameter(
-        "prefetch", 40, in: Traffic.prefetches, "maximum unacked messages per worker; 0: unlimited"),
+        "prefetch", 40, in: Traffic.prefetches, "unacked messages per worker; 0 is unlimited"),
       WorkloadParameter(
         "hold-ns", 1_500_000_000, in: 0...3_600_000_000_000,
         "worker processing time per message"),

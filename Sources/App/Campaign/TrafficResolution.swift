@@ -102,17 +102,15 @@ extension PlanOptions {
     guard (try? PlanOptions(scenario))?.trafficProblem == problem else {
       throw CommandFailure(ExitStatus.usage, problem)
     }
-    let document = try? YAMLDocument(scenario.yaml, file: scenario.file, root: "scenario")
-    let path = "scenario.traffic"
-    let error = DocumentError(
-      file: scenario.file, line: document?.line(of: path), path: path, problem: problem)
+    let error = DocumentError(key: "traffic", of: scenario, problem: problem)
     throw CommandFailure(ExitStatus.corrupt, error.description)
   }
 
   private var trafficProblem: String? {
     if traffic == Traffic(), trafficParameters == TrafficParameters() { return nil }
     var resolved = plan()
-    return resolveTraffic(in: &resolved) ?? ClientLayout(of: resolved, workload: workload).problem
+    if let problem = resolveTraffic(in: &resolved) { return problem }
+    return ClientLayout(of: resolved, workload: workload).problem
   }
 
   private func trafficSettings(of plan: TestPlan) -> [(TrafficKey, WorkloadSettings.Entry)] {
