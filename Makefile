@@ -51,6 +51,7 @@ soak: test-build
 	scripts/soak/scenarios
 	scripts/soak/heal
 	scripts/soak/hosts
+	scripts/soak/install
 	scripts/soak/broker
 	scripts/soak/simulator
 

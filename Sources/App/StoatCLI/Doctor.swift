@@ -21,7 +21,9 @@ struct Doctor: AsyncParsableCommand {
         stoat doctor --hosts hosts.yaml
       """)
 
-  @Option(help: "The directory of a generic-unix RabbitMQ build. (default: the Debian package)")
+  @Option(
+    help: "A generic-unix RabbitMQ directory or a conda prefix. (default: the Debian package)",
+    completion: .directory)
   var rabbitmqHome: String?
 
   @OptionGroup(title: "Hosts") var hosts: HostArguments
@@ -45,6 +47,12 @@ struct Doctor: AsyncParsableCommand {
     for version in UnpackedRabbitMQ.versions {
       await findings.append(
         rabbitMQ(home: try? UnpackedRabbitMQ.home(version), name: "--rabbitmq \(version)"))
+    }
+    if rabbitmqHome == nil, !findings[1].isGood, findings.dropFirst(2).contains(where: \.isGood) {
+      // A user without root may have only the versions in the cache.
+      findings[1] = Finding(
+        isGood: true, text: "RabbitMQ: select one of the versions below with --rabbitmq",
+        warning: findings[1].text)
     }
     findings += [nodeProgram(), await loopback(), openFiles()]
     for finding in findings {

@@ -24,10 +24,9 @@ struct Stoat: AsyncParsableCommand {
       """,
     version: Surroundings.version,
     subcommands: [
-      Compare.self, Test.self, Replay.self, Simulate.self, Plan.self, ScenarioListing.self,
-      Check.self,
-      ReportAgain.self, Verify.self, Bundle.self, Export.self, Heal.self, Doctor.self, Bench.self,
-      BrokerStart.self,
+      Compare.self, Assess.self, Test.self, Replay.self, Simulate.self, Plan.self,
+      ScenarioListing.self, Check.self, ReportAgain.self, Verify.self, Bundle.self, Export.self,
+      Heal.self, Doctor.self, RabbitMQCommand.self, Bench.self, BrokerStart.self,
     ])
 
   static func main() async {

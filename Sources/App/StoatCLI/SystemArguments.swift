@@ -3,6 +3,7 @@ import Broker
 import BrokerServer
 import Campaign
 import Clients
+import Environment
 import Systems
 
 /// The options that choose and configure the system under test.
@@ -55,19 +56,24 @@ struct SystemArguments: ParsableArguments {
     completion: .list(ClientKind.allCases.map(\.rawValue)))
   var client = ClientKind.stoat.rawValue
 
-  @Option(help: "The directory of a generic-unix RabbitMQ build. (default: the Debian package)")
+  @Option(
+    help: "A generic-unix RabbitMQ directory or a conda prefix. (default: the Debian package)",
+    completion: .directory)
   var rabbitmqHome: String?
 
   @Option(
     help: """
-      A RabbitMQ version unpacked by scripts/rabbitmq; stoat doctor lists them. (default: the \
-      Debian package)
+      A RabbitMQ version from stoat rabbitmq install; stoat rabbitmq list shows them. (default: \
+      the Debian package)
       """,
     completion: .custom { _, _, _ in UnpackedRabbitMQ.versions })
   var rabbitmq: String?
 
   @Option(
-    help: "The RabbitMQ version that the upgrade fault switches to. (default: none)",
+    help: """
+      The RabbitMQ that the upgrade fault switches to: an installed version, or a directory as for \
+      --rabbitmq-home. (default: none)
+      """,
     completion: .custom { _, _, _ in UnpackedRabbitMQ.versions })
   var upgradeTo: String?
 
@@ -109,7 +115,7 @@ struct SystemArguments: ParsableArguments {
     spec.keepsRemoteFiles = keepRemote
     spec.version = rabbitmq
     spec.home = rabbitmqHome
-    spec.upgradeTo = upgradeTo
+    spec.upgradeTo = upgradeTo.map { Self.upgradeTarget($0) }
     spec.usesKhepri = khepri
     spec.plantedBugs = plantBug.map { bug in
       PlantedBugs.allNames.first { $0.lowercased() == bug.lowercased() } ?? bug
@@ -118,6 +124,14 @@ struct SystemArguments: ParsableArguments {
     spec.tls = TLSSettings(
       authorities: attachCA, certificate: attachCertificate, key: attachKey, serverName: attachName)
     return spec
+  }
+
+  /// A version as it is, or a directory as an absolute path. An installed version takes precedence
+  /// over a directory of the same name.
+  private static func upgradeTarget(_ text: String) -> String {
+    let isDirectory =
+      text.contains(byte: "/") || (Paths.isDirectory(text) && !UnpackedRabbitMQ.has(text))
+    return isDirectory ? Paths.absolute(text) : text
   }
 
   /// What has to be in the environment so that a command does the same again, passwords left out.

@@ -27,7 +27,7 @@ import Testing
     #expect(result.errors.contains("has no mirrored queues, which were removed in 4.0"))
     let absent = try await StoatProgram.run(
       ["compare", "--rabbitmq", "4.9.9"], in: scratch.path, environment: environment)
-    #expect(absent.ending == .exited(69) && absent.errors.contains("scripts/rabbitmq 4.9.9"))
+    #expect(absent.ending == .exited(69) && absent.errors.contains("rabbitmq install 4.9.9"))
   }
 
   /// From the installed RabbitMQ, which is older than 3.13.

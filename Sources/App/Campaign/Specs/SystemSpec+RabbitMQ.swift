@@ -18,7 +18,7 @@ extension SystemSpec {
       hosts == nil ? try await RabbitMQInstallation.local(home: resolvedHome()) : nil
     let next =
       if hosts == nil, let upgradeTo {
-        try await RabbitMQInstallation.local(home: Self.home(of: upgradeTo))
+        try await RabbitMQInstallation.local(home: Self.home(ofUpgrade: upgradeTo))
       } else { RabbitMQInstallation?.none }
     let places = if let hosts { try await installations(on: hosts) } else { [RabbitMQHost]() }
     if let plan, let found = installation ?? places.first?.installation {
@@ -62,9 +62,15 @@ extension SystemSpec {
     return try await Self.home(of: version)
   }
 
-  /// The directory of a version that scripts/rabbitmq has unpacked; nil if it is the installed one.
+  /// The directory that `upgradeTo` names, by absolute path or by version.
+  private static func home(ofUpgrade target: String) async throws -> String? {
+    if target.hasBytePrefix("/") { return target }
+    return try await Self.home(of: target)
+  }
+
+  /// The directory of a version in the user's cache; nil if it is the machine's own version.
   private static func home(of version: String) async throws -> String? {
-    if !UnpackedRabbitMQ.versions.contains(version),
+    if !UnpackedRabbitMQ.has(version),
       (try? await RabbitMQInstallation.local(home: nil))?.version == version
     {
       return nil
@@ -75,7 +81,8 @@ extension SystemSpec {
   /// The RabbitMQ of each host, looked for on all of them at the same time.
   private func installations(on hosts: ReachedHosts) async throws -> [RabbitMQHost] {
     let home = try await resolvedHome()
-    let upgraded: String?? = if let upgradeTo { try await Self.home(of: upgradeTo) } else { nil }
+    let upgraded: String?? =
+      if let upgradeTo { try await Self.home(ofUpgrade: upgradeTo) } else { nil }
     return try await atOnce(hosts.hosts) { (host) async throws(SystemFailure) in
       let installation = try await RabbitMQInstallation.find(
         home: host.reach.entry.rabbitmqHome ?? home, on: host.host)

@@ -48,6 +48,17 @@ package enum ErlangCompatibility: Hashable, Sendable {
     }
   }
 
+  /// The major Erlang versions that a release supports, e.g. `26` or `25 to 26`; nil if unknown.
+  package static func majorVersions(for rabbitMQ: String) -> String? {
+    let release = numbers(of: rabbitMQ)
+    guard let row = matrix.last(where: { !release.lexicographicallyPrecedes($0.since) }) else {
+      return nil
+    }
+    let oldest = row.oldest[0]
+    if lastSeries.lexicographicallyPrecedes(release.prefix(2)) { return "\(oldest) or later" }
+    return oldest == row.newest ? "\(oldest)" : "\(oldest) to \(row.newest)"
+  }
+
   /// The numbers before any suffix: 4, 1 and 0 for `4.1.0-beta.1`.
   private static func numbers(of version: String) -> [Int] {
     version.prefix(while: { $0.isNumber || $0 == "." }).fields(separatedBy: ".")
@@ -71,6 +82,6 @@ extension RabbitMQInstallation {
     throw SystemFailure(
       .unavailable,
       "\(reason), but \(erlangRoot)\(place) has Erlang \(erlangVersion). Install a newer Erlang "
-        + "and put its erl first in PATH.")
+        + "and put its erl first in PATH, or use stoat rabbitmq install, which includes Erlang.")
   }
 }

@@ -19,17 +19,17 @@ package struct RabbitMQInstallation: Hashable, Sendable {
   package var epmd: String
   /// The kinds of queue that it has: the code of mirrors is gone since 4.0.
   package var kinds = QueueKind.allCases
-  /// The packages from which scripts/rabbitmq has unpacked it, with their revisions; empty if it
-  /// was not that.
+  /// The packages that `stoat rabbitmq install` made it from, with their revisions; otherwise
+  /// empty.
   package var packages: [String] = []
 
   /// Where Debian's and RPM packages put the scripts.
   package static let packagedHome = "/usr/lib/rabbitmq"
 
-  /// Finds RabbitMQ on `host`: the generic-unix tree `home`, or without one the distribution's
-  /// package.
+  /// Finds RabbitMQ on `host`: in `home`, which is a generic-unix tree, a conda prefix or a
+  /// directory made by `stoat rabbitmq install`; without `home`, the distribution's package.
   ///
-  /// Erlang is the one that scripts/rabbitmq has put beside `home`, or the `erl` that is first in
+  /// Erlang is the one in the directory `erlang` beside the tree, or the `erl` that is first in
   /// `searchPath`, by default that of the host's user and the system's directories. Throws
   /// `unavailable` with what to install.
   package static func find(
@@ -44,6 +44,14 @@ package struct RabbitMQInstallation: Hashable, Sendable {
       host: host, home: home, packagedHome: packagedHome, searchPath: path
     ).find()
   }
+
+  /// The version of a generic-unix tree, which needs no Erlang.
+  package static func version(
+    ofTree tree: String, on host: any Host
+  ) async throws(SystemFailure) -> String {
+    try await InstallationSearch(host: host, home: tree, packagedHome: packagedHome, searchPath: [])
+      .version(of: tree)
+  }
 }
 
 /// A search for a RabbitMQ and its Erlang, in a few questions to the host.
@@ -53,17 +61,21 @@ private struct InstallationSearch {
   let packagedHome: String
   let searchPath: [String]
 
+  /// A conda prefix has a wrapper in `bin`, so its `lib/rabbitmq` comes first.
   private var scripts: [String] {
-    home.map { ["\($0)/sbin/rabbitmq-server", "\($0)/bin/rabbitmq-server"] }
-      ?? ["\(packagedHome)/bin/rabbitmq-server"]
+    guard let home else { return ["\(packagedHome)/bin/rabbitmq-server"] }
+    let trees = [home, "\(home)/lib/rabbitmq", "\(home)/home"]
+    return trees.map { "\($0)/sbin/rabbitmq-server" } + ["\(home)/bin/rabbitmq-server"]
   }
 
   func find() async throws(SystemFailure) -> RabbitMQInstallation {
-    let above = home.map { $0.fields(separatedBy: "/").dropLast().reduce("") { "\($0)/\($1)" } }
-    let searchPath = (above.map { ["\($0)/erlang/bin"] } ?? []) + searchPath
-    let programs = try await programs(at: scripts + searchPath.map { "\($0)/erl" })
-    guard let script = scripts.first(where: { programs[$0] != nil }), let server = programs[script]
+    let servers = try await self.programs(at: scripts)
+    guard let script = scripts.first(where: { servers[$0] != nil }), let server = servers[script]
     else { throw noServer }
+    let parents = script.fields(separatedBy: "/").dropLast(3)
+    let above: String? = home == nil ? nil : parents.map { "/\($0)" }.joined()
+    let searchPath = (above.map { ["\($0)/erlang/bin"] } ?? []) + searchPath
+    let programs = try await programs(at: searchPath.map { "\($0)/erl" })
     // The package's script is a link into a tree of the generic-unix layout.
     let tree = grandparent(of: server)
     let version = try await version(of: tree)
@@ -106,15 +118,15 @@ private struct InstallationSearch {
       return SystemFailure(
         .unavailable,
         "no RabbitMQ in \(home)\(host.onName): there is no sbin/rabbitmq-server. Name the "
-          + "directory of an unpacked rabbitmq-server-generic-unix archive, or leave out "
-          + "--rabbitmq-home.")
+          + "directory of an unpacked rabbitmq-server-generic-unix archive or of a conda prefix, "
+          + "or get a version with 'stoat rabbitmq install VERSION'.")
     }
     return SystemFailure(
       .unavailable,
       "RabbitMQ is not installed\(host.onName): there is no \(scripts[0]). Install it with "
         + "'apt-get install rabbitmq-server' (make does this); the service need not be running. "
-        + "For another version, unpack a rabbitmq-server-generic-unix archive and use "
-        + "--rabbitmq-home DIR.")
+        + "Without root, or for another version, run 'stoat rabbitmq install VERSION' and use "
+        + "--rabbitmq VERSION.")
   }
 
   private var noErlang: SystemFailure {
@@ -125,7 +137,7 @@ private struct InstallationSearch {
         + "dependency of rabbitmq-server).")
   }
 
-  private func version(of tree: String) async throws(SystemFailure) -> String {
+  func version(of tree: String) async throws(SystemFailure) -> String {
     let plugins = try await host.files(at: ["\(tree)/plugins"])[0]?.names ?? []
     if let plugin = plugins.first(where: { $0.hasPrefix("rabbit-") }) {
       // Before 3.9 plugins are archives.

@@ -1,0 +1,189 @@
+import Environment
+import Glibc
+import Hosts
+import TestSupport
+import Testing
+
+/// `stoat rabbitmq` without a network: downloads come from scripts that stand in for the tools.
+@Suite struct RabbitMQCommandTests {
+  private let scratch: ScratchDirectory
+  private let host = LocalHost()
+
+  init() throws { scratch = try ScratchDirectory() }
+
+  private var cache: String { scratch.file("cache/stoat") }
+
+  private var environment: [String: String] {
+    ["XDG_CACHE_HOME": scratch.file("cache"), "PATH": scratch.file("bin") + ":/usr/bin:/bin"]
+  }
+
+  private var leftovers: [String] { host.directoryEntries(cache).filter { $0 != "install.lock" } }
+
+  private func stoat(
+    _ arguments: [String], with variables: [String: String] = [:]
+  ) async throws -> CommandResult {
+    try await StoatProgram.run(
+      arguments, in: scratch.path, environment: environment.merging(variables) { _, new in new })
+  }
+
+  private func install(_ arguments: String...) async throws -> CommandResult {
+    try await stoat(["rabbitmq", "install"] + arguments)
+  }
+
+  /// The words of a version's line in the list.
+  private func listed(_ version: String) async throws -> [String] {
+    let lines = try await stoat(["rabbitmq", "list"]).output.textLines
+    return lines.map { $0.fields(separatedBy: " ") }.last { $0.first == version } ?? []
+  }
+
+  /// Writes an executable file.
+  private func write(_ name: String, _ text: String = "") throws {
+    let path = scratch.file(name)
+    try host.makeDirectory(path.cut(atLast: "/")?.before ?? scratch.path)
+    try host.write(text, to: path, mode: 0o755)
+  }
+
+  private func writeErlang(_ root: String, version: String) throws {
+    for name in ["erl", "epmd", "erl_call"] { try write("\(root)/bin/\(name)") }
+    try write("\(root)/releases/1/OTP_VERSION", version + "\n")
+  }
+
+  private func writeRabbitMQ(_ tree: String, version: String) throws {
+    try write("\(tree)/sbin/rabbitmq-server")
+    try write("\(tree)/plugins/rabbit-1/ebin/rabbit.app", "{vsn, \"\(version)\"}")
+  }
+
+  private func writeArchive(_ name: String, version: String) async throws {
+    try writeRabbitMQ("tree/server", version: version)
+    let tar = Command(
+      "/bin/tar", ["-czf", scratch.file(name), "-C", scratch.file("tree"), "server"],
+      environment: environment)
+    let result = try await host.run(tar, timeout: .seconds(60))
+    try #require(result.succeeded, "\(result.errors)")
+  }
+
+  /// A conda prefix with 3.13.7, and a micromamba that copies it and then runs `ending`.
+  private func writeMicromamba(then ending: String = "") throws {
+    try writeRabbitMQ("prefix/lib/rabbitmq", version: "3.13.7")
+    try writeErlang("prefix/lib/erlang", version: "26.2.5")
+    try write("prefix/bin/rabbitmq-server")
+    try write("prefix/conda-meta/rabbitmq-server-3.13.7-h1_0.json")
+    try write("bin/micromamba", "#!/bin/sh\necho \"$@\" >>calls\ncp -r prefix \"$4\"\n\(ending)\n")
+  }
+
+  @Test func concurrentInstallationsFromCondaForgeDownloadOnce() async throws {
+    try writeMicromamba()
+    #expect(try await listed("3.13.7") == ["3.13.7", "available", "conda-forge", "26", "yes"])
+    async let other = install("3.13")
+    let first = try await install("3.13.7")
+    let second = try await other
+    #expect(first.succeeded && second.succeeded, "\(first.errors)\(second.errors)")
+    let calls = host.readText(scratch.file("calls"))?.textLines ?? []
+    #expect(calls.count == 1)
+    let ending = "--override-channels --channel conda-forge rabbitmq-server==3.13.7"
+    #expect(calls.first?.hasSuffix(ending) == true)
+    #expect(leftovers == ["rabbitmq-3.13.7"])
+    #expect(host.readText(cache + "/rabbitmq-3.13.7/packages") == "rabbitmq-server 3.13.7-h1_0\n")
+    #expect(try await listed("3.13.7") == ["3.13.7", "installed", "conda-forge", "26.2.5", "no"])
+    #expect(try await stoat(["doctor"]).output.contains("(--rabbitmq 3.13.7)"))
+    #expect(try await stoat(["plan", "--rabbitmq", "3.13"]).succeeded)
+  }
+
+  @Test(arguments: [
+    ("echo no such package >&2; exit 1", Int32(69), "no such package"),
+    ("rm -r \"$4/lib/rabbitmq\"", Int32(69), "no RabbitMQ"),
+    ("kill -INT $PPID; sleep 600", Int32(130), ""),
+  ])
+  func aFailedDownloadLeavesNothing(ending: String, status: Int32, text: String) async throws {
+    try writeMicromamba(then: ending)
+    let result = try await install("3.13.7")
+    #expect(result.ending == .exited(status), "\(result.errors)")
+    #expect(text.isEmpty || result.errors.contains(text), "\(result.errors)")
+    #expect(leftovers == [])
+    #expect(host.processes(marked: "install:\(cache)").isEmpty)
+  }
+
+  @Test func aKilledInstallationIsNotUsedAndIsRepeated() async throws {
+    try writeMicromamba(then: "kill -KILL $PPID")
+    #expect(try await install("3.13.7").ending == .signalled(SIGKILL))
+    #expect(try await listed("3.13.7").contains("incomplete"))
+    #expect(try await stoat(["plan", "--rabbitmq", "3.13.7"]).ending == .exited(69))
+    try writeMicromamba()
+    #expect(try await install("3.13.7").succeeded)
+    #expect(leftovers == ["rabbitmq-3.13.7"])
+  }
+
+  @Test func theEmbeddedDebianScriptRunsAndItsFailureIsReported() async throws {
+    try write("bin/apt-get", "#!/bin/sh\necho mirror unreachable >&2\nexit 100\n")
+    let result = try await install("4.0")
+    #expect(result.ending == .exited(69))
+    #expect(result.errors.contains("4.0.5") && result.errors.contains("mirror unreachable"))
+    #expect(leftovers == [])
+  }
+
+  @Test func anArchiveGetsASuitableErlang() async throws {
+    try await writeArchive("a.tar.gz", version: "3.13.2")
+    try writeErlang("old", version: "25.3")
+    let tooOld = try await install("a.tar.gz", "--erlang", "old")
+    #expect(tooOld.ending == .exited(69) && tooOld.errors.contains("needs Erlang 26"))
+    // The first erl in PATH hides the machine's.
+    let path = ["PATH": scratch.file("old/bin") + ":/usr/bin:/bin"]
+    let none = try await stoat(["rabbitmq", "install", "a.tar.gz"], with: path)
+    #expect(none.ending == .exited(69) && none.errors.contains("--erlang"))
+    #expect(try await install("3.13.3", "--archive", "a.tar.gz").ending == .exited(64))
+    #expect(leftovers == [])
+
+    try writeMicromamba()
+    #expect(try await install("3.13.7").succeeded)
+    let result = try await stoat(["rabbitmq", "install", "a.tar.gz"], with: path)
+    #expect(result.succeeded, "\(result.errors)")
+    #expect(try await listed("3.13.2") == ["3.13.2", "installed", "archive", "26.2.5", "no"])
+    #expect(try await install("3.13", "--archive", "a.tar.gz").output.contains("already"))
+    try write("tree/server/patch")
+    try await writeArchive("b.tar.gz", version: "3.13.2")
+    #expect(try await install("b.tar.gz").ending == .exited(64))
+    #expect(leftovers == ["rabbitmq-3.13.2", "rabbitmq-3.13.7"])
+  }
+
+  @Test func invalidArchivesAreRejected() async throws {
+    try write("text.tar.gz", "not an archive")
+    try await writeArchive("path.tar.gz", version: "3.13.7/../../x")
+    for name in ["text.tar.gz", "path.tar.gz"] {
+      #expect(try await install(name).ending == .exited(65), "\(name)")
+    }
+    #expect(leftovers == [])
+  }
+
+  @Test(arguments: [
+    [], ["latest"], ["3.13.7; id"], ["3.13.*"], ["3.11"], ["../3.13.7"], ["missing.tar.xz"],
+    ["3.13.7", "--from", "debian"], ["3.13.7", "--from", "archive"], ["3.13.7", "--erlang", "."],
+  ] as [[String]])
+  func usageErrorsChangeNothing(arguments: [String]) async throws {
+    try writeMicromamba()
+    let result = try await stoat(["rabbitmq", "install"] + arguments)
+    #expect(result.ending == .exited(64), "\(result.errors)")
+    #expect(!host.isDirectory(cache))
+  }
+
+  @Test(arguments: [("PATH", "micromamba-installation"), ("XDG_CACHE_HOME", "a space")])
+  func anUnsuitableEnvironmentIsExplained(variable: String, text: String) async throws {
+    try writeMicromamba()
+    let result = try await stoat(
+      ["rabbitmq", "install", "3.13.7"], with: [variable: scratch.file("a b")])
+    #expect(result.ending == .exited(69) && result.errors.contains(text), "\(result.errors)")
+  }
+
+  /// The refusal names both versions, so both directories were found.
+  @Test func condaPrefixesAndDirectoriesCanBeUpgraded() async throws {
+    try writeMicromamba()
+    try writeRabbitMQ("next", version: "4.3.0")
+    let result = try await stoat([
+      "compare", "--rabbitmq-home", "prefix", "--upgrade-to", "next", "--scenario",
+      "rolling-upgrade",
+    ])
+    #expect(result.ending == .exited(64), "\(result.errors)")
+    #expect(result.errors.contains("3.13.7 -> 4.2 -> 4.3.0"), "\(result.errors)")
+    let doctor = try await stoat(["doctor", "--rabbitmq-home", "prefix"])
+    #expect(doctor.output.contains("3.13.7 on Erlang 26.2.5"), "\(doctor.output)")
+  }
+}
