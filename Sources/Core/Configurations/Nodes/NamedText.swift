@@ -1,3 +1,5 @@
+import Environment
+
 /// The text of an input file, with the name that error messages use for it.
 package struct NamedText: Hashable, Sendable {
   package var name: String
@@ -7,4 +9,7 @@ package struct NamedText: Hashable, Sendable {
     self.name = name
     self.text = text
   }
+
+  /// The text without a byte order mark.
+  var content: String { text.removingBytePrefix("\u{FEFF}") ?? text }
 }
