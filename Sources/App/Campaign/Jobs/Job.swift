@@ -7,6 +7,8 @@ package struct Job: Sendable {
   package var spec: RunSpec
   /// The command that repeats the run, for the reports.
   var reproduce: String
+  /// Replaces `reproduce` with a command that names the run's directory.
+  package var reproduceFromDirectory: (@Sendable (String) -> String)?
   /// The outcome that the user expects; it decides the exit code.
   package var expectation: Expectation?
   /// The outcome that the scenario expects; it counts only if the user expects none.

@@ -76,6 +76,9 @@ package final class JobRunner: Sendable {
     var result = try comparison.get()
     result.setOrigin(plan: job.spec.plan, control: job.spec.control, spec: job.spec)
     result.run.environment += job.settings
+    if let command = job.reproduceFromDirectory?(result.run.identity.directory) {
+      result.run.reproduce = command
+    }
     let decision = job.expectation == nil ? job.scenarioExpectation?.decide(result) : nil
     result.expectation = job.expectation ?? decision?.expectation
     result.run.warnings += doubts.map { RunWarning(.other, $0) }

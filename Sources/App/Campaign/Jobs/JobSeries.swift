@@ -40,6 +40,12 @@ package final class JobSeries: Sendable {
     }
   }
 
+  /// How far one job got.
+  enum Progress: Sendable {
+    case finished(CompareResult)
+    case unfinished(UnfinishedRun)
+  }
+
   private struct State: Sendable {
     var record: SeriesRecord
     /// Nil until the first run has a directory.
@@ -87,9 +93,36 @@ package final class JobSeries: Sendable {
       exitCode: code, recordError: now.recordError)
   }
 
+  /// One element per job. `reason` explains the jobs that are running or have not been reached.
+  func progress(endedBecause reason: String) -> [Progress] {
+    let now = state.withLock { $0 }
+    var results = now.results[...]
+    return now.record.entries.map { entry -> Progress in
+      if entry.state == .finished, let result = results.popFirst() { return .finished(result) }
+      var run = UnfinishedRun(
+        schedule: entry.schedule, seed: entry.seed, state: .notStarted,
+        reason: entry.reason.isEmpty ? reason : entry.reason)
+      if entry.state == .started { run.state = .interrupted }
+      if entry.state == .failed { run.state = .failed }
+      return .unfinished(run)
+    }
+  }
+
+  /// Whether the next job would fail too: for the same option, file or missing program.
+  static func isFatal(_ status: Int32) -> Bool {
+    [ExitStatus.usage, ExitStatus.corrupt, ExitStatus.unavailable].contains(status)
+  }
+
   /// Throws only if the runner is stopped.
   package func run(
     with runner: JobRunner, observe: (Event) -> Void = { _ in }
+  ) async throws(CancellationError) -> Outcome {
+    try await run(with: runner, refusal: { _ in nil }, observe: observe)
+  }
+
+  /// Skips each job for whose index `refusal` returns a reason when its turn comes.
+  func run(
+    with runner: JobRunner, refusal: (Int) -> String?, observe: (Event) -> Void
   ) async throws(CancellationError) -> Outcome {
     let clock = MonotonicClock()
     for (index, job) in jobs.enumerated() {
@@ -97,6 +130,10 @@ package final class JobSeries: Sendable {
         skip(from: index, because: "the time budget was spent")
         observe(.budgetSpent(index: index))
         break
+      }
+      if let reason = refusal(index) {
+        update { $0.record.entries[index].reason = reason }
+        continue
       }
       do {
         let finished = try await runner.run(job, onDirectory: { self.start(index, in: $0) })
@@ -115,8 +152,7 @@ package final class JobSeries: Sendable {
           state.firstError = state.firstError ?? failure.status
         }
         observe(.failed(index: index, failure))
-        // The next job would lack the same option or program.
-        if [ExitStatus.usage, ExitStatus.unavailable].contains(failure.status) {
+        if Self.isFatal(failure.status) {
           skip(from: index + 1, because: "an earlier run failed")
           break
         }

@@ -1,0 +1,69 @@
+package import Harness
+package import Operations
+
+/// What a set of scenarios showed about one broker version and configuration.
+package struct Assessment: Sendable {
+  /// The baseline's plan, which states the configuration.
+  package var plan: TestPlan
+  package var scenarios: [AssessedScenario]
+  package var budget: Duration
+  package var elapsed = Duration.zero
+  /// The command that repeats the assessment.
+  package var command = ""
+  /// False for the embedded broker, whose results say nothing about RabbitMQ.
+  package var isRabbitMQ = true
+
+  package init(plan: TestPlan, scenarios: [AssessedScenario], budget: Duration) {
+    self.plan = plan
+    self.scenarios = scenarios
+    self.budget = budget
+  }
+
+  /// The queue types that are compared.
+  package var kinds: [QueueKind] {
+    plan.queues.map(\.kind).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+  }
+
+  package var results: [CompareResult] { scenarios.flatMap(\.results) }
+
+  /// The scenarios that are not about a known bug and have results.
+  package var measured: [AssessedScenario] {
+    scenarios.filter { $0.bug == nil && !$0.results.isEmpty }
+  }
+
+  /// The scenarios that apply and have no result.
+  package var missing: [AssessedScenario] {
+    scenarios.filter { $0.exclusion == nil && $0.results.isEmpty }
+  }
+
+  /// The runs that ended with an error.
+  package var failed: [UnfinishedRun] {
+    scenarios.flatMap(\.unfinished).filter { $0.state == .failed }
+  }
+
+  /// The runs that do not meet the user's expectation.
+  package var unexpected: [CompareResult] {
+    results.filter { $0.outcomes?.allSatisfy(\.isMet) == false }
+  }
+
+  /// Invalid after a violation that counts, a reproduced bug or an unmet expectation. Otherwise
+  /// valid only if every scenario that applies has run, and every run was conclusive.
+  package var verdict: Verdict {
+    let isViolated = scenarios.contains { scenario in
+      !scenario.reproductions.isEmpty
+        || scenario.results.contains { scenario.hasViolation(in: $0.run) }
+    }
+    if isViolated || !unexpected.isEmpty { return .invalid }
+    let isComplete = !results.isEmpty && missing.isEmpty && failed.isEmpty
+    return isComplete && scenarios.allSatisfy(\.inconclusive.isEmpty) ? .valid : .unknown
+  }
+
+  /// Why a long net tick time lengthens the runs; nil if it does not.
+  package var netTickNote: String? {
+    let tick = plan.cluster.netTick
+    guard tick >= .seconds(10) else { return nil }
+    return "With a net tick time of \(Readable.setting(tick)), the faults of the standard "
+      + "scenarios last \(Int(tick / Duration.seconds(5))) times as long, so fewer runs fit the "
+      + "budget. Raise --budget, or pass --net-tick 5s, which also shortens outages."
+  }
+}

@@ -1,0 +1,102 @@
+import Harness
+import Judging
+import Operations
+
+/// The opening sentences of an assessment: what was lost, what else failed, what is open.
+struct AssessmentAnswer {
+  private typealias Line = AssessmentBlock.Line
+
+  let assessment: Assessment
+  let links: RunReportLinks
+
+  var sentences: [AssessmentBlock.Line] {
+    if assessment.results.isEmpty { return [[.text("No run finished, so nothing is known.")]] }
+    let all: [Line] = [losses, findings, gaps]
+    return all.filter { !$0.isEmpty }
+  }
+
+  private var losses: Line {
+    if assessment.measured.isEmpty { return [] }
+    let kinds = assessment.kinds
+    let clauses: [Line] = kinds.map { loss(of: $0, isFirst: $0 == kinds.first) }
+    return Line(joining: clauses, separator: "; ") + [.text(".")]
+  }
+
+  private func loss(of kind: QueueKind, isFirst: Bool) -> Line {
+    let rows = assessment.measured
+    let name = (isFirst ? Readable.sentence(kind.displayName) : kind.displayName) + " queues"
+    let lossy = rows.filter { ($0.lost(kind) ?? 0) > 0 }
+    let open = rows.filter { $0.lost(kind) == nil }
+    let all = Readable.counted(rows.count, "scenario")
+    var line: Line = []
+    if !lossy.isEmpty {
+      let total: Int = lossy.reduce(0) { $0 + ($1.lost(kind) ?? 0) }
+      let lost = Readable.counted(total, "confirmed message")
+      line.append(.text("\(name) lost \(lost) in \(lossy.count) of \(all)"))
+      line += names(lossy) { $0.worstRun(for: kind) }
+    } else if open.count == rows.count {
+      line.append(.text("\(name) have no conclusive result"))
+      return line + names(open) { $0.worstRun(for: kind) }
+    } else {
+      let share = open.isEmpty ? all : "\(rows.count - open.count) of \(all)"
+      line.append(.text("\(name) lost no confirmed message in \(share)"))
+    }
+    if open.isEmpty { return line }
+    line.append(.text(", and their loss is unknown in \(open.count)"))
+    return line + names(open) { $0.worstRun(for: kind) }
+  }
+
+  private var findings: Line {
+    var clauses: [Line] = []
+    let reproduced = assessment.scenarios.filter { !$0.reproductions.isEmpty }
+    if !reproduced.isEmpty {
+      let count = Readable.counted(reproduced.count, "known quorum queue bug")
+      let start: Line = [.text("separate runs reproduced \(count) of this version")]
+      clauses.append(start + names(reproduced) { $0.reproductions.first })
+    }
+    let violated = assessment.scenarios.filter { scenario in
+      scenario.reproductions.isEmpty
+        && scenario.results.contains { scenario.hasViolation(in: $0.run) }
+    }
+    if !violated.isEmpty {
+      let count = Readable.counted(violated.count, "scenario")
+      let start: Line = [.text("guarantees that should hold were violated in \(count)")]
+      let runs = names(violated) { scenario in
+        scenario.results.first { scenario.hasViolation(in: $0.run) }
+      }
+      clauses.append(start + runs)
+    }
+    if let first = assessment.unexpected.first {
+      let count = Readable.counted(assessment.unexpected.count, "run")
+      clauses.append([.link(count, to: links.url(of: first)), .text(" did not meet --expect")])
+    }
+    if clauses.isEmpty { return [] }
+    var line = Line(joining: clauses, separator: "; ")
+    if case .text(let start) = line[0] { line[0] = .text(Readable.sentence(start)) }
+    return line + [.text(".")]
+  }
+
+  private var gaps: Line {
+    let (missing, failed) = (assessment.missing.count, assessment.failed.count)
+    let open = assessment.scenarios.flatMap(\.inconclusive).count
+    var parts: [String] = []
+    if missing > 0 { parts.append("no result for \(Readable.counted(missing, "scenario"))") }
+    if failed > 0 { parts.append(Readable.counted(failed, "failed run")) }
+    if open > 0 { parts.append(Readable.counted(open, "inconclusive run")) }
+    if !parts.isEmpty { return [.text("The assessment is incomplete: \(Readable.list(parts)).")] }
+    guard assessment.verdict == .valid else { return [] }
+    return [.text("Every scenario that applies ran, and nothing else that counts was violated.")]
+  }
+
+  /// ` (losing, pause-leader)`, each linked to a run.
+  private func names(
+    _ scenarios: [AssessedScenario], run: (AssessedScenario) -> CompareResult?
+  ) -> Line {
+    var shown: [Line] = scenarios.prefix(4).map { [.link($0.name, to: links.url(of: run($0)))] }
+    if scenarios.count > 4 { shown.append([.text("\(scenarios.count - 4) more")]) }
+    var line: Line = [.text(" (")]
+    line += Line(joining: shown, separator: ", ")
+    line.append(.text(")"))
+    return line
+  }
+}

@@ -1,0 +1,241 @@
+import Harness
+import Judging
+import Operations
+
+/// The sections of an assessment's page, below the answer.
+struct AssessmentSections {
+  private typealias Line = AssessmentBlock.Line
+  private typealias Fact = (name: String, value: AssessmentBlock.Line)
+
+  /// The entries of a run's environment that describe the configuration.
+  private static let settingNames: Set<String> = [
+    "nodes", "cluster_partition_handling", "net_ticktime", "metadata store", "erlang", "mirroring",
+    "members of quorum queues", "workload", "client", "client choices", "planted bugs",
+  ]
+
+  let assessment: Assessment
+  let links: RunReportLinks
+
+  var blocks: [AssessmentBlock] {
+    var all = results + violations
+    if assessment.isRabbitMQ { all += migration + bugs }
+    return all + settings + untested
+  }
+
+  /// The plans with the assessed queues and clients, which the runs of known bugs do not use.
+  private var plans: [TestPlan] {
+    [assessment.plan] + assessment.scenarios.filter { $0.bug == nil }.compactMap(\.plan)
+  }
+
+  private var results: [AssessmentBlock] {
+    if assessment.measured.isEmpty { return [] }
+    let legend =
+      "Lost: confirmed messages that disappeared; \"unknown\" if a run could not tell. "
+      + "Duplicates: repeated deliveries. Longest outage: the longest time without a confirm on "
+      + "any node. p99 confirm: over the whole run, without publishes that got no answer. Over "
+      + "several seeds, counts are added and the worst time is shown."
+    var blocks: [AssessmentBlock] = [
+      .heading("Results by fault"), .results(AssessmentTable(assessment, links: links)),
+      .note([.text(legend)]),
+    ]
+    for scenario in assessment.measured {
+      let names = differences(of: scenario)
+      if names.isEmpty { continue }
+      let text = " differs from the baseline in \(Readable.list(names))."
+      let url = links.url(of: scenario.results.first)
+      blocks.append(.note([.link(scenario.name, to: url), .text(text)]))
+    }
+    return blocks
+  }
+
+  private func differences(of scenario: AssessedScenario) -> [String] {
+    guard let plan = scenario.plan else { return [] }
+    let base = assessment.plan
+    let (own, assessed) = (plan.cluster, base.cluster)
+    let (queue, reference) = (plan.queues.first, base.queues.first)
+    let checks: [(name: String, isSame: Bool)] = [
+      ("the number of nodes", own.nodes == assessed.nodes),
+      ("partition handling", own.partitionHandling == assessed.partitionHandling),
+      ("net tick time", own.netTick == assessed.netTick),
+      ("node settings", own.configuration.settings == assessed.configuration.settings),
+      ("initial mirroring", queue?.mirroring == reference?.mirroring),
+      ("queue policy", queue?.policy == reference?.policy),
+      ("queue arguments", queue?.options == reference?.options),
+      ("workload", plan.workload == base.workload && plan.traffic == base.traffic),
+    ]
+    return checks.filter { !$0.isSame }.map { $0.name }
+  }
+
+  private var violations: [AssessmentBlock] {
+    if assessment.results.isEmpty { return [] }
+    var found: [(text: String, runs: [CompareResult])] = []
+    for scenario in assessment.scenarios {
+      // The table shows the losses, and the section on bugs the reproductions.
+      for result in scenario.results where scenario.bug?.isShown(by: result.run) != true {
+        let shown = DistinctViolation.all(in: result.run).filter {
+          !$0.isLoss || scenario.bug != nil
+        }
+        var texts = shown.map { Self.words($0) }
+        texts += (result.outcomes ?? []).filter { !$0.isMet }.map(\.line)
+        for text in texts {
+          let place = found.firstIndex { $0.text == text } ?? found.count
+          if place == found.count { found.append((text, [])) }
+          found[place].runs.append(result)
+        }
+      }
+    }
+    let lines = found.map { Line([.text($0.text + ": ")]) + links.line($0.runs) }
+    let none = AssessmentBlock.paragraph([.text("None was found in these runs.")])
+    return [.heading("Other violated guarantees"), lines.isEmpty ? none : .list(lines)]
+  }
+
+  private static func words(_ violation: DistinctViolation) -> String {
+    var text = violation.clause
+    if !violation.isAboutLogs { text += " in \(violation.kind.displayName) queues" }
+    let status = violation.isRequired ? "" : ", not required"
+    return Readable.sentence(text) + " (\(violation.finding.guarantee.rawValue)\(status))"
+  }
+
+  private var migration: [AssessmentBlock] {
+    let advice = MigrationAdvice(plans.filter { !$0.changesMirroring })
+    let keys = advice.keys
+    var blocks: [AssessmentBlock] = [.heading("Moving to quorum queues")]
+    if !assessment.kinds.contains(.quorum) {
+      return blocks + [.paragraph([.text("Not assessed: --kinds has no quorum queues.")])]
+    }
+    if keys.isEmpty {
+      let text = "Quorum queues support all policy keys and arguments that were tested."
+      blocks.append(.paragraph([.text(text)]))
+    } else {
+      let intro = "Quorum queues do not support these keys and arguments, and ran without them."
+      let facts: [Fact] = keys.map { ($0, [.text(advice.advice(for: $0))]) }
+      blocks += [.paragraph([.text(intro)]), .facts(facts)]
+    }
+    let scope =
+      "This covers the tested queues; --definitions and --like give them the settings of one of "
+      + "yours. A queue's type cannot be changed: declare a new queue and move the clients to it."
+    return blocks + [.note([.text(scope)])]
+  }
+
+  private var bugs: [AssessmentBlock] {
+    var blocks: [AssessmentBlock] = []
+    for scenario in assessment.scenarios {
+      guard let bug = scenario.bug else { continue }
+      let urls: [Line] = bug.links.map { [.link($0, to: $0)] }
+      let upstream: Line =
+        urls.isEmpty ? [.text("Not reported yet.")] : Line(joining: urls, separator: ", ")
+      let certainty = bug.isCauseConfirmed ? "Cause (confirmed)" : "Cause (inferred)"
+      let facts: [Fact] = [
+        ("In this assessment", status(of: scenario)), ("Affected versions", [.text(bug.versions)]),
+        (certainty, [.text(bug.cause)]), ("Upstream", upstream),
+      ]
+      blocks += [.subheading(bug.title), .facts(facts)]
+    }
+    let intro =
+      blocks.isEmpty
+      ? "Stoat has no scenario for a known bug of this version. That does not mean it has none."
+      : "These are the bugs that Stoat can reproduce, not all that are known. Each runs on the "
+        + "assessed node configuration with its own queues and clients. A reproduction shows the "
+        + "symptoms; it does not prove the cause."
+    return [.heading("Known bugs of this version"), .paragraph([.text(intro)])] + blocks
+  }
+
+  private func status(of scenario: AssessedScenario) -> Line {
+    let (hits, runs) = (scenario.reproductions, Readable.counted(scenario.results.count, "run"))
+    if let first = hits.first {
+      let symptoms = DistinctViolation.all(in: first.run).filter { !$0.isAboutLogs }.map(\.clause)
+      let text = "Reproduced in \(hits.count) of \(runs) (\(Readable.list(symptoms))): "
+      return Line([.text(text)]) + links.line(hits)
+    }
+    if scenario.results.isEmpty {
+      let reason = scenario.exclusion ?? scenario.unfinished.first?.reason ?? "no run was planned"
+      return [.text("Not run: \(reason).")]
+    }
+    let isClean = scenario.results.allSatisfy { $0.verdict == .valid }
+    let text =
+      isClean ? "Not reproduced in \(runs), which does not rule it out: " : "Inconclusive: "
+    return Line([.text(text)]) + links.line(scenario.results)
+  }
+
+  private var settings: [AssessmentBlock] {
+    var blocks: [AssessmentBlock] = [.heading("Configuration")]
+    if let result = assessment.measured.first?.results.first {
+      let known = ConfigurationFacts(result.run.environment)
+      let general = known.others.filter { setting in
+        Self.settingNames.contains(setting.name)
+          && !known.effective.contains { $0.name == setting.name }
+      }
+      let facts: [Fact] = (general + known.effective).map { ($0.name, [.text($0.value)]) }
+      blocks.append(.paragraph([.text("In effect during "), links.span(result), .text(":")]))
+      blocks.append(.facts(facts))
+    }
+    var omitted: [OmittedSetting] = []
+    var allowances: [String] = []
+    for plan in plans {
+      for setting in plan.cluster.configuration.omitted where !omitted.contains(setting) {
+        if !setting.isUnsupportedByQuorum { omitted.append(setting) }
+      }
+      for text in plan.allowances where !allowances.contains(text) { allowances.append(text) }
+    }
+    if !omitted.isEmpty {
+      let lines: [Line] = omitted.map {
+        [.code($0.key), .text(" (\($0.source.rawValue)): \($0.reason)")]
+      }
+      blocks += [.subheading("Left out of the test cluster"), .list(lines)]
+    }
+    if !allowances.isEmpty {
+      let lines: [Line] = allowances.map { [.text($0)] }
+      blocks += [.subheading("Losses and duplicates that these settings allow"), .list(lines)]
+    }
+    return blocks.count > 1 ? blocks : []
+  }
+
+  private var untested: [AssessmentBlock] {
+    var lines: [Line] = []
+    for scenario in assessment.scenarios {
+      if let reason = scenario.exclusion {
+        lines.append([.text("\(scenario.name): not applicable (\(reason))")])
+      }
+      let failed = scenario.unfinished.filter { $0.state == .failed }
+      let others = scenario.unfinished.filter { $0.state != .failed }
+      for run in failed { lines.append([.text(run.line)]) }
+      if let first = others.first {
+        let more = ", and " + Readable.counted(others.count - 1, "more seed")
+        lines.append([.text(others.count > 1 ? first.line + more : first.line)])
+      }
+      for result in scenario.inconclusive {
+        let open = result.run.openFindings.filter(\.isRequired).map(\.text)
+        let reasons = (result.run.doubts + open).prefix(3).joined(separator: "; ")
+        lines.append([links.span(result), .text(": inconclusive (\(reasons))")])
+      }
+    }
+    if let note = assessment.netTickNote { lines.append([.text(note)]) }
+    for text in limits { lines.append([.text(text)]) }
+    return [.heading("What was not tested"), .list(lines)]
+  }
+
+  private var limits: [String] {
+    var texts = [
+      "Disk faults, power failures, resource alarms, membership changes, streams, and protocols "
+        + "other than AMQP 0-9-1.",
+      "Your hardware and network. Outages and latencies are those of the test machines, with "
+        + "clients that do not fail over to another node.",
+      "Rare failures. A few runs without a loss do not show that none can occur; a larger "
+        + "--budget adds seeds.",
+    ]
+    let tick = assessment.plan.cluster.netTick
+    if tick < .seconds(60), assessment.results.first?.run.isAttached != true {
+      texts.append(
+        "RabbitMQ's default net tick time of 60 s. These runs used \(Readable.setting(tick)), so "
+          + "nodes detect a partition sooner.")
+    }
+    return texts
+  }
+}
+
+extension TestPlan {
+  /// Whether its initial mirroring is a step of the scenario, and no policy of the user's.
+  fileprivate var changesMirroring: Bool {
+    schedule.steps.contains { $0.fault.kind == .setMirroring }
+  }
+}

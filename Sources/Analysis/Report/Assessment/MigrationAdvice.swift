@@ -1,0 +1,59 @@
+import Harness
+import Judging
+import Operations
+
+/// The policy keys and arguments in use that quorum queues do not support, and what to do.
+struct MigrationAdvice {
+  /// Each key once, the mirroring policy first.
+  private(set) var keys: [String] = []
+  /// What happens to a quorum queue that is given the key.
+  private var reasons: [String: String] = [:]
+
+  init(_ plans: [TestPlan]) {
+    for plan in plans {
+      for queue in plan.queues where queue.kind == .mirrored {
+        let mirroring = queue.mirroring
+        add("ha-mode")
+        if mirroring.replicas > 0 || !mirroring.named.isEmpty { add("ha-params") }
+        add("ha-sync-mode")
+        if mirroring.promoteOnFailure != .always { add("ha-promote-on-failure") }
+        if mirroring.promoteOnShutdown != nil { add("ha-promote-on-shutdown") }
+        for entry in queue.policy.entries where entry.key.hasPrefix("ha-") { add(entry.key) }
+      }
+      for setting in plan.cluster.configuration.omitted where setting.isUnsupportedByQuorum {
+        add(setting.key)
+        reasons[setting.key] = setting.reason
+      }
+    }
+  }
+
+  private mutating func add(_ key: String) {
+    if !keys.contains(key) { keys.append(key) }
+  }
+
+  func advice(for key: String) -> String {
+    let reason = reasons[key].map { Readable.sentence($0) + ". " } ?? ""
+    return reason + Self.remedy(for: key)
+  }
+
+  private static func remedy(for key: String) -> String {
+    switch String(key.dropFirst(key.hasPrefix("x-") ? 2 : 0)) {
+    case "ha-mode":
+      "Remove it. Declare the queue with x-queue-type: quorum, which is always replicated."
+    case "ha-params":
+      "Remove it. Set the number of replicas with x-quorum-initial-group-size: 3 or 5."
+    case "ha-sync-mode", "ha-sync-batch-size":
+      "Remove it. Replicas catch up in the background, without blocking the queue."
+    case "ha-promote-on-failure", "ha-promote-on-shutdown":
+      "Remove it. Only an up-to-date replica is elected; without a majority the queue waits."
+    case "max-priority":
+      "Use one queue per priority. Quorum queues have no priorities before 4.0, and two in 4.0."
+    case "queue-mode", "queue-version":
+      "Remove it. Quorum queues have their own storage and write every message to disk."
+    case "queue-master-locator": "Use queue-leader-locator instead."
+    case "overflow":
+      "Use reject-publish or drop-head. With reject-publish, publishers must handle the nack."
+    default: "Remove it, or keep the queues that depend on it as classic queues."
+    }
+  }
+}

@@ -1,0 +1,89 @@
+import ArgumentParser
+import Campaign
+import Environment
+import Glibc
+import Harness
+import Judging
+import Operations
+import Report
+
+/// `stoat assess`: a standard set of scenarios within a time budget, and one page about them.
+struct Assess: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    abstract: "Assess a RabbitMQ version and configuration, and write one page about it.",
+    discussion: """
+      Runs a baseline, a standard set of faults and the known bugs of the version, and writes \
+      assessment.html. By default mirrored and quorum queues run side by side, or classic and \
+      quorum queues where there are no mirrored ones. --scenario takes a comma-separated list and \
+      replaces the standard set.
+
+      Exit code 0: complete, with no violation except loss from mirrored or classic queues under \
+      faults. 1: another violation, a reproduced bug, or an unmet --expect. 2: incomplete or \
+      inconclusive.
+
+      Example:
+        stoat assess --rabbitmq 3.13.7 --partition-handling pause_minority
+        stoat assess --scenario kill-leader,kill-all --budget 1h
+      """)
+
+  @OptionGroup(title: "Plan") var plan: PlanArguments
+  @OptionGroup(title: "System") var system: SystemArguments
+  @OptionGroup(title: "Output") var output: OutputArguments
+
+  @Option(
+    help: """
+      Finish within this time: runs that cannot fit are skipped, and time to spare adds seeds. \
+      (default: 20m, with one seed)
+      """)
+  var budget: TimeSpan?
+
+  func run() async throws {
+    if output.expect?.lowercased().contains("control:") == true {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "--expect cannot use control: in an assessment, whose baseline is a run of its own")
+    }
+    let spec = try system.spec()
+    let assessment = try await makePlan(on: spec)
+    let prefix = system.reproductionPrefix(for: spec)
+    let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
+    let series = try AssessmentSeries(
+      assessment, budget: budget?.duration ?? .seconds(20 * 60), addsSeeds: budget != nil,
+      command: prefix + "stoat assess " + words, runsDirectory: output.runsDirectory,
+      makeJob: { try makeJob($0, for: $1, prefix: prefix) })
+    let isLocal = spec.broker == .rabbitmq && spec.hosts == nil
+    let shared = isLocal ? try SharedCluster(for: series.jobs.map(\.spec.plan)) : nil
+    Glibc.exit(try await AssessmentConsole(series, output: output).run(on: shared))
+  }
+
+  private func makePlan(on spec: SystemSpec) async throws -> AssessmentPlan {
+    let available = try await spec.availableKinds()
+    let hasMirrors = available.contains(.mirrored) && spec.broker != .attached
+    let version = try await spec.localVersion()
+    var arguments = plan
+    arguments.kinds = plan.kinds ?? (hasMirrors ? "mirrored,quorum" : "classic,quorum")
+    let chosen: [String?] = try plan.scenarioNames()
+    return try AssessmentPlan(
+      system: spec, version: version,
+      chosen: plan.schedule == nil ? nil : chosen.compactMap(\.self)
+    ) { scenario in
+      arguments.schedule = scenario
+      return try arguments.options(attachedTo: spec.addresses, available: available)
+    }
+  }
+
+  private func makeJob(
+    _ spec: RunSpec, for entry: AssessmentPlan.Entry, prefix: String
+  ) throws -> Job {
+    var job = Job(spec, reproduce: "")
+    // --expect is about the assessed queues, which the run of a known bug does not have.
+    if entry.scenario.bug == nil, let options = entry.options {
+      job.expectation = try output.job(
+        spec, reproduce: "", scenario: ScenarioExpectation(options, on: spec.system)
+      ).expectation
+    }
+    // No command of compare gives every plan of an assessment.
+    job.reproduceFromDirectory = { prefix + "stoat replay " + Reproduction.quoted($0) }
+    return job
+  }
+}

@@ -1,0 +1,167 @@
+import Harness
+@testable import Judging
+import Operations
+import TestSupport
+import Testing
+
+@testable import Report
+
+/// The verdict and the pages of an assessment, from constructed results.
+@Suite struct AssessmentReportTests {
+  private static func result(
+    _ name: String, mirrored: Judgement = .held, quorum: Judgement = .held,
+    guarantee: Guarantee = .atLeastOnce
+  ) -> CompareResult {
+    func queue(_ id: UInt32, _ kind: QueueKind, _ judgement: Judgement) -> QueueResult {
+      let isLoss = guarantee == .atLeastOnce && judgement == .violated
+      var findings = [SampleResult.finding(id, guarantee, judgement)]
+      if guarantee != .atLeastOnce {
+        findings.append(SampleResult.finding(id, .atLeastOnce, .held))
+      }
+      return SampleResult.queue(
+        id, kind, required: findings.map(\.guarantee), findings: findings,
+        SampleResult.counts(id, confirmed: 500, lost: isLoss ? 97 : 0))
+    }
+    var run = SampleResult.control
+    run.identity = SampleResult.identity(name, seconds: 30)
+    run.schedule = PlannedSchedule(name: name, steps: [])
+    run.queues = [queue(0, .mirrored, mirrored), queue(1, .quorum, quorum)]
+    return CompareResult(run: run)
+  }
+
+  private static func scenario(
+    _ results: [CompareResult], role: AssessedScenario.Role = .fault
+  ) -> AssessedScenario {
+    var scenario = AssessedScenario(name: "fault", title: "A <b>fault</b> | [x](y)", role: role)
+    scenario.results = results
+    return scenario
+  }
+
+  private static func assessment(_ scenarios: [AssessedScenario]) -> Assessment {
+    let policy = Mirroring(replicas: 2, syncMode: .manual, promoteOnFailure: .always)
+    let queues = [QueueKind.mirrored, .quorum].enumerated().map { id, kind in
+      QueuePlan(
+        id: QueueID(UInt32(id)), name: kind.rawValue, kind: kind, mirroring: policy, groupSize: 0,
+        required: [])
+    }
+    let second = Duration.seconds(1)
+    var plan = TestPlan(
+      name: "none", seed: 1, cluster: SampleResult.cluster, leader: NodeID(1), queues: queues,
+      workload: WorkloadPlan(name: "queue", settings: WorkloadSettings(defaultsOf: [])),
+      schedule: FaultSchedule(name: "none", steps: []), load: second,
+      deadlines: Deadlines(
+        open: second, operation: second, confirm: second, recovery: second, drain: second),
+      criteria: Criteria(minimumConfirmed: 100, unavailabilityBound: second))
+    plan.cluster.configuration.omitted = [
+      OmittedSetting(.argument, key: "x-max-priority", reason: "no", isUnsupportedByQuorum: true),
+      OmittedSetting(.conf, key: "listeners.tcp.default", reason: "Stoat sets the listeners"),
+    ]
+    var baseline = AssessedScenario(name: "none", title: "No faults", role: .baseline)
+    baseline.results = [result("none")]
+    return Assessment(plan: plan, scenarios: [baseline] + scenarios, budget: .seconds(1200))
+  }
+
+  private static func report(_ assessment: Assessment) -> AssessmentReport {
+    var links: [String: String] = [:]
+    for result in assessment.results {
+      links[result.run.identity.directory] = "\(result.run.identity.name) 1/report.html"
+    }
+    return AssessmentReport(assessment, links: links)
+  }
+
+  private static func page(_ assessment: Assessment) throws -> ParsedXML {
+    try ParsedXML(String(report(assessment).html.dropFirst("<!DOCTYPE html>\n".count)))
+  }
+
+  @Test func onlyLossFromMirroredQueuesUnderFaultsIsAccepted() {
+    let bug = AssessedScenario.Role.bug(KnownBug.all[0])
+    let corrupt = Self.result("a", mirrored: .violated, guarantee: .integrity)
+    let excluded = AssessedScenario(name: "a", title: "A", role: .fault, exclusion: "no mirrors")
+    let cases: [(AssessedScenario, Verdict)] = [
+      (Self.scenario([Self.result("a")]), .valid),
+      (Self.scenario([Self.result("a", mirrored: .violated)]), .valid),
+      (excluded, .valid),
+      (Self.scenario([Self.result("a")], role: bug), .valid),
+      (Self.scenario([Self.result("a", mirrored: .violated)], role: .baseline), .invalid),
+      (Self.scenario([corrupt]), .invalid),
+      (Self.scenario([Self.result("a", quorum: .violated)]), .invalid),
+      (Self.scenario([Self.result("a", quorum: .violated)], role: bug), .invalid),
+      (Self.scenario([Self.result("a", mirrored: .violated, quorum: .unknown("?"))]), .unknown),
+      (Self.scenario([]), .unknown),
+    ]
+    for (place, (scenario, verdict)) in cases.enumerated() {
+      #expect(Self.assessment([scenario]).verdict == verdict, "case \(place)")
+    }
+  }
+
+  @Test func lossesAreAddedAndAnUnknownIsNeverZero() throws {
+    let runs = [
+      Self.result("a", mirrored: .violated),
+      Self.result("b", mirrored: .violated, quorum: .unknown("the drain timed out")),
+    ]
+    let page = try Self.page(Self.assessment([Self.scenario(runs)]))
+    let lost = page.all("td").filter { $0.attributes["data-label"]?.hasSuffix("lost") == true }
+    #expect(lost.map(\.text) == ["0", "0", "194", "unknown"])
+    let answer = try #require(page.all("header").first).text
+    #expect(answer.contains("194") && answer.contains("unknown in 1"))
+    #expect(page.all("li").contains { $0.text.contains("the drain timed out") })
+    let links = Set(page.values(of: "href"))
+    #expect(links == ["none%201/report.html", "a%201/report.html", "b%201/report.html"])
+  }
+
+  @Test func userTextStaysText() throws {
+    let assessment = Self.assessment([Self.scenario([Self.result("a")])])
+    let page = try Self.page(assessment)
+    #expect(page.all("b").isEmpty && page.all("th").contains { $0.text.contains("<b>fault</b>") })
+    #expect(Self.report(assessment).markdown.contains(#"\<b\>fault\</b\> \| \[x\](y)"#))
+  }
+
+  @Test func unsupportedKeysAndOmissionsAreListedSeparately() throws {
+    let page = try Self.page(Self.assessment([]))
+    let keys = page.all("dt").map(\.text)
+    #expect(keys == ["ha-mode", "ha-params", "ha-sync-mode", "x-max-priority"])
+    #expect(page.all("code").first?.text == "listeners.tcp.default")
+  }
+
+  @Test func aKnownBugHasOneOfFourStates() throws {
+    let cases: [([CompareResult], String)] = [
+      ([Self.result("a"), Self.result("b", quorum: .violated)], "Reproduced in 1 of 2"),
+      ([Self.result("a")], "Not reproduced"),
+      ([Self.result("a", quorum: .unknown("?"))], "Inconclusive"), ([], "Not run"),
+    ]
+    let bug = KnownBug.all[0]
+    for (runs, state) in cases {
+      let page = try Self.page(Self.assessment([Self.scenario(runs, role: .bug(bug))]))
+      #expect(page.all("dd").contains { $0.text.hasPrefix(state) }, "\(state)")
+      #expect(page.values(of: "href").contains(bug.links[0]))
+    }
+  }
+
+  @Test func theSummaryFitsOneScreen() {
+    let faults = (1...30).map { Self.scenario([Self.result("f\($0)", mirrored: .violated)]) }
+    let text = Self.report(Self.assessment(faults))
+      .summary(style: TerminalStyle(colour: false, width: 80), exitCode: 0, page: "a/b.html")
+    let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
+    #expect(lines.count <= 24 && lines.allSatisfy { $0.count <= 80 }, "\(text)")
+    #expect(text.hasSuffix("a/b.html"))
+  }
+
+  @Test(arguments: [
+    ("3.8.9", "uncommitted-tail many-consumers same-leader-again"),
+    ("3.10.0", "uncommitted-tail many-consumers"), ("4.0.6", "uncommitted-tail many-consumers"),
+    ("4.0.7", "many-consumers"), ("4.1.1", ""), ("4.3.0-rc.1", "leader-change-while-down"),
+    ("unknown", ""),
+  ])
+  func bugsAreSelectedByVersion(version: String, scenarios: String) {
+    let found = KnownBug.all.filter { $0.affects(version) }.map(\.scenario)
+    #expect(found.joined(separator: " ") == scenarios)
+  }
+
+  @Test func embeddedScenariosAreThoseOfTheBugReports() throws {
+    for bug in KnownBug.all {
+      guard let yaml = bug.yaml else { continue }
+      let published = try ProjectFiles.text("docs/reports/\(bug.scenario).yaml")
+      #expect(published == yaml + "\n")
+    }
+  }
+}

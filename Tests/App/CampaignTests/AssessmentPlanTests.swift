@@ -1,0 +1,95 @@
+import Campaign
+import Harness
+import Judging
+import Operations
+import Scenarios
+import Testing
+
+/// Which scenarios an assessment runs, with which plans, and what fits its budget.
+@Suite struct AssessmentPlanTests {
+  private let system = SystemSpec(.rabbitmq)
+
+  private func plan(
+    version: String = "3.13.7", kinds: [QueueKind] = [.mirrored, .quorum], chosen: [String]? = nil,
+    change: (inout PlanOptions) -> Void = { _ in }
+  ) throws -> AssessmentPlan {
+    try AssessmentPlan(system: system, version: version, chosen: chosen) { name in
+      var options = try ScenarioFile.options(of: ScenarioFile.find(name), aimedAtOneOf: kinds)
+      options.kinds = kinds
+      change(&options)
+      return options
+    }
+  }
+
+  private func plans(_ plan: AssessmentPlan) -> [TestPlan] {
+    plan.entries.compactMap(\.scenario.plan)
+  }
+
+  @Test(arguments: [
+    (PartitionHandling.ignore, "losing"), (PartitionHandling.autoheal, "autoheal"),
+    (PartitionHandling.pauseMinority, "reconnect-minority"),
+  ])
+  func everyRunHasTheAssessedCluster(handling: PartitionHandling, partition: String) throws {
+    let all = plans(
+      try plan { options in
+        if options.scenario.name == "none" { options.cluster.partitionHandling = handling }
+      })
+    let names = all.map(\.name)
+    #expect(names.first == "none" && names.contains(partition))
+    #expect(Array(names.suffix(2)) == ["uncommitted-tail", "many-consumers"])
+    #expect(all.allSatisfy { $0.cluster.partitionHandling == handling })
+  }
+
+  @Test func lateMirrorAddsTheAssessedPolicy() throws {
+    let all = plans(try plan())
+    let late = try #require(all.first { $0.name == "late-mirror" })
+    let policy = all[0].queues[0].mirroring
+    #expect(policy.syncMode == .automatic && late.queues[0].mirroring.replicas == 1)
+    #expect(late.schedule.steps[0].fault == .setMirroring(policy))
+  }
+
+  @Test func aScenarioWithoutItsQueueTypeIsExcluded() throws {
+    let scenarios = try plan(version: "4.2.5", kinds: [.plain, .quorum]).entries.map(\.scenario)
+    #expect(scenarios.filter { $0.exclusion != nil }.map(\.name) == ["late-mirror"])
+    #expect(scenarios.allSatisfy { $0.bug == nil })
+  }
+
+  @Test func chosenScenariosReplaceTheStandardSet() throws {
+    let chosen = try plan(chosen: ["autoheal", "none", "uncommitted-tail", "autoheal"])
+    #expect(plans(chosen).map(\.name) == ["none", "autoheal", "uncommitted-tail"])
+    #expect(chosen.entries.last?.scenario.exclusion != nil)
+    let seeds: [UInt64?] = chosen.entries.map { chosen.spec(of: $0, round: 2)?.plan.seed }
+    #expect(seeds == [nil, 3, 3, nil])
+  }
+
+  @Test(arguments: ["3.8.9", "4.3.6"])
+  func everyKnownBugHasAPlan(version: String) throws {
+    let bugs = try plan(version: version).entries.map(\.scenario).filter { $0.bug != nil }
+    #expect(!bugs.isEmpty)
+    for scenario in bugs {
+      let queues = try #require(scenario.plan).queues
+      #expect(queues.allSatisfy { $0.kind == .quorum })
+    }
+  }
+
+  @Test func theStandardSetFitsTwentyMinutesAndMoreTimeAddsSeeds() throws {
+    let standard = try plan()
+    let budget = AssessmentBudget(.seconds(1200), on: system)
+    var total = Duration.zero
+    for entry in standard.entries {
+      let first = try #require(entry.scenario.plan)
+      total += budget.estimate(first, isBug: entry.scenario.bug != nil)
+    }
+    #expect(total <= budget.deadline)
+    #expect(budget.rounds(of: standard) == 1)
+    #expect(AssessmentBudget(.seconds(3600), on: system).rounds(of: standard) >= 3)
+  }
+
+  @Test func slowRunsRaiseTheEstimate() throws {
+    let first = plans(try plan())[0]
+    var budget = AssessmentBudget(.seconds(300), on: system)
+    #expect(budget.refusal(of: first, isBug: false, elapsed: .seconds(200)) == nil)
+    budget.record(first, took: .seconds(100))
+    #expect(budget.refusal(of: first, isBug: false, elapsed: .seconds(200)) != nil)
+  }
+}
