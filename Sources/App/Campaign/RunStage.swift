@@ -62,6 +62,7 @@ struct RunStage: Sendable {
       _ = await close(recorder)
       throw error
     }
+    description.settings += outcome.effectiveSettings
     let ending = await close(recorder)
     let watch = await SelfWatch(
       loopLag: outcome.largestLag, system: system, before: figures, after: machine.figures())

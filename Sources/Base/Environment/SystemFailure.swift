@@ -11,6 +11,8 @@ package struct SystemFailure: Error, Hashable, Sendable, CustomStringConvertible
     case addressInUse
     /// A deadline passed.
     case timedOut
+    /// The broker does not accept a setting, policy or queue argument that the user gave.
+    case rejected
     /// Anything else.
     case failed
   }

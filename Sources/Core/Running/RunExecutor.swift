@@ -68,7 +68,7 @@ package struct RunExecutor: Sendable {
       default: break
       }
     }
-    try await declare(through: pool)
+    let effective = try await declare(through: pool)
     try await pool.enter(.setup)
     try await pool.start()
     let phases = RunPhases(executor: self, pool: pool, occasions: occasions, traffic: traffic)
@@ -80,10 +80,11 @@ package struct RunExecutor: Sendable {
       throw error
     }
     let lag = try await pool.snapshot().largestLag
-    return RunOutcome(warnings: warnings, largestLag: lag)
+    return RunOutcome(warnings: warnings, largestLag: lag, effectiveSettings: effective)
   }
 
-  private func declare(through pool: any ClientPool) async throws {
+  /// Declares the queues and returns the effective settings.
+  private func declare(through pool: any ClientPool) async throws -> [Setting] {
     try await system.prepare(plan.queues)
     // A system's own default may be another number of members.
     let queues = plan.queues.map { queue in
@@ -92,7 +93,10 @@ package struct RunExecutor: Sendable {
       return queue
     }
     try await pool.declare(queues, on: plan.leader, within: plan.deadlines.open)
+    // A policy that does not apply would otherwise show only as a timeout for the mirrors.
+    let effective = try await (system as? any EffectiveSettings)?.effectiveSettings(of: queues)
     try await awaitReplicas()
+    return effective ?? []
   }
 
   /// Waits until every queue has all its replicas and is led by the planned node.
@@ -165,4 +169,6 @@ package struct RunOutcome: Hashable, Sendable {
   package var warnings: [String]
   /// By how much the event loop was late at worst.
   package var largestLag: Duration
+  /// The user's settings as the nodes reported them once the queues were declared.
+  package var effectiveSettings: [Setting] = []
 }

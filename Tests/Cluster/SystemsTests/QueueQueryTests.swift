@@ -76,23 +76,21 @@ import Testing
   @Test func policyDefinitions() {
     let all = Mirroring(replicas: 0, syncMode: .manual, promoteOnFailure: .always)
     #expect(
-      PolicyCommand.definition(all, layout.erlangName(of:))
-        == #"[{<<"ha-mode">>,<<"all">>},{<<"ha-sync-mode">>,<<"manual">>},"#
-        + #"{<<"ha-promote-on-failure">>,<<"always">>}]"#)
-    let two = Mirroring(replicas: 2, syncMode: .automatic, promoteOnFailure: .whenSynced)
-    #expect(
-      PolicyCommand.definition(two, layout.erlangName(of:))
-        == #"[{<<"ha-mode">>,<<"exactly">>},{<<"ha-params">>,2},"#
-        + #"{<<"ha-sync-mode">>,<<"automatic">>},"#
-        + #"{<<"ha-promote-on-failure">>,<<"when-synced">>}]"#)
+      PolicyCommand.words(all, layout.erlangName(of:))
+        == "policy ha-mode=all ha-promote-on-failure=always ha-sync-mode=manual")
+    var two = Mirroring(replicas: 2, syncMode: .automatic, promoteOnFailure: .whenSynced)
+    two.promoteOnShutdown = .always
+    let expected: QueueSettings = [
+      "ha-mode": .string("exactly"), "ha-params": .integer(2), "ha-sync-mode": .string("automatic"),
+      "ha-promote-on-failure": .string("when-synced"), "ha-promote-on-shutdown": .string("always"),
+    ]
+    #expect(PolicyCommand.definition(two, layout.erlangName(of:)) == expected)
+    #expect(expected.entries.map(\.key) == PolicyCommand.mirroringKeys)
+    #expect(all.replacing(two).promoteOnShutdown == .always)
     // Policies may name nodes that are not there.
     let named = Mirroring(
       replicas: 0, syncMode: .automatic, promoteOnFailure: .always,
       named: [NodeID(2), NodeID(9)])
-    #expect(
-      PolicyCommand.definition(named, layout.erlangName(of:))
-        == #"[{<<"ha-mode">>,<<"nodes">>},{<<"ha-params">>,[<<"r2@n2">>,<<"r9@n9">>]},"#
-        + #"{<<"ha-sync-mode">>,<<"automatic">>},{<<"ha-promote-on-failure">>,<<"always">>}]"#)
     #expect(
       PolicyCommand.words(named, layout.erlangName(of:))
         == "policy ha-mode=nodes ha-params=r2@n2,r9@n9 ha-promote-on-failure=always "

@@ -46,6 +46,7 @@ package struct CommandFailure: Error {
       switch failure.kind {
       case .unavailable: ExitStatus.unavailable
       case .addressInUse: ExitStatus.usage
+      case .rejected: ExitStatus.corrupt
       case .timedOut, .failed: ExitStatus.failure
       }
     default: ExitStatus.failure

@@ -85,6 +85,12 @@ package struct NodeLayout: Hashable, Sendable {
   package func peerPort(of node: NodeID) -> Int { basePort + 4 + 2 * number(node) }
   /// Where a node listens for clients.
   package func clientPort(of node: NodeID) -> Int { basePort + 5 + 2 * number(node) }
+  /// Three ports for a node's HTTP plugins, above those of all nodes. They stay below the port
+  /// mappers for the nine nodes that a plan can have.
+  package func pluginPorts(of node: NodeID) -> [Int] {
+    let first = basePort + 4 + 2 * nodeCount + 3 * number(node)
+    return Array(first..<first + 3)
+  }
   /// Where clients reach a node past all links, on its own host.
   package func service(of node: NodeID) -> Endpoint {
     Endpoint(host: site(of: node).address, port: clientPort(of: node))

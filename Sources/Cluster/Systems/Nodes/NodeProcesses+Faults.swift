@@ -72,15 +72,17 @@ extension NodeProcesses {
   }
 
   /// Waits until the node serves clients. A boot that ends or outlasts the deadline is begun once
-  /// more, which `onRetry` hears of.
+  /// more, which `onRetry` hears of, unless `permanentFailure` finds that it would fail again.
   package func awaitBoot(
-    _ node: NodeID, onRetry: @Sendable (String) -> Void
+    _ node: NodeID, onRetry: @Sendable (String) -> Void,
+    permanentFailure: @Sendable () async -> SystemFailure? = { nil }
   ) async throws(SystemFailure) {
     do {
       try await awaitService(of: node)
     } catch {
       try checkGoingOn()
       if Task.isCancelled { throw error }
+      if let failure = await permanentFailure() { throw failure }
       onRetry("\(error); killing and restarting it")
       try await kill(node)
       try await start(node)

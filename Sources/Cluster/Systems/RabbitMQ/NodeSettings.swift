@@ -24,7 +24,8 @@ struct NodeSettings: Hashable, Sendable {
     }
     var differences: [String] = []
     // Without Mnesia, partition handling has no effect, and RabbitMQ 4.3 need not keep its value.
-    if usesMnesia, lines[0] != planned {
+    // pause_if_all_down is a tuple that also holds the nodes.
+    if usesMnesia, lines[0] != planned, !lines[0].hasPrefix("{\(planned),") {
       differences.append("cluster_partition_handling is \(lines[0]) instead of \(planned)")
     }
     if tick != netTickSeconds {

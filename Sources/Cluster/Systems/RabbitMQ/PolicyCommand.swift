@@ -1,7 +1,7 @@
 import Harness
 import Operations
 
-/// Sets the mirroring policies of a plan's queues and removes those of an earlier call.
+/// Sets the policies and operator policies of a plan's queues and removes those of an earlier call.
 struct PolicyCommand {
   var queues: [QueuePlan]
   /// What RabbitMQ calls a node.
@@ -11,23 +11,31 @@ struct PolicyCommand {
 
   private static let prefix = "stoat "
 
-  /// The Erlang expression; its value is empty or says what RabbitMQ refused.
+  /// The Erlang expression; its value is empty or says what RabbitMQ refused, as `EscapedLines`.
   ///
-  /// Each mirrored queue has a policy of its own, whose pattern matches its whole name only.
+  /// Each queue has policies of its own, whose pattern matches its whole name only.
   var expression: String {
-    let mirrored = queues.filter { $0.kind == .mirrored }
-    let policies = mirrored.map { queue in
-      let definition = Self.definition(queue.mirroring, erlangName)
-      return "{\((Self.prefix + queue.name).erlangBinary),"
-        + "\(Self.pattern(of: queue.name).erlangBinary),\(definition)}"
+    var policies: [String] = []
+    for queue in queues {
+      let name = (Self.prefix + queue.name).erlangBinary
+      let pattern = Self.pattern(of: queue.name).erlangBinary
+      let both = [("set", Self.policy(of: queue, erlangName)), ("set_op", queue.operatorPolicy)]
+      for (function, definition) in both where !definition.isEmpty {
+        policies.append("{\(function),\(name),\(pattern),\(Self.term(definition))}")
+      }
     }
     return """
+      \(EscapedLines.prelude)
       V = <<"/">>, Wanted = [\(policies.joined(separator: ","))],
-      Have = [proplists:get_value(name, P) || P <- rabbit_policy:list(V)],
-      [rabbit_policy:delete(V, N, <<"stoat">>) || <<"\(Self.prefix)", _/binary>> = N <- Have,
-        \(removesOthers), not lists:keymember(N, 1, Wanted)],
-      iolist_to_binary([case rabbit_policy:set(V, N, R, D, 0, <<"queues">>, <<"stoat">>) of
-        ok -> []; Other -> io_lib:format("~s: ~0p~n", [N, Other]) end || {N, R, D} <- Wanted])
+      [rabbit_policy:Delete(V, N, <<"stoat">>)
+        || {List, Set, Delete} <- [{list, set, delete}, {list_op, set_op, delete_op}],
+          P <- rabbit_policy:List(V),
+          <<"\(Self.prefix)", _/binary>> = N <- [proplists:get_value(name, P)],
+          \(removesOthers), not lists:any(fun({S, M, _, _}) -> {S, M} =:= {Set, N} end, Wanted)],
+      iolist_to_binary([case rabbit_policy:Set(V, N, R, D, 0, <<"queues">>, <<"stoat">>) of
+        ok -> [];
+        {error_string, Why} -> Line([N, ": ", unicode:characters_to_binary(Why)]);
+        Other -> Line([N, ": ", Term(Other)]) end || {Set, N, R, D} <- Wanted])
       """
   }
 
@@ -37,43 +45,55 @@ struct PolicyCommand {
     return "^" + name.map { special.contains($0) ? "\\\($0)" : "\($0)" }.joined() + "$"
   }
 
-  /// The policy's definition as a question for the effective one answers, in order of its keys.
+  /// The whole policy of a queue: its own keys and, for a mirrored queue, those of its mirroring.
+  static func policy(of queue: QueuePlan, _ erlangName: (NodeID) -> String) -> QueueSettings {
+    var policy = queue.policy
+    guard queue.kind == .mirrored else { return policy }
+    for entry in definition(queue.mirroring, erlangName).entries { policy[entry.key] = entry.value }
+    return policy
+  }
+
+  /// The keys that `definition` can set.
+  static let mirroringKeys = [
+    "ha-mode", "ha-params", "ha-promote-on-failure", "ha-promote-on-shutdown", "ha-sync-mode",
+  ]
+
+  /// The mirroring as a question for the effective policy answers, in order of its keys.
   static func words(_ mirroring: Mirroring, _ erlangName: (NodeID) -> String) -> String {
-    let mode =
-      switch mode(of: mirroring) {
-      case .all: "all"
-      case .exactly(let count): "exactly ha-params=\(count)"
-      case .nodes(let nodes):
-        "nodes ha-params=" + nodes.map(erlangName).joined(separator: ",")
-      }
-    return "policy ha-mode=\(mode) ha-promote-on-failure=\(mirroring.promoteOnFailure.rawValue) "
-      + "ha-sync-mode=\(mirroring.syncMode.rawValue)"
+    "policy" + definition(mirroring, erlangName).entries.map { " \($0.key)=\($0.value)" }.joined()
   }
 
-  /// The policy's definition as an Erlang property list.
-  static func definition(_ mirroring: Mirroring, _ erlangName: (NodeID) -> String) -> String {
-    let mode =
-      switch mode(of: mirroring) {
-      case .all: #"{<<"ha-mode">>,<<"all">>}"#
-      case .exactly(let count):
-        #"{<<"ha-mode">>,<<"exactly">>},{<<"ha-params">>,\#(count)}"#
-      case .nodes(let nodes):
-        #"{<<"ha-mode">>,<<"nodes">>},{<<"ha-params">>,["#
-          + nodes.map { #"<<"\#(erlangName($0))">>"# }.joined(separator: ",") + "]}"
-      }
-    return #"[\#(mode),{<<"ha-sync-mode">>,<<"\#(mirroring.syncMode.rawValue)">>},"#
-      + #"{<<"ha-promote-on-failure">>,<<"\#(mirroring.promoteOnFailure.rawValue)">>}]"#
+  /// The policy keys for mirroring.
+  static func definition(_ mirroring: Mirroring, _ erlangName: (NodeID) -> String) -> QueueSettings
+  {
+    var keys: QueueSettings = [
+      "ha-mode": .string("all"), "ha-sync-mode": .string(mirroring.syncMode.rawValue),
+      "ha-promote-on-failure": .string(mirroring.promoteOnFailure.rawValue),
+    ]
+    if let promotion = mirroring.promoteOnShutdown {
+      keys["ha-promote-on-shutdown"] = .string(promotion.rawValue)
+    }
+    if !mirroring.named.isEmpty {
+      keys["ha-mode"] = .string("nodes")
+      keys["ha-params"] = .list(mirroring.named.map { QueueSettings.Value.string(erlangName($0)) })
+    } else if mirroring.replicas > 0 {
+      keys["ha-mode"] = .string("exactly")
+      keys["ha-params"] = .integer(Int64(mirroring.replicas))
+    }
+    return keys
   }
 
-  /// RabbitMQ's `ha-mode`.
-  private enum Mode {
-    case all
-    case exactly(Int)
-    case nodes([NodeID])
+  /// A definition as an Erlang property list. Text is written as bytes, so it cannot become code.
+  static func term(_ definition: QueueSettings) -> String {
+    let pairs = definition.entries.map { "{\($0.key.erlangBinary),\(term(of: $0.value))}" }
+    return "[" + pairs.joined(separator: ",") + "]"
   }
 
-  private static func mode(of mirroring: Mirroring) -> Mode {
-    if !mirroring.named.isEmpty { return .nodes(mirroring.named) }
-    return mirroring.replicas == 0 ? .all : .exactly(mirroring.replicas)
+  private static func term(of value: QueueSettings.Value) -> String {
+    switch value {
+    case .integer, .bool: value.description
+    case .string(let text): text.erlangBinary
+    case .list(let values): "[" + values.map { term(of: $0) }.joined(separator: ",") + "]"
+    }
   }
 }

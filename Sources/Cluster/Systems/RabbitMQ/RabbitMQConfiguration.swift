@@ -30,13 +30,22 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
   /// net-ticks, as with RabbitMQ's defaults of 180 s and 60 s.
   package var deadLetterTimeoutSeconds: Int64 { 3 * netTickSeconds }
 
+  /// That timeout for reports; the user's advanced.config may set another.
+  var deadLetterTimeout: String {
+    let given = plan.configuration.advanced.first { $0.key == Self.deadLetterKey }
+    return given.map { "\($0.term) ms" } ?? "\(deadLetterTimeoutSeconds) s"
+  }
+
+  private static let deadLetterKey = "dead_letter_worker_publisher_confirm_timeout"
+
   /// The files of a node by name, in the order in which they are to be shown.
   package func files(of node: NodeID) -> [(name: String, text: String)] {
-    [
+    let plugins = plan.configuration.plugins.map(Self.atom)
+    return [
       ("rabbitmq.conf", serverSettings(of: node)),
       ("advanced.config", hiddenSettings(of: node)),
       ("inetrc", hostNames(of: node)),
-      ("enabled_plugins", "[].\n"),
+      ("enabled_plugins", "[\(plugins.joined(separator: ","))].\n"),
     ]
   }
 
@@ -76,10 +85,23 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
       "net_ticktime = \(netTickSeconds)",
       "default_user = \(secrets.credentials.user)",
       "default_pass = \(secrets.credentials.password)",
-      "disk_free_limit.absolute = 50MB",
-      "vm_memory_high_watermark.absolute = 1GB",
     ]
+    let given = plan.configuration.settings
+    // An absolute limit of Stoat's would take precedence over the user's relative one.
+    for (limit, value) in [("disk_free_limit", "50MB"), ("vm_memory_high_watermark", "1GB")]
+    where !given.contains(where: { $0.key.hasPrefix(limit + ".") }) {
+      lines.append("\(limit).absolute = \(value)")
+    }
+    lines += given.map { "\($0.key) = \(value(of: $0))" }
     return lines.map { $0 + "\n" }.joined()
+  }
+
+  /// The value as RabbitMQ needs it: a plan names nodes as `n1`.
+  private func value(of setting: ConfSetting) -> String {
+    guard setting.key.hasPrefix("cluster_partition_handling.pause_if_all_down.nodes."),
+      let node = layout.nodes.first(where: { $0.description == setting.value })
+    else { return setting.value }
+    return layout.erlangName(of: node)
   }
 
   /// advanced.config: what rabbitmq.conf has no name for, in any version.
@@ -90,12 +112,61 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
   package func hiddenSettings(of node: NodeID) -> String {
     let place = layout.nodes.firstIndex(of: node) ?? 0
     let wait = place == 0 ? 0 : Self.firstBootSeconds + (place - 1) * Self.joinSeconds
-    return """
-      [{rabbit,[{dead_letter_worker_publisher_confirm_timeout,\(deadLetterTimeoutSeconds * 1000)},
-        {cluster_formation,[{peer_discovery_backend,rabbit_peer_discovery_classic_config},
-          {randomized_startup_delay_range,{\(wait),\(wait)}}]}]}].
+    let timeout = AdvancedSetting(
+      application: "rabbit", key: Self.deadLetterKey, term: "\(deadLetterTimeoutSeconds * 1000)")
+    let formation = AdvancedSetting(
+      application: "rabbit", key: "cluster_formation",
+      term: "[{peer_discovery_backend,rabbit_peer_discovery_classic_config},\n"
+        + "    {randomized_startup_delay_range,{\(wait),\(wait)}}]")
+    return Self.advancedConfig(
+      [timeout] + plan.configuration.advanced + [formation] + pluginListeners(of: node))
+  }
 
-      """
+  /// The text of advanced.config, with each application and key once: a later entry replaces an
+  /// earlier one.
+  private static func advancedConfig(_ entries: [AdvancedSetting]) -> String {
+    var applications: [String] = []
+    var kept: [AdvancedSetting] = []
+    for entry in entries {
+      if !applications.contains(entry.application) { applications.append(entry.application) }
+      kept.removeAll { $0.application == entry.application && $0.key == entry.key }
+      kept.append(entry)
+    }
+    let sections = applications.map { application -> String in
+      let pairs = kept.filter { $0.application == application }
+        .map { "{\(atom($0.key)),\($0.term)}" }
+      return "{\(atom(application)),[\(pairs.joined(separator: ",\n  "))]}"
+    }
+    return "[\(sections.joined(separator: ",\n "))].\n"
+  }
+
+  /// A name as an Erlang atom, quoted unless it is certain to need no quotes.
+  private static func atom(_ name: String) -> String {
+    let isPlain = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }
+    // No reserved word has an underscore.
+    if isPlain, name.first?.isLowercase == true, name.contains("_") || name == "rabbit" {
+      return name
+    }
+    let escaped = name.replacing("\\", with: "\\\\").replacing("'", with: "\\'")
+    return "'\(escaped)'"
+  }
+
+  /// Keeps plugins from their default ports, which are on all interfaces and the same for every
+  /// node. It covers every plugin that listens, since one may be enabled as a dependency.
+  private func pluginListeners(of node: NodeID) -> [AdvancedSetting] {
+    if plan.configuration.plugins.isEmpty { return [] }
+    // The HTTP plugins fall back to their default port if they are given no listener.
+    let http = layout.places.pluginPorts(of: node).map {
+      "[{ip,\"\(address(of: node))\"},{port,\($0)}]"
+    }
+    let listeners: [(String, String, String)] = [
+      ("management", "tcp_config", http[0]), ("prometheus", "tcp_config", http[1]),
+      ("web_mqtt_examples", "listener", http[2]), ("web_stomp_examples", "listener", http[2]),
+      ("mqtt", "tcp_listeners", "[]"), ("stomp", "tcp_listeners", "[]"),
+      ("stream", "tcp_listeners", "[]"), ("web_mqtt", "tcp_config", "[]"),
+      ("web_stomp", "tcp_config", "[]"),
+    ]
+    return listeners.map { AdvancedSetting(application: "rabbitmq_\($0.0)", key: $0.1, term: $0.2) }
   }
 
   private static let firstBootSeconds = 15

@@ -22,6 +22,12 @@ package struct RabbitMQSecrets: Hashable, Sendable {
     RabbitMQSecrets(cookie: Credentials.word().uppercased(), credentials: .drawn())
   }
 
+  /// The text without the cookie and the password.
+  func redacting(_ text: String) -> String {
+    text.replacing(cookie, with: Self.hidden.cookie)
+      .replacing(credentials.password, with: Self.hidden.credentials.password)
+  }
+
   /// What stands in their place where a configuration is described.
   static let hidden = RabbitMQSecrets(
     cookie: "COOKIE", credentials: Credentials(user: "USER", password: "PASSWORD"))

@@ -11,23 +11,25 @@ extension RabbitMQSystem: QueueAdministration {
   ) async throws(SystemFailure) {
     let changed = queues.map { queue in
       var queue = queue
-      queue.mirroring = mirroring
+      queue.mirroring = mirroring.replacing(queue.mirroring)
       return queue
     }
     try await set(
       PolicyCommand(queues: changed, erlangName: layout.erlangName(of:), removesOthers: false))
   }
 
-  /// The policies that the queues have, as the first node says that answers.
+  /// The mirroring that the queues have, as the first node says that answers.
   package func mirroring(of queues: [QueuePlan]) async throws(SystemFailure) -> [String] {
     let names = queues.map(\.name.erlangBinary).joined(separator: ",")
+    let keys = PolicyCommand.mirroringKeys.map(\.erlangBinary).joined(separator: ",")
     let expression = """
       Word = fun(V) when is_binary(V) -> V; (V) when is_list(V) -> lists:join(",", V);
         (V) -> io_lib:format("~0p", [V]) end,
       Words = fun(D) when is_map(D) -> maps:to_list(D); (D) when is_list(D) -> D; (_) -> [] end,
       iolist_to_binary([case rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, N)) of
         {ok, Q} -> ["policy", [[" ", K, "=", Word(V)]
-          || {K, V} <- lists:sort(Words(rabbit_policy:effective_definition(Q)))], 10];
+          || {K, V} <- lists:sort(Words(rabbit_policy:effective_definition(Q))),
+            lists:member(K, [\(keys)])], 10];
         _ -> ["no queue", 10] end || N <- [\(names)]])
       """
     return try await onAnyNode(expression, asking: "the queues' policies")
@@ -74,10 +76,14 @@ extension RabbitMQSystem: QueueAdministration {
   /// Sets policies on the first node that answers.
   func set(_ policies: PolicyCommand) async throws(SystemFailure) {
     let refused = try await onAnyNode(policies.expression, asking: "a policy update")
-    guard refused.isEmpty else {
-      throw SystemFailure(
-        .failed, "RabbitMQ rejected a policy: \(refused.joined(separator: "; "))")
+    if refused.isEmpty { return }
+    let reasons = refused.map { line in
+      EscapedLines.decode(line).split(whereSeparator: \.isNewline).joined(separator: ": ")
     }
+    throw SystemFailure(
+      policies.queues.contains(where: \.hasUserSettings) ? .rejected : .failed,
+      "RabbitMQ \(hosts[0].installation.version) rejected a policy: "
+        + reasons.joined(separator: "; "))
   }
 
   private func onAnyNode(

@@ -12,6 +12,7 @@ extension RabbitMQSystem {
   /// Starts epmd and the relay of each host and then all nodes, and waits until all see each other.
   /// The undo of each process is in the journal before the next on its host is started.
   package func start() async throws(SystemFailure) {
+    try await checkPlugins()
     try await processes.prepare { (node) async throws(SystemFailure) in
       try await self.writeFiles(of: node)
     }
@@ -21,11 +22,10 @@ extension RabbitMQSystem {
     try await startRelays(in: processes)
     try await filter?.start(journal: processes.journal)
     for node in nodes { try await processes.start(node) }
-    try await processes.forEachNode { (node) async throws(SystemFailure) in
-      try await self.awaitBoot(node, onRetry: self.options.onNotice)
-    }
+    try await awaitFirstBoot()
     try await awaitCluster(within: plan.bootDeadline, log: layout.keptLogFile)
     try await checkSettings()
+    try await checkAlarms()
     if options.usesKhepri { try await moveToKhepri() }
   }
 

@@ -113,7 +113,7 @@ package final class RabbitMQSystem: SilencedSystem, Sendable {
       Setting("net_ticktime", reported.map { "\($0.netTickSeconds) s" } ?? "unknown"),
       Setting(
         "dead_letter_worker_publisher_confirm_timeout",
-        "\(configuration.deadLetterTimeoutSeconds) s"),
+        configuration.deadLetterTimeout),
       Setting("addresses", layout.places.addresses),
     ]
     if let store = await metadataStore() { settings.append(Setting("metadata store", store)) }
@@ -161,7 +161,7 @@ package final class RabbitMQSystem: SilencedSystem, Sendable {
       name: "rabbitmq", version: installation.version, settings: settings)
   }
 
-  /// Sets one policy for each mirrored queue, and removes those of an earlier call.
+  /// Sets the policies of the queues, and removes those of an earlier call.
   package func prepare(_ queues: [QueuePlan]) async throws(SystemFailure) {
     await processes.markLogs()
     try await set(PolicyCommand(queues: queues, erlangName: layout.erlangName(of:)))

@@ -7,15 +7,17 @@ extension FaultInjector {
     let broker: any QueueAdministration = try capability("changing policies")
     let mirrored = try queues(of: .mirrored)
     let before = try await broker.mirroring(of: mirrored)
-    let wanted = broker.words(for: mirroring)
+    let wanted = mirrored.map { broker.words(for: mirroring.replacing($0.mirroring)) }
     try await broker.setMirroring(mirroring, of: mirrored)
     return {
       await repeatUntilEvidence { () async throws(SystemFailure) in
         let now = try await broker.mirroring(of: mirrored)
-        let changed = zip(before, now).count { $0 != $1 && $1 == wanted }
+        let changed = zip(before, zip(now, wanted)).count { old, new in
+          old != new.0 && new.0 == new.1
+        }
         return Sighting(
           changed == mirrored.count && now.count == mirrored.count,
-          "policies \(before) before, \(now) after, wanted '\(wanted)'",
+          "policies \(before) before, \(now) after, wanted '\(wanted[0])'",
           FaultEvidence(figures: [
             FaultFigure(.policies, Int64(mirrored.count)),
             FaultFigure(.changedPolicies, Int64(changed)),

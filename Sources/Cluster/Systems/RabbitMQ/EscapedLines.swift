@@ -1,0 +1,32 @@
+/// Carries arbitrary text from a node through `ErlangCall`, which cannot read quotes, backslashes
+/// or empty lines.
+enum EscapedLines {
+  /// Erlang definitions to put before an expression. `Line` makes one percent-encoded line of an
+  /// iolist, `Term` prints a term, and `Show` prints strings and atoms without quotes.
+  static let prelude = """
+    Escape = fun(T) -> [if C < 32; C > 126; C =:= 34; C =:= 37; C =:= 92 ->
+      io_lib:format("%~2.16.0B", [C]); true -> C end || <<C>> <= iolist_to_binary(T)] end,
+    Term = fun(T) ->
+      unicode:characters_to_binary(io_lib:format("~0tp", [T], [{chars_limit, 500}])) end,
+    Show = fun(T) when is_binary(T) -> T; (T) when is_atom(T) -> atom_to_binary(T, utf8);
+      (T) -> case T =/= [] andalso io_lib:printable_latin1_list(T) of
+        true -> list_to_binary(T); false -> Term(T) end end,
+    Line = fun(T) -> ["=", Escape(T), 10] end,
+    """
+
+  /// The text that `Line` was given.
+  static func decode(_ line: String) -> String {
+    var rest = Array(line.utf8).dropFirst()
+    var bytes: [UInt8] = []
+    while let byte = rest.popFirst() {
+      let digits = String(decoding: rest.prefix(2), as: UTF8.self)
+      if byte == UInt8(ascii: "%"), let escaped = UInt8(digits, radix: 16) {
+        bytes.append(escaped)
+        rest = rest.dropFirst(2)
+      } else {
+        bytes.append(byte)
+      }
+    }
+    return String(decoding: bytes, as: UTF8.self)
+  }
+}
