@@ -37,6 +37,9 @@ extension GuestQueues {
     case .declare(let operation, var queue, let deadLetters):
       queue.name += suffix
       queue.options.expiry = expiry
+      // The user's own x-expires must not keep the queue on the cluster for longer.
+      let given = queue.options.arguments["x-expires"]?.integer ?? 0
+      if Duration.milliseconds(given) > expiry { queue.options.arguments["x-expires"] = nil }
       return .declare(operation, queue: queue, deadLetters: deadLetters.map { $0 + suffix })
     case .count(let operation, let queue): return .count(operation, queue: queue + suffix)
     case .settle, .drop: return command

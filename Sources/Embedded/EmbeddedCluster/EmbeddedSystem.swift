@@ -28,6 +28,14 @@ package final class EmbeddedSystem: SilencedSystem, Sendable {
   /// The kinds of queue that it has.
   package static let kinds: [QueueKind] = [.plain, .quorum]
 
+  /// The queue arguments that it implements; it accepts some others and ignores them.
+  package static let queueArguments = [
+    "x-dead-letter-exchange", "x-dead-letter-routing-key", "x-dead-letter-strategy",
+    "x-delivery-limit", "x-expires", "x-max-length", "x-max-length-bytes", "x-message-ttl",
+    "x-overflow", "x-queue-leader-locator", "x-queue-type", "x-quorum-initial-group-size",
+    "x-single-active-consumer",
+  ]
+
   /// Addresses, ports and paths of this run.
   package let layout: NodeLayout
   /// The processes of the nodes and of the relays.

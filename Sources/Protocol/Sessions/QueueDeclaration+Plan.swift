@@ -25,7 +25,10 @@ extension QueueDeclaration {
     if queue.kind == .quorum {
       arguments["x-queue-type"] = "quorum"
       let planned = queue.options.deliveryLimit
-      if let limit = planned > 0 ? planned : defaults.deliveryLimit {
+      // RabbitMQ lets a positive argument override a policy's -1, which means no limit.
+      let hasPolicy = [queue.policy, queue.operatorPolicy].contains { $0["delivery-limit"] != nil }
+      let fallback = hasPolicy ? nil : defaults.deliveryLimit
+      if let limit = planned > 0 ? planned : fallback {
         arguments["x-delivery-limit"] = .int64(Int64(limit))
       }
       if queue.groupSize > 0 {
@@ -34,6 +37,21 @@ extension QueueDeclaration {
     } else if defaults.namesClassicType {
       arguments["x-queue-type"] = "classic"
     }
+    // The type is the plan's: checkers judge the queue by it.
+    for entry in queue.options.arguments.entries where entry.key != "x-queue-type" {
+      arguments[entry.key] = FieldValue(argument: entry.value)
+    }
     self.init(queue: queue.name, durable: true, arguments: arguments)
+  }
+}
+
+extension FieldValue {
+  fileprivate init(argument: QueueSettings.Value) {
+    switch argument {
+    case .integer(let number): self = .int64(number)
+    case .string(let text): self = .longString(LongString(text))
+    case .bool(let flag): self = .boolean(flag)
+    case .list(let values): self = .array(values.map { FieldValue(argument: $0) })
+    }
   }
 }

@@ -43,6 +43,24 @@ import Testing
     #expect(arguments(queue(.quorum), .planOnly) == quorum)
   }
 
+  @Test func theUsersSettingsOverrideTheDefaults() {
+    let defaults = QueueDefaults.suiting(
+      SystemDescription(name: "rabbitmq", version: "4.2.5", settings: []))
+    var given = queue(.quorum)
+    given.options.arguments = [
+      "x-delivery-limit": .integer(3), "x-flag": .bool(true), "x-queue-type": .string("stream"),
+      "x-list": .list([.string("a"), .integer(1)]),
+    ]
+    let table = arguments(given, defaults)
+    #expect(table["x-delivery-limit"]?.integer == 3)
+    #expect(table["x-queue-type"]?.text == "quorum")
+    #expect(table["x-flag"] == FieldValue.boolean(true))
+    #expect(table["x-list"] == FieldValue.array([.longString(LongString("a")), .int64(1)]))
+    var limited = queue(.quorum)
+    limited.policy["delivery-limit"] = .integer(-1)
+    #expect(arguments(limited, defaults)["x-delivery-limit"]?.integer == nil)
+  }
+
   @Test func aSessionDeclaresWithItsDefaults() throws {
     var bench = DriverBench()
     bench.driver = SessionDriver(

@@ -19,6 +19,7 @@ extension SystemSpec {
 
   /// Throws if the system cannot carry out the plan, before anything is started.
   func check(_ plan: TestPlan, on hosts: ReachedHosts?) async throws {
+    try checkConfiguration(of: plan)
     if broker == .attached { try checkAttached(plan) }
     if client != .stoat, plan.clients?.contains(where: { $0.connectionOwner != nil }) == true {
       throw CommandFailure(

@@ -39,7 +39,10 @@ package struct QueueDeclarer: Sendable {
     case .completed(_, .indefinite(let doubt, let reason)):
       lastTrouble = reason
       if case .channelClosed(let code) = doubt, Refusal.isCertain(code), next < queues.count {
-        return .fail(refusal("the declaration of \(queues[next].name)", reason))
+        var failure = refusal("the declaration of \(queues[next].name)", reason)
+        // 406 is PRECONDITION_FAILED, the answer to an invalid argument.
+        if code == 406, !queues[next].options.arguments.isEmpty { failure.kind = .rejected }
+        return .fail(failure)
       }
     case .completed(_, .accepted):
       next += 1

@@ -1,0 +1,76 @@
+import Configurations
+import EmbeddedCluster
+package import Harness
+import YAMLDocuments
+
+extension SystemSpec {
+  /// Throws if the plan has node settings, policies or queue arguments that the broker cannot take,
+  /// or that are not safe to run: a stored plan may have been edited.
+  package func checkConfiguration(of plan: TestPlan) throws {
+    do throws(DocumentError) {
+      try plan.cluster.configuration.checkSafety()
+    } catch {
+      throw CommandFailure(ExitStatus.corrupt, error.description)
+    }
+    switch broker {
+    case .rabbitmq: try Self.checkLimits(of: plan)
+    case .attached:
+      try Self.refuseConfiguration(
+        of: plan, because: "Stoat cannot configure an attached cluster over AMQP")
+    case .embedded, .simulated:
+      let name = broker == .embedded ? "the embedded broker" : "the simulated broker"
+      try Self.refuseConfiguration(
+        of: plan, because: "\(name) is not RabbitMQ and has no such settings")
+      try Self.checkArguments(of: plan, on: name)
+    }
+  }
+
+  private static func refuseConfiguration(of plan: TestPlan, because reason: String) throws {
+    let files: [OmittedSetting.Source] = [.conf, .advanced, .plugin]
+    let hasOmissions = plan.cluster.configuration.omitted.contains { files.contains($0.source) }
+    if plan.cluster.hasUserSettings || hasOmissions {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "--rabbitmq-conf, --advanced-config and --plugin need RabbitMQ nodes that Stoat starts: "
+          + reason)
+    }
+    if plan.queues.contains(where: { !$0.policy.isEmpty || !$0.operatorPolicy.isEmpty }) {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "policies (--policy, --definitions) need RabbitMQ nodes that Stoat starts: \(reason); "
+          + "use --queue-arg instead")
+    }
+  }
+
+  private static func checkArguments(of plan: TestPlan, on name: String) throws {
+    for entry in plan.queues.flatMap(\.options.arguments.entries) {
+      // It would reject the message without dead-lettering it.
+      let isPartial = entry.key == "x-overflow" && entry.value.string == "reject-publish-dlx"
+      guard isPartial || !EmbeddedSystem.queueArguments.contains(entry.key) else { continue }
+      throw CommandFailure(
+        ExitStatus.usage,
+        "\(name) does not implement the queue argument \(entry.key)=\(entry.value): remove it, or "
+          + "test RabbitMQ")
+    }
+  }
+
+  /// Throws if a limit of the nodes would stop the workload's clients before any fault does.
+  private static func checkLimits(of plan: TestPlan) throws {
+    let limits = [
+      ("max_message_size", "payload-max-bytes"), ("channel_max", "channels-per-connection"),
+    ]
+    let configuration = plan.cluster.configuration
+    for (key, parameter) in limits {
+      let advanced = configuration.advanced.first { $0.application == "rabbit" && $0.key == key }
+      let given = advanced?.term ?? configuration.settings.first { $0.key == key }?.value
+      guard let limit = given.flatMap({ Int64($0) }), limit > 0,
+        let entry = plan.workload.settings.entries.first(where: { $0.name == parameter }),
+        entry.value > limit
+      else { continue }
+      throw CommandFailure(
+        ExitStatus.usage,
+        "\(key) is \(limit), but the workload's \(parameter) is \(entry.value): lower it with "
+          + "--set \(parameter)=\(limit)")
+    }
+  }
+}
