@@ -8,8 +8,12 @@ extension Availability {
     let side = queue.sides[0]
     var violations = ViolationLog(limit: witnessLimit)
     var doubts: [String] = []
+    var rejected: String?
     for span in queue.tooLong {
-      if let doubt = lag.doubt(from: span.from, to: span.to, unseen: span.length - bound) {
+      let next = lowerBound(queue.rejections, span.from.nanoseconds)
+      if next < queue.rejections.count, queue.rejections[next] <= span.to.nanoseconds {
+        rejected = "the queue nacked publishes during an outage, and may have been full"
+      } else if let doubt = lag.doubt(from: span.from, to: span.to, unseen: span.length - bound) {
         doubts.append(doubt)
       } else {
         violations.add(witness(span, of: description))
@@ -24,7 +28,7 @@ extension Availability {
       exercises: [
         Exercise(.offeredPublishes, side.offered),
         Exercise(.offeredMilliseconds, Int(milliseconds)),
-      ], untested: doubt == nil ? untested(side) : nil, doubt: doubt)
+      ], untested: rejected ?? (doubt == nil ? untested(side) : nil), doubt: doubt)
   }
 
   /// Why nothing could have violated the bound; nil if something could.
@@ -86,6 +90,7 @@ extension Availability {
       guard let emptyAt = queues[here].emptyAt, emptyAt >= confirmed else {
         return "undelivered messages may still be in \(queue.name)"
       }
+      if let reason = drops.reason(for: queue.id) { return reason }
       if queues[here].mayBeTaken {
         return "indeterminate operations may have taken undelivered messages from \(queue.name)"
       }

@@ -38,6 +38,10 @@ package struct Availability: Checker {
     /// Messages that were confirmed and that nobody has received yet.
     var waiting = 0
     var mostWaiting = 0
+    /// Whether the queue nacks publishes when it is full.
+    var rejectsPublishes = false
+    /// When such a queue nacked a publish, in nanoseconds.
+    var rejections: [Int64] = []
   }
 
   let index: HistoryIndex
@@ -51,6 +55,7 @@ package struct Availability: Checker {
   private var operations = OperationWindow<OpenOperation>()
   private(set) var restoring: [Restoring] = []
   private(set) var lag = HarnessLag()
+  private(set) var drops: PossibleDrops
   private var isLoading = false
   private var now = Instant.zero
 
@@ -60,6 +65,7 @@ package struct Availability: Checker {
     bound = criteria.unavailabilityBound
     witnessLimit = criteria.witnessLimit
     vacuity = VacuityGuard(criteria: criteria)
+    drops = PossibleDrops(criteria: criteria)
     nodes = header.queues.map { queue in
       header.nodes.filter { node in
         header.clients.contains {
@@ -70,6 +76,10 @@ package struct Availability: Checker {
     queues = nodes.map { nodes in
       QueueState(sides: [OfferedSide(node: nil)] + nodes.map { OfferedSide(node: $0) })
     }
+    for (place, queue) in header.queues.enumerated() {
+      let policy = criteria.allowance(of: queue.id)?.policy
+      queues[place].rejectsPublishes = policy?.rejectsPublishes ?? false
+    }
   }
 
   /// Takes the next event.
@@ -77,6 +87,7 @@ package struct Availability: Checker {
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     now = event.at
     vacuity.observe(event.event)
+    drops.observe(event)
     switch event.event {
     case .invoked(let invocation): try invoke(invocation)
     case .completed(let operation, let outcome): try complete(operation, outcome)
@@ -144,6 +155,8 @@ package struct Availability: Checker {
     switch outcome {
     case .ok(.message(let receipt)): receive(receipt.message, from: open.queue)
     case .info where open.action.takes: queues[open.queue].mayBeTaken = true
+    case .info(.nacked) where queues[open.queue].rejectsPublishes:
+      queues[open.queue].rejections.append(now.nanoseconds)
     default: break
     }
     guard let side = open.side else { return }

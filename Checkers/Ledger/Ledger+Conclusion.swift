@@ -32,6 +32,8 @@ extension Ledger {
         passage, Tally.Subject(message: message, operation: state.operation, slot: slot), &tallies)
     }
     messages.forEachLetter { tallies[Int($0.queue)].count($0) }
+    allowDrops(&tallies)
+    countResends()
     for place in queues.indices {
       excuse(&tallies[place], of: place)
       try tallies[place].compare(with: queues[place].totals)
@@ -173,7 +175,11 @@ extension Ledger {
         "\(queues[queue].description.name) "
           + (proof.isSettling ? "was confirmed empty" : "existed on no node") + " at \(at.text)")
     }
-    return (last, texts.joined(separator: ", "))
+    let totals = queues[place].totals
+    let note =
+      totals.allowsPolicyDrops || totals.allowsClientLosses
+      ? "; no policy or client choice explains the loss" : ""
+    return (last, texts.joined(separator: ", ") + note)
   }
 
   /// When a message was first received, from whatever queue.

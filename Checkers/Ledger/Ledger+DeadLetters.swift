@@ -72,17 +72,20 @@ extension Ledger {
 
   /// Whether all queues on a message's way were proved empty, one after the other, after its
   /// publish had ended and after everything that is known of it.
-  func isGone(_ passage: Passage) -> Bool {
-    guard let endedAt = passage.endedAt else { return false }
+  func isGone(_ passage: Passage) -> Bool { goneAt(passage) != nil }
+
+  /// When the last of these queues was confirmed empty, in nanoseconds.
+  func goneAt(_ passage: Passage) -> Int64? {
+    guard let endedAt = passage.endedAt else { return nil }
     var bound = (endedAt + .nanoseconds(1)).nanoseconds
     for (hop, place) in routes[Int(passage.published.queue)].enumerated() {
       let skipped = passage[hop]?.firstProof ?? 0
       guard let proof = queues[place].proof(notBefore: bound, leavingOut: skipped) else {
-        return false
+        return nil
       }
       bound = proof
     }
-    return true
+    return bound
   }
 
   /// Checks that what went out of queues as dead letters came in at others.

@@ -46,6 +46,10 @@ package struct Ledger: Checker {
   /// which proofs of emptiness were wrong.
   var pending: [Suspicion] = []
   var disturbance = BrokerDisturbance()
+  /// Nil unless a policy or client choice allows a loss.
+  private(set) var drops: DropLog?
+  /// Nil unless publishers resend.
+  private(set) var resends: Resends?
   /// Gets that ended in doubt before they were written.
   var unwrittenGets: [OperationID: UnseenGet] = [:]
   /// What was received at the present instant of messages that nobody has published yet, and what
@@ -68,6 +72,8 @@ package struct Ledger: Checker {
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { QueueLedger(queue: $0, witnessLimit: criteria.witnessLimit) }
     messages = MessageStore(clientBound: index.clientBound, hops: routes.hops)
+    if criteria.allowances.contains(where: \.canLose) { drops = DropLog(index) }
+    if criteria.allowances.contains(where: \.resendsUnconfirmed) { resends = Resends() }
   }
 
   /// Takes the next event.
@@ -135,6 +141,8 @@ package struct Ledger: Checker {
   @inline(__always)
   private mutating func take(_ event: TimedEvent) throws(CheckerFailure) {
     let at = event.at
+    try drops?.observe(event)
+    resends?.observe(event.event)
     switch event.event {
     case .invoked(let invocation): try invoke(invocation, at: at)
     case .written(let written): try write(written)

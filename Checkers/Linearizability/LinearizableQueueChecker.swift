@@ -32,6 +32,7 @@ package struct LinearizableQueueChecker: Checker {
   /// By session.
   private var loans: [SessionLoans] = []
   private var disturbance = BrokerDisturbance()
+  private var drops: PossibleDrops
 
   /// A checker for one history.
   package init(header: HistoryHeader, criteria: Criteria) {
@@ -39,6 +40,7 @@ package struct LinearizableQueueChecker: Checker {
     self.index = index
     witnessLimit = max(1, criteria.witnessLimit)
     vacuity = VacuityGuard(criteria: criteria)
+    drops = PossibleDrops(criteria: criteria)
     queues = header.queues.map { queue in
       PolledQueue(isJudged: queue.deadLetters == nil && !index.receivesDeadLetters(queue.id))
     }
@@ -51,6 +53,7 @@ package struct LinearizableQueueChecker: Checker {
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
     disturbance.observe(event)
+    drops.observe(event)
     switch event.event {
     case .invoked(let invocation): try invoke(invocation, at: event.at)
     case .completed(let operation, let outcome):
@@ -96,11 +99,12 @@ package struct LinearizableQueueChecker: Checker {
       (Guarantee.linearizableFIFO, ofFIFO), (.linearizableBag, ofBag),
     ] {
       var log = ViolationLog(limit: witnessLimit)
-      if let violation { log.add(queue.witness(of: violation)) }
+      let dropped = violation == nil ? nil : drops.reason(for: description.id)
+      if let violation, dropped == nil { log.add(queue.witness(of: violation)) }
       report.findings.append(
         vacuity.finding(
           guarantee, of: description.id, log, confirmed: queue.confirmed,
-          exercises: exercises(of: queue)))
+          exercises: exercises(of: queue), untested: dropped))
     }
     report.measures += [
       Measure(.answeredDequeues, queue: description.id, .count(queue.answered)),

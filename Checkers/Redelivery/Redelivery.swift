@@ -16,6 +16,7 @@ package struct Redelivery: Checker {
   private let criteria: Criteria
   private var vacuity: VacuityGuard
   private var log: DeliveryLog
+  private var drops: PossibleDrops
 
   /// A checker for one history of queues that put back what is given back as the criteria say, or
   /// as their kinds declare.
@@ -23,12 +24,14 @@ package struct Redelivery: Checker {
     self.criteria = criteria
     vacuity = VacuityGuard(criteria: criteria)
     log = DeliveryLog(header: header)
+    drops = PossibleDrops(criteria: criteria)
   }
 
   /// Takes the next event.
   @inline(__always)
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
+    drops.observe(event)
     try log.observe(event)
   }
 
@@ -70,10 +73,17 @@ package struct Redelivery: Checker {
       untested = "whenever the queue was empty, its consumers may have held any number of messages"
     }
     if untested == nil, ready == 0 { untested = "no message was ever definitely ready" }
-    let empties =
+    var empties =
       letters != nil
       ? ViolationLog(limit: 0)
       : EmptyAnswers(queue, spans, hidden, in: log, witnessLimit: criteria.witnessLimit).violations
+    // A mirror that takes over may still have a message that the old leader had dropped.
+    let description = log.index.header.queues[place]
+    if empties.count > 0, description.kind != .quorum, log.disturbedFrom != .max,
+      let reason = drops.reason(for: description.id)
+    {
+      (empties, untested) = (ViolationLog(limit: 0), reason)
+    }
     report.findings.append(
       finding(
         .emptyWhileReady, of: place, empties,
@@ -86,7 +96,9 @@ package struct Redelivery: Checker {
     let queue = log.queues[place]
     let effects = Effects(queue, in: log, witnessLimit: criteria.witnessLimit)
     var violations = effects.repeated
-    violations.add(effects.missing)
+    let dropped =
+      effects.missing.count > 0 ? drops.reason(for: log.index.header.queues[place].id) : nil
+    if dropped == nil { violations.add(effects.missing) }
     if letters != nil { violations = ViolationLog(limit: 0) }
     var doubt: String?
     if effects.pending > 0 {
@@ -102,7 +114,7 @@ package struct Redelivery: Checker {
         exercises: [
           Exercise(.confirmedMessages, queue.confirmed), Exercise(.effects, effects.messages),
           Exercise(.settledEffects, effects.settled), Exercise(.repeats, effects.ackedAgain),
-        ], untested: letters, doubt: doubt))
+        ], untested: letters ?? dropped, doubt: doubt))
     report.measures += [
       measure(.effects, of: place, effects.messages),
       measure(.ackedAgain, of: place, effects.ackedAgain),

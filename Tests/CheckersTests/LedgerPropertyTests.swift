@@ -33,7 +33,7 @@ import Testing
   }
 
   private static let names =
-    Fate.allCases.map(\.measure.rawValue) + Anomaly.allCases.map(\.measure.rawValue) + [
+    Fate.unconditional.map(\.measure.rawValue) + Anomaly.allCases.map(\.measure.rawValue) + [
       "undecided", "unreturned", "refuted-proofs", "possible-overlaps", "foreign", "never-invoked",
       "misrouted",
       "duplicated", "abandoned", "held", "settled", "undrained-confirmed", "taken-in-doubt",

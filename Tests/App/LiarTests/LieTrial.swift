@@ -23,6 +23,8 @@ struct LieTrial {
   var violated: Set<String>
   /// Whether a queue violated what the plan requires of it or says that it claims.
   var isDecisive = false
+  /// `dropped-by-policy` of each queue that has this measure; only of attached runs.
+  var dropped: [Int] = []
   /// How the program ended; nil where it was not run as one.
   var ending: CommandResult.Ending?
   /// What it said, for the messages of tests.
@@ -42,7 +44,7 @@ struct LieTrial {
       let found = try violations(of: runs)
       return LieTrial(
         lies: proxy.lies, violated: found.violated, isDecisive: found.isDecisive,
-        ending: result.ending,
+        dropped: found.dropped, ending: result.ending,
         // Lines end where the terminal wants them to.
         words: (result.output + result.errors).split(whereSeparator: \.isWhitespace)
           .joined(separator: " "))
@@ -119,13 +121,18 @@ struct LieTrial {
 
   private static func violations(
     of runs: String
-  ) throws -> (violated: Set<String>, isDecisive: Bool) {
+  ) throws -> (violated: Set<String>, isDecisive: Bool, dropped: [Int]) {
     var violated: Set<String> = []
     var isDecisive = false
+    var dropped: [Int] = []
     for name in LocalHost().directoryEntries(runs) where name != LatestLink.name {
       let file = RunDirectory(existing: "\(runs)/\(name)").results
       let results = JSONReader(try JSONValue(parsing: SmallFile.read(file)), path: "results")
       for queue in try results.member("run").array("queues") {
+        for measure in try queue.array("measures")
+        where try measure.string("name") == "dropped-by-policy" {
+          dropped.append(try measure.integer("count", in: 0...Int.max))
+        }
         let promised = try (queue.array("required") + queue.array("claimed")).map {
           try $0.string()
         }
@@ -137,7 +144,7 @@ struct LieTrial {
         }
       }
     }
-    return (violated, isDecisive)
+    return (violated, isDecisive, dropped)
   }
 }
 
@@ -148,12 +155,15 @@ struct LieSettings {
   var seed: UInt64 = 1
   /// The drain deadline on a cluster of our own.
   var drain = Duration.seconds(30)
+  /// Further options of an attached run.
+  var options: [String] = []
   /// How long the load is, in seconds.
   static let load = 5
 
   var arguments: [String] {
-    ["--load", "\(Self.load)s", "--workload", workload.name, "--seed", String(seed)]
-      + parameters.flatMap { ["--set", "\($0.name)=\($0.value)"] }
+    let sets: [String] = parameters.flatMap { ["--set", "\($0.name)=\($0.value)"] }
+    let run = ["--load", "\(Self.load)s", "--workload", workload.name, "--seed", String(seed)]
+    return run + sets + options
   }
 
   var plan: TestPlan {

@@ -32,7 +32,10 @@ import Testing
   @Test func fatesAndAnomaliesHaveFigures() {
     let names = Fate.allCases.map(\.measure) + Anomaly.allCases.map(\.measure)
     #expect(Set(names).count == names.count)
-    let totals = LedgerTotals(queue: QueueID(4))
+    var totals = LedgerTotals(queue: QueueID(4))
+    #expect(!totals.measures.contains { $0.key == .whole(.droppedByPolicy) })
+    totals.allowsPolicyDrops = true
+    totals.allowsClientLosses = true
     let keys = totals.measures.map(\.key)
     #expect(Set(keys).count == keys.count)
     #expect(names.allSatisfy { keys.contains(.whole($0)) })

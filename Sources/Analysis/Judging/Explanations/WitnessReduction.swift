@@ -39,6 +39,11 @@ package struct WitnessReduction {
     case .nothing(let reason): return unproved(reason)
     case .allMessages, .messages: break
     }
+    if dependsOnAllowances {
+      return unproved(
+        "what a length limit, delivery limit or client choice explains depends on other messages "
+          + "and sessions")
+    }
     guard let start = start() else {
       return unproved(
         failure.map { "the checker cannot check the excerpt on its own: \($0)" }
@@ -50,6 +55,17 @@ package struct WitnessReduction {
       return unproved("the checker did not find the violation again")
     }
     return result(selection, witness, .alone(isMinimal: !isCut))
+  }
+
+  /// Whether leaving events out could remove the explanation of a loss. A TTL is not affected: only
+  /// refutations can be removed.
+  private var dependsOnAllowances: Bool {
+    guard excerpt.guarantee == .atLeastOnce || excerpt.guarantee == .deadLetters else {
+      return false
+    }
+    return criteria.allowances.contains {
+      $0.policy.dropsHead || $0.policy.deliveryLimit != nil || $0.clientsCanLose
+    }
   }
 
   /// The smallest of the ready selections that shows the violation: ever more of the messages

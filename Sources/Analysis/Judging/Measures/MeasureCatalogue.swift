@@ -34,6 +34,23 @@ package enum MeasureCatalogue {
     ReportedMeasure(
       .doubtful, "indeterminate", shown: .detail,
       meaning: "nacked or unanswered, so the publish may or may not have taken effect"),
+    ReportedMeasure(
+      .droppedByPolicy, "dropped by policy", shown: .whenAny,
+      meaning: "confirmed and gone without an ack, which the queue's TTL, length limit or "
+        + "delivery limit can explain (allowed; not a loss)"),
+    ReportedMeasure(
+      .lostByClientChoice, "lost by client choice", concern: .notable, shown: .whenAny,
+      meaning: "confirmed and gone, which automatic acks or transient messages can explain "
+        + "(allowed)"),
+    ReportedMeasure(
+      .droppedAfterDelivery, "dropped after a delivery", shown: .whenAny,
+      meaning: "dropped by policy or lost by client choice after a consumer had received it; not "
+        + "counted as delivered"),
+    ReportedMeasure(
+      .resent, shown: .whenAny, meaning: "publishes that repeated an unconfirmed publish"),
+    ReportedMeasure(
+      .duplicatedByResend, "duplicated by a resend", shown: .whenAny,
+      meaning: "messages of which consumers received more than one publish attempt (allowed)"),
   ]
 
   private static let anomalies: [ReportedMeasure] = [

@@ -19,8 +19,10 @@ package struct LedgerBalance {
     (.attempts, [.refused, .returned, .confirmed, .doubtful]),
     (.firstDeliveries, [.delivered, .recovered, .failedYetDelivered]),
   ]
-  /// A fate that queues without a queue for dead letters do not have.
-  private static let deadLettered = MeasureName.deadLettered
+  /// Outcomes that only some queues have.
+  private static let optionalFates: [MeasureName] = [
+    .deadLettered, .droppedByPolicy, .lostByClientChoice,
+  ]
 
   private let queue: QueueResult
 
@@ -37,8 +39,9 @@ package struct LedgerBalance {
     return Self.rules.compactMap { rule in
       // Dead letters are first received elsewhere than they were published.
       if rule.total == .firstDeliveries, isMoved { return nil }
-      let hasDeadLetters = rule.parts.contains(.lost) && queue.count(Self.deadLettered) != nil
-      return line((rule.total, rule.parts + (hasDeadLetters ? [Self.deadLettered] : [])))
+      var optional: [MeasureName] = rule.parts.contains(.lost) ? Self.optionalFates : []
+      if rule.total == .firstDeliveries { optional = [.droppedAfterDelivery] }
+      return line((rule.total, rule.parts + optional.filter { queue.count($0) != nil }))
     }
   }
 

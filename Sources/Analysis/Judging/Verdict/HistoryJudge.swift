@@ -41,8 +41,9 @@ package struct HistoryJudge: Sendable {
   ) throws(UnplannedQueue) {
     try Self.requireQueues(of: header, in: plan)
     var plan = plan
-    plan.criteria.deliveryLimitedQueues = plan.queues.filter { $0.options.deliveryLimit > 0 }
-      .map(\.id)
+    plan.criteria.deliveryLimitedQueues = plan.queues
+      .filter { $0.options.deliveryLimit > 0 || $0.dropPolicy.deliveryLimit != nil }.map(\.id)
+    plan.criteria.allowances = plan.queueAllowances
     self.plan = plan
     self.isPlanKnown = isPlanKnown
     self.requirementsIfCalm = requirementsIfCalm

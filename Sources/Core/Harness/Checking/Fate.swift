@@ -1,7 +1,6 @@
 /// What became of one publish attempt; every attempt has exactly one fate.
 ///
-/// Fates are decided by the ledger (`Ledger.fate(of:in:)`) and counted in `LedgerTotals`, so that a
-/// new one (dropped by a declared policy) is one case here and one line there.
+/// Fates are decided by the ledger (`Ledger.fate(of:in:)`) and counted in `LedgerTotals`.
 package enum Fate: UInt8, Hashable, Sendable, CaseIterable {
   /// Nothing of the publish was written.
   case refused
@@ -20,6 +19,15 @@ package enum Fate: UInt8, Hashable, Sendable, CaseIterable {
   /// Written and not delivered, and either the queue was not proved empty or an operation that
   /// ended in doubt may have taken it: nobody can tell.
   case undrained
+  /// Confirmed and gone without an ack, which a TTL, length limit or delivery limit explains.
+  case droppedByPolicy
+  /// Confirmed and gone, which automatic acks or transient messages explain.
+  case lostByClientChoice
+
+  /// The outcomes that every queue can have, whatever its policy and clients.
+  package static let unconditional = allCases.filter {
+    $0 != .droppedByPolicy && $0 != .lostByClientChoice
+  }
 
   /// The measure that counts it.
   package var measure: MeasureName {
@@ -32,6 +40,8 @@ package enum Fate: UInt8, Hashable, Sendable, CaseIterable {
     case .vanished: .vanished
     case .lost: .lost
     case .undrained: .undrained
+    case .droppedByPolicy: .droppedByPolicy
+    case .lostByClientChoice: .lostByClientChoice
     }
   }
 }

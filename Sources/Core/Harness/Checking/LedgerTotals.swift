@@ -73,6 +73,16 @@ package struct LedgerTotals: Hashable, Sendable {
   package var abandoned = 0
   /// Deliveries that were unsettled when the history ended.
   package var held = 0
+  /// Whether a policy may drop messages; only then is that outcome among the measures.
+  package var allowsPolicyDrops = false
+  /// Whether client choices may lose messages; likewise.
+  package var allowsClientLosses = false
+  /// Messages with one of these two outcomes that a consumer had received before.
+  package var droppedAfterDelivery = 0
+  /// Publishes that repeated an unconfirmed one; nil if publishers do not resend.
+  package var resent: Int?
+  /// Messages of which more than one publish attempt was received.
+  package var duplicatedByResend = 0
 
   @usableFromInline var fates = Array(repeating: 0, count: Fate.allCases.count)
   @usableFromInline var anomalies = Array(repeating: Occurrences(), count: Anomaly.allCases.count)
@@ -109,20 +119,22 @@ package struct LedgerTotals: Hashable, Sendable {
     try require(
       "attempts = not sent + returned + confirmed + indeterminate", attempts,
       self[.refused] + self[.returned] + confirmed + doubtful)
+    let allowed = self[.droppedByPolicy] + self[.lostByClientChoice]
     try require(
-      "confirmed = delivered + dead-lettered + lost + undrained", confirmed,
-      self[.delivered] + self[.deadLettered] + self[.lost] + undrainedConfirmed)
+      "confirmed = delivered + dead-lettered + lost + undrained + allowed drops", confirmed,
+      self[.delivered] + self[.deadLettered] + self[.lost] + undrainedConfirmed + allowed)
     try require(
       "deliveries = first + duplicates + phantoms + unrecognised", deliveries,
       firstDeliveries + repeats + phantoms + unrecognised)
     try require(
       "duplicates = flagged + unflagged + undecided", repeats,
       self[.redelivered].deliveries + unflaggedRepeats + undecided)
+    let seenOtherwise = self[.failedYetDelivered].messages + droppedAfterDelivery
     try require(
       "first deliveries - dead letters in + moved unseen = delivered + dead-lettered + recovered + "
-        + "failed yet delivered", firstDeliveries - lettersIn + movedUnseen,
-      self[.delivered] + self[.deadLettered] + self[.recovered]
-        + self[.failedYetDelivered].messages)
+        + "failed yet delivered + dropped after delivery",
+      firstDeliveries - lettersIn + movedUnseen,
+      self[.delivered] + self[.deadLettered] + self[.recovered] + seenOtherwise)
     try require(
       "deliveries = settled + abandoned + held", deliveries, settled + abandoned + held)
   }
@@ -145,7 +157,15 @@ extension LedgerTotals {
     var measures = [
       count(.attempts, attempts), count(.confirmed, confirmed), count(.doubtful, doubtful),
     ]
-    measures += Fate.allCases.map { count($0.measure, self[$0]) }
+    measures += Fate.unconditional.map { count($0.measure, self[$0]) }
+    if allowsPolicyDrops { measures.append(count(.droppedByPolicy, self[.droppedByPolicy])) }
+    if allowsClientLosses { measures.append(count(.lostByClientChoice, self[.lostByClientChoice])) }
+    if allowsPolicyDrops || allowsClientLosses {
+      measures.append(count(.droppedAfterDelivery, droppedAfterDelivery))
+    }
+    if let resent {
+      measures += [count(.resent, resent), count(.duplicatedByResend, duplicatedByResend)]
+    }
     measures += [
       count(.undrainedConfirmed, undrainedConfirmed),
       count(.deliveries, deliveries), count(.firstDeliveries, firstDeliveries),

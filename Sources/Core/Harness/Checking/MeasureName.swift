@@ -28,6 +28,16 @@ public enum MeasureName: String, Hashable, Sendable, CaseIterable {
   case undrainedConfirmed = "undrained-confirmed"
   /// Nobody can tell whether it was published: no answer, or a negative one.
   case doubtful
+  /// Confirmed and gone without an ack, which the queue's policy explains (allowed).
+  case droppedByPolicy = "dropped-by-policy"
+  /// Confirmed and gone, which automatic acks or transient messages explain (allowed).
+  case lostByClientChoice = "lost-by-client-choice"
+  /// Messages of the last two kinds that a consumer had received before.
+  case droppedAfterDelivery = "dropped-after-delivery"
+  /// Publishes that repeated an unconfirmed one.
+  case resent
+  /// Messages of which consumers received more than one publish attempt (allowed).
+  case duplicatedByResend = "duplicated-by-resend"
   /// Delivered again without the mark that it is a redelivery.
   case unflagged
   /// Delivered more than once, marked as such (allowed).

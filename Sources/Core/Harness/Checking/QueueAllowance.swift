@@ -14,8 +14,8 @@ package struct QueueAllowance: Hashable, Sendable {
   package var resendsUnconfirmed = false
   /// Whether a network partition makes nodes pause or restart.
   package var partitionsStopNodes = false
-  /// How long the broker may take to notice a failed node or connection.
-  package var detectionTime = Duration.seconds(20)
+  /// How long the broker may take to notice a failed node.
+  package var detectionTime = Duration.seconds(10)
 
   package init(queue: QueueID, policy: DropPolicy = DropPolicy()) {
     self.queue = queue

@@ -4,8 +4,6 @@ import Operations
 extension TestPlan {
   /// An upper bound for the properties of a test message, which quorum queues count as its bytes.
   private static let propertyBytes = 256
-  /// How long a broker may take to miss the heartbeats of a client.
-  private static let heartbeatTimeout = Duration.seconds(10)
 
   /// What the checkers allow, for each queue with a dropping policy or a relevant client choice.
   package var queueAllowances: [QueueAllowance] {
@@ -28,7 +26,7 @@ extension TestPlan {
     allowance.isTransient = traffic.isTransient && queue.kind != .quorum
     allowance.resendsUnconfirmed = traffic.resendsUnconfirmed
     allowance.partitionsStopNodes = cluster.partitionHandling != .ignore
-    allowance.detectionTime = max(cluster.netTick * 2, Self.heartbeatTimeout)
+    allowance.detectionTime = cluster.netTick * 2
     return allowance
   }
 

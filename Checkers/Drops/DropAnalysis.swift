@@ -1,0 +1,136 @@
+import Environment
+import Harness
+import Operations
+
+/// Decides which missing messages a policy or a client choice explains, in O(n log n).
+struct DropAnalysis: Sendable {
+  /// For each missing message the outcome that explains it; nil if it is lost.
+  private(set) var fates: [Fate?]
+
+  private let missing: [MissingMessage]
+  private let log: DropLog
+  private let index: HistoryIndex
+  private let routes: DeadLetterRoutes
+
+  init(
+    _ missing: [MissingMessage], log: DropLog, index: HistoryIndex, routes: DeadLetterRoutes,
+    criteria: Criteria
+  ) {
+    self.missing = missing
+    self.log = log
+    self.index = index
+    self.routes = routes
+    fates = Array(repeating: nil, count: missing.count)
+    var numbers = Array(repeating: [Int](), count: index.queueCount)
+    for number in missing.indices {
+      for place in missing[number].path { numbers[place].append(number) }
+    }
+    var limited: [(place: Int, drops: QueueDrops)] = []
+    for (place, queue) in index.header.queues.enumerated() where !numbers[place].isEmpty {
+      guard let allowance = criteria.allowance(of: queue.id) else { continue }
+      let drops = QueueDrops(allowance, of: place, kind: queue.kind, in: log)
+      explainSingly(numbers[place], drops)
+      if allowance.policy.dropsHead { limited.append((place, drops)) }
+    }
+    // These depend on which messages the other rules explain.
+    for (place, drops) in limited { explainByLength(numbers[place], drops, of: place) }
+    for (place, queue) in index.header.queues.enumerated()
+    where criteria.allowance(of: queue.id)?.acknowledgesAutomatically == true {
+      explainByUnansweredGets(numbers[place], of: place)
+    }
+  }
+
+  private mutating func explainSingly(_ numbers: [Int], _ drops: QueueDrops) {
+    for number in numbers {
+      if drops.canExpireOrExceedLimit(missing[number]) {
+        fates[number] = .droppedByPolicy
+      } else if fates[number] == nil, drops.clientsCanLose(missing[number]) {
+        fates[number] = .lostByClientChoice
+      }
+    }
+  }
+
+  /// With automatic acks, each get without an answer may have removed one message.
+  private mutating func explainByUnansweredGets(_ numbers: [Int], of place: Int) {
+    let exposure = log.queues[place]
+    let open = numbers.filter {
+      fates[$0] == nil && missing[$0].goneAt >= exposure.firstUnansweredDequeue
+    }
+    for number in open.prefix(exposure.unansweredDequeues) { fates[number] = .lostByClientChoice }
+  }
+
+  private mutating func explainByLength(_ numbers: [Int], _ drops: QueueDrops, of place: Int) {
+    guard let capacity = drops.allowance.capacity else { return }
+    // Each dequeue without an answer may have removed a survivor unseen.
+    let taken = drops.exposure.unansweredDequeues
+    let backlog = Backlog(
+      capacity: capacity - taken, survivors: survivors(numbers, drops, of: place),
+      arrivals: arrivals(numbers, drops.exposure))
+    // Dead letters arrive at times that clients cannot observe.
+    let isObserved = !index.receivesDeadLetters(index.header.queues[place].id)
+    for number in numbers {
+      let leftAt = isObserved ? drops.passedOver(missing[number]) : nil
+      if backlog.canDrop(publishedAt: missing[number].invokedAt, leftAt: leftAt) {
+        fates[number] = .droppedByPolicy
+      }
+    }
+  }
+
+  /// The messages that left the queue in another way than by its length limit, or can have.
+  private func survivors(_ numbers: [Int], _ drops: QueueDrops, of place: Int) -> [Backlog.Stay] {
+    var stays: [Backlog.Stay] = []
+    for number in numbers where fates[number] != nil {
+      let message = missing[number]
+      stays.append(
+        Backlog.Stay(from: message.invokedAt, until: drops.passedOver(message) ?? message.goneAt))
+    }
+    for trace in drops.exposure.traces where trace.deliveries > 0 {
+      // A dead letter may have been moved more than once.
+      let copies = trace.isDeadLetter ? trace.deliveries : 1
+      stays.append(Backlog.Stay(from: trace.invokedAt, until: trace.lastReceivedAt, count: copies))
+    }
+    let goneAt = numbers.map { missing[$0].goneAt }.max() ?? 0
+    for source in log.queues.indices where routes[source].contains(place) {
+      for trace in log.queues[source].traces
+      where trace.confirmedAt == .max && !trace.hasFailed && !trace.isDeadLetter {
+        guard let until = vanishing(trace, before: goneAt, drops.allowance, of: place),
+          until >= trace.invokedAt
+        else { continue }
+        stays.append(Backlog.Stay(from: trace.invokedAt, until: until))
+      }
+    }
+    return stays
+  }
+
+  /// Until when an unconfirmed message can have stayed and then disappeared, other than by the
+  /// length limit; nil if it cannot have.
+  private func vanishing(
+    _ trace: QueueExposure.Trace, before goneAt: Int64, _ allowance: QueueAllowance, of place: Int
+  ) -> Int64? {
+    let isDisturbed = !log.disturbance.isNone
+    let stay = Duration.nanoseconds(goneAt - trace.invokedAt)
+    if allowance.canExpire(within: stay, isDisturbed: isDisturbed) || allowance.clientsCanLose
+      || allowance.policy.deliveryLimit != nil
+    {
+      return goneAt
+    }
+    // A classic queue that crashes may have stored a drop, but not the publishes that caused it.
+    guard isDisturbed, trace.deliveries == 0, index.header.queues[place].kind != .quorum else {
+      return nil
+    }
+    return log.lastDisturbedAt
+  }
+
+  /// A message joins the back of the queue before its confirm, and maybe when it is requeued.
+  private func arrivals(_ numbers: [Int], _ exposure: QueueExposure) -> [Backlog.Stay] {
+    let disappeared = Set(numbers.map { exposure.places[missing[$0].message] ?? -1 })
+    var stays: [Backlog.Stay] = []
+    for (place, trace) in exposure.traces.enumerated() where !trace.hasFailed {
+      var until = trace.confirmedAt
+      if trace.deliveries > 1 { until = max(until, trace.lastReceivedAt) }
+      if trace.deliveries > 0, disappeared.contains(place) { until = .max }
+      stays.append(Backlog.Stay(from: trace.invokedAt, until: until))
+    }
+    return stays
+  }
+}

@@ -1,0 +1,238 @@
+import Environment
+import Harness
+import Operations
+
+/// What one queue's history says about where its messages can have gone; instants in nanoseconds.
+struct QueueExposure: Sendable {
+  /// One message in this queue.
+  struct Trace: Sendable {
+    var invokedAt: Int64
+    /// `.max` without a confirm.
+    var confirmedAt = Int64.max
+    var firstReceivedAt = Int64.max
+    var lastReceivedAt = Int64.min
+    var deliveries = 0
+    /// Whether the publish definitely failed.
+    var hasFailed = false
+    /// Whether the broker moved it here from another queue.
+    var isDeadLetter = false
+  }
+
+  /// A consumer. What the broker sent to it before its horizon has arrived: the horizon is the
+  /// latest publish that it received, and a channel keeps order.
+  struct Subscription: Sendable {
+    var startedAt: Int64
+    var horizon = Int64.min
+    /// The horizon before the first disturbance.
+    var undisturbedHorizon = Int64.min
+    var isLost = false
+  }
+
+  /// A moment at which deliveries to one consumer may have been cut off unseen.
+  struct Interruption: Sendable {
+    var horizon: Int64
+    var at: Int64
+    /// False if the session survived while a node or link failed.
+    var endsSession: Bool
+  }
+
+  var traces: [Trace] = []
+  var places: [MessageID: Int] = [:]
+  var subscriptions: [Subscription] = []
+  /// The subscription of each session that has one.
+  var subscribers: [SessionID: Int] = [:]
+  var interruptions: [Interruption] = []
+  /// Gets and takes without an answer.
+  var unansweredDequeues = 0
+  var firstUnansweredDequeue = Int64.max
+  /// The nodes that were seen to lead the queue.
+  var leaders: [NodeID] = []
+
+  mutating func add(_ trace: Trace, for message: MessageID) -> Int {
+    places[message] = traces.count
+    traces.append(trace)
+    return traces.count - 1
+  }
+
+  fileprivate mutating func unsubscribe(_ session: SessionID, at: Int64) {
+    guard let place = subscribers.removeValue(forKey: session) else { return }
+    subscriptions[place].isLost = true
+    interruptions.append(
+      Interruption(horizon: subscriptions[place].horizon, at: at, endsSession: true))
+  }
+
+  fileprivate mutating func interruptAll(at: Int64) {
+    for subscription in subscriptions where !subscription.isLost {
+      interruptions.append(Interruption(horizon: subscription.horizon, at: at, endsSession: false))
+    }
+  }
+}
+
+/// Records what `DropAnalysis` needs. It runs only if a policy or client choice allows a loss, and
+/// keeps about 100 bytes a message.
+struct DropLog: Sendable {
+  /// A moment at which nodes may have lost their memory.
+  struct Stop: Sendable {
+    var at: Int64
+    /// Empty for any node.
+    var nodes: [NodeID]
+    /// Whether nodes stop only if the partition handling says so.
+    var isPartition: Bool
+  }
+
+  private struct Operation: Sendable {
+    var queue: Int
+    var action: Action
+    var at: Int64
+  }
+
+  private static let stoppingFaults = ["kill", "kill-host", "stop", "start", "restart", "upgrade"]
+  /// Faults that neither stop a node nor separate it from its peers.
+  private static let harmlessFaults = [
+    "cut-clients", "reset-clients", "set-mirroring", "synchronise", "transfer-leader",
+  ]
+
+  private(set) var queues: [QueueExposure]
+  private(set) var stops: [Stop] = []
+  private(set) var disturbance = BrokerDisturbance()
+  /// The latest fault or observed failure.
+  private(set) var lastDisturbedAt = Int64.min
+  /// Whether a client was partitioned from its node, which only heartbeats reveal.
+  private(set) var wereClientsCut = false
+  private let index: HistoryIndex
+  /// Consumes stay here after they end, because one may be written after its deadline.
+  private var operations: [OperationID: Operation] = [:]
+  private var dequeues: [OperationID] = []
+  private var publishedAt: [MessageID: Int64] = [:]
+  private var isOver = false
+
+  init(_ index: HistoryIndex) {
+    self.index = index
+    queues = Array(repeating: QueueExposure(), count: index.queueCount)
+  }
+
+  mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
+    let at = event.at.nanoseconds
+    disturbance.observe(event)
+    switch event.event {
+    case .invoked(let invocation): try invoke(invocation, at: at)
+    case .written(let written): subscribe(written, at: at)
+    case .completed(let operation, let outcome): complete(operation, outcome, at: at)
+    case .delivered(let delivery):
+      let queue = try index.place(of: delivery.queue)
+      receive(delivery.receipt, from: queue, at: at)
+    case .sessionLost(let session, _) where !isOver:
+      for queue in queues.indices { queues[queue].unsubscribe(session, at: at) }
+    case .fault(let fault): note(fault, at: at)
+    case .broker(let seen) where !isOver: try note(seen, at: at)
+    case .phase(.done): isOver = true
+    default: break
+    }
+  }
+
+  /// Counts the dequeues that never got an answer; called once, after the last event.
+  mutating func finish() {
+    for number in dequeues {
+      guard let open = operations[number] else { continue }
+      queues[open.queue].unansweredDequeues += 1
+      let first = queues[open.queue].firstUnansweredDequeue
+      queues[open.queue].firstUnansweredDequeue = min(first, open.at)
+    }
+  }
+
+  private mutating func invoke(_ invocation: Invocation, at: Int64) throws(CheckerFailure) {
+    let queue = try index.place(of: invocation.queue)
+    operations[invocation.operation] = Operation(queue: queue, action: invocation.action, at: at)
+    switch invocation.action {
+    case .publish(let message):
+      publishedAt[message] = at
+      _ = queues[queue].add(QueueExposure.Trace(invokedAt: at), for: message)
+    case .get, .take, .drain: dequeues.append(invocation.operation)
+    case .consume: break
+    }
+  }
+
+  private mutating func subscribe(_ written: Written, at: Int64) {
+    guard let open = operations[written.operation], case .consume = open.action else { return }
+    // A second consume on a session replaces a consumer that the broker cancelled.
+    queues[open.queue].unsubscribe(written.session, at: at)
+    let place = queues[open.queue].subscriptions.count
+    queues[open.queue].subscribers[written.session] = place
+    queues[open.queue].subscriptions.append(QueueExposure.Subscription(startedAt: open.at))
+  }
+
+  private mutating func complete(_ operation: OperationID, _ outcome: Outcome, at: Int64) {
+    guard let open = operations[operation] else { return }
+    switch open.action {
+    case .consume: return
+    case .publish(let message):
+      guard let place = queues[open.queue].places[message] else { break }
+      if outcome.isConfirmed { queues[open.queue].traces[place].confirmedAt = at }
+      if case .fail = outcome { queues[open.queue].traces[place].hasFailed = true }
+    case .get, .take, .drain:
+      if case .info = outcome { return }
+      if case .ok(.message(let receipt)) = outcome { receive(receipt, from: open.queue, at: at) }
+    }
+    operations[operation] = nil
+  }
+
+  private mutating func receive(_ receipt: Receipt, from queue: Int, at: Int64) {
+    guard let invokedAt = publishedAt[receipt.message] else { return }
+    let place: Int
+    if let known = queues[queue].places[receipt.message] {
+      place = known
+    } else {
+      let letter = QueueExposure.Trace(invokedAt: invokedAt, isDeadLetter: true)
+      place = queues[queue].add(letter, for: receipt.message)
+    }
+    var trace = queues[queue].traces[place]
+    trace.firstReceivedAt = min(trace.firstReceivedAt, at)
+    trace.lastReceivedAt = max(trace.lastReceivedAt, at)
+    trace.deliveries += 1
+    queues[queue].traces[place] = trace
+    guard let subscriber = queues[queue].subscribers[receipt.session] else { return }
+    let horizon = max(queues[queue].subscriptions[subscriber].horizon, invokedAt)
+    queues[queue].subscriptions[subscriber].horizon = horizon
+    if disturbance.isNone { queues[queue].subscriptions[subscriber].undisturbedHorizon = horizon }
+  }
+
+  private mutating func note(_ fault: FaultEvent, at: Int64) {
+    lastDisturbedAt = at
+    if fault.stage == .began { interruptAll(at: at) }
+    if fault.name == "cut-clients" { wereClientsCut = true }
+    if Self.stoppingFaults.contains(fault.name) {
+      stops.append(Stop(at: at, nodes: fault.nodes, isPartition: false))
+    } else if !Self.harmlessFaults.contains(fault.name) {
+      stops.append(Stop(at: at, nodes: [], isPartition: true))
+    }
+  }
+
+  private mutating func note(_ seen: BrokerEvent, at: Int64) throws(CheckerFailure) {
+    let nodes = seen.node.map { [$0] } ?? []
+    switch seen.kind {
+    case .leader:
+      guard let id = seen.queue else { return }
+      let queue = try index.place(of: id)
+      queues[queue].leaders += nodes
+    case .nodeDown: stops.append(Stop(at: at, nodes: nodes, isPartition: false))
+    case .nodeState:
+      guard case .node(let state) = seen.evidence, state.hasProcess == false else { return }
+      stops.append(Stop(at: at, nodes: nodes, isPartition: false))
+    case .partitioned: stops.append(Stop(at: at, nodes: [], isPartition: true))
+    case .healed:
+      // Autoheal restarts nodes some time after the links are back.
+      if stops.contains(where: \.isPartition) {
+        stops.append(Stop(at: at, nodes: [], isPartition: true))
+      }
+      return
+    default: return
+    }
+    guard !disturbance.isNone else { return }
+    lastDisturbedAt = at
+    interruptAll(at: at)
+  }
+
+  private mutating func interruptAll(at: Int64) {
+    for queue in queues.indices { queues[queue].interruptAll(at: at) }
+  }
+}

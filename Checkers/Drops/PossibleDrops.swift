@@ -1,0 +1,75 @@
+import Environment
+import Harness
+import Operations
+
+/// Tells checkers that do not follow single drops whether a queue can have dropped anything.
+struct PossibleDrops: Sendable {
+  private let allowances: [QueueAllowance]
+  private var disturbance = BrokerDisturbance()
+  private var publishes: [QueueID: Int] = [:]
+  private var firstPublish: Instant?
+  private var now = Instant.zero
+  /// Whether a session was lost or an operation got no answer before the end of the run.
+  private var hadClientFailure = false
+  private var hadRequeue = false
+  private var isOver = false
+
+  init(criteria: Criteria) {
+    allowances = criteria.allowances.filter(\.canLose)
+  }
+
+  @inline(__always)
+  mutating func observe(_ event: TimedEvent) {
+    if !allowances.isEmpty, !isOver { record(event) }
+  }
+
+  private mutating func record(_ event: TimedEvent) {
+    now = event.at
+    disturbance.observe(event)
+    switch event.event {
+    case .invoked(let invocation):
+      guard case .publish = invocation.action else { return }
+      publishes[invocation.queue, default: 0] += 1
+      if firstPublish == nil { firstPublish = event.at }
+    case .sessionLost, .completed(_, .info): hadClientFailure = true
+    case .settled(let settlement): if !settlement.kind.isFinal { hadRequeue = true }
+    case .phase(.done): isOver = true
+    default: break
+    }
+  }
+
+  /// Why confirmed messages of a queue may be missing without a violation; nil if none may.
+  func reason(for queue: QueueID) -> String? {
+    guard let allowance = allowances.first(where: { $0.queue == queue }), let firstPublish else {
+      return nil
+    }
+    let isDisturbed = !disturbance.isNone
+    let hadFailure = isDisturbed || hadClientFailure
+    let policy = allowance.policy
+    let cause: String
+    if allowance.canExpire(within: now - firstPublish, isDisturbed: isDisturbed) {
+      cause = "its message TTL"
+    } else if policy.dropsHead, (publishes[queue] ?? 0) > (allowance.capacity ?? Int.max) {
+      cause = "its length limit"
+    } else if policy.deliveryLimit != nil, hadFailure || hadRequeue {
+      cause = "its delivery limit"
+    } else if allowance.acknowledgesAutomatically, hadFailure {
+      cause = "automatic acks"
+    } else if allowance.isTransient, isDisturbed {
+      cause = "transient delivery mode"
+    } else {
+      return nil
+    }
+    return "the queue may have dropped messages because of \(cause), which clients cannot observe"
+  }
+}
+
+extension QueueAllowance {
+  /// Whether a message can expire within `stay`. Brokers count whole milliseconds on a wall clock,
+  /// and after a failover on the clock of another host.
+  func canExpire(within stay: Duration, isDisturbed: Bool) -> Bool {
+    guard let ttl = policy.messageTTL else { return false }
+    let tolerance = ttl / 100 + Duration.milliseconds(isDisturbed ? 1_000 : 2)
+    return stay + tolerance >= ttl
+  }
+}

@@ -1,0 +1,60 @@
+import Environment
+import Harness
+import Operations
+
+extension Ledger {
+  /// Takes the messages that a policy or client choice explains out of the losses in `tallies`.
+  mutating func allowDrops(_ tallies: inout [Tally]) {
+    guard var log = drops else { return }
+    log.finish()
+    for place in queues.indices {
+      let allowances = routes[place].compactMap { criteria.allowance(of: queues[$0].totals.queue) }
+      queues[place].totals.allowsPolicyDrops = allowances.contains { $0.policy.canDrop }
+      queues[place].totals.allowsClientLosses = allowances.contains { $0.clientsCanLose }
+    }
+    let subjects = tallies.flatMap { $0.lost + $0.dropped + $0.lostLetters }
+    let analysis = DropAnalysis(
+      subjects.map { missingMessage($0) }, log: log, index: index, routes: routes,
+      criteria: criteria)
+    var allowed: Set<MessageID> = []
+    for (subject, fate) in zip(subjects, analysis.fates) {
+      guard let fate else { continue }
+      allowed.insert(subject.message)
+      let passage = self.passage(of: subject.message, at: subject.slot)
+      let place = Int(passage.published.queue)
+      let before = Self.fate(of: passage, in: self)
+      queues[place].totals[before] -= 1
+      queues[place].totals[fate] += 1
+      if passage.isSeen { queues[place].totals.droppedAfterDelivery += 1 }
+    }
+    for place in tallies.indices {
+      tallies[place].lost.removeAll { allowed.contains($0.message) }
+      tallies[place].dropped.removeAll { allowed.contains($0.message) }
+      tallies[place].lostLetters.removeAll { allowed.contains($0.message) }
+    }
+  }
+
+  mutating func countResends() {
+    guard let resends else { return }
+    for place in queues.indices {
+      let counts = resends.count(of: queues[place].totals.queue) { message in
+        messages.slot(of: message).map { passage(of: message, at: $0).isSeen } ?? false
+      }
+      queues[place].totals.resent = counts.resent
+      queues[place].totals.duplicatedByResend = counts.duplicated
+    }
+  }
+
+  private func passage(of message: MessageID, at slot: MessageSlot) -> Passage {
+    Self.passage(of: message, messages[slot], in: messages, routes: routes)
+  }
+
+  private func missingMessage(_ subject: Tally.Subject) -> MissingMessage {
+    let passage = self.passage(of: subject.message, at: subject.slot)
+    let state = passage.published
+    let confirmedAt = state.endedAt?.nanoseconds ?? state.invokedAt
+    return MissingMessage(
+      message: subject.message, invokedAt: state.invokedAt, confirmedAt: confirmedAt,
+      goneAt: goneAt(passage) ?? confirmedAt, path: routes[Int(state.queue)])
+  }
+}
