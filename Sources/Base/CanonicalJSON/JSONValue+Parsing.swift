@@ -22,18 +22,45 @@ extension JSONValue {
   public init(parsing text: String, limits: JSONLimits = JSONLimits()) throws(JSONError) {
     try self.init(parsing: text.utf8, limits: limits)
   }
+
+  /// The value of a JSON text of any size that another program wrote.
+  ///
+  /// A byte order mark is skipped, and the last of two members with one name wins. A number that
+  /// is not a 64-bit integer becomes the string of its digits. Errors quote no letter or digit of
+  /// the text, which may hold secrets.
+  package init(parsingLeniently text: String) throws(JSONError) {
+    var parser = JSONParser(lenient: text)
+    self = try parser.document()
+  }
+
+  /// The line of the value at `path` (member names and list indices) in a text that
+  /// `init(parsingLeniently:)` accepts, or of the nearest value around it.
+  package static func line(of path: [String], in text: String) -> Int? {
+    var parser = JSONParser(lenient: text)
+    guard let offset = try? parser.offset(of: path) else { return nil }
+    return parser.line(at: offset)
+  }
 }
 
 /// A recursive-descent reader of one JSON text (RFC 8259, whole numbers only).
 struct JSONParser {
   private let text: [UInt8]
   private let depthLimit: Int
+  private let isLenient: Bool
   private var place = 0
   private var depth = 0
 
   init(text: [UInt8], depthLimit: Int) {
     self.text = text
     self.depthLimit = depthLimit
+    isLenient = false
+  }
+
+  init(lenient source: String) {
+    text = Array(source.utf8)
+    depthLimit = JSONLimits().depth
+    isLenient = true
+    if text.starts(with: "\u{FEFF}".utf8) { place = 3 }
   }
 
   mutating func document() throws(JSONError) -> JSONValue {
@@ -49,9 +76,34 @@ struct JSONParser {
   /// An error at a byte of the text, with the line and column counted out.
   func error(at offset: Int, _ problem: String) -> JSONError {
     let before = text.prefix(offset)
-    let line = before.count { $0 == UInt8(ascii: "\n") } + 1
     let start = before.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
-    return .syntax(line: line, column: offset - start + 1, problem: problem)
+    return .syntax(line: line(at: offset), column: offset - start + 1, problem: problem)
+  }
+
+  func line(at offset: Int) -> Int {
+    text.prefix(offset).count { $0 == UInt8(ascii: "\n") } + 1
+  }
+
+  /// Where the value at `path` begins, or the nearest value around it.
+  mutating func offset(of path: [String]) throws(JSONError) -> Int {
+    skipSpace()
+    for step in path {
+      let start = place
+      let isObject = skip(UInt8(ascii: "{"))
+      guard isObject || skip(UInt8(ascii: "[")) else { return start }
+      var index = 0
+      while true {
+        skipSpace()
+        if skip(UInt8(ascii: "}")) || skip(UInt8(ascii: "]")) { return start }
+        let name = try isObject ? memberName() : String(index)
+        if name == step { break }
+        _ = try value()
+        skipSpace()
+        _ = skip(UInt8(ascii: ","))
+        index += 1
+      }
+    }
+    return place
   }
 
   private mutating func value() throws(JSONError) -> JSONValue {
@@ -62,7 +114,8 @@ struct JSONParser {
     case UInt8(ascii: "{"): return try nested { (parser) throws(JSONError) in try parser.object() }
     case UInt8(ascii: "["): return try nested { (parser) throws(JSONError) in try parser.array() }
     case UInt8(ascii: "\""): return .string(try string())
-    case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return try integer()
+    case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"):
+      return try isLenient ? anyNumber() : integer()
     case UInt8(ascii: "t"): return try literal("true", .bool(true))
     case UInt8(ascii: "f"): return try literal("false", .bool(false))
     case UInt8(ascii: "n"): return try literal("null", .null)
@@ -106,8 +159,11 @@ struct JSONParser {
     while true {
       let start = place
       let name = try memberName()
-      guard names.insert(name).inserted else {
-        throw error(at: start, "the key \"\(name)\" appears twice in one object")
+      if !names.insert(name).inserted {
+        guard isLenient else {
+          throw error(at: start, "the key \"\(name)\" appears twice in one object")
+        }
+        members.removeAll { $0.name == name }
       }
       members.append(JSONMember(name, try value()))
       skipSpace()
@@ -127,7 +183,8 @@ struct JSONParser {
     let name = try string()
     skipSpace()
     guard skip(UInt8(ascii: ":")) else {
-      throw error(at: place, "\(nextForPeople) after the key \"\(name)\", where ':' is needed")
+      let key = isLenient ? "a key" : "the key \"\(name)\""
+      throw error(at: place, "\(nextForPeople) after \(key), where ':' is needed")
     }
     skipSpace()
     return name
@@ -170,6 +227,18 @@ struct JSONParser {
     }
     if !fits { throw error(at: start, "a number beyond the range of 64-bit integers") }
     return .integer(number)
+  }
+
+  private mutating func anyNumber() throws(JSONError) -> JSONValue {
+    let start = place
+    while place < text.count, isDigit(text[place]) || "+-.eE".utf8.contains(text[place]) {
+      place += 1
+    }
+    let digits = String(decoding: text[start..<place], as: UTF8.self)
+    if let number = Int64(digits) { return .integer(number) }
+    guard let real = Double(digits) else { throw error(at: start, "a malformed number") }
+    guard let whole = Int64(exactly: real) else { return .string(digits) }
+    return .integer(whole)
   }
 
   private mutating func string() throws(JSONError) -> String {
@@ -215,6 +284,7 @@ struct JSONParser {
     }
     if next.hasPrefix("//") || next.hasPrefix("/*") { return "a comment (JSON has none)" }
     if next == "```" { return "a Markdown code fence" }
+    if isLenient, !"{}[],:\"'".utf8.contains(byte) { return "an unexpected character" }
     if byte > 0x20, byte < 0x7F { return "'\(Character(Unicode.Scalar(byte)))'" }
     return "the byte 0x" + String(byte, radix: 16)
   }

@@ -1,0 +1,119 @@
+import CanonicalJSON
+import Environment
+import Harness
+import YAMLDocuments
+
+/// A policy or operator policy of one virtual host.
+struct NamedPolicy: Sendable {
+  /// The queue types that policies tell apart, by their `apply-to` value.
+  enum Target: String, Sendable, CaseIterable {
+    case classic = "classic_queues"
+    case quorum = "quorum_queues"
+    case stream = "streams"
+
+    static let forms = "all, queues, classic_queues, quorum_queues, streams or exchanges"
+
+    /// The types that an `apply-to` value covers; nil for an unknown value.
+    static func covered(by applyTo: String) -> [Target]? {
+      if applyTo == "all" || applyTo == "queues" { return allCases }
+      if applyTo == "exchanges" { return [] }
+      return Target(rawValue: applyTo).map { [$0] }
+    }
+  }
+
+  /// For example `policy ha-all` or `operator policy limits`.
+  var label: String
+  var source = OmittedSetting.Source.definitions
+  var pattern: PolicyPattern
+  var targets = Target.allCases
+  var priority: Int64 = 0
+  var definition = QueueSettings()
+
+  /// Whether RabbitMQ considers the policy for such a queue, given the keys that it has.
+  func isApplicable(to target: Target) -> Bool {
+    definition.entries.allSatisfy { entry in
+      guard let key = QueueKey.named(entry.key, in: .policy) else { return true }
+      switch target {
+      case .classic:
+        return !key.disqualifiesPolicy || key.scope == .classic || key.scope == .mirrored
+      case .quorum: return !key.disqualifiesPolicy || key.scope == .quorum
+      case .stream:
+        return key.scope == .stream || key.omission != nil || key.name == "max-length-bytes"
+      }
+    }
+  }
+}
+
+extension [NamedPolicy] {
+  /// The policies whose pattern and `apply-to` match, highest priority first and then in order.
+  func matching(_ name: String, _ target: NamedPolicy.Target) -> [NamedPolicy] {
+    filter { $0.targets.contains(target) && $0.pattern.matches(name) }
+      .sorted { $0.priority > $1.priority }
+  }
+}
+
+extension NamedPolicy {
+  /// The operator policies that the `default_policies.operator.*` lines of rabbitmq.conf create in
+  /// a virtual host, and entries for those that they create only in others.
+  static func defaults(
+    _ settings: [ConfSetting], vhost: String
+  ) throws(DocumentError) -> (policies: [NamedPolicy], omitted: [OmittedSetting]) {
+    var policies: [NamedPolicy] = []
+    var foreign: [String] = []
+    for setting in settings {
+      let parts = setting.key.fields(separatedBy: ".")
+      guard parts.count >= 4, let field = parts.last else { continue }
+      let label = "operator policy \(parts[2])"
+      do throws(QueueValueProblem) {
+        let index = policies.firstIndex { $0.label == label } ?? policies.count
+        if index == policies.count {
+          policies.append(NamedPolicy(label: label, source: .conf, pattern: try compile("")))
+        }
+        if field != "vhost_pattern" {
+          try policies[index].set(field, to: setting.value)
+        } else if try !compile(setting.value).matches(vhost) {
+          foreign.append(label)
+        }
+      } catch {
+        throw DocumentError(
+          file: setting.origin.place ?? "rabbitmq.conf", line: nil, path: setting.key,
+          problem: error.text)
+      }
+    }
+    return (
+      policies.filter { !foreign.contains($0.label) },
+      foreign.map { OmittedSetting(.conf, key: $0, reason: "it is for other virtual hosts") }
+    )
+  }
+
+  static func compile(_ pattern: String) throws(QueueValueProblem) -> PolicyPattern {
+    do throws(PatternParser.Problem) {
+      return try PolicyPattern(pattern)
+    } catch {
+      let quoted = JSONValue.string(pattern).text()
+      throw QueueValueProblem(text: "cannot compile the pattern \(quoted): \(error.text)")
+    }
+  }
+
+  private mutating func set(_ field: String, to value: String) throws(QueueValueProblem) {
+    switch field {
+    case "queue_pattern": pattern = try Self.compile(value)
+    case "apply_to":
+      guard let covered = Target.covered(by: value) else {
+        throw QueueValueProblem(text: "expected \(Target.forms)")
+      }
+      targets = covered
+    default:
+      let key = field.fields(separatedBy: "_").joined(separator: "-")
+      var written = value
+      // In rabbitmq.conf, KB, MB and GB are powers of 1,024, and a duration may count weeks.
+      let unit = String(value.lowercased().suffix(2))
+      if key.hasSuffix("-bytes"), ["kb", "mb", "gb"].contains(unit) {
+        written = String(value.dropLast())
+      } else if value.hasSuffix("w"), let weeks = UInt16(value.dropLast()) {
+        written = "\(Int(weeks) * 7)d"
+      }
+      try definition.set(key, to: .string(written), in: .policy)
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package import Harness
+import Operations
+package import YAMLDocuments
+
+/// The values of the options that describe a user's queues.
+package struct QueueRequest: Sendable {
+  /// `--definitions`.
+  package var definitions: NamedText?
+  /// `--like`: `QUEUE`, `QUEUE@VHOST` or `VHOST/QUEUE`.
+  package var like: String?
+  /// Each `--policy`: `key=value` pairs or a JSON object. The last value of a key wins.
+  package var policies: [String] = []
+  /// Each `--queue-arg`, in the same forms.
+  package var arguments: [String] = []
+  /// The `default_policies.operator.*` lines of rabbitmq.conf.
+  package var defaultOperatorPolicies: [ConfSetting] = []
+
+  package init() {}
+}
+
+/// A user's policies and queue arguments, validated and ready to be given to test queues.
+///
+/// Definitions are never imported into a node: Stoat resolves their policies itself.
+package struct QueueProfile: Sendable {
+  /// The most unused policies that are listed by name.
+  private static let listedPolicies = 20
+
+  /// The policies that compete for each test queue by its name; none with `--like`.
+  private var policies: [NamedPolicy] = []
+  private var operatorPolicies: [NamedPolicy] = []
+  /// What every test queue gets. It overrides the policy that its name selects.
+  private var policy = QueueSettings()
+  private var operatorPolicy = QueueSettings()
+  private var arguments = QueueSettings()
+  private var omitted: [OmittedSetting] = []
+
+  /// A profile that changes nothing.
+  package init() {}
+
+  package init(_ request: QueueRequest) throws(DocumentError) {
+    policy = try QueueSettings(options: request.policies, in: .policy)
+    arguments = try QueueSettings(options: request.arguments, in: .argument)
+    var model: DefinitionsFile.Queue?
+    var vhost = "/"
+    if let source = request.definitions {
+      let file = try DefinitionsFile(source)
+      if let like = request.like { model = try file.queue(like) }
+      if let model { vhost = model.vhost } else { vhost = try file.defaultVhost() }
+      policies = try file.policies(ofOperator: false, in: vhost)
+      operatorPolicies = try file.policies(ofOperator: true, in: vhost)
+      omitted = try file.omitted(vhost: vhost, hasModelQueue: model != nil)
+    } else if request.like != nil {
+      throw DocumentError(
+        file: "--like", line: nil, problem: "needs --definitions with an export that has the queue")
+    }
+    let defaults = try NamedPolicy.defaults(request.defaultOperatorPolicies, vhost: vhost)
+    let exported = operatorPolicies.map(\.label)
+    operatorPolicies += defaults.policies.filter { !exported.contains($0.label) }
+    omitted += defaults.omitted
+    if let model { adopt(model) }
+    let given = policy
+    let bases = policies.map(\.definition) + [QueueSettings()]
+    let problems = bases.compactMap { MirroringKeys($0.overridden(by: given)).problem }
+    if problems.count == bases.count, let problem = problems.last {
+      throw DocumentError(file: "--policy", line: nil, problem: problem)
+    }
+  }
+
+  /// Takes the arguments of a queue and the policies that RabbitMQ applies to it.
+  private mutating func adopt(_ model: DefinitionsFile.Queue) {
+    let effective = [policies, operatorPolicies].map { (candidates: [NamedPolicy]) in
+      candidates.matching(model.name, model.target).first { $0.isApplicable(to: model.target) }
+    }
+    let others = policies.count + operatorPolicies.count - effective.count(where: { $0 != nil })
+    policy = (effective[0]?.definition ?? QueueSettings()).overridden(by: policy)
+    operatorPolicy = effective[1]?.definition ?? QueueSettings()
+    arguments = model.arguments.overridden(by: arguments)
+    policies = []
+    operatorPolicies = []
+    omitted += model.omitted
+    guard others > 0 else { return }
+    omitted.append(
+      OmittedSetting(
+        .definitions, key: "other policies (\(others))",
+        reason: "RabbitMQ does not apply them to the queue that --like names"))
+  }
+
+  /// Gives each queue, except a workload's dead-letter queues, what its type supports.
+  ///
+  /// Policies match by the queues' names. `load` decides whether a queue TTL is long enough to
+  /// keep. Returns what is left out, without duplicates.
+  package func apply(
+    to queues: inout [QueuePlan], nodes: Int, load: Duration = .zero
+  ) -> [OmittedSetting] {
+    let deadLetterQueues = queues.compactMap(\.options.deadLetters)
+    let hasMirroredQueue = queues.contains { $0.kind == .mirrored }
+    var selection = PolicySelection()
+    var result: [OmittedSetting] = []
+    for index in queues.indices where !deadLetterQueues.contains(queues[index].id) {
+      let name = queues[index].name
+      let target: NamedPolicy.Target = queues[index].kind == .quorum ? .quorum : .classic
+      let own = selection.choose(among: policies, for: name, target)
+      let operators = selection.choose(among: operatorPolicies, for: name, target)
+      let assignment = QueueAssignment(
+        policy: own.overridden(by: policy),
+        operatorPolicy: operators.overridden(by: operatorPolicy), arguments: arguments,
+        nodes: nodes, load: load, planHasMirroredQueue: hasMirroredQueue)
+      result += assignment.apply(to: &queues[index])
+    }
+    let unused = selection.unused(of: policies + operatorPolicies)
+    result += selection.unsupported + Array(unused.prefix(Self.listedPolicies))
+    if unused.count > Self.listedPolicies {
+      result.append(
+        OmittedSetting(
+          .definitions, key: "other policies (\(unused.count - Self.listedPolicies))",
+          reason: "they apply to no test queue; --like QUEUE tests the policy of one of yours"))
+    }
+    var seen: Set<OmittedSetting> = []
+    return (result + omitted).filter { seen.insert($0).inserted }
+  }
+}
