@@ -31,6 +31,10 @@ package struct PlanOptions: Sendable {
   package private(set) var workload: any Workload.Type = QueueWorkload.self
   /// Its parameters that differ from its defaults.
   package private(set) var parameters: [WorkloadSettings.Entry] = []
+  /// How the clients differ from the workload's own.
+  package var traffic = Traffic()
+  /// The rate, size and prefetch that were chosen; they override `parameters`.
+  var trafficParameters = TrafficParameters()
   /// The length of the load phase; nil for that of the scenario.
   package var load: Duration?
   /// Deadlines.
@@ -42,6 +46,15 @@ package struct PlanOptions: Sendable {
 
   /// What is asked of the queues otherwise than usual, in this order.
   package var requirementChanges: [RequirementChange] = []
+
+  /// The policies and arguments of the queues; a later layer overrides an earlier one.
+  var queueLayers: [QueueLayer] = []
+  /// What explicit options say about replication; it overrides all layers.
+  private(set) var explicitReplication = ReplicationChoice()
+  /// The net tick time that a configuration file sets; nil if none does.
+  var configuredNetTick: Duration?
+  /// Which of configuration, queue settings and traffic differ from the scenario's.
+  var changes: [String] = []
 
   /// What the scenario expects of those kinds of queue that there are, in the words of `--expect`;
   /// nil if that is nothing.
@@ -67,7 +80,8 @@ package struct PlanOptions: Sendable {
   }
 
   /// What a scenario says; throws if the workload that it names does not exist or does not take
-  /// its parameters, and if nobody can tell what it expects.
+  /// its parameters, and if nobody can tell what it expects. It reads no file: the configuration of
+  /// a scenario that names files takes effect with `configure`.
   package init(_ scenario: Scenario) throws(DocumentError) {
     if let expectation = scenario.expectation {
       do throws(ExpectationError) {
@@ -87,6 +101,25 @@ package struct PlanOptions: Sendable {
       workload = found.type
       parameters = found.settings
     }
+    do {
+      if let choice = scenario.traffic { try apply(choice) }
+    } catch {
+      throw DocumentError(key: "traffic", of: scenario, problem: CommandFailure(error).message)
+    }
+    try adoptInlineConfiguration()
+  }
+
+  /// Sets the replication that explicit options ask for; no policy or file overrides it.
+  package mutating func set(_ replication: ReplicationChoice) {
+    explicitReplication = replication
+    replication.apply(to: &mirroring)
+    if let size = replication.groupSize { groupSize = size }
+  }
+
+  /// Sets the net tick time, in place of the scenario's or that of a configuration file.
+  package mutating func setNetTick(_ netTick: Duration) {
+    cluster.netTick = netTick
+    configuredNetTick = nil
   }
 
   /// Takes another workload; parameters of the one before are forgotten.
@@ -112,10 +145,9 @@ package struct PlanOptions: Sendable {
   package func controlPlan() -> TestPlan {
     var control = plan(of: ScenarioLibrary.none, name: "control", load: nil)
     let interval = control.workload.settings.entries.first { $0.name == "publish-interval-ns" }
-    let needed =
-      Duration.nanoseconds(interval?.value ?? 0)
-      * (workload.minimumConfirmed * 3 / 2 / cluster.nodes)
+    let needed = Duration.nanoseconds(interval?.value ?? 0) * controlIntervals(of: control)
     control.load = max(control.load, min(needed, plan().load))
+    fitMinimumConfirmed(of: &control)
     return control
   }
 
@@ -139,7 +171,7 @@ package struct PlanOptions: Sendable {
         id: queue.id, name: queue.name, kind: queue.kind, mirroring: mirroring,
         groupSize: groupSize, options: QueueOptions(deadLetters: queue.deadLetters), required: [])
     }
-    require(of: &plan.queues, isFaulted: isFaulted)
+    require(of: &plan, isFaulted: isFaulted)
     return plan
   }
 
@@ -154,6 +186,23 @@ package struct PlanOptions: Sendable {
   func plan(name: String, faults: FaultSchedule, load: Duration) -> TestPlan {
     var settings = WorkloadSettings(defaultsOf: workload.parameters)
     for entry in parameters { settings[entry.name] = entry.value }
+    // Policies match by name, and the control must get the settings of the faulted run.
+    var queues = self.queues(named: scenario.name, settings: settings)
+    let cluster = applySettings(to: &queues)
+    for (place, queue) in zip(queues.indices, self.queues(named: name, settings: settings)) {
+      queues[place].name = queue.name
+    }
+    var plan = TestPlan(
+      name: name, seed: seed, cluster: cluster, leader: NodeID(1), queues: queues,
+      workload: WorkloadPlan(name: workload.name, settings: settings), schedule: faults,
+      load: load, deadlines: deadlines, criteria: criteria)
+    plan.traffic = traffic
+    resolveTraffic(in: &plan)
+    require(of: &plan, isFaulted: !faults.steps.isEmpty)
+    return plan
+  }
+
+  private func queues(named name: String, settings: WorkloadSettings) -> [QueuePlan] {
     let wanted = kinds.flatMap { kind in (1...queuesOfKind).map { (kind, number: $0) } }
     let chosen = wanted.enumerated().map { index, queue in
       let (kind, number) = queue
@@ -162,19 +211,16 @@ package struct PlanOptions: Sendable {
         name: "stoat.\(name).\(kind.rawValue)" + (number == 1 ? "" : "-\(number)"), kind: kind,
         mirroring: mirroring, groupSize: groupSize, required: [])
     }
-    var queues = workload.queues(chosen, parameters: settings)
-    require(of: &queues, isFaulted: !faults.steps.isEmpty)
-    return TestPlan(
-      name: name, seed: seed, cluster: cluster, leader: NodeID(1), queues: queues,
-      workload: WorkloadPlan(name: workload.name, settings: settings), schedule: faults,
-      load: load, deadlines: deadlines, criteria: criteria)
+    return workload.queues(chosen, parameters: settings)
   }
 
-  /// Asks of queues what workload, kind and faults imply, and what the user wants otherwise.
-  private func require(of queues: inout [QueuePlan], isFaulted: Bool) {
-    for place in queues.indices {
-      queues[place].requirements = workload.requirements(of: queues[place], isFaulted: isFaulted)
+  /// Asks of queues what workload, kind and faults imply and what policies and clients promise, and
+  /// then what the user wants otherwise.
+  private func require(of plan: inout TestPlan, isFaulted: Bool) {
+    for (place, queue) in plan.queues.enumerated() {
+      plan.queues[place].requirements = workload.requirements(of: queue, isFaulted: isFaulted)
     }
-    for change in requirementChanges { queues.apply(change) }
+    plan.adaptRequirements()
+    for change in requirementChanges { plan.queues.apply(change) }
   }
 }

@@ -23,6 +23,9 @@ package enum PlanFile {
     if let problem {
       throw CommandFailure(ExitStatus.corrupt, "\(name): plan.workload: \(problem.description)")
     }
+    if let problem = plan.cluster.partitionHandlingProblem {
+      throw CommandFailure(ExitStatus.corrupt, "\(name): plan.cluster: \(problem)")
+    }
     return plan
   }
 }

@@ -9,6 +9,7 @@ extension PlanOptions {
   /// something is required that no queue can be judged by.
   package func checkFit() throws {
     try checkWorkload()
+    try checkPartitionHandling()
     let plan = plan()
     _ = try RunLength([controlPlan(), plan]).relayLifetime()
     guard cluster.nodes >= scenario.fewestNodes else {
@@ -30,6 +31,7 @@ extension PlanOptions {
   /// Throws if the parameters of the workload contradict each other or exceed a limit together: as
   /// bad data if the scenario alone has that problem, and as bad usage if options caused it.
   package func checkWorkload() throws {
+    try checkTraffic()
     guard let problem = WorkloadProblem.first(in: plan()) else { return }
     guard let unchanged = try? PlanOptions(scenario),
       WorkloadProblem.first(in: unchanged.plan())?.settings == problem.settings

@@ -11,6 +11,8 @@ final class JobConsole: Sendable {
   private let desk = Lock<ProgressDesk?>(nil)
   /// A series prints each remark once.
   private let remarks = Lock<Set<String>>([])
+  /// A command prints each notice once.
+  private static let notices = Lock(PlanNotices())
 
   init(_ output: OutputArguments) {
     self.output = output
@@ -18,6 +20,7 @@ final class JobConsole: Sendable {
 
   /// Runs a job and prints its summary or report. The caller may print `reserved` more lines.
   func run(_ job: Job, reserved: Int = 0) async throws -> Job.Outcome {
+    Self.note(job.spec.plan)
     let outcome = try await withRunner(shared: nil, series: nil) { try await $0.run(job) }
     let (result, style) = (outcome.result, Terminal.style)
     var footer = SummaryFooter(
@@ -66,6 +69,16 @@ final class JobConsole: Sendable {
   /// Prints what in a plan will probably not do what its author means.
   static func warn(about plan: TestPlan) {
     for doubt in ScheduleDoubts(plan).sentences { Terminal.complain("warning: \(doubt)") }
+  }
+
+  /// Prints the settings that a plan leaves out, and the losses and duplicates that it allows.
+  static func note(_ plan: TestPlan) {
+    for notice in notices.withLock({ $0.add(plan) }) { Terminal.complain(notice) }
+  }
+
+  /// Prints a notice if the net tick time of a configuration file stretches the scenario.
+  static func noteNetTick(of options: PlanOptions) {
+    if let notice = notices.withLock({ $0.addNetTick(of: options) }) { Terminal.complain(notice) }
   }
 
   /// Calls `body` with a runner that is stopped afterwards, or when a signal arrives.

@@ -7,8 +7,8 @@ import Scenarios
 import Systems
 import Workloads
 
-/// The options that make a plan: what is given here overrides the scenario, which overrides what
-/// is usual.
+/// The options that make a plan. Explicit options override the configuration files and policies of
+/// the command line, which override the scenario, which overrides the defaults.
 struct PlanArguments: ParsableArguments {
   @Option(help: "The seed for all random choices: decimal, or hexadecimal with 0x.")
   var seed = Seed(value: 1)
@@ -35,8 +35,9 @@ struct PlanArguments: ParsableArguments {
 
   @Option(
     help: """
-      The partition handling strategy: ignore, pause_minority or autoheal. (default: the \
-      scenario's, or ignore)
+      The partition handling strategy: ignore, pause_minority, autoheal, or pause_if_all_down with \
+      a --rabbitmq-conf that lists its nodes. (default: the configuration's, the scenario's, or \
+      ignore)
       """,
     completion: .list(PartitionHandling.allCases.map(\.rawValue)))
   var partitionHandling: String?
@@ -65,6 +66,13 @@ struct PlanArguments: ParsableArguments {
 
   @Option(
     help: """
+      The ha-promote-on-shutdown setting: always or when-synced. (default: the scenario's, or \
+      when-synced)
+      """)
+  var promoteOnShutdown: String?
+
+  @Option(
+    help: """
       The initial number of members of a quorum queue, or all (also 0). (default: the scenario's, \
       or all)
       """)
@@ -88,7 +96,8 @@ struct PlanArguments: ParsableArguments {
     name: .customLong("set"),
     help: """
       Set a workload parameter, as name=value; may be repeated. See stoat plan --help for the \
-      parameters and their defaults.
+      parameters and their defaults. It also takes the queue arguments max-length, \
+      max-length-bytes, overflow, message-ttl and delivery-limit.
       """)
   var settings: [Assignments] = []
 
@@ -119,6 +128,9 @@ struct PlanArguments: ParsableArguments {
     completion: .list(Guarantee.allCases.map(\.rawValue)))
   var notRequire: [String] = []
 
+  @OptionGroup(title: "Configuration") var brokerConfiguration: ConfigurationArguments
+  @OptionGroup(title: "Traffic") var traffic: TrafficArguments
+
   private static let workloads = WorkloadCatalogue.all.map { $0.name }
 
   /// The options as the campaign takes them; throws for values that cannot be.
@@ -131,6 +143,7 @@ struct PlanArguments: ParsableArguments {
     let isAttached = !addresses.isEmpty
     let usual = isAttached ? ScenarioLibrary.none : ScenarioLibrary.losing
     let kinds = try chosenKinds ?? (isAttached ? [.plain, .quorum] : available)
+    var configuration = try brokerConfiguration.choice(scenario: schedule)
     var options = try ScenarioFile.options(
       of: ScenarioFile.find(schedule ?? usual.name), aimedAtOneOf: kinds)
     options.seed = seed.value
@@ -140,9 +153,14 @@ struct PlanArguments: ParsableArguments {
       throw CommandFailure(
         ExitStatus.usage, "--kinds needs at least one queue type, each at most once")
     }
+    try resolveNodes(&options)
+    let arguments = try resolveWorkload(&options)
+    configuration.queueArguments = arguments + configuration.queueArguments
+    try options.configure(configuration)
     try resolveCluster(&options)
     try resolveReplication(&options)
-    try resolveWorkload(&options)
+    let assigned = settings.flatMap(\.choices)
+    try options.changeTraffic { try traffic.apply(to: &$0, settings: assigned) }
     options.load = try load.map { try Self.atLeastOneSecond("--load", $0) }
     options.requirementChanges =
       try Self.changes("--require", require, isRequired: true)
@@ -154,7 +172,9 @@ struct PlanArguments: ParsableArguments {
           ExitStatus.usage, "\(other.1.rawValue) is named twice by --require and --not-require")
       }
     }
+    JobConsole.noteNetTick(of: options)
     try options.checkFit()
+    JobConsole.note(options.plan())
     return options
   }
 
@@ -181,18 +201,21 @@ struct PlanArguments: ParsableArguments {
     }
   }
 
-  private func resolveCluster(_ options: inout PlanOptions) throws {
+  private func resolveNodes(_ options: inout PlanOptions) throws {
     if let nodes {
       guard (1...9).contains(nodes) else {
         throw CommandFailure(ExitStatus.usage, "--nodes takes 1 to 9, not \(nodes)")
       }
       options.cluster.nodes = nodes
     }
+  }
+
+  private func resolveCluster(_ options: inout PlanOptions) throws {
     if let partitionHandling {
       options.cluster.partitionHandling = try known("partition handling", partitionHandling)
     }
     if let netTick {
-      options.cluster.netTick = try Self.atLeastOneSecond("--net-tick", netTick)
+      options.setNetTick(try Self.atLeastOneSecond("--net-tick", netTick))
     }
     if let bootDeadline {
       options.cluster.bootDeadline = try Self.atLeastOneSecond("--boot-deadline", bootDeadline)
@@ -213,12 +236,17 @@ struct PlanArguments: ParsableArguments {
       throw CommandFailure(
         ExitStatus.usage, "\(name) takes all, or 0 to the number of nodes (\(nodes)), not \(value)")
     }
-    if let mirrors { options.mirroring.replicas = mirrors.value }
-    if let syncMode { options.mirroring.syncMode = try known("sync mode", syncMode) }
+    var choice = ReplicationChoice()
+    choice.replicas = mirrors?.value
+    if let syncMode { choice.syncMode = try known("sync mode", syncMode) as SyncMode }
     if let promoteOnFailure {
-      options.mirroring.promoteOnFailure = try known("promotion", promoteOnFailure)
+      choice.promoteOnFailure = try known("promotion", promoteOnFailure) as Promotion
     }
-    if let groupSize { options.groupSize = groupSize.value }
+    if let promoteOnShutdown {
+      choice.promoteOnShutdown = try known("promotion", promoteOnShutdown) as Promotion
+    }
+    choice.groupSize = groupSize?.value
+    options.set(choice)
     if let queues {
       guard (1...Scenario.mostQueues).contains(queues) else {
         throw CommandFailure(
@@ -228,18 +256,25 @@ struct PlanArguments: ParsableArguments {
     }
   }
 
-  private func resolveWorkload(_ options: inout PlanOptions) throws {
+  /// Returns the queue arguments among the values of `--set`.
+  private func resolveWorkload(_ options: inout PlanOptions) throws -> [ConfigurationChoice.Entry] {
     if let workload {
       options.use(
         try known(
           "workload", workload, among: Self.workloads, WorkloadCatalogue.named))
     }
+    var arguments: [ConfigurationChoice.Entry] = []
     for choice in settings.flatMap(\.choices) {
       do throws(ParameterError) {
-        options.set(try choice.entry(of: options.workload))
+        if let argument = try choice.queueArgument(of: options.workload) {
+          arguments.append(ConfigurationChoice.Entry(argument))
+        } else {
+          options.set(try choice.entry(of: options.workload))
+        }
       } catch {
         throw CommandFailure(ExitStatus.usage, error.description)
       }
     }
+    return arguments
   }
 }

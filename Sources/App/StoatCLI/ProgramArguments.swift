@@ -18,6 +18,6 @@ enum ProgramArguments {
     Swift.CommandLine.arguments.first.map(Readable.printable) ?? "stoat"
   }
 
-  /// Those behind the name of the command.
-  static var ofCommand: [String] { Array(all.dropFirst()) }
+  /// Those behind the name of the command, without the secrets of queue settings.
+  static var ofCommand: [String] { QueueOptionSecrets.hidden(in: Array(all.dropFirst())) }
 }

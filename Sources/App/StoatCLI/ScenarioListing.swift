@@ -8,8 +8,8 @@ struct ScenarioListing: ParsableCommand {
     commandName: "scenarios",
     abstract: "List the built-in scenarios, or print one.",
     discussion: """
-      Given a name or a file, validates the scenario and prints its YAML. An invalid file gives \
-      exit code 65. See docs/scenarios.md for the format.
+      Given a name or a file, validates the scenario and the files that it names, and prints its \
+      YAML. An invalid file gives exit code 65. See docs/scenarios.md for the format.
 
       Example:
         stoat scenarios
@@ -37,8 +37,12 @@ struct ScenarioListing: ParsableCommand {
       Terminal.say(String(ScenarioSchema.text.dropLast()))
     } else if let scenario {
       let found = try ScenarioFile.find(scenario)
-      let options = try ScenarioFile.options(of: found)
+      var options = try ScenarioFile.options(of: found)
+      try options.configure()
       try options.checkWorkload()
+      try options.checkPartitionHandling()
+      JobConsole.noteNetTick(of: options)
+      JobConsole.note(options.plan())
       JobConsole.warn(about: options.plan())
       Terminal.say(found.yaml)
     } else {

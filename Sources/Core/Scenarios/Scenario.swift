@@ -44,7 +44,13 @@ package struct Scenario: Hashable, Sendable {
   /// The text that it was read from.
   package var yaml: String
   /// The file that it was read from, for errors.
-  var file: String
+  package internal(set) var file: String
+  /// The RabbitMQ configuration and queue settings.
+  package var configuration = ConfigurationChoice()
+  /// The keys of `mirroring` and `group-size` that it states.
+  package var replication = ReplicationChoice()
+  /// How the clients differ from the workload's own.
+  package var traffic: TrafficChoice?
 
   /// When the load of a run ends.
   package enum Ending: Hashable, Sendable {

@@ -13,7 +13,9 @@ extension Scenario {
     let document = try YAMLDocument(yaml, file: file, root: "scenario")
     do throws(JSONError) {
       let root = JSONReader(document.value, path: "scenario")
-      self = try ScenarioReader(root: root, aim: aim).scenario(yaml: yaml, file: file)
+      var read = try ScenarioReader(root: root, aim: aim).scenario(yaml: yaml, file: file)
+      read.configuration = try ConfigurationReader(root: root, document: document).read()
+      self = read
     } catch {
       throw DocumentError(error, in: document)
     }
@@ -44,10 +46,11 @@ extension YAMLDocument {
 /// Reads the members of a scenario.
 struct ScenarioReader {
   /// The members of a scenario, in the order in which they are usually written.
-  static let members = [
-    "name", "summary", "nodes", "partition-handling", "net-tick", "mirroring", "group-size",
-    "queues", "workload", "tail", "load", "extend-load", "steps", "expect",
-  ]
+  static let members =
+    [
+      "name", "summary", "nodes", "partition-handling", "net-tick", "mirroring", "group-size",
+      "queues", "workload", "tail", "load", "extend-load", "steps", "expect", "traffic",
+    ] + ConfigurationReader.members
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
   /// The longest name and the longest sentence, in Unicode scalars.
@@ -64,7 +67,7 @@ struct ScenarioReader {
     try root.rejectUnknownMembers(allowed: Self.members)
     let nodes = try root.optional("nodes")?.integer(in: 1...9)
     let clusterSize = nodes ?? Scenario.usualNodes
-    let scenario = try Scenario(
+    var scenario = try Scenario(
       name: root.member("name").kebabName(), summary: root.member("summary").sentence(),
       nodes: nodes,
       partitionHandling: root.optional("partition-handling")?.writtenChoice(),
@@ -75,6 +78,11 @@ struct ScenarioReader {
       workload: workload(), ending: ending(), loadExtension: root.optional("extend-load")?.time(),
       steps: steps(nodes: clusterSize),
       expectation: root.optional("expect")?.sentence(), yaml: yaml, file: file)
+    if let mirroring = try root.optional("mirroring") {
+      scenario.replication = try mirroring.replicationChoice(nodes: clusterSize)
+    }
+    scenario.replication.groupSize = scenario.groupSize
+    if let traffic = try root.optional("traffic") { scenario.traffic = try TrafficChoice(traffic) }
     if let named = scenario.mirroring?.named, !named.isEmpty, !named.contains(NodeID(1)) {
       throw try root.object("mirroring").member("nodes").mismatch(
         expected: "a list that includes n1, where queues are declared")
@@ -104,7 +112,8 @@ struct ScenarioReader {
     try workload.rejectUnknownMembers(allowed: ["name", "set"])
     var settings: [ParameterChoice] = []
     for (name, value) in try workload.optional("set")?.members() ?? [] {
-      settings.append(ParameterChoice(name, try value.parameterText()))
+      let isWord = ParameterChoice.queueArgumentName(name) == "overflow"
+      settings.append(ParameterChoice(name, try isWord ? value.string() : value.parameterText()))
     }
     return WorkloadChoice(name: try workload.member("name").kebabName(), settings: settings)
   }
@@ -162,34 +171,6 @@ extension JSONReader {
     if case .string(let word) = value, WrittenName.matches(word, "all") { return 0 }
     return try integer(in: 0...nodes)
   }
-
-  /// A policy; what it does not say is as in a policy without it.
-  func mirroring(nodes: Int) throws(JSONError) -> Mirroring {
-    try rejectUnknownMembers(allowed: ["replicas", "nodes", "sync", "promote"])
-    let named = try optional("nodes").map { (list) throws(JSONError) in try list.namedNodes() }
-    let replicas = try optional("replicas")
-    if named != nil, let replicas { throw replicas.superfluous("nodes already lists the replicas") }
-    return Mirroring(
-      replicas: try replicas?.replicaCount(nodes: nodes) ?? 0,
-      syncMode: try optional("sync")?.writtenChoice() ?? .automatic,
-      promoteOnFailure: try optional("promote")?.writtenChoice() ?? .always, named: named ?? [])
-  }
-
-  /// Nodes for a policy, which may name some that are not there.
-  private func namedNodes() throws(JSONError) -> [NodeID] {
-    var nodes: [NodeID] = []
-    for name in try array() {
-      let text = try name.string()
-      guard let node = Self.mostNodes.first(where: { $0.description == text.lowercased() }),
-        !nodes.contains(node)
-      else { throw name.mismatch(expected: "a node, n1 to n9, that is not already listed") }
-      nodes.append(node)
-    }
-    guard !nodes.isEmpty else { throw mismatch(expected: "at least one node") }
-    return nodes
-  }
-
-  private static let mostNodes = (1...9).map { NodeID(UInt32($0)) }
 
   /// The value of a workload's parameter as it is written.
   func parameterText() throws(JSONError) -> String {

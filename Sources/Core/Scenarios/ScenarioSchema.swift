@@ -16,7 +16,7 @@ package enum ScenarioSchema {
     "additionalProperties": false,
     "required": ["name", "summary", "steps"],
     "not": ["required": ["tail", "load"]],
-    "properties": properties,
+    "properties": .object(ownProperties + ConfigurationSchema.properties),
     "$defs": [
       "time": duration(
         DrawnTime.pattern,
@@ -42,6 +42,10 @@ package enum ScenarioSchema {
   /// The text of the schema, as `docs/schedule.schema.json` has it.
   package static var text: String { json.text(pretty: true) }
 
+  private static var ownProperties: [JSONMember] {
+    if case .object(let members) = properties { members } else { [] }
+  }
+
   private static let properties: JSONValue = [
     "name": reference("name", "In kebab case; used in queue and directory names."),
     "summary": reference("sentence", "A short description for reports; line breaks become spaces."),
@@ -66,6 +70,7 @@ package enum ScenarioSchema {
       "items": ["$ref": "#/$defs/step"],
     ],
     "expect": reference("sentence", "The expected result, in the syntax of --expect."),
+    "traffic": TrafficChoice.schema,
   ]
 
   private static let workload: JSONValue = [
@@ -75,6 +80,7 @@ package enum ScenarioSchema {
       "set": [
         "description": "Parameters of the workload; -ns and -bytes may be left out: hold: 80ms.",
         "type": "object",
+        "properties": ["overflow": overflow, "x-overflow": overflow],
         "additionalProperties": [
           "anyOf": [
             ["type": "integer"],
@@ -84,6 +90,11 @@ package enum ScenarioSchema {
         ],
       ],
     ],
+  ]
+
+  private static let overflow: JSONValue = [
+    "description": "The queue argument x-overflow.",
+    "enum": .array(ParameterChoice.overflowModes.map { .string($0) }),
   ]
 
   private static let mirroring: JSONValue = [
@@ -97,6 +108,8 @@ package enum ScenarioSchema {
       ],
       "sync": choice(SyncMode.self, "How new mirrors synchronise (default: automatic)."),
       "promote": choice(Promotion.self, "Which mirrors may be promoted (default: always)."),
+      "promote-on-shutdown": choice(
+        Promotion.self, "The same after a graceful shutdown (default: when-synced)."),
     ],
   ]
 

@@ -96,12 +96,21 @@ package struct ParameterError: Error, Hashable, Sendable, CustomStringConvertibl
   }
 }
 
+/// The workload that a scenario names, with what the scenario sets.
+package struct ResolvedWorkload {
+  package var type: any Workload.Type
+  /// The parameters that differ from its defaults.
+  package var settings: [WorkloadSettings.Entry]
+  /// The queue arguments that are written like parameters.
+  package var queueArguments: [ConfigurationChoice.Entry]
+}
+
 extension Scenario {
   /// The workload and the settings that differ from its defaults, found among `known`; nil if the
   /// scenario leaves the workload open.
   package func workload(
     among known: [any Workload.Type]
-  ) throws(DocumentError) -> (type: any Workload.Type, settings: [WorkloadSettings.Entry])? {
+  ) throws(DocumentError) -> ResolvedWorkload? {
     guard let workload else { return nil }
     let path = "scenario.workload"
     let names = known.map { $0.name }
@@ -114,12 +123,17 @@ extension Scenario {
       )
     }
     var entries: [WorkloadSettings.Entry] = []
+    var arguments: [ConfigurationChoice.Entry] = []
     for choice in workload.settings {
       func failure(_ problem: String) -> DocumentError {
         DocumentError(
           file: file, line: choice.line, path: "\(path).set.\(choice.name)", problem: problem)
       }
       do throws(ParameterError) {
+        if let argument = try choice.queueArgument(of: type) {
+          arguments.append(ConfigurationChoice.Entry(argument, line: choice.line))
+          continue
+        }
         let entry = try choice.entry(of: type)
         if entries.contains(where: { $0.name == entry.name }) {
           throw ParameterError("\(entry.name) is set twice")
@@ -129,7 +143,7 @@ extension Scenario {
         throw failure(error.description)
       }
     }
-    return (type, entries)
+    return ResolvedWorkload(type: type, settings: entries, queueArguments: arguments)
   }
 
   /// An error about these parameters of the workload, at the line that sets the first of them.

@@ -96,7 +96,7 @@ import Testing
     #expect(try Self.codes(Self.losing { $0.kinds = [.plain] }) == [0, 0])
   }
 
-  @Test func aUsersScenarioAlwaysApplies() throws {
+  @Test func aUsersScenarioAppliesOnAnyBroker() throws {
     #expect(try Self.codes(Self.own(), on: .attached, version: "3.13.7") == [1, 0])
   }
 
@@ -126,6 +126,21 @@ import Testing
       Self.labels([seeds[1], seeds[2], longer], hasDigest: hasDigest) == [
         "losing (tail 12 s)", "losing (tail 12 s)", "losing (load 90 s)",
       ])
+  }
+
+  @Test func labelsNameTheConfigurationAndTrafficThatDiffer() throws {
+    let beats = try ["10", "20"].map { value in
+      try Self.losing { $0.cluster.configuration.settings = [ConfSetting("heartbeat", value)] }
+    }
+    #expect(Self.labels(beats) == ["losing (heartbeat 10)", "losing (heartbeat 20)"])
+    let (standard, two) = (try Self.losing(), try Self.losing { $0.traffic.consumers = 2 })
+    #expect(Self.labels([standard, two]) == ["losing (consumers default)", "losing (consumers 2)"])
+  }
+
+  @Test func aUsersScenarioDoesNotApplyToOtherTraffic() throws {
+    var options = try Self.own()
+    options.changeTraffic { $0.traffic.isTransient = true }
+    #expect(try Self.codes(options) == [0, 1])
   }
 
   @Test func anEditedScenarioIsAnotherConfiguration() throws {

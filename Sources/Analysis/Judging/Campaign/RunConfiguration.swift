@@ -44,7 +44,8 @@ struct RunConfiguration: Hashable, Sendable {
 
   init(_ run: RunResult) {
     schedule = run.schedule.steps.isEmpty ? nil : run.schedule.name
-    system = Self.broker(of: run) + Self.cluster(of: run)
+    let configuration = (run.origin?.plan.cluster ?? run.cluster).configuration
+    system = Self.broker(of: run) + Self.cluster(of: run) + Self.settings(of: configuration)
     let workload = run.origin.map { Self.settings(of: $0.plan) } ?? Self.recordedPlan(of: run)
     planned = Self.queues(of: run) + workload
     plan = run.origin?.plan.withoutSeed
@@ -119,16 +120,65 @@ struct RunConfiguration: Hashable, Sendable {
         Setting("mirrors", value: named.isEmpty ? count : named, .schedule),
         Setting("sync mode", value: policy.syncMode.rawValue, .schedule),
         Setting("promote on failure", value: policy.promoteOnFailure.rawValue, .schedule),
+        Setting(
+          "promote on shutdown", value: (policy.promoteOnShutdown ?? .whenSynced).rawValue,
+          .schedule),
       ]
     }
     if let size = plan.queues.first(where: { $0.kind == .quorum })?.groupSize {
       settings.append(Setting("group size", value: size == 0 ? "all" : "\(size)", .schedule))
     }
+    settings += Self.settings(of: plan.queues) + Self.settings(of: plan.traffic)
     let bound = Readable.setting(plan.criteria.unavailabilityBound)
     return settings + [
       Setting("generator version", value: "\(plan.generatorVersion)", .detail),
       Setting("confirm timeout", value: Readable.setting(plan.deadlines.confirm), .detail),
       Setting("outage limit", value: bound, .detail),
+      Setting("settings left out", value: "\(plan.cluster.configuration.omitted.count)", .detail),
+    ]
+  }
+
+  /// A label shows a key only if another run has a different value for it, or if nothing else tells
+  /// two runs apart. The first setting therefore says whether there are any keys.
+  private static func settings(of configuration: BrokerConfiguration) -> [Setting] {
+    var keys = configuration.settings.map { Setting($0.key, value: $0.value, .cluster) }
+    keys += configuration.advanced.map {
+      Setting("\($0.application).\($0.key)", value: $0.term, .cluster)
+    }
+    let text = keys.isEmpty ? "default configuration" : "custom configuration"
+    let plugins = configuration.plugins.joined(separator: "+")
+    return [
+      Setting("configuration", text: text, .cluster),
+      Setting("plugins", value: plugins.isEmpty ? "none" : plugins, .cluster),
+    ] + keys
+  }
+
+  /// Each key once, with the value of the first queue that has it.
+  private static func settings(of queues: [QueuePlan]) -> [Setting] {
+    var keys: [Setting] = []
+    for queue in queues {
+      let sources = [
+        ("", queue.options.arguments), ("policy ", queue.policy),
+        ("operator policy ", queue.operatorPolicy),
+      ]
+      for (prefix, values) in sources {
+        for entry in values.entries where !keys.contains(where: { $0.name == prefix + entry.key }) {
+          keys.append(Setting(prefix + entry.key, value: entry.value.description, .schedule))
+        }
+      }
+    }
+    let text = keys.isEmpty ? "default queue settings" : "custom queue settings"
+    return [Setting("queue settings", text: text, .schedule)] + keys
+  }
+
+  private static func settings(of traffic: Traffic) -> [Setting] {
+    let acks = traffic.acknowledgesAutomatically ? "automatic acks" : "manual acks"
+    let mode = traffic.isTransient ? "transient messages" : "persistent messages"
+    return [
+      Setting("producers", value: traffic.producers.map { "\($0)" } ?? "default", .schedule),
+      Setting("consumers", value: traffic.consumers.map { "\($0)" } ?? "default", .schedule),
+      Setting("resend", text: traffic.resendsUnconfirmed ? "resend" : "no resend", .schedule),
+      Setting("acks", text: acks, .schedule), Setting("delivery mode", text: mode, .schedule),
     ]
   }
 
@@ -203,6 +253,8 @@ extension TestPlan {
     plan.schedule.name = ""
     plan.seed = 0
     plan.load = .zero
+    // At a low rate it follows the load.
+    plan.criteria.minimumConfirmed = 0
     for place in queues.indices { plan.queues[place].name = "" }
     for (place, step) in schedule.steps.enumerated() {
       switch step.trigger {

@@ -6,8 +6,8 @@ import Scenarios
 
 /// The outcome that a scenario expects, or that a replayed run expected, and when it applies.
 ///
-/// A user's own scenario always applies. A library scenario describes one RabbitMQ release under
-/// the scenario's own settings.
+/// A user's own scenario applies unless options change its configuration, queue settings or
+/// traffic. A library scenario describes one RabbitMQ release under the scenario's own settings.
 package struct ScenarioExpectation: Sendable {
   /// The RabbitMQ on which the expectations of the library were observed.
   private static let libraryVersion = "3.10.8"
@@ -28,11 +28,12 @@ package struct ScenarioExpectation: Sendable {
     guard scenario.expectation != nil else { return nil }
     expectation = try options.expectation.map { try Expectation(parsing: $0) }
     source = "scenario \(scenario.name)"
+    differences = options.changes
     guard ScenarioLibrary.all.contains(where: { $0.yaml == scenario.yaml }) else { return }
     var written = try PlanOptions(scenario)
     written.seed = options.seed
     let (plan, intended) = (options.plan(), written.plan())
-    differences = Self.names([
+    differences += Self.names([
       ("broker", system.broker != .rabbitmq),
       ("nodes", plan.cluster.nodes != intended.cluster.nodes),
       ("partition handling", plan.cluster.partitionHandling != intended.cluster.partitionHandling),

@@ -1,0 +1,77 @@
+import ArgumentParser
+import Campaign
+import Environment
+import Hosts
+import Scenarios
+
+/// The options that give the test cluster and its queues the user's own configuration.
+struct ConfigurationArguments: ParsableArguments {
+  @Option(
+    help: ArgumentHelp(
+      """
+      A rabbitmq.conf file, or a conf.d directory whose *.conf files are read in name order; may \
+      be repeated. Listeners, paths, secrets and settings that contact other systems are left out \
+      and listed. (default: none)
+      """, valueName: "path"),
+    completion: .file())
+  var rabbitmqConf: [String] = []
+
+  @Option(
+    help: ArgumentHelp("An advanced.config file. (default: none)", valueName: "file"),
+    completion: .file())
+  var advancedConfig: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Exported definitions (JSON), whose policies apply to the test queues. (default: none)",
+      valueName: "file"),
+    completion: .file())
+  var definitions: String?
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      Give the test queues the arguments and effective policy of this queue in the definitions. \
+      (default: none)
+      """, valueName: "queue"))
+  var like: String?
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      A policy key of the test queues, e.g. message-ttl=60000, or a policy definition in JSON; may \
+      be repeated. (default: none)
+      """, valueName: "key=value"))
+  var policy: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      "An argument of the test queues, e.g. x-max-length=1000; may be repeated. (default: none)",
+      valueName: "key=value"))
+  var queueArg: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      Plugins to enable: comma-separated names, or an enabled_plugins file; may be repeated. \
+      (default: none)
+      """, valueName: "names"))
+  var plugin: [String] = []
+
+  /// What the options ask for; `scenario` is the value of `--scenario`.
+  func choice(scenario: String?) throws -> ConfigurationChoice {
+    let paths = rabbitmqConf + plugin + [advancedConfig, definitions, scenario].compactMap(\.self)
+    guard paths.count(where: { $0 == TextInput.standardInput }) <= 1 else {
+      throw CommandFailure(ExitStatus.usage, "only one option can read standard input (-)")
+    }
+    var choice = ConfigurationChoice()
+    choice.conf = rabbitmqConf.map { .path(ConfigurationChoice.Entry($0)) }
+    choice.advancedConfig = advancedConfig.map { ConfigurationChoice.Entry($0) }
+    choice.definitions = definitions.map { ConfigurationChoice.Entry($0) }
+    choice.like = like.map { ConfigurationChoice.Entry($0) }
+    choice.policy = policy.map { ConfigurationChoice.Entry($0) }
+    choice.queueArguments = queueArg.map { ConfigurationChoice.Entry($0) }
+    choice.plugins = plugin.map { ConfigurationChoice.Entry($0) }
+    return choice
+  }
+}

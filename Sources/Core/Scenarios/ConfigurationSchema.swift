@@ -1,0 +1,40 @@
+import CanonicalJSON
+
+/// The part of the schema about the RabbitMQ configuration and the queue settings.
+enum ConfigurationSchema {
+  static let properties = [
+    JSONMember("rabbitmq-conf", conf),
+    JSONMember("advanced-config", word("An advanced.config file, relative to the scenario.")),
+    JSONMember("definitions", word("An exported definitions file, relative to the scenario.")),
+    JSONMember("like", word("The queue in the definitions whose settings the test queues get.")),
+    JSONMember("policy", map("Policy keys of the test queues, with their values.")),
+    JSONMember("queue-args", map("Arguments of the test queues, with their values.")),
+    JSONMember("queue-arg", map("An alias of queue-args.")),
+    JSONMember("plugins", words("Plugins to enable: names, or an enabled_plugins file.")),
+    JSONMember("plugin", words("An alias of plugins.")),
+  ]
+
+  private static let conf: JSONValue = [
+    "description": "A rabbitmq.conf file or conf.d directory, inline settings, or a list of those.",
+    "type": ["string", "object", "array"], "minLength": 1,
+    "items": ["type": ["string", "object"]],
+  ]
+
+  private static func word(_ description: String) -> JSONValue {
+    ["description": .string(description), "type": "string", "minLength": 1]
+  }
+
+  private static func words(_ description: String) -> JSONValue {
+    [
+      "description": .string(description), "type": ["string", "array"], "minLength": 1,
+      "items": ["type": "string"],
+    ]
+  }
+
+  private static func map(_ description: String) -> JSONValue {
+    [
+      "description": .string(description), "type": "object",
+      "additionalProperties": ["type": ["string", "integer", "boolean", "array"]],
+    ]
+  }
+}
