@@ -67,6 +67,7 @@ let targets: [Target] = [
   .target(name: "CChecksum", path: "Sources/Base/C/CChecksum"),
   .target(name: "CLinux", path: "Sources/Base/C/CLinux"),
   .target(name: "CNode", path: "Sources/Base/C/CNode"),
+  .target(name: "CScripts", path: "Sources/Base/C/CScripts"),
   .systemLibrary(
     name: "CArchive", path: "Sources/Base/C/CArchive", pkgConfig: "libarchive",
     providers: [.apt(["libarchive-dev"])]),
@@ -98,7 +99,9 @@ let targets: [Target] = [
     ["Environment", "Digests", "CanonicalJSON", "Operations"]),
   module(
     .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
-  module(.pure, "Sources/Core/Configurations", []),
+  module(
+    .pure, "Sources/Core/Configurations",
+    ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
   module(
     .pure, "Sources/Core/Scenarios",
     ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
@@ -127,8 +130,8 @@ let targets: [Target] = [
   module(
     .shell, "Sources/Cluster/Systems",
     [
-      "CLibSSL", "Environment", "Locks", "Operations", "Harness", "AMQP", "Hosts", "Sockets",
-      "Relays",
+      "CLibSSL", "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "AMQP", "Hosts",
+      "Sockets", "Relays",
     ]),
   module(
     .shell, "Sources/Cluster/Clients",
@@ -182,10 +185,11 @@ let targets: [Target] = [
   module(
     .shell, "Sources/App/Campaign",
     [
-      "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats",
-      "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Sessions", "Hosts", "Relays",
-      "SSH", "RemoteHosts", "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster",
-      "Simulator", "Store", "Linearizability", "Judging", "Report", nioCore, nioPosix,
+      "CScripts", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations",
+      "HistoryFormats", "Harness", "Configurations", "Scenarios", "Running", "Workloads",
+      "Checkers", "Sessions", "Hosts", "Relays", "SSH", "RemoteHosts", "Systems", "Clients",
+      "Broker", "BrokerServer", "EmbeddedCluster", "Simulator", "Store", "Linearizability",
+      "Judging", "Report", nioCore, nioPosix,
     ]),
   module(
     .shell, "Sources/App/Benchmarks",
@@ -234,7 +238,9 @@ let targets: [Target] = [
     ["Environment", "Digests", "CanonicalJSON", "Operations", "HistoryFormats", "TestSupport"],
     exclude: ["FirstFormat"], optimized: true),
   tests("Tests/Core/HarnessTests", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
-  tests("Tests/Core/ConfigurationsTests", []),
+  tests(
+    "Tests/Core/ConfigurationsTests",
+    ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness", "Configurations"]),
   tests(
     "Tests/Core/ScenariosTests",
     [
@@ -317,7 +323,7 @@ let targets: [Target] = [
     "Tests/Analysis/ReportTests",
     [
       "CZlib", "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
-      "Checkers", "Linearizability", "Judging", "Report", "TestSupport",
+      "Checkers", "Linearizability", "Judging", "Report", "TestSupport", "Stories",
     ]),
   tests(
     "Tests/App/CampaignTests",
@@ -343,8 +349,8 @@ let targets: [Target] = [
   tests(
     "Tests/App/CommandLineTests",
     [
-      "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Hosts", "Systems",
-      "Store", "Campaign", "stoat", "TestSupport",
+      "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Hosts", "Sockets",
+      "Systems", "Store", "Campaign", "stoat", "TestSupport",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
     "Tests/App/StoatCLITests",

@@ -88,14 +88,14 @@ struct RunStage: Sendable {
     to system: any Harness.System, clock: MonotonicClock, nonce: UInt64,
     queueDefaults: QueueDefaults
   ) -> ClientHost.Connect {
-    let deadlines = plan.deadlines
+    let (deadlines, traffic) = (plan.deadlines, plan.traffic)
     let (guest, client) = (system.guest, client)
     return { node, name, loop, report in
       let session = client.session(
         loop: loop, endpoint: system.endpoint(of: node), clock: clock,
         settings: SessionSettings(
           name: name, credentials: system.credentials, deadlines: deadlines,
-          body: MessageBody(nonce: nonce), queueDefaults: queueDefaults),
+          body: MessageBody(nonce: nonce), queueDefaults: queueDefaults, traffic: traffic),
         report: report)
       return guest.map { GuestSession(session, as: $0) } ?? session
     }

@@ -36,7 +36,7 @@ package actor SharedCluster {
 
   /// The cluster that stands, if it is one for this plan; another is ended.
   func fitting(_ plan: ClusterPlan) async -> Standing? {
-    if standing?.plan != plan { await takeDown() }
+    if standing?.plan.hasSameNodes(as: plan) != true { await takeDown() }
     return standing
   }
 

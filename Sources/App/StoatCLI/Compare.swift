@@ -77,7 +77,7 @@ struct Compare: AsyncParsableCommand {
       throw CommandFailure(ExitStatus.usage, "--repeat takes 1 to 1000, not \(repetitions)")
     }
     let seeds = try chosenSeeds()
-    let schedules = try chosenSchedules()
+    let schedules = try plan.scenarioNames()
     let count = seeds.count * schedules.count * repetitions
     guard count <= Self.mostRuns else {
       throw CommandFailure(
@@ -134,19 +134,6 @@ struct Compare: AsyncParsableCommand {
     return list.all
   }
 
-  /// Nil stands for the default scenario.
-  private func chosenSchedules() throws -> [String?] {
-    // A file's name may have a comma.
-    guard let text = plan.schedule, text.contains(byte: ","), !Paths.isFile(text) else {
-      return [plan.schedule]
-    }
-    let names = text.fields(separatedBy: ",").map { String($0.trimmingSpace) }
-    guard !names.isEmpty else {
-      throw CommandFailure(ExitStatus.usage, "--scenario names no scenario")
-    }
-    return names
-  }
-
   /// What the user has written behind `compare`.
   private var words: [String] { ProgramArguments.ofCommand }
 }
@@ -199,7 +186,7 @@ struct Plan: AsyncParsableCommand {
 
   @Option(
     help: """
-      The RabbitMQ version to plan for, as unpacked by scripts/rabbitmq. It determines the default \
+      The RabbitMQ version to plan for, from stoat rabbitmq install. It determines the default \
       queue types. (default: the installed version)
       """)
   var rabbitmq: String?

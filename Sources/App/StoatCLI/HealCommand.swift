@@ -118,7 +118,13 @@ struct Heal: AsyncParsableCommand {
       return []
     }
     // `latest` is a link to one of the others.
-    let names = entries.filter { $0 != "latest" }
+    let names = entries.filter { $0 != "latest" }.flatMap { name -> [String] in
+      // An assessment keeps its runs one level deeper.
+      guard name.contains("-assessment-"),
+        let inner = Paths.readableEntries(of: "\(runsDirectory)/\(name)"), !Self.isRun(inner)
+      else { return [name] }
+      return inner.filter { $0 != "latest" }.map { "\(name)/\($0)" }
+    }
     // One that nobody may look into may be a run.
     let runs = names.map { "\(runsDirectory)/\($0)" }.filter { name in
       Paths.isDirectory(name) && Paths.readableEntries(of: name).map(Self.isRun) ?? true

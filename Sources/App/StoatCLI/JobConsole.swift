@@ -82,8 +82,8 @@ final class JobConsole: Sendable {
   }
 
   /// Calls `body` with a runner that is stopped afterwards, or when a signal arrives.
-  private func withRunner<Value: Sendable>(
-    shared: SharedCluster?, series: JobSeries?,
+  func withRunner<Value: Sendable>(
+    shared: SharedCluster?, series: JobSeries?, afterInterrupt: (@Sendable () -> Void)? = nil,
     _ body: @escaping @Sendable (JobRunner) async throws -> Value
   ) async throws -> Value {
     let runner = JobRunner(runsDirectory: output.runsDirectory, shared: shared) { self.show($0) }
@@ -109,6 +109,7 @@ final class JobConsole: Sendable {
       }
       await stop()
       desk?.finish()
+      afterInterrupt?()
       guard let series else { return }
       do {
         try Self.summarise(series.outcome)
@@ -127,7 +128,7 @@ final class JobConsole: Sendable {
     }
   }
 
-  private func show(_ event: JobSeries.Event, of jobs: [Job]) {
+  func show(_ event: JobSeries.Event, of jobs: [Job]) {
     func name(_ index: Int) -> String {
       let plan = jobs[index].spec.plan
       return "run \(index + 1) of \(jobs.count): \(plan.schedule.name), seed \(plan.seed)"

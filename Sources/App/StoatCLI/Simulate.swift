@@ -76,6 +76,7 @@ struct Simulate: AsyncParsableCommand {
         ExitStatus.usage, "the embedded broker has no mirrored queues: use --kinds classic,quorum")
     }
     var system = SystemSpec(.simulated)
+    try system.checkConfiguration(of: options.plan())
     _ = try PlantedBugs(names: plantBug)
     system.plantedBugs = plantBug.map { WrittenName.find($0, among: PlantedBugs.allNames) ?? $0 }
     if let loseDisk {

@@ -1,3 +1,4 @@
+import Checkers
 import Environment
 package import Harness
 package import HistoryFormats
@@ -20,6 +21,8 @@ package struct HistoryJudge: Sendable {
   private var suite: CheckerSuite
   private var timeline = RunTimeline()
   private var traffic: FaultTrafficTracker
+  /// Nil for an imported history, whose times are not those of a publisher.
+  private var latency: LatencyTracker?
   private let healedSteps: [FaultID: FaultID]
   private var last = Instant.zero
 
@@ -50,6 +53,7 @@ package struct HistoryJudge: Sendable {
     self.header = header
     self.imported = imported
     traffic = FaultTrafficTracker(header: header)
+    if ImportedKnowledge(header) == nil { latency = LatencyTracker(header: header) }
     healedSteps = Dictionary(
       PlannedSchedule(plan.schedule).steps.compactMap { step in step.ends.map { (step.id, $0) } },
       uniquingKeysWith: { first, _ in first })
@@ -72,6 +76,7 @@ package struct HistoryJudge: Sendable {
     if events.isEmpty { return }
     suite.observe(events)
     timeline.observe(events)
+    latency?.observe(events)
     traffic.observe(events, ends: healedSteps)
     last = events[events.count - 1].at
   }
@@ -93,6 +98,10 @@ package struct HistoryJudge: Sendable {
       queues: QueueResult.all(of: plan.queues, in: answers.map(\.report)), schedule: schedule,
       timeline: timeline,
       warnings: truncation.map { [RunWarning(.truncated, $0)] } ?? [])
+    for index in run.queues.indices {
+      let times = latency?.times(of: run.queues[index].description.id)
+      run.queues[index].latency = times.flatMap(QueueLatency.init)
+    }
     run.doubtTimes(lag: timeline.worstLag)
     if let doubt = timeline.doubt(aboutLoad: plan.load) {
       run.warnings.append(RunWarning(.shortLoad, doubt))

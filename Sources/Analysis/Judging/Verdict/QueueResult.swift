@@ -19,6 +19,8 @@ package struct QueueResult: Hashable, Sendable {
   package var totals: LedgerTotals?
   /// Availability by side, whose figures are among the measures; likewise.
   package var availability: [AvailabilitySummary] = []
+  /// Nil without publishes, for imported histories, and in results of earlier releases.
+  package var latency: QueueLatency?
 
   /// A queue's result.
   package init(

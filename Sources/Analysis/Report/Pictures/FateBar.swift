@@ -12,6 +12,7 @@ struct FateBar {
   /// The fates in the order in which they are shown, each with its class in the style sheet.
   private static let fates: [(name: MeasureName, style: String)] = [
     (.delivered, "kept"), (.deadLettered, "kept"), (.recovered, "more"), (.lost, "lost"),
+    (.droppedByPolicy, "unkept"), (.lostByClientChoice, "unkept"),
     (.undrained, "open"), (.vanished, "unkept"), (.returned, "unkept"), (.refused, "unkept"),
   ]
 

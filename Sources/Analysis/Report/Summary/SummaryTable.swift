@@ -16,6 +16,10 @@ struct SummaryTable {
     if types.contains(where: { ($0.losses?.open ?? 0) > 0 }) {
       rows.append(row("confirmed, outcome unknown") { Self.cell($0.losses?.open) })
     }
+    for name in [MeasureName.droppedByPolicy, .lostByClientChoice, .duplicatedByResend]
+    where types.contains(where: { $0.count(name) != nil }) {
+      rows.append(count(MeasureCatalogue.measure(name).label, name))
+    }
     rows.append(row("duplicate deliveries", Self.duplicates))
     rows.append(count("out of order", .outOfOrder))
     rows.append(row("linearizable", Self.linearizable))
@@ -47,14 +51,14 @@ struct SummaryTable {
     return isKnown ? Self.cell(0) : TextTable.Cell(text: "unknown", tone: .doubtful)
   }
 
-  private static func duplicates(_ type: QueueTypeResult) -> TextTable.Cell {
+  static func duplicates(_ type: QueueTypeResult) -> TextTable.Cell {
     if let all = type.count(.repeats) { return cell(all) }
     let names: [MeasureName] = [.flaggedRepeats, .unflaggedRepeats, .undecided]
     let parts = names.compactMap { type.count($0) }
     return cell(parts.isEmpty ? nil : parts.reduce(0, +))
   }
 
-  private static func latency(_ type: QueueTypeResult) -> TextTable.Cell {
+  static func latency(_ type: QueueTypeResult) -> TextTable.Cell {
     TextTable.Cell(text: type.latency?.confirm?.shown(.p99) ?? Readable.absent)
   }
 

@@ -17,6 +17,7 @@ extension SystemSpec {
     case .attached:
       try Self.refuseConfiguration(
         of: plan, because: "Stoat cannot configure an attached cluster over AMQP")
+      try Self.refuseDeadLettering(of: plan)
     case .embedded, .simulated:
       let name = broker == .embedded ? "the embedded broker" : "the simulated broker"
       try Self.refuseConfiguration(
@@ -40,6 +41,16 @@ extension SystemSpec {
         "policies (--policy, --definitions) need RabbitMQ nodes that Stoat starts: \(reason); "
           + "use --queue-arg instead")
     }
+  }
+
+  /// On the user's own cluster the exchange may exist, and pass test messages to real consumers.
+  private static func refuseDeadLettering(of plan: TestPlan) throws {
+    let key = "x-dead-letter-exchange"
+    guard plan.queues.contains(where: { $0.options.arguments[key] != nil }) else { return }
+    throw CommandFailure(
+      ExitStatus.usage,
+      "\(key) could route test messages to real queues of the attached cluster: remove it, or use "
+        + "--workload dead-letter, which declares its own dead-letter queues")
   }
 
   private static func checkArguments(of plan: TestPlan, on name: String) throws {

@@ -35,7 +35,7 @@ package struct SystemSpec: Hashable, Sendable {
   /// The RabbitMQ, by version or by directory; the installed one if both are nil.
   package var version: String?
   package var home: String?
-  /// The RabbitMQ version that the fault `upgrade` switches to.
+  /// The RabbitMQ that the fault `upgrade` switches to: a version, or an absolute directory.
   package var upgradeTo: String?
   package var usesKhepri = false
 

@@ -99,6 +99,10 @@ struct RecheckedRun {
     }
     var today = fresh
     today.inherit(trusted)
+    // Earlier releases measured no latency.
+    if recorded.queues.allSatisfy({ $0.latency == nil }) {
+      for index in today.queues.indices { today.queues[index].latency = nil }
+    }
     // The directory may have been moved since.
     today.identity.directory = recorded.identity.directory
     today.identity.seed = fresh.identity.seed

@@ -66,6 +66,9 @@ struct QueueAssignment {
     if remote.contains(where: { entry.key.hasPrefix($0) }) {
       return "it would contact other systems"
     }
+    if ["password", "secret", "token"].contains(where: { entry.key.lowercased().contains($0) }) {
+      return "it may be a secret"
+    }
     if entry.value.description.contains("://") { return "its value is an address" }
     guard let key = QueueKey.named(entry.key, in: place) else { return nil }
     if let omission = key.omission { return omission }

@@ -25,6 +25,9 @@ package enum StoredDetail {
     (", by nobody", ", by no node"),
     ("the evidence of fault", "the verification of fault"),
     (" plain queue", " classic queue"),
+    ("in another way, which this would end:", "differently, and this step would undo that:"),
+    ("the broker refused it with a negative confirm", "the broker nacked it"),
+    ("no answer came in time", "timed out waiting for a reply"),
   ]
 
   /// `text` in the terms of RabbitMQ and Jepsen.
