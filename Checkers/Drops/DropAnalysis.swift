@@ -7,6 +7,10 @@ struct DropAnalysis: Sendable {
   /// For each missing message the outcome that explains it; nil if it is lost.
   private(set) var fates: [Fate?]
 
+  /// What explains a message only if it was delivered unseen, by the message's number.
+  private var fatesIfUnseen: [Int: Fate] = [:]
+  /// The passed-over messages that can have been delivered unseen.
+  private var possiblyUnseen: Set<Int> = []
   private let missing: [MissingMessage]
   private let log: DropLog
   private let index: HistoryIndex
@@ -25,53 +29,80 @@ struct DropAnalysis: Sendable {
     for number in missing.indices {
       for place in missing[number].path { numbers[place].append(number) }
     }
-    var limited: [(place: Int, drops: QueueDrops)] = []
+    var allowing: [(place: Int, drops: QueueDrops)] = []
     for (place, queue) in index.header.queues.enumerated() where !numbers[place].isEmpty {
       guard let allowance = criteria.allowance(of: queue.id) else { continue }
       let drops = QueueDrops(allowance, of: place, kind: queue.kind, in: log)
       explainSingly(numbers[place], drops)
-      if allowance.policy.dropsHead { limited.append((place, drops)) }
+      allowing.append((place, drops))
     }
     // These depend on which messages the other rules explain.
-    for (place, drops) in limited { explainByLength(numbers[place], drops, of: place) }
+    for (place, drops) in allowing {
+      if drops.allowance.policy.dropsHead { explainByLength(numbers[place], drops, of: place) }
+      explainByUnseenDeliveries(numbers[place], drops)
+    }
     for (place, queue) in index.header.queues.enumerated()
     where criteria.allowance(of: queue.id)?.acknowledgesAutomatically == true {
       explainByUnansweredGets(numbers[place], of: place)
     }
   }
 
+  private func candidates(_ numbers: [Int], _ drops: QueueDrops) -> [UnseenDeliveries.Candidate] {
+    numbers.compactMap { number -> UnseenDeliveries.Candidate? in
+      let message = missing[number]
+      guard let passedAt = drops.passedOver(message) else { return nil }
+      return UnseenDeliveries.Candidate(
+        number: number, invokedAt: message.invokedAt, confirmedAt: message.confirmedAt,
+        passedAt: passedAt)
+    }
+  }
+
   private mutating func explainSingly(_ numbers: [Int], _ drops: QueueDrops) {
-    for number in numbers {
-      if drops.canExpireOrExceedLimit(missing[number]) {
-        fates[number] = .droppedByPolicy
-      } else if fates[number] == nil, drops.clientsCanLose(missing[number]) {
-        fates[number] = .lostByClientChoice
+    let possible = drops.unseen.possible(among: candidates(numbers, drops))
+    possiblyUnseen.formUnion(possible)
+    for number in numbers where fates[number] != .droppedByPolicy {
+      let message = missing[number]
+      if let fate = drops.fate(of: message, leftAt: drops.passedOver(message)) {
+        fates[number] = fate
+      } else if possible.contains(number) {
+        fatesIfUnseen[number] = drops.fate(of: message, leftAt: nil)
       }
     }
   }
 
+  /// Explains no more passed-over messages than can have been in flight.
+  private mutating func explainByUnseenDeliveries(_ numbers: [Int], _ drops: QueueDrops) {
+    let open = numbers.filter { fates[$0] == nil && fatesIfUnseen[$0] != nil }
+    let matched = drops.unseen.most(among: candidates(open, drops))
+    for number in open where matched.contains(number) { fates[number] = fatesIfUnseen[number] }
+  }
+
   /// With automatic acks, each get without an answer may have removed one message.
   private mutating func explainByUnansweredGets(_ numbers: [Int], of place: Int) {
-    let exposure = log.queues[place]
-    let open = numbers.filter {
-      fates[$0] == nil && missing[$0].goneAt >= exposure.firstUnansweredDequeue
-    }
-    for number in open.prefix(exposure.unansweredDequeues) { fates[number] = .lostByClientChoice }
+    let dequeues = log.queues[place].unansweredDequeues
+    guard let first = dequeues.first else { return }
+    let open = numbers.filter { fates[$0] == nil && missing[$0].goneAt >= first.at }
+    for number in open.prefix(dequeues.count) { fates[number] = .lostByClientChoice }
   }
 
   private mutating func explainByLength(_ numbers: [Int], _ drops: QueueDrops, of place: Int) {
     guard let capacity = drops.allowance.capacity else { return }
     // Each dequeue without an answer may have removed a survivor unseen.
-    let taken = drops.exposure.unansweredDequeues
+    let taken = drops.exposure.unansweredDequeues.count
     let backlog = Backlog(
       capacity: capacity - taken, survivors: survivors(numbers, drops, of: place),
-      arrivals: arrivals(numbers, drops.exposure))
+      arrivals: arrivals(numbers, drops))
     // Dead letters arrive at times that clients cannot observe.
     let isObserved = !index.receivesDeadLetters(index.header.queues[place].id)
     for number in numbers {
       let leftAt = isObserved ? drops.passedOver(missing[number]) : nil
-      if backlog.canDrop(publishedAt: missing[number].invokedAt, leftAt: leftAt) {
+      let publishedAt = missing[number].invokedAt
+      if backlog.canDrop(publishedAt: publishedAt, leftAt: leftAt) {
         fates[number] = .droppedByPolicy
+      } else if possiblyUnseen.contains(number),
+        backlog.canDrop(publishedAt: publishedAt, leftAt: nil)
+      {
+        fatesIfUnseen[number] = .droppedByPolicy
       }
     }
   }
@@ -79,10 +110,10 @@ struct DropAnalysis: Sendable {
   /// The messages that left the queue in another way than by its length limit, or can have.
   private func survivors(_ numbers: [Int], _ drops: QueueDrops, of place: Int) -> [Backlog.Stay] {
     var stays: [Backlog.Stay] = []
-    for number in numbers where fates[number] != nil {
+    for number in numbers where fates[number] != nil || fatesIfUnseen[number] != nil {
       let message = missing[number]
-      stays.append(
-        Backlog.Stay(from: message.invokedAt, until: drops.passedOver(message) ?? message.goneAt))
+      let leftAt = possiblyUnseen.contains(number) ? nil : drops.passedOver(message)
+      stays.append(Backlog.Stay(from: message.invokedAt, until: leftAt ?? message.goneAt))
     }
     for trace in drops.exposure.traces where trace.deliveries > 0 {
       // A dead letter may have been moved more than once.
@@ -122,11 +153,14 @@ struct DropAnalysis: Sendable {
   }
 
   /// A message joins the back of the queue before its confirm, and maybe when it is requeued.
-  private func arrivals(_ numbers: [Int], _ exposure: QueueExposure) -> [Backlog.Stay] {
+  private func arrivals(_ numbers: [Int], _ drops: QueueDrops) -> [Backlog.Stay] {
+    let exposure = drops.exposure
     let disappeared = Set(numbers.map { exposure.places[missing[$0].message] ?? -1 })
     var stays: [Backlog.Stay] = []
     for (place, trace) in exposure.traces.enumerated() where !trace.hasFailed {
       var until = trace.confirmedAt
+      // What a failure left unconfirmed has arrived, if at all, once the cluster has recovered.
+      if until == .max, trace.invokedAt <= log.lastDisturbedAt { until = drops.settledAt }
       if trace.deliveries > 1 { until = max(until, trace.lastReceivedAt) }
       if trace.deliveries > 0, disappeared.contains(place) { until = .max }
       stays.append(Backlog.Stay(from: trace.invokedAt, until: until))

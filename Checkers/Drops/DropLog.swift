@@ -6,6 +6,7 @@ import Operations
 struct QueueExposure: Sendable {
   /// One message in this queue.
   struct Trace: Sendable {
+    var publisher: ClientID
     var invokedAt: Int64
     /// `.max` without a confirm.
     var confirmedAt = Int64.max
@@ -22,18 +23,29 @@ struct QueueExposure: Sendable {
   /// latest publish that it received, and a channel keeps order.
   struct Subscription: Sendable {
     var startedAt: Int64
+    /// 0 is unlimited.
+    var prefetch: Int
     var horizon = Int64.min
-    /// The horizon before the first disturbance.
-    var undisturbedHorizon = Int64.min
+    /// The horizon at its last interruption.
+    var interruptedHorizon = Int64.min
     var isLost = false
   }
 
   /// A moment at which deliveries to one consumer may have been cut off unseen.
   struct Interruption: Sendable {
+    var subscription: Int
     var horizon: Int64
+    /// Failures are observed late, so this is the horizon at the observation before.
+    var earliestHorizon: Int64
     var at: Int64
     /// False if the session survived while a node or link failed.
     var endsSession: Bool
+  }
+
+  /// A get or take without an answer.
+  struct Dequeue: Sendable {
+    var at: Int64
+    var sessionLostAt: Int64?
   }
 
   var traces: [Trace] = []
@@ -42,9 +54,8 @@ struct QueueExposure: Sendable {
   /// The subscription of each session that has one.
   var subscribers: [SessionID: Int] = [:]
   var interruptions: [Interruption] = []
-  /// Gets and takes without an answer.
-  var unansweredDequeues = 0
-  var firstUnansweredDequeue = Int64.max
+  /// In the order of their invocations.
+  var unansweredDequeues: [Dequeue] = []
   /// The nodes that were seen to lead the queue.
   var leaders: [NodeID] = []
 
@@ -57,13 +68,29 @@ struct QueueExposure: Sendable {
   fileprivate mutating func unsubscribe(_ session: SessionID, at: Int64) {
     guard let place = subscribers.removeValue(forKey: session) else { return }
     subscriptions[place].isLost = true
+    let horizon = subscriptions[place].horizon
     interruptions.append(
-      Interruption(horizon: subscriptions[place].horizon, at: at, endsSession: true))
+      Interruption(
+        subscription: place, horizon: horizon, earliestHorizon: horizon, at: at, endsSession: true))
   }
 
-  fileprivate mutating func interruptAll(at: Int64) {
-    for subscription in subscriptions where !subscription.isLost {
-      interruptions.append(Interruption(horizon: subscription.horizon, at: at, endsSession: false))
+  /// A paused node learns only when it resumes that its clients have given up.
+  fileprivate mutating func postponeLosses(since: Int64, to instant: Int64) {
+    for place in interruptions.indices
+    where interruptions[place].endsSession && interruptions[place].at >= since {
+      interruptions[place].at = instant
+    }
+  }
+
+  fileprivate mutating func interruptAll(at: Int64, isFirst: Bool) {
+    for place in subscriptions.indices where !subscriptions[place].isLost {
+      let horizon = subscriptions[place].horizon
+      let earliest = isFirst ? horizon : subscriptions[place].interruptedHorizon
+      interruptions.append(
+        Interruption(
+          subscription: place, horizon: horizon, earliestHorizon: earliest, at: at,
+          endsSession: false))
+      subscriptions[place].interruptedHorizon = horizon
     }
   }
 }
@@ -84,6 +111,7 @@ struct DropLog: Sendable {
     var queue: Int
     var action: Action
     var at: Int64
+    var session: SessionID?
   }
 
   private static let stoppingFaults = ["kill", "kill-host", "stop", "start", "restart", "upgrade"]
@@ -97,6 +125,8 @@ struct DropLog: Sendable {
   private(set) var disturbance = BrokerDisturbance()
   /// The latest fault or observed failure.
   private(set) var lastDisturbedAt = Int64.min
+  /// When the cluster was last seen to recover; nil unless that was after `lastDisturbedAt`.
+  private(set) var recoveredAt: Int64?
   /// Whether a client was partitioned from its node, which only heartbeats reveal.
   private(set) var wereClientsCut = false
   private let index: HistoryIndex
@@ -104,6 +134,8 @@ struct DropLog: Sendable {
   private var operations: [OperationID: Operation] = [:]
   private var dequeues: [OperationID] = []
   private var publishedAt: [MessageID: Int64] = [:]
+  private var sessionsLostAt: [SessionID: Int64] = [:]
+  private var firstPausedAt = Int64.max
   private var isOver = false
 
   init(_ index: HistoryIndex) {
@@ -116,12 +148,15 @@ struct DropLog: Sendable {
     disturbance.observe(event)
     switch event.event {
     case .invoked(let invocation): try invoke(invocation, at: at)
-    case .written(let written): subscribe(written, at: at)
+    case .written(let written):
+      operations[written.operation]?.session = written.session
+      subscribe(written, at: at)
     case .completed(let operation, let outcome): complete(operation, outcome, at: at)
     case .delivered(let delivery):
       let queue = try index.place(of: delivery.queue)
       receive(delivery.receipt, from: queue, at: at)
     case .sessionLost(let session, _) where !isOver:
+      sessionsLostAt[session] = at
       for queue in queues.indices { queues[queue].unsubscribe(session, at: at) }
     case .fault(let fault): note(fault, at: at)
     case .broker(let seen) where !isOver: try note(seen, at: at)
@@ -130,13 +165,13 @@ struct DropLog: Sendable {
     }
   }
 
-  /// Counts the dequeues that never got an answer; called once, after the last event.
+  /// Collects the dequeues that never got an answer; called once, after the last event.
   mutating func finish() {
     for number in dequeues {
       guard let open = operations[number] else { continue }
-      queues[open.queue].unansweredDequeues += 1
-      let first = queues[open.queue].firstUnansweredDequeue
-      queues[open.queue].firstUnansweredDequeue = min(first, open.at)
+      let lostAt = open.session.flatMap { sessionsLostAt[$0] }
+      queues[open.queue].unansweredDequeues.append(
+        QueueExposure.Dequeue(at: open.at, sessionLostAt: lostAt))
     }
   }
 
@@ -146,19 +181,23 @@ struct DropLog: Sendable {
     switch invocation.action {
     case .publish(let message):
       publishedAt[message] = at
-      _ = queues[queue].add(QueueExposure.Trace(invokedAt: at), for: message)
+      let trace = QueueExposure.Trace(publisher: message.client, invokedAt: at)
+      _ = queues[queue].add(trace, for: message)
     case .get, .take, .drain: dequeues.append(invocation.operation)
     case .consume: break
     }
   }
 
   private mutating func subscribe(_ written: Written, at: Int64) {
-    guard let open = operations[written.operation], case .consume = open.action else { return }
+    guard let open = operations[written.operation], case .consume(let prefetch) = open.action else {
+      return
+    }
     // A second consume on a session replaces a consumer that the broker cancelled.
     queues[open.queue].unsubscribe(written.session, at: at)
     let place = queues[open.queue].subscriptions.count
     queues[open.queue].subscribers[written.session] = place
-    queues[open.queue].subscriptions.append(QueueExposure.Subscription(startedAt: open.at))
+    queues[open.queue].subscriptions.append(
+      QueueExposure.Subscription(startedAt: open.at, prefetch: Int(prefetch)))
   }
 
   private mutating func complete(_ operation: OperationID, _ outcome: Outcome, at: Int64) {
@@ -182,7 +221,8 @@ struct DropLog: Sendable {
     if let known = queues[queue].places[receipt.message] {
       place = known
     } else {
-      let letter = QueueExposure.Trace(invokedAt: invokedAt, isDeadLetter: true)
+      let letter = QueueExposure.Trace(
+        publisher: receipt.message.client, invokedAt: invokedAt, isDeadLetter: true)
       place = queues[queue].add(letter, for: receipt.message)
     }
     var trace = queues[queue].traces[place]
@@ -193,12 +233,17 @@ struct DropLog: Sendable {
     guard let subscriber = queues[queue].subscribers[receipt.session] else { return }
     let horizon = max(queues[queue].subscriptions[subscriber].horizon, invokedAt)
     queues[queue].subscriptions[subscriber].horizon = horizon
-    if disturbance.isNone { queues[queue].subscriptions[subscriber].undisturbedHorizon = horizon }
   }
 
   private mutating func note(_ fault: FaultEvent, at: Int64) {
-    lastDisturbedAt = at
     if fault.stage == .began { interruptAll(at: at) }
+    lastDisturbedAt = at
+    recoveredAt = nil
+    if fault.name == "pause" { firstPausedAt = min(firstPausedAt, at) }
+    if fault.name == "resume" {
+      let since = firstPausedAt
+      for queue in queues.indices { queues[queue].postponeLosses(since: since, to: at) }
+    }
     if fault.name == "cut-clients" { wereClientsCut = true }
     if Self.stoppingFaults.contains(fault.name) {
       stops.append(Stop(at: at, nodes: fault.nodes, isPartition: false))
@@ -219,7 +264,11 @@ struct DropLog: Sendable {
       guard case .node(let state) = seen.evidence, state.hasProcess == false else { return }
       stops.append(Stop(at: at, nodes: nodes, isPartition: false))
     case .partitioned: stops.append(Stop(at: at, nodes: [], isPartition: true))
+    case .nodeUp:
+      recoveredAt = at
+      return
     case .healed:
+      recoveredAt = at
       // Autoheal restarts nodes some time after the links are back.
       if stops.contains(where: \.isPartition) {
         stops.append(Stop(at: at, nodes: [], isPartition: true))
@@ -228,11 +277,13 @@ struct DropLog: Sendable {
     default: return
     }
     guard !disturbance.isNone else { return }
-    lastDisturbedAt = at
     interruptAll(at: at)
+    lastDisturbedAt = at
+    recoveredAt = nil
   }
 
   private mutating func interruptAll(at: Int64) {
-    for queue in queues.indices { queues[queue].interruptAll(at: at) }
+    let isFirst = lastDisturbedAt == Int64.min
+    for queue in queues.indices { queues[queue].interruptAll(at: at, isFirst: isFirst) }
   }
 }

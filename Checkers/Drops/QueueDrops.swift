@@ -13,24 +13,48 @@ struct MissingMessage: Sendable {
   var path: [Int]
 }
 
+/// The first receipts of messages, by the time of their publish.
+private struct FirstReceipts: Sendable {
+  private var publishes: [Int64] = []
+  private var receipts: [Int64] = []
+
+  /// Takes messages in publish order, and keeps those that no later one overtook.
+  mutating func append(_ trace: QueueExposure.Trace) {
+    while let last = receipts.last, last >= trace.firstReceivedAt {
+      publishes.removeLast()
+      receipts.removeLast()
+    }
+    publishes.append(trace.invokedAt)
+    receipts.append(trace.firstReceivedAt)
+  }
+
+  /// The first receipt of any message that was published after an instant.
+  func first(publishedAfter instant: Int64) -> Int64? {
+    let next = lowerBound(publishes, instant + 1)
+    return next < receipts.count ? receipts[next] : nil
+  }
+}
+
 /// The rules by which one queue may have lost a message, each O(log n) per message.
 ///
 /// docs/checkers.md explains why each rule is sound. The length limit is in `Backlog`.
 struct QueueDrops: Sendable {
   /// A broker needs up to three heartbeat intervals to give up a silent client.
-  private static let heartbeatTimeout = Duration.seconds(30)
+  static let heartbeatTimeout = Duration.seconds(30)
 
   let allowance: QueueAllowance
   let exposure: QueueExposure
+  let unseen: UnseenDeliveries
+  /// After this instant the cluster was healthy again; `.max` if that was not observed.
+  let settledAt: Int64
   private let place: Int
-  private let isDisturbed: Bool
+  private let disturbedFrom: Int64
   /// How long after an interruption the broker may still act on it.
   private let grace: Int64
-  /// No delivery that was sent before this instant went unseen.
-  private let observedUntil: Int64
-  /// The publishes of received messages, in order, and the first receipt from each one on.
-  private let publishes: [Int64]
-  private let firstReceipts: [Int64]
+  /// Until when a mirrored queue can have had two masters; nil if it never can.
+  private let splitUntil: Int64?
+  private let receipts: FirstReceipts
+  private let receiptsByPublisher: [ClientID: FirstReceipts]
   /// The times of all interruptions, in order.
   private let interruptions: [Int64]
   /// The horizons of interruptions that lose unacked messages, in order, and the latest such
@@ -46,14 +70,24 @@ struct QueueDrops: Sendable {
     self.allowance = allowance
     self.exposure = exposure
     self.place = place
-    isDisturbed = !log.disturbance.isNone
-    grace = max(detection, log.wereClientsCut ? Self.heartbeatTimeout.nanoseconds : 0)
-    observedUntil = Self.observedUntil(exposure, log.disturbance)
+    disturbedFrom = log.disturbance.from
+    let grace = max(detection, log.wereClientsCut ? Self.heartbeatTimeout.nanoseconds : 0)
+    self.grace = grace
+    unseen = UnseenDeliveries(exposure, in: log, grace: grace)
+    settledAt = log.recoveredAt.map { $0 + grace } ?? Int64.max
+    let canSplit = kind == .mirrored && log.stops.contains(where: \.isPartition)
+    splitUntil = canSplit ? log.stops.map { $0.at + grace }.max() : nil
 
     let received = exposure.traces.filter { $0.deliveries > 0 }
       .sorted { $0.invokedAt < $1.invokedAt }
-    publishes = received.map(\.invokedAt)
-    firstReceipts = Array(Self.running(received.reversed().map(\.firstReceivedAt), min).reversed())
+    var all = FirstReceipts()
+    var byPublisher: [ClientID: FirstReceipts] = [:]
+    for trace in received {
+      all.append(trace)
+      if canSplit { byPublisher[trace.publisher, default: FirstReceipts()].append(trace) }
+    }
+    receipts = all
+    receiptsByPublisher = byPublisher
     interruptions = exposure.interruptions.map(\.at).sorted()
 
     // A quorum queue settles an automatic ack only once the consumer's channel has the message.
@@ -61,7 +95,7 @@ struct QueueDrops: Sendable {
       .sorted { $0.horizon < $1.horizon }
     let isLate = log.disturbance.cameUnplanned
     horizons = losing.map { isLate ? Int64.min : $0.horizon }
-    latestInterruptions = Self.running(losing.map(\.at), max)
+    latestInterruptions = runningMaxima(losing.map(\.at))
 
     let holders = kind == .plain ? exposure.leaders : []
     let stops = log.stops.filter { stop in
@@ -71,46 +105,43 @@ struct QueueDrops: Sendable {
     lastStop = stops.map { $0.at + ($0.isPartition ? detection : 0) }.max()
   }
 
-  private static func running(_ values: [Int64], _ combine: (Int64, Int64) -> Int64) -> [Int64] {
-    var results: [Int64] = []
-    for value in values { results.append(combine(results.last ?? value, value)) }
-    return results
-  }
-
-  private static func observedUntil(
-    _ exposure: QueueExposure, _ disturbance: BrokerDisturbance
-  ) -> Int64 {
-    var until = min(disturbance.from, exposure.firstUnansweredDequeue)
-    for subscription in exposure.subscriptions where subscription.isLost || !disturbance.isNone {
-      until = min(until, max(subscription.startedAt, subscription.undisturbedHorizon))
-    }
-    return until
-  }
-
-  /// When a later message was received in place of one that was definitely never sent to anybody;
-  /// nil if there is no such instant. The message had left the queue by then.
+  /// When a later message was received in place of one that no client ever received, or else when
+  /// the queue was confirmed empty. The message had left the queue by then, unless it was delivered
+  /// unseen. Nil for a message whose position in the queue is unknown.
   func passedOver(_ missing: MissingMessage) -> Int64? {
     guard missing.path == [place], deliveries(of: missing) == 0 else { return nil }
-    let next = lowerBound(publishes, missing.confirmedAt + 1)
-    let receipt = next < firstReceipts.count ? firstReceipts[next] : Int64.max
-    let leftAt = min(receipt, missing.goneAt)
-    return leftAt < observedUntil ? leftAt : nil
+    var receipt = receipts.first(publishedAfter: missing.confirmedAt)
+    if let splitUntil, let first = receipt, first >= disturbedFrom,
+      missing.invokedAt <= splitUntil
+    {
+      // Another publisher may have reached another master.
+      let own = receiptsByPublisher[missing.message.client]
+      receipt = own?.first(publishedAfter: missing.confirmedAt)
+    }
+    return min(receipt ?? missing.goneAt, missing.goneAt)
   }
 
-  /// Whether the message can have expired or exceeded the delivery limit.
-  func canExpireOrExceedLimit(_ missing: MissingMessage) -> Bool {
-    let leftAt = passedOver(missing)
-    let stay = Duration.nanoseconds((leftAt ?? missing.goneAt) - missing.invokedAt)
-    if allowance.canExpire(within: stay, isDisturbed: isDisturbed && leftAt == nil) { return true }
-    guard let limit = allowance.policy.deliveryLimit, leftAt == nil else { return false }
-    let unseen = interruptions.count - lowerBound(interruptions, missing.invokedAt - grace)
-    return deliveries(of: missing) + unseen + exposure.unansweredDequeues > limit
+  /// What other than the length limit explains a message. With `leftAt`, it was never delivered
+  /// and had left the queue by then.
+  func fate(of missing: MissingMessage, leftAt: Int64?) -> Fate? {
+    let until = leftAt ?? missing.goneAt
+    let isDisturbed = until >= disturbedFrom
+    let stay = Duration.nanoseconds(until - missing.invokedAt)
+    if allowance.canExpire(within: stay, isDisturbed: isDisturbed) { return .droppedByPolicy }
+    if leftAt == nil, canExceedDeliveryLimit(missing) { return .droppedByPolicy }
+    if allowance.isTransient, isDisturbed, let lastStop, missing.invokedAt <= lastStop {
+      return .lostByClientChoice
+    }
+    return leftAt == nil && automaticAckCanLose(missing) ? Fate.lostByClientChoice : nil
   }
 
-  /// Whether an automatic ack to a consumer or a transient publish can have lost the message.
-  func clientsCanLose(_ missing: MissingMessage) -> Bool {
-    guard passedOver(missing) == nil else { return false }
-    if allowance.isTransient, let lastStop, missing.invokedAt <= lastStop { return true }
+  private func canExceedDeliveryLimit(_ missing: MissingMessage) -> Bool {
+    guard let limit = allowance.policy.deliveryLimit else { return false }
+    let cutOff = interruptions.count - lowerBound(interruptions, missing.invokedAt - grace)
+    return deliveries(of: missing) + cutOff + exposure.unansweredDequeues.count > limit
+  }
+
+  private func automaticAckCanLose(_ missing: MissingMessage) -> Bool {
     guard allowance.acknowledgesAutomatically else { return false }
     // When a dead letter entered this queue is unknown.
     let enteredBy = missing.path.first == place ? missing.confirmedAt : missing.goneAt

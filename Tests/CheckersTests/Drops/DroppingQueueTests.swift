@@ -23,12 +23,14 @@ private struct DroppingQueue {
   private var ready: [Entry] = []
   private var held: [Entry] = []
   private var session: UInt32 = 2
+  private let prefetch: UInt16
 
   /// With `lies`, it also loses one message while it is otherwise empty and healthy.
   init(_ allowance: QueueAllowance, seed: UInt64, lies: Bool) {
     self.allowance = allowance
     draws = SeededGenerator(seed: seed, stream: 0xD209)
-    story.consume(prefetch: 0)
+    prefetch = allowance.acknowledgesAutomatically || seed % 2 == 0 ? 0 : 2
+    story.consume(prefetch: prefetch)
     let calmSteps = draws.index(of: 60)
     for _ in 0..<calmSteps { step(choices: 8) }
     drain()
@@ -38,6 +40,8 @@ private struct DroppingQueue {
     drain()
     story.drained()
   }
+
+  private var credit: Int { prefetch == 0 ? Int.max : Int(prefetch) - held.count }
 
   private mutating func step(choices: Int) {
     switch draws.index(of: choices) {
@@ -56,6 +60,7 @@ private struct DroppingQueue {
 
   private mutating func deliver() {
     guard !ready.isEmpty else { return }
+    if credit == 0 { settle(.ack) }
     let entry = ready.removeFirst()
     story.deliver(entry.message, to: session, redelivered: entry.returns > 0)
     held.append(entry)
@@ -80,7 +85,7 @@ private struct DroppingQueue {
 
   /// The consumer's session is lost with deliveries in flight; sometimes its node is killed.
   private mutating func fail() {
-    let unseen = Array(ready.prefix(draws.index(of: 3)))
+    let unseen = Array(ready.prefix(min(credit, draws.index(of: 3))))
     ready.removeFirst(unseen.count)
     let kills = draws.index(of: 4) == 0
     if kills { story.fault(session, "kill", .proved) }
@@ -97,7 +102,7 @@ private struct DroppingQueue {
     }
     session += 10
     story.open(session: session, client: 2)
-    story.consume(prefetch: 0, session: session)
+    story.consume(prefetch: prefetch, session: session)
   }
 
   private mutating func enforceLimits() {

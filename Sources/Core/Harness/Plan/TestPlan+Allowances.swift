@@ -19,6 +19,11 @@ extension TestPlan {
       policy.deliveryLimit = nil
       if policy.dropsHead { policy = DropPolicy() }
     }
+    // Nobody retries an at-most-once dead letter that a full queue rejects, so that is a drop too.
+    let sources = queues.filter { $0.options.deadLetters == queue.id }
+    if policy.rejectsPublishes, sources.contains(where: { !$0.options.deadLettersSurely }) {
+      policy.overflow = .dropHead
+    }
     var allowance = QueueAllowance(queue: queue.id, policy: policy)
     let overhead = queue.kind == .quorum ? Self.propertyBytes : 0
     allowance.largestMessage = largestBody.map { $0 + overhead }
