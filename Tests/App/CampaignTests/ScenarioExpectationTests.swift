@@ -134,7 +134,8 @@ import Testing
     }
     #expect(Self.labels(beats) == ["losing (heartbeat 10)", "losing (heartbeat 20)"])
     let (standard, two) = (try Self.losing(), try Self.losing { $0.traffic.consumers = 2 })
-    #expect(Self.labels([standard, two]) == ["losing (consumers default)", "losing (consumers 2)"])
+    #expect(
+      Self.labels([standard, two]) == ["losing (consumers default)", "losing (consumers 2)"])
   }
 
   @Test func aUsersScenarioDoesNotApplyToOtherTraffic() throws {

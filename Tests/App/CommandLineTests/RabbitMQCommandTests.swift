@@ -154,10 +154,11 @@ import Testing
     #expect(leftovers == [])
   }
 
-  @Test(arguments: [
-    [], ["latest"], ["3.13.7; id"], ["3.13.*"], ["3.11"], ["../3.13.7"], ["missing.tar.xz"],
-    ["3.13.7", "--from", "debian"], ["3.13.7", "--from", "archive"], ["3.13.7", "--erlang", "."],
-  ] as [[String]])
+  @Test(
+    arguments: [
+      [], ["latest"], ["3.13.7; id"], ["3.13.*"], ["3.11"], ["../3.13.7"], ["missing.tar.xz"],
+      ["3.13.7", "--from", "debian"], ["3.13.7", "--from", "archive"], ["3.13.7", "--erlang", "."],
+    ] as [[String]])
   func usageErrorsChangeNothing(arguments: [String]) async throws {
     try writeMicromamba()
     let result = try await stoat(["rabbitmq", "install"] + arguments)

@@ -1,7 +1,6 @@
 import Environment
 import Testing
 
-
 struct LatencyHistogramTests {
   /// The value of nearest rank in a sorted list.
   private static func naive(_ sorted: [Int64], perMille: Int) -> Int64 {
