@@ -54,6 +54,14 @@ import Testing
     #expect(first.hasSameNodes(as: second))
   }
 
+  @Test func noLimitDropsTheLock() throws {
+    let options = try Self.options(policy: "message-ttl=10,max-length-bytes=1", workload: "lock")
+    let plan = options.plan()
+    #expect(plan.queues.allSatisfy { $0.policy.isEmpty })
+    let keys = plan.cluster.configuration.omitted.map(\.key)
+    #expect(keys == ["max-length", "max-length-bytes", "message-ttl"])
+  }
+
   @Test func eachNoticeIsGivenOnce() throws {
     let plan = try Self.options(policy: "federation-upstream-set=all").plan()
     var notices = PlanNotices()

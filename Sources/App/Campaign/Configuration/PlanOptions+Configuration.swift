@@ -92,8 +92,10 @@ extension PlanOptions {
     let planned = scenario.resolve(seed: seed, netTick: cluster.netTick).load
     let longest = load ?? planned + (scenario.loadExtension ?? .zero)
     for layer in queueLayers {
-      for entry in layer.apply(to: &queues, nodes: cluster.nodes, load: longest)
-      where !cluster.configuration.omitted.contains(entry) {
+      let omitted = layer.apply(
+        to: &queues, nodes: cluster.nodes, load: longest,
+        hasSingleMessage: workload.name == LockWorkload.name)
+      for entry in omitted where !cluster.configuration.omitted.contains(entry) {
         cluster.configuration.omitted.append(entry)
       }
     }

@@ -9,11 +9,14 @@ struct QueueLayer: Sendable {
   var replication: ReplicationChoice
 
   /// Overrides the settings of `queues` key by key, and returns what is left out.
-  func apply(to queues: inout [QueuePlan], nodes: Int, load: Duration) -> [OmittedSetting] {
+  func apply(
+    to queues: inout [QueuePlan], nodes: Int, load: Duration, hasSingleMessage: Bool
+  ) -> [OmittedSetting] {
     // The profile would report an overridden argument of an earlier layer as left out.
     let earlier = queues.map(\.options.arguments)
     for place in queues.indices { queues[place].options.arguments = QueueSettings() }
-    let omitted = profile.apply(to: &queues, nodes: nodes, load: load)
+    let omitted = profile.apply(
+      to: &queues, nodes: nodes, load: load, hasSingleMessage: hasSingleMessage)
     for (place, arguments) in earlier.enumerated() {
       for entry in arguments.entries where queues[place].options.arguments[entry.key] == nil {
         queues[place].options.arguments[entry.key] = entry.value

@@ -168,7 +168,7 @@ struct DefinitionsFile {
     let pattern: PolicyPattern
     do throws(QueueValueProblem) {
       // A policy for exchanges is never matched, so its pattern need not compile.
-      pattern = try NamedPolicy.compile(targets.isEmpty ? "" : text)
+      pattern = try PolicyPattern(targets.isEmpty ? "" : text)
     } catch {
       throw failure(at: item.path + ["pattern"], error.text)
     }

@@ -41,6 +41,9 @@ struct MirroringKeys {
     return (nodeNames.isEmpty ? 0 : 1, Int64(nodeNames.count))
   }
 
+  /// Whether `ha-params` is set although `ha-mode` takes none.
+  var hasUnusedParameters: Bool { mode == "all" && policy["ha-params"] != nil }
+
   /// What is wrong with `ha-params` for the `ha-mode`; nil if nothing is.
   var problem: String? {
     if mode == "exactly", count == nil {

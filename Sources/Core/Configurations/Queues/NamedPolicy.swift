@@ -67,11 +67,11 @@ extension NamedPolicy {
       do throws(QueueValueProblem) {
         let index = policies.firstIndex { $0.label == label } ?? policies.count
         if index == policies.count {
-          policies.append(NamedPolicy(label: label, source: .conf, pattern: try compile("")))
+          policies.append(NamedPolicy(label: label, source: .conf, pattern: try PolicyPattern("")))
         }
         if field != "vhost_pattern" {
           try policies[index].set(field, to: setting.value)
-        } else if try !compile(setting.value).matches(vhost) {
+        } else if try !PolicyPattern(setting.value).matches(vhost) {
           foreign.append(label)
         }
       } catch {
@@ -86,18 +86,9 @@ extension NamedPolicy {
     )
   }
 
-  static func compile(_ pattern: String) throws(QueueValueProblem) -> PolicyPattern {
-    do throws(PatternParser.Problem) {
-      return try PolicyPattern(pattern)
-    } catch {
-      let quoted = JSONValue.string(pattern).text()
-      throw QueueValueProblem(text: "cannot compile the pattern \(quoted): \(error.text)")
-    }
-  }
-
   private mutating func set(_ field: String, to value: String) throws(QueueValueProblem) {
     switch field {
-    case "queue_pattern": pattern = try Self.compile(value)
+    case "queue_pattern": pattern = try PolicyPattern(value)
     case "apply_to":
       guard let covered = Target.covered(by: value) else {
         throw QueueValueProblem(text: "expected \(Target.forms)")

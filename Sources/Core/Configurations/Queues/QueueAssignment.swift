@@ -12,12 +12,19 @@ struct QueueAssignment {
   let nodes: Int
   let load: Duration
   let planHasMirroredQueue: Bool
+  let hasSingleMessage: Bool
 
   func apply(to queue: inout QueuePlan) -> [OmittedSetting] {
     var omitted: [OmittedSetting] = []
     var own = accepted(policy, in: .policy, by: queue, omitted: &omitted)
     var operators = accepted(operatorPolicy, in: .policy, by: queue, omitted: &omitted)
     var declared = accepted(arguments, in: .argument, by: queue, omitted: &omitted)
+    if [own, operators].contains(where: { MirroringKeys($0).hasUnusedParameters }) {
+      omitted.append(
+        OmittedSetting(
+          .policy, key: "ha-params",
+          reason: "ha-mode all takes no parameters; set ha-mode to exactly or nodes"))
+    }
     MirroringKeys(own, operatorPolicy: operators).apply(to: &queue.mirroring, nodes: nodes)
     for name in MirroringKeys.names {
       own[name] = nil
@@ -62,14 +69,9 @@ struct QueueAssignment {
   private func reason(
     toOmit entry: QueueSettings.Entry, in place: QueueKey.Place, from queue: QueuePlan
   ) -> String? {
-    let remote = ["federation", "shovel", "x-federation", "x-shovel"]
-    if remote.contains(where: { entry.key.hasPrefix($0) }) {
-      return "it would contact other systems"
+    if let reason = SensitiveSetting.reason(key: entry.key, value: entry.value.description) {
+      return reason
     }
-    if ["password", "secret", "token"].contains(where: { entry.key.lowercased().contains($0) }) {
-      return "it may be a secret"
-    }
-    if entry.value.description.contains("://") { return "its value is an address" }
     guard let key = QueueKey.named(entry.key, in: place) else { return nil }
     if let omission = key.omission { return omission }
     if key.scope == .quorum, queue.kind != .quorum {
@@ -88,6 +90,9 @@ struct QueueAssignment {
     switch name {
     case "message-ttl" where options.messageTTL > .zero:
       return "the workload sets its own message TTL"
+    case "message-ttl" where hasSingleMessage, "max-length" where hasSingleMessage,
+      "max-length-bytes" where hasSingleMessage:
+      return "it could drop the workload's only message"
     case "expires" where options.expiry > .zero: return "the workload sets its own queue TTL"
     case "delivery-limit" where options.deliveryLimit > 0:
       return "the workload sets its own delivery limit"

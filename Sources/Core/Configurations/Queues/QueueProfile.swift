@@ -88,9 +88,10 @@ package struct QueueProfile: Sendable {
   /// Gives each queue, except a workload's dead-letter queues, what its type supports.
   ///
   /// Policies match by the queues' names. `load` decides whether a queue TTL is long enough to
-  /// keep. Returns what is left out, without duplicates.
+  /// keep. With `hasSingleMessage`, the workload depends on one message, so no limit may drop it.
+  /// Returns what is left out, without duplicates.
   package func apply(
-    to queues: inout [QueuePlan], nodes: Int, load: Duration = .zero
+    to queues: inout [QueuePlan], nodes: Int, load: Duration = .zero, hasSingleMessage: Bool = false
   ) -> [OmittedSetting] {
     let deadLetterQueues = queues.compactMap(\.options.deadLetters)
     let hasMirroredQueue = queues.contains { $0.kind == .mirrored }
@@ -104,7 +105,8 @@ package struct QueueProfile: Sendable {
       let assignment = QueueAssignment(
         policy: own.overridden(by: policy),
         operatorPolicy: operators.overridden(by: operatorPolicy), arguments: arguments,
-        nodes: nodes, load: load, planHasMirroredQueue: hasMirroredQueue)
+        nodes: nodes, load: load, planHasMirroredQueue: hasMirroredQueue,
+        hasSingleMessage: hasSingleMessage)
       result += assignment.apply(to: &queues[index])
     }
     let unused = selection.unused(of: policies + operatorPolicies)

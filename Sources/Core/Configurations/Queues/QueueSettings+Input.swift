@@ -21,7 +21,10 @@ extension QueueSettings {
       let expected =
         form?.expectation(insteadOf: given?.description ?? "")
         ?? "a whole number, a string, true, false or a list"
-      throw QueueValueProblem(text: "found \(json.text().prefix(80)), expected \(expected)")
+      let text = json.text()
+      let isShown = form != nil && SensitiveSetting.reason(key: name, value: text) == nil
+      let found = isShown ? "found \(text.prefix(80)), " : ""
+      throw QueueValueProblem(text: "\(found)expected \(expected)")
     }
     self[name] = value
   }

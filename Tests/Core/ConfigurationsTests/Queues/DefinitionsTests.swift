@@ -95,10 +95,10 @@ import YAMLDocuments
   /// The name is `stoat.kill.plain`.
   @Test(arguments: [
     ("", true), ("kill", true), ("^kill", false), (#"^stoat\.[a-z]{4}\.(quorum|plain)$"#, true),
-    (#"^(?!amq\.|reply_).*"#, true), ("^(?!sto)", false), (".*(?<!plain)$", false),
-    (#"(?<=kill\.)pl"#, true), ("(?i)KILL", true), ("KILL", false), (#"\bkill\b"#, true),
+    (#"^(?!amq\.|reply_).*"#, true), ("^(?!sto)", false), ("^(?!.*plain$)", false),
+    ("(?i)KILL", true), ("KILL", false), (#"\bkill\b"#, true),
     (#"\bill"#, false), (#"^[\w.-]+$"#, true), ("^[^.]+$", false), ("l{3,}", false),
-    ("^[[:alpha:]]+?[.]", true), (#"\Qt.k\E"#, true), ("^(.*)*(.*)*x$", false), ("a{", false),
+    ("^[[:alpha:]]+?[.]", true), (#"\Qt.k\E"#, true), ("a{", false),
   ])
   func patternsAreSearchedFor(pattern: String, matches: Bool) throws {
     let result = try ProfiledQueues(definitions: Self.file(pattern: pattern))
@@ -108,6 +108,8 @@ import YAMLDocuments
   private static let malformed: [(String, Int?, String?)] = [
     (file(pattern: "*"), 2, "policies[0].pattern"), (file(pattern: "(a"), 2, "policies[0].pattern"),
     (file(pattern: "[a"), 2, "policies[0].pattern"),
+    (file(pattern: "(?<!a)$"), 2, "policies[0].pattern"),
+    (file(pattern: "", definition: #"{"a": {"b": "Quince"}}"#), 3, "policies[0].definition.a"),
     (file(pattern: "", definition: #"{"expires": 0.5}"#), 3, "policies[0].definition.expires"),
     (file(pattern: "", definition: #"{"ha-mode": "nodes"}"#), 3, "policies[0].definition"),
     ("{\n\"policies\": \"Quince\"}", 2, "policies"), ("{\"users\":\n\n[Quince]}", 3, nil),

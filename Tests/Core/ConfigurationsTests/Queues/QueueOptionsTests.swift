@@ -73,6 +73,12 @@ import YAMLDocuments
     #expect(result.queues.allSatisfy { !$0.policy.pairs.contains("ha-") })
   }
 
+  @Test func parametersThatTheModeDoesNotTakeAreListed() throws {
+    let result = try ProfiledQueues(policy: ["ha-mode=all,ha-params=2"])
+    #expect(result.mirrored.mirroring.replicas == 0)
+    #expect(result.omitted.filter { !$0.isUnsupportedByQuorum }.map(\.key) == ["ha-params"])
+  }
+
   @Test func eachTypeGetsWhatItSupports() throws {
     let result = try ProfiledQueues(
       policy: ["ha-sync-batch-size=9,queue-mode=lazy,overflow=reject-publish-dlx,delivery-limit=4"],
@@ -101,7 +107,7 @@ import YAMLDocuments
   @Test(arguments: [
     ("federation-upstream-set=all", ""), ("queue-leader-locator=balanced", ""),
     ("novel=amqp://u:p@h", ""), ("expires=1m", ""), ("expires=1h", "expires=3600000"),
-    ("dead-letter-exchange=", ""),
+    ("dead-letter-exchange=", ""), ("api-key=abc", ""), ("novel=u:p@h", ""),
     ("dead-letter-exchange=,dead-letter-routing-key=stoat.kill.plain", ""),
     ("dead-letter-exchange=d,dead-letter-strategy=at-least-once", "dead-letter-exchange=d"),
   ])

@@ -1,15 +1,15 @@
 import CanonicalJSON
+import Configurations
 import Environment
 
 /// Removes addresses and secrets from the values of `--policy` and `--queue-arg`, for commands that
 /// are stored. Plans leave such values out, so the command still makes the same plan.
-enum QueueOptionSecrets {
+package enum QueueOptionSecrets {
   private static let options = ["--policy", "--queue-arg"]
-  private static let sensitiveWords = ["federation", "shovel", "password", "secret", "token"]
   /// It looks like an address, so that it is left out for the same reason as the original.
   private static let placeholder = "hidden://"
 
-  static func hidden(in arguments: [String]) -> [String] {
+  package static func hidden(in arguments: [String]) -> [String] {
     zip([""] + arguments, arguments).map { previous, argument -> String in
       if options.contains(previous) { return hidden(inValue: argument) }
       guard let parts = argument.cut(atFirst: "="), options.contains(parts.before) else {
@@ -20,7 +20,7 @@ enum QueueOptionSecrets {
   }
 
   private static func isSensitive(key: String, value: String) -> Bool {
-    value.contains("://") || sensitiveWords.contains { key.lowercased().contains($0) }
+    SensitiveSetting.reason(key: key, value: value) != nil
   }
 
   private static func hidden(inValue text: String) -> String {

@@ -1,0 +1,19 @@
+import Environment
+
+/// Recognises policy keys and queue arguments whose values must reach no plan, message or command.
+package enum SensitiveSetting {
+  /// Why the setting is left out; nil if it is harmless. `key` may be spelled as on a command line.
+  package static func reason(key: String, value: String) -> String? {
+    let words = KeyRules.words(of: key)
+    if words.contains("federation") || words.contains("shovel") {
+      return "it would contact other systems"
+    }
+    let written = key.trimmingSpace
+    let isKnown = QueueKey.all.contains {
+      WrittenName.matches(written, $0.name) || WrittenName.matches(written, "x-" + $0.name)
+    }
+    if !isKnown, KeyRules.reason(for: key) == .secret { return "it may be a secret" }
+    let hasCredentials = value.contains(byte: ":") && value.contains(byte: "@")
+    return hasCredentials || value.contains("://") ? "its value is an address" : nil
+  }
+}
