@@ -81,6 +81,9 @@ let targets: [Target] = [
     name: "CLibSSL", path: "Sources/Base/C/CLibSSL", pkgConfig: "libssl",
     providers: [.apt(["libssl-dev"])]),
   .systemLibrary(
+    name: "CPCRE", path: "Sources/Base/C/CPCRE", pkgConfig: "libpcre2-8",
+    providers: [.apt(["libpcre2-dev"])]),
+  .systemLibrary(
     name: "CRabbitMQ", path: "Sources/Base/C/CRabbitMQ", pkgConfig: "librabbitmq",
     providers: [.apt(["librabbitmq-dev"])]),
   .systemLibrary(

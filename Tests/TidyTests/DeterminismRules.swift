@@ -126,8 +126,9 @@ extension Rule {
     guard file.isDeterministic else { return [] }
     let pure = Manifest.own.targets.filter { $0.kind == .pure }.map(\.name)
     let allowed = Set(pure).union(["DequeModule", "HeapModule", "OrderedCollections"])
-    // Digests and checksums are a function of their bytes, whoever computes them.
-    let digests = ["Digests": "CCrypto", "Environment": "CChecksum"][file.module]
+    // Digests, checksums and matches are a function of their bytes, whoever computes them.
+    let libraries = ["Digests": "CCrypto", "Environment": "CChecksum", "Configurations": "CPCRE"]
+    let digests = libraries[file.module]
     return file.imports.compactMap { line, name in
       if name == "Yams", file.module == "YAMLDocuments" { return nil }
       return allowed.contains(name) || name == digests ? nil : (line, "import \(name)")

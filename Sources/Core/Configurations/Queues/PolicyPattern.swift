@@ -1,35 +1,35 @@
+import CPCRE
 import CanonicalJSON
 
-/// The pattern of a policy: a regular expression that is searched for in a queue name.
+/// The pattern of a policy: a regular expression that is searched for in the bytes of a queue name.
 ///
-/// RabbitMQ uses PCRE. Swift's `Regex` has the same syntax, but no lookbehind.
+/// RabbitMQ uses PCRE too, so the same patterns are valid and match the same names.
 struct PolicyPattern: Sendable {
-  /// `Regex` is not `Sendable`, so each match compiles the text.
+  /// Each match compiles the text, so that no value owns C memory.
   private let text: String
 
   init(_ text: String) throws(QueueValueProblem) {
-    let prefix = "cannot compile the pattern \(JSONValue.string(text).text()): "
-    guard !["(?<=", "(?<!"].contains(where: { text.firstRange(of: $0) != nil }) else {
-      throw QueueValueProblem(
-        text: prefix + "Stoat does not support lookbehind; use lookahead, such as ^(?!.*dlq$) "
-          + "for (?<!dlq)$")
-    }
-    do {
-      _ = try Self.compile(text)
-    } catch {
-      throw QueueValueProblem(text: prefix + "\(error)")
-    }
+    pcre2_code_free_8(try Self.compile(text))
     self.text = text
   }
 
+  /// As in RabbitMQ, a search that exceeds PCRE's backtracking limit does not match.
   func matches(_ name: String) -> Bool {
-    guard let regex = try? Self.compile(text) else { return false }
-    return (try? regex.firstMatch(in: name)) != nil
+    guard let code = try? Self.compile(text) else { return false }
+    defer { pcre2_code_free_8(code) }
+    guard let data = pcre2_match_data_create_8(1, nil) else { return false }
+    defer { pcre2_match_data_free_8(data) }
+    return pcre2_match_8(code, name, name.utf8.count, 0, 0, data, nil) >= 0
   }
 
-  /// With Unicode's word boundaries, the default, a dot between letters would not end a word.
-  private static func compile(_ text: String) throws -> Regex<AnyRegexOutput> {
-    let regex: Regex<AnyRegexOutput> = try Regex(text)
-    return regex.wordBoundaryKind(.simple)
+  private static func compile(_ text: String) throws(QueueValueProblem) -> OpaquePointer {
+    var error: Int32 = 0
+    var offset = 0
+    if let code = pcre2_compile_8(text, text.utf8.count, 0, &error, &offset, nil) { return code }
+    var message = [UInt8](repeating: 0, count: 256)
+    let length = max(0, pcre2_get_error_message_8(error, &message, 256))
+    throw QueueValueProblem(
+      text: "cannot compile the pattern \(JSONValue.string(text).text()): "
+        + String(decoding: message.prefix(Int(length)), as: UTF8.self))
   }
 }

@@ -99,6 +99,7 @@ import YAMLDocuments
     ("(?i)KILL", true), ("KILL", false), (#"\bkill\b"#, true),
     (#"\bill"#, false), (#"^[\w.-]+$"#, true), ("^[^.]+$", false), ("l{3,}", false),
     ("^[[:alpha:]]+?[.]", true), (#"\Qt.k\E"#, true), ("a{", false),
+    ("(?<!plain)$", false), ("(?<!dlq)$", true), ("^(.*)*(.*)*[xy]$", false),
   ])
   func patternsAreSearchedFor(pattern: String, matches: Bool) throws {
     let result = try ProfiledQueues(definitions: Self.file(pattern: pattern))
@@ -108,7 +109,6 @@ import YAMLDocuments
   private static let malformed: [(String, Int?, String?)] = [
     (file(pattern: "*"), 2, "policies[0].pattern"), (file(pattern: "(a"), 2, "policies[0].pattern"),
     (file(pattern: "[a"), 2, "policies[0].pattern"),
-    (file(pattern: "(?<!a)$"), 2, "policies[0].pattern"),
     (file(pattern: "", definition: #"{"a": {"b": "Quince"}}"#), 3, "policies[0].definition.a"),
     (file(pattern: "", definition: #"{"expires": 0.5}"#), 3, "policies[0].definition.expires"),
     (file(pattern: "", definition: #"{"ha-mode": "nodes"}"#), 3, "policies[0].definition"),
