@@ -1,6 +1,18 @@
 import Environment
 import Harness
+import Locks
 import Operations
+
+/// The first setting that a node rejected during a fault, such as an upgrade.
+private final class FirstRejection: Sendable {
+  private let failure = Lock<SystemFailure?>(nil)
+
+  func record(_ found: SystemFailure) { failure.withLock { $0 = $0 ?? found } }
+
+  func check() throws(SystemFailure) {
+    if let found = failure.withLock({ $0 }) { throw found }
+  }
+}
 
 /// Takes a run through its phases; every wait has a deadline of the plan.
 struct RunPhases: Sendable {
@@ -10,6 +22,7 @@ struct RunPhases: Sendable {
   let traffic: TrafficWatch
   /// What the nodes were seen to be, by the monitor and by those who wait for the cluster.
   private let states = NodeStateLog()
+  private let rejection = FirstRejection()
   private var plan: TestPlan { executor.plan }
   private var clock: any RunClock { executor.clock }
 
@@ -77,12 +90,14 @@ struct RunPhases: Sendable {
   /// takes longer (the boot of a node) is waited for in the recovery.
   private func load() async throws {
     let pool = pool
-    let injector = FaultInjector(
+    let rejection = rejection
+    var injector = FaultInjector(
       system: executor.system, clock: clock, queues: plan.queues, seed: plan.seed,
       evidenceWithin: plan.cluster.netTick * 2, occasions: occasions,
       report: { pool.observe($0) })
+    injector.onRejection = { rejection.record($0) }
     try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask {
+      group.addTask { [injector] in
         await injector.run(plan.schedule)
         traffic.finishSchedule()
       }
@@ -237,6 +252,8 @@ struct RunPhases: Sendable {
 
   private func tellProgress() async throws -> [String]? {
     while true {
+      // That node will never boot again, so waiting for recovery would only hide the reason.
+      try rejection.check()
       executor.watch(.snapshot(try await pool.snapshot()))
       try await clock.sleep(for: .milliseconds(500))
     }

@@ -1,3 +1,4 @@
+import CanonicalJSON
 import Hosts
 import Store
 import TestSupport
@@ -44,13 +45,27 @@ import Testing
     var servers: [SSHServer] = []
     for number in 1...3 { try await servers.append(SSHServer(at: "127.0.0.\(number)")) }
     let options = try options(for: servers)
+    // Neither setting changes the outcome, but with them the scenario's expectation does not apply.
+    let conf = try scratch.write("my.conf", "raft.wal_max_size_bytes = 64000000\n")
+    let words = [
+      "compare", "--schedule", "losing", "--no-control", "--rabbitmq-conf", conf, "--policy",
+      "dead-letter-exchange=unused", "--expect", "mirrored:lost>0 quorum:valid",
+    ]
     let result = try await StoatProgram.run(
-      ["compare", "--schedule", "losing", "--no-control"] + options, in: scratch.path,
-      timeout: .seconds(500))
+      words + options, in: scratch.path, timeout: .seconds(500))
     #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
     #expect(result.output.contains("As expected: mirrored:lost>0 quorum:valid"))
     let faults = try JournalFile.read(run().faults).lines
     #expect(faults.count { $0.contains("\"proved\"") } == 4, "\(faults)")
+    let text = try #require(host.readText(try run().environment))
+    let environment = try JSONReader(JSONValue(parsing: text), path: "environment")
+    let settings = try environment.object("system").object("settings")
+    #expect(try settings.string("effective raft.wal_max_size_bytes") == "64000000")
+    for kind in ["mirrored", "quorum"] {
+      let queue = try settings.string("effective queue stoat.losing.\(kind)")
+      // Nodes that disagree are listed one by one instead.
+      #expect(queue.hasPrefix("policy: dead-letter-exchange=unused"), "\(queue)")
+    }
     // The logs of all nodes came home.
     for node in 1...3 {
       #expect(host.directoryEntries("\(try run().path)/nodes/n\(node)/logs").count > 1)

@@ -115,6 +115,25 @@ import Testing
     #expect(failure.culprits(in: given) == ["hartbeat (my.conf:2)"])
   }
 
+  @Test(arguments: [("{aborted,no_exists}", false), ("{badarg,heartbeat}", true)])
+  func onlyAFailureThatNamesASettingIsNotRetried(error: String, isBlamed: Bool) {
+    var given = BrokerConfiguration()
+    given.settings = [ConfSetting("heartbeat", "5")]
+    #expect(BootFailure(output: "BOOT FAILED\n\(error)\n").blames(given) == isBlamed)
+  }
+
+  @Test func errorsOfEarlierBootsAreNotTheReason() {
+    let prefix = "2026-01-01 00:00:00.1+00:00 [error] <0.1.0>"
+    let output = """
+      \(prefix) an old error
+        Starting broker... completed with 0 plugins.
+      \(prefix) a removed setting
+      \(prefix) BOOT FAILED
+      Error during startup: {error,failed_to_prepare_configuration}
+      """
+    #expect(BootFailure(output: output).reason == "a removed setting")
+  }
+
   @Test(arguments: [("badarg", false), ("eaddrinuse", true)])
   func aLaterFailureGivesTheErrorAfterTheBanner(error: String, isTransient: Bool) {
     let failure = BootFailure(

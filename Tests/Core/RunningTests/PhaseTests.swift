@@ -35,6 +35,16 @@ import VirtualWorld
     #expect(history.events.map(\.at) == history.events.map(\.at).sorted())
   }
 
+  @Test func aSettingThatAnUpgradedNodeRejectsEndsTheRun() throws {
+    let plan = RunSamples.plan([
+      (.seconds(2), .upgrade(RunSamples.n2)), (.seconds(25), .upgrade(RunSamples.n3)),
+    ])
+    let outcome = try run(plan) { $0.upgradeIsRejected = true }
+    #expect(outcome.failure == "n2 rejects a setting")
+    #expect(outcome.history.stages(of: 1).isEmpty)
+    #expect(outcome.history.began(.recovery) == nil)
+  }
+
   // MARK: - Before the load
 
   @Test func queuesThatCannotBeDeclaredAreToldAfterTheDeadline() throws {

@@ -10,6 +10,8 @@ package struct Script: Sendable {
   package var dying: Duration?
   /// How many boots of a node hang for ever, beginning with the first start after the run began.
   package var hangingBoots: [NodeID: Int] = [:]
+  /// Whether upgraded nodes reject their configuration.
+  package var upgradeIsRejected = false
   /// Nodes that report a partition for ever.
   package var partitionStays = false
   /// The first node reports a partition from this instant on for so long.

@@ -130,6 +130,9 @@ extension ScriptedSystem: ProcessFaults, HostFaults {
   package func awaitBoot(
     _ node: NodeID, onRetry: @Sendable (String) -> Void
   ) async throws(SystemFailure) {
+    if script.upgradeIsRejected, cluster.state(node).isUpgraded {
+      throw SystemFailure(.rejected, "\(node) rejects a setting")
+    }
     if await boots(node) { return }
     onRetry("\(node) did not boot; it is killed and started once more")
     try act("kill") { $0.kill(node) }

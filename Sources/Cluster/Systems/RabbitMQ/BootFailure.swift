@@ -25,7 +25,10 @@ struct BootFailure: Hashable, Sendable {
   init(output: String) {
     var logged: [String] = []
     var printed: [String] = []
-    for line in output.textLines {
+    // Every boot appends to the same file; a successful one prints "completed with 2 plugins".
+    let all = output.textLines
+    let start = all.lastIndex { $0.contains(" completed with ") }.map { $0 + 1 } ?? 0
+    for line in all[start...] {
       let words = line.split(whereSeparator: \.isWhitespace)
       // A log line begins with date, time, level and process.
       if words.count >= 4, words[2].hasPrefix("["), words[3].hasPrefix("<") {
@@ -51,6 +54,11 @@ struct BootFailure: Hashable, Sendable {
 
   /// Whether another attempt may succeed with the same configuration.
   var isTransient: Bool { !isAboutFiles && Self.transientErrors.contains { reason.contains($0) } }
+
+  /// Whether RabbitMQ itself points at the configuration, so that no retry is needed to tell.
+  func blames(_ configuration: BrokerConfiguration) -> Bool {
+    isAboutFiles || (!isTransient && !culprits(in: configuration).isEmpty)
+  }
 
   /// The user's settings that the reason names, each with its file and line if known.
   func culprits(in configuration: BrokerConfiguration) -> [String] {

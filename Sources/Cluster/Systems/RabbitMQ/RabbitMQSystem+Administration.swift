@@ -80,8 +80,10 @@ extension RabbitMQSystem: QueueAdministration {
     let reasons = refused.map { line in
       EscapedLines.decode(line).split(whereSeparator: \.isNewline).joined(separator: ": ")
     }
+    // During a fault, RabbitMQ has already accepted the user's keys once.
+    let isUsers = policies.removesOthers && policies.queues.contains(where: \.hasUserSettings)
     throw SystemFailure(
-      policies.queues.contains(where: \.hasUserSettings) ? .rejected : .failed,
+      isUsers ? .rejected : .failed,
       "RabbitMQ \(hosts[0].installation.version) rejected a policy: "
         + reasons.joined(separator: "; "))
   }

@@ -37,10 +37,15 @@ extension RabbitMQSystem {
           do throws(SystemFailure) {
             try await self.processes.awaitBoot(
               node, onRetry: self.options.onNotice,
-              permanentFailure: { await self.rejection(by: node, isFirstBoot: true) })
+              permanentFailure: {
+                await self.rejection(by: node, when: { $0.blames(self.plan.configuration) })
+              })
             return nil
           } catch {
-            return (node, error)
+            if error.kind == .rejected || Task.isCancelled { return (node, error) }
+            // Nodes that form a cluster can fail once by chance, but hardly twice.
+            let repeated = await self.rejection(by: node, when: { !$0.isTransient })
+            return (node, repeated ?? error)
           }
         }
       }
@@ -58,18 +63,20 @@ extension RabbitMQSystem {
     }
   }
 
-  /// Waits until a restarted node serves clients. After an upgrade, it may reject a setting.
+  /// Waits until a restarted node serves clients. After an upgrade, it may reject a setting. It can
+  /// also fail because of a fault, so only rejected files count.
   package func awaitBoot(
     _ node: NodeID, onRetry: @Sendable (String) -> Void
   ) async throws(SystemFailure) {
     try await processes.awaitBoot(
       node, onRetry: onRetry,
-      permanentFailure: { await self.rejection(by: node, isFirstBoot: false) })
+      permanentFailure: { await self.rejection(by: node, when: { $0.isAboutFiles }) })
   }
 
-  /// Why a node has exited during boot, if the user's configuration is the likely cause. A node
-  /// that has booted before can also fail because of a fault, so only rejected files count then.
-  private func rejection(by node: NodeID, isFirstBoot: Bool) async -> SystemFailure? {
+  /// Why a node has exited during boot, if `isCause` puts that down to the user's configuration.
+  private func rejection(
+    by node: NodeID, when isCause: @Sendable (BootFailure) -> Bool
+  ) async -> SystemFailure? {
     guard plan.hasUserSettings, await processes.processID(of: node) == nil else { return nil }
     let host = hosts[layout.places.sitePlace(of: node)].place.host
     let path = layout.places.outputFile(of: node)
@@ -79,7 +86,7 @@ extension RabbitMQSystem {
     else { return nil }
     let failure = BootFailure(
       output: configuration.secrets.redacting(String(decoding: bytes, as: UTF8.self)))
-    guard failure.isAboutFiles || (isFirstBoot && !failure.isTransient) else { return nil }
+    guard isCause(failure) else { return nil }
     let culprits = failure.culprits(in: plan.configuration)
     let subject = culprits.isEmpty ? "the given configuration" : culprits.joined(separator: ", ")
     return SystemFailure(

@@ -23,6 +23,8 @@ package struct FaultInjector: Sendable {
   var patience: Duration { evidenceWithin * 6 }
   let board = FaultBoard()
   let report: @Sendable (Event) -> Void
+  /// Called when a fault fails because the broker rejects one of the user's settings.
+  var onRejection: @Sendable (SystemFailure) -> Void = { _ in }
   private let occasions: Occasions?
 
   /// An injector for `system` that looks for evidence for at most `evidenceWithin`. Without
@@ -81,6 +83,7 @@ package struct FaultInjector: Sendable {
       log.reached(seen.isProved ? .proved : .unproved, seen.words, seen.evidence)
     } catch {
       log.reached(.failed, error.description)
+      if error.kind == .rejected { onRejection(error) }
     }
   }
 
