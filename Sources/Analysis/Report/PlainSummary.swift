@@ -52,7 +52,8 @@ struct PlainSummary {
     let said = unit
     unit = ""
     let kinds = losses.kinds.isEmpty ? "" : " (\(losses.kinds))"
-    return "\(name) lost \(amount) of \(Readable.count(confirmed))\(said)\(kinds)" + open(type)
+    return "\(name) lost \(amount) of \(Readable.count(confirmed))\(said)\(kinds)"
+      + AllowedLosses.qualifier(of: type.queues) + open(type)
   }
 
   /// What else of a queue type may be lost; of what was not confirmed nothing was promised.

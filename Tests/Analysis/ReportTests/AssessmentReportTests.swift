@@ -94,6 +94,14 @@ import Testing
     }
   }
 
+  @Test func theAnswerNamesAllowedLosses() throws {
+    var result = Self.result("a")
+    result.run.queues[0].measures.append(Measure(.droppedByPolicy, queue: QueueID(0), .count(12)))
+    let page = try Self.page(Self.assessment([Self.scenario([result])]))
+    let answer = try #require(page.all("header").first).text
+    #expect(answer.contains("not counting 12 dropped by policy"))
+  }
+
   @Test func lossesAreAddedAndAnUnknownIsNeverZero() throws {
     let runs = [
       Self.result("a", mirrored: .violated),

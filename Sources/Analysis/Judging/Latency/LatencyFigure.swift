@@ -38,7 +38,9 @@ package struct LatencyFigure: Hashable, Sendable {
       let samples = Readable.counted(latency[span]?.count ?? 0, "sample")
       return "\(percentile.rawValue) needs more than \(samples)"
     }
-    let undelivered = (queue.count(.lost) ?? 0) + (queue.count(.undrainedConfirmed) ?? 0)
+    let gone: [MeasureName] = [.lost, .undrainedConfirmed, .droppedByPolicy, .lostByClientChoice]
+    let absent: Int = gone.reduce(0) { $0 + (queue.count($1) ?? 0) }
+    let undelivered = absent - (queue.count(.droppedAfterDelivery) ?? 0)
     let missing = span == .confirm ? latency.unanswered : undelivered
     guard missing * 1_000 > (times.count + missing) * (1_000 - percentile.perMille) else {
       return nil

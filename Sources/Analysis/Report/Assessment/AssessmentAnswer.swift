@@ -41,6 +41,8 @@ struct AssessmentAnswer {
       let share = open.isEmpty ? all : "\(rows.count - open.count) of \(all)"
       line.append(.text("\(name) lost no confirmed message in \(share)"))
     }
+    let allowed = AllowedLosses.qualifier(of: rows.flatMap { $0.pooled(kind).queues })
+    if !allowed.isEmpty { line.append(.text(allowed)) }
     if open.isEmpty { return line }
     line.append(.text(", and their loss is unknown in \(open.count)"))
     return line + names(open) { $0.worstRun(for: kind) }

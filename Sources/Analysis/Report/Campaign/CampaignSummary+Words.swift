@@ -60,9 +60,10 @@ extension CampaignSummary {
     let confirmed = runs.reduce(0) { $0 + $1.confirmed }
     // Runs of several schedules are no sample of one.
     let limit = cohort.faults.count == 1 ? bound(lossy: lossy.count, of: runs.count) : ""
+    let allowed = AllowedLosses.qualifier(of: faulted.flatMap { $0.queues(of: kind) })
     return "\(name) queues lost confirmed messages in "
       + "\(lossy.count) of \(Readable.counted(runs.count, "run")) with faults: "
-      + "\(Readable.count(lost)) of \(Readable.count(confirmed))\(rest).\(limit)"
+      + "\(Readable.count(lost)) of \(Readable.count(confirmed))\(allowed)\(rest).\(limit)"
   }
 
   /// What so many runs say of others like them: at least so many lose something, or at most.

@@ -113,6 +113,7 @@ package struct CampaignTable {
     if total > 0, told.count > 1, let least = lost.min(), let most = lost.max() {
       text += ", \(Readable.count(least)) to \(Readable.count(most)) per run"
     }
+    text += AllowedLosses.qualifier(of: runs.flatMap { $0.queues(of: kind) })
     return text + (silent == 0 ? "" : "; \(Readable.counted(silent, "more run")) cannot tell")
   }
 

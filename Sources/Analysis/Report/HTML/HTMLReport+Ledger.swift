@@ -4,7 +4,8 @@ import Operations
 
 extension HTMLReport {
   private static let fates: [MeasureName] = [
-    .delivered, .deadLettered, .recovered, .vanished, .refused, .returned, .lost, .undrained,
+    .delivered, .deadLettered, .recovered, .vanished, .refused, .returned, .lost, .droppedByPolicy,
+    .lostByClientChoice, .undrained,
   ]
   private static let anomalies: [MeasureName] = [
     .redelivered, .unflagged, .undecided, .resurrected, .deliveredAfterAck, .overlappingHolds,

@@ -68,10 +68,14 @@ struct Headline {
     let idle = types.filter { $0.count(.confirmed) == 0 }
     let open = types.filter { RunLosses(run, $0.kind) == nil && $0.count(.confirmed) != 0 }
     var clauses: [String] = []
-    if !safe.isEmpty {
-      let confirmed: Int = safe.reduce(0) { $0 + ($1.count(.confirmed) ?? 0) }
+    // A type with allowed losses gets its own clause, so that they are not read as another's.
+    let complete = safe.filter { AllowedLosses.qualifier(of: $0.queues).isEmpty }
+    let dropping = safe.filter { !complete.contains($0) }.map { [$0] }
+    for group in [complete] + dropping where !group.isEmpty {
+      let confirmed: Int = group.reduce(0) { $0 + ($1.count(.confirmed) ?? 0) }
       let whole = "queues lost none of \(Readable.counted(confirmed, "confirmed message"))"
-      clauses.append("\(Self.names(safe)) \(isBrief ? "lost none" : whole)")
+      let allowed = AllowedLosses.qualifier(of: group.flatMap(\.queues))
+      clauses.append("\(Self.names(group)) \(isBrief ? "lost none" : whole)\(allowed)")
     }
     if !idle.isEmpty { clauses.append("\(Self.names(idle)) queues confirmed nothing") }
     if !open.isEmpty { clauses.append("loss is unknown for \(Self.names(open)) queues") }
