@@ -39,6 +39,15 @@ import Testing
     #expect(ledger.source.contains(MeasureCatalogue.measure(name).label))
   }
 
+  @Test(arguments: AllowedLossesTests.names, [true, false])
+  func anUpperBoundNeedsEveryOutcome(name: MeasureName, isDrained: Bool) throws {
+    var result = self.result(name)
+    let judgement: Judgement = isDrained ? .held : .unknown("the drain timed out")
+    result.run.queues[1].findings = [SampleResult.finding(2, .atLeastOnce, judgement)]
+    result.expectation = try Expectation(parsing: "quorum:\(name.rawValue)<200")
+    #expect(result.outcomes?.map(\.isMet) == [isDrained])
+  }
+
   @Test(
     arguments: AllowedLossesTests.names,
     [("end-to-end-p99", false), ("end-to-end-p50", true), ("p99", true)])

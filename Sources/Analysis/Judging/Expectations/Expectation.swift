@@ -225,7 +225,8 @@ extension Judgement {
 extension RunResult {
   /// Why the run cannot say that a figure of a kind of queue was no higher; nil if it can.
   fileprivate func doubtAboutMore(_ key: MeasureKey, of kind: QueueKind) -> String? {
-    if key == .whole(.lost) { return doubtAboutMoreLosses(of: kind) }
+    let gone: [MeasureKey] = [.whole(.lost), .whole(.droppedByPolicy), .whole(.lostByClientChoice)]
+    if gone.contains(key) { return doubtAboutMoreLosses(of: kind) }
     if let shortcoming = judgement.shortcomings.first { return shortcoming }
     guard let guarantee = key.guarantee else { return nil }
     for queue in queues(of: kind) {
