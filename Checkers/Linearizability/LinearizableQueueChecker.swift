@@ -99,7 +99,8 @@ package struct LinearizableQueueChecker: Checker {
       (Guarantee.linearizableFIFO, ofFIFO), (.linearizableBag, ofBag),
     ] {
       var log = ViolationLog(limit: witnessLimit)
-      let dropped = violation == nil ? nil : drops.reason(for: description.id)
+      let dropped =
+        violation?.witness.isExplainedByDrops == true ? drops.reason(for: description.id) : nil
       if let violation, dropped == nil { log.add(queue.witness(of: violation)) }
       report.findings.append(
         vacuity.finding(

@@ -60,6 +60,14 @@ package enum QueueWitness: Hashable, Sendable {
     }
   }
 
+  /// Whether it could be legal in a queue that drops messages; a drop never adds a delivery.
+  var isExplainedByDrops: Bool {
+    switch self {
+    case .fresh, .repeated: false
+    case .order, .lost, .empty: true
+    }
+  }
+
   /// The operations that contradict each other, in the order in which they are named above.
   package var operations: [Int32] {
     switch self {

@@ -82,7 +82,7 @@ struct Replay: AsyncParsableCommand {
       }
     }
     guard !isChosen, chosen.broker == .rabbitmq else { return chosen }
-    let targets: [String?] = [stored?.upgradeTo, run.upgradeVersion]
+    let targets: [String?] = [run.upgradeVersion, stored?.upgradeTo]
     let versions = targets.compactMap(\.self).filter { !$0.contains(byte: "/") }
     chosen.upgradeTo = chosen.upgradeTo ?? versions.first
     if stored?.usesKhepri ?? Self.optedIntoKhepri(run) { chosen.usesKhepri = true }

@@ -172,6 +172,18 @@ extension Story {
     }
   }
 
+  @Test func aDropDoesNotExplainARepeatedDequeue() {
+    var story = Story()
+    let message = story.publish()
+    story.get(message)
+    story.settle(message)
+    story.wait(.seconds(6))
+    story.get(message)
+    story.settle(message)
+    story.drained()
+    #expect(story.check(allowing: ttl).judgement(.linearizableBag) == .violated)
+  }
+
   @Test(arguments: [DropPolicy.Overflow.dropHead, .rejectPublish])
   func aFullQueueThatNacksIsNoOutage(overflow: DropPolicy.Overflow) {
     var story = Story()

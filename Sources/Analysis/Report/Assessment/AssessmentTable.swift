@@ -24,7 +24,7 @@ struct AssessmentTable {
     self.links = links
     rows = assessment.measured.map { scenario -> Row in
       let types = kinds.map { scenario.pooled($0) }
-      let lost = kinds.map { Self.cell(lost: scenario.lost($0)) }
+      let lost = types.map { Self.cell(lost: scenario.lost($0.kind), in: $0) }
       let duplicates = types.map { SummaryTable.duplicates($0) }
       let outages = types.map { TextTable.Cell(text: Readable.figure($0.figure(of: outage))) }
       let latencies = types.map { SummaryTable.latency($0) }
@@ -32,9 +32,12 @@ struct AssessmentTable {
     }
   }
 
-  private static func cell(lost: Int?) -> TextTable.Cell {
+  private static func cell(lost: Int?, in type: QueueTypeResult) -> TextTable.Cell {
     guard let lost else { return TextTable.Cell(text: "unknown", tone: .doubtful) }
-    return TextTable.Cell(text: Readable.count(lost), tone: lost > 0 ? .bad : .good)
+    let allowed = (type.count(.droppedByPolicy) ?? 0) + (type.count(.lostByClientChoice) ?? 0)
+    let note = allowed == 0 ? "" : " (+\(Readable.count(allowed)) allowed)"
+    return TextTable.Cell(
+      text: Readable.count(lost) + note, tone: lost > 0 ? .bad : allowed > 0 ? .plain : .good)
   }
 
   /// The scenario's name and a link to each of its runs.
