@@ -104,7 +104,7 @@ let targets: [Target] = [
     .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
   module(
     .pure, "Sources/Core/Configurations",
-    ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
+    ["CPCRE", "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
   module(
     .pure, "Sources/Core/Scenarios",
     ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),

@@ -82,7 +82,7 @@ struct ResultsFileTests {
     }
     #expect(
       try names(queues[1]) == [
-        "id", "name", "kind", "verdict", "required", "claimed", "findings", "measures",
+        "id", "name", "kind", "verdict", "required", "claimed", "findings", "measures", "latency",
       ])
     let measure: JSONValue = ["name": "lost", "count": 97]
     #expect(queues[1].text().contains(measure.text()))

@@ -24,6 +24,10 @@ import Testing
       Measure(.recovery(.heal, FaultID(1), node: NodeID(2)), queue: QueueID(0), .uninterrupted),
       Measure(.recovery(.start, FaultID(3), node: NodeID(2)), queue: QueueID(0), .unfinished),
     ]
+    let time = Duration.milliseconds(3)
+    let times = LatencyPercentiles(
+      count: 1, p50: time, p90: time, p95: time, p99: time, p999: time, max: time)
+    result.run.queues[0].latency = QueueLatency(confirm: times, endToEnd: times)
     result.run.judgement.traffic = [
       FaultTraffic(
         fault: FaultID(0), name: "isolate",

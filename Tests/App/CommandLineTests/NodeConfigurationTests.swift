@@ -16,7 +16,7 @@ import Testing
   private func compare(_ options: [String]) async throws -> CommandResult {
     let common = [
       "compare", "--kinds", "plain", "--nodes", "1", "--schedule", "none", "--no-control",
-      "--load", "2s", "--runs-directory", scratch.file("runs"),
+      "--load", "2s", "--rate", "150", "--prefetch", "20", "--runs-directory", scratch.file("runs"),
     ]
     return try await StoatProgram.run(common + options, in: scratch.path, timeout: .seconds(180))
   }

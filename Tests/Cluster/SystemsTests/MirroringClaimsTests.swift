@@ -135,6 +135,9 @@ extension LiveClusterTests {
       try await declare("moves", as: Self.mirrors([n1, n2]))
       try await expect("moves") { $0.leader == n1 && $0.replicas.map(\.node) == [n1, n2] }
       try await publish(5, to: "moves")
+      // One change at a time: adding n3 while the master stops can leave the queue without one.
+      try await system.setMirroring(Self.mirrors([n1, n2, n3]), of: [Self.queue("moves")])
+      try await expect("moves") { $0.replicas.count { $0.online && $0.synchronised } == 3 }
       try await system.setMirroring(Self.mirrors([n2, n3]), of: [Self.queue("moves")])
       try await expect("moves") { state in
         state.leader == n2 && state.replicas.map(\.node) == [n2, n3] && state.ready == 5

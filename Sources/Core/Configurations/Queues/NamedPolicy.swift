@@ -71,7 +71,7 @@ extension NamedPolicy {
         }
         if field != "vhost_pattern" {
           try policies[index].set(field, to: setting.value)
-        } else if try !PolicyPattern(setting.value).matches(vhost) {
+        } else if try PolicyPattern(setting.value).matches(vhost) == false {
           foreign.append(label)
         }
       } catch {

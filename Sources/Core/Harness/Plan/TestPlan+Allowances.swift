@@ -54,7 +54,9 @@ extension TestPlan {
       }
     }
     var sentences = rules.map { rule in
-      "In \(rule.kinds.map(\.displayName).joined(separator: " and ")) queues, \(rule.text)."
+      let names = rule.kinds.map(\.displayName)
+      let parts = [names.dropLast().joined(separator: ", "), names.last ?? ""]
+      return "In \(parts.filter { !$0.isEmpty }.joined(separator: " and ")) queues, \(rule.text)."
     }
     if traffic.acknowledgesAutomatically {
       sentences.append(
@@ -101,8 +103,7 @@ extension DropPolicy {
   fileprivate var sentences: [String] {
     var sentences: [String] = []
     if let messageTTL {
-      sentences.append(
-        "a message may be dropped after \(messageTTL.nanoseconds / 1_000_000) ms (message-ttl)")
+      sentences.append("a message may be dropped after \(messageTTL.written) (message-ttl)")
     }
     let effect = dropsHead ? "the oldest messages may be dropped" : "publishes may be nacked"
     if let maxLength {
