@@ -45,6 +45,10 @@ struct Assess: AsyncParsableCommand {
     }
     let spec = try system.spec()
     let assessment = try await makePlan(on: spec)
+    // Before the assessment gets a directory.
+    for planned in assessment.entries.compactMap(\.scenario.plan) {
+      try spec.checkConfiguration(of: planned)
+    }
     let prefix = system.reproductionPrefix(for: spec)
     let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
     let series = try AssessmentSeries(

@@ -9,7 +9,9 @@ private final class FirstRejection: Sendable {
 
   func record(_ found: SystemFailure) { failure.withLock { $0 = $0 ?? found } }
 
-  func check() throws(SystemFailure) {
+  /// Swift 6.3.1 crashes when it inlines this into an async loop.
+  @inline(never)
+  func check() throws {
     if let found = failure.withLock({ $0 }) { throw found }
   }
 }

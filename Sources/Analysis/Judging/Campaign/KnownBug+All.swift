@@ -36,7 +36,8 @@ extension KnownBug {
       isCauseConfirmed: false,
       cause: """
         Replicas requeue messages in the order of a map of consumers, and Erlang orders maps of \
-        more than 32 keys by hash. No broker with only that fix was run.
+        more than 32 keys by hash. On 3.13.7 the bug appeared with 33 consumers and not with 32; \
+        no broker with only the fix was run.
         """,
       symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery]),
     KnownBug(
