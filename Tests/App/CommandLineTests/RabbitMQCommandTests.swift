@@ -174,6 +174,17 @@ import Testing
     #expect(result.ending == .exited(69) && result.errors.contains(text), "\(result.errors)")
   }
 
+  @Test func anUpgradeToVersion4HasNoMirroredQueuesByDefault() async throws {
+    try writeMicromamba()
+    try writeRabbitMQ("next", version: "4.2.5")
+    let result = try await stoat([
+      "compare", "--rabbitmq-home", "prefix", "--upgrade-to", "next", "--scenario",
+      "rolling-upgrade", "--require", "mirrored:integrity",
+    ])
+    #expect(result.ending == .exited(64), "\(result.errors)")
+    #expect(result.errors.contains("applies to no queue"), "\(result.errors)")
+  }
+
   /// The refusal names both versions, so both directories were found.
   @Test func condaPrefixesAndDirectoriesCanBeUpgraded() async throws {
     try writeMicromamba()

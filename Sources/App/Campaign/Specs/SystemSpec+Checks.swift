@@ -8,13 +8,21 @@ import Workloads
 
 extension SystemSpec {
   /// The queue types of the broker, as far as this machine can tell: all of them for a RabbitMQ
-  /// that is not installed here.
+  /// that is not installed here. With an upgrade, only those that both versions have.
   package func availableKinds() async throws -> [QueueKind] {
     if [.embedded, .simulated].contains(broker) { return EmbeddedSystem.kinds }
-    if let home = try await resolvedHome() {
-      return try await RabbitMQInstallation.local(home: home).kinds
-    }
-    return (try? await RabbitMQInstallation.local(home: nil))?.kinds ?? QueueKind.allCases
+    let first: RabbitMQInstallation? =
+      if let home = try await resolvedHome() {
+        try await RabbitMQInstallation.local(home: home)
+      } else {
+        try? await RabbitMQInstallation.local(home: nil)
+      }
+    let kinds = first?.kinds ?? QueueKind.allCases
+    // A target that is missing here may exist on the hosts; the run reports it otherwise.
+    guard let upgradeTo,
+      let next = try? await RabbitMQInstallation.local(home: Self.home(ofUpgrade: upgradeTo))
+    else { return kinds }
+    return kinds.filter { next.kinds.contains($0) }
   }
 
   /// Throws if the system cannot carry out the plan, before anything is started.

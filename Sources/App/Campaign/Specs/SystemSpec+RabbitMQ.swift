@@ -63,7 +63,7 @@ extension SystemSpec {
   }
 
   /// The directory that `upgradeTo` names, by absolute path or by version.
-  private static func home(ofUpgrade target: String) async throws -> String? {
+  static func home(ofUpgrade target: String) async throws -> String? {
     if target.hasBytePrefix("/") { return target }
     return try await Self.home(of: target)
   }
