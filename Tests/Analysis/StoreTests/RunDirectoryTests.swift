@@ -29,6 +29,8 @@ import Testing
     try journal?.append("{}")
     #expect(JournalFile.isHeld(path))
     journal = nil
+    // A child that another test is starting shares the lock until its exec.
+    for _ in 0..<3_000 where JournalFile.isHeld(path) { usleep(10_000) }
     #expect(!JournalFile.isHeld(path))
     #expect(try JournalFile.read(path).lines == ["{}"])
   }
