@@ -9,9 +9,10 @@ extension AttachedLiarTests {
   /// RabbitMQ drops by each policy and is not accused; a drop that no limit explains is found.
   @Test func aPolicyExcusesOnlyItsOwnDrops() async throws {
     let broker = try #require(SharedBroker.current)
+    // With a delivery limit, RabbitMQ 3.10.8 itself sometimes exceeds a consumer's prefetch.
     let requeuing = LieSettings(
       workload: RequeueWorkload.self, parameters: [("dropped-per-mille", 0)],
-      options: ["--kinds", "quorum"])
+      options: ["--kinds", "quorum", "--not-require", "prefetch"])
     let trials: [(lie: Lie?, settings: LieSettings, arguments: [String])] = [
       (nil, .slow, ["x-message-ttl=500"]),
       (nil, .slow, ["x-max-length=10"]),

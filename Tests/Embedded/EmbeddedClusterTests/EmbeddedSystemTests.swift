@@ -94,7 +94,8 @@ import Testing
     try await system.awaitBoot(nodes[2]) { Issue.record("\($0)") }
     #expect(
       try await eventually {
-        let replicas = try await state(system, on: nodes[2])?.replicas ?? []
+        // The control socket may open after the client port.
+        let replicas = (try? await state(system, on: nodes[2]))?.replicas ?? []
         return replicas.map(\.depth) == [2, 2, 2]
           && replicas.allSatisfy { $0.digest != nil && $0.digest == replicas[0].digest }
       })
