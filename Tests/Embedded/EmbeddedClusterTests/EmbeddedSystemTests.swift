@@ -93,7 +93,7 @@ import Testing
     try await system.launch(nodes[2])
     try await system.awaitBoot(nodes[2]) { Issue.record("\($0)") }
     #expect(
-      try await eventually {
+      await eventually {
         // The control socket may open after the client port.
         let replicas = (try? await state(system, on: nodes[2]))?.replicas ?? []
         return replicas.map(\.depth) == [2, 2, 2]
