@@ -1,0 +1,35 @@
+package import Operations
+
+/// What makes two failures the same finding.
+package struct FindingSignature: Hashable, Sendable {
+  /// Stands for the guarantee when an expectation is not met.
+  package static let expectation = "expectation"
+
+  /// Nil if the failure concerns no single queue type.
+  package var queueType: QueueKind?
+  /// The name of the violated guarantee.
+  package var guarantee: String
+  /// Where the broker crashed, such as `rabbit_fifo:apply/3`; nil if it did not.
+  package var crashSite: String?
+
+  package init(queueType: QueueKind?, guarantee: String, crashSite: String? = nil) {
+    self.queueType = queueType
+    self.guarantee = guarantee
+    self.crashSite = crashSite
+  }
+}
+
+/// A failure in one run.
+package struct RunFinding: Hashable, Sendable {
+  package var signature: FindingSignature
+  /// What happened, in one line.
+  package var detail: String
+  /// Whether the expectation that judges the run allows it.
+  package var isExpected: Bool
+
+  package init(_ signature: FindingSignature, detail: String, isExpected: Bool = false) {
+    self.signature = signature
+    self.detail = detail
+    self.isExpected = isExpected
+  }
+}
