@@ -33,6 +33,17 @@ import Testing
     #expect(verified.ending == .exited(0), "\(verified.output)\(verified.errors)")
   }
 
+  /// The figures are those of the report.html that the release wrote.
+  @Test(arguments: [
+    ("4bac84a/rabbitmq-loss", ["304", "6.16 ms", "4.13 s", "6.64 s", "7.00 s"]),
+    ("4bac84a/embedded", ["323", "1.51 ms", "2.06 ms", "6.42 ms", "116 ms"]),
+  ])
+  func theLatencyTableComesFromTheHistory(run: String, figures: [String]) async throws {
+    let page = try await StoatProgram.run(["report", "--format", "html", fixtures + run]).output
+    let table = try #require(page.firstMatch(of: #/(?s)<caption>Latency.*?</table>/#)).output
+    #expect(figures.filter { !table.contains(">\($0)<") } == [], "\(table)")
+  }
+
   @Test func theSignedBundleVerifies() async throws {
     let verified = try await StoatProgram.run([
       "verify", fixtures + "4bac84a/signed.tar.gz", "--signers", fixtures + "4bac84a/signers",

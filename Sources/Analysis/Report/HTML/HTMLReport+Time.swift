@@ -49,11 +49,32 @@ extension HTMLReport {
       row.prefix(2).map { MarkupTable.Cell(Markup($0)) }
         + row.dropFirst(2).map { MarkupTable.Cell.figure($0) }
     }
-    if rows.isEmpty { return Markup() }
+    if rows.isEmpty { return confirmLatenciesFromHistory }
     let headings = LatencyTable.headings.enumerated().map { index, heading in
       MarkupTable.Cell(Markup(heading), style: index < 2 ? nil : "number")
     }
     let table = MarkupTable(caption: "Latency", headings: headings, rows: rows, style: "compact")
     return table.markup + paragraph(Markup(LatencyTable.note), "note")
+  }
+
+  /// For runs of earlier releases, whose results have no latencies.
+  private var confirmLatenciesFromHistory: Markup {
+    let rows = run.queues.compactMap { queue -> [MarkupTable.Cell]? in
+      let series = traces?.series.queues.first { $0.queue == queue.description.id }
+      guard let latency = series?.latency, latency.count > 0 else { return nil }
+      let times = Percentile.allCases.map { percentile -> String in
+        let time = latency.distinctQuantile(perMille: percentile.perMille)
+        return time.map(Readable.duration) ?? Readable.absent
+      }
+      let figures = ([Readable.count(latency.count)] + times).map { MarkupTable.Cell.figure($0) }
+      return [MarkupTable.Cell(Markup(run.label(of: queue)))] + figures
+    }
+    if rows.isEmpty { return Markup() }
+    let names = ["confirms"] + Percentile.allCases.map(\.rawValue)
+    let headings = names.map { MarkupTable.Cell(Markup($0), style: "number") }
+    return MarkupTable(
+      caption: "Latency of all confirmed publishes",
+      headings: [MarkupTable.Cell("queue")] + headings, rows: rows, style: "compact"
+    ).markup
   }
 }
