@@ -48,12 +48,6 @@ struct Doctor: AsyncParsableCommand {
       await findings.append(
         rabbitMQ(home: try? UnpackedRabbitMQ.home(version), name: "--rabbitmq \(version)"))
     }
-    if rabbitmqHome == nil, !findings[1].isGood, findings.dropFirst(2).contains(where: \.isGood) {
-      // A user without root may have only the versions in the cache.
-      findings[1] = Finding(
-        isGood: true, text: "RabbitMQ: select one of the versions below with --rabbitmq",
-        warning: findings[1].text)
-    }
     findings += [nodeProgram(), await loopback(), openFiles()]
     for finding in findings {
       Terminal.say("\(finding.isGood ? "ok      " : "missing ") \(finding.text)")

@@ -103,6 +103,17 @@ import Testing
     #expect(host.processes(marked: "install:\(cache)").isEmpty)
   }
 
+  @Test func doctorFailsIfOnlyACachedVersionCanRun() async throws {
+    try writeMicromamba()
+    #expect(try await install("3.13.7").succeeded)
+    // The machine's RabbitMQ uses the first erl in PATH; the cached version has its own.
+    try writeErlang("old", version: "20.3")
+    let path = ["PATH": scratch.file("old/bin") + ":/usr/bin:/bin"]
+    let doctor = try await stoat(["doctor"], with: path)
+    #expect(doctor.ending == .exited(69), "\(doctor.output)")
+    #expect(doctor.output.contains("(--rabbitmq 3.13.7)"), "\(doctor.output)")
+  }
+
   @Test func aKilledInstallationIsNotUsedAndIsRepeated() async throws {
     try writeMicromamba(then: "kill -KILL $PPID")
     #expect(try await install("3.13.7").ending == .signalled(SIGKILL))
