@@ -82,9 +82,9 @@ struct Replay: AsyncParsableCommand {
       }
     }
     guard !isChosen, chosen.broker == .rabbitmq else { return chosen }
-    let targets: [String?] = [run.upgradeVersion, stored?.upgradeTo]
-    let versions = targets.compactMap(\.self).filter { !$0.contains(byte: "/") }
-    chosen.upgradeTo = chosen.upgradeTo ?? versions.first
+    chosen.upgradeTo =
+      chosen.upgradeTo
+      ?? RabbitMQRelease.replayTarget(requested: stored?.upgradeTo, recorded: run.upgradeVersion)
     if stored?.usesKhepri ?? Self.optedIntoKhepri(run) { chosen.usesKhepri = true }
     return chosen
   }

@@ -57,6 +57,14 @@ package struct RabbitMQRelease: Hashable, Sendable {
         + ". For another version, give the path of its generic-unix archive.")
   }
 
+  /// The version to which a replay upgrades, given the `--upgrade-to` of the original run and the
+  /// version that its nodes reported. Only the former distinguishes packages such as `4.0.5-6`, but
+  /// a series may have a newer member by now, and a directory is never taken from a stored run.
+  package static func replayTarget(requested: String?, recorded: String?) -> String? {
+    if let requested, isWellFormed(requested) { return requested }
+    return [recorded, requested].compactMap(\.self).first { !$0.contains(byte: "/") }
+  }
+
   /// `text` itself if it is among `versions`, or the newest of them in the series `text`.
   static func match(_ text: String, among versions: [String]) -> String? {
     if versions.contains(text) { return text }
