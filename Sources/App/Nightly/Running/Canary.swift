@@ -1,0 +1,55 @@
+import Campaign
+import Operations
+import Scenarios
+
+/// The run with a planted bug that each night has to detect. It uses the embedded broker and none
+/// of the night's options.
+package enum Canary {
+  package static let cellID: CellID = {
+    guard let id = CellID("canary") else { preconditionFailure("the name is plain") }
+    return id
+  }()
+
+  package static let seed: UInt64 = 1
+
+  /// The options of `stoat compare`, except `--scenario` and `--seed`.
+  package static let arguments = [
+    "--system", "embedded", "--kinds", "quorum", "--plant-bug", bug, "--no-control",
+  ]
+
+  /// The scenario file. The isolated leader confirms messages that its successor never receives.
+  package static let scenario: String? = yaml
+
+  /// The leader confirms a message before it is replicated.
+  private static let bug = "M1"
+
+  private static let yaml = """
+    name: canary
+    summary: Isolate a leader that has a planted bug, so that confirmed messages are lost.
+    net-tick: 2s
+    tail: 1s
+    steps:
+      - {at: 1s, fault: isolate, target: leader}
+      - {after: 5s, fault: heal}
+
+    """
+
+  /// The complete cell; it needs no scenario file.
+  package static func cell() throws -> RunnableCell {
+    let options = try PlanOptions(Scenario(yaml: yaml, file: "the canary", aim: .quorum))
+    let settings = [
+      Cell.Setting("system", "embedded"), Cell.Setting("kinds", "quorum"),
+      Cell.Setting("plant-bug", bug),
+    ]
+    return RunnableCell(Cell(id: cellID, label: "canary", settings: settings)) { seed in
+      var options = options
+      options.seed = seed
+      options.kinds = [.quorum]
+      var system = SystemSpec(.embedded)
+      system.plantedBugs = [bug]
+      var job = Job(RunSpec(options, withControl: false, system: system), reproduce: "")
+      job.reproduceFromDirectory = { "stoat replay \($0)" }
+      return job
+    }
+  }
+}
