@@ -92,4 +92,6 @@ package struct NightSummary: Hashable, Sendable {
   package var retries: Int
   /// Why the night is incomplete, one sentence each; empty if it is complete.
   package var gaps: [String]
+  /// Problems of the store, such as a damaged earlier night. They do not affect the exit code.
+  package var warnings: [String] = []
 }
