@@ -1,0 +1,36 @@
+import Campaign
+import Environment
+
+extension Shard {
+  /// Slurm's default limit on the indices of a job array.
+  package static let maximumCount = 1_000
+
+  /// Parses `I/N`, such as `2/4`.
+  package init(parsing text: String) throws {
+    let numbers = text.fields(separatedBy: "/", omittingEmpty: false).map { Int($0) }
+    guard numbers.count == 2, let index = numbers[0], let count = numbers[1],
+      (1...Self.maximumCount).contains(count), (1...count).contains(index)
+    else {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "--shard takes I/N with I from 1 to N and N at most \(Self.maximumCount), such as 2/4, "
+          + "not \"\(text)\"")
+    }
+    self.init(index: index, count: count)
+  }
+
+  /// Whether this shard makes the run. Exactly one of the `count` shards does.
+  ///
+  /// Each shard gets the same number of whole cells, so that it can reuse their clusters. The runs
+  /// of the remaining cells are dealt out in turn. The answer does not depend on `plan.runs`, which
+  /// may differ between shards.
+  package func owns(_ run: PlannedRun, in plan: NightPlan) -> Bool {
+    guard let position = plan.cells.firstIndex(where: { $0.id == run.cell }) else {
+      return index == 1  // the canary
+    }
+    let remaining = plan.cells.count % count
+    let isWhole = position < plan.cells.count - remaining
+    let turn = isWhole ? position : position + (run.round % count) * remaining
+    return turn % count == index - 1
+  }
+}

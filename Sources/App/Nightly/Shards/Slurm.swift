@@ -1,0 +1,79 @@
+import Campaign
+import Environment
+import Hosts
+
+/// Slurm's client commands.
+package struct Slurm: Sendable {
+  private static let timeout = Duration.seconds(120)
+
+  private let options: [String]
+  private let environment: [String: String]
+  private let sbatch: String
+  private let squeue: String
+  private let scancel: String
+
+  /// Finds the commands in `PATH`. Every job gets `options` and, as usual, the environment, which
+  /// is that of this process by default.
+  package init(options: [String], environment: [String: String]? = nil) throws {
+    let environment = environment ?? Self.processEnvironment()
+    func find(_ name: String) throws -> String {
+      let paths = (environment["PATH"] ?? "").fields(separatedBy: ":").map { "\($0)/\(name)" }
+      guard let path = paths.first(where: { LocalHost().isExecutable($0) }) else {
+        throw CommandFailure(
+          ExitStatus.unavailable,
+          "--slurm needs \(name), which is not in PATH; run this on a submit host of the cluster")
+      }
+      return path
+    }
+    sbatch = try find("sbatch")
+    squeue = try find("squeue")
+    scancel = try find("scancel")
+    self.options = options
+    self.environment = environment
+  }
+
+  /// The IDs of the jobs with this name that have not ended.
+  func activeJobs(named name: String) async throws -> [String] {
+    let output = try await run(squeue, ["--all", "--noheader", "--name=\(name)", "--format=%F"])
+    return Set(output.fields(separatedBy: "\n")).sorted()
+  }
+
+  /// Returns the job's ID. `required` comes last, so it overrides the user's options.
+  func submit(_ script: String, with required: [String]) async throws -> String {
+    let output = try await run(sbatch, options + required + ["--parsable", script])
+    // The last line is `ID` or `ID;CLUSTER`.
+    let line = output.fields(separatedBy: "\n").last ?? ""
+    let id = String(line.prefix { $0 != ";" })
+    guard UInt64(id) != nil else {
+      throw CommandFailure(
+        ExitStatus.failure, "sbatch printed no job ID for \(script); check --sbatch-option")
+    }
+    return id
+  }
+
+  func cancel(_ job: String) async throws {
+    _ = try await run(scancel, [job])
+  }
+
+  private func run(_ program: String, _ arguments: [String]) async throws -> String {
+    let result = try await LocalHost().run(
+      Command(program, arguments, environment: environment), timeout: Self.timeout)
+    guard result.succeeded else {
+      let reason = result.errors.fields(separatedBy: "\n").prefix(5).joined(separator: "; ")
+      throw CommandFailure(
+        ExitStatus.unavailable, "\(program.lastPathName) failed (\(result.ending)): \(reason)")
+    }
+    return result.output
+  }
+
+  private static func processEnvironment() -> [String: String] {
+    var environment: [String: String] = [:]
+    let text = LocalHost().readText("/proc/self/environ", limit: 1 << 24) ?? ""
+    for entry in text.utf8.split(separator: 0) {
+      guard let equals = entry.firstIndex(of: UInt8(ascii: "=")) else { continue }
+      let name = String(decoding: entry[..<equals], as: UTF8.self)
+      environment[name] = String(decoding: entry[equals...].dropFirst(), as: UTF8.self)
+    }
+    return environment
+  }
+}
