@@ -37,6 +37,11 @@ package struct JUnitReport {
     self.suites = suites
   }
 
+  /// A report of one suite of arbitrary cases.
+  package init(suite name: String, cases: [JUnitCase], duration: Duration) {
+    suites = [Suite(cases: cases, named: name, duration: duration)]
+  }
+
   /// The document, with a newline at its end.
   package var text: String {
     let cases = suites.flatMap(\.cases)
@@ -75,7 +80,7 @@ extension MatrixTable.Mark {
 private struct Suite {
   /// Nil for a run without results.
   let run: RunResult?
-  let cases: [Case]
+  let cases: [JUnitCase]
   /// Zero unless it is the run itself.
   let duration: Duration
   private let name: String
@@ -85,9 +90,9 @@ private struct Suite {
     self.name = name
     duration = run.identity.duration
     let judged = run.queues.flatMap { queue in
-      queue.deciding.map { Case($0, of: queue, in: run, suite: name) }
+      queue.deciding.map { JUnitCase($0, of: queue, in: run, suite: name) }
     }
-    let cases = judged + [Case(wholeOf: run, suite: name)]
+    let cases = judged + [JUnitCase(wholeOf: run, suite: name)]
     self.cases = isExpected ? cases.map(\.expected) : cases
   }
 
@@ -96,14 +101,21 @@ private struct Suite {
     self.run = run
     self.name = name
     duration = .zero
-    cases = outcomes.map { Case($0, suite: name) }
+    cases = outcomes.map { JUnitCase($0, suite: name) }
   }
 
   init(unfinished: UnfinishedRun, named name: String) {
     run = nil
     self.name = name
     duration = .zero
-    cases = [Case(unfinished: unfinished, suite: name)]
+    cases = [JUnitCase(unfinished: unfinished, suite: name)]
+  }
+
+  init(cases: [JUnitCase], named name: String, duration: Duration) {
+    run = nil
+    self.name = name
+    self.duration = duration
+    self.cases = cases
   }
 
   var markup: Markup {
@@ -150,8 +162,9 @@ private struct Suite {
 }
 
 /// A test case, and what is wrong with it.
-private struct Case {
-  private enum State {
+package struct JUnitCase {
+  /// Its outcome; `open` is written as an `error`.
+  package enum State {
     case passed
     case failed(kind: String, message: String, lines: [String])
     case open(kind: String, message: String, lines: [String])
@@ -161,6 +174,12 @@ private struct Case {
   private let className: String
   private let name: String
   private var state: State
+
+  package init(className: String, name: String, state: State) {
+    self.className = className
+    self.name = name
+    self.state = state
+  }
 
   /// A guarantee that is required of a queue.
   init(_ guarantee: Guarantee, of queue: QueueResult, in run: RunResult, suite: String) {
@@ -213,7 +232,7 @@ private struct Case {
   }
 
   /// The same of a run that came out as expected.
-  var expected: Case {
+  var expected: JUnitCase {
     var expected = self
     switch state {
     case .passed, .skipped: break

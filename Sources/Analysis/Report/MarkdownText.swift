@@ -1,9 +1,9 @@
 import Judging
 
 /// Pieces of GitHub-flavoured Markdown in which foreign text cannot change the layout.
-enum MarkdownText {
+package enum MarkdownText {
   /// Text that is shown as it is, in a paragraph or a table.
-  static func plain(_ text: String) -> String {
+  package static func plain(_ text: String) -> String {
     var escaped = ""
     for character in Readable.printable(text) {
       if "\\`*_<>|[]#".contains(character) { escaped.append("\\") }
@@ -12,9 +12,9 @@ enum MarkdownText {
     return escaped
   }
 
-  /// Text in a code span, in a paragraph or a table.
-  static func code(_ text: String) -> String {
-    let shown = Readable.printable(text).replacing("|", with: "\\|")
+  /// Text in a code span. Only a table removes the backslash before a bar.
+  package static func code(_ text: String, inTable: Bool = true) -> String {
+    let shown = Readable.printable(text).replacing("|", with: inTable ? "\\|" : "|")
     let fence = String(repeating: "`", count: longestRunOfBackticks(shown) + 1)
     let space = shown.hasPrefix("`") || shown.hasSuffix("`") ? " " : ""
     return shown.isEmpty ? "" : fence + space + shown + space + fence

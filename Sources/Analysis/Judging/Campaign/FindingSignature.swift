@@ -17,6 +17,18 @@ package struct FindingSignature: Hashable, Sendable {
     self.guarantee = guarantee
     self.crashSite = crashSite
   }
+
+  /// Such as `quorum at-least-once, crash in rabbit_fifo:apply/3`.
+  package var text: String {
+    let subject = queueType.map { $0.displayName + " " } ?? ""
+    let failure = guarantee == Self.expectation ? "expectation not met" : guarantee
+    let crash = crashSite.map { ", crash in " + $0 } ?? ""
+    return subject + failure + crash
+  }
+
+  package var withoutCrashSite: FindingSignature {
+    FindingSignature(queueType: queueType, guarantee: guarantee)
+  }
 }
 
 /// A failure in one run.

@@ -1,5 +1,5 @@
-import Harness
-import Operations
+package import Harness
+package import Operations
 
 extension Expectation {
   /// Whether all terms are met.
@@ -24,7 +24,7 @@ extension Expectation {
 
 extension ExpectationTerm {
   /// Whether it foretells a judgement that is not held.
-  fileprivate func expects(
+  package func expects(
     _ guarantee: Guarantee, _ judgement: Judgement, of kind: QueueKind
   ) -> Bool {
     guard subject == .kind(kind) else { return false }

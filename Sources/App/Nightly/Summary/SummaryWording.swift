@@ -1,0 +1,80 @@
+import Judging
+
+extension TrackedFinding {
+  /// The signature in words, such as `mirrored at-least-once`.
+  var title: String { Readable.printable(signature.text) }
+
+  /// Such as `intermittent (3 of 8 runs)` or `not seen again in 4 runs`.
+  var statusText: String {
+    let share = "\(Readable.count(failures)) of \(Readable.counted(runs, "run"))"
+    switch status {
+    case .new: return "new (\(share))"
+    case .stillFailing: return "still failing (\(share))"
+    case .intermittent: return "intermittent (\(share))"
+    case .notSeenAgain:
+      let text = "not seen again in \(Readable.counted(runsSinceLastSeen, "run"))"
+      return isOpen ? text : text + ", closed"
+    case .notRetested: return isOpen ? "not retested" : "no longer in the matrix, dropped"
+    }
+  }
+
+  /// The detail, and whether it is or was accepted.
+  var detailWithAcceptance: String {
+    let shown = Readable.shortened(detail, to: 110)
+    if let acceptance { return "\(shown); accepted: \(Readable.shortened(acceptance, to: 80))" }
+    if let expiredAcceptance { return "\(shown); its acceptance expired on \(expiredAcceptance)" }
+    return shown
+  }
+}
+
+extension TrackedFinding.Sighting {
+  /// The run's report, relative to its night's directory; nil if the run has no directory.
+  var reportInNight: String? { record.directory.map { "runs/\($0)/report.html" } }
+
+  /// The same, relative to the store.
+  var reportInStore: String? { reportInNight.map { "nights/\(night)/\($0)" } }
+}
+
+extension NightSummary {
+  /// The exit code in a word.
+  var resultWord: String {
+    switch exitCode {
+    case 0: "passed"
+    case 1: "failed"
+    default: "incomplete"
+    }
+  }
+
+  /// The answer in one sentence, most serious part first.
+  var composedHeadline: String {
+    let finished = cells.reduce(0) { $0 + $1.finished }
+    let planned = cells.reduce(0) { $0 + $1.planned }
+    let runs = Readable.counted(finished, "run")
+    let failing = findings.filter(\.failsNight)
+    let accepted = findings.count { $0.isSeenTonight && $0.acceptance != nil }
+    let gone = findings.count { $0.status == .notSeenAgain && $0.acceptance == nil }
+    var clauses: [String] = []
+    if canary == .missed {
+      clauses.append("the harness missed a planted bug, so passing runs prove nothing")
+    }
+    if !failing.isEmpty {
+      let new = failing.count { $0.status == .new }
+      var kinds: [String] = []
+      if new > 0 { kinds.append(Readable.counted(new, "new finding")) }
+      if new < failing.count {
+        kinds.append(Readable.counted(failing.count - new, "known finding"))
+      }
+      let failed = Readable.count(cells.reduce(0) { $0 + $1.failing })
+      clauses.append("\(Readable.list(kinds)) in \(failed) of \(runs)")
+    } else if finished == 0 {
+      clauses.append(planned == 0 ? "no runs were planned" : "no run finished")
+    } else if accepted > 0 {
+      clauses.append("only \(Readable.counted(accepted, "accepted finding")) in \(runs)")
+    } else {
+      clauses.append("no findings in \(runs)")
+    }
+    if gone > 0 { clauses.append("\(Readable.counted(gone, "earlier finding")) not seen again") }
+    if !gaps.isEmpty { clauses.append("the night is incomplete") }
+    return Readable.sentence(clauses.joined(separator: "; ")) + "."
+  }
+}

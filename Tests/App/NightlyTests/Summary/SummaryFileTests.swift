@@ -1,0 +1,111 @@
+import CanonicalJSON
+import Judging
+import Operations
+import Store
+import TestSupport
+import Testing
+
+@testable import Nightly
+
+struct SummaryFileTests {
+  /// The second of two nights. The first `failing` cells lose messages, the next lost some only in
+  /// the first night, and the last does not run.
+  private static func summary(cells count: Int, failing: Int) -> NightSummary {
+    let cells = (0..<count).map { sampleCell("cell-\($0)") }
+    var tracker = FindingTracker()
+    let earlier = sampleRecord(cells[failing], seed: 1, findings: [sampleLoss])
+    _ = tracker.add(sampleNight(1, cells: cells, records: [earlier]))
+    var records: [RunRecord] = []
+    for (index, cell) in cells.enumerated() {
+      records.append(sampleRecord(cell, seed: 2, findings: index < failing ? [sampleLoss] : []))
+    }
+    var night = sampleNight(2, cells: cells, records: records)
+    night.records.removeLast()
+    night.status.reason = "the time budget was spent"
+    var unused = AcceptedFinding(reason: "fixed long ago")
+    unused.queueType = .plain
+    night.plan.accepted = [unused]
+    return tracker.add(night)
+  }
+
+  @Test func markdownHasEverythingAboutAFinding() {
+    let text = Self.summary(cells: 3, failing: 1).markdown
+    let parts = [
+      "new (1 of 1 run)", "mirrored at-least-once in cell-0", "746 confirmed messages lost",
+      "[report](runs/cell-0-2/report.html)", "`stoat compare --scenario cell-0 --seed 2`",
+      "not seen again in 1 run", "`nights/night-1/runs/cell-1-1/report.html`",
+      "the time budget was spent", "cell-2", "fixed long ago",
+    ]
+    #expect(parts.filter { !text.contains($0) } == [])
+  }
+
+  @Test(arguments: [0, 1, 6, 7, 8, 50])
+  func aLargeNightFitsOnOneScreen(failing: Int) {
+    let summary = Self.summary(cells: 200, failing: failing)
+    for text in [summary.markdown, summary.terminalText(store: "store") + "\n"] {
+      let lines = text.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
+      #expect(lines.count <= SummaryScreen.height)
+      #expect(lines.allSatisfy { $0.count <= 120 })
+      #expect(text.contains("cell-199"))
+      let shown = lines.count { $0.contains("stoat compare") }
+      #expect(shown == failing || text.contains("and \(failing - shown) more"))
+    }
+  }
+
+  @Test func terminalTextEndsWithThePaths() {
+    let text = Self.summary(cells: 3, failing: 1).terminalText(store: "store/")
+    let paths = text.split(separator: "\n").suffix(2).map { line in
+      String(line.split(separator: " ").last ?? "")
+    }
+    #expect(paths == ["store/nights/night-2/summary.md", "store/index.html"])
+  }
+
+  @Test func junitHasACasePerCell() {
+    let text = Self.summary(cells: 3, failing: 1).junit
+    #expect(text.contains(#"tests="5" failures="1" errors="1" skipped="1""#))
+    #expect(text.contains(#"name="cell-2" time="0"><skipped"#))
+  }
+
+  @Test func namesStayText() {
+    let cell = sampleCell("<b>[x](y)\n# z")
+    var loss = sampleLoss
+    loss.signature.queueType = .plain
+    var record = sampleRecord(cell, seed: 1, findings: [loss])
+    record.directory = "a b)"
+    record.outcome?.reproduce = "stoat compare --scenario 'a|`b'"
+    var tracker = FindingTracker()
+    let summary = tracker.add(sampleNight(1, cells: [cell], records: [record]))
+    #expect(summary.markdown.contains(##"classic at-least-once in \<b\>\[x\](y) \# z"##))
+    #expect(summary.markdown.contains("(runs/a%20b%29/report.html)"))
+    #expect(summary.markdown.contains("``stoat compare --scenario 'a|`b'``"))
+    #expect(!summary.junit.contains("<b>"))
+  }
+
+  @Test func theWrittenFileIsDescribedByTheSchemaAndTheReverse() throws {
+    let scratch = try ScratchDirectory()
+    let store = try NightStore(creating: scratch.file("store"))
+    let summary = Self.summary(cells: 3, failing: 1)
+    try store.save(summary.night.plan)
+    try SummaryFiles.write(summary, in: store)
+    let bytes = try SmallFile.read(scratch.file("store/nights/night-2/summary.json"))
+    let value = try JSONValue(parsing: String(decoding: bytes, as: UTF8.self))
+    let validator = try SchemaValidator(document: "nightly-summary.schema.json")
+    #expect(try validator.accepts(value))
+    #expect(try validator.properties(of: value) == validator.properties)
+    withExtendedLifetime(scratch) {}
+  }
+
+  private static let words: [(place: String, words: [String])] = [
+    ("properties/canary", NightSummary.Canary.allCases.map(\.rawValue)),
+    ("$defs/finding/properties/status", TrackedFinding.Status.allCases.map(\.rawValue)),
+    ("$defs/cell/properties/state", NightSummary.CellTally.State.allCases.map(\.rawValue)),
+    ("$defs/run/properties/purpose", PlannedRun.Purpose.allCases.map(\.rawValue)),
+    ("$defs/run/properties/state", CountedRun.Progress.allCases.map(\.rawValue)),
+  ]
+
+  @Test(arguments: words)
+  func theSchemaHasTheWordsOfTheProgram(place: String, words: [String]) throws {
+    let validator = try SchemaValidator(document: "nightly-summary.schema.json")
+    #expect(validator.words(at: place) == words)
+  }
+}
