@@ -29,7 +29,7 @@ import Testing
     }
   }
 
-  /// What scripts/investigate/hunt looks for is found if it is there: on one node, and in `make
+  /// What scripts/matrices/hunt.yaml looks for is found if it is there: on one node, and in `make
   /// soak` under the faults of the hunt, too.
   @Test func orphansAreFound() async throws {
     var trials = [

@@ -22,14 +22,14 @@ extension Shard {
   /// Whether this shard makes the run. Exactly one of the `count` shards does.
   ///
   /// Each shard gets the same number of whole cells, so that it can reuse their clusters. The runs
-  /// of the remaining cells are dealt out in turn. The answer does not depend on `plan.runs`, which
-  /// may differ between shards.
+  /// of the remaining cells are dealt out in turn. The answer does not depend on `plan.runs` or on
+  /// the order of the cells, which may differ between shards.
   package func owns(_ run: PlannedRun, in plan: NightPlan) -> Bool {
-    guard let position = plan.cells.firstIndex(where: { $0.id == run.cell }) else {
-      return index == 1  // the canary
-    }
-    let remaining = plan.cells.count % count
-    let isWhole = position < plan.cells.count - remaining
+    if run.purpose == .canary { return index == 1 }
+    let ids = plan.cells.map(\.id)
+    let position = ids.count(where: { $0 < run.cell })
+    let remaining = ids.count % count
+    let isWhole = position < ids.count - remaining
     let turn = isWhole ? position : position + (run.round % count) * remaining
     return turn % count == index - 1
   }

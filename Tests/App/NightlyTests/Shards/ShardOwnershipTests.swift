@@ -22,10 +22,13 @@ import Testing
   @Test(arguments: [1, 2, 3, 4, 7, 40], [1, 2, 5, 8])
   func everyRunHasOneOwnerAndTheLoadIsEven(shards: Int, cells: Int) {
     let plan = makePlan(cells: cells, rounds: 3)
+    var reordered = plan
+    reordered.cells.reverse()
     var loads = [Int](repeating: 0, count: shards)
     for run in plan.runs {
       let found = owners(of: run, in: plan, among: shards)
       #expect(found.count == 1)
+      #expect(found == owners(of: run, in: reordered, among: shards))
       if run.purpose == .canary { #expect(found == [1]) }
       for owner in found where run.purpose == .fresh { loads[owner - 1] += 1 }
     }
