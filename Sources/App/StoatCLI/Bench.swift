@@ -13,7 +13,7 @@ struct Bench: ParsableCommand {
       Example:
         stoat bench history
       """,
-    subcommands: [BenchHistory.self, BenchCheck.self, BenchClient.self])
+    subcommands: [BenchHistory.self, BenchCheck.self, BenchClient.self, BenchNightly.self])
 }
 
 /// `stoat bench history`: one recording thread into the store, beside a plain buffered write.

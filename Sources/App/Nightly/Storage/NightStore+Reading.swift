@@ -91,7 +91,7 @@ extension NightStore {
     return try StoredFormat.status.read(file) { try NightStatus($0) }
   }
 
-  private func storedRecord(_ run: PlannedRun, of id: NightID) throws -> RunRecord? {
+  func storedRecord(_ run: PlannedRun, of id: NightID) throws -> RunRecord? {
     let file = recordFile(run, of: id)
     if isAbsent(file) { return nil }
     return try StoredFormat.record.read(file) { (reader: JSONReader) throws -> RunRecord in

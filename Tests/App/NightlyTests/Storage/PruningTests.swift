@@ -1,0 +1,86 @@
+import Glibc
+import Hosts
+import Judging
+import TestSupport
+import Testing
+
+@testable import Nightly
+
+@Suite struct PruningTests {
+  private let bed: ScratchStore
+
+  init() throws {
+    bed = try ScratchStore()
+  }
+
+  /// Adds a last night, and keeps only that.
+  private func prune(accepting accepted: [AcceptedFinding] = []) throws -> Int {
+    var last = bed.night(9)
+    last.plan.accepted = accepted
+    try bed.add(last)
+    let open = try NightPublisher.openFindings(in: bed.store)
+    return try Pruning.apply(Retention(nights: 1), to: bed.store, findings: open)
+  }
+
+  @Test func onlyRecordedDirectoriesOfOldNightsAreRemoved() throws {
+    var night = bed.night(1, runs: 2)
+    night.records[1].clusterDirectory = "cluster"
+    let id = try bed.add(night)
+    try LocalHost().makeDirectory(bed.path("nights/night-1/runs/mine"))
+    #expect(symlink("losing-100", bed.path("nights/night-1/runs/latest")) == 0)
+    #expect(try Pruning.apply(Retention(), to: bed.store, findings: []) == 0)
+    #expect(try prune() == 4)
+    #expect(bed.names(in: "nights/night-1/runs") == ["mine"])
+    #expect(bed.names(in: "nights/night-9/runs").count == 2)
+    #expect(try bed.store.night(id) == night)
+  }
+
+  @Test(arguments: [false, true])
+  func theEvidenceOfAnOpenFindingStays(isAccepted: Bool) throws {
+    var night = bed.night(1, runs: 12, findings: [sampleLoss])
+    night.records[0].clusterDirectory = "cluster"
+    night.records[12].clusterDirectory = "cluster"
+    try bed.add(night)
+    var entry = AcceptedFinding(reason: "known")
+    entry.guarantee = sampleLoss.signature.guarantee
+    _ = try prune(accepting: isAccepted ? [entry] : [])
+    let seeds: Range<Int> = isAccepted ? 102..<112 : 100..<112
+    let expected: [String] = ["cluster"] + seeds.map { "losing-\($0)" }
+    #expect(bed.names(in: "nights/night-1/runs") == expected)
+  }
+
+  @Test func unfinishedAndDamagedNightsStay() throws {
+    for (number, phase) in [(1, NightStatus.Phase.running), (2, .interrupted), (3, .ended)] {
+      var night = bed.night(number)
+      night.status.phase = phase
+      try bed.add(night)
+    }
+    try bed.write("{", to: "nights/night-3/records/losing-300.json")
+    #expect(try prune() == 0)
+  }
+
+  @Test(arguments: ["runs", "runs/losing-100", "runs/losing-100/nodes"])
+  func linksAreNotFollowed(link: String) throws {
+    try bed.add(bed.night(1))
+    let outside = bed.scratch.file("outside")
+    try LocalHost().makeDirectory(outside + "/losing-100")
+    let file = try bed.scratch.write("outside/losing-100/data", "kept")
+    let path = bed.path("nights/night-1/" + link)
+    LocalHost().remove(path)
+    #expect(symlink(outside, path) == 0)
+    _ = try prune()
+    #expect(LocalHost().readText(file) == "kept")
+  }
+
+  @Test func onlyMergedShardsAreRemoved() throws {
+    let id = try bed.add(bed.night(1))
+    // The second shard has a run that the night lacks.
+    for index in 1...2 {
+      let shard = try NightStore(creating: bed.store.shardDirectory(of: id, index: index))
+      try bed.add(bed.night(1, runs: index), to: shard)
+    }
+    try LocalHost().makeDirectory(bed.store.shardDirectory(of: id, index: 3))
+    _ = try prune()
+    #expect(bed.names(in: "shards/night-1") == ["2", "3"])
+  }
+}
