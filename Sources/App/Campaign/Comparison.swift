@@ -4,6 +4,7 @@ import Environment
 package import Harness
 package import Hosts
 package import Judging
+import Locks
 import NIOCore
 import NIOPosix
 package import Running
@@ -21,6 +22,11 @@ package struct Comparison: Sendable {
   private let reproduce: String
   /// Makes the system; called once the run's directory and its undo journal exist.
   private let makeSystem: SystemFactory
+
+  /// Nil if the cluster boots without waiting for others.
+  var bootGate: BootGate?
+  /// The time in the last run ID of this process.
+  private static let lastTokenTime = Lock<Int64>(0)
 
   private var plan: TestPlan { spec.plan }
 
@@ -46,7 +52,7 @@ package struct Comparison: Sendable {
     let finished: [FinishedStage]
     do {
       tell(.boot)
-      try await system.start()
+      try await start(system)
       finished = try await run(stages, on: system, tell: tell)
     } catch {
       tell(.teardown)
@@ -56,24 +62,26 @@ package struct Comparison: Sendable {
     tell(.teardown)
     let left = await system.stop()
     tell(.check)
-    return try conclude(finished, left: left, duration: clock.now() - .zero)
+    return try await conclude(finished, left: left, duration: clock.now() - .zero)
   }
 
   /// The same on a cluster that other runs use before and after; the control is run only if the
-  /// cluster has had none of this workload.
-  package func run(
-    on shared: SharedCluster, tell: @escaping @Sendable (ComparisonSignal) -> Void
+  /// cluster has had none of this workload, or `shared` needs it for `expectation`.
+  func run(
+    on shared: SharedCluster, expecting expectation: Expectation?,
+    tell: @escaping @Sendable (ComparisonSignal) -> Void
   ) async throws -> CompareResult {
     let clock = MonotonicClock()
-    let standing = await shared.fitting(plan.cluster)
+    let standing = await shared.fitting(spec)
+    let hasControl = standing?.controlled.contains(plan.workload) == true
     var (directory, stages) = try await prepare(
-      withControl: standing?.controlled.contains(plan.workload) != true, tell: tell)
+      withControl: !hasControl || shared.repeatsControl(for: expectation), tell: tell)
     var result: CompareResult
     do {
       let cluster = if let standing { standing } else { try await boot(shared, tell: tell) }
       for place in stages.indices {
         stages[place].settings = [
-          Setting("shared cluster", cluster.directory),
+          Setting(SharedCluster.settingName, cluster.directory),
           Setting("earlier runs in the cluster", "\(cluster.runs)"),
         ]
       }
@@ -81,13 +89,14 @@ package struct Comparison: Sendable {
       // Nodes that were being ended under it say nothing of the broker.
       if await shared.isOver { throw CancellationError() }
       tell(.check)
-      result = try conclude(finished, left: [], duration: clock.now() - .zero)
+      result = try await conclude(finished, left: [], duration: clock.now() - .zero)
     } catch {
       await shared.handOn(after: [], in: directory, result: nil)
       throw error as? ComparisonFailure
         ?? ComparisonFailure(cause: error, directory: directory.path, left: [])
     }
-    await shared.handOn(after: stages.map(\.plan), in: directory, result: result)
+    await shared.handOn(
+      after: stages.map(\.plan), in: directory, result: result, expecting: expectation)
     result.run.warnings += await shared.takeLeft().map { RunWarning(.leftovers, $0) }
     return result
   }
@@ -95,15 +104,31 @@ package struct Comparison: Sendable {
   private func boot(
     _ shared: SharedCluster, tell: (ComparisonSignal) -> Void
   ) async throws -> SharedCluster.Standing {
+    let lifetime = try shared.relayLifetime(for: spec)
     let directory = try makeDirectory(named: "cluster")
     let cluster = SharedCluster.Standing(
-      system: try await make(in: directory, relayLifetime: shared.relayLifetime),
-      plan: plan.cluster, directory: directory.path)
+      system: try await make(in: directory, relayLifetime: lifetime), spec: spec,
+      directory: directory.path, lifetime: lifetime)
     try await shared.adopt(cluster)
     tell(.clusterDirectory(directory.path))
     tell(.boot)
-    try await cluster.system.start()
+    try await start(cluster.system)
     return cluster
+  }
+
+  private func start(_ system: any Harness.System) async throws {
+    try await bootGate?.enter()
+    defer { bootGate?.leave() }
+    try await system.start()
+  }
+
+  /// A run ID. Concurrent runs of one seed must not get the same, however coarse the clock is.
+  private func makeToken() -> String {
+    let time = Self.lastTokenTime.withLock { last -> Int64 in
+      last = max(last + 1, WallClock.unixNanoseconds())
+      return last
+    }
+    return "stoat-\(time)-\(String(plan.seed, radix: 16))"
   }
 
   private func makeDirectory(named name: String) throws -> RunDirectory {
@@ -140,7 +165,7 @@ package struct Comparison: Sendable {
     let request = SystemRequest(
       cluster: plan.cluster, directory: directory.path,
       journal: UndoLog(try JournalFile(directory.undo)),
-      token: "stoat-\(WallClock.unixNanoseconds())-\(String(plan.seed, radix: 16))",
+      token: makeToken(),
       relayLifetime: relayLifetime)
     do {
       return try await makeSystem(request)
@@ -169,7 +194,14 @@ package struct Comparison: Sendable {
     return finished
   }
 
+  /// Checks on its own thread: the cooperative pool may be timing the faults of other runs.
   private func conclude(
+    _ finished: [FinishedStage], left: [String], duration: Duration
+  ) async throws -> CompareResult {
+    try await onOwnThread { try self.check(finished, left: left, duration: duration) }
+  }
+
+  private func check(
     _ finished: [FinishedStage], left: [String], duration: Duration
   ) throws -> CompareResult {
     var results: [RunResult] = []

@@ -1,28 +1,43 @@
 import Environment
-import Glibc
 package import Harness
-import Judging
+package import Judging
+import Operations
 import Store
 
-/// One cluster for run after run, each with fresh queues.
+/// One cluster for consecutive runs, each with fresh queues.
 ///
-/// A run hands it on only if it was valid without a warning and has undone all that it did; after
-/// any other the cluster is ended, and the next run boots another one. A cluster has a directory
-/// beside those of its runs, with the logs of its nodes and the undos for `stoat heal`.
+/// If a run leaves the cluster unfit for the next one, it is stopped, and the next run boots
+/// another. A cluster has a directory beside those of its runs, with the logs of its nodes and the
+/// undo journal for `stoat heal`.
 package actor SharedCluster {
   /// A cluster that was made and not ended.
   struct Standing: Sendable {
     var system: any Harness.System
-    var plan: ClusterPlan
+    /// The spec of the run that booted it.
+    var spec: RunSpec
     var directory: String
+    /// How long its relay lives, by `clock`.
+    var lifetime: Duration
+    let clock = MonotonicClock()
     /// How many runs it has behind it.
     var runs = 0
     /// The workloads that have had their control in it.
     var controlled: [WorkloadPlan] = []
+    var logs = ClusterLogs()
   }
 
-  /// How long its relay has to live.
-  nonisolated let relayLifetime: Duration
+  /// When a cluster is reused. Both policies require a run without warnings that undid its faults.
+  private enum Policy: Hashable, Sendable {
+    /// After valid runs. The relay outlives the whole series.
+    case series(relayLifetime: Duration)
+    /// Also after expected violations, as long as it passes `HealthProbe` and its relay lives.
+    case whileHealthy
+  }
+
+  /// The setting in a run's environment that names the cluster's directory.
+  static let settingName = "shared cluster"
+
+  private nonisolated let policy: Policy
   private var standing: Standing?
   /// Whether it was ended for good.
   package private(set) var isOver = false
@@ -31,12 +46,45 @@ package actor SharedCluster {
 
   /// No cluster yet, for runs of these plans. Throws if no relay lives so long.
   package init(for plans: [TestPlan]) throws(RunTooLong) {
-    relayLifetime = try RunLength(plans).relayLifetime()
+    policy = .series(relayLifetime: try RunLength(plans).relayLifetime())
   }
 
-  /// The cluster that stands, if it is one for this plan; another is ended.
-  func fitting(_ plan: ClusterPlan) async -> Standing? {
-    if standing?.plan.hasSameNodes(as: plan) != true { await takeDown() }
+  private init(policy: Policy) {
+    self.policy = policy
+  }
+
+  /// For any number of runs on any systems. Those that are not `isReusable` get their own clusters.
+  package static func whileHealthy() -> SharedCluster { SharedCluster(policy: .whileHealthy) }
+
+  package var isRunning: Bool { standing != nil }
+
+  nonisolated func serves(_ system: SystemSpec) -> Bool {
+    policy != .whileHealthy || system.isReusable
+  }
+
+  /// Whether a run needs a control of its own, although the cluster has had one.
+  nonisolated func repeatsControl(for expectation: Expectation?) -> Bool {
+    guard policy == .whileHealthy, let expectation else { return false }
+    return expectation.terms.contains { $0.subject == .control }
+  }
+
+  /// How long the relay of a cluster that boots for this spec has to live.
+  nonisolated func relayLifetime(for spec: RunSpec) throws -> Duration {
+    if case .series(let lifetime) = policy { return lifetime }
+    return try RunLength(spec.plans).relayLifetime()
+  }
+
+  /// The running cluster, if it can serve this spec; otherwise it is stopped.
+  func fitting(_ spec: RunSpec) async -> Standing? {
+    guard let cluster = standing else { return nil }
+    var fits = cluster.spec.hasSameCluster(as: spec)
+    if fits, policy == .whileHealthy {
+      let age: Duration = cluster.clock.now() - Instant.zero
+      fits = age + RunLength(spec.plans).longest < cluster.lifetime
+      // It may have been idle for long.
+      if fits { fits = await HealthProbe(system: cluster.system).passes() }
+    }
+    if !fits { await takeDown() }
     return standing
   }
 
@@ -46,33 +94,47 @@ package actor SharedCluster {
     standing = cluster
   }
 
-  /// Makes the cluster ready for the next run, or ends it; then the run, which somebody will want
-  /// to look into, gets the logs of the nodes. `result` is nil if the run came to none.
-  func handOn(after plans: [TestPlan], in run: RunDirectory, result: CompareResult?) async {
+  /// Makes the cluster ready for the next run, or stops it and gives the run the logs of the nodes.
+  /// `result` is nil if the run ended in an error.
+  func handOn(
+    after plans: [TestPlan], in run: RunDirectory, result: CompareResult?,
+    expecting expectation: Expectation? = nil
+  ) async {
+    guard var cluster = standing else { return }
+    let directory = RunDirectory(existing: cluster.directory)
+    guard let result, allowsReuse(after: plans, result: result, expectation: expectation),
+      await reset(cluster.system, queues: plans.flatMap(\.queues)),
+      policy != .whileHealthy || cluster.logs.copyNewLines(of: directory, into: run)
+    else {
+      await takeDown()
+      return ClusterLogs.link(of: directory, into: run)
+    }
+    cluster.runs += 1
+    if result.control != nil { cluster.controlled += plans.map(\.workload) }
+    if standing != nil { standing = cluster }
+  }
+
+  private func allowsReuse(
+    after plans: [TestPlan], result: CompareResult, expectation: Expectation?
+  ) -> Bool {
     let leavesTraces = plans.contains { plan in
       !ScheduleDoubts(plan).sentences.isEmpty
         || plan.schedule.steps.contains { $0.fault.kind == .upgrade }
     }
-    guard let result, result.verdict == .valid, result.run.warnings.isEmpty, !leavesTraces,
-      let system = standing?.system as? any QueueRemoval,
-      (try? await system.remove(plans.flatMap(\.queues))) != nil
-    else {
-      guard let directory = standing?.directory else { return }
-      await takeDown()
-      return Self.linkLogs(of: RunDirectory(existing: directory), into: run)
-    }
-    standing?.runs += 1
-    if result.control != nil { standing?.controlled += plans.map(\.workload) }
+    guard result.run.warnings.isEmpty, !leavesTraces else { return false }
+    guard policy == .whileHealthy else { return result.verdict == .valid }
+    // The probe reads only what was logged after the control.
+    let events = result.control?.timeline.brokerEvents ?? []
+    if events.contains(where: { $0.event.kind == .logged }) { return false }
+    return result.verdict == .valid || expectation?.accounts(for: result) == true
   }
 
-  /// What cannot be linked is still where the run's environment says.
-  private static func linkLogs(of cluster: RunDirectory, into run: RunDirectory) {
-    for path in RunManifest.files(in: cluster) {
-      let folders = path.fields(separatedBy: "/").dropLast()
-      guard folders.last == "logs" else { continue }
-      try? RunDirectory.makeDirectories("\(run.path)/\(folders.joined(separator: "/"))")
-      _ = link("\(cluster.path)/\(path)", "\(run.path)/\(path)")
-    }
+  /// Deletes the queues. Their policies are replaced when the next run prepares its own.
+  private func reset(_ system: any Harness.System, queues: [QueuePlan]) async -> Bool {
+    guard let removal = system as? any QueueRemoval, (try? await removal.remove(queues)) != nil
+    else { return false }
+    guard policy == .whileHealthy else { return true }
+    return await HealthProbe(system: system).passes(without: queues.map(\.name))
   }
 
   /// What could not be ended since the last call, for people.
@@ -91,5 +153,27 @@ package actor SharedCluster {
     let rest = await standing?.system.stop() ?? []
     left += rest
     standing = nil
+  }
+}
+
+extension SystemSpec {
+  var isLocalRabbitMQ: Bool { broker == .rabbitmq && hosts == nil }
+
+  /// Whether `SharedCluster.whileHealthy` keeps such a cluster. Kept databases belong to one run,
+  /// and an idle cluster must not occupy addresses that another run asks for.
+  package var isReusable: Bool { isLocalRabbitMQ && !keepsData && netOctet == nil }
+}
+
+extension RunSpec {
+  /// Whether both boot the same cluster.
+  package func hasSameCluster(as other: RunSpec) -> Bool {
+    system == other.system && plan.cluster.hasSameNodes(as: other.plan.cluster)
+  }
+}
+
+extension CompareResult {
+  /// The directory of the shared cluster on which the run took place; nil if it had its own.
+  package var clusterDirectory: String? {
+    run.environment.first { $0.name == SharedCluster.settingName }?.value
   }
 }

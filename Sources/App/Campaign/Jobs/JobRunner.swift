@@ -33,16 +33,19 @@ package final class JobRunner: Sendable {
 
   private let runsDirectory: String
   private let shared: SharedCluster?
+  private let bootGate: BootGate?
   private let observe: @Sendable (Event) -> Void
   private let state = Lock(State())
 
-  /// With `shared`, runs reuse one cluster, which lives until `stop`.
+  /// With `shared`, runs reuse one cluster, which lives until `stop`. Runners that work side by
+  /// side in one directory have a `bootGate` in common, and do not write the link `latest`.
   package init(
-    runsDirectory: String, shared: SharedCluster? = nil,
+    runsDirectory: String, shared: SharedCluster? = nil, bootGate: BootGate? = nil,
     observe: @escaping @Sendable (Event) -> Void = { _ in }
   ) {
     self.runsDirectory = Paths.absolute(runsDirectory)
     self.shared = shared
+    self.bootGate = bootGate
     self.observe = observe
   }
 
@@ -82,10 +85,11 @@ package final class JobRunner: Sendable {
     let decision = job.expectation == nil ? job.scenarioExpectation?.decide(result) : nil
     result.expectation = job.expectation ?? decision?.expectation
     result.run.warnings += doubts.map { RunWarning(.other, $0) }
-    let (files, error) = ResultFiles(result).write()
+    let (files, error) = await onOwnThread { [result] in ResultFiles(result).write() }
     if let error { result.run.warnings.append(RunWarning(.historyWrite, error)) }
     do throws(StoreError) {
-      try LatestLink.update(to: RunDirectory(existing: result.run.identity.directory))
+      let directory = RunDirectory(existing: result.run.identity.directory)
+      if bootGate == nil { try LatestLink.update(to: directory) }
     } catch {
       observe(.warning(error.description))
     }
@@ -113,21 +117,24 @@ package final class JobRunner: Sendable {
     let spec = job.spec
     try await spec.system.check(spec.plan, on: hosts)
     let factory = try await spec.system.factory(on: hosts, for: spec.plan)
-    let comparison = Comparison(spec, base: runsDirectory, reproduce: job.reproduce) { request in
+    let cluster = shared?.serves(spec.system) == true ? shared : nil
+    var comparison = Comparison(spec, base: runsDirectory, reproduce: job.reproduce) { request in
       let system = try await factory(request)
       // A shared cluster ends its own system.
-      if self.shared != nil || self.adopt({ $0.system = system }) { return system }
+      if cluster != nil || self.adopt({ $0.system = system }) { return system }
       _ = await system.stop()
       throw CancellationError()
     }
+    if spec.system.isLocalRabbitMQ { comparison.bootGate = bootGate }
     observe(.began(spec.plan))
     defer { observe(.ended) }
     let tell: @Sendable (ComparisonSignal) -> Void = { signal in
       if case .directory(let path) = signal { onDirectory(path) }
       self.observe(.progress(signal))
     }
-    if let shared { return try await comparison.run(on: shared, tell: tell) }
-    return try await comparison.run(tell: tell)
+    guard let cluster else { return try await comparison.run(tell: tell) }
+    let expectation = job.expectation ?? job.scenarioExpectation?.expectation
+    return try await comparison.run(on: cluster, expecting: expectation, tell: tell)
   }
 
   /// Records something that `stop` has to end; false if `stop` came first.
@@ -149,7 +156,7 @@ package final class JobRunner: Sendable {
   /// Raises the limit of open files for these plans. The relay needs two for each connection of a
   /// client or between nodes; the controller one for each client, and pipes to query the nodes.
   package static func ensureDescriptors(
-    for plans: [TestPlan], called name: String = "this plan"
+    for plans: [TestPlan], called name: String = "this plan", concurrentRuns: Int = 1
   ) throws {
     var most = 0
     for plan in plans {
@@ -157,7 +164,7 @@ package final class JobRunner: Sendable {
       let nodes = plan.cluster.nodes
       most = max(most, clients + 16 * nodes + 128, 2 * clients + 4 * nodes * nodes + 64)
     }
-    try OpenFileLimit.raise(to: most, for: name)
+    try OpenFileLimit.raise(to: most * concurrentRuns, for: name)
   }
 }
 

@@ -1,4 +1,5 @@
 import Campaign
+import Environment
 import Operations
 import Scenarios
 
@@ -48,7 +49,7 @@ package enum Canary {
       var system = SystemSpec(.embedded)
       system.plantedBugs = [bug]
       var job = Job(RunSpec(options, withControl: false, system: system), reproduce: "")
-      job.reproduceFromDirectory = { "stoat replay \($0)" }
+      job.reproduceFromDirectory = { "stoat replay \($0.lastPathName)" }
       return job
     }
   }

@@ -95,6 +95,16 @@ extension RabbitMQSystem {
         + "RabbitMQ says: \(failure.reason)")
   }
 
+  /// The resources for which a node has raised an alarm: `memory`, `disk`.
+  package func alarms(of node: NodeID) async throws(SystemFailure) -> [String] {
+    let expression = """
+      iolist_to_binary([[atom_to_list(R), 10]
+        || {{resource_limit, R, N}, _} <- rabbit_alarm:get_alarms(), N =:= node()])
+      """
+    return try await call.lines(
+      expression, on: node, asking: "its alarms", timeout: Self.alarmTimeout)
+  }
+
   /// Throws if one of the user's limits has raised an alarm, which blocks all publishers.
   func checkAlarms() async throws(SystemFailure) {
     let prefixes = [
@@ -104,14 +114,9 @@ extension RabbitMQSystem {
       plan.configuration.labels { key in prefixes.contains { key.hasPrefix($0) } }
     }
     if limits.values.allSatisfy(\.isEmpty) { return }
-    let expression = """
-      iolist_to_binary([[atom_to_list(R), 10]
-        || {{resource_limit, R, N}, _} <- rabbit_alarm:get_alarms(), N =:= node()])
-      """
     for node in nodes {
-      let alarms = try await call.lines(
-        expression, on: node, asking: "its alarms", timeout: Self.alarmTimeout)
-      for alarm in alarms {
+      let raised = try await alarms(of: node)
+      for alarm in raised {
         guard let causes = limits[alarm], !causes.isEmpty else { continue }
         throw SystemFailure(
           .rejected,

@@ -1,0 +1,213 @@
+import Campaign
+
+/// The state of a running night. Each change is stored at once; a write that fails halts the night.
+///
+/// `now` is the time since this process took the night up.
+struct NightLedger: Sendable {
+  enum Assignment: Hashable, Sendable {
+    case run(PlannedRun)
+    /// Other workers are using what the pending runs need.
+    case wait
+    case done
+  }
+
+  static let interruption = "the night was interrupted"
+  static let spentBudget = "the time budget was spent"
+  /// A cell is given up after this many failed runs in a row.
+  private static let mostFailures = 3
+
+  private let store: NightStore
+  private var plan: NightPlan
+  private var status: NightStatus
+  private var schedule: NightSchedule
+  private let earlier: Duration
+  private let labels: [CellID: String]
+  /// By key.
+  private(set) var records: [String: RunRecord] = [:]
+  /// The keys of records that could not be stored.
+  private var unsaved: Set<String> = []
+  private var estimates: [CellID: Duration]
+  /// When each worker began its run.
+  private var starts: [Duration]
+  private var failures: [CellID: Int] = [:]
+  /// Why planned runs do not start.
+  private var reasons: [String] = []
+  private var addsRounds: Bool
+  private var nextRound: Int
+  private var planned: Int
+  private var done: Int
+  /// Why the night stops early; nil if it does not.
+  private(set) var haltReason: String?
+
+  init(
+    _ night: Night, in store: NightStore, cells: [Cell], profiles: CellProfiles, workers: Int,
+    shard: Shard?
+  ) {
+    let plan = night.plan
+    let own = plan.runs.filter { shard?.owns($0, in: plan) ?? true }
+    let finished = Set(night.records.filter { $0.state == .finished }.map(\.run.key))
+    let missing = own.filter { !finished.contains($0.key) }
+    self.store = store
+    self.plan = plan
+    status = NightStatus()
+    schedule = NightSchedule(missing, needs: profiles.needs, workers: workers)
+    earlier = night.status.elapsed
+    labels = Dictionary(cells.map { ($0.id, $0.label) }, uniquingKeysWith: { first, _ in first })
+    estimates = profiles.estimates
+    starts = Array(repeating: Duration.zero, count: workers)
+    addsRounds = plan.isOpenEnded && plan.budget != nil
+    nextRound = (plan.runs.map(\.round).max() ?? 0) + 1
+    planned = own.count
+    done = own.count - missing.count
+    status.shard = shard
+    for record in night.records { records[record.run.key] = record }
+  }
+
+  func isOverBudget(at now: Duration) -> Bool {
+    plan.budget.map { earlier + now >= $0 } ?? false
+  }
+
+  mutating func halt(because reason: String) { haltReason = haltReason ?? reason }
+
+  // MARK: - Runs
+
+  mutating func assign(to worker: Int, at now: Duration) -> Assignment {
+    if isOverBudget(at: now) {
+      addsRounds = false
+      if schedule.dropAllButCanary() { note(Self.spentBudget) }
+    }
+    while haltReason == nil, addsRounds, schedule.wantsRound { addRound() }
+    if haltReason != nil || schedule.pending.isEmpty { return .done }
+    guard let run = schedule.start(on: worker) else { return .wait }
+    starts[worker] = now
+    return .run(run)
+  }
+
+  /// A shard may own nothing of a round, but has a run in as many rounds as there are shards.
+  private mutating func addRound() {
+    let (shard, before) = (status.shard, plan)
+    let known = Set(plan.runs.map(\.key))
+    for _ in 0..<(shard?.count ?? 1) {
+      let round = NightPlanner.round(nextRound, of: before).filter { !known.contains($0.key) }
+      let own = round.filter { shard?.owns($0, in: before) ?? true }
+      nextRound += 1
+      plan.runs += round
+      guard schedule.append(own) else { continue }
+      planned += own.count
+      do {
+        try store.save(plan)
+      } catch {
+        halt(because: CommandFailure(error).message)
+      }
+      return
+    }
+    plan = before
+    addsRounds = false
+  }
+
+  mutating func save(_ record: RunRecord) {
+    records[record.run.key] = record
+    do {
+      try store.save(record, of: plan.id)
+      unsaved.remove(record.run.key)
+    } catch {
+      unsaved.insert(record.run.key)
+      halt(because: CommandFailure(error).message)
+    }
+  }
+
+  /// Frees the worker. After a fatal error, no other seed of the run's cell starts.
+  mutating func end(_ run: PlannedRun, on worker: Int, hasCluster: Bool, isFatal: Bool) {
+    schedule.finish(on: worker, hasCluster: hasCluster)
+    guard let record = records[run.key], record.state != .started else { return }
+    done += 1
+    if record.state == .finished {
+      estimates[run.cell] = record.duration
+      failures[run.cell] = nil
+      return
+    }
+    failures[run.cell, default: 0] += 1
+    guard isFatal || failures[run.cell, default: 0] >= Self.mostFailures else { return }
+    if schedule.pending.contains(where: { $0.cell == run.cell }) {
+      note("\(label(of: run)) was given up after an error")
+    }
+    schedule.drop(run.cell)
+  }
+
+  private mutating func note(_ reason: String) {
+    if !reasons.contains(reason) { reasons.append(reason) }
+  }
+
+  private func label(of run: PlannedRun) -> String { labels[run.cell] ?? run.cell.description }
+
+  // MARK: - Status
+
+  /// Stores the status of a night that is still running.
+  mutating func tick(at now: Duration, unixSeconds: Int) -> NightRunner.Progress {
+    let running: [PlannedRun] = schedule.active.compactMap { $0 }
+    let progress = NightRunner.Progress(
+      done: done, planned: planned, active: running.map { label(of: $0) },
+      elapsed: earlier + now, remaining: remaining(at: now))
+    guard status.phase == .running else { return progress }
+    status.elapsed = progress.elapsed
+    status.remaining = progress.remaining
+    status.updated = unixSeconds
+    do {
+      try store.save(status, of: plan.id)
+    } catch {
+      halt(because: CommandFailure(error).message)
+    }
+    return progress
+  }
+
+  private func remaining(at now: Duration) -> Duration {
+    var (work, longest) = (Duration.zero, Duration.zero)
+    for (run, start) in zip(schedule.active, starts) {
+      guard let run else { continue }
+      let left = max(Duration.zero, (estimates[run.cell] ?? .zero) - (now - start))
+      work += left
+      longest = max(longest, left)
+    }
+    for run in schedule.pending { work += estimates[run.cell] ?? .zero }
+    var time = work / starts.count
+    if let budget = plan.budget {
+      let left = budget - earlier - now
+      time = addsRounds ? left : min(time, left)
+    }
+    return max(time, longest)
+  }
+
+  /// Stores the final status. A second call changes nothing, and repeats the writes.
+  mutating func close(at now: Duration, unixSeconds: Int) throws -> NightStatus {
+    if status.phase == .running {
+      if haltReason == nil, plan.isOpenEnded { removeUnstartedRounds() }
+      status.phase = haltReason == nil ? .ended : .interrupted
+      status.reason = haltReason ?? reasons.joined(separator: "; ")
+      status.elapsed = earlier + now
+      status.remaining = nil
+      status.updated = unixSeconds
+    }
+    for key in unsaved.sorted() {
+      if let record = records[key] { try store.save(record, of: plan.id) }
+    }
+    unsaved = []
+    if plan.isOpenEnded { try store.save(plan) }
+    try store.save(status, of: plan.id)
+    return status
+  }
+
+  /// An open-ended night owes only its first round.
+  private mutating func removeUnstartedRounds() {
+    let (records, shard, before) = (records, status.shard, plan)
+    plan.runs.removeAll { run in
+      guard run.round > 0 else { return false }
+      guard let record = records[run.key] else { return true }
+      return record.state == .started && record.errors.isEmpty
+    }
+    let isComplete = plan.runs.allSatisfy { run in
+      let isOwn = shard?.owns(run, in: before) ?? true
+      return !isOwn || (records[run.key]?.state ?? .started) != .started
+    }
+    if isComplete { reasons.removeAll { $0 == Self.spentBudget } }
+  }
+}

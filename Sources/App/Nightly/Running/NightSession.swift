@@ -1,0 +1,215 @@
+import Campaign
+import Environment
+import Hosts
+import Judging
+import Locks
+
+/// The workers of one process, from the start or resumption of a night to its final status.
+final class NightSession: Sendable {
+  private static let mostRetries = 2
+  private static let statusInterval = Duration.seconds(3)
+  private static let idleInterval = Duration.milliseconds(200)
+
+  private let directory: String
+  private let runs: NightDirectories
+  private let cells: [CellID: RunnableCell]
+  private let machine: NightMachine
+  private let origin: Duration
+  private let workers: [any JobWorker]
+  private let observe: @Sendable (NightRunner.Event) -> Void
+  private let ledger: Lock<NightLedger>
+  private let isStopped = Lock(false)
+
+  init(
+    _ night: Night, in store: NightStore, cells: [CellID: RunnableCell], jobs: Int, shard: Shard?,
+    machine: NightMachine, observe: @escaping @Sendable (NightRunner.Event) -> Void
+  ) {
+    let path = store.runsDirectory(of: night.plan.id)
+    let profiles = CellProfiles(Array(cells.values), runs: night.plan.runs)
+    // A run that cannot have its own files reports that.
+    try? JobRunner.ensureDescriptors(for: profiles.plans, concurrentRuns: jobs)
+    directory = store.directory(of: night.plan.id)
+    runs = NightDirectories(path: path)
+    self.cells = cells
+    self.machine = machine
+    self.observe = observe
+    origin = machine.now()
+    let warn: NightMachine.Warn = { observe(.warning($0)) }
+    workers = (0..<jobs).map { _ in machine.makeWorker(path, warn) }
+    let state = NightLedger(
+      night, in: store, cells: cells.values.map(\.cell), profiles: profiles, workers: jobs,
+      shard: shard)
+    ledger = Lock(state)
+  }
+
+  private var now: Duration { machine.now() - origin }
+  private var unixSeconds: Int { Int(WallClock.unixNanoseconds() / 1_000_000_000) }
+  private var isInterrupted: Bool { Task.isCancelled || isStopped.withLock { $0 } }
+
+  func run() async throws -> NightStatus {
+    DiskSpace.reserve(in: directory)
+    tick()
+    await withTaskGroup(of: Void.self) { group in
+      group.addTask {
+        while (try? await Task.sleep(for: Self.statusInterval)) != nil { self.tick() }
+      }
+      await withTaskGroup(of: Void.self) { team in
+        for index in workers.indices { team.addTask { await self.work(as: index) } }
+      }
+      group.cancelAll()
+    }
+    if isInterrupted {
+      halt(because: NightLedger.interruption)
+    } else {
+      // Clusters on which no run finished are not part of the night.
+      let names = ledger.withLock { $0.records.values.directoryNames }
+      warn(left: await runs.sweep(keeping: names))
+    }
+    return try close()
+  }
+
+  /// Stops all clusters and stores the status. Returns what could not be stopped or stored.
+  func stop() async -> [String] {
+    isStopped.withLock { $0 = true }
+    halt(because: NightLedger.interruption)
+    var left = await withTaskGroup(of: [String].self, returning: [String].self) { group in
+      for worker in workers { group.addTask { await worker.stop() } }
+      var all: [String] = []
+      for await rest in group { all += rest }
+      return all
+    }
+    do {
+      _ = try close()
+    } catch {
+      left.append(CommandFailure(error).message)
+    }
+    return left
+  }
+
+  // MARK: - Workers
+
+  private func work(as index: Int) async {
+    while !isInterrupted {
+      let time = now
+      let assignment = ledger.withLock { $0.assign(to: index, at: time) }
+      if assignment == .done { break }
+      guard case .run(let run) = assignment else {
+        try? await Task.sleep(for: Self.idleInterval)
+        continue
+      }
+      let isFatal = await make(run, on: workers[index])
+      let hasCluster = await workers[index].hasCluster()
+      ledger.withLock { $0.end(run, on: index, hasCluster: hasCluster, isFatal: isFatal) }
+      tick()
+    }
+    warn(left: await workers[index].stop())
+  }
+
+  /// Attempts a run until it has a verdict or has failed. Returns whether its error is fatal.
+  private func make(_ run: PlannedRun, on worker: any JobWorker) async -> Bool {
+    guard let runnable = cells[run.cell] else { preconditionFailure("the runner checks the cells") }
+    var retries = 0
+    while !isInterrupted, ledger.withLock({ $0.haltReason }) == nil {
+      if haltIfDiskIsLow() { break }
+      guard let failure = await attempt(run, of: runnable, on: worker) else { return false }
+      let isFull = failure.namesFullDisk || isDiskLow
+      if isFull || failure.isDamage { await discardDirectory(of: run) }
+      let message = failure.message.replacing(directory + "/", with: "")
+      if isFull {
+        halt(because: "the disk is full (\(message)); free some space and run the command again")
+        break
+      }
+      let time = now
+      let hasTime = run.purpose == .canary || !ledger.withLock { $0.isOverBudget(at: time) }
+      let isRetried = failure.isTransient && retries < Self.mostRetries && hasTime
+      let record = update(run) { record in
+        record.errors.append(message)
+        if !isRetried { record.state = .failed }
+      }
+      guard isRetried else {
+        observe(.ended(record, runnable.cell))
+        return failure.isFatal
+      }
+      retries += 1
+      observe(.retrying(run, runnable.cell, error: message))
+      try? await Task.sleep(for: machine.retryPause)
+    }
+    return false
+  }
+
+  /// Nil if the run finished, or was interrupted.
+  private func attempt(
+    _ run: PlannedRun, of runnable: RunnableCell, on worker: any JobWorker
+  ) async -> AttemptFailure? {
+    let (began, started) = (now, unixSeconds)
+    update(run) { ($0.state, $0.started) = (.started, started) }
+    await discardDirectory(of: run)
+    observe(.started(run, runnable.cell))
+    var system: SystemSpec?
+    do {
+      let job = try runnable.job(run.seed)
+      system = job.spec.system
+      let judged = try await worker.run(job) { path in
+        self.update(run) { $0.directory = path.lastPathName }
+      }
+      if judged.outcome.verdict != .valid, isDiskLow {
+        throw DamagedRun(description: "a run ended with too little space to trust its verdict")
+      }
+      let duration = now - began
+      observe(.ended(update(run) { $0.finish(judged, duration: duration) }, runnable.cell))
+      return nil
+    } catch {
+      if isInterrupted { return nil }
+      let duration = now - began
+      update(run) { $0.duration = duration }
+      return AttemptFailure(error, on: system)
+    }
+  }
+
+  /// The directory goes first: a record that outlives it is repaired on resumption.
+  private func discardDirectory(of run: PlannedRun) async {
+    guard let name = ledger.withLock({ $0.records[run.key]?.directory }) else { return }
+    warn(left: await runs.discard(name))
+    update(run) { $0.directory = nil }
+  }
+
+  // MARK: - State
+
+  @discardableResult
+  private func update(_ run: PlannedRun, _ change: @Sendable (inout RunRecord) -> Void) -> RunRecord
+  {
+    ledger.withLock { ledger -> RunRecord in
+      var record = ledger.records[run.key] ?? RunRecord(run: run, state: .started, started: 0)
+      change(&record)
+      ledger.save(record)
+      return record
+    }
+  }
+
+  private var isDiskLow: Bool { (machine.freeBytes(directory) ?? Int.max) < DiskSpace.minimum }
+
+  private func haltIfDiskIsLow() -> Bool {
+    guard isDiskLow else { return false }
+    halt(
+      because: "the disk is full (a run needs \(DiskSpace.minimum >> 20) MiB); free some space and "
+        + "run the command again")
+    return true
+  }
+
+  private func halt(because reason: String) { ledger.withLock { $0.halt(because: reason) } }
+
+  private func tick() {
+    let (time, seconds) = (now, unixSeconds)
+    observe(.progress(ledger.withLock { $0.tick(at: time, unixSeconds: seconds) }))
+  }
+
+  private func close() throws -> NightStatus {
+    DiskSpace.release(in: directory)
+    let (time, seconds) = (now, unixSeconds)
+    return try ledger.withLock { try $0.close(at: time, unixSeconds: seconds) }
+  }
+
+  private func warn(left: [String]) {
+    for text in left { observe(.warning("not cleaned up: \(text)")) }
+  }
+}
