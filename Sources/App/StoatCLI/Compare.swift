@@ -85,27 +85,17 @@ struct Compare: AsyncParsableCommand {
     }
     let kinds = try await spec.availableKinds()
     // Each scenario is read once: it may come from a pipe.
-    let scenarios = try schedules.map { schedule -> PlanOptions in
-      var arguments = plan
-      arguments.schedule = schedule
-      arguments.seed = Seed(value: seeds[0])
-      return try arguments.options(attachedTo: spec.addresses, available: kinds)
+    let templates = try schedules.map {
+      try JobTemplate(self, scenario: $0, seed: seeds[0], on: spec, available: kinds)
     }
     let command = system.reproductionPrefix(for: spec) + "stoat compare "
     var all: [Job] = []
     for seed in seeds {
       var round: [Job] = []
-      for (schedule, scenario) in zip(schedules, scenarios) {
-        var options = scenario
-        options.seed = seed
-        try options.checkFit()
-        let again =
-          count == 1
-          ? Reproduction(arguments: words) : reproduction(schedule ?? options.scenario.name, seed)
-        round.append(
-          try output.job(
-            RunSpec(options, withControl: !noControl, system: spec),
-            reproduce: command + again.text, scenario: ScenarioExpectation(options, on: spec)))
+      for (schedule, template) in zip(schedules, templates) {
+        let name = schedule ?? template.options.scenario.name
+        let again = count == 1 ? Reproduction(arguments: words) : reproduction(name, seed)
+        round.append(try template.job(seed: seed, reproduce: command + again.text))
       }
       for _ in 0..<repetitions { all += round }
     }

@@ -12,7 +12,8 @@ struct HostArguments: ParsableArguments {
     help: """
       A YAML file that lists remote hosts for the nodes; stoat doctor --init-hosts prints a \
       template. (default: all nodes run on this machine)
-      """)
+      """,
+    completion: .file())
   var hosts: String?
 
   @Option(
@@ -23,10 +24,13 @@ struct HostArguments: ParsableArguments {
     help: """
       A private SSH key for the hosts; may be repeated. (default: the SSH agent and the keys of \
       your SSH configuration)
-      """)
+      """,
+    completion: .file())
   var identity: [String] = []
 
-  @Option(help: "The SSH configuration file. (default: ~/.ssh/config and /etc/ssh/ssh_config)")
+  @Option(
+    help: "The SSH configuration file. (default: ~/.ssh/config and /etc/ssh/ssh_config)",
+    completion: .file())
   var sshConfig: String?
 
   @Flag(help: "Trust and save unknown host keys. A changed key is still rejected.")

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Campaign
 import Environment
 import Locks
 import Scenarios
@@ -90,9 +91,7 @@ struct Seed: ExpressibleByArgument {
   var defaultValueDescription: String { "\(value)" }
 
   init?(argument: String) {
-    let text = argument.trimmingSpace.lowercased()
-    let isHex = text.hasPrefix("0x")
-    guard let number = isHex ? UInt64(text.dropFirst(2), radix: 16) : UInt64(text) else {
+    guard let number = SeedList.number(argument) else {
       RefusedValue.record(
         argument, expected: "an integer from 0 to \(UInt64.max), or hexadecimal with 0x")
       return nil

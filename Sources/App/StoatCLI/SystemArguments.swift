@@ -31,7 +31,8 @@ struct SystemArguments: ParsableArguments {
     help: """
       Read the URIs for --attach from this file, or - for standard input. Blank lines and # \
       comments are allowed. (default: none)
-      """)
+      """,
+    completion: .file())
   var attachFile: String?
 
   @Option(

@@ -12,11 +12,13 @@ struct YAMLConverter {
   static let nameLimit = 64
 
   private let file: String
+  private let allowsNull: Bool
   /// The lines by path.
   private(set) var lines: [String: Int] = [:]
 
-  init(file: String) {
+  init(file: String, allowsNull: Bool) {
     self.file = file
+    self.allowsNull = allowsNull
   }
 
   /// The value of `node`, which stands at `path`.
@@ -89,6 +91,7 @@ struct YAMLConverter {
     guard isPlain else { return .string(text) }
     switch text {
     case "", "~", "null", "Null", "NULL":
+      if allowsNull { return .null }
       throw refusal(node, path, found: "nothing", expected: "a value (or remove the key)")
     case "true", "True", "TRUE": return .bool(true)
     case "false", "False", "FALSE": return .bool(false)

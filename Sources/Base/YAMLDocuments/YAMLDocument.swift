@@ -21,8 +21,10 @@ package struct YAMLDocument {
   let text: String
   private let lines: [String: Int]
 
-  /// Reads `text`; the paths in errors begin with `root`.
-  package init(_ text: String, file: String, root: String) throws(DocumentError) {
+  /// Reads `text`; the paths in errors begin with `root`. Null is refused unless `allowsNull`.
+  package init(
+    _ text: String, file: String, root: String, allowsNull: Bool = false
+  ) throws(DocumentError) {
     self.file = file
     self.text = text
     try Self.checkSize(of: text, file)
@@ -33,7 +35,7 @@ package struct YAMLDocument {
       }
       // Nodes hold their anchors weakly; the parser is their owner.
       (value, lines) = try withExtendedLifetime(parser) {
-        var converter = YAMLConverter(file: file)
+        var converter = YAMLConverter(file: file, allowsNull: allowsNull)
         return (try converter.value(of: node, path: root, depth: 0), converter.lines)
       }
     } catch let error as YamlError {

@@ -1,6 +1,6 @@
 import Clients
 import EmbeddedCluster
-import Harness
+package import Harness
 package import Operations
 import RemoteHosts
 import Systems
@@ -27,6 +27,54 @@ extension SystemSpec {
 
   /// Throws if the system cannot carry out the plan, before anything is started.
   func check(_ plan: TestPlan, on hosts: ReachedHosts?) async throws {
+    try checkOptions(for: plan)
+    guard plan.schedule.disordersPackets else { return }
+    guard let hosts else { throw Self.needsNetem }
+    for host in hosts.hosts {
+      try await PacketDisorder.check(host.host, mixing: plan.schedule.mixesDuplicatingNetems)
+    }
+  }
+
+  /// Throws if the broker cannot carry out the plan or one of its faults. It contacts no host.
+  package func checkSupport(of plan: TestPlan) throws {
+    try checkOptions(for: plan)
+    if plan.schedule.disordersPackets, hosts == nil { throw Self.needsNetem }
+    for step in plan.schedule.steps {
+      let kind = step.fault.kind
+      if broker == .embedded, kind == .upgrade {
+        throw CommandFailure(
+          ExitStatus.usage, "step \(step.id) upgrades nodes, which the embedded broker cannot do")
+      }
+      if broker == .attached, ![FaultKind.cutClients, .resetClients, .heal].contains(kind) {
+        throw CommandFailure(
+          ExitStatus.usage,
+          "step \(step.id) is \(kind.rawValue), but on an attached cluster Stoat can disturb only "
+            + "its own connections")
+      }
+    }
+  }
+
+  /// Throws if the broker is not installed, or lacks the plan's queue types. It contacts no host,
+  /// so the run checks a RabbitMQ on remote hosts.
+  package func checkInstallation(for plan: TestPlan) async throws {
+    var local = self
+    if hosts != nil {
+      local.cuts = .relay
+      if broker == .attached { throw Self.attachedWithHosts }
+      if broker == .rabbitmq, plantedBugs.isEmpty { return }
+    }
+    _ = try await local.factory(on: nil, for: plan)
+  }
+
+  private static let needsNetem = CommandFailure(
+    ExitStatus.unavailable,
+    "the scenario drops, duplicates or reorders packets, which needs hosts with netem: give a "
+      + "host for each node with --hosts or --host")
+
+  static let attachedWithHosts = CommandFailure(
+    ExitStatus.usage, "--hosts and --host do not apply to an attached cluster: remove them")
+
+  private func checkOptions(for plan: TestPlan) throws {
     try checkConfiguration(of: plan)
     if broker == .attached { try checkAttached(plan) }
     if client != .stoat, plan.clients?.contains(where: { $0.connectionOwner != nil }) == true {
@@ -47,16 +95,6 @@ extension SystemSpec {
         ExitStatus.usage,
         "step \(step.id) is one-way-stream, which dropping packets cannot produce: "
           + "remove --cuts nft")
-    }
-    guard plan.schedule.disordersPackets else { return }
-    guard let hosts else {
-      throw CommandFailure(
-        ExitStatus.unavailable,
-        "the scenario drops, duplicates or reorders packets, which needs hosts with netem: give a "
-          + "host for each node with --hosts or --host")
-    }
-    for host in hosts.hosts {
-      try await PacketDisorder.check(host.host, mixing: plan.schedule.mixesDuplicatingNetems)
     }
   }
 

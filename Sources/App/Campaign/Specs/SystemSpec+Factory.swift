@@ -73,10 +73,7 @@ extension SystemSpec {
   }
 
   private func attached(on hosts: ReachedHosts?) throws -> SystemFactory {
-    guard hosts == nil else {
-      throw CommandFailure(
-        ExitStatus.usage, "--hosts and --host do not apply to an attached cluster: remove them")
-    }
+    guard hosts == nil else { throw Self.attachedWithHosts }
     let program = try Paths.nodeExecutable()
     let given = [
       ("--attach-ca", tls.authorities), ("--attach-certificate", tls.certificate),

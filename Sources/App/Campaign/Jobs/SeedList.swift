@@ -1,19 +1,17 @@
-import ArgumentParser
-import Campaign
 import Environment
 
 /// The value of `--seeds`: numbers and ranges with both ends, such as `1..10`, `1-10` or `1,5..7`.
-struct SeedList {
+package struct SeedList {
   private static let rangeSigns = ["...", "..=", "..", "-"]
 
   /// In the order in which they were written.
   private let ranges: [ClosedRange<UInt64>]
-  let count: Int
+  package let count: Int
   /// The number, if one was written alone. Each command gives it its own meaning.
-  let loneNumber: UInt64?
+  package let loneNumber: UInt64?
 
   /// Throws a usage error for anything else, for a repeated seed, and for more than `limit` seeds.
-  init(parsing text: String, limit: Int) throws {
+  package init(parsing text: String, limit: Int) throws {
     let parts = text.fields(separatedBy: ",", omittingEmpty: false)
     let ranges = try parts.map { try Self.range($0) }
     var total: UInt64 = 0
@@ -30,10 +28,10 @@ struct SeedList {
     loneNumber = Self.number(text)
   }
 
-  var all: [UInt64] { ranges.flatMap { Array($0) } }
+  package var all: [UInt64] { ranges.flatMap { Array($0) } }
 
   /// How the list was read, such as `4 seeds: 1, 5 to 7`.
-  var reading: String {
+  package var reading: String {
     let shown = ranges.prefix(10).map { range -> String in
       range.count == 1 ? "\(range.lowerBound)" : "\(range.lowerBound) to \(range.upperBound)"
     }
@@ -41,15 +39,8 @@ struct SeedList {
     return "\(count) \(count == 1 ? "seed" : "seeds"): \(shown.joined(separator: ", "))\(rest)"
   }
 
-  static func tooMany(limit: Int) -> CommandFailure {
+  package static func tooMany(limit: Int) -> CommandFailure {
     failure("too many seeds; this command takes at most \(limit)")
-  }
-
-  /// Throws if `--seed` was given as well.
-  static func refuseSeedOption() throws {
-    if ProgramArguments.has("--seed") {
-      throw CommandFailure(ExitStatus.usage, "use either --seed or --seeds, not both")
-    }
   }
 
   private static func range(_ text: String) throws -> ClosedRange<UInt64> {
@@ -69,19 +60,13 @@ struct SeedList {
         + "or 1,5,9")
   }
 
-  private static func number(_ text: String) -> UInt64? {
-    let words = text.lowercased().fields(separatedBy: " ")
-    return words.count == 1 ? Seed(argument: words[0])?.value : nil
+  /// One seed: decimal, or hexadecimal after `0x`.
+  package static func number(_ written: String) -> UInt64? {
+    let text = written.trimmingSpace.lowercased()
+    return text.hasPrefix("0x") ? UInt64(text.dropFirst(2), radix: 16) : UInt64(text)
   }
 
   private static func failure(_ problem: String) -> CommandFailure {
     CommandFailure(ExitStatus.usage, "--seeds: \(problem)")
-  }
-}
-
-extension ProgramArguments {
-  /// Whether the command line has this option, as `--name value` or as `--name=value`.
-  static func has(_ option: String) -> Bool {
-    ofCommand.contains { $0 == option || $0.hasBytePrefix(option + "=") }
   }
 }

@@ -1,0 +1,41 @@
+package import Campaign
+import CanonicalJSON
+import Digests
+
+extension CellID {
+  /// Members of a stored system that do not affect what is tested.
+  private static let incidental: Set<String> = [
+    "net_octet", "keep_data", "keep_remote", "attach_ca", "attach_certificate", "attach_key",
+    "identities", "ssh_config", "accept_new_host_keys", "directory",
+  ]
+
+  /// The ID of a spec that was made from options. `distinctions` are what else makes it another
+  /// configuration, such as an explicit expectation.
+  package init(of spec: RunSpec, distinctions: [String]) {
+    var normal = spec
+    normal.system.plantedBugs = Set(spec.system.plantedBugs).sorted()
+    if spec.system.broker != .rabbitmq {
+      normal.system.version = nil
+      normal.system.home = nil
+      normal.system.upgradeTo = nil
+    }
+    let parts: [JSONValue] = [
+      .string(spec.seedlessDigest ?? ""), .bool(spec.control != nil),
+      Self.essence(of: normal.json["system"] ?? JSONValue.null),
+      .array(distinctions.map(JSONValue.string)),
+    ]
+    self.init(digest: SHA256Digest.of(JSONValue.array(parts).bytes()).description)
+  }
+
+  /// Unset members are dropped too, so that a new option does not change existing IDs.
+  private static func essence(of value: JSONValue) -> JSONValue {
+    switch value {
+    case .array(let elements): return .array(elements.map { essence(of: $0) })
+    case .object(let members):
+      let unset: [JSONValue] = [.null, .bool(false), .array([])]
+      let kept = members.filter { !incidental.contains($0.name) && !unset.contains($0.value) }
+      return .object(kept.map { JSONMember($0.name, essence(of: $0.value)) })
+    default: return value
+    }
+  }
+}

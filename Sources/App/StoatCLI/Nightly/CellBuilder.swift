@@ -1,0 +1,87 @@
+import Campaign
+import Environment
+import Harness
+import Judging
+import Nightly
+import Operations
+import Scenarios
+import Systems
+
+/// Turns the combinations of a matrix into cells, through the options of `stoat compare`.
+struct CellBuilder {
+  private struct Installation: Hashable {
+    var system: SystemSpec
+    var kinds: [QueueKind]
+  }
+
+  /// Fault times depend on the seed, so each cell is checked with several.
+  private let seeds: [UInt64]
+  /// Looking for a RabbitMQ starts processes, so each is looked for once.
+  private var availableKinds: [SystemSpec: [QueueKind]] = [:]
+  private var checked: Set<Installation> = []
+
+  init(seeds: NightlyFile.Seeds?) {
+    if case .fixed(let fixed)? = seeds {
+      self.seeds = Array(fixed.prefix(10))
+    } else {
+      self.seeds = [1, 2, 3]
+    }
+  }
+
+  /// The cell, without its label; throws if it cannot run.
+  mutating func cell(of combination: MatrixCombination) async throws -> RunnableCell {
+    let command = try Compare.ofCell(combination.arguments)
+    let system = try command.system.spec()
+    if system.broker == .attached, command.system.system.lowercased() == "embedded" {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "--system embedded conflicts with an attached cluster: remove attach and attach-file, and "
+          + "unset \(AttachedBrokers.variable)")
+    }
+    let available = try await kinds(of: system)
+    let template = try JobTemplate(
+      command, scenario: command.plan.schedule, seed: seeds[0], on: system, available: available)
+    let words = QueueOptionSecrets.hidden(in: combination.arguments)
+    let prefix = command.system.reproductionPrefix(for: system) + "stoat compare "
+    let makeJob: @Sendable (UInt64) throws -> Job = { seed in
+      var again = Reproduction(arguments: words, isPlan: true)
+      again.add("--seed", "\(seed)")
+      return try template.job(seed: seed, reproduce: prefix + again.text)
+    }
+    let jobs = try seeds.map { try makeJob($0) }
+    let plan = jobs[0].spec.plan
+    try system.checkSupport(of: plan)
+    let installation = Installation(system: system, kinds: template.options.kinds)
+    if !checked.contains(installation) {
+      try await system.checkInstallation(for: plan)
+      checked.insert(installation)
+    }
+    var settings = combination.settings
+    if combination["scenario"] == nil {
+      settings.append(Cell.Setting("scenario", template.options.scenario.name))
+    }
+    let id = Self.id(of: jobs[0], combination, expect: command.output.expect)
+    return RunnableCell(Cell(id: id, label: "", settings: settings), job: makeJob)
+  }
+
+  private mutating func kinds(of system: SystemSpec) async throws -> [QueueKind] {
+    if let known = availableKinds[system] { return known }
+    let found = try await system.availableKinds()
+    availableKinds[system] = found
+    return found
+  }
+
+  private static func id(
+    of job: Job, _ combination: MatrixCombination, expect: String?
+  ) -> CellID {
+    var spec = job.spec
+    var distinctions = spec.system.addresses.map { "vhost " + $0.credentials.virtualHost }
+    if let expect {
+      distinctions.append("expect " + (job.expectation?.text ?? expect.lowercased()))
+    }
+    // As the file writes them, so that the ID survives moving the file with these directories.
+    spec.system.home = combination["rabbitmq-home"]?.shown
+    spec.system.upgradeTo = combination["upgrade-to"]?.shown
+    return CellID(of: spec, distinctions: distinctions)
+  }
+}

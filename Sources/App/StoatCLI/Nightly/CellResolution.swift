@@ -1,0 +1,116 @@
+import Campaign
+import Environment
+import Nightly
+
+/// A nightly file whose cells have all passed the checks of `stoat compare`. Nothing is started.
+struct ResolvedMatrix {
+  let file: NightlyFile
+  /// In the order of the file, without duplicates and without the canary.
+  let cells: [RunnableCell]
+  let canary: RunnableCell
+  /// The cells of `scenario: all` that cannot run, each with the reason.
+  let skipped: [String]
+
+  init(path: String) async throws {
+    let file = try Self.read(path)
+    let combinations = try file.combinations(options: Compare.matrixOptions())
+    var builder = CellBuilder(seeds: file.seeds)
+    var cells: [RunnableCell] = []
+    var ids: Set<CellID> = []
+    var runnable: Set<[Cell.Setting]> = []
+    var failures: [CellFailure] = []
+    for combination in combinations {
+      do {
+        let cell = try await builder.cell(of: combination)
+        if ids.insert(cell.cell.id).inserted { cells.append(cell) }
+        runnable.insert(combination.settingsBesidesScenario)
+      } catch {
+        let failure = CellFailure(combination: combination, cause: CommandFailure(error))
+        guard combination["scenario"]?.isOptional == true else {
+          throw failure.located(in: file, among: combinations)
+        }
+        failures.append(failure)
+      }
+    }
+    // If no scenario can run with a set of options, the options are at fault.
+    for failure in failures where !runnable.contains(failure.combination.settingsBesidesScenario) {
+      throw failure.located(in: file, among: combinations)
+    }
+    let labels = CellLabels.labels(of: cells.map(\.cell))
+    for place in cells.indices { cells[place].cell.label = labels[place] }
+    for warning in file.unmatchedAcceptances(among: cells.map(\.cell)) {
+      Terminal.complain("warning: \(warning)")
+    }
+    self.file = file
+    self.cells = cells
+    canary = try Canary.cell()
+    skipped = failures.map { failure -> String in
+      let label = CellLabels.label(of: failure.combination.distinctions(among: combinations))
+      return "\(label): \(failure.cause.message)"
+    }
+  }
+
+  /// An error may quote a misplaced URI.
+  private static func read(_ path: String) throws -> NightlyFile {
+    do {
+      return try NightlyFile(reading: path)
+    } catch {
+      let failure = CommandFailure(error)
+      throw CommandFailure(failure.status, Passwords.hidden(in: failure.message))
+    }
+  }
+}
+
+/// Why a combination cannot run.
+private struct CellFailure {
+  let combination: MatrixCombination
+  let cause: CommandFailure
+
+  func located(in file: NightlyFile, among all: [MatrixCombination]) -> CommandFailure {
+    var problem = cause.message
+    let distinctions = combination.distinctions(among: all)
+    if !distinctions.isEmpty {
+      let entry = distinctions.map { setting -> String in
+        let value = setting.value.contains(byte: ",") ? "[\(setting.value)]" : setting.value
+        return "\(setting.name): \(value)"
+      }
+      problem = "cell {\(entry.joined(separator: ", "))}: \(problem)"
+      if cause.status != ExitStatus.corrupt { problem += "; to skip this cell, add it to exclude" }
+    }
+    let isMissing = cause.status == ExitStatus.unavailable
+    return file.failure(
+      at: culprit?.line, problem, status: isMissing ? cause.status : ExitStatus.corrupt)
+  }
+
+  /// The value that the message is most likely about: one that it quotes, one whose option it
+  /// names, a file or version that it mentions, or else the scenario.
+  private var culprit: MatrixValue? {
+    let (message, values) = (cause.message, combination.values)
+    let words = message.split { !$0.isLetter && $0 != "-" }.map { String($0) }
+    let quoted = values.first { value in
+      let names = value.items.map { $0.cut(atFirst: "=")?.before ?? $0 }
+      return names.contains { message.contains("\"\($0)\"") || message.contains("'\($0)'") }
+    }
+    if let quoted { return quoted }
+    for word in words {
+      if let name = word.removingBytePrefix("--"), let named = combination[name] { return named }
+    }
+    let mentioned = values.last { $0.shown.contains(byte: ".") && message.contains($0.shown) }
+    return mentioned ?? combination["scenario"] ?? values.last
+  }
+}
+
+extension MatrixCombination {
+  /// The options without credentials.
+  var settings: [Cell.Setting] { values.map { Cell.Setting($0.name, $0.shown) } }
+
+  fileprivate var settingsBesidesScenario: [Cell.Setting] {
+    settings.filter { $0.name != "scenario" }
+  }
+
+  /// The settings that not every combination has.
+  fileprivate func distinctions(among all: [MatrixCombination]) -> [Cell.Setting] {
+    let differing = values.filter { value in all.contains { $0[value.name]?.items != value.items } }
+    return differing.map { Cell.Setting($0.name, $0.shown) }
+  }
+}
