@@ -107,6 +107,7 @@ struct Matrix: Sendable {
       for place in matching { originals[place] = Self.merge(extra, into: originals[place]) }
       if matching.isEmpty { added.append(entry) }
     }
+    if axes.isEmpty, include.isEmpty, !shared.isEmpty { added = [[]] }
     guard !originals.isEmpty || !added.isEmpty else {
       throw error(
         at: line,

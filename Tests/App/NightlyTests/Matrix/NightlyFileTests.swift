@@ -60,6 +60,10 @@ import Testing
     #expect(try MatrixFiles.cells(yaml) == expected)
   }
 
+  @Test func optionsWithoutAMatrixAreOneCell() throws {
+    #expect(try MatrixFiles.cells("options: {nodes: 3}") == ["--nodes 3"])
+  }
+
   @Test func allIsEveryLibraryScenarioWithFaults() throws {
     let file = try MatrixFiles.file("matrix: {scenario: all, exclude: [{scenario: losing}]}")
     let values = try file.combinations(options: MatrixFiles.options).compactMap { $0["scenario"] }
