@@ -1,26 +1,31 @@
 import ArgumentParser
 import Campaign
 import Judging
+import Nightly
 import Store
 
-/// `stoat bundle`: a run in one file, signed if somebody wants to answer for it.
+/// `stoat bundle`: a run or a night in one file, optionally signed.
 struct Bundle: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Pack a run into one file, optionally signed.",
+    abstract: "Pack a run or a night into one file, optionally signed.",
     discussion: """
       A bundle is a .tar.gz file with the manifest and the files that it lists. With --sign, \
       ssh-keygen signs the manifest, so stoat verify detects changes by anyone who lacks the \
       private key. The key's owner can still change the files and sign again. stoat check, report \
-      and replay read bundles directly.
+      and replay read the bundle of a run directly.
+
+      The bundle of a night has its plan, run records, summaries and run directories.
 
       Example:
         stoat bundle runs/latest run.tar.gz --sign ~/.ssh/id_ed25519
+        stoat bundle nightly-store/latest night.tar.gz
       """)
 
-  @Argument(help: "The run directory.", completion: .directory)
+  @Argument(
+    help: "The directory of a run, a night or a store (the latest night).", completion: .directory)
   var directory: String
 
-  @Argument(help: "The file to write; it must not exist. (default: RUN-NAME.tar.gz)")
+  @Argument(help: "The file to write; it must not exist. (default: DIRECTORY-NAME.tar.gz)")
   var file: String?
 
   @Option(
@@ -32,8 +37,9 @@ struct Bundle: AsyncParsableCommand {
   var sign: String?
 
   func run() async throws {
-    let run = RunDirectory(existing: Paths.absolute(directory))
-    guard Paths.isFile(run.plan) else {
+    let night = try NightEvidence(at: Paths.absolute(directory))
+    let run = night?.directory ?? RunDirectory(existing: Paths.absolute(directory))
+    guard night != nil || Paths.isFile(run.plan) else {
       throw CommandFailure(
         ExitStatus.usage, "\(directory) has no plan.json: it is not a run directory")
     }
@@ -41,11 +47,18 @@ struct Bundle: AsyncParsableCommand {
     if Paths.isFile(target) || Paths.isDirectory(target) {
       throw CommandFailure(ExitStatus.usage, "\(target) exists; choose another file name")
     }
+    let content = try night?.writeManifest()
+    for warning in content?.warnings ?? [] { Terminal.complain("warning: \(warning)") }
     if let key = sign {
       // Ctrl-C at the passphrase prompt then ends in exit(), which removes the scratch directory.
       try await InterruptWatch.run({ try await ManifestSignature.sign(run, with: key) }, end: {})
     }
-    for warning in try RunBundle.pack(run, to: target) { Terminal.complain("warning: \(warning)") }
+    if let content {
+      try night?.pack(content, to: target)
+    } else {
+      let warnings = try RunBundle.pack(run, to: target)
+      for warning in warnings { Terminal.complain("warning: \(warning)") }
+    }
     Terminal.say(Readable.printable(target))
   }
 }

@@ -2,17 +2,21 @@ import ArgumentParser
 import Campaign
 import Hosts
 import Judging
+import Nightly
 import Store
 
 /// `stoat verify`: whether the files of a run are what they were, and say what its history says.
 struct Verify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Verify the files, results and signature of a run.",
+    abstract: "Verify the files, results and signature of a run or a night.",
     discussion: """
       Answers three questions: do the files match the digests in the manifest, do the recorded \
       counts and verdicts follow from the plan and the history, and who signed the manifest? If a \
       checker was fixed after the run, both results are shown. Wording, the environment and \
       reports rendered by another version are protected only by the manifest and its signature.
+
+      In a night of stoat nightly, every run is verified in this way, and the run records and \
+      summary.json are compared with the results and the plan.
 
       Exit codes: 0 verified, 65 a check failed, 2 a check could not be made.
 
@@ -20,13 +24,15 @@ struct Verify: AsyncParsableCommand {
         stoat verify run.tar.gz --signers allowed_signers
       """)
 
-  @Argument(help: "Run directories or bundles.", completion: .file())
+  @Argument(
+    help: "Bundles, or directories of runs, nights or stores (the latest night).",
+    completion: .file())
   var runs: [String]
 
   @Option(
     help: """
       A file of trusted signers, in the allowed signers format of ssh-keygen(1). Verification \
-      fails unless one of them signed the run. (default: accept any key, or no signature)
+      fails unless one of them signed the manifest. (default: accept any key, or no signature)
       """,
     completion: .file())
   var signers: String?
@@ -68,7 +74,8 @@ struct Verify: AsyncParsableCommand {
 
   private static func verify(path: String, signers: AllowedSigners?) async throws -> Bool? {
     guard Paths.isFile(path) else {
-      return try await show(RunDirectory(existing: path), isBundle: false, signers: signers)
+      let directory = try NightEvidence(at: path)?.directory ?? RunDirectory(existing: path)
+      return try await show(directory, isBundle: false, signers: signers)
     }
     do {
       return try await RunBundle.withContent(of: path) { directory in
@@ -84,25 +91,27 @@ struct Verify: AsyncParsableCommand {
   private static func show(
     _ directory: RunDirectory, isBundle: Bool, signers: AllowedSigners?
   ) async throws -> Bool? {
-    var verification = try await onOwnThread {
-      try RunVerification(of: directory.path, isBundle: isBundle)
+    let isNight = RunBundle.isNight(directory)
+    var points = try await onOwnThread { () throws -> [RunVerification.Point] in
+      if isNight { return NightVerification(of: directory, isBundle: isBundle).points }
+      return try RunVerification(of: directory.path, isBundle: isBundle).points
     }
     let signature = await ManifestSignature.check(directory, signers: signers)
-    verification.add(signature)
+    points.append(signature)
     for question in RunVerification.Question.allCases {
-      Terminal.say(heading(question))
-      for point in verification.points where point.question == question {
+      Terminal.say(heading(question, isNight: isNight))
+      for point in points where point.question == question {
         Terminal.say("  \(mark(point.status)) \(Readable.printable(point.text))")
       }
     }
-    return verification.isGood
+    return RunVerification.isGood(points)
   }
 
-  private static func heading(_ question: RunVerification.Question) -> String {
+  private static func heading(_ question: RunVerification.Question, isNight: Bool) -> String {
     switch question {
     case .files: "Are the files intact?"
-    case .results: "Do the results follow from the history?"
-    case .signature: "Who signed the run?"
+    case .results: "Do the results follow from the \(isNight ? "histories" : "history")?"
+    case .signature: "Who signed the \(isNight ? "night" : "run")?"
     }
   }
 

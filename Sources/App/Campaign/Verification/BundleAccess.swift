@@ -30,6 +30,11 @@ package enum BundleAccess {
   /// Unpacks and checks a bundle in an empty directory.
   static func unpack(_ path: String, into scratch: String) throws -> RunDirectory {
     let run = try RunBundle.unpack(path, into: scratch)
+    if RunBundle.isNight(run) {
+      throw CommandFailure(
+        ExitStatus.corrupt,
+        "\(path): a bundle of a night, not of a run; extract it with tar and name one of its runs")
+    }
     let problem: String?
     do {
       problem = try RunManifest(in: run)?.differences(in: run, isBundle: true).first?.description

@@ -2,7 +2,7 @@ import CanonicalJSON
 import Environment
 import Glibc
 import Hosts
-import Store
+package import Store
 
 /// What files a run's directory held when the run was over, each with its SHA-256: manifest.json.
 ///
@@ -10,18 +10,25 @@ import Store
 ///
 /// It shows what was changed since by accident or in part. Who changes it too is found out by
 /// judging the history again, or by a signature of the manifest.
-struct RunManifest: Hashable, Sendable {
+package struct RunManifest: Hashable, Sendable {
+  /// What a manifest covers. A signed manifest of one format cannot stand in for the other.
+  package enum Format: String, Sendable {
+    case run = "stoat-manifest"
+    case night = "stoat-night-manifest"
+  }
+
   /// A file that does not match the manifest.
-  struct Difference: Hashable, Sendable, CustomStringConvertible {
-    enum Kind: Hashable, Sendable {
+  package struct Difference: Hashable, Sendable, CustomStringConvertible {
+    /// How the file differs.
+    package enum Kind: Hashable, Sendable {
       case missing, unlisted, changed
       case unreadable(String)
     }
 
-    var path: String
-    var kind: Kind
+    package var path: String
+    package var kind: Kind
 
-    var description: String {
+    package var description: String {
       switch kind {
       case .missing: "\(path): listed in the manifest, but missing"
       case .unlisted: "\(path): not in the manifest"
@@ -32,34 +39,41 @@ struct RunManifest: Hashable, Sendable {
   }
 
   /// What it is called in the run's directory.
-  static let name = "manifest.json"
-  static let signatureName = name + ".sig"
+  package static let name = "manifest.json"
+  package static let signatureName = name + ".sig"
   /// The digest of the running program, as environment.json states it; nil without /proc.
   static let thisProgram: String? = (try? FileDigest.text(of: "/proc/self/exe")).map {
     "sha256:\($0)"
   }
-  private static let format = "stoat-manifest"
   private static let version: Int64 = 1
   /// How deep directories may lie in each other.
   private static let deepest = 16
 
+  private let format: Format
   /// The digest of the program that last wrote the results and reports; nil in older manifests.
   private(set) var writer: String?
   /// Hexadecimal digests by relative path. Keys are bytes: Strings with different bytes can be
   /// equal.
   private var digests: [[UInt8]: String] = [:]
 
-  var count: Int { digests.count }
+  package var count: Int { digests.count }
 
   /// A manifest of all files in a directory.
   init(of directory: RunDirectory) throws {
-    for path in Self.files(in: directory) {
+    try self.init(of: directory, files: Self.files(in: directory), format: .run)
+  }
+
+  /// A manifest of `files`, which are relative to the directory.
+  package init(of directory: RunDirectory, files: [String], format: Format) throws {
+    self.format = format
+    for path in files {
       digests[Array(path.utf8)] = try FileDigest.text(of: "\(directory.path)/\(path)")
     }
   }
 
   /// The manifest in a directory; nil if there is none. Throws `PlanError` if it is none.
-  init?(in directory: RunDirectory) throws {
+  package init?(in directory: RunDirectory, format: Format = .run) throws {
+    self.format = format
     let path = "\(directory.path)/\(Self.name)"
     let bytes: [UInt8]
     do throws(StoreError) {
@@ -77,9 +91,9 @@ struct RunManifest: Hashable, Sendable {
 
   private mutating func read(_ text: String) throws(JSONError) {
     let reader = try JSONReader(JSONValue(parsing: text), path: "manifest")
-    let format = try reader.member("format")
-    guard try format.string() == Self.format else {
-      throw format.mismatch(expected: "\"\(Self.format)\"")
+    let stated = try reader.member("format")
+    guard try stated.string() == format.rawValue else {
+      throw stated.mismatch(expected: "\"\(format.rawValue)\"")
     }
     let version = try reader.member("version")
     guard try version.integer(in: Int64.min...Int64.max) == Self.version else {
@@ -95,13 +109,13 @@ struct RunManifest: Hashable, Sendable {
   }
 
   /// Writes it into a directory.
-  func write(to directory: RunDirectory) throws(StoreError) {
+  package func write(to directory: RunDirectory) throws(StoreError) {
     let sorted = digests.sorted { $0.key.lexicographicallyPrecedes($1.key) }
     let files = sorted.map { path, digest -> JSONValue in
       ["path": .string(String(decoding: path, as: UTF8.self)), "sha256": .string(digest)]
     }
     var members = [
-      JSONMember("format", .string(Self.format)), JSONMember("version", .integer(Self.version)),
+      JSONMember("format", .string(format.rawValue)), JSONMember("version", .integer(Self.version)),
     ]
     if let writer { members.append(JSONMember("written_by", .string(writer))) }
     members.append(JSONMember("files", .array(files)))
@@ -122,13 +136,21 @@ struct RunManifest: Hashable, Sendable {
   }
 
   /// Whether a bundle may hold this file: it is listed, or is the manifest or its signature.
-  func covers(_ path: String) -> Bool {
+  package func covers(_ path: String) -> Bool {
     digests[Array(path.utf8)] != nil || path == Self.name || path == Self.signatureName
   }
 
   /// How the files of a directory differ from the manifest. Derived files are ignored, except in a
   /// bundle, where nothing may escape the signature.
   func differences(in directory: RunDirectory, isBundle: Bool) -> [Difference] {
+    differences(in: directory) { !isBundle && Self.isDerived($0) }
+  }
+
+  /// How the files of a directory differ from the manifest. A file that is not listed is no
+  /// difference if `mayBeUnlisted` says so.
+  package func differences(
+    in directory: RunDirectory, mayBeUnlisted: (String) -> Bool
+  ) -> [Difference] {
     let present = Self.entries(in: directory)
     let known = Set(present.map { Array($0.utf8) })
     let missing = digests.keys.filter { !known.contains($0) }
@@ -141,7 +163,7 @@ struct RunManifest: Hashable, Sendable {
           continue
         }
         differences.append(Difference(path: path, kind: kind))
-      } else if !covers(path), isBundle || !Self.isDerived(path) {
+      } else if !covers(path), !mayBeUnlisted(path) {
         differences.append(Difference(path: path, kind: .unlisted))
       }
     }
@@ -166,7 +188,7 @@ struct RunManifest: Hashable, Sendable {
 extension RunManifest {
   /// Whether Stoat writes this file after the run without listing it: the output of `stoat check
   /// --explain`, or what an interrupted update of the manifest left.
-  static func isDerived(_ path: String) -> Bool {
+  package static func isDerived(_ path: String) -> Bool {
     path.hasBytePrefix("explained/") || path.hasBytePrefix("control/explained/")
       || path == name + ".new"
   }
@@ -178,7 +200,7 @@ extension RunManifest {
 
   /// All files in a directory and below it, by their relative paths, in order. A directory that is
   /// nested too deeply is listed itself, so that it hides nothing.
-  static func entries(in directory: RunDirectory) -> [String] {
+  package static func entries(in directory: RunDirectory) -> [String] {
     let machine = LocalHost()
     func list(_ prefix: String, _ depth: Int) -> [String] {
       machine.directoryEntries("\(directory.path)/\(prefix)").flatMap { name -> [String] in

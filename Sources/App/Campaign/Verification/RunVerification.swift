@@ -27,6 +27,12 @@ package struct RunVerification: Sendable {
     package var question: Question
     package var status: Status
     package var text: String
+
+    package init(question: Question, status: Status, text: String) {
+      self.question = question
+      self.status = status
+      self.text = text
+    }
   }
 
   /// The most differences of one kind that are listed.
@@ -50,13 +56,13 @@ package struct RunVerification: Sendable {
     }
   }
 
+  package var isGood: Bool? { Self.isGood(points) }
+
   /// False if a check failed; otherwise nil if one could not be decided.
-  package var isGood: Bool? {
+  package static func isGood(_ points: [Point]) -> Bool? {
     if points.contains(where: { $0.status == .failed }) { return false }
     return points.contains { $0.status == .unknown } ? nil : true
   }
-
-  package mutating func add(_ point: Point) { points.append(point) }
 
   private mutating func add(_ question: Question, _ status: Status, _ text: String) {
     points.append(Point(question: question, status: status, text: text))
