@@ -94,7 +94,7 @@ package struct CampaignPage {
   }
 
   /// Encodes `:`, `?` and `#` too, so that no path reads as a scheme, a query or a fragment.
-  static func percentEncoded(_ path: String) -> String {
+  package static func percentEncoded(_ path: String) -> String {
     let unreserved = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~/".utf8
     return path.utf8.map { byte -> String in
       if unreserved.contains(byte) { return String(UnicodeScalar(byte)) }

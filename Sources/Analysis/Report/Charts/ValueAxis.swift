@@ -3,7 +3,7 @@ import Glibc
 import Judging
 
 /// A vertical axis: from values to heights between 0 (bottom) and 1 (top), with labelled ticks.
-struct ValueAxis: Hashable {
+package struct ValueAxis: Hashable {
   /// A line across the chart.
   struct Tick: Hashable {
     var value: Double
@@ -59,7 +59,7 @@ struct ValueAxis: Hashable {
   }
 
   /// 1, 2 or 5 times a power of ten, and not below `least`, which must be above zero.
-  static func roundStep(atLeast least: Double) -> Double {
+  package static func roundStep(atLeast least: Double) -> Double {
     precondition(least > 0, "an axis needs a step above zero")
     var power = 1.0
     while power > least { power /= 10 }

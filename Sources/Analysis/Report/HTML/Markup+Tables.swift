@@ -1,5 +1,5 @@
 /// A table for the HTML report; row headers are the first cells, column headers the headings.
-struct MarkupTable {
+package struct MarkupTable {
   /// One cell.
   struct Cell {
     var content: Markup
@@ -56,7 +56,7 @@ struct MarkupTable {
   }
 
   /// A container that can be scrolled with the keyboard, too.
-  static func scrolling(_ table: Markup, label: String) -> Markup {
+  package static func scrolling(_ table: Markup, label: String) -> Markup {
     .tag(
       "div", ["class": "scroll", "role": "region", "tabindex": "0", "aria-label": label], table)
   }

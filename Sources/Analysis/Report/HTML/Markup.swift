@@ -4,20 +4,20 @@
 ///
 /// Tag and attribute names are literals, so that no foreign text can become markup. What it makes
 /// is well-formed XML as well, so that a strict parser can check it.
-struct Markup: Hashable, Sendable {
+package struct Markup: Hashable, Sendable {
   /// The source text.
-  private(set) var source = ""
+  package private(set) var source = ""
 
   /// Nothing.
-  init() {}
+  package init() {}
 
   /// A text, cut to what a report shows of one.
-  init(_ text: String) {
+  package init(_ text: String) {
     source = MarkupText.escaped(MarkupText.bounded(text))
   }
 
   /// A text of any length.
-  init(whole text: String) {
+  package init(whole text: String) {
     source = MarkupText.escaped(text)
   }
 
@@ -32,18 +32,18 @@ struct Markup: Hashable, Sendable {
   }
 
   /// Pieces one after the other.
-  init(joining pieces: [Markup], separator: Markup = Markup()) {
+  package init(joining pieces: [Markup], separator: Markup = Markup()) {
     for (place, piece) in pieces.enumerated() {
       if place > 0 { source += separator.source }
       source += piece.source
     }
   }
 
-  var isEmpty: Bool { source.isEmpty }
+  package var isEmpty: Bool { source.isEmpty }
 
-  static func += (lhs: inout Markup, rhs: Markup) { lhs.source += rhs.source }
+  package static func += (lhs: inout Markup, rhs: Markup) { lhs.source += rhs.source }
 
-  static func + (lhs: Markup, rhs: Markup) -> Markup {
+  package static func + (lhs: Markup, rhs: Markup) -> Markup {
     var sum = lhs
     sum += rhs
     return sum
@@ -52,19 +52,19 @@ struct Markup: Hashable, Sendable {
 
 extension Markup {
   /// Attributes in order; those that are nil are left out.
-  typealias Attributes = KeyValuePairs<StaticString, String?>
+  package typealias Attributes = KeyValuePairs<StaticString, String?>
 
-  private static let voidNames: Set<String> = ["meta", "br", "hr", "col"]
+  private static let voidNames: Set<String> = ["meta", "br", "hr", "col", "link", "input"]
 
   /// An element with its content.
-  static func tag(
+  package static func tag(
     _ name: StaticString, _ attributes: Attributes = [:], _ content: Markup...
   ) -> Markup {
     tag(name, attributes, joining: content)
   }
 
   /// An element with a list of pieces as its content.
-  static func tag(
+  package static func tag(
     _ name: StaticString, _ attributes: Attributes = [:], joining content: [Markup]
   ) -> Markup {
     var element = Markup()
@@ -85,18 +85,18 @@ extension Markup {
 
 extension Markup: ExpressibleByStringInterpolation {
   /// Collects text, which it escapes, and markup.
-  struct StringInterpolation: StringInterpolationProtocol {
+  package struct StringInterpolation: StringInterpolationProtocol {
     fileprivate var markup = Markup()
 
-    init(literalCapacity: Int, interpolationCount: Int) {
+    package init(literalCapacity: Int, interpolationCount: Int) {
       markup.source.reserveCapacity(literalCapacity)
     }
 
-    mutating func appendLiteral(_ literal: String) { markup += Markup(whole: literal) }
-    mutating func appendInterpolation(_ text: String) { markup += Markup(text) }
-    mutating func appendInterpolation(_ piece: Markup) { markup += piece }
+    package mutating func appendLiteral(_ literal: String) { markup += Markup(whole: literal) }
+    package mutating func appendInterpolation(_ text: String) { markup += Markup(text) }
+    package mutating func appendInterpolation(_ piece: Markup) { markup += piece }
   }
 
-  init(stringLiteral value: String) { self.init(whole: value) }
-  init(stringInterpolation: StringInterpolation) { self = stringInterpolation.markup }
+  package init(stringLiteral value: String) { self.init(whole: value) }
+  package init(stringInterpolation: StringInterpolation) { self = stringInterpolation.markup }
 }

@@ -7,9 +7,11 @@ enum MarkupText {
 
   /// `text` for element content and quoted attributes; control characters become spaces.
   static func escaped(_ text: some StringProtocol) -> String {
+    var whole = String(text)
+    if whole.withUTF8({ isPlain($0) }) { return whole }
     var escaped = ""
     escaped.reserveCapacity(text.utf8.count)
-    for scalar in Readable.printable(String(text)).unicodeScalars {
+    for scalar in Readable.printable(whole).unicodeScalars {
       switch scalar {
       case "&": escaped += "&amp;"
       case "<": escaped += "&lt;"
@@ -21,6 +23,21 @@ enum MarkupText {
       }
     }
     return escaped
+  }
+
+  /// Whether the bytes are printable ASCII without `"`, `&`, `'`, `<` and `>`. Most texts are, and
+  /// need no lookup of Unicode properties.
+  private static func isPlain(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
+    var index = 0
+    while index < bytes.count {
+      let byte = bytes[index]
+      if byte < 0x20 || byte > 0x7E { return false }
+      if byte == 0x22 || byte == 0x26 || byte == 0x27 || byte == 0x3C || byte == 0x3E {
+        return false
+      }
+      index += 1
+    }
+    return true
   }
 
   /// The beginning of a text that is longer than `limit`, and how much is missing.

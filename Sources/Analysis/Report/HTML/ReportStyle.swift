@@ -1,10 +1,14 @@
 /// The style sheet and the script of the HTML report; both stand in the page itself.
-enum ReportStyle {
+package enum ReportStyle {
   /// Everything for the page's head.
-  static var sheet: Markup {
-    .tag(
-      "style", [:], Markup(whole: Palette.declarations), page, blocks, tables, charts,
-      DiagramDrawing.sheet, media)
+  static var sheet: Markup { .tag("style", [:], rules) }
+
+  /// The CSS, with the palette.
+  package static var rules: Markup {
+    Markup(joining: [
+      Markup(whole: Palette.declarations), page, blocks, tables, charts, DiagramDrawing.sheet,
+      media,
+    ])
   }
 
   /// Folds what is secondary, which is open without a script and on paper.

@@ -2,9 +2,19 @@
 
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
-// The compiler lists the script as a dependency, so editing it rebuilds the program.
+// The compiler lists each file as a dependency, so editing one rebuilds the program.
 static const unsigned char debian_script[] = {
 #embed "../../../../scripts/rabbitmq" suffix(, 0)
 };
 
+static const unsigned char dashboard_style[] = {
+#embed "../../../App/Nightly/Assets/dashboard.css" suffix(, 0)
+};
+
+static const unsigned char dashboard_script[] = {
+#embed "../../../App/Nightly/Assets/dashboard.js" suffix(, 0)
+};
+
 const char *stoat_debian_script(void) { return (const char *)debian_script; }
+const char *stoat_dashboard_style(void) { return (const char *)dashboard_style; }
+const char *stoat_dashboard_script(void) { return (const char *)dashboard_script; }

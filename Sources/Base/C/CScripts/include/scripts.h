@@ -4,4 +4,8 @@
 /// The text of scripts/rabbitmq, which an installed program needs without a checkout.
 const char *_Nonnull stoat_debian_script(void);
 
+/// The texts of dashboard.css and dashboard.js in Sources/App/Nightly/Assets.
+const char *_Nonnull stoat_dashboard_style(void);
+const char *_Nonnull stoat_dashboard_script(void);
+
 #endif

@@ -1,0 +1,104 @@
+import Report
+
+/// A night's answer, with which both the index and the night's page open.
+struct NightOverview {
+  /// What the status filter offers on those pages.
+  static let statuses: [String] =
+    NightSummary.CellTally.State.allCases.map(\.rawValue)
+    + TrackedFinding.Status.allCases.map(\.rawValue)
+
+  let summary: NightSummary
+
+  /// `link` leads from either page to the other.
+  func markup(link: Markup) -> Markup {
+    let night = summary.night
+    let started = Readable.time(unixNanoseconds: Int64(night.plan.started) &* 1_000_000_000)
+    let elapsed = Readable.duration(night.status.elapsed)
+    var facts: [String] = ["Stoat nightly", "started \(started)", "took \(elapsed)"]
+    if let shard = night.status.shard { facts.append("shard " + shard.description) }
+    let eyebrow = Markup(facts.joined(separator: " · "))
+    let title: String = "Night " + night.plan.id.description
+    let warnings = summary.warnings.map { DashboardPage.paragraph($0, style: "doubtful") }
+    return Markup.tag(
+      "header", [:], Markup.tag("p", ["class": "eyebrow"], eyebrow, link),
+      Markup.tag("h1", [:], Markup(title)), verdict, counts, Markup(joining: warnings))
+  }
+
+  private var verdict: Markup {
+    var content = [Markup.tag("strong", [:], Markup(summary.headline))]
+    let gaps = summary.gaps.map { Markup.tag("li", [:], Markup($0)) }
+    if !gaps.isEmpty { content.append(Markup.tag("ul", [:], joining: gaps)) }
+    let tone: String =
+      switch summary.exitCode {
+      case 0: "good"
+      case 1: "bad"
+      default: "doubtful"
+      }
+    return Markup.tag("div", ["class": "verdict " + tone], joining: content)
+  }
+
+  private var counts: Markup {
+    let finished = Readable.count(total(\.finished)) + " of " + Readable.count(total(\.planned))
+    let canaryTone: String =
+      switch summary.canary {
+      case .detected: "good"
+      case .missed: "bad"
+      case .notRun: "faint"
+      }
+    let tiles: [Markup] = [
+      tile("Runs finished", finished),
+      count("Failing", total(\.failing), tone: "bad"),
+      count("Inconclusive", total(\.inconclusive), tone: "doubtful"),
+      count("Errors", total(\.errors), tone: "doubtful"),
+      count("Not run", total(\.notRun), tone: "doubtful"),
+      count("Retries", summary.retries, tone: "doubtful"),
+      tile("Canary", DashboardPage.words(summary.canary.rawValue), tone: canaryTone),
+      tile("Exit code", String(summary.exitCode)),
+    ]
+    return Markup.tag("dl", ["class": "counts"], joining: tiles)
+  }
+
+  private func total(_ field: KeyPath<NightSummary.CellTally, Int>) -> Int {
+    summary.cells.reduce(0) { $0 + $1[keyPath: field] }
+  }
+
+  private func count(_ name: String, _ count: Int, tone: String) -> Markup {
+    tile(name, Readable.count(count), tone: count > 0 ? tone : nil)
+  }
+
+  private func tile(_ name: String, _ value: String, tone: String? = nil) -> Markup {
+    Markup.tag(
+      "div", [:], Markup.tag("dt", [:], Markup(name)),
+      Markup.tag("dd", ["class": tone], Markup(value)))
+  }
+}
+
+extension NightSummary.CellTally.State {
+  /// Tells the states apart without colour.
+  var symbol: String {
+    switch self {
+    case .failing: "✗"
+    case .notRun: "○"
+    case .incomplete: "?"
+    case .accepted: "≈"
+    case .passed: "✓"
+    }
+  }
+
+  var badge: Markup {
+    DashboardPage.badge(symbol + " " + DashboardPage.words(rawValue), style: rawValue)
+  }
+}
+
+extension Cell {
+  /// The options, such as `scenario: kill-leader · nodes: 5`.
+  var settingsLine: String {
+    settings.map { "\($0.name): \($0.value)" }.joined(separator: " · ")
+  }
+
+  /// What the text filter searches.
+  var searchTerms: [String] { [label, id.description, settingsLine] }
+
+  /// Of its runs on a night's page.
+  var anchor: String { "cell-\(id)" }
+}
