@@ -5,6 +5,7 @@ import Glibc
 import Hosts
 import RemoteHosts
 import Judging
+import Nightly
 import Running
 import Store
 
@@ -29,7 +30,7 @@ struct Heal: AsyncParsableCommand {
   @Argument(help: "Run directories. (default: all under --runs-directory)")
   var directories: [String] = []
 
-  @Option(help: "Where to look for run directories.")
+  @Option(help: "Where to look for run directories; it may be a store of stoat nightly.")
   var runsDirectory = usualDirectory
 
   @Flag(help: "Also clean up active runs, which breaks them.")
@@ -125,8 +126,12 @@ struct Heal: AsyncParsableCommand {
       else { return [name] }
       return inner.filter { $0 != "latest" }.map { "\(name)/\($0)" }
     }
+    var candidates = names.map { "\(runsDirectory)/\($0)" }
+    for path in [runsDirectory] + candidates where NightStore.isStore(path) {
+      candidates += StoredRuns.allDirectories(inStore: path)
+    }
     // One that nobody may look into may be a run.
-    let runs = names.map { "\(runsDirectory)/\($0)" }.filter { name in
+    let runs = candidates.filter { name in
       Paths.isDirectory(name) && Paths.readableEntries(of: name).map(Self.isRun) ?? true
     }
     if runs.isEmpty { Terminal.say("nothing to undo: no run is in \(place). \(Self.advice)") }

@@ -62,13 +62,24 @@ extension InterruptWatch {
     _ body: @escaping @Sendable () async throws -> Value,
     end: @escaping @Sendable () async -> Void
   ) async throws -> Value {
+    try await finish(body) {
+      await end()
+      Glibc.exit(ExitStatus.interrupted)
+    }
+  }
+
+  /// Runs `body` to its end. The first signal calls `onInterrupt`, which has to make it return.
+  static func finish<Value: Sendable>(
+    _ body: @escaping @Sendable () async throws -> Value,
+    onInterrupt: @escaping @Sendable () async -> Void
+  ) async throws -> Value {
     try await withThrowingTaskGroup(of: Value?.self) { group in
       group.addTask { try await body() }
       group.addTask {
         var interrupts = interrupts().makeAsyncIterator()
         guard await interrupts.next() != nil, !Task.isCancelled else { return nil }
-        await end()
-        Glibc.exit(ExitStatus.interrupted)
+        await onInterrupt()
+        return nil
       }
       defer {
         group.cancelAll()

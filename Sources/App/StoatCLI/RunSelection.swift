@@ -2,6 +2,7 @@ import Campaign
 import Environment
 import Harness
 import Judging
+import Nightly
 import Store
 
 /// The runs that a user means by some paths: run directories, bundles, and directories of them.
@@ -73,6 +74,10 @@ struct RunSelection {
         UnfinishedRun(
           schedule: plan?.schedule.name ?? PlannedSchedule.unknownName, seed: plan?.seed ?? 0,
           interruptedIn: path))
+    } else if depth > 0, let stored = try StoredRuns(at: path) {
+      skipped += stored.problems
+      for run in stored.directories { try add(run, 0) }
+      for entry in stored.otherEntries { try add(entry, depth - 1) }
     } else if depth > 0 {
       let slash = path.utf8.last == UInt8(ascii: "/") ? "" : "/"
       let entries = (Paths.readableEntries(of: path) ?? []).map { path + slash + $0 }

@@ -1,0 +1,266 @@
+import ArgumentParser
+import Campaign
+import Environment
+import Hosts
+import Nightly
+
+/// `stoat nightly`: runs, resumes, merges or republishes a night.
+struct NightlyCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "nightly",
+    abstract: "Run a matrix of configurations and report what changed since earlier nights.",
+    usage: """
+      stoat nightly <file> [--store <store>] [<options>]
+      stoat nightly [<file>] [--store <store>] --merge [<shard store> ...]
+      stoat nightly [--store <store>] --rebuild
+      stoat nightly --init
+      """,
+    discussion: """
+      Validates the whole file, then runs a canary, the seeds that failed earlier, and each \
+      configuration in turn. The same command resumes an interrupted night and repeats no finished \
+      run. The store has the dashboard, index.html, and the last night's summary in latest/.
+
+      Exit codes: 0 passed, 1 a finding that is not accepted or a missed canary, 2 incomplete, \
+      64 usage error, 65 invalid file or store, 75 the store is in use, 130 interrupted.
+
+      Example:
+        stoat nightly --init > nightly.yaml
+        stoat nightly nightly.yaml --dry-run
+        stoat nightly nightly.yaml --store nights --jobs 2
+      """)
+
+  @Argument(
+    help: ArgumentHelp(
+      "The nightly file. With --merge it is optional, and the shards' stores follow it.",
+      valueName: "file"),
+    completion: .file())
+  var paths: [String] = []
+
+  @Option(help: "The directory that holds the nights and the dashboard.", completion: .directory)
+  var store = "nightly"
+
+  @Option(help: "The number of clusters that run side by side. (default: the file's, or 1)")
+  var jobs: Int?
+
+  @Option(
+    help: "Start no new runs after this duration, e.g. 6h. (default: the file's, or no limit)")
+  var budget: TimeSpan?
+
+  @Option(
+    help: """
+      The ID of the night to create, resume or merge. (default: the newest night if it is \
+      unfinished, otherwise the UTC date)
+      """)
+  var night: String?
+
+  @Flag(name: .customLong("new"), help: "Start a new night even if the last one is unfinished.")
+  var startsNew = false
+
+  @Flag(help: "List the runs with a time estimate, and change nothing.")
+  var dryRun = false
+
+  @Flag(name: .customLong("init"), help: "Print a commented nightly file.")
+  var printsTemplate = false
+
+  @Flag(help: "Rebuild the index, the summaries and the dashboard from the stored runs.")
+  var rebuild = false
+
+  @Flag(name: .shortAndLong, help: "Do not show progress.")
+  var quiet = false
+
+  @Option(help: "Run only part I of N of the night, such as 2/4. (default: the whole night)")
+  var shard: String?
+
+  @Flag(help: "Merge the stores of shards into --store; by default those that --slurm made.")
+  var merge = false
+
+  @OptionGroup(title: "Slurm") var cluster: SlurmArguments
+
+  func run() async throws {
+    try checkOptions()
+    if printsTemplate { return Terminal.say(String(NightlyFile.template.dropLast())) }
+    if rebuild { return try rebuildStore() }
+    let code: Int32
+    if merge {
+      code = try mergeShards()
+    } else {
+      code = try await runNight()
+    }
+    if code != 0 { throw ExitCode(code) }
+  }
+
+  private var console: NightConsole { NightConsole(store: store, isQuiet: quiet) }
+
+  // MARK: - Running
+
+  private func runNight() async throws -> Int32 {
+    let id = try nightID()
+    let part = try shard.map { try Shard(parsing: $0) }
+    let matrix = try await ResolvedMatrix(path: paths[0])
+    var file = matrix.file
+    file.budget = budget?.duration ?? file.budget
+    let workers = jobs ?? file.jobs ?? 1
+    let planner = NightPlanner(file: file, cells: matrix.cells, canary: matrix.canary)
+    var request: NightChoice.Request = startsNew ? .new : .automatic
+    if let id { request = .named(id) }
+    let now = Int(WallClock.unixNanoseconds() / 1_000_000_000)
+
+    if dryRun {
+      let existing: NightStore? = try NightStore.isStore(store) ? NightStore(existing: store) : nil
+      let choice = try NightChoice(
+        request, shard: part, planner: planner, store: existing, now: now)
+      let text = try DryRun.text(
+        plan: choice.remainingPlan(in: existing), cells: matrix.cells, jobs: workers, shard: part,
+        skipped: matrix.skipped)
+      Terminal.say(choice.announcement + "\n" + text)
+      return 0
+    }
+
+    // A missing program is reported before the store is created.
+    if cluster.isRequested {
+      _ = try Slurm(options: cluster.sbatchOption)
+    } else {
+      _ = try Paths.nodeExecutable()
+    }
+    let target = try NightStore(creating: store)
+    let lock = try target.lock()
+    defer { lock.release() }
+    let choice = try NightChoice(request, shard: part, planner: planner, store: target, now: now)
+    let console = self.console
+    let driver = NightDriver(
+      choice, in: target, cells: matrix.cells + [matrix.canary], jobs: workers,
+      observe: { console.show($0) })
+    if cluster.isRequested {
+      let plan = try await driver.handOver()
+      try await cluster.submit(file: paths[0], store: target, plan: plan, passing: shardArguments)
+      _ = try NightPublisher.publish(choice.id, in: target)
+      return 0
+    }
+    return try await console.run(
+      driver, announcement: choice.announcement,
+      resumption: startsNew ? "the same command without --new" : "the same command")
+  }
+
+  /// The options that each shard of a Slurm job inherits.
+  private var shardArguments: [String] {
+    var words: [String] = quiet ? ["--quiet"] : []
+    if let jobs { words += ["--jobs", "\(jobs)"] }
+    if let budget { words += ["--budget", "\(budget.duration.nanoseconds)ns"] }
+    return words
+  }
+
+  // MARK: - Merging and rebuilding
+
+  /// A nightly file, if one is named, replaces the accepted findings and retention of the shards.
+  private func mergeShards() throws -> Int32 {
+    let id = try nightID()
+    var sources = paths
+    var file: NightlyFile?
+    if let first = paths.first, Paths.isFile(first) {
+      file = try NightlyFile(reading: first)
+      sources.removeFirst()
+    }
+    if let missing = sources.first(where: { !Paths.isDirectory($0) }) {
+      throw Self.usage(
+        "cannot merge \(missing): it is not a directory; name the stores that --shard wrote")
+    }
+    let target = try sources.isEmpty ? NightStore(existing: store) : NightStore(creating: store)
+    let lock = try target.lock()
+    defer { lock.release() }
+    var codes: [Int32] = []
+    for merged in try ShardMerge.merge(sources, into: target, night: id) {
+      if let file {
+        var plan = try target.night(merged).plan
+        plan.accepted = file.accepted
+        plan.retention = file.retention
+        try target.save(plan)
+      }
+      let summary = try NightPublisher.publish(merged, in: target)
+      console.show(summary)
+      codes.append(summary.exitCode)
+    }
+    return codes.contains(1) ? 1 : (codes.max() ?? 0)
+  }
+
+  private func rebuildStore() throws {
+    let target = try NightStore(existing: store)
+    let lock = try target.lock()
+    defer { lock.release() }
+    guard let summary = try NightPublisher.rebuild(target) else {
+      return Terminal.say(Terminal.printable("\(store) has no nights."))
+    }
+    console.show(summary)
+  }
+
+  // MARK: - Options
+
+  private func checkOptions() throws {
+    let options: KeyValuePairs<String, Bool> = [
+      "--init": printsTemplate, "--rebuild": rebuild, "--merge": merge, "--dry-run": dryRun,
+      "--slurm": cluster.isRequested, "--shard": shard != nil, "--night": night != nil,
+      "--new": startsNew, "--jobs": jobs != nil, "--budget": budget != nil,
+    ]
+    let given: [String] = options.filter { $0.value }.map { $0.key }
+    for (place, first) in given.enumerated() {
+      for second in given.dropFirst(place + 1) {
+        guard let reason = Self.conflict(first, second) else { continue }
+        throw Self.usage("\(first) cannot be used with \(second): \(reason)")
+      }
+    }
+    if let jobs, !(1...64).contains(jobs) { throw Self.usage("--jobs takes 1 to 64, not \(jobs)") }
+    if let budget, budget.duration <= .zero {
+      throw Self.usage("--budget takes a duration above zero")
+    }
+    if store.isEmpty { throw Self.usage("--store is empty: name a directory, or omit the option") }
+    try checkPaths()
+  }
+
+  /// Why two options exclude each other, given in the order of `checkOptions`; nil if they do not.
+  private static func conflict(_ first: String, _ second: String) -> String? {
+    switch (first, second) {
+    case ("--merge", "--night"): nil
+    case ("--init", _): "it only prints a file"
+    case ("--rebuild", _): "it rebuilds every night of the store and starts no run"
+    case ("--merge", _): "a merge only combines the runs that the shards have made"
+    case ("--dry-run", "--slurm"): "to preview one shard, use --dry-run with --shard I/N"
+    case ("--slurm", "--shard"): "it submits all shards; set their number with --shards"
+    case ("--shard", "--new"): "give all shards the same new ID with --night"
+    case ("--night", "--new"): "an ID that the store does not have starts a new night"
+    default: nil
+    }
+  }
+
+  private func checkPaths() throws {
+    if merge { return }
+    if printsTemplate || rebuild {
+      guard !paths.isEmpty else { return }
+      throw Self.usage(
+        printsTemplate
+          ? "--init takes no file: redirect its output, as in stoat nightly --init > nightly.yaml"
+          : "--rebuild takes no file: name the store with --store")
+    }
+    guard let file = paths.first else {
+      throw Self.usage("name a nightly file; stoat nightly --init prints one")
+    }
+    guard paths.count == 1 else {
+      throw Self.usage("a night has one file, not \(paths.count); name the store with --store")
+    }
+    if cluster.isRequested, file == "-" || file.hasBytePrefix("/dev/") {
+      throw Self.usage("--slurm needs a nightly file that every node can read, not a pipe")
+    }
+  }
+
+  private func nightID() throws -> NightID? {
+    guard let night else { return nil }
+    guard let id = NightID(night) else {
+      throw Self.usage(
+        "--night takes up to 64 letters, digits, dots, hyphens and underscores, starting with a "
+          + "letter or digit, not \"\(Passwords.hidden(in: night))\"")
+    }
+    return id
+  }
+
+  private static func usage(_ message: String) -> CommandFailure {
+    CommandFailure(ExitStatus.usage, message)
+  }
+}
