@@ -8,7 +8,7 @@ import Operations
 /// deliveries, so that either side sees the numbers that it expects.
 package struct LyingBroker {
   /// What it does; nil if it is honest.
-  package let lie: Lie?
+  package var lie: Lie?
   /// It lies at every so manieth opportunity.
   package let period: Int
   /// How often it has lied.

@@ -32,6 +32,8 @@ final class LyingDesk: Sendable {
 
   var lies: Int { state.withLock { $0.broker.lies } }
 
+  func tell(_ lie: Lie?) { state.withLock { $0.broker.lie = lie } }
+
   func open() -> Connection {
     let (toClient, clientsWriter) = AsyncStream.makeStream(of: [UInt8].self)
     let (toBroker, brokersWriter) = AsyncStream.makeStream(of: [UInt8].self)

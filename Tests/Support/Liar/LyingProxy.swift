@@ -13,6 +13,9 @@ package struct LyingProxy: Sendable {
   /// How often it has lied so far.
   package var lies: Int { desk.lies }
 
+  /// Changes the lie for all connections; nil makes the proxy honest.
+  package func tell(_ lie: Lie?) { desk.tell(lie) }
+
   /// Lets clients speak to `broker` in front of the real one at this address for as long as `body`
   /// runs. Throws what `body` throws, and if there is no port to be had.
   package static func run<Result: Sendable>(
