@@ -76,7 +76,7 @@ import Testing
   @Test func aKilledNightIsResumedWithEachRunOnce() async throws {
     let process = try start()
     defer { host.signal(process, SIGTERM) }
-    let isPublished = await eventually { publishedExitCode != nil }
+    let isPublished = await eventually { publishedExitCode == .integer(2) }
     try #require(isPublished, "\(log)")
     let concurrent = try await stoat(Self.command)
     #expect(concurrent.ending == .exited(75), "\(concurrent.errors)")
