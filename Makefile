@@ -42,6 +42,7 @@ test-build: bootstrap-tests
 # The tables of docs/results.md, and the controller killed in the middle of each fault, our own
 # broker through 20,000 seeds: some hours.
 soak: test-build
+	@scripts/bootstrap --soak
 	scripts/soak/checkers
 	scripts/soak/full-size
 	scripts/soak/sanitizers
@@ -54,6 +55,8 @@ soak: test-build
 	scripts/soak/install
 	scripts/soak/broker
 	scripts/soak/simulator
+	scripts/soak/nightly
+	scripts/soak/slurm
 
 # Ratios measured side by side: recording against a plain write, checking against a plain pass, our
 # client against rabbitmq-c, our SSH sessions against OpenSSH's.
@@ -62,6 +65,7 @@ bench: test-build
 	$(STOAT) bench check
 	$(STOAT) bench check --crashed 20 --operations 1000000
 	$(STOAT) bench client
+	$(STOAT) bench nightly
 	scripts/bench/ssh
 
 format: bootstrap

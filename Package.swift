@@ -17,6 +17,7 @@ let argumentParser = Target.Dependency.product(
 let deque = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
 let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
 let nioCore = Target.Dependency.product(name: "NIOCore", package: "swift-nio")
+let nioHTTP1 = Target.Dependency.product(name: "NIOHTTP1", package: "swift-nio")
 let nioPosix = Target.Dependency.product(name: "NIOPosix", package: "swift-nio")
 let yams = Target.Dependency.product(name: "Yams", package: "Yams")
 
@@ -33,8 +34,12 @@ enum Kind {
 /// A target is named after its folder.
 func name(of path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
-func module(_: Kind, _ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
-  .target(name: name(of: path), dependencies: dependencies, path: path, swiftSettings: strict)
+func module(
+  _: Kind, _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []
+) -> Target {
+  .target(
+    name: name(of: path), dependencies: dependencies, path: path, exclude: exclude,
+    swiftSettings: strict)
 }
 
 /// Test code compiles faster without optimisation. Targets that spend their time in their own loops
@@ -86,6 +91,9 @@ let targets: [Target] = [
   .systemLibrary(
     name: "CRabbitMQ", path: "Sources/Base/C/CRabbitMQ", pkgConfig: "librabbitmq",
     providers: [.apt(["librabbitmq-dev"])]),
+  .systemLibrary(
+    name: "CSQLite", path: "Sources/Base/C/CSQLite", pkgConfig: "sqlite3",
+    providers: [.apt(["libsqlite3-dev"])]),
   .systemLibrary(
     name: "CZlib", path: "Sources/Base/C/CZlib", pkgConfig: "zlib",
     providers: [.apt(["zlib1g-dev"])]),
@@ -195,10 +203,17 @@ let targets: [Target] = [
       "Judging", "Report", nioCore, nioPosix,
     ]),
   module(
+    .shell, "Sources/App/Nightly",
+    [
+      "CScripts", "CSQLite", "Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments",
+      "Operations", "Harness", "Scenarios", "Hosts", "RemoteHosts", "Systems", "Store", "Judging",
+      "Report", "Campaign", nioCore, nioHTTP1, nioPosix,
+    ], exclude: ["Assets"]),
+  module(
     .shell, "Sources/App/Benchmarks",
     [
-      "Environment", "Operations", "Harness", "Checkers", "Sessions", "Clients", "Store", "Judging",
-      "Campaign", nioCore, nioPosix,
+      "Environment", "CanonicalJSON", "Operations", "Harness", "Checkers", "Sessions", "Hosts",
+      "Clients", "Store", "Judging", "Campaign", "Nightly", nioCore, nioPosix,
     ]),
   module(
     .shell, "Sources/App/StoatCLI",
@@ -206,7 +221,8 @@ let targets: [Target] = [
       "CNode", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations",
       "HistoryFormats", "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH",
       "RemoteHosts", "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Simulator",
-      "Store", "Linearizability", "Judging", "Report", "Campaign", "Benchmarks", argumentParser,
+      "Store", "Linearizability", "Judging", "Report", "Campaign", "Nightly", "Benchmarks",
+      argumentParser,
     ]),
   .executableTarget(
     name: "stoat", dependencies: ["StoatCLI"], path: "Sources/App/stoat", swiftSettings: strict),
@@ -337,6 +353,12 @@ let targets: [Target] = [
       "TestSupport",
     ]),
   tests(
+    "Tests/App/NightlyTests",
+    [
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Hosts",
+      "Systems", "Store", "Judging", "Report", "Campaign", "Nightly", "TestSupport", nioHTTP1,
+    ]),
+  tests(
     "Tests/App/ClusterTests",
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Running",
@@ -353,11 +375,14 @@ let targets: [Target] = [
     "Tests/App/CommandLineTests",
     [
       "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Hosts", "Sockets",
-      "Systems", "Store", "Campaign", "stoat", "TestSupport",
+      "Systems", "Store", "Judging", "Campaign", "Nightly", "TestSupport", "stoat",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
     "Tests/App/StoatCLITests",
-    ["CanonicalJSON", "Hosts", "StoatCLI", "TestSupport", argumentParser]),
+    [
+      "CanonicalJSON", "YAMLDocuments", "Harness", "Hosts", "Campaign", "Nightly", "StoatCLI",
+      "TestSupport", argumentParser,
+    ]),
   tests(
     "Tests/TutorialTests",
     [

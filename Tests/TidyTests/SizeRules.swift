@@ -6,11 +6,13 @@ extension Rule {
       .bad("Sources/A/B.swift", String(repeating: "let a = 1\n", count: 401), line: 401),
       .bad("scripts/run", String(repeating: "true\n", count: 500), line: 500),
       .good("Sources/A/B.swift", String(repeating: "let a = 1\n", count: 400)),
+      .good("Package.swift", String(repeating: "let a = 1\n", count: 401)),
       .good("docs/a.md", String(repeating: "Documents are as long as they need.\n", count: 900)),
     ]
   ) { file in
     let isScript = ["scripts/", ".ci/", "Makefile"].contains { file.path.hasPrefix($0) }
-    guard file.isSwift || isScript else { return [] }
+    // SwiftPM cannot read a manifest from several files.
+    guard file.isSwift || isScript, file.path != "Package.swift" else { return [] }
     return file.lines.count > 400 ? [(file.lines.count, "\(file.lines.count) lines")] : []
   }
 

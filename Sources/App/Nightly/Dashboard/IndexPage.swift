@@ -1,3 +1,4 @@
+import Judging
 import Report
 
 /// A store's index.html: the last night's answer, the grid and the trends. It links only to the

@@ -1,5 +1,6 @@
 import Environment
 import Harness
+import Judging
 import Report
 
 /// The page that `stoat serve` shows for an ordinary runs directory.

@@ -1,4 +1,5 @@
 import Environment
+import Judging
 import Operations
 import Report
 

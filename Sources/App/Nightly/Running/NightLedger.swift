@@ -11,7 +11,7 @@ struct NightLedger: Sendable {
     case done
   }
 
-  static let interruption = "the night was interrupted"
+  static let interruption = "its process was stopped"
   static let spentBudget = "the time budget was spent"
   /// A cell is given up after this many failed runs in a row.
   private static let mostFailures = 3

@@ -1,5 +1,6 @@
 import Campaign
 import Environment
+import Harness
 import Hosts
 import Judging
 import Locks

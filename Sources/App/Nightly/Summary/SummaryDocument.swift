@@ -25,6 +25,7 @@ private enum SummaryDocument {
       JSONMember("canary", text(summary.canary.rawValue)),
       JSONMember("retries", number(summary.retries)),
       JSONMember("gaps", .array(summary.gaps.map { text($0) })),
+      JSONMember("warnings", .array(summary.warnings.map { text($0) })),
       JSONMember("unused_acceptances", .array(summary.unusedAcceptances.map { text($0.reason) })),
       JSONMember("findings", .array(summary.findings.map { finding($0) })),
       JSONMember("cells", .array(summary.cells.map { cell($0) })),

@@ -101,6 +101,7 @@ struct SummaryScreen {
 
   private var footer: [String] {
     var lines = [""]
+    for warning in summary.warnings { lines += [plain("Warning: " + warning), ""] }
     let unused = summary.unusedAcceptances.map { entry in
       entry.reason + (entry.isExpired(in: summary.night.plan) ? " (expired)" : "")
     }
