@@ -142,6 +142,14 @@ import Testing
     }
   }
 
+  @Test(arguments: ["kinds", "scenario", "client", "expect", "hosts", "nodes"])
+  func anErrorDoesNotQuoteAPassword(option: String) async throws {
+    let failure = await #expect(throws: CommandFailure.self) {
+      _ = try await cells("matrix: {system: embedded, \(option): 'amqp://me:hunter2@127.0.0.1:1'}")
+    }
+    #expect(failure?.message.contains("hunter2") == false)
+  }
+
   @Test func theTemplateIsValid() async throws {
     let found = try await cells(NightlyFile.template)
     #expect(found.count == 4)

@@ -15,7 +15,12 @@ struct AcceptedEntry {
   private(set) var options: [MatrixValue] = []
 
   init(_ entry: JSONReader, in document: YAMLDocument) throws {
-    for (name, reader) in try MatrixValue.options(in: entry) where reader.value != .null {
+    for (name, reader) in try MatrixValue.options(in: entry) {
+      if reader.value == .null {
+        if name == "reason" || name == "expires" { continue }
+        // Ignoring the key would accept more findings than the entry appears to.
+        throw reader.mismatch(expected: "a value; to accept any \(name), remove the key")
+      }
       guard Self.keys.contains(name) else {
         options.append(try MatrixValue(name, reader, in: document))
         continue

@@ -1,6 +1,8 @@
 package import Campaign
 import CanonicalJSON
 import Digests
+import Harness
+import Systems
 
 extension CellID {
   /// Members of a stored system that do not affect what is tested.
@@ -9,10 +11,18 @@ extension CellID {
     "identities", "ssh_config", "accept_new_host_keys", "directory",
   ]
 
-  /// The ID of a spec that was made from options. `distinctions` are what else makes it another
-  /// configuration, such as an explicit expectation.
-  package init(of spec: RunSpec, distinctions: [String]) {
+  /// The ID of the cell whose `settings` gave this spec. `expectation` is the text of the
+  /// expectation that its runs are judged by; it counts only if the cell has `expect`.
+  package init(of spec: RunSpec, settings: [Cell.Setting], expectation: String? = nil) {
+    func written(_ name: String) -> String? { settings.first { $0.name == name }?.value }
+    var distinctions: [String] = spec.system.addresses.map { "vhost " + $0.credentials.virtualHost }
+    if let expect = written("expect") {
+      distinctions.append("expect " + (expectation ?? expect.lowercased()))
+    }
     var normal = spec
+    // As the file writes them, so that the ID survives moving the file with these directories.
+    normal.system.home = written("rabbitmq-home")
+    normal.system.upgradeTo = written("upgrade-to")
     normal.system.plantedBugs = Set(spec.system.plantedBugs).sorted()
     if spec.system.broker != .rabbitmq {
       normal.system.version = nil

@@ -36,7 +36,8 @@ struct Matrix: Sendable {
     for (name, reader) in try MatrixValue.options(in: matrix) {
       if name == "include" || name == "exclude" { continue }
       let values = try Self.values(ofAxis: name, reader, in: document)
-      if let twice = shared.first(where: { $0.name == name }) {
+      let areMaps = values.allSatisfy { $0.isMap }
+      if let twice = shared.first(where: { $0.name == name }), !(twice.isMap && areMaps) {
         throw error(at: twice.line, "\(name) is in both options and matrix; keep one of them")
       }
       axes.append(Axis(name: name, values: values))
@@ -115,8 +116,16 @@ struct Matrix: Sendable {
           ? "the matrix is empty; give it an axis, such as matrix: {scenario: [kill-leader]}"
           : "exclude removes every cell of the matrix")
     }
-    let cells = (originals + added).map { Self.merge($0, into: shared) }
+    let cells = (originals + added).map { withSharedOptions($0) }
     return cells.flatMap { cell in Self.perScenario(cell.filter { !$0.items.isEmpty }) }
+  }
+
+  private func withSharedOptions(_ cell: [MatrixValue]) -> [MatrixValue] {
+    let own = cell.map { value -> MatrixValue in
+      guard let base = shared.first(where: { $0.name == value.name }) else { return value }
+      return value.overlaying(base)
+    }
+    return Self.merge(own, into: shared)
   }
 
   private func product() throws -> [[MatrixValue]] {
@@ -144,10 +153,11 @@ struct Matrix: Sendable {
       }
       for value in written.alternatives where !value.isOptional {
         if axis.values.contains(where: { value.covers($0) }) { continue }
+        var hint = NearestName.suggestion(for: value.shown, among: axis.values.map(\.shown))
+        if value.items.count > 1, !value.isMap { hint = "; use one entry per value" }
         throw error(
           at: value.line,
-          "exclude names \"\(value.shown)\", which is not a value of the axis \(axis.name)"
-            + NearestName.suggestion(for: value.shown, among: axis.values.map(\.shown)))
+          "exclude names \"\(value.shown)\", which is not a value of the axis \(axis.name)\(hint)")
       }
     }
   }

@@ -110,6 +110,15 @@ package struct MatrixValue: Sendable {
     return items.allSatisfy { other.items.contains($0) }
   }
 
+  /// Two maps are combined, and this one's members win. Any other value replaces `base`.
+  func overlaying(_ base: MatrixValue) -> MatrixValue {
+    guard isMap, base.isMap else { return self }
+    func key(_ item: String) -> String { String(item.prefix { $0 != "=" }) }
+    let own = Set(items.map { key($0) })
+    let inherited: [String] = base.items.filter { !own.contains(key($0)) }
+    return with((inherited + items).sorted())
+  }
+
   func with(_ items: [String], isOptional: Bool = false) -> MatrixValue {
     var copy = self
     copy.items = items

@@ -4,7 +4,6 @@ import Glibc
 import Harness
 import Judging
 import Store
-import Systems
 
 /// Restores missing and corrupt records from run directories.
 ///
@@ -61,28 +60,23 @@ enum RecordRestoration {
     return Candidate(name: name, spec: spec, result: result)
   }
 
-  /// Computes the cell's ID as it is computed for a nightly file.
   private static func isRun(_ run: PlannedRun, of plan: NightPlan, in found: Candidate) -> Bool {
-    var spec = found.spec
+    let spec = found.spec
     guard spec.plan.seed == run.seed else { return false }
     if run.purpose == .canary {
       guard let canary = try? Canary.cell().job(run.seed).spec else { return false }
-      return CellID(of: spec, distinctions: []) == CellID(of: canary, distinctions: [])
+      return CellID(of: spec, settings: []) == CellID(of: canary, settings: [])
     }
-    var distinctions = spec.system.addresses.map { "vhost " + $0.credentials.virtualHost }
-    if let written = setting("expect", of: run, in: plan) {
-      distinctions.append("expect " + (found.result.expectation?.text ?? written.lowercased()))
-    }
-    // The ID has these paths as the nightly file gives them.
+    // The ID takes these paths from the settings, so it does not compare them with the spec's.
     if let home = setting("rabbitmq-home", of: run, in: plan) {
       guard isSamePlace(spec.system.home, as: home) else { return false }
     }
     if let target = setting("upgrade-to", of: run, in: plan) {
       guard isSamePlace(spec.system.upgradeTo, as: target) else { return false }
     }
-    spec.system.home = setting("rabbitmq-home", of: run, in: plan)
-    spec.system.upgradeTo = setting("upgrade-to", of: run, in: plan)
-    return CellID(of: spec, distinctions: distinctions) == run.cell
+    guard let cell = plan.cells.first(where: { $0.id == run.cell }) else { return false }
+    let expectation: String? = found.result.expectation?.text
+    return CellID(of: spec, settings: cell.settings, expectation: expectation) == run.cell
   }
 
   /// Whether a spec's absolute path, or version, ends with the names of the written one.

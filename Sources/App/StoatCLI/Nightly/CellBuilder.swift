@@ -60,7 +60,7 @@ struct CellBuilder {
     if combination["scenario"] == nil {
       settings.append(Cell.Setting("scenario", template.options.scenario.name))
     }
-    let id = Self.id(of: jobs[0], combination, expect: command.output.expect)
+    let id = CellID(of: jobs[0].spec, settings: settings, expectation: jobs[0].expectation?.text)
     return RunnableCell(Cell(id: id, label: "", settings: settings), job: makeJob)
   }
 
@@ -69,19 +69,5 @@ struct CellBuilder {
     let found = try await system.availableKinds()
     availableKinds[system] = found
     return found
-  }
-
-  private static func id(
-    of job: Job, _ combination: MatrixCombination, expect: String?
-  ) -> CellID {
-    var spec = job.spec
-    var distinctions = spec.system.addresses.map { "vhost " + $0.credentials.virtualHost }
-    if let expect {
-      distinctions.append("expect " + (job.expectation?.text ?? expect.lowercased()))
-    }
-    // As the file writes them, so that the ID survives moving the file with these directories.
-    spec.system.home = combination["rabbitmq-home"]?.shown
-    spec.system.upgradeTo = combination["upgrade-to"]?.shown
-    return CellID(of: spec, distinctions: distinctions)
   }
 }

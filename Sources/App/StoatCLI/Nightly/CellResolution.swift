@@ -12,8 +12,7 @@ struct ResolvedMatrix {
   let skipped: [String]
 
   init(path: String) async throws {
-    let file = try Self.read(path)
-    let combinations = try file.combinations(options: Compare.matrixOptions())
+    let (file, combinations) = try Self.read(path)
     var builder = CellBuilder(seeds: file.seeds)
     var cells: [RunnableCell] = []
     var ids: Set<CellID> = []
@@ -25,7 +24,8 @@ struct ResolvedMatrix {
         if ids.insert(cell.cell.id).inserted { cells.append(cell) }
         runnable.insert(combination.settingsBesidesScenario)
       } catch {
-        let failure = CellFailure(combination: combination, cause: CommandFailure(error))
+        let cause = combination.hasStrayURI ? Self.withoutPasswords(error) : CommandFailure(error)
+        let failure = CellFailure(combination: combination, cause: cause)
         guard combination["scenario"]?.isOptional == true else {
           throw failure.located(in: file, among: combinations)
         }
@@ -50,14 +50,22 @@ struct ResolvedMatrix {
     }
   }
 
-  /// An error may quote a misplaced URI.
-  private static func read(_ path: String) throws -> NightlyFile {
+  /// Checks the file and the names of its options, but not whether its cells can run here.
+  static func read(
+    _ path: String
+  ) throws -> (file: NightlyFile, combinations: [MatrixCombination]) {
     do {
-      return try NightlyFile(reading: path)
+      let file = try NightlyFile(reading: path)
+      return (file, try file.combinations(options: Compare.matrixOptions()))
     } catch {
-      let failure = CommandFailure(error)
-      throw CommandFailure(failure.status, Passwords.hidden(in: failure.message))
+      throw withoutPasswords(error)
     }
+  }
+
+  /// An error may quote a misplaced URI.
+  private static func withoutPasswords(_ error: any Error) -> CommandFailure {
+    let failure = CommandFailure(error)
+    return CommandFailure(failure.status, Passwords.hidden(in: failure.message))
   }
 }
 
@@ -103,6 +111,12 @@ private struct CellFailure {
 extension MatrixCombination {
   /// The options without credentials.
   var settings: [Cell.Setting] { values.map { Cell.Setting($0.name, $0.shown) } }
+
+  /// The errors of `attach` quote no URI, but they show examples of one.
+  fileprivate var hasStrayURI: Bool {
+    let items: [String] = values.filter { $0.name != "attach" }.flatMap { $0.items }
+    return items.contains { $0.contains("://") }
+  }
 
   fileprivate var settingsBesidesScenario: [Cell.Setting] {
     settings.filter { $0.name != "scenario" }

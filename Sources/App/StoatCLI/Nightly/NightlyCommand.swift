@@ -126,6 +126,11 @@ struct NightlyCommand: AsyncParsableCommand {
     let lock = try target.lock()
     defer { lock.release() }
     let choice = try NightChoice(request, shard: part, planner: planner, store: target, now: now)
+    if !quiet, !matrix.skipped.isEmpty {
+      Terminal.complain(
+        "scenario: all leaves out cells that cannot run (\(matrix.skipped.count)); --dry-run "
+          + "lists them")
+    }
     let console = self.console
     let driver = NightDriver(
       choice, in: target, cells: matrix.cells + [matrix.canary], jobs: workers,
@@ -157,7 +162,7 @@ struct NightlyCommand: AsyncParsableCommand {
     var sources = paths
     var file: NightlyFile?
     if let first = paths.first, Paths.isFile(first) {
-      file = try NightlyFile(reading: first)
+      file = try ResolvedMatrix.read(first).file
       sources.removeFirst()
     }
     if let missing = sources.first(where: { !Paths.isDirectory($0) }) {

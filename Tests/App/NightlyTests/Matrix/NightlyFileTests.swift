@@ -60,6 +60,17 @@ import Testing
     #expect(try MatrixFiles.cells(yaml) == expected)
   }
 
+  static let sharedMaps: [(String, [String])] = [
+    ("{set: {b: [3, 4]}}", ["--set a=1 --set b=3", "--set a=1 --set b=4"]),
+    ("{nodes: 3, include: {set: {c: 3}}}", ["--set a=1 --set b=2 --set c=3 --nodes 3"]),
+    ("{nodes: 3, include: {set: null}}", ["--nodes 3"]),
+  ]
+
+  @Test(arguments: sharedMaps)
+  func aCellsMapExtendsTheSharedOne(matrix: String, expected: [String]) throws {
+    #expect(try MatrixFiles.cells("options: {set: {a: 1, b: 2}}\nmatrix: \(matrix)") == expected)
+  }
+
   @Test func optionsWithoutAMatrixAreOneCell() throws {
     #expect(try MatrixFiles.cells("options: {nodes: 3}") == ["--nodes 3"])
   }
@@ -136,6 +147,9 @@ import Testing
     ("exclude: [{node: 3}]", "did you mean \"nodes\""), ("exclude: [{nodes: 4}]", "not a value"),
     ("exclude: [{system: a}]", "not an axis"), ("accepted: [{guarantee: integrity}]", "reason"),
     ("accepted: [{reason: x}]", "every finding"),
+    ("accepted: [{crash: a, scenario: null, reason: x}]", "remove the key"),
+    ("accepted: [{crash: a, guarantee: null, reason: x}]", "remove the key"),
+    ("exclude: [{nodes: [3, 5]}]", "one entry per value"),
     ("accepted: [{guarantee: at-lest-once, reason: x}]", "did you mean \"at-least-once\""),
     ("accepted: [{guarante: integrity, reason: x}]", "did you mean \"guarantee\""),
     ("accepted: [{finding: abc, reason: x}]", "eight"),

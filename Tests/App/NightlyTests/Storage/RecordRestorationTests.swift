@@ -21,7 +21,7 @@ import Testing
     var other = spec
     other.system.plantedBugs = ["M1"]
     let cells = [other, spec].map { (spec: RunSpec) -> Cell in
-      Cell(id: CellID(of: spec, distinctions: []), label: "kill-leader", settings: [])
+      Cell(id: CellID(of: spec, settings: []), label: "kill-leader", settings: [])
     }
     let records = cells.map { sampleRecord($0, seed: runPlan.seed) }
     let plan = sampleNight(1, cells: cells, records: records).plan
