@@ -1,4 +1,5 @@
 import Campaign
+import Harness
 import Judging
 import Locks
 import Store
