@@ -41,12 +41,14 @@ struct Bundle: AsyncParsableCommand {
     let run = night?.directory ?? RunDirectory(existing: Paths.absolute(directory))
     guard night != nil || Paths.isFile(run.plan) else {
       throw CommandFailure(
-        ExitStatus.usage, "\(directory) has no plan.json: it is not a run directory")
+        ExitStatus.usage,
+        "\(directory) has no plan.json: it is not a run directory, a night or a store")
     }
     let target = Paths.absolute(file ?? RunBundle.name(of: run) + RunBundle.suffix)
     if Paths.isFile(target) || Paths.isDirectory(target) {
       throw CommandFailure(ExitStatus.usage, "\(target) exists; choose another file name")
     }
+    try night?.checkDestination(target)
     let content = try night?.writeManifest()
     for warning in content?.warnings ?? [] { Terminal.complain("warning: \(warning)") }
     if let key = sign {

@@ -27,7 +27,7 @@ struct NightOverview {
 
   private var verdict: Markup {
     var content = [Markup.tag("strong", [:], Markup(summary.headline))]
-    let gaps = (summary.gaps + summary.warnings).map { Markup.tag("li", [:], Markup($0)) }
+    let gaps = summary.gaps.map { Markup.tag("li", [:], Markup($0)) }
     if !gaps.isEmpty { content.append(Markup.tag("ul", [:], joining: gaps)) }
     let tone: String =
       switch summary.exitCode {

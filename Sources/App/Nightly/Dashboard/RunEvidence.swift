@@ -14,8 +14,8 @@ struct RunEvidence {
   /// Whether the logs are those of a cluster that other runs used too.
   private let areLogsShared: Bool
 
-  /// `run` and `cluster` are directories, relative to `base`, the directory of the page. The logs of
-  /// a shared cluster stand in if the run has none.
+  /// `run` and `cluster` are directories, relative to `base`, the directory of the page. The logs
+  /// of a shared cluster stand in if the run has none.
   init(run: String?, cluster: String?, base: String) {
     let page: String? = run.map { $0 + "/report.html" }
     report = page.flatMap { Paths.isFile(base + "/" + $0) ? $0 : nil }
@@ -30,7 +30,9 @@ struct RunEvidence {
     for node in Paths.readableEntries(of: "\(base)/\(directory)/nodes") ?? [] {
       let folder = "\(directory)/nodes/\(node)/logs/"
       let names = Paths.readableEntries(of: base + "/" + folder) ?? []
-      let paths = names.map { folder + $0 }.filter { Paths.isFile(base + "/" + $0) }
+      // A crash dump holds a node's memory, so it is neither served nor linked.
+      let logs: [String] = names.filter { SiteLayout.isLog($0) }
+      let paths = logs.map { folder + $0 }.filter { Paths.isFile(base + "/" + $0) }
       if !paths.isEmpty { found.append(NodeLogs(node: node, paths: paths)) }
     }
     return found

@@ -20,18 +20,31 @@ package struct NightEvidence: Sendable {
   /// the night is running.
   package init?(at path: String) throws {
     let isStore = NightStore.isStore(path)
-    let found = LocalHost().resolvedPath(isStore ? "\(path)/\(LatestLink.name)" : path)
-    guard let resolved = found, RunBundle.isNight(RunDirectory(existing: resolved)) else {
+    let night: String = try isStore ? Self.latestNight(in: path) : path
+    guard let resolved = LocalHost().resolvedPath(night),
+      RunBundle.isNight(RunDirectory(existing: resolved))
+    else {
       guard isStore else { return nil }
       throw CommandFailure(
-        StoreLock.isHeld(directory: path) ? StoreLock.inUse : ExitStatus.usage,
-        "\(path) has no finished night; wait for stoat nightly to end, or run it again")
+        ExitStatus.corrupt, "\(night)/\(RunBundle.nightPlanName) is missing; restore the file"
+      )
     }
     directory = RunDirectory(existing: resolved)
     if let store = Self.store(of: directory), store.isLocked, isUnfinished {
       throw CommandFailure(
         StoreLock.inUse, "\(resolved): the night is still running; wait for it to end")
     }
+  }
+
+  /// A copy of a store, such as a CI artifact, may lack the link.
+  private static func latestNight(in path: String) throws -> String {
+    let link = "\(path)/\(LatestLink.name)"
+    if DirectoryEntry(link) != .missing { return link }
+    let store = try NightStore(existing: path)
+    if let newest = try store.nightIDs().last { return store.directory(of: newest) }
+    throw CommandFailure(
+      store.isLocked ? StoreLock.inUse : ExitStatus.usage,
+      "\(path) has no night yet; run stoat nightly, and wait for it to end")
   }
 
   /// The store that holds a night's directory, if any.
@@ -73,6 +86,16 @@ package struct NightEvidence: Sendable {
         "the night has changed since it was last bundled; its manifest was replaced\(remark)")
     }
     return content
+  }
+
+  /// Refuses an absolute path inside the night, where a bundle would invalidate the manifest.
+  package func checkDestination(_ path: String) throws {
+    let folder: String = path.cut(atLast: "/")?.before ?? ""
+    guard let resolved = LocalHost().resolvedPath(folder),
+      (resolved + "/").hasBytePrefix(directory.path + "/")
+    else { return }
+    throw CommandFailure(
+      ExitStatus.usage, "\(path) would be inside the night's directory; name a file outside it")
   }
 
   /// Writes the bundle to `path`, which must not exist.

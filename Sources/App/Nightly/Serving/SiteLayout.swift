@@ -56,7 +56,7 @@ enum SiteLayout: Sendable {
   }
 
   /// `NAME.log`, or a rotated `NAME.log.3`.
-  private static func isLog(_ name: String) -> Bool {
+  static func isLog(_ name: String) -> Bool {
     guard let parts = name.cut(atLast: ".") else { return false }
     return parts.after == "log" || (UInt(parts.after) != nil && parts.before.hasSuffix(".log"))
   }

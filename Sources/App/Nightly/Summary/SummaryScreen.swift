@@ -66,7 +66,8 @@ struct SummaryScreen {
   }
 
   private func lines(of finding: TrackedFinding) -> [String] {
-    let status = store == nil ? "**\(finding.statusText)**" : finding.statusText
+    let words: String = (finding.acceptance == nil ? "" : "accepted, ") + finding.statusText
+    let status = store == nil ? "**\(words)**" : words
     let label = Readable.shortened(finding.cell.label, to: 80)
     let subject = plain("\(finding.title) in \(label)")
     var lines = [

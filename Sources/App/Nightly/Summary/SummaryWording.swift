@@ -62,7 +62,7 @@ extension NightSummary {
       var kinds: [String] = []
       if new > 0 { kinds.append(Readable.counted(new, "new finding")) }
       if new < failing.count {
-        kinds.append(Readable.counted(failing.count - new, "known finding"))
+        kinds.append(Readable.counted(failing.count - new, "recurring finding"))
       }
       let failed = Readable.count(cells.reduce(0) { $0 + $1.failing })
       clauses.append("\(Readable.list(kinds)) in \(failed) of \(runs)")

@@ -46,6 +46,7 @@ import Testing
 
     try await expectExit(2, "verify", "store")
     try await expectExit(0, "bundle", "store/latest", "--sign", "key")
+    try await expectExit(64, "bundle", "store", "store/latest/runs/inside.tar.gz")
     for path in ["night.tar.gz", "store/nights/night"] {
       try await expectExit(0, "verify", path, "--signers", "signers")
     }

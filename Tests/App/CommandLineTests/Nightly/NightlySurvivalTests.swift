@@ -111,6 +111,12 @@ import Testing
     let report = try await stoat(["report", "nightly", "--expect", "run:valid"])
     #expect(report.succeeded, "\(report.output)\(report.errors)")
     #expect(report.output.split(separator: "\n").count == 3, "\(report.output)")
+
+    let bundled = try await stoat(["bundle", "nightly", "night.tar.gz"])
+    #expect(bundled.succeeded, "\(bundled.errors)")
+    let verified = try await stoat(["verify", "night.tar.gz"])
+    #expect(verified.succeeded, "\(verified.output)\(verified.errors)")
+    #expect(verified.output.contains("4 run records: consistent"), "\(verified.output)")
   }
 
   @Test func healFindsTheRunsOfAKilledNight() async throws {

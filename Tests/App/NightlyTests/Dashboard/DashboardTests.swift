@@ -111,6 +111,7 @@ import Testing
     let lossy = sampleRecord(first, seed: 1, findings: [sampleLoss])
     try create("runs/first-1/report.html")
     try create("runs/first-1/nodes/n1/logs/r1@n1 #1.log")
+    try create("runs/first-1/nodes/n1/logs/erl_crash.dump")
     try create("runs/first-2/report.html")
     try create("runs/cluster/nodes/n2/logs/stdout.log")
     let text = try page(of: [
@@ -141,6 +142,13 @@ import Testing
       #expect(!text.contains(name))
       #expect(text.contains(Markup(name).source))
     }
+  }
+
+  @Test func aWarningIsShownOnce() throws {
+    var summary = try #require(summaries([sampleNight(1, cells: [first], records: [])]).last)
+    summary.warnings = ["a record is damaged"]
+    let text = NightPage(summary, directory: scratch.path).text
+    #expect(text.ranges(of: "a record is damaged").count == 1)
   }
 
   @Test func writesOnlyThePagesOfChangedNights() throws {

@@ -140,6 +140,18 @@ struct NightEvidenceTests {
     #expect(texts(.unknown).map { $0.hasPrefix("runs/cell-1: ") } == [true, true])
   }
 
+  @Test func aStoreStandsForItsLatestNightWithOrWithoutTheLink() throws {
+    let linked = try NightEvidence(at: store.path)
+    try FileManager.default.moveItem(atPath: path + "/night.json", toPath: scratch.file("plan"))
+    let damaged = #expect(throws: CommandFailure.self) { try writeManifest() }
+    #expect(damaged?.status == ExitStatus.corrupt)
+
+    try FileManager.default.moveItem(atPath: scratch.file("plan"), toPath: path + "/night.json")
+    try FileManager.default.removeItem(atPath: store.path + "/latest")
+    let unlinked = try NightEvidence(at: store.path)
+    #expect(unlinked != nil && unlinked?.directory.path == linked?.directory.path)
+  }
+
   @Test func aRunningOrKilledNightIsNotBundled() throws {
     try store.save(NightStatus(), of: night.plan.id)
     let killed = #expect(throws: CommandFailure.self) { try writeManifest() }

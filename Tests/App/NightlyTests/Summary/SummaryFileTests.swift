@@ -52,6 +52,21 @@ struct SummaryFileTests {
     }
   }
 
+  @Test func anAcceptedFindingIsMarkedAndLeftOutOfTheHeadline() {
+    let cells = [sampleCell("first"), sampleCell("second")]
+    let records = cells.map { sampleRecord($0, seed: 1, findings: [sampleLoss]) }
+    var tracker = FindingTracker()
+    _ = tracker.add(sampleNight(1, cells: cells, records: records))
+    var night = sampleNight(2, cells: cells, records: records)
+    var entry = AcceptedFinding(reason: "reported")
+    entry.settings = cells[1].settings
+    night.plan.accepted = [entry]
+    let summary = tracker.add(night)
+    #expect(summary.headline == "1 recurring finding in 1 of 2 runs.")
+    let line = "**accepted, still failing (2 of 2 runs)**: mirrored at-least-once in second"
+    #expect(summary.markdown.contains(line))
+  }
+
   @Test func terminalTextEndsWithThePaths() {
     let text = Self.summary(cells: 3, failing: 1).terminalText(store: "store/")
     let paths = text.split(separator: "\n").suffix(2).map { line in
