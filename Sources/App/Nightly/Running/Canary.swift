@@ -13,25 +13,20 @@ package enum Canary {
 
   package static let seed: UInt64 = 1
 
-  /// The options of `stoat compare`, except `--scenario` and `--seed`.
-  package static let arguments = [
-    "--system", "embedded", "--kinds", "quorum", "--plant-bug", bug, "--no-control",
-  ]
-
-  /// The scenario file. The isolated leader confirms messages that its successor never receives.
-  package static let scenario: String? = yaml
-
   /// The leader confirms a message before it is replicated.
   private static let bug = "M1"
 
+  /// The isolated leader confirms messages that its successor never receives. Messages must flow
+  /// before the fault, because idle followers notice a missing leader late. The fault lasts for two
+  /// election rounds: if it is healed before a successor is elected, nothing is lost.
   private static let yaml = """
     name: canary
     summary: Isolate a leader that has a planted bug, so that confirmed messages are lost.
     net-tick: 2s
-    tail: 1s
+    tail: 100ms
     steps:
-      - {at: 1s, fault: isolate, target: leader}
-      - {after: 5s, fault: heal}
+      - {at: 500ms, fault: isolate, target: leader}
+      - {after: 4s, fault: heal}
 
     """
 

@@ -4,6 +4,8 @@ import Glibc
 enum DiskSpace {
   /// No run starts with less. RabbitMQ blocks publishers below 50 MB.
   static let minimum = 100 << 20
+  /// Why a night stops.
+  static let fullDisk = "the disk is full; free at least \(minimum >> 20) MiB"
   private static let reserveBytes = 4 << 20
 
   /// The bytes available to this user; nil if the file system does not say.

@@ -69,6 +69,12 @@ struct NightLedger: Sendable {
 
   mutating func halt(because reason: String) { haltReason = haltReason ?? reason }
 
+  private mutating func halt(after error: any Error) {
+    let failure = AttemptFailure(error, on: nil)
+    let message = failure.message.replacing(store.path + "/", with: "")
+    halt(because: failure.namesFullDisk ? DiskSpace.fullDisk : message)
+  }
+
   // MARK: - Runs
 
   mutating func assign(to worker: Int, at now: Duration) -> Assignment {
@@ -97,7 +103,7 @@ struct NightLedger: Sendable {
       do {
         try store.save(plan)
       } catch {
-        halt(because: CommandFailure(error).message)
+        halt(after: error)
       }
       return
     }
@@ -112,7 +118,7 @@ struct NightLedger: Sendable {
       unsaved.remove(record.run.key)
     } catch {
       unsaved.insert(record.run.key)
-      halt(because: CommandFailure(error).message)
+      halt(after: error)
     }
   }
 
@@ -155,7 +161,7 @@ struct NightLedger: Sendable {
     do {
       try store.save(status, of: plan.id)
     } catch {
-      halt(because: CommandFailure(error).message)
+      halt(after: error)
     }
     return progress
   }
@@ -196,18 +202,22 @@ struct NightLedger: Sendable {
     return status
   }
 
-  /// An open-ended night owes only its first round.
   private mutating func removeUnstartedRounds() {
     let (records, shard, before) = (records, status.shard, plan)
-    plan.runs.removeAll { run in
-      guard run.round > 0 else { return false }
-      guard let record = records[run.key] else { return true }
-      return record.state == .started && record.errors.isEmpty
-    }
+    plan.removeUnstartedRounds(given: Array(records.values))
     let isComplete = plan.runs.allSatisfy { run in
       let isOwn = shard?.owns(run, in: before) ?? true
       return !isOwn || (records[run.key]?.state ?? .started) != .started
     }
     if isComplete { reasons.removeAll { $0 == Self.spentBudget } }
+  }
+}
+
+extension NightPlan {
+  /// An open-ended night that has ended owes only its first round.
+  mutating func removeUnstartedRounds(given records: [RunRecord]) {
+    let attempted = records.filter { $0.state != .started || !$0.errors.isEmpty }
+    let keys = Set(attempted.map { $0.run.key })
+    runs.removeAll { $0.round > 0 && !keys.contains($0.key) }
   }
 }

@@ -54,9 +54,10 @@ final class NightSession: Sendable {
       group.addTask {
         while (try? await Task.sleep(for: Self.statusInterval)) != nil { self.tick() }
       }
-      await withTaskGroup(of: Void.self) { team in
-        for index in workers.indices { team.addTask { await self.work(as: index) } }
-      }
+      group.addTask { await self.stopWorkersOnceHalted() }
+      group.addTask { await self.workTogether() }
+      // Without cancellation, a run whose nodes were stopped would wait for its deadlines.
+      _ = await group.next()
       group.cancelAll()
     }
     if isInterrupted {
@@ -71,14 +72,8 @@ final class NightSession: Sendable {
 
   /// Stops all clusters and stores the status. Returns what could not be stopped or stored.
   func stop() async -> [String] {
-    isStopped.withLock { $0 = true }
     halt(because: NightLedger.interruption)
-    var left = await withTaskGroup(of: [String].self, returning: [String].self) { group in
-      for worker in workers { group.addTask { await worker.stop() } }
-      var all: [String] = []
-      for await rest in group { all += rest }
-      return all
-    }
+    var left = await stopWorkers()
     do {
       _ = try close()
     } catch {
@@ -88,6 +83,32 @@ final class NightSession: Sendable {
   }
 
   // MARK: - Workers
+
+  private func stopWorkers() async -> [String] {
+    isStopped.withLock { $0 = true }
+    return await withTaskGroup(of: [String].self, returning: [String].self) { group in
+      for worker in workers { group.addTask { await worker.stop() } }
+      var all: [String] = []
+      for await rest in group { all += rest }
+      return all
+    }
+  }
+
+  /// On a full disk, a broker blocks its clients, and the run would last until its deadlines.
+  private func stopWorkersOnceHalted() async {
+    while ledger.withLock({ $0.haltReason }) == nil {
+      guard (try? await Task.sleep(for: Self.idleInterval)) != nil else { return }
+    }
+    // Cancellation must not cut the cleanup short.
+    let stopping = Task { await self.stopWorkers() }
+    warn(left: await stopping.value)
+  }
+
+  private func workTogether() async {
+    await withTaskGroup(of: Void.self) { team in
+      for index in workers.indices { team.addTask { await self.work(as: index) } }
+    }
+  }
 
   private func work(as index: Int) async {
     while !isInterrupted {
@@ -111,15 +132,18 @@ final class NightSession: Sendable {
     guard let runnable = cells[run.cell] else { preconditionFailure("the runner checks the cells") }
     var retries = 0
     while !isInterrupted, ledger.withLock({ $0.haltReason }) == nil {
-      if haltIfDiskIsLow() { break }
+      if isDiskLow {
+        halt(because: DiskSpace.fullDisk)
+        break
+      }
       guard let failure = await attempt(run, of: runnable, on: worker) else { return false }
       let isFull = failure.namesFullDisk || isDiskLow
       if isFull || failure.isDamage { await discardDirectory(of: run) }
-      let message = failure.message.replacing(directory + "/", with: "")
       if isFull {
-        halt(because: "the disk is full (\(message)); free some space and run the command again")
+        halt(because: DiskSpace.fullDisk)
         break
       }
+      let message = failure.message.replacing(directory + "/", with: "")
       let time = now
       let hasTime = run.purpose == .canary || !ledger.withLock { $0.isOverBudget(at: time) }
       let isRetried = failure.isTransient && retries < Self.mostRetries && hasTime
@@ -188,14 +212,6 @@ final class NightSession: Sendable {
   }
 
   private var isDiskLow: Bool { (machine.freeBytes(directory) ?? Int.max) < DiskSpace.minimum }
-
-  private func haltIfDiskIsLow() -> Bool {
-    guard isDiskLow else { return false }
-    halt(
-      because: "the disk is full (a run needs \(DiskSpace.minimum >> 20) MiB); free some space and "
-        + "run the command again")
-    return true
-  }
 
   private func halt(because reason: String) { ledger.withLock { $0.halt(because: reason) } }
 

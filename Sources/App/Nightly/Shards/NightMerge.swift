@@ -31,7 +31,12 @@ struct NightMerge {
     self.sources = sources
     self.existing = existing
     self.ledger = ledger
-    plan = Self.union(of: nights)
+    var plan = Self.union(of: nights)
+    // An earlier merge may have added rounds that a shard had planned when it was interrupted.
+    if plan.isOpenEnded, ledger.status.phase == .ended {
+      plan.removeUnstartedRounds(given: nights.flatMap { $0.records })
+    }
+    self.plan = plan
   }
 
   /// Writes the plan, then each record after its directories, and the status last, so that the

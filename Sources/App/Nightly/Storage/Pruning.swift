@@ -5,25 +5,13 @@ import Store
 
 /// Applies a store's retention. It removes only directories that the store's records name, and
 /// merged shard stores. It follows no symbolic link.
-package enum Pruning {
+enum Pruning {
   /// What was removed.
   struct Outcome {
-    var directories = 0
     /// The nights that lost a run or cluster directory.
     var nights: Set<NightID> = []
     /// The directories that could not be removed.
     var remaining: [String] = []
-  }
-
-  /// Returns the number of run and cluster directories removed.
-  package static func apply(
-    _ retention: Retention, to store: NightStore, findings: [TrackedFinding]
-  ) throws -> Int {
-    let index = try NightIndex(store)
-    var nights: [Night] = []
-    try index.forEachNight { nights.append($0) }
-    let damaged = Set(index.damage.keys)
-    return prune(nights, except: damaged, by: retention, in: store, findings: findings).directories
   }
 
   /// `nights` are all of the store, oldest first. Unfinished and damaged nights stay as they are.
@@ -61,11 +49,7 @@ package enum Pruning {
       let path = "\(runs)/\(name)"
       guard DirectoryEntry(path) == .directory else { continue }
       outcome.nights.insert(id)
-      if DirectoryEntry.remove(path) {
-        outcome.directories += 1
-      } else {
-        outcome.remaining.append(path)
-      }
+      if !DirectoryEntry.remove(path) { outcome.remaining.append(path) }
     }
     let link = "\(runs)/\(LatestLink.name)"
     if DirectoryEntry(link) == .link, access(link, F_OK) != 0 { unlink(link) }

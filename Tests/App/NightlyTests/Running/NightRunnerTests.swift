@@ -120,6 +120,31 @@ import Testing
     #expect(night.directories.count == 5)
   }
 
+  @Test func `a stop ends a run that is waiting for its nodes`() async throws {
+    let night = try ScriptedNight()
+    night.state.withLock { $0.hangs = true }
+    let runner = night.runner()
+    let running = Task { try await runner.run() }
+    while night.attempts.isEmpty { try await Task.sleep(for: .milliseconds(10)) }
+    _ = await runner.stop()
+    let status = try await running.value
+    #expect(status.phase == .interrupted && status.reason == NightLedger.interruption)
+    #expect(try night.record("canary-1")?.errors == [])
+  }
+
+  @Test func `a failed write ends the run in progress`() async throws {
+    let night = try ScriptedNight()
+    night.state.withLock { $0.hangs = true }
+    // A directory in place of the temporary file makes each write of the record fail.
+    let records = night.store.recordsDirectory(of: night.id)
+    try Paths.makeDirectory(records + "/canary-1.json.new")
+    let runner = night.runner { _, _ in _ = rmdir(records + "/canary-1.json.new") }
+    let status = try await runner.run()
+    #expect(status.phase == .interrupted && status.reason.contains("canary-1.json"))
+    #expect(!status.reason.contains(night.store.path))
+    #expect(night.attempts == ["canary-1"])
+  }
+
   @Test func `no run starts on a full disk`() async throws {
     let night = try ScriptedNight()
     night.state.withLock { $0.freeBytes = DiskSpace.minimum - 1 }

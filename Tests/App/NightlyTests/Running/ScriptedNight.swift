@@ -18,6 +18,8 @@ final class ScriptedNight: Sendable {
     var attempts: [String] = []
     var now = Duration.zero
     var freeBytes = Int.max
+    /// Whether attempts wait until they are cancelled.
+    var hangs = false
   }
 
   let scratch: ScratchDirectory
@@ -95,6 +97,7 @@ final class ScriptedNight: Sendable {
       let run = try RunDirectory.create(under: directory, name: key, seed: 0, unixSeconds: 0)
       onDirectory(run.path)
       try script(key, earlier)
+      while night.state.withLock({ $0.hangs }) { try await Task.sleep(for: .milliseconds(10)) }
       let outcome = RunOutcome(verdict: .valid, system: "scripted", reproduce: "")
       return JudgedRun(outcome: outcome, clusterDirectory: nil)
     }

@@ -115,6 +115,19 @@ import Testing
     #expect(try merge([second, first], into: store("target")).plan.runs == expected)
   }
 
+  @Test func roundsThatAnInterruptedShardOnlyPlannedAreDropped() throws {
+    let later = PlannedRun(cell: whole.plan.cells[0].id, seed: 2, purpose: .fresh, round: 1)
+    let interrupted = try shard(1, at: "interrupted") { night in
+      night.plan.isOpenEnded = true
+      night.plan.runs.append(later)
+      night.status.phase = .interrupted
+    }
+    let target = try store("target")
+    #expect(try merge([interrupted], into: target).plan.runs.last == later)
+    let ended = try (1...3).map { index in try shard(index) { $0.plan.isOpenEnded = true } }
+    #expect(try merge(ended, into: target).plan.runs == whole.plan.runs)
+  }
+
   @Test func aKilledMergeIsCompleted() throws {
     let paths = try (1...3).map { try shard($0) }
     let target = try store("target")

@@ -13,13 +13,21 @@ import Testing
     bed = try ScratchStore()
   }
 
-  /// Adds a last night, and keeps only that.
-  private func prune(accepting accepted: [AcceptedFinding] = []) throws -> Int {
+  /// Adds a last night, and keeps only that by default. Returns the nights that lost a directory.
+  private func prune(
+    keeping kept: Int? = 1, accepting accepted: [AcceptedFinding] = []
+  ) throws -> Set<NightID> {
     var last = bed.night(9)
     last.plan.accepted = accepted
     try bed.add(last)
     let open = try NightPublisher.openFindings(in: bed.store)
-    return try Pruning.apply(Retention(nights: 1), to: bed.store, findings: open)
+    let index = try NightIndex(bed.store)
+    var nights: [Night] = []
+    try index.forEachNight { nights.append($0) }
+    let outcome = Pruning.prune(
+      nights, except: Set(index.damage.keys), by: Retention(nights: kept), in: bed.store,
+      findings: open)
+    return outcome.nights
   }
 
   @Test func onlyRecordedDirectoriesOfOldNightsAreRemoved() throws {
@@ -28,8 +36,8 @@ import Testing
     let id = try bed.add(night)
     try LocalHost().makeDirectory(bed.path("nights/night-1/runs/mine"))
     #expect(symlink("losing-100", bed.path("nights/night-1/runs/latest")) == 0)
-    #expect(try Pruning.apply(Retention(), to: bed.store, findings: []) == 0)
-    #expect(try prune() == 4)
+    #expect(try prune(keeping: nil).isEmpty)
+    #expect(try prune() == [id])
     #expect(bed.names(in: "nights/night-1/runs") == ["mine"])
     #expect(bed.names(in: "nights/night-9/runs").count == 2)
     #expect(try bed.store.night(id) == night)
@@ -56,7 +64,7 @@ import Testing
       try bed.add(night)
     }
     try bed.write("{", to: "nights/night-3/records/losing-300.json")
-    #expect(try prune() == 0)
+    #expect(try prune().isEmpty)
   }
 
   @Test(arguments: ["runs", "runs/losing-100", "runs/losing-100/nodes"])
