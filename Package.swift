@@ -34,12 +34,19 @@ enum Kind {
 /// A target is named after its folder.
 func name(of path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
+func settings(optimized: Bool) -> [SwiftSetting] {
+  strict + (optimized ? [] : [.unsafeFlags(["-Onone"])])
+}
+
+/// A module that only waits for runs, files or other modules need not be `optimized`, which takes
+/// most of its build time.
 func module(
-  _: Kind, _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []
+  _: Kind, _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [],
+  optimized: Bool = true
 ) -> Target {
   .target(
     name: name(of: path), dependencies: dependencies, path: path, exclude: exclude,
-    swiftSettings: strict)
+    swiftSettings: settings(optimized: optimized))
 }
 
 /// Test code compiles faster without optimisation. Targets that spend their time in their own loops
@@ -50,7 +57,7 @@ func tests(
 ) -> Target {
   .testTarget(
     name: name(of: path), dependencies: dependencies, path: path, exclude: exclude,
-    swiftSettings: strict + (optimized ? [] : [.unsafeFlags(["-Onone"])]))
+    swiftSettings: settings(optimized: optimized))
 }
 
 /// The targets that STOAT_TARGETS names, with their dependencies; all if it is not set. This is how
@@ -208,7 +215,7 @@ let targets: [Target] = [
       "CScripts", "CSQLite", "Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments",
       "Operations", "Harness", "Scenarios", "Hosts", "RemoteHosts", "Systems", "Store", "Judging",
       "Report", "Campaign", nioCore, nioHTTP1, nioPosix,
-    ], exclude: ["Assets"]),
+    ], exclude: ["Assets"], optimized: false),
   module(
     .shell, "Sources/App/Benchmarks",
     [

@@ -3,12 +3,14 @@ import Report
 
 extension NightSummary {
   /// The text of junit.xml: a case per cell, one for the canary, and one that is an error if the
-  /// night is incomplete. No name contains a seed, so CI systems can follow a case over time.
+  /// night is incomplete. No name depends on a seed or on other cells, so CI systems can follow a
+  /// case over time.
   var junit: String {
     let seen = Dictionary(grouping: findings.filter(\.isSeenTonight), by: \.cell.id)
     var cases = cells.map { tally in
       JUnitCase(
-        className: "stoat.nightly.matrix", name: tally.cell.label,
+        className: "stoat.nightly.matrix",
+        name: tally.cell.settings.isEmpty ? "defaults" : CellLabels.label(of: tally.cell.settings),
         state: Self.junitState(of: tally, findings: seen[tally.cell.id] ?? []))
     }
     var completion = JUnitCase.State.passed
