@@ -160,6 +160,7 @@ let targets: [Target] = [
 
   // Embedded
   module(.pure, "Sources/Embedded/Raft", ["Environment"]),
+  module(.pure, "Sources/Embedded/Mirroring", ["Environment"]),
   module(.pure, "Sources/Embedded/Broker", ["Environment", "AMQP", "AMQPServer", "Raft", deque]),
   module(
     .shell, "Sources/Embedded/BrokerServer",
@@ -321,6 +322,7 @@ let targets: [Target] = [
       "Systems", "Clients", "TestSupport", nioCore, nioPosix,
     ]),
   tests("Tests/Embedded/RaftTests", ["Environment", "Raft"], optimized: true),
+  tests("Tests/Embedded/MirroringTests", ["Environment", "Mirroring"]),
   tests("Tests/Embedded/BrokerTests", ["Environment", "AMQP", "Broker"], optimized: true),
   tests(
     "Tests/Embedded/BrokerServerTests",
