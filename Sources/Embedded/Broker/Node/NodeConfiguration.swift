@@ -1,5 +1,15 @@
 /// What a node of the broker has to know before it starts.
 package struct NodeConfiguration: Sendable {
+  /// How a node responds to a network partition, as RabbitMQ's `cluster_partition_handling`.
+  package enum PartitionHandling: String, CaseIterable, Sendable {
+    /// Every side keeps serving. Mirrored queues stay split after the heal, until a node restarts.
+    case ignore
+    /// A node that reaches at most half of the nodes stops serving until it sees a majority.
+    case pauseMinority = "pause_minority"
+    /// After the heal one side wins, and the others rejoin it with empty mirrors.
+    case autoheal
+  }
+
   /// Its name in the cluster, e.g. `n1`.
   package var name: String
   /// The names of all nodes of the cluster that is founded, its own among them, in the same order
@@ -11,6 +21,8 @@ package struct NodeConfiguration: Sendable {
   package var password = "guest"
   /// How long another node may be silent before it counts as down.
   package var netTick = Duration.seconds(5)
+  /// The response to a network partition. All nodes of a cluster must have the same one.
+  package var partitionHandling = PartitionHandling.ignore
   /// The size at which the journal begins another file, in bytes.
   package var segmentSize = 64 << 20
   /// How many bytes of messages, Raft logs, snapshots and dead letters block publishers.
