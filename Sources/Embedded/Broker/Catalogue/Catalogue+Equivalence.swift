@@ -54,25 +54,10 @@ extension Catalogue.Exchange {
       throw .inequivalent(
         name, of: resource, received: "'\(received)'", current: "'\(current)'")
     }
-  }
-}
-
-extension QueueLimits {
-  /// What the arguments of a declaration ask for.
-  init(_ arguments: FieldTable) {
-    func milliseconds(_ name: String) -> Duration? {
-      arguments[name]?.integer.map { .milliseconds(max(0, $0)) }
-    }
-    maxLength = arguments["x-max-length"]?.integer.map { Int($0) }
-    maxBytes = arguments["x-max-length-bytes"]?.integer.map { Int($0) }
-    if arguments["x-overflow"]?.text?.hasPrefix("reject-publish") == true {
-      overflow = .rejectPublish
-    }
-    timeToLive = milliseconds("x-message-ttl")
-    expiry = milliseconds("x-expires")
-    deliveryLimit = arguments["x-delivery-limit"]?.integer.map { Int($0) }
-    guard arguments["x-dead-letter-exchange"] != nil else { return }
-    let isSafe = arguments["x-dead-letter-strategy"]?.text == "at-least-once"
-    deadLettering = isSafe ? .atLeastOnce : .atMostOnce
+    let key = "alternate-exchange"
+    let (received, current) = (other.arguments[key], declaration.arguments[key])
+    guard received != current else { return }
+    throw .inequivalent(
+      key, of: resource, received: Refusal.written(received), current: Refusal.written(current))
   }
 }

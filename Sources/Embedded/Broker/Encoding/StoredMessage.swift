@@ -18,6 +18,18 @@ extension WireWriter {
   }
 }
 
+extension QueuedMessage {
+  /// The size of the body; that of the payload if it holds no message.
+  var bodySize: Int {
+    guard payload.count >= QueueOrder.messageOffset else { return payload.count }
+    var reader = WireReader(payload, in: QueueOrder.messageOffset..<payload.count)
+    guard (try? reader.text()) != nil, (try? reader.text()) != nil,
+      (try? BasicProperties(from: &reader)) != nil
+    else { return payload.count }
+    return reader.remaining
+  }
+}
+
 extension BrokerMessage {
   /// The message in a payload; nil if there is none.
   convenience init?(payload: [UInt8]) {

@@ -7,10 +7,12 @@ extension PlainQueue {
     _ output: inout PlainOutput
   ) {
     dropExpired(&output)
-    let bytes = ready.bytes + message.payload.count
-    if limits.overflow == .rejectPublish,
-      limits.areExceeded(count: ready.count + 1, bytes: bytes)
-    {
+    if limits.overflow == .rejectPublish, wouldOverflow(with: message) {
+      if limits.deadLettersRejectedPublishes, limits.deadLettering != .none {
+        var letter = message
+        letter.dropReason = .maxLength
+        output.effects.append(.deadLetter(letter))
+      }
       return output.effects.append(.refused(session, sequence: sequence))
     }
     nextNumber += 1
@@ -23,6 +25,13 @@ extension PlainQueue {
     } else {
       output.effects.append(confirm)
     }
+  }
+
+  private mutating func wouldOverflow(with message: QueuedMessage) -> Bool {
+    ready.countBodies(limits.countsBodiesOnly)
+    var size = ready.size
+    size.add(message)
+    return limits.areExceeded(count: ready.count + 1, bytes: size.limited)
   }
 
   /// Takes deliveries from who holds them, and does something with each message.
@@ -80,8 +89,10 @@ extension PlainQueue {
   }
 
   mutating func keepLength(_ output: inout PlainOutput) {
+    ready.countBodies(limits.countsBodiesOnly)
     while limits.overflow == .dropHead,
-      limits.areExceeded(count: ready.count, bytes: ready.bytes), let message = ready.popFirst()
+      limits.areExceeded(count: ready.count, bytes: ready.size.limited),
+      let message = ready.popFirst()
     {
       drop(message, .maxLength, &output)
     }

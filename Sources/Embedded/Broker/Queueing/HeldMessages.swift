@@ -1,8 +1,7 @@
 /// Messages that somebody has and has not settled yet, under numbers that are never used twice.
 struct HeldMessages: Sendable {
   private var messages = NumberedDeque<QueuedMessage>()
-  /// The bytes of their payloads.
-  private(set) var bytes = 0
+  private(set) var size = ByteCount()
   /// The number of the next one.
   private(set) var nextNumber: UInt64 = 1
 
@@ -11,18 +10,26 @@ struct HeldMessages: Sendable {
   /// What was held when a snapshot was made.
   init(_ deliveries: [Delivery], nextNumber: UInt64) {
     for delivery in deliveries { messages.put(delivery.message, at: delivery.number) }
-    bytes = deliveries.reduce(0) { $0 + $1.message.payload.count }
+    size = ByteCount(of: deliveries.map(\.message))
     self.nextNumber = nextNumber
   }
 
   /// How many messages are held.
   var count: Int { messages.count }
+  /// The bytes of their payloads.
+  var bytes: Int { size.payloads }
+
+  /// Starts or stops counting bodies in `size`.
+  mutating func countBodies(_ isCounting: Bool) {
+    guard isCounting != size.countsBodies else { return }
+    size = ByteCount(of: deliveries().map(\.message), countsBodies: isCounting)
+  }
 
   /// Takes one more.
   mutating func append(_ message: QueuedMessage) -> Delivery {
     defer { nextNumber += 1 }
     messages.put(message, at: nextNumber)
-    bytes += message.payload.count
+    size.add(message)
     return Delivery(number: nextNumber, message: message)
   }
 
@@ -36,9 +43,9 @@ struct HeldMessages: Sendable {
   /// Forgets those with the numbers of a range, and says how many they were.
   mutating func settle(_ numbers: ClosedRange<UInt64>) -> Int {
     let before = count
-    var settled = 0
-    messages.remove(numbers) { settled += $0.payload.count }
-    bytes -= settled
+    var rest = size
+    messages.remove(numbers) { rest.remove($0) }
+    size = rest
     return before - count
   }
 
@@ -46,7 +53,7 @@ struct HeldMessages: Sendable {
   mutating func take(_ numbers: ClosedRange<UInt64>) -> [QueuedMessage] {
     var taken: [QueuedMessage] = []
     messages.remove(numbers) { taken.append($0) }
-    bytes -= taken.reduce(0) { $0 + $1.payload.count }
+    for message in taken { size.remove(message) }
     return taken
   }
 }

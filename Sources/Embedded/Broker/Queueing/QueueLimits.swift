@@ -25,8 +25,13 @@ package struct QueueLimits: Hashable, Sendable {
   package var maxLength: Int?
   /// The most bytes that the messages waiting in the queue may have.
   package var maxBytes: Int?
-  /// What happens beyond these two.
+  /// Whether `maxBytes` counts only bodies, as in RabbitMQ. Quorum queue logs of earlier releases
+  /// were applied counting whole payloads, and must replay that way.
+  package var countsBodiesOnly = false
+  /// What happens beyond `maxLength` or `maxBytes`.
   package var overflow = Overflow.dropHead
+  /// Whether a classic queue dead-letters the publishes that it rejects (`reject-publish-dlx`).
+  package var deadLettersRejectedPublishes = false
   /// How long a message may wait.
   package var timeToLive: Duration?
   /// How long the queue lives when nobody uses it.

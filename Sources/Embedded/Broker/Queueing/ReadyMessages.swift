@@ -4,8 +4,7 @@ import DequeModule
 struct ReadyMessages: Sendable {
   private(set) var returned: Deque<QueuedMessage> = []
   private(set) var arrived: Deque<QueuedMessage> = []
-  /// The bytes of all payloads.
-  private(set) var bytes = 0
+  private(set) var size = ByteCount()
 
   init() {}
 
@@ -13,35 +12,43 @@ struct ReadyMessages: Sendable {
   init(returned: [QueuedMessage], arrived: [QueuedMessage]) {
     self.returned = Deque(returned)
     self.arrived = Deque(arrived)
-    bytes = (returned + arrived).reduce(0) { $0 + $1.payload.count }
+    size = ByteCount(of: returned + arrived)
   }
 
   var isEmpty: Bool { arrived.isEmpty && returned.isEmpty }
   var count: Int { returned.count + arrived.count }
   var first: QueuedMessage? { returned.first ?? arrived.first }
+  /// The bytes of all payloads.
+  var bytes: Int { size.payloads }
+
+  /// Starts or stops counting bodies in `size`.
+  mutating func countBodies(_ isCounting: Bool) {
+    guard isCounting != size.countsBodies else { return }
+    size = ByteCount(of: Array(returned) + Array(arrived), countsBodies: isCounting)
+  }
 
   /// To the tail.
   mutating func append(_ message: QueuedMessage) {
-    bytes += message.payload.count
+    size.add(message)
     arrived.append(message)
   }
 
   /// To the head, behind those that came back before.
   mutating func putBack(_ message: QueuedMessage) {
-    bytes += message.payload.count
+    size.add(message)
     returned.append(message)
   }
 
   /// To the place that its number gives it among those that arrived.
   mutating func restore(_ message: QueuedMessage) {
-    bytes += message.payload.count
+    size.add(message)
     let place = arrived.firstPlace { $0.number < message.number }
     arrived.insert(message, at: place)
   }
 
   mutating func popFirst() -> QueuedMessage? {
     guard let message = returned.popFirst() ?? arrived.popFirst() else { return nil }
-    bytes -= message.payload.count
+    size.remove(message)
     return message
   }
 }

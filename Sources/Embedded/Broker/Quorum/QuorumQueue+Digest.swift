@@ -98,6 +98,6 @@ extension ContentDigest {
     add(limits.deliveryLimit ?? -1)
     add(limits.timeToLive?.nanoseconds ?? -1)
     add(limits.expiry?.nanoseconds ?? -1)
-    add(UInt64(limits.overflow.rawValue) << 8 | UInt64(limits.deadLettering.rawValue))
+    add(UInt64(limits.overflowOctet) << 8 | UInt64(limits.deadLettering.rawValue))
   }
 }

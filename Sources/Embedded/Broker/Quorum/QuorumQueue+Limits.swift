@@ -26,6 +26,8 @@ extension QuorumQueue {
 
   /// Brings the queue back to its limits, or tells publishers of it.
   mutating func keepLimits(_ effects: inout [QueueEffect]) {
+    ready.countBodies(limits.countsBodiesOnly)
+    deadLetters.countBodies(limits.countsBodiesOnly)
     guard isRefusing || limits.maxLength != nil || limits.maxBytes != nil else { return }
     if limits.overflow == .dropHead {
       while isTooLong, let message = ready.popFirst() { drop(message, .maxLength, &effects) }
@@ -48,7 +50,7 @@ extension QuorumQueue {
 
   /// Dead letters that are kept here take space too.
   private var limitedSize: (count: Int, bytes: Int) {
-    (ready.count + deadLetters.count, ready.bytes + deadLetters.bytes)
+    (ready.count + deadLetters.count, ready.size.limited + deadLetters.size.limited)
   }
 
   mutating func configure(_ limits: QueueLimits, _ effects: inout [QueueEffect]) {
