@@ -127,7 +127,7 @@ extension Rule {
     let pure = Manifest.own.targets.filter { $0.kind == .pure }.map(\.name)
     let allowed = Set(pure).union(["DequeModule", "HeapModule", "OrderedCollections"])
     // Digests, checksums and matches are a function of their bytes, whoever computes them.
-    let libraries = ["Digests": "CCrypto", "Environment": "CChecksum", "Configurations": "CPCRE"]
+    let libraries = ["Digests": "CCrypto", "Environment": "CChecksum", "Patterns": "CPCRE"]
     let digests = libraries[file.module]
     return file.imports.compactMap { line, name in
       if name == "Yams", file.module == "YAMLDocuments" { return nil }

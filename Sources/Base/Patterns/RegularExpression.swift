@@ -1,0 +1,42 @@
+import CPCRE
+
+/// A regular expression that is searched for in the bytes of a name.
+///
+/// RabbitMQ uses PCRE too, so the same patterns are valid and match the same names.
+package struct RegularExpression: Hashable, Sendable {
+  /// A pattern that does not compile.
+  package struct SyntaxError: Error, Hashable, Sendable {
+    /// PCRE's message.
+    package var message: String
+  }
+
+  /// Each match compiles the text, so that no value owns C memory.
+  private let text: String
+
+  package init(_ text: String) throws(SyntaxError) {
+    pcre2_code_free_8(try Self.compile(text))
+    self.text = text
+  }
+
+  /// As in RabbitMQ, a search that exceeds the backtracking limit does not match. The default limit
+  /// is PCRE's.
+  package func matches(_ name: String, backtrackingLimit: UInt32 = 10_000_000) -> Bool {
+    guard let code = try? Self.compile(text) else { return false }
+    defer { pcre2_code_free_8(code) }
+    guard let data = pcre2_match_data_create_8(1, nil) else { return false }
+    defer { pcre2_match_data_free_8(data) }
+    guard let context = pcre2_match_context_create_8(nil) else { return false }
+    defer { pcre2_match_context_free_8(context) }
+    _ = pcre2_set_match_limit_8(context, backtrackingLimit)
+    return pcre2_match_8(code, name, name.utf8.count, 0, 0, data, context) >= 0
+  }
+
+  private static func compile(_ text: String) throws(SyntaxError) -> OpaquePointer {
+    var error: Int32 = 0
+    var offset = 0
+    if let code = pcre2_compile_8(text, text.utf8.count, 0, &error, &offset, nil) { return code }
+    var message = [UInt8](repeating: 0, count: 256)
+    let length = max(0, pcre2_get_error_message_8(error, &message, 256))
+    throw SyntaxError(message: String(decoding: message.prefix(Int(length)), as: UTF8.self))
+  }
+}
