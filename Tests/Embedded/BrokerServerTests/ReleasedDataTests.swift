@@ -32,7 +32,7 @@ import Testing
       Issue.record("the node lists no queues")
       return
     }
-    #expect(queues.filter(\.isQuorum).map(\.name) == ["orders.quorum"])
+    #expect(queues.filter { $0.type == .quorum }.map(\.name) == ["orders.quorum"])
   }
 
   @Test func theDataOfFormat2OpensWhole() async throws {

@@ -23,9 +23,9 @@ import Testing
     .policies([policy]),
     .queues([
       QueueReport(
-        name: "q", isQuorum: true, leader: nil, members: ["n1", "n2"],
+        name: "q", type: .quorum, leader: nil, members: ["n1", "n2"],
         replica: ReplicaReport(term: 3, applied: 4, ready: 5, held: 6, digest: .max)),
-      QueueReport(name: "p", isQuorum: false, leader: "n1", members: ["n1"], replica: nil),
+      QueueReport(name: "p", type: .classic, leader: "n1", members: ["n1"], replica: nil),
     ]),
   ])
   func `answers come back`(_ answer: ControlAnswer) throws {

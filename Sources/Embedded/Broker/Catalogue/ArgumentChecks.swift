@@ -33,8 +33,7 @@ extension QueueDeclaration {
         ReplyCode.preconditionFailed,
         "invalid type '\(type)' for arg 'x-dead-letter-exchange' in \(resource)")
     }
-    let isQuorum = arguments["x-queue-type"]?.text == "quorum"
-    let foreign = isQuorum ? Self.notForQuorumQueues : Self.notForPlainQueues
+    let foreign = queueType == .quorum ? Self.notForQuorumQueues : Self.notForPlainQueues
     for name in Self.knownArguments where !foreign.contains(name) {
       guard let value = arguments[name], let words = problem(of: value, as: name) else { continue }
       throw Refusal(
@@ -44,7 +43,7 @@ extension QueueDeclaration {
       throw Refusal(
         ReplyCode.preconditionFailed,
         "invalid arg '\(entry.name)' for \(resource) of queue type "
-          + (isQuorum ? "rabbit_quorum_queue" : "rabbit_classic_queue"))
+          + "rabbit_\(queueType.rawValue)_queue")
     }
   }
 

@@ -38,23 +38,23 @@ extension BrokerNode {
     let id = newNumber()
     var entry = CatalogueEntry(id: id, oldestPending: nil, command: command)
     // The log stays in the first format until it needs deduplication.
-    if catalogue.appliedChanges.isEnforced || !command.isRepeatable {
-      entry.oldestPending = changes.first?.id ?? id
+    if metadata.catalogue.appliedChanges.isEnforced || !command.isRepeatable {
+      entry.oldestPending = metadata.changes.first?.id ?? id
     }
     let change = CatalogueChange(
       id: id, bytes: entry.bytes, sequel: sequel, deadline: now + CatalogueChange.timeout)
-    changes.append(change)
+    metadata.add(change)
     submit(change)
   }
 
   private mutating func submit(_ change: CatalogueChange) {
-    guard let leader = council?.leader, let node = node(of: leader) else { return }
+    guard let leader = metadata.council?.leader, let node = node(of: leader) else { return }
     if node == number { propose(change.bytes) } else { post(.change(change.bytes), to: node) }
   }
 
   /// Takes a change for the log. What is not taken will be asked for again.
   mutating func propose(_ change: [UInt8]) {
-    if (try? council?.propose(change)) != nil { isCouncilDirty = true }
+    if (try? metadata.council?.propose(change)) != nil { metadata.isDirty = true }
   }
 
   /// The council has another leader, or none.
@@ -67,48 +67,49 @@ extension BrokerNode {
       for node in peers.indices where !isUp(UInt32(node)) { endNode(UInt32(node)) }
     }
     guard standing.leader != nil else { return }
-    for change in changes where change.outcome == nil { submit(change) }
+    for change in metadata.changes where change.outcome == nil { submit(change) }
   }
 
   mutating func applyCatalogue(_ entries: [LogEntry<[UInt8]>], from first: LogIndex) {
-    let old = catalogue.queues
+    let old = metadata.catalogue.queues
     for (offset, entry) in entries.enumerated() {
       guard case .command(let bytes) = entry.content else { continue }
       guard let change = try? CatalogueEntry(bytes) else {
         return halt(cannotDecode: "log entry \((first + offset).number) of the cluster metadata")
       }
-      let answer = catalogue.apply(change)
-      guard let place = changes.firstIndex(where: { $0.id == change.id }) else { continue }
-      if changes[place].outcome == nil {
-        changes[place].outcome = (UInt64((first + offset).number), answer)
+      let answer = metadata.catalogue.apply(change)
+      guard let place = metadata.changes.firstIndex(where: { $0.id == change.id }) else { continue }
+      if metadata.changes[place].outcome == nil {
+        metadata.changes[place].outcome = (UInt64((first + offset).number), answer)
       }
     }
-    catalogueApplied = UInt64((first + (entries.count - 1)).number)
+    metadata.applied = UInt64((first + (entries.count - 1)).number)
     own.isBlank = false
     react(to: old)
     keepCatalogueShort()
   }
 
   mutating func restoreCatalogue(_ snapshot: RaftSnapshot) {
-    let old = catalogue.queues
+    let old = metadata.catalogue.queues
     var reader = WireReader(snapshot.state)
     guard let restored = try? reader.catalogue() else {
       return halt(cannotDecode: "the snapshot of the cluster metadata")
     }
-    catalogue = restored
-    catalogueApplied = UInt64(snapshot.last.index.number)
+    metadata.catalogue = restored
+    metadata.applied = UInt64(snapshot.last.index.number)
     own.isBlank = false
     react(to: old)
   }
 
   /// Takes a snapshot when the log has become much longer than the catalogue.
   private mutating func keepCatalogueShort() {
-    guard let council, council.committed - council.lastInSnapshot.index > 1_000 else { return }
+    guard let member = metadata.council, member.committed - member.lastInSnapshot.index > 1_000
+    else { return }
     var writer = WireWriter()
-    writer.catalogue(catalogue)
-    self.council?.snapshotTaken(
-      at: LogIndex(Int(catalogueApplied)), state: writer.take())
-    isCouncilDirty = true
+    writer.catalogue(metadata.catalogue)
+    metadata.council?.snapshotTaken(
+      at: LogIndex(Int(metadata.applied)), state: writer.take())
+    metadata.isDirty = true
   }
 
   private func differs(_ queue: Catalogue.Queue, from old: [Catalogue.Queue]) -> Bool {
@@ -118,17 +119,17 @@ extension BrokerNode {
 
   /// Makes and removes what the catalogue says is there or gone.
   private mutating func react(to old: [Catalogue.Queue]) {
-    for queue in catalogue.queues where differs(queue, from: old) {
-      declaredAt[queue.id] = catalogueApplied
+    for queue in metadata.catalogue.queues where differs(queue, from: old) {
+      metadata.declaredAt[queue.id] = metadata.applied
       host(queue)
     }
-    let new = catalogue.queues
+    let new = metadata.catalogue.queues
     for queue in old where differs(queue, from: new) { remove(queue) }
-    if isReady { eraseDeletedQueues() }
-    postToAll(.catalogueApplied(catalogueApplied))
+    if metadata.isReady { eraseDeletedQueues() }
+    postToAll(.catalogueApplied(metadata.applied))
     startGroups()
     finishChanges()
-    if council?.role == .leader { tendCouncil() }
+    if metadata.council?.role == .leader { tendCouncil() }
   }
 
   /// Whether all nodes that can be reached have applied the catalogue's log up to `index`.
@@ -139,8 +140,8 @@ extension BrokerNode {
   /// Answers whoever waits for changes that all nodes know by now.
   mutating func finishChanges() {
     var finished: Set<UInt64> = []
-    for change in changes where finish(change) { finished.insert(change.id) }
-    changes.removeAll { finished.contains($0.id) }
+    for change in metadata.changes where finish(change) { finished.insert(change.id) }
+    metadata.changes.removeAll { finished.contains($0.id) }
   }
 
   private mutating func finish(_ change: CatalogueChange) -> Bool {
@@ -159,14 +160,14 @@ extension BrokerNode {
     case .deletedFor(let node, let request, let count):
       post(.deleteResult(request: request, .deleted, messages: count), to: node)
     case .declared(let question):
-      guard case .queue(let id) = outcome.answer, let queue = catalogue.queue(id) else {
+      guard case .queue(let id) = outcome.answer, let queue = metadata.catalogue.queue(id) else {
         answer(question, .done)
         return true
       }
-      guard !queue.isQuorum || leader(of: id) != nil else { return false }
+      guard queue.type == .classic || leader(of: id) != nil else { return false }
       answer(question, .queue(name: queue.name, messages: 0, consumers: 0))
     case .declaredAgain(let question):
-      guard case .queue(let id) = outcome.answer, let queue = catalogue.queue(id) else {
+      guard case .queue(let id) = outcome.answer, let queue = metadata.catalogue.queue(id) else {
         answer(question, .done)
         return true
       }
@@ -184,7 +185,7 @@ extension BrokerNode {
     finishChanges()
     var expired: Set<UInt64> = []
     var withdrawn: [UInt64] = []
-    for change in changes {
+    for change in metadata.changes {
       if change.deadline <= now, case .controlled(let number) = change.sequel {
         expired.insert(change.id)
         output.append(
@@ -198,14 +199,14 @@ extension BrokerNode {
         submit(change)
       }
     }
-    changes.removeAll { expired.contains($0.id) }
+    metadata.changes.removeAll { expired.contains($0.id) }
     for id in withdrawn { change(.withdrawQueue(change: id), then: .nothing) }
   }
 
   /// Removes the transient queues of a node that cannot be reached.
   mutating func endNode(_ node: UInt32) {
-    guard council?.role == .leader else { return }
-    let ids = catalogue.queues.filter { $0.isTransient && $0.nodes == [node] }.map(\.id)
+    guard metadata.council?.role == .leader else { return }
+    let ids = metadata.catalogue.queues.filter { $0.isTransient && $0.nodes == [node] }.map(\.id)
     if !ids.isEmpty { change(.removeQueues(ids), then: .nothing) }
   }
 
@@ -213,21 +214,22 @@ extension BrokerNode {
   func unknownNode() -> Catalogue.Node? {
     for (place, peer) in peers.enumerated() {
       let replica = place == Int(number) ? own.replica : peer.isUp ? peer.hello?.replica : nil
-      guard let replica, !catalogue.nodes.isEmpty else { continue }
+      guard let replica, !metadata.catalogue.nodes.isEmpty else { continue }
       let node = Catalogue.Node(name: peer.name, replica: replica)
-      if !catalogue.nodes.contains(node) { return node }
+      if !metadata.catalogue.nodes.contains(node) { return node }
     }
     return nil
   }
 
   mutating func tendCouncil() {
-    guard let council, council.role == .leader, !catalogue.nodes.isEmpty else { return }
-    if let node = unknownNode(), changes.isEmpty {
+    guard let member = metadata.council, member.role == .leader, !metadata.catalogue.nodes.isEmpty
+    else { return }
+    if let node = unknownNode(), metadata.changes.isEmpty {
       change(.admit(name: node.name, replica: node.replica), then: .nothing)
     }
-    let wanted = catalogue.nodes.map { MemberID($0.replica) }
-    guard let step = step(of: council, towards: wanted) else { return }
-    if (try? self.council?.change(step, at: now)) != nil { isCouncilDirty = true }
+    let wanted = metadata.catalogue.nodes.map { MemberID($0.replica) }
+    guard let step = step(of: member, towards: wanted) else { return }
+    if (try? metadata.council?.change(step, at: now)) != nil { metadata.isDirty = true }
   }
 }
 

@@ -6,34 +6,32 @@ extension BrokerNode {
   /// Becomes ready once the catalogue has reached the leader's commit index and the transient
   /// queues of the previous run are gone.
   mutating func reviewReadiness() {
-    guard !isReady, council?.isCaughtUp == true else { return }
+    guard !metadata.isReady, metadata.council?.isCaughtUp == true else { return }
     guard abandonedQueues.isEmpty else { return removeAbandonedQueues() }
-    isReady = true
-    hasBeenReady = true
+    metadata.markReady()
     log(.info, "\(configuration.name) is ready")
     eraseDeletedQueues()
     routeWaitingLetters()
-    let waiting = early
-    early = []
-    for (client, request) in waiting { take(request, of: client) }
+    for (client, request) in clients.takeDeferred() { take(request, of: client) }
   }
 
   /// Erases the records of queues that were deleted while the node was down. A queue with an id
   /// above `lastQueue` is not deleted: its declaration has not been applied here yet.
   mutating func eraseDeletedQueues() {
-    let last = catalogue.lastQueue
-    for group in recovered where group.group >= Catalogue.firstQueue && group.group <= last {
+    let last = metadata.catalogue.lastQueue
+    for group in storage.recovered where group.group >= Catalogue.firstQueue && group.group <= last
+    {
       log(.info, "erasing the data of queue \(group.group), deleted while this node was down")
-      _ = journal.append(JournalRecord(group: group.group, .removal))
+      _ = storage.journal.append(JournalRecord(group: group.group, .removal))
     }
-    recovered.removeAll { $0.group <= last }
+    storage.recovered.removeAll { $0.group <= last }
   }
 
   /// Removes this node's exclusive queues whose connection is gone, and the non-durable queues of
   /// its previous run.
   mutating func removeAbandonedQueues() {
     // A pending change may be this removal.
-    guard changes.allSatisfy({ $0.outcome != nil }) else { return }
+    guard metadata.changes.allSatisfy({ $0.outcome != nil }) else { return }
     let ids = abandonedQueues
     if !ids.isEmpty { change(.removeQueues(ids), then: .nothing) }
   }
@@ -41,9 +39,9 @@ extension BrokerNode {
   private var abandonedQueues: [UInt32] {
     let connections = Set(clients.map(\.identity))
     var ids: [UInt32] = []
-    for queue in catalogue.queues where queue.isTransient && queue.nodes == [number] {
+    for queue in metadata.catalogue.queues where queue.isTransient && queue.nodes == [number] {
       // A queue lives where it was declared, and no client gets in before the node is ready.
-      let isInUse = queue.owner.map { connections.contains($0) } ?? hasBeenReady
+      let isInUse = queue.owner.map { connections.contains($0) } ?? metadata.hasBeenReady
       if !isInUse { ids.append(queue.id) }
     }
     return ids

@@ -34,7 +34,7 @@ struct Catalogue: Sendable {
     var maker: UInt64 = 0
 
     var name: String { declaration.queue }
-    var isQuorum: Bool { declaration.arguments["x-queue-type"]?.text == "quorum" }
+    var type: QueueType { declaration.queueType }
     /// Whether it ends with the process of its node. An exclusive queue does, even if durable.
     var isTransient: Bool { !declaration.durable || owner != nil }
   }

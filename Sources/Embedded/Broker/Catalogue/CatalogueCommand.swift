@@ -116,7 +116,7 @@ extension Catalogue {
     var queue = Queue(
       id: lastQueue + 1, declaration: declaration, nodes: nodes, founders: [], owner: owner,
       maker: change)
-    if queue.isQuorum {
+    if queue.type == .quorum {
       queue.founders = nodes.filter { $0 < self.nodes.count }.map { self.nodes[Int($0)].replica }
     }
     add(queue)

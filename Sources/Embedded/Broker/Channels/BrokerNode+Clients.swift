@@ -5,27 +5,20 @@ import Environment
 
 /// Client connections: bytes to requests, replies to bytes.
 extension BrokerNode {
-  func place(of link: ClientLink) -> Int? {
-    let place = clients.firstPlace { $0.link.number < link.number }
-    return place < clients.count && clients[place].link == link ? place : nil
-  }
-
   mutating func connect(_ link: ClientLink) {
-    guard stopping == nil else { return output.append(.closeClient(link)) }
+    guard !shutdown.hasBegun else { return output.append(.closeClient(link)) }
     let identity = SessionID(node: number, number: newNumber())
     let connection = ServerConnection(ServerConfiguration(), at: now)
     if let due = connection.nextDeadline { wake(at: due) }
-    clients.insert(
-      Client(link: link, identity: identity, connection: connection),
-      at: clients.firstPlace { $0.link.number < link.number })
-    if let alarm { say(.blocked(reason: alarm.words), to: link) }
+    clients.add(Client(link: link, identity: identity, connection: connection))
+    if let alarm = alarms.blocking { say(.blocked(reason: alarm.words), to: link) }
   }
 
   /// Lets a connection do something, and does what it wants.
   mutating func run(
     _ link: ClientLink, _ body: (inout Client, Instant, inout [ServerAction]) -> Void
   ) {
-    guard let place = place(of: link) else { return }
+    guard let place = clients.place(of: link) else { return }
     var actions: [ServerAction] = []
     body(&clients[place], now, &actions)
     for action in actions {
@@ -38,7 +31,7 @@ extension BrokerNode {
       }
     }
     // What was requested may have changed the places.
-    guard let left = self.place(of: link) else { return }
+    guard let left = clients.place(of: link) else { return }
     if clients[left].connection.isClosed {
       clients.remove(at: left)
     } else if let due = clients[left].connection.nextDeadline {
@@ -48,9 +41,9 @@ extension BrokerNode {
 
   /// Says something to a connection at the end of the turn.
   mutating func say(_ reply: BrokerReply, to link: ClientLink) {
-    guard let place = place(of: link) else { return }
+    guard let place = clients.place(of: link) else { return }
     clients[place].add(reply)
-    wake(place)
+    clients.markDirty(place)
   }
 
   mutating func tellClients(_ reply: BrokerReply) {
@@ -59,7 +52,8 @@ extension BrokerNode {
 
   mutating func answer(_ question: Question, _ answer: BrokerAnswer) {
     // A channel that was told no waits for nothing more.
-    if let place = place(of: question.client), let session = session(question.channel, of: place),
+    if let place = clients.place(of: question.client),
+      let session = session(question.channel, of: place),
       sessions[session].isRefused
     {
       return
@@ -68,7 +62,7 @@ extension BrokerNode {
   }
 
   mutating func refuse(_ question: Question, _ refusal: Refusal) {
-    if let place = place(of: question.client),
+    if let place = clients.place(of: question.client),
       let session = session(question.channel, of: place)
     {
       sessions[session].isRefused = true
@@ -76,19 +70,13 @@ extension BrokerNode {
     say(.refused(question.channel, number: question.number, refusal), to: question.client)
   }
 
-  private mutating func wake(_ place: Int) {
-    guard !clients[place].isInLine else { return }
-    clients[place].isInLine = true
-    dirtyClients.append(clients[place].link)
-  }
-
   mutating func wake(_ link: ClientLink) {
-    if let place = place(of: link) { wake(place) }
+    if let place = clients.place(of: link) { clients.markDirty(place) }
   }
 
   /// Says all that is to be said to a client, and hands it some messages.
   mutating func talk(to link: ClientLink) {
-    guard let place = place(of: link) else { return }
+    guard let place = clients.place(of: link) else { return }
     clients[place].isInLine = false
     var replies = clients[place].replies
     clients[place].replies = []
@@ -100,7 +88,7 @@ extension BrokerNode {
   /// Has a client wait that publishes more than queues take, or lets it go on.
   private mutating func review(_ place: Int, _ replies: inout [BrokerReply]) {
     let waiting = clients[place].channels.reduce(0) { sum, channel in
-      guard let session = self.place(ofSession: channel.session) else { return sum }
+      guard let session = sessions.place(of: channel.session) else { return sum }
       return sessions[session].links.reduce(sum) { $0 + $1.bytes }
     }
     let wasHeldUp = clients[place].isHeldUp
@@ -114,7 +102,7 @@ extension BrokerNode {
   private mutating func hand(_ limit: Int, to place: Int, _ replies: inout [BrokerReply]) {
     var left = limit
     for (channel, number) in clients[place].channels {
-      guard let session = self.place(ofSession: number) else { continue }
+      guard let session = sessions.place(of: number) else { continue }
       var done: [DeliveryHandle] = []
       while left > 0, let waiting = sessions[session].takeNext() {
         left -= 1
@@ -123,7 +111,7 @@ extension BrokerNode {
         replies.append(.delivered(channel, consumer: waiting.consumer, delivery))
       }
       if !done.isEmpty { settle(done, .accept, of: session) }
-      if sessions[session].nextPlace != nil { wake(place) }
+      if sessions[session].nextPlace != nil { clients.markDirty(place) }
     }
   }
 }
@@ -133,7 +121,8 @@ extension BrokerDelivery {
   fileprivate init?(_ waiting: ChannelSession.Waiting) {
     self.init(
       waiting.message, queue: waiting.queue, consumer: waiting.number,
-      count: waiting.isQuorum && waiting.message.returns > 0 ? waiting.message.returns : nil)
+      count: waiting.queueType == .quorum && waiting.message.returns > 0
+        ? waiting.message.returns : nil)
   }
 
   /// A message as connections know it; nil if it cannot be read.

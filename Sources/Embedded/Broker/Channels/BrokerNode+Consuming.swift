@@ -9,9 +9,9 @@ extension BrokerNode {
   ) throws(Refusal) {
     let request = subscription.request
     let link = try self.link(to: request.queue, question, of: session)
-    let isQuorum = sessions[session].links[link].home == nil
+    let queueType = sessions[session].links[link].queueType
     let shared = sessions[session].prefetch
-    if isQuorum, shared > 0 { throw .globalPrefetch(.queue(request.queue, in: "/")) }
+    if queueType == .quorum, shared > 0 { throw .globalPrefetch(.queue(request.queue, in: "/")) }
     // Who acknowledges nothing still gets no more than a connection can take.
     var prefetch = request.noAck ? 0 : UInt32(subscription.prefetch)
     if shared > 0 { prefetch = prefetch == 0 ? UInt32(shared) : min(prefetch, UInt32(shared)) }
@@ -90,7 +90,7 @@ extension BrokerNode {
 
   mutating func hear(_ event: SessionEvent, of queue: UInt32) {
     guard event.session.node == number,
-      let session = place(ofSession: event.session.number),
+      let session = sessions.place(of: event.session.number),
       let link = sessions[session].link(to: queue)
     else { return }
     switch event {
@@ -170,7 +170,7 @@ extension BrokerNode {
     sessions[session].backlog.append(
       ChannelSession.Waiting(
         queue: state.queue, number: target.number, consumer: target.consumer,
-        noAck: target.noAck, isQuorum: state.home == nil, message: message))
+        noAck: target.noAck, queueType: state.queueType, message: message))
     wake(client)
   }
 
@@ -190,11 +190,12 @@ extension BrokerNode {
       }
     }
     send(session, link)
-    if let client = sessions[session].client, let place = place(of: client), clients[place].isHeldUp
+    if let client = sessions[session].client, let place = clients.place(of: client),
+      clients[place].isHeldUp
     {
       wake(client)
     }
-    removeIfDone(session)
+    sessions.removeIfDone(session)
   }
 
   /// The question that asked for a consumer, which is answered now.
@@ -226,7 +227,7 @@ extension BrokerNode {
   ) {
     guard let (question, noAck) = takeGet(id.number, session, link) else { return }
     let state = sessions[session].links[link]
-    let count = state.home == nil ? message?.returns : nil
+    let count = state.queueType == .quorum ? message?.returns : nil
     guard let message,
       let delivery = BrokerDelivery(
         message, queue: state.queue, consumer: id.number, count: count)

@@ -31,18 +31,20 @@ extension BrokerNode {
   mutating func deleteQueue(
     _ name: String, ifUnused: Bool, ifEmpty: Bool, _ question: Question
   ) throws(Refusal) {
-    guard let queue = catalogue.queue(named: name) else { return answer(question, .count(0)) }
+    guard let queue = metadata.catalogue.queue(named: name) else {
+      return answer(question, .count(0))
+    }
     try queue.checkAccess(of: identity(of: question))
     guard ifUnused || ifEmpty else { return try count(queue, .delete(queue: queue.id), question) }
     let resource = ResourceName.queue(name, in: "/")
-    if queue.isQuorum, ifUnused { throw .deletesQuorumQueueIfUnused(resource) }
-    if queue.isQuorum { throw .deletesQuorumQueueIfEmpty(resource) }
+    if queue.type == .quorum, ifUnused { throw .deletesQuorumQueueIfUnused(resource) }
+    if queue.type == .quorum { throw .deletesQuorumQueueIfEmpty(resource) }
     guard let home = leader(of: queue.id) else {
-      throw .homeIsDown(resource, node: catalogue.name(of: queue.nodes[0]))
+      throw .homeIsDown(resource, node: metadata.catalogue.name(of: queue.nodes[0]))
     }
     let id = newNumber()
     let deadline = now + CatalogueChange.timeout
-    deletes.append(
+    sessions.pendingDeletes.append(
       PendingDelete(id: id, question: question, queue: resource, home: home, deadline: deadline))
     let request = ConditionalDelete(id: id, queue: queue.id, ifEmpty: ifEmpty, ifUnused: ifUnused)
     post(.delete(request), to: home)
@@ -50,16 +52,16 @@ extension BrokerNode {
 
   /// Handles a conditional delete at the queue's home.
   mutating func handleDelete(_ request: ConditionalDelete, from node: UInt32) {
-    guard isReady, let place = place(ofHome: request.queue) else {
-      let isGone = isReady && request.queue <= catalogue.lastQueue
+    guard metadata.isReady, let place = hosted.homes.place(of: request.queue) else {
+      let isGone = metadata.isReady && request.queue <= metadata.catalogue.lastQueue
       return reply(isGone ? .deleted : .unavailable, to: request, of: node)
     }
-    let messages = homes[place].queue.readyCount
+    let messages = hosted.homes[place].queue.readyCount
     if request.ifEmpty, messages > 0 { return reply(.notEmpty, to: request, of: node) }
-    if request.ifUnused, homes[place].queue.consumerCount > 0 {
+    if request.ifUnused, hosted.homes[place].queue.consumerCount > 0 {
       return reply(.inUse, to: request, of: node)
     }
-    homes[place].isBeingDeleted = true
+    hosted.homes[place].isBeingDeleted = true
     change(
       .removeQueues([request.queue]),
       then: .deletedFor(node: node, request: request.id, count: UInt32(clamping: messages)))
@@ -73,20 +75,23 @@ extension BrokerNode {
 
   /// Answers the client of a conditional delete.
   mutating func finishDelete(_ id: UInt64, _ outcome: ConditionalDelete.Outcome, messages: UInt32) {
-    guard let place = deletes.firstIndex(where: { $0.id == id }) else { return }
-    let delete = deletes.remove(at: place)
+    guard let place = sessions.pendingDeletes.firstIndex(where: { $0.id == id }) else { return }
+    let delete = sessions.pendingDeletes.remove(at: place)
     switch outcome {
     case .deleted: answer(delete.question, .count(messages))
     case .notEmpty: refuse(delete.question, .notEmpty(delete.queue))
     case .inUse: refuse(delete.question, .inUse(delete.queue))
     case .unavailable:
-      refuse(delete.question, .homeIsDown(delete.queue, node: catalogue.name(of: delete.home)))
+      refuse(
+        delete.question, .homeIsDown(delete.queue, node: metadata.catalogue.name(of: delete.home)))
     }
   }
 
   mutating func expireDeletes() {
     let now = self.now
-    for delete in deletes where delete.deadline <= now { refuse(delete.question, .noMajority) }
-    deletes.removeAll { $0.deadline <= now }
+    for delete in sessions.pendingDeletes where delete.deadline <= now {
+      refuse(delete.question, .noMajority)
+    }
+    sessions.pendingDeletes.removeAll { $0.deadline <= now }
   }
 }

@@ -7,21 +7,23 @@ import Environment
 extension BrokerNode {
   /// The node that leads a queue, or is its home, if it can be reached.
   func leader(of id: UInt32) -> UInt32? {
-    guard let queue = catalogue.queue(id) else { return nil }
-    if queue.isQuorum { return leaders[id]?.node }
-    return queue.nodes.first.flatMap { isUp($0) ? $0 : nil }
+    guard let queue = metadata.catalogue.queue(id) else { return nil }
+    switch queue.type {
+    case .classic: return queue.nodes.first.flatMap { isUp($0) ? $0 : nil }
+    case .quorum: return leaders[id]?.node
+    }
   }
 
   /// The link of a session to a queue by name, for a client that asked for something.
   mutating func link(
     to name: String, _ question: Question, of session: Int
   ) throws(Refusal) -> Int {
-    guard let queue = catalogue.queue(named: name) else {
+    guard let queue = metadata.catalogue.queue(named: name) else {
       throw .missing(.queue(name, in: "/"))
     }
     try queue.checkAccess(of: identity(of: question))
     guard let link = link(to: queue.id, of: session) else {
-      throw .homeIsDown(.queue(name, in: "/"), node: catalogue.name(of: queue.nodes[0]))
+      throw .homeIsDown(.queue(name, in: "/"), node: metadata.catalogue.name(of: queue.nodes[0]))
     }
     return link
   }
@@ -30,16 +32,16 @@ extension BrokerNode {
   /// that cannot be reached.
   mutating func link(to id: UInt32, of session: Int) -> Int? {
     if let link = sessions[session].link(to: id) { return link }
-    guard let queue = catalogue.queue(id) else { return nil }
-    if !queue.isQuorum, leader(of: id) == nil { return nil }
-    var link = QueueLink(queue: id)
-    if queue.isQuorum {
+    guard let queue = metadata.catalogue.queue(id) else { return nil }
+    var link: QueueLink
+    switch queue.type {
+    case .classic:
+      guard let home = leader(of: id) else { return nil }
+      link = QueueLink(queue: id, home: home, after: sessions[session].pastLinks)
+    case .quorum:
       let session = sessions[session].id
-      link.append(.open, at: now) {
-        QueueOrder.bytes(.open(session), correlation: $0)
-      }
-    } else {
-      link = QueueLink(queue: id, home: queue.nodes.first, after: sessions[session].pastLinks)
+      link = QueueLink(queue: id)
+      link.append(.open, at: now) { QueueOrder.bytes(.open(session), correlation: $0) }
     }
     sessions[session].links.append(link)
     return sessions[session].links.count - 1
@@ -62,7 +64,7 @@ extension BrokerNode {
     guard let node = sessions[session].links[link].home ?? leaders[queue]?.node else { return }
     // A home that is still replaying the catalogue would drop dead letters without an answer.
     if sessions[session].client == nil, sessions[session].links[link].home != nil, node != number,
-      peers[Int(node)].catalogueApplied < declaredAt[queue, default: 0]
+      peers[Int(node)].catalogueApplied < metadata.declaredAt[queue, default: 0]
     {
       return
     }
@@ -101,11 +103,13 @@ extension BrokerNode {
   }
 
   mutating func forgetLeaders(on node: UInt32) {
-    for queue in catalogue.queues where leaders[queue.id]?.node == node {
+    for queue in metadata.catalogue.queues where leaders[queue.id]?.node == node {
       leaders[queue.id]?.node = nil
     }
-    for count in counts where count.node == node { hearCount(count.id, messages: 0, consumers: 0) }
-    for delete in deletes where delete.home == node {
+    for count in sessions.pendingCounts where count.node == node {
+      hearCount(count.id, messages: 0, consumers: 0)
+    }
+    for delete in sessions.pendingDeletes where delete.home == node {
       finishDelete(delete.id, .unavailable, messages: 0)
     }
   }
@@ -115,7 +119,7 @@ extension BrokerNode {
   mutating func stall(_ session: Int, _ link: Int) {
     sessions[session].links[link].isStalled = true
     let due = now + .milliseconds(20)
-    nextResend = min(nextResend ?? due, due)
+    sessions.nextResend = min(sessions.nextResend ?? due, due)
     wake(at: due)
   }
 
@@ -138,11 +142,11 @@ extension BrokerNode {
         to: client)
     }
     send(session, link)
-    removeIfDone(session)
+    sessions.removeIfDone(session)
   }
 
   mutating func resendStalled() {
-    nextResend = nil
+    sessions.nextResend = nil
     for session in sessions.indices {
       for link in sessions[session].links.indices where sessions[session].links[link].isStalled {
         sessions[session].links[link].restart()
@@ -169,7 +173,7 @@ extension BrokerNode {
 
   /// A channel is closed: its queues are told, and it goes when all of them have heard it.
   mutating func closeSession(_ number: UInt64) {
-    guard let session = place(ofSession: number), !sessions[session].isClosed else { return }
+    guard let session = sessions.place(of: number), !sessions[session].isClosed else { return }
     sessions[session].isClosed = true
     sessions[session].backlog = []
     let id = sessions[session].id
@@ -180,13 +184,7 @@ extension BrokerNode {
       }
       order(.close(id), .close, session, link)
     }
-    removeIfDone(session)
-  }
-
-  mutating func removeIfDone(_ session: Int) {
-    if sessions[session].isClosed, sessions[session].links.allSatisfy(\.isIdle) {
-      sessions.remove(at: session)
-    }
+    sessions.removeIfDone(session)
   }
 
   /// A queue is deleted: what was published to it is done with, and its consumers end.
@@ -196,7 +194,7 @@ extension BrokerNode {
       // An at-least-once dead letter that did not arrive stays in its source queue.
       let isAccepted = sessions[session].client != nil
       end(link, of: session, isAccepted: isAccepted, nil)
-      removeIfDone(session)
+      sessions.removeIfDone(session)
     }
   }
 
@@ -208,9 +206,9 @@ extension BrokerNode {
         let name = name(of: sessions[session].links[link].queue)
         end(
           link, of: session, isAccepted: false,
-          .homeIsDown(.queue(name, in: "/"), node: catalogue.name(of: node)))
+          .homeIsDown(.queue(name, in: "/"), node: metadata.catalogue.name(of: node)))
       }
-      removeIfDone(session)
+      sessions.removeIfDone(session)
     }
   }
 

@@ -7,11 +7,11 @@ extension BrokerNode {
     _ message: BrokerMessage, _ sequence: UInt64?, _ isMandatory: Bool, from session: Int
   ) throws(Refusal) {
     let name = message.exchange
-    guard let all = catalogue.route(message, through: name) else {
+    guard let all = metadata.catalogue.route(message, through: name) else {
       throw .missing(.exchange(name, in: "/"))
     }
     let isLetter = sessions[session].client == nil
-    if !isLetter, !name.isEmpty, catalogue.exchange(name)?.declaration.isInternal == true {
+    if !isLetter, !name.isEmpty, metadata.catalogue.exchange(name)?.declaration.isInternal == true {
       throw .internalExchange(.exchange(name, in: "/"))
     }
     let targets = isLetter ? all.filter { !goesInCircles(message, to: $0) } : all
@@ -42,7 +42,7 @@ extension BrokerNode {
     // A queue that never heard of the channel, and has no leader, will not take anything. Dead
     // letters wait for a leader: no publisher would send them again.
     let isLost =
-      !sessions[session].links[link].isOpen && sessions[session].links[link].home == nil
+      !sessions[session].links[link].isOpen && sessions[session].links[link].queueType == .quorum
       && sessions[session].client != nil && leader(of: queue) == nil
     if isLost || sessions[session].links[link].isRefusing {
       if let sequence { settle(sequence, isAccepted: false, of: session) }

@@ -5,23 +5,18 @@ import Raft
 
 /// What connections ask for.
 extension BrokerNode {
-  func place(ofSession number: UInt64) -> Int? {
-    let place = sessions.firstPlace { $0.id.number < number }
-    return place < sessions.count && sessions[place].id.number == number ? place : nil
-  }
-
   /// The session of a client's open channel.
   func session(_ channel: ChannelID, of client: Int) -> Int? {
-    clients[client].channels.first { $0.id == channel }.flatMap { place(ofSession: $0.session) }
+    clients[client].channels.first { $0.id == channel }.flatMap { sessions.place(of: $0.session) }
   }
 
   mutating func take(_ request: BrokerRequest, of link: ClientLink) {
-    guard let client = place(of: link) else { return }
+    guard let client = clients.place(of: link) else { return }
     let question = Question(client: link, channel: request.channel, number: request.number)
     switch request.command {
     case .logIn(let user, let password):
-      guard isReady else { return early.append((link, request)) }
-      let isKnown = catalogue.users.contains { $0.name == user && $0.password == password }
+      guard metadata.isReady else { return clients.deferRequest(request, of: link) }
+      let isKnown = metadata.catalogue.users.contains { $0.name == user && $0.password == password }
       if isKnown { return answer(question, .done) }
       refuse(question, Refusal(ReplyCode.accessRefused, "no such user or password"))
     case .openVirtualHost(let name, _):
@@ -87,7 +82,7 @@ extension BrokerNode {
   }
 
   func identity(of question: Question) -> SessionID {
-    place(of: question.client).map { clients[$0].identity } ?? .none
+    clients.place(of: question.client).map { clients[$0].identity } ?? .none
   }
 
   /// What only the council can do.
@@ -97,7 +92,7 @@ extension BrokerNode {
     switch command {
     case .declareExchange(let declaration):
       let name = declaration.exchange
-      if let exchange = catalogue.exchange(name) {
+      if let exchange = metadata.catalogue.exchange(name) {
         if !declaration.passive { try exchange.check(declaration) }
         return answer(question, .done)
       }
@@ -109,7 +104,7 @@ extension BrokerNode {
     case .bindExchange(let binding): change(.bindExchange(binding), then: .done(question))
     case .unbindExchange(let binding): change(.unbindExchange(binding), then: .done(question))
     case .bindQueue(let binding):
-      try catalogue.queue(named: binding.queue)?.checkAccess(of: identity(of: question))
+      try metadata.catalogue.queue(named: binding.queue)?.checkAccess(of: identity(of: question))
       change(.bindQueue(binding), then: .done(question))
     case .unbindQueue(let binding): change(.unbindQueue(binding), then: .done(question))
     default: break
@@ -122,13 +117,13 @@ extension BrokerNode {
     _ declaration: QueueDeclaration, _ question: Question
   ) throws(Refusal) {
     let name = declaration.queue
-    if let queue = catalogue.queue(named: name) {
+    if let queue = metadata.catalogue.queue(named: name) {
       let connection = identity(of: question)
       if declaration.passive {
         try queue.checkAccess(of: connection)
       } else {
         try queue.check(declaration, by: connection)
-        if queue.maker != 0, council?.leader != nil {
+        if queue.maker != 0, metadata.council?.leader != nil {
           // Who made it may have given up, and take it back: that is for the log to decide.
           return change(
             .declareQueue(declaration, nodes: queue.nodes, owner: queue.owner),
@@ -145,7 +140,7 @@ extension BrokerNode {
     }
     try declaration.checkArguments()
     var owner: SessionID?
-    if declaration.exclusive, let client = place(of: question.client) {
+    if declaration.exclusive, let client = clients.place(of: question.client) {
       owner = clients[client].identity
       clients[client].ownsQueues = true
     }
@@ -158,7 +153,7 @@ extension BrokerNode {
   /// that can be reached. The first of them leads: this one, or if the queue asks for balance the
   /// one that leads the fewest.
   private func nodes(for declaration: QueueDeclaration) -> [UInt32] {
-    guard declaration.arguments["x-queue-type"]?.text == "quorum" else { return [number] }
+    guard declaration.queueType == .quorum else { return [number] }
     let size = declaration.arguments["x-quorum-initial-group-size"]?.integer.map { Int($0) }
     let others = (1..<max(1, peers.count)).map {
       (number + UInt32($0)) % UInt32(max(1, peers.count))
@@ -168,7 +163,9 @@ extension BrokerNode {
     guard declaration.arguments["x-queue-leader-locator"]?.text == "balanced" else {
       return members
     }
-    func load(_ node: UInt32) -> Int { catalogue.queues.count { leader(of: $0.id) == node } }
+    func load(_ node: UInt32) -> Int {
+      metadata.catalogue.queues.count { leader(of: $0.id) == node }
+    }
     let first = members.filter { isUp($0) }.min { load($0) < load($1) } ?? number
     return [first] + members.filter { $0 != first }
   }
@@ -180,11 +177,12 @@ extension BrokerNode {
     _ queue: Catalogue.Queue, _ purpose: CountQuestion.Purpose, _ question: Question
   ) throws(Refusal) {
     let node = leader(of: queue.id)
-    if node == nil, !queue.isQuorum {
-      throw .homeIsDown(.queue(queue.name, in: "/"), node: catalogue.name(of: queue.nodes[0]))
+    if node == nil, queue.type == .classic {
+      throw .homeIsDown(
+        .queue(queue.name, in: "/"), node: metadata.catalogue.name(of: queue.nodes[0]))
     }
     let id = newNumber()
-    counts.append(
+    sessions.pendingCounts.append(
       CountQuestion(
         id: id, question: question, queue: queue.name, purpose: purpose, node: node ?? number))
     if let node {
@@ -197,13 +195,8 @@ extension BrokerNode {
   mutating func count(_ queue: UInt32, _ question: UInt64, for node: UInt32) {
     // Every declaration of an existing queue, passive or not, asks for its counts.
     renewLease(of: queue)
-    var (messages, consumers) = (0, 0)
-    if let place = place(ofHome: queue) {
-      (messages, consumers) = (homes[place].queue.readyCount, homes[place].queue.consumerCount)
-    } else if let place = place(ofReplica: queue) {
-      let machine = replicas[place].queue
-      (messages, consumers) = (machine.readyCount, machine.consumerCount)
-    }
+    let messages = hosted.queue(queue)?.readyCount ?? 0
+    let consumers = hosted.queue(queue)?.consumerCount ?? 0
     post(
       .counted(
         question: question, messages: UInt32(clamping: messages),
@@ -211,8 +204,8 @@ extension BrokerNode {
   }
 
   mutating func hearCount(_ id: UInt64, messages: UInt32, consumers: UInt32) {
-    guard let place = counts.firstIndex(where: { $0.id == id }) else { return }
-    let count = counts.remove(at: place)
+    guard let place = sessions.pendingCounts.firstIndex(where: { $0.id == id }) else { return }
+    let count = sessions.pendingCounts.remove(at: place)
     switch count.purpose {
     case .declare:
       answer(

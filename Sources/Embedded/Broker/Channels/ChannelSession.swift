@@ -11,7 +11,7 @@ struct ChannelSession: Sendable {
     var number: UInt32
     var consumer: UInt32
     var noAck: Bool
-    var isQuorum: Bool
+    var queueType: QueueType
     var message: HandedMessage
   }
 

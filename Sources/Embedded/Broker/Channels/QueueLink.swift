@@ -76,6 +76,8 @@ struct QueueLink: Sendable {
     sentUpTo = lastNumber
   }
 
+  var queueType: QueueType { home == nil ? .quorum : .classic }
+
   /// Whether nothing waits for the queue.
   var isIdle: Bool { orders.count == 0 }
 

@@ -6,24 +6,23 @@ import Raft
 extension BrokerNode {
   mutating func hear(_ event: JournalEvent) {
     var actions: [JournalAction] = []
-    journal.receive(event, into: &actions)
+    storage.journal.receive(event, into: &actions)
     carryOut(actions)
-    durable.release(upTo: journal.durable, into: &released)
-    if !isReady { hearTrust() }
+    storage.releaseDurable()
+    if !metadata.isReady { hearTrust() }
   }
 
   /// Keeps something back until the journal is durable up to `mark`.
-  mutating func hold(_ promise: Promise, until mark: JournalMark) {
+  mutating func hold(_ promise: NodeStorage.Promise, until mark: JournalMark) {
     // M2: what is written counts as durable.
     if configuration.planted.contains(.confirmBeforeSync) {
-      return released.append(promise)
+      return storage.release(promise)
     }
-    durable.hold(promise, until: mark)
+    storage.hold(promise, until: mark)
   }
 
   mutating func keepPromises() {
-    let promises = released
-    released = []
+    let promises = storage.takeReleased()
     for (place, promise) in promises.enumerated() {
       switch promise {
       case .written(let group, let write):
@@ -33,9 +32,9 @@ extension BrokerNode {
       case .effect(let queue, let effect): tell(effect, of: queue)
       case .unsealed(let number):
         var actions: [JournalAction] = []
-        journal.seal(into: &actions)
+        storage.journal.seal(into: &actions)
         carryOut(actions)
-        durable.hold(.sealed(number), until: journal.last)
+        storage.hold(.sealed(number), until: storage.journal.last)
       case .sealed(let number): output.append(.answer(number, .done))
       }
     }
@@ -45,11 +44,11 @@ extension BrokerNode {
     for action in actions {
       switch action {
       case .stopWriters:
-        isDiskFull = true
+        alarms.isDiskFull = true
         log(.error, "disk alarm set: the disk is full; publishers have to wait")
         reviewAlarm()
       case .resumeWriters:
-        isDiskFull = false
+        alarms.isDiskFull = false
         reviewAlarm()
       case .stop(let damage): log(.error, "\(damage)")
       default: break
@@ -65,28 +64,28 @@ extension BrokerNode {
     case .vote(let term, let vote):
       var writer = WireWriter()
       writer.longLong(vote?.number ?? 0)
-      return journal.append(
+      return storage.journal.append(
         JournalRecord(
           group: group, .state, tag: UInt64(term.number), payload: writer.take()))
     case .entries(let first, let entries):
       if entries.isEmpty {
-        return journal.append(
+        return storage.journal.append(
           JournalRecord(group: group, .dropped(UInt64(first.number)...UInt64.max)))
       }
-      var mark = journal.last
+      var mark = storage.journal.last
       for (offset, entry) in entries.enumerated() {
-        mark = journal.append(JournalRecord(entry, at: first + offset, of: group))
+        mark = storage.journal.append(JournalRecord(entry, at: first + offset, of: group))
       }
       return mark
     case .snapshot(let snapshot):
       let index = UInt64(snapshot.last.index.number)
       if last <= snapshot.last.index {
-        _ = journal.append(JournalRecord(group: group, .dropped(index + 1...UInt64.max)))
+        _ = storage.journal.append(JournalRecord(group: group, .dropped(index + 1...UInt64.max)))
       }
       var writer = WireWriter()
       writer.membership(snapshot.membership)
       writer.octets(snapshot.state)
-      return journal.append(
+      return storage.journal.append(
         JournalRecord(
           group: group, .snapshot(index: index), tag: UInt64(snapshot.last.term.number),
           payload: writer.take()))

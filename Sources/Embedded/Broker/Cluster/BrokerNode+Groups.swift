@@ -15,9 +15,9 @@ extension BrokerNode {
   mutating func drive(_ group: UInt32, _ input: RaftInput<[UInt8]>) {
     var actions: [RaftAction<[UInt8]>] = []
     if group == Self.councilGroup {
-      council?.receive(input, at: now, into: &actions)
-    } else if let place = place(ofReplica: group) {
-      replicas[place].raft.receive(input, at: now, into: &actions)
+      metadata.council?.receive(input, at: now, into: &actions)
+    } else if let place = hosted.replicas.place(of: group) {
+      hosted.replicas[place].raft.receive(input, at: now, into: &actions)
     }
     carryOut(actions, of: group)
   }
@@ -26,10 +26,10 @@ extension BrokerNode {
   mutating func flush(_ group: UInt32) {
     var actions: [RaftAction<[UInt8]>] = []
     if group == Self.councilGroup {
-      council?.flush(at: now, into: &actions)
-    } else if let place = place(ofReplica: group) {
-      replicas[place].isDirty = false
-      replicas[place].raft.flush(at: now, into: &actions)
+      metadata.council?.flush(at: now, into: &actions)
+    } else if let place = hosted.replicas.place(of: group) {
+      hosted.replicas[place].isDirty = false
+      hosted.replicas[place].raft.flush(at: now, into: &actions)
     }
     carryOut(actions, of: group)
   }
@@ -38,9 +38,9 @@ extension BrokerNode {
   mutating func stand(_ group: UInt32) {
     var actions: [RaftAction<[UInt8]>] = []
     if group == Self.councilGroup {
-      council?.stand(at: now, into: &actions)
-    } else if let place = place(ofReplica: group) {
-      replicas[place].raft.stand(at: now, into: &actions)
+      metadata.council?.stand(at: now, into: &actions)
+    } else if let place = hosted.replicas.place(of: group) {
+      hosted.replicas[place].raft.stand(at: now, into: &actions)
     }
     carryOut(actions, of: group)
   }
@@ -86,15 +86,15 @@ extension BrokerNode {
 
   private mutating func wake(for group: UInt32) {
     if group == Self.councilGroup {
-      if let due = council?.nextTick { wake(at: due) }
-    } else if let place = place(ofReplica: group) {
-      wake(at: replicas[place].nextTick)
+      if let due = metadata.council?.nextTick { wake(at: due) }
+    } else if let place = hosted.replicas.place(of: group) {
+      wake(at: hosted.replicas[place].nextTick)
     }
   }
 
   private func last(of group: UInt32) -> LogIndex {
-    if group == Self.councilGroup { return council?.last.index ?? .zero }
-    return place(ofReplica: group).map { replicas[$0].raft.last.index } ?? .zero
+    if group == Self.councilGroup { return metadata.council?.last.index ?? .zero }
+    return hosted.replicas.place(of: group).map { hosted.replicas[$0].raft.last.index } ?? .zero
   }
 
   /// The node that a member lives on, if it can be reached.
@@ -106,7 +106,7 @@ extension BrokerNode {
   /// Tells all groups whether another node's member can be reached.
   mutating func tellGroups(_ input: RaftInput<[UInt8]>) {
     drive(Self.councilGroup, input)
-    for id in replicas.map(\.id) { drive(id, input) }
+    for id in hosted.replicas.map(\.id) { drive(id, input) }
   }
 
   /// Changes a group's membership by one step towards `wanted`; only its leader can.

@@ -62,7 +62,7 @@ extension BrokerNode {
 
   mutating func sendFrames() {
     for place in peers.indices where !peers[place].outgoing.isEmpty {
-      let parts = PeerFrame(end: journal.durableEnd, messages: peers[place].outgoing).parts
+      let parts = PeerFrame(end: storage.journal.durableEnd, messages: peers[place].outgoing).parts
       peers[place].outgoing.removeAll(keepingCapacity: true)
       for part in parts { output.append(.sendToPeer(peers[place].name, part)) }
     }
@@ -105,7 +105,7 @@ extension BrokerNode {
   /// Begins with what the disk had.
   mutating func begin(isKnown: Bool) {
     var actions: [JournalAction] = []
-    journal.open(into: &actions)
+    storage.journal.open(into: &actions)
     carryOut(actions)
     if !isKnown { _ = writeIdentity() }
     if own.isBlank { startCouncil(RaftState()) }
@@ -116,16 +116,16 @@ extension BrokerNode {
   /// Writes down which member the disk stands for.
   mutating func writeIdentity() -> JournalMark {
     let identity = NodeIdentity(replica: own.replica, cluster: peers.map(\.name))
-    return journal.append(
+    return storage.journal.append(
       JournalRecord(group: Self.ownGroup, .state, payload: identity.bytes))
   }
 
   private mutating func startCouncil(_ state: RaftState<[UInt8]>) {
-    let council = ByteRaftNode(
+    let member = ByteRaftNode(
       id: MemberID(own.replica), recovered: state, settings: raftSettings,
       generator: SeededGenerator(seed: generator.next()), at: now)
-    self.council = council
-    wake(at: council.nextTick)
+    metadata.council = member
+    wake(at: member.nextTick)
   }
 
   /// The first node founds the cluster, when all are there and none knows of one.
@@ -165,9 +165,9 @@ extension BrokerNode {
     if isNew { log(.info, "connected to \(peers[place].name)") }
     found()
     tellGroups(.connected(MemberID(hello.replica)))
-    post(.catalogueApplied(catalogueApplied), to: UInt32(place))
+    post(.catalogueApplied(metadata.applied), to: UInt32(place))
     tellLeadership(to: UInt32(place))
-    if let toldShortage { post(.short(toldShortage), to: UInt32(place)) }
+    if let shortage = alarms.announced { post(.short(shortage), to: UInt32(place)) }
     tendSessions()
   }
 
@@ -185,33 +185,34 @@ extension BrokerNode {
   /// members vouch for all that they find in their logs, and the last batch of an earlier life may
   /// be in the system's memory only.
   mutating func hearTrust() {
-    guard council == nil, journal.durable != nil,
+    guard metadata.council == nil, storage.journal.durable != nil,
       peers.count(where: \.isTrusting) + 1 > peers.count / 2
     else { return }
-    let group = recovered.first { $0.group == Self.councilGroup }
+    let group = storage.recovered.first { $0.group == Self.councilGroup }
     guard let state = raftState(from: group, of: "the cluster metadata") else { return }
     startCouncil(state)
     if group?.snapshot != nil { restoreCatalogue(state.snapshot) }
-    recovered.removeAll { $0.group == Self.councilGroup }
+    storage.recovered.removeAll { $0.group == Self.councilGroup }
   }
 
   /// The disk has lost something that others count on: its replicas are gone for the groups, and
   /// come back as new ones. Plain queues keep what there is: nobody else has any of it.
   private mutating func renew() {
     log(.error, "data on disk was lost: this node rejoins as a new member")
-    let plain = recovered.filter { $0.group >= Catalogue.firstQueue && $0.isPlain }
-    let lost = recovered.map(\.group).filter { group in
+    let plain = storage.recovered.filter { $0.group >= Catalogue.firstQueue && $0.isPlain }
+    let lost = storage.recovered.map(\.group).filter { group in
       group != Self.ownGroup && !plain.contains { $0.group == group }
     }
-    for group in lost + replicas.map(\.id) + [Self.councilGroup] {
-      _ = journal.append(JournalRecord(group: group, .removal))
+    for group in lost + hosted.replicas.map(\.id) + [Self.councilGroup] {
+      _ = storage.journal.append(JournalRecord(group: group, .removal))
     }
-    for replica in replicas { leaders[replica.id] = nil }
-    (recovered, replicas, dirtyReplicas) = (plain, [], [])
+    for replica in hosted.replicas { leaders[replica.id] = nil }
+    storage.recovered = plain
+    hosted.removeReplicas()
     own.replica = generator.next() | 1
     own.isBlank = true
     _ = writeIdentity()
-    (isReady, catalogueApplied, catalogue) = (false, 0, Catalogue())
+    metadata.reset()
     startCouncil(RaftState())
     for place in peers.indices where peers[place].isConnected {
       post(.hello(own), to: UInt32(place))

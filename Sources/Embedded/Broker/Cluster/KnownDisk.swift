@@ -43,7 +43,7 @@ extension KnownDisk {
 extension BrokerNode {
   /// Reads what was written down.
   mutating func recallDisks() {
-    let own = recovered.first { $0.group == Self.ownGroup }
+    let own = storage.recovered.first { $0.group == Self.ownGroup }
     for record in own?.records ?? [] where record.index <= UInt64(peers.count) {
       guard record.index > 0, let disk = KnownDisk(record.payload) else {
         return halt(cannotDecode: "the record of another node's journal position")
@@ -74,7 +74,7 @@ extension BrokerNode {
         continue
       }
       peers[place].noted = known
-      _ = journal.append(
+      _ = storage.journal.append(
         JournalRecord(
           group: Self.ownGroup, .message(number: UInt64(place) + 1), payload: known.bytes))
     }

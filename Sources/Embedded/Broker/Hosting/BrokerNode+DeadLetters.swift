@@ -1,29 +1,17 @@
 import AMQP
 import AMQPServer
 
-/// A dead letter that has to reach all its queues before its own forgets it.
-struct PendingLetter: Sendable {
-  var sequence: UInt64
-  var queue: UInt32
-  var number: UInt64
-  /// Whether all its queues have it. It stays here until its own has forgotten it, which takes an
-  /// agreement: else it would be sent again meanwhile.
-  var hasArrived = false
-}
-
 /// Messages that queues dropped, on their way to the exchange that the queue names.
 extension BrokerNode {
   /// Publishes a dropped message, and forgets it.
   mutating func bury(_ message: QueuedMessage, from queue: UInt32) {
     guard let letter = letter(message, from: queue) else { return }
-    unroutedLetters.append(letter)
-    if isReady { routeWaitingLetters() }
+    deadLetters.addUnrouted(letter)
+    if metadata.isReady { routeWaitingLetters() }
   }
 
   mutating func routeWaitingLetters() {
-    let waiting = unroutedLetters
-    unroutedLetters = []
-    for letter in waiting {
+    for letter in deadLetters.takeUnrouted() {
       let clerk = clerk()
       try? publish(letter, nil, false, from: clerk)
     }
@@ -38,22 +26,21 @@ extension BrokerNode {
   /// The bytes of the dead letters that their target queues have not confirmed.
   var letterBytes: Int {
     let links = sessions.first { $0.client == nil }?.links ?? []
-    let routed = links.reduce(0) { $0 + $1.bytes }
-    return unroutedLetters.reduce(routed) { $0 + $1.body.count }
+    return links.reduce(deadLetters.unroutedBytes) { $0 + $1.bytes }
   }
 
   /// Publishes a dropped message that its queue keeps until all queues that it goes to have it. One
   /// that goes nowhere stays.
   mutating func forward(_ delivery: Delivery, from queue: UInt32) {
-    guard isReady,
-      !letters.contains(where: { $0.queue == queue && $0.number == delivery.number }),
+    guard metadata.isReady,
+      !deadLetters.isPending(delivery.number, of: queue),
       let letter = letter(delivery.message, from: queue),
-      let queues = catalogue.route(letter, through: letter.exchange),
+      let queues = metadata.catalogue.route(letter, through: letter.exchange),
       !queues.allSatisfy({ goesInCircles(letter, to: $0) })
     else { return }
     let clerk = clerk()
     let sequence = newNumber()
-    letters.append(PendingLetter(sequence: sequence, queue: queue, number: delivery.number))
+    deadLetters.add(PendingLetter(sequence: sequence, queue: queue, number: delivery.number))
     try? publish(letter, sequence, false, from: clerk)
   }
 
@@ -70,13 +57,7 @@ extension BrokerNode {
   }
 
   mutating func settleLetter(_ sequence: UInt64, isAccepted: Bool) {
-    guard let place = letters.firstIndex(where: { $0.sequence == sequence }) else { return }
-    guard isAccepted else {
-      letters.remove(at: place)
-      return
-    }
-    letters[place].hasArrived = true
-    forget(letters[place])
+    if let letter = deadLetters.settle(sequence, isAccepted: isAccepted) { forget(letter) }
   }
 
   /// Asks the queue of a letter that has arrived to forget it.
@@ -87,12 +68,15 @@ extension BrokerNode {
   /// Tries those again that did not arrive, and has those forgotten that did.
   mutating func tendLetters() {
     let led = led
-    letters.removeAll { $0.hasArrived && !led.contains($0.queue) }
+    deadLetters.removeArrived { !led.contains($0.queue) }
     for id in led {
-      let kept = place(ofReplica: id).map { replicas[$0].queue.forwardedDeadLetters } ?? []
+      let kept =
+        hosted.replicas.place(of: id).map { hosted.replicas[$0].queue.forwardedDeadLetters } ?? []
       let numbers = Set(kept.map(\.number))
-      letters.removeAll { $0.queue == id && $0.hasArrived && !numbers.contains($0.number) }
-      for letter in letters where letter.queue == id && letter.hasArrived { forget(letter) }
+      deadLetters.removeArrived { $0.queue == id && !numbers.contains($0.number) }
+      for letter in deadLetters.pending where letter.queue == id && letter.hasArrived {
+        forget(letter)
+      }
       for letter in kept { forward(letter, from: id) }
     }
   }
@@ -106,7 +90,7 @@ extension BrokerNode {
   }
 
   private func letter(_ message: QueuedMessage, from id: UInt32) -> BrokerMessage? {
-    guard let queue = catalogue.queue(id), let reason = message.dropReason,
+    guard let queue = metadata.catalogue.queue(id), let reason = message.dropReason,
       let exchange = queue.declaration.arguments["x-dead-letter-exchange"]?.text,
       let dropped = BrokerMessage(payload: message.payload)
     else { return nil }

@@ -14,24 +14,11 @@ extension BrokerNode {
       tell(effect, of: queue)
     }
     guard isTaken, order.correlation > 0, let session = order.command.session else { return }
-    note(order.correlation, of: session, queue)
-  }
-
-  /// Notes that an order is done; many in a row are told at once.
-  private mutating func note(_ number: UInt64, of session: SessionID, _ queue: UInt32) {
-    if let last = applied.last, last.queue == queue, last.session == session,
-      last.numbers.upperBound + 1 == number
-    {
-      applied[applied.count - 1].numbers = last.numbers.lowerBound...number
-    } else {
-      applied.append(AppliedRun(queue: queue, session: session, numbers: number...number))
-    }
+    hosted.noteApplied(order.correlation, of: session, queue)
   }
 
   mutating func tellApplied() {
-    let runs = applied
-    applied = []
-    for run in runs {
+    for run in hosted.takeApplied() {
       post(.event(queue: run.queue, .applied(run.session, run.numbers)), to: run.session.node)
     }
   }
@@ -45,7 +32,7 @@ extension BrokerNode {
       post(.resend(session), of: queue)
     case .confirm(let session, let sequence):
       // Those of quorum queues are told with all other orders.
-      if place(ofHome: queue) != nil { note(sequence, of: session, queue) }
+      if hosted.homes.place(of: queue) != nil { hosted.noteApplied(sequence, of: session, queue) }
     case .refused(let session, let sequence): post(.refused(session, sequence), of: queue)
     case .acceptPublishes(let session, let isAccepting):
       post(.accepts(session, isAccepting), of: queue)
@@ -64,8 +51,8 @@ extension BrokerNode {
     case .forward(let letter): forward(letter, from: queue)
     case .unused:
       // The removal may wait long for a majority, and cannot be withdrawn.
-      if let place = place(ofHome: queue), homes[place].queue.limits.expiry != nil {
-        homes[place].isBeingDeleted = true
+      if let place = hosted.homes.place(of: queue), hosted.homes[place].queue.limits.expiry != nil {
+        hosted.homes[place].isBeingDeleted = true
       }
       change(.removeQueues([queue]), then: .nothing)
     case .cancelled, .activated, .dropped: break
@@ -82,7 +69,7 @@ extension BrokerNode {
   mutating func take(_ order: QueueOrder, home: UInt32) {
     guard let command = order.plainCommand else { return }
     if case .publish(let session, let sequence, _, _, _) = command,
-      let place = place(ofHome: home), homes[place].isBeingDeleted
+      let place = hosted.homes.place(of: home), hosted.homes[place].isBeingDeleted
     {
       return post(.refused(session, sequence), of: home)
     }
@@ -90,17 +77,17 @@ extension BrokerNode {
     // A publish is done when the queue says so.
     if case .publish = command { return }
     if order.correlation > 0, let session = order.command.session {
-      note(order.correlation, of: session, home)
+      hosted.noteApplied(order.correlation, of: session, home)
     }
   }
 
   mutating func order(_ command: PlainCommand, home: UInt32) {
-    guard let place = place(ofHome: home) else { return }
+    guard let place = hosted.homes.place(of: home) else { return }
     var output = PlainOutput()
-    homes[place].queue.apply(command, at: now, into: &output)
-    if let due = homes[place].queue.nextTimeout { wake(at: due) }
-    var mark = journal.last
-    for record in output.records { mark = journal.append(record) }
+    hosted.homes[place].queue.apply(command, at: now, into: &output)
+    if let due = hosted.homes[place].queue.nextTimeout { wake(at: due) }
+    var mark = storage.journal.last
+    for record in output.records { mark = storage.journal.append(record) }
     for effect in output.effects { tell(effect, of: home) }
     for effect in output.held { hold(.effect(queue: home, effect), until: mark) }
   }

@@ -4,25 +4,16 @@ import Raft
 
 /// Queues that have a replica, or their home, on this node.
 extension BrokerNode {
-  func place(ofReplica id: UInt32) -> Int? {
-    let place = replicas.firstPlace { $0.id < id }
-    return place < replicas.count && replicas[place].id == id ? place : nil
-  }
-
-  func place(ofHome id: UInt32) -> Int? {
-    let place = homes.firstPlace { $0.id < id }
-    return place < homes.count && homes[place].id == id ? place : nil
-  }
-
   /// Makes the part of a queue that belongs here, from what the disk had of it.
   mutating func host(_ queue: Catalogue.Queue) {
-    let isPlanted = !queue.isQuorum && configuration.planted.contains(.homeEverywhere)
+    let isPlanted = queue.type == .classic && configuration.planted.contains(.homeEverywhere)
     guard queue.nodes.contains(number) || isPlanted else { return }
-    let found = recovered.firstIndex { $0.group == queue.id }.map { recovered.remove(at: $0) }
+    let found = storage.takeRecovered(queue.id)
     let limits = QueueLimits(queue.declaration.arguments)
     let isSingle = queue.declaration.arguments["x-single-active-consumer"] == true
-    guard queue.isQuorum else {
-      guard place(ofHome: queue.id) == nil else { return }
+    switch queue.type {
+    case .classic:
+      guard hosted.homes.place(of: queue.id) == nil else { return }
       var settings = PlainSettings(group: queue.id)
       settings.isDurable = queue.declaration.durable
       settings.hasSingleActiveConsumer = isSingle
@@ -31,13 +22,13 @@ extension BrokerNode {
       stored.convertExpiries(at: now)
       let plain = PlainQueue(settings: settings, limits: limits, recovered: stored)
       if let due = plain.nextTimeout { wake(at: due) }
-      return homes.insert(
-        PlainHome(id: queue.id, queue: plain), at: homes.firstPlace { $0.id < queue.id })
+      hosted.homes.add(PlainHome(id: queue.id, queue: plain))
+    case .quorum:
+      guard hosted.replicas.place(of: queue.id) == nil else { return }
+      var settings = QuorumSettings()
+      settings.hasSingleActiveConsumer = isSingle
+      add(queue, QuorumQueue(settings: settings, limits: limits), found)
     }
-    guard place(ofReplica: queue.id) == nil else { return }
-    var settings = QuorumSettings()
-    settings.hasSingleActiveConsumer = isSingle
-    add(queue, QuorumQueue(settings: settings, limits: limits), found)
   }
 
   /// Who follows in a queue's group serves nobody, so it may learn a little later what is
@@ -66,44 +57,45 @@ extension BrokerNode {
       }
       replica.queue = QuorumQueue(snapshot)
     }
-    if queue.nodes.first == number { replica.startsAt = catalogueApplied }
+    if queue.nodes.first == number { replica.startsAt = metadata.applied }
     wake(at: replica.nextTick)
-    replicas.insert(replica, at: replicas.firstPlace { $0.id < queue.id })
+    hosted.replicas.add(replica)
   }
 
   /// Lets new groups elect their first leaders, once all nodes know of them.
   mutating func startGroups() {
-    for place in replicas.indices {
-      guard let index = replicas[place].startsAt, isKnownEverywhere(index) else { continue }
-      replicas[place].startsAt = nil
-      stand(replicas[place].id)
+    for place in hosted.replicas.indices {
+      guard let index = hosted.replicas[place].startsAt, isKnownEverywhere(index) else { continue }
+      hosted.replicas[place].startsAt = nil
+      stand(hosted.replicas[place].id)
     }
   }
 
   /// A queue is deleted: its part here goes, and sessions are told.
   mutating func remove(_ queue: Catalogue.Queue) {
-    if let place = place(ofHome: queue.id) {
-      homes.remove(at: place)
-      _ = journal.append(JournalRecord(group: queue.id, .removal))
-    }
-    if let place = place(ofReplica: queue.id) {
-      replicas.remove(at: place)
-      _ = journal.append(JournalRecord(group: queue.id, .removal))
+    if hosted.remove(queue.id) {
+      _ = storage.journal.append(JournalRecord(group: queue.id, .removal))
     }
     leaders[queue.id] = nil
-    declaredAt[queue.id] = nil
+    metadata.declaredAt[queue.id] = nil
     endLinks(to: queue.id)
   }
 
   /// Takes an order of a session, for a queue that lives or is led here.
   mutating func take(_ bytes: [UInt8], for queue: UInt32, from node: UInt32) {
-    if place(ofHome: queue) != nil {
+    switch hosted.location(of: queue) {
+    case .home?:
       if let order = try? QueueOrder(bytes) { take(order, home: queue) }
-      return
+    case .replica(let place)?: take(bytes, replica: place, from: node)
+    case nil: post(.leads(queue: queue, term: 0, false), to: node)
     }
-    guard let place = place(ofReplica: queue), replicas[place].office != nil else {
-      let term = place(ofReplica: queue).map { replicas[$0].raft.term.number } ?? 0
-      return post(.leads(queue: queue, term: UInt64(term), false), to: node)
+  }
+
+  private mutating func take(_ bytes: [UInt8], replica place: Int, from node: UInt32) {
+    let queue = hosted.replicas[place].id
+    guard hosted.replicas[place].office != nil else {
+      let term = UInt64(hosted.replicas[place].raft.term.number)
+      return post(.leads(queue: queue, term: term, false), to: node)
     }
     if !propose(bytes, at: place) {
       post(.event(queue: queue, .resend(QueueOrder.session(of: bytes))), to: node)
@@ -118,37 +110,49 @@ extension BrokerNode {
   /// Puts an order into the queue's log; false if it is not taken.
   mutating func propose(_ bytes: [UInt8], at place: Int) -> Bool {
     var bytes = bytes
-    QueueOrder.stamp(&bytes, replicas[place].time(at: now))
-    guard (try? replicas[place].raft.propose(bytes)) != nil else { return false }
-    if !replicas[place].isDirty {
-      replicas[place].isDirty = true
-      dirtyReplicas.append(replicas[place].id)
-    }
+    QueueOrder.stamp(&bytes, hosted.replicas[place].time(at: now))
+    guard (try? hosted.replicas[place].raft.propose(bytes)) != nil else { return false }
+    hosted.markDirty(place)
     return true
   }
 
   /// Puts an order of the node itself into a queue's log.
   mutating func propose(_ command: QuorumCommand, to queue: UInt32) {
-    guard let place = place(ofReplica: queue), replicas[place].office != nil else { return }
-    if !propose(QueueOrder.bytes(command), at: place) { replicas[place].hasRejectedCommand = true }
+    guard let place = hosted.replicas.place(of: queue), hosted.replicas[place].office != nil else {
+      return
+    }
+    if !propose(QueueOrder.bytes(command), at: place) {
+      hosted.replicas[place].hasRejectedCommand = true
+    }
   }
 
   /// Restarts the `x-expires` period of a queue that lives or is led here.
   mutating func renewLease(of id: UInt32) {
-    if let place = place(ofHome: id) {
-      if homes[place].queue.limits.expiry != nil { order(.touch, home: id) }
-    } else if let place = place(ofReplica: id), replicas[place].queue.limits.expiry != nil {
-      propose(.touch, to: id)
+    switch hosted.location(of: id) {
+    case .home(let place)?:
+      if hosted.homes[place].queue.limits.expiry != nil { order(.touch, home: id) }
+    case .replica(let place)?:
+      if hosted.replicas[place].queue.limits.expiry != nil { propose(.touch, to: id) }
+    case nil: break
     }
   }
 
-  /// Does what is due for a replica.
+  /// Runs the timers of a hosted queue.
   mutating func tick(_ id: UInt32) {
+    switch hosted.location(of: id) {
+    case .home?: order(.timeout, home: id)
+    case .replica?: tick(replica: id)
+    case nil: break
+    }
+  }
+
+  private mutating func tick(replica id: UInt32) {
     drive(id, .tick)
-    guard let place = place(ofReplica: id), replicas[place].mayAskTimeout,
-      let due = replicas[place].queue.nextTimeout, due <= replicas[place].time(at: now)
+    guard let place = hosted.replicas.place(of: id), hosted.replicas[place].mayAskTimeout,
+      let due = hosted.replicas[place].queue.nextTimeout,
+      due <= hosted.replicas[place].time(at: now)
     else { return }
-    replicas[place].isTimeoutAsked = true
+    hosted.replicas[place].isTimeoutAsked = true
     propose(.timeout, to: id)
   }
 }

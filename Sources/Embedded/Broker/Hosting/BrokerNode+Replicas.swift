@@ -6,11 +6,13 @@ extension BrokerNode {
   mutating func apply(_ entries: [LogEntry<[UInt8]>], from first: LogIndex, to queue: UInt32) {
     var effects: [QueueEffect] = []
     for (offset, entry) in entries.enumerated() {
-      guard let place = place(ofReplica: queue) else { return }
-      replicas[place].applied = first + offset
+      guard let place = hosted.replicas.place(of: queue) else { return }
+      hosted.replicas[place].applied = first + offset
       switch entry.content {
       case .noOperation:
-        if replicas[place].raft.role == .leader, replicas[place].raft.term == entry.term {
+        if hosted.replicas[place].raft.role == .leader,
+          hosted.replicas[place].raft.term == entry.term
+        {
           takeOffice(place)
         }
       case .membership: break
@@ -19,33 +21,35 @@ extension BrokerNode {
           let index = (first + offset).number
           return halt(cannotDecode: "log entry \(index) of queue '\(name(of: queue))'")
         }
-        replicas[place].loggedBytes += bytes.count
-        replicas[place].isTimeoutAsked = false
+        hosted.replicas[place].loggedBytes += bytes.count
+        hosted.replicas[place].isTimeoutAsked = false
         effects.removeAll(keepingCapacity: true)
-        replicas[place].queue.apply(order.command, at: order.time, into: &effects)
-        if replicas[place].office != nil { tell(effects, of: order, queue) }
+        hosted.replicas[place].queue.apply(order.command, at: order.time, into: &effects)
+        if hosted.replicas[place].office != nil { tell(effects, of: order, queue) }
       }
     }
     keepShort(queue)
   }
 
   mutating func restore(_ snapshot: RaftSnapshot, of queue: UInt32) {
-    guard let place = place(ofReplica: queue) else { return }
+    guard let place = hosted.replicas.place(of: queue) else { return }
     guard let state = QuorumSnapshot(snapshot.state) else {
       return halt(cannotDecode: "the leader's snapshot of queue '\(name(of: queue))'")
     }
-    replicas[place].queue = QuorumQueue(state)
-    replicas[place].applied = snapshot.last.index
-    replicas[place].loggedBytes = 0
+    hosted.replicas[place].queue = QuorumQueue(state)
+    hosted.replicas[place].applied = snapshot.last.index
+    hosted.replicas[place].loggedBytes = 0
   }
 
   /// Takes a snapshot when the log is much longer than what it came to.
   private mutating func keepShort(_ queue: UInt32) {
-    guard let place = place(ofReplica: queue) else { return }
-    let entries = replicas[place].applied - replicas[place].raft.lastInSnapshot.index
+    guard let place = hosted.replicas.place(of: queue) else { return }
+    let entries = hosted.replicas[place].applied - hosted.replicas[place].raft.lastInSnapshot.index
     guard entries > configuration.logs.entriesBeforeSnapshot else { return }
-    let live = replicas[place].queue.readyBytes + replicas[place].queue.heldCount * 1_024
-    guard replicas[place].loggedBytes > 2 * live + configuration.logs.bytesBeforeSnapshot else {
+    let live =
+      hosted.replicas[place].queue.readyBytes + hosted.replicas[place].queue.heldCount * 1_024
+    guard hosted.replicas[place].loggedBytes > 2 * live + configuration.logs.bytesBeforeSnapshot
+    else {
       return
     }
     takeSnapshot(at: place)
@@ -54,33 +58,31 @@ extension BrokerNode {
   /// Frees the logs and snapshots that are much larger than their queues, however few entries they
   /// have.
   mutating func compactLogs() {
-    for place in replicas.indices where replicas[place].isWorthCompacting {
+    for place in hosted.replicas.indices where hosted.replicas[place].isWorthCompacting {
       takeSnapshot(at: place)
-      replicas[place].raft.trimLog()
+      hosted.replicas[place].raft.trimLog()
     }
   }
 
   private mutating func takeSnapshot(at place: Int) {
     // A larger queue keeps its log until it has shrunk; the memory alarm bounds that log.
-    guard replicas[place].applied > replicas[place].raft.lastInSnapshot.index,
-      replicas[place].queue.snapshotSize <= configuration.maximumSnapshotSize
+    guard hosted.replicas[place].applied > hosted.replicas[place].raft.lastInSnapshot.index,
+      hosted.replicas[place].queue.snapshotSize <= configuration.maximumSnapshotSize
     else { return }
-    var snapshot = replicas[place].queue.snapshot()
+    var snapshot = hosted.replicas[place].queue.snapshot()
     // M8: what consumers hold is not in the snapshot.
     if configuration.planted.contains(.snapshotWithoutHeld) { snapshot.forgetHeld() }
-    replicas[place].raft.snapshotTaken(at: replicas[place].applied, state: snapshot.bytes)
-    replicas[place].loggedBytes = 0
-    if !replicas[place].isDirty {
-      replicas[place].isDirty = true
-      dirtyReplicas.append(replicas[place].id)
-    }
+    hosted.replicas[place].raft.snapshotTaken(
+      at: hosted.replicas[place].applied, state: snapshot.bytes)
+    hosted.replicas[place].loggedBytes = 0
+    hosted.markDirty(place)
   }
 
   /// All that former leaders have committed is applied: from now on this replica speaks.
   private mutating func takeOffice(_ place: Int) {
-    let (id, term) = (replicas[place].id, replicas[place].raft.term)
-    replicas[place].office = term
-    replicas[place].startClock(at: now)
+    let (id, term) = (hosted.replicas[place].id, hosted.replicas[place].raft.term)
+    hosted.replicas[place].office = term
+    hosted.replicas[place].startClock(at: now)
     // Clients could not use the queue while it had no leader.
     renewLease(of: id)
     log(
@@ -89,16 +91,16 @@ extension BrokerNode {
     postToAll(message)
     post(message, to: number)
     tendSessions(of: id)
-    for letter in replicas[place].queue.forwardedDeadLetters { forward(letter, from: id) }
+    for letter in hosted.replicas[place].queue.forwardedDeadLetters { forward(letter, from: id) }
   }
 
   mutating func hear(_ standing: RaftStanding, of queue: UInt32) {
-    guard let place = place(ofReplica: queue), let office = replicas[place].office,
+    guard let place = hosted.replicas.place(of: queue), let office = hosted.replicas[place].office,
       standing.role != .leader || standing.term != office
     else { return }
-    replicas[place].office = nil
-    replicas[place].hasRejectedCommand = false
-    replicas[place].isTimeoutAsked = false
+    hosted.replicas[place].office = nil
+    hosted.replicas[place].hasRejectedCommand = false
+    hosted.replicas[place].isTimeoutAsked = false
     let message = PeerMessage.leads(queue: queue, term: UInt64(office.number), false)
     postToAll(message)
     post(message, to: number)
@@ -106,12 +108,12 @@ extension BrokerNode {
   }
 
   func name(of queue: UInt32) -> String {
-    catalogue.queue(queue)?.name ?? "\(queue)"
+    metadata.catalogue.queue(queue)?.name ?? "\(queue)"
   }
 
   /// Tells a node that is there (again) which queues are led here.
   mutating func tellLeadership(to node: UInt32) {
-    for replica in replicas {
+    for replica in hosted.replicas {
       guard let office = replica.office else { continue }
       post(.leads(queue: replica.id, term: UInt64(office.number), true), to: node)
     }
@@ -120,7 +122,7 @@ extension BrokerNode {
   // MARK: - Sessions, as the leader sees them
 
   /// The quorum queues that are led here.
-  var led: [UInt32] { replicas.filter { $0.office != nil }.map(\.id) }
+  var led: [UInt32] { hosted.replicas.filter { $0.office != nil }.map(\.id) }
 
   mutating func tendSessions() {
     for id in led { tendSessions(of: id) }
@@ -129,20 +131,20 @@ extension BrokerNode {
   /// Makes up for rejected commands. They are derived from the present state again: a stored
   /// `nodeDown` could arrive after the `nodeUp` that followed it.
   mutating func retryRejectedCommands() {
-    for place in replicas.indices where replicas[place].hasRejectedCommand {
-      replicas[place].hasRejectedCommand = false
-      replicas[place].isTimeoutAsked = false
-      renewLease(of: replicas[place].id)
-      tendSessions(of: replicas[place].id)
+    for place in hosted.replicas.indices where hosted.replicas[place].hasRejectedCommand {
+      hosted.replicas[place].hasRejectedCommand = false
+      hosted.replicas[place].isTimeoutAsked = false
+      renewLease(of: hosted.replicas[place].id)
+      tendSessions(of: hosted.replicas[place].id)
     }
   }
 
   /// Tells a queue which of its sessions' nodes are there, and ends those of earlier lives. Of a
   /// node that cannot be reached nobody knows here whether it has started again meanwhile.
   private mutating func tendSessions(of queue: UInt32) {
-    guard let place = place(ofReplica: queue) else { return }
+    guard let place = hosted.replicas.place(of: queue) else { return }
     var seen: UInt32?
-    for session in replicas[place].queue.openSessions where session.node < peers.count {
+    for session in hosted.replicas[place].queue.openSessions where session.node < peers.count {
       let life = session.node == number ? own.life : peers[Int(session.node)].hello?.life
       if let life, session.number >> 28 != life {
         propose(.close(session), to: queue)
@@ -156,15 +158,15 @@ extension BrokerNode {
   /// A node is gone: what its consumers hold goes to others.
   mutating func loseNode(_ node: UInt32) {
     for id in led {
-      guard let place = place(ofReplica: id) else { continue }
-      let isKnown = replicas[place].queue.sessions.contains { $0.id.node == node }
+      guard let place = hosted.replicas.place(of: id) else { continue }
+      let isKnown = hosted.replicas[place].queue.sessions.contains { $0.id.node == node }
       if isKnown { propose(.nodeDown(node), to: id) }
     }
-    for place in homes.indices {
-      let consumers = homes[place].queue.consumers.members.map(\.id)
+    for place in hosted.homes.indices {
+      let consumers = hosted.homes[place].queue.consumers.members.map(\.id)
       var last: SessionID?
       for id in consumers where id.session.node == node {
-        if id.session != last { order(.close(id.session), home: homes[place].id) }
+        if id.session != last { order(.close(id.session), home: hosted.homes[place].id) }
         last = id.session
       }
     }
@@ -175,11 +177,13 @@ extension BrokerNode {
   mutating func recall(
     from first: UInt64, by id: ConsumerID, of queue: UInt32, for node: UInt32
   ) {
-    guard let place = place(ofReplica: queue), replicas[place].office != nil else { return }
+    guard let place = hosted.replicas.place(of: queue), hosted.replicas[place].office != nil else {
+      return
+    }
     // In parts, so that none is too long for the way.
     var part: [HandedMessage] = []
     var bytes = 0
-    for delivery in replicas[place].queue.deliveries(to: id, from: first) {
+    for delivery in hosted.replicas[place].queue.deliveries(to: id, from: first) {
       part.append(HandedMessage(delivery))
       bytes += delivery.message.payload.count
       guard bytes >= PeerFrame.worthSending else { continue }

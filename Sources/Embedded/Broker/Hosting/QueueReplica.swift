@@ -2,7 +2,7 @@ import Environment
 import Raft
 
 /// This node's replica of a quorum queue.
-struct QueueReplica: Sendable {
+struct QueueReplica: HostedQueue {
   let id: UInt32
   var raft: ByteRaftNode
   var queue: QuorumQueue
@@ -59,14 +59,34 @@ struct QueueReplica: Sendable {
     guard mayAskTimeout, let due = queue.nextTimeout else { return raft.nextTick }
     return min(raft.nextTick, due + (.zero - clockOffset))
   }
+
+  var readyCount: Int { queue.readyCount }
+  var consumerCount: Int { queue.consumerCount }
+
+  func report(withDigest: Bool) -> ReplicaReport {
+    ReplicaReport(
+      term: UInt64(raft.term.number), applied: UInt64(applied.number), ready: queue.readyCount,
+      held: queue.heldCount, digest: withDigest ? queue.digest() : nil)
+  }
 }
 
 /// A plain queue that lives on this node.
-struct PlainHome: Sendable {
+struct PlainHome: HostedQueue {
   let id: UInt32
   var queue: PlainQueue
   /// Whether a conditional delete has passed its check. From then on publishes are nacked.
   var isBeingDeleted = false
+
+  var nextTick: Instant { queue.nextTimeout ?? .never }
+  var footprint: Int { queue.bytes }
+  var readyCount: Int { queue.readyCount }
+  var consumerCount: Int { queue.consumerCount }
+
+  func report(withDigest: Bool) -> ReplicaReport {
+    ReplicaReport(
+      term: 0, applied: 0, ready: queue.readyCount, held: queue.heldCount,
+      digest: withDigest ? queue.digest : nil)
+  }
 }
 
 /// Orders of one session that were done one after the other.

@@ -42,44 +42,53 @@ package struct ContentMark: Hashable, Sendable {
 extension BrokerNode {
   /// The members of groups on this node: the council's first, then those of quorum queues.
   package var members: [MemberReport] {
-    let council = council.map { [MemberReport($0, of: Self.councilGroup)] } ?? []
-    return council + replicas.indices.map { MemberReport(replicas[$0].raft, of: replicas[$0].id) }
+    let first = metadata.council.map { [MemberReport($0, of: Self.councilGroup)] } ?? []
+    return first
+      + hosted.replicas.indices.map {
+        MemberReport(hosted.replicas[$0].raft, of: hosted.replicas[$0].id)
+      }
   }
 
   /// This node's member of a group; nil if it has none.
   package func member(of group: UInt32) -> MemberReport? {
-    if group == Self.councilGroup { return council.map { MemberReport($0, of: group) } }
-    return place(ofReplica: group).map { MemberReport(replicas[$0].raft, of: group) }
+    if group == Self.councilGroup { return metadata.council.map { MemberReport($0, of: group) } }
+    return hosted.replicas.place(of: group).map {
+      MemberReport(hosted.replicas[$0].raft, of: group)
+    }
   }
 
   /// The members whose majority decides in a group, as this node knows them.
   package func voters(of group: UInt32) -> [UInt64] {
-    if group == Self.councilGroup { return council?.membership.voters.map(\.number) ?? [] }
-    return place(ofReplica: group).map { replicas[$0].raft.membership.voters.map(\.number) } ?? []
+    if group == Self.councilGroup { return metadata.council?.membership.voters.map(\.number) ?? [] }
+    return hosted.replicas.place(of: group).map {
+      hosted.replicas[$0].raft.membership.voters.map(\.number)
+    } ?? []
   }
 
   /// The term and a digest of an entry; nil if a snapshot stands for it, or if there is none.
   package func entry(_ index: Int, of group: UInt32) -> (term: Int, digest: UInt64)? {
     let entry =
       group == Self.councilGroup
-      ? council?.entry(at: LogIndex(index))
-      : place(ofReplica: group).flatMap { replicas[$0].raft.entry(at: LogIndex(index)) }
+      ? metadata.council?.entry(at: LogIndex(index))
+      : hosted.replicas.place(of: group).flatMap {
+        hosted.replicas[$0].raft.entry(at: LogIndex(index))
+      }
     return entry.map { ($0.term.number, $0.digest) }
   }
 
   /// What the replica of a queue holds; nil if there is none. It goes through the whole queue.
   package func contents(of group: UInt32) -> ContentMark? {
-    place(ofReplica: group).map { place in
+    hosted.replicas.place(of: group).map { place in
       ContentMark(
-        queue: name(of: group), applied: replicas[place].applied.number,
-        digest: replicas[place].queue.digest())
+        queue: name(of: group), applied: hosted.replicas[place].applied.number,
+        digest: hosted.replicas[place].queue.digest())
     }
   }
 
   /// What a replica would hold that began with the last snapshot of a queue.
   package func contentsOfSnapshot(of group: UInt32) -> ContentMark? {
-    guard let place = place(ofReplica: group) else { return nil }
-    let snapshot = replicas[place].raft.snapshot
+    guard let place = hosted.replicas.place(of: group) else { return nil }
+    let snapshot = hosted.replicas[place].raft.snapshot
     guard let state = QuorumSnapshot(snapshot.state) else { return nil }
     return ContentMark(
       queue: name(of: group), applied: snapshot.last.index.number,
@@ -87,7 +96,7 @@ extension BrokerNode {
   }
 
   /// The plain queues that have their home here, by name.
-  package var plainQueues: [String] { homes.map { name(of: $0.id) } }
+  package var plainQueues: [String] { hosted.homes.map { name(of: $0.id) } }
 }
 
 extension MemberReport {

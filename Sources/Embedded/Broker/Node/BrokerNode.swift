@@ -17,42 +17,20 @@ import Raft
 /// Expiry times are stored as instants, so a node's clock must go on across restarts: servers pass
 /// Unix time.
 package struct BrokerNode: Sendable {
-  /// What waits for the disk.
-  enum Promise: Sendable {
-    /// A member of a group may say what it holds back for this write.
-    case written(group: UInt32, WriteNumber)
-    /// A plain queue has a message.
-    case effect(queue: UInt32, QueueEffect)
-    /// All is written, for who wants to end the node; then so is the proof of it.
-    case unsealed(ControlNumber)
-    case sealed(ControlNumber)
-  }
-
   let configuration: NodeConfiguration
   var generator: SeededGenerator
   var now: Instant
   /// What is to be done, in order.
   var output: [NodeAction] = []
 
-  // The disk.
-  var journal: Journal
-  var durable = Durable<Promise>()
-  /// Promises to be kept in this turn.
-  var released: [Promise] = []
-  /// What the disk had of groups that are not there yet.
-  var recovered: [RecoveredGroup]
-  var isDiskFull = false
-  /// What could not be decoded. From then on the node does nothing.
-  private var damage: JournalDamage?
-
-  // What publishers wait for.
-  var isMemoryFull = false
-  /// The bytes received since memory use was last checked.
-  var unweighedBytes = 0
-  /// What this node was short of when it told others last.
-  var toldShortage: Shortage?
-  /// What clients were told last.
-  var alarm: Shortage?
+  var storage: NodeStorage
+  var alarms: Alarms
+  var metadata = Metadata()
+  var hosted = HostedQueues()
+  var clients = Clients()
+  var sessions = Sessions()
+  var deadLetters = DeadLetters()
+  var shutdown = Shutdown()
 
   // The cluster.
   var own: PeerHello
@@ -60,53 +38,17 @@ package struct BrokerNode: Sendable {
   let number: UInt32
   /// What the node tells itself.
   var loopback: Deque<PeerMessage> = []
-  /// Nil until enough nodes have said that this one may go on with what it has.
-  var council: ByteRaftNode?
-  var isCouncilDirty = false
-  var catalogue = Catalogue()
-  var catalogueApplied: UInt64 = 0
-  /// By queue id, an index of the catalogue's log at which the queue exists.
-  var declaredAt: [UInt32: UInt64] = [:]
-  /// Whether the catalogue is up to date, so that clients can be served.
-  var isReady = false
-  /// Whether it was at any time since the node started.
-  var hasBeenReady = false
-  /// By id.
-  var changes: [CatalogueChange] = []
+  /// The leaders of quorum queues, wherever they live.
+  var leaders: [UInt32: QueueLeader] = [:]
+
   var nextTending: Instant
   /// When `NodeInput.tick` is due, at the earliest: a tick that finds nothing to do does no harm.
   package private(set) var nextTick: Instant
   /// Counts what members of groups here came to: commits, roles, terms. Who watches them need not
   /// look before it is another number.
   package internal(set) var memberChanges = 0
-
-  // Queues that live here.
-  var replicas: [QueueReplica] = []
-  var dirtyReplicas: [UInt32] = []
-  var homes: [PlainHome] = []
-  /// What was done for sessions and not told yet.
-  var applied: [AppliedRun] = []
-
-  // Clients, and queues wherever they live.
-  var leaders: [UInt32: QueueLeader] = [:]
-  var clients: [Client] = []
-  var dirtyClients: Deque<ClientLink> = []
-  var sessions: [ChannelSession] = []
-  var counts: [CountQuestion] = []
-  var deletes: [PendingDelete] = []
-  /// Dead letters that are on their way.
-  var letters: [PendingLetter] = []
-  /// At-most-once dead letters that wait until the node is ready and can route them.
-  var unroutedLetters: [BrokerMessage] = []
-  /// Requests that came before the node was ready.
-  var early: [(client: ClientLink, request: BrokerRequest)] = []
-  /// When sessions send again what a queue could not take.
-  var nextResend: Instant?
   /// Numbers that no node ever gives twice.
   var lastNumber: UInt64
-  /// Who wants the node to end, and until when it may take its time.
-  var stopping: ControlNumber?
-  var stopDeadline = Instant.never
 
   /// A node with what its journal had. `generator` must not be one that the node had before.
   package init(
@@ -119,9 +61,11 @@ package struct BrokerNode: Sendable {
     // The place and the time tell lives apart even if the generator is the same.
     let life = (generator.next() ^ UInt64(bitPattern: now.nanoseconds)) >> 28
     lastNumber = life << 28
-    journal = Journal(
-      recovered, identity: generator.next(), segmentSize: configuration.segmentSize)
-    self.recovered = recovered.groups
+    storage = NodeStorage(
+      journal: Journal(
+        recovered, identity: generator.next(), segmentSize: configuration.segmentSize),
+      recovered: recovered.groups)
+    alarms = Alarms(limit: configuration.memoryLimit)
     let ownRecord = recovered.groups.first { $0.group == Self.ownGroup }?.state
     let own = ownRecord.flatMap { NodeIdentity($0.payload) }
     let identity =
@@ -149,13 +93,12 @@ package struct BrokerNode: Sendable {
   /// When something is due. It goes through everything, which is too much for each turn.
   private var nextDue: Instant {
     var next = nextTending
-    if let council { next = min(next, council.nextTick) }
-    for replica in replicas { next = min(next, replica.nextTick) }
-    for home in homes { if let due = home.queue.nextTimeout { next = min(next, due) } }
+    if let due = metadata.council?.nextTick { next = min(next, due) }
+    next = min(next, hosted.nextTick)
     for place in clients.indices {
       if let due = clients[place].connection.nextDeadline { next = min(next, due) }
     }
-    if let nextResend { next = min(next, nextResend) }
+    if let due = sessions.nextResend { next = min(next, due) }
     return next
   }
 
@@ -171,7 +114,7 @@ package struct BrokerNode: Sendable {
   package mutating func receive(
     _ inputs: some Collection<NodeInput>, at now: Instant, into actions: inout [NodeAction]
   ) {
-    guard damage == nil else { return }
+    guard storage.damage == nil else { return }
     self.now = max(self.now, now)
     var hasTicked = false
     let firstAction = actions.count
@@ -180,7 +123,7 @@ package struct BrokerNode: Sendable {
       if case .tick = input { hasTicked = true }
       // Once a sync is done, the next batch is written: all that is there by now belongs into it.
       if case .disk = input { settle() }
-      guard damage == nil else { break }
+      guard storage.damage == nil else { break }
       take(input)
     }
     finishTurn()
@@ -191,13 +134,12 @@ package struct BrokerNode: Sendable {
 
   /// Stops the node at the end of this turn. To go on would serve state that it never had.
   mutating func halt(cannotDecode what: String) {
-    guard damage == nil else { return }
-    damage = JournalDamage(place: FilePlace(), reason: "\(what) cannot be decoded")
+    storage.markDamaged(cannotDecode: what)
   }
 
   /// Discards the turn's writes and messages, so that disks and peers see a crash before the turn.
   private mutating func stopIfDamaged(discardingFrom firstAction: Int) {
-    guard let damage else { return }
+    guard let damage = storage.damage else { return }
     output.removeLast(output.count - firstAction)
     log(.error, damage.description)
     output.append(.disk(.stop(damage)))
@@ -208,7 +150,7 @@ package struct BrokerNode: Sendable {
     switch input {
     case .clientConnected(let link): connect(link)
     case .clientSent(let link, let bytes):
-      unweighedBytes += bytes.count
+      alarms.noteReceived(bytes: bytes.count)
       run(link) { $0.connection.receive(bytes, at: $1, into: &$2) }
     case .clientTook(let link, let bytes):
       run(link) { $0.connection.sent(bytes, at: $1, into: &$2) }
@@ -216,7 +158,7 @@ package struct BrokerNode: Sendable {
       run(link) { $0.connection.disconnected(at: $1, into: &$2) }
     case .peerConnected(let name): if let place = place(of: name) { greet(place) }
     case .peerSent(let name, let bytes):
-      unweighedBytes += bytes.count
+      alarms.noteReceived(bytes: bytes.count)
       if let place = place(of: name) { read(bytes, from: place) }
     case .peerLost(let name): if let place = place(of: name) { lose(place) }
     case .disk(let event): hear(event)
@@ -228,31 +170,31 @@ package struct BrokerNode: Sendable {
   /// Does everything that follows, and has it written and sent.
   private mutating func finishTurn() {
     settle()
-    if isWeighingDue {
+    if alarms.isCheckDue {
       weigh()
       settle()
     }
     var actions: [JournalAction] = []
-    journal.write(into: &actions)
+    storage.journal.write(into: &actions)
     carryOut(actions)
     sendFrames()
   }
 
   /// Does everything that follows, until nothing does.
   private mutating func settle() {
-    while damage == nil {
+    while storage.damage == nil {
       if let message = loopback.popFirst() {
         hear(message, from: number)
-      } else if !released.isEmpty {
+      } else if storage.hasReleased {
         keepPromises()
-      } else if isCouncilDirty {
-        isCouncilDirty = false
+      } else if metadata.isDirty {
+        metadata.isDirty = false
         flush(Self.councilGroup)
-      } else if let group = dirtyReplicas.popLast() {
+      } else if let group = hosted.popDirty() {
         flush(group)
-      } else if let client = dirtyClients.popFirst() {
+      } else if let client = clients.popDirty() {
         talk(to: client)
-      } else if !applied.isEmpty {
+      } else if hosted.hasApplied {
         tellApplied()
       } else {
         break
@@ -281,18 +223,15 @@ extension BrokerNode {
   private mutating func tick() {
     // Names are gone through, not values: whatever is held while it changes is copied.
     let (now, never) = (self.now, Instant.never)
-    if council?.nextTick ?? never <= now { drive(Self.councilGroup, .tick) }
-    for id in replicas.filter({ $0.nextTick <= now }).map(\.id) { tick(id) }
-    for id in homes.filter({ $0.queue.nextTimeout ?? never <= now }).map(\.id) {
-      order(.timeout, home: id)
-    }
+    if metadata.council?.nextTick ?? never <= now { drive(Self.councilGroup, .tick) }
+    for id in hosted.due(at: now) { tick(id) }
     for link in clients.filter({ $0.connection.nextDeadline ?? never <= now }).map(\.link) {
       run(link) { $0.connection.tick(at: $1, into: &$2) }
     }
-    if let due = nextResend, due <= now { resendStalled() }
+    if let due = sessions.nextResend, due <= now { resendStalled() }
     guard nextTending <= now else { return }
     nextTending = now + Self.tendingInterval
-    if isDiskFull { hear(.retry) }
+    if alarms.isDiskFull { hear(.retry) }
     tend()
   }
 }

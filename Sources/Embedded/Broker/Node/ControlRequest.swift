@@ -37,8 +37,8 @@ package enum ControlAnswer: Hashable, Sendable {
 package struct QueueReport: Hashable, Sendable {
   /// The queue's name.
   package var name: String
-  /// Whether it is a quorum queue.
-  package var isQuorum: Bool
+  /// The type that it was declared with.
+  package var type: QueueType
   /// The node that leads it, if it is known and can be reached.
   package var leader: String?
   /// The nodes that have a replica, in the order in which they came.
@@ -48,10 +48,10 @@ package struct QueueReport: Hashable, Sendable {
 
   /// A report.
   package init(
-    name: String, isQuorum: Bool, leader: String?, members: [String], replica: ReplicaReport?
+    name: String, type: QueueType, leader: String?, members: [String], replica: ReplicaReport?
   ) {
     self.name = name
-    self.isQuorum = isQuorum
+    self.type = type
     self.leader = leader
     self.members = members
     self.replica = replica

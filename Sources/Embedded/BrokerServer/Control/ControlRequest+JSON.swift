@@ -103,7 +103,7 @@ extension Policy {
 extension QueueReport {
   fileprivate var json: JSONValue {
     [
-      "name": .string(name), "quorum": .bool(isQuorum),
+      "name": .string(name), "quorum": .bool(type == .quorum),
       "leader": leader.map { .string($0) } ?? .null,
       "members": .array(members.map { .string($0) }), "replica": replica?.json ?? .null,
     ]
@@ -111,7 +111,7 @@ extension QueueReport {
 
   fileprivate init(_ report: JSONReader) throws(JSONError) {
     self.init(
-      name: try report.string("name"), isQuorum: try report.bool("quorum"),
+      name: try report.string("name"), type: try report.bool("quorum") ? .quorum : .classic,
       leader: try report.optional("leader")?.string(),
       members: try report.member("members").strings(),
       replica: try report.optional("replica").map { (replica) throws(JSONError) in

@@ -48,7 +48,7 @@ import Testing
         declared == .ok(.declared(queue: "my.quorum.queue", messageCount: 0, consumerCount: 0)))
     }
     let report = try #require(cluster.report("my.quorum.queue", 1))
-    #expect(report.isQuorum && report.members == ["n1", "n2", "n3"])
+    #expect(report.type == .quorum && report.members == ["n1", "n2", "n3"])
     let guest = cluster.addGuest(at: 1)
     let other = QueueDeclaration(queue: "my.quorum.queue", durable: true)
     guard case .indefinite(let reason)? = cluster.perform(guest, .declare(other)) else {

@@ -1,0 +1,53 @@
+import AMQPServer
+
+/// A dead letter that has to reach all its queues before its own forgets it.
+struct PendingLetter: Sendable {
+  var sequence: UInt64
+  var queue: UInt32
+  var number: UInt64
+  /// Whether all its queues have it. It stays here until its own has forgotten it, which takes an
+  /// agreement: else it would be sent again meanwhile.
+  var hasArrived = false
+}
+
+/// The dead letters that a node is publishing.
+struct DeadLetters: Sendable {
+  /// At-least-once dead letters, each of them once.
+  private(set) var pending: [PendingLetter] = []
+  /// At-most-once dead letters that wait until the node is ready and can route them.
+  private var unrouted: [BrokerMessage] = []
+
+  var unroutedBytes: Int { unrouted.reduce(0) { $0 + $1.body.count } }
+
+  mutating func addUnrouted(_ letter: BrokerMessage) { unrouted.append(letter) }
+
+  mutating func takeUnrouted() -> [BrokerMessage] {
+    defer { unrouted = [] }
+    return unrouted
+  }
+
+  func isPending(_ number: UInt64, of queue: UInt32) -> Bool {
+    pending.contains { $0.queue == queue && $0.number == number }
+  }
+
+  mutating func add(_ letter: PendingLetter) {
+    precondition(letter.sequence > (pending.last?.sequence ?? 0), "sequences must increase")
+    pending.append(letter)
+  }
+
+  /// Records the outcome of a publish, and returns the letter if it has arrived. A rejected letter
+  /// is forgotten, so that it is forwarded again.
+  mutating func settle(_ sequence: UInt64, isAccepted: Bool) -> PendingLetter? {
+    guard let place = pending.firstIndex(where: { $0.sequence == sequence }) else { return nil }
+    guard isAccepted else {
+      pending.remove(at: place)
+      return nil
+    }
+    pending[place].hasArrived = true
+    return pending[place]
+  }
+
+  mutating func removeArrived(where isDone: (PendingLetter) -> Bool) {
+    pending.removeAll { $0.hasArrived && isDone($0) }
+  }
+}
