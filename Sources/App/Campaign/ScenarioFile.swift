@@ -34,6 +34,19 @@ package enum ScenarioFile {
     ["yaml", "yml"].contains(name.cut(atLast: ".")?.after.lowercased() ?? "")
   }
 
+  /// The queue types of a run without `--kinds`: those of `available`, but those of `optIn` only if
+  /// the scenario includes them or has a step that needs them.
+  package static func defaultKinds(
+    of scenario: Scenario, available: [QueueKind], optIn: [QueueKind]
+  ) -> [QueueKind] {
+    if optIn.isEmpty { return available }
+    let standard = available.filter { !optIn.contains($0) }
+    // A target such as `leader` refers to whichever queue the run has.
+    var wanted = ((try? scenario.aimed(atOneOf: standard)) ?? scenario).kinds
+    if scenario.includesMirrored { wanted.append(.mirrored) }
+    return available.filter { standard.contains($0) || wanted.contains($0) }
+  }
+
   /// The options that a scenario makes, aimed at a queue of one of these kinds.
   package static func options(
     of scenario: Scenario, aimedAtOneOf kinds: [QueueKind] = QueueKind.allCases

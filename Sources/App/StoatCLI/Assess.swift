@@ -14,8 +14,8 @@ struct Assess: AsyncParsableCommand {
     discussion: """
       Runs a baseline, a standard set of faults and the known bugs of the version, and writes \
       assessment.html. By default mirrored and quorum queues run side by side, or classic and \
-      quorum queues where there are no mirrored ones. --scenario takes a comma-separated list and \
-      replaces the standard set.
+      quorum queues on RabbitMQ 4, an attached cluster or the embedded broker. --scenario takes a \
+      comma-separated list and replaces the standard set.
 
       Exit code 0: complete, with no violation except loss from mirrored or classic queues under \
       faults. 1: another violation, a reproduced bug, or an unmet --expect. 2: incomplete or \
@@ -62,7 +62,7 @@ struct Assess: AsyncParsableCommand {
 
   private func makePlan(on spec: SystemSpec) async throws -> AssessmentPlan {
     let available = try await spec.availableKinds()
-    let hasMirrors = available.contains(.mirrored) && spec.broker != .attached
+    let hasMirrors = available.contains(.mirrored) && spec.broker == .rabbitmq
     let version = try await spec.localVersion()
     var arguments = plan
     arguments.kinds = plan.kinds ?? (hasMirrors ? "mirrored,quorum" : "classic,quorum")

@@ -16,7 +16,8 @@ struct JobTemplate: Sendable {
     var arguments = command.plan
     arguments.schedule = scenario
     arguments.seed = Seed(value: seed)
-    options = try arguments.options(attachedTo: system.addresses, available: available)
+    options = try arguments.options(
+      attachedTo: system.addresses, available: available, optIn: system.optInKinds)
     self.system = system
     withControl = !command.noControl
     output = command.output

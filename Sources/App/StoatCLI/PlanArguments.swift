@@ -25,7 +25,8 @@ struct PlanArguments: ParsableArguments {
   @Option(
     help: """
       Comma-separated queue types: classic (or plain), mirrored, quorum. (default: all three; \
-      classic,quorum on RabbitMQ 4, on an attached cluster and in simulate)
+      classic,quorum on RabbitMQ 4 and on an attached cluster, and on the embedded broker and in \
+      simulate unless the scenario asks for mirrored queues)
       """,
     completion: .list(["classic", "mirrored", "quorum", "classic,quorum", "mirrored,quorum"]))
   var kinds: String?
@@ -136,16 +137,22 @@ struct PlanArguments: ParsableArguments {
   /// The options as the campaign takes them; throws for values that cannot be.
   ///
   /// On a cluster at `addresses`, which belongs to somebody else, what cannot be done there is not
-  /// asked for unless the user does. `available` are the kinds that the broker has.
+  /// asked for unless the user does. `available` are the kinds that the broker has; those of
+  /// `optIn` run only if the user or the scenario asks for them.
   func options(
-    attachedTo addresses: [AttachedAddress], available: [QueueKind] = QueueKind.allCases
+    attachedTo addresses: [AttachedAddress], available: [QueueKind] = QueueKind.allCases,
+    optIn: [QueueKind] = []
   ) throws -> PlanOptions {
     let isAttached = !addresses.isEmpty
     let usual = isAttached ? ScenarioLibrary.none : ScenarioLibrary.losing
-    let kinds = try chosenKinds ?? (isAttached ? [.plain, .quorum] : available)
+    let chosen = try chosenKinds
     var configuration = try brokerConfiguration.choice(scenario: schedule)
-    var options = try ScenarioFile.options(
-      of: ScenarioFile.find(schedule ?? usual.name), aimedAtOneOf: kinds)
+    let scenario = try ScenarioFile.find(schedule ?? usual.name)
+    let kinds =
+      chosen
+      ?? ScenarioFile.defaultKinds(
+        of: scenario, available: isAttached ? [.plain, .quorum] : available, optIn: optIn)
+    var options = try ScenarioFile.options(of: scenario, aimedAtOneOf: kinds)
     options.seed = seed.value
     options.kinds = kinds
     if isAttached { options.cluster.nodes = addresses.count }

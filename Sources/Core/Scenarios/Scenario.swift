@@ -51,6 +51,8 @@ package struct Scenario: Hashable, Sendable {
   package var replication = ReplicationChoice()
   /// How the clients differ from the workload's own.
   package var traffic: TrafficChoice?
+  /// Whether it has mirrored queues by default on the embedded broker too.
+  package var includesMirrored = false
 
   /// When the load of a run ends.
   package enum Ending: Hashable, Sendable {

@@ -50,6 +50,7 @@ struct ScenarioReader {
     [
       "name", "summary", "nodes", "partition-handling", "net-tick", "mirroring", "group-size",
       "queues", "workload", "tail", "load", "extend-load", "steps", "expect", "traffic",
+      "include-mirrored",
     ] + ConfigurationReader.members
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
@@ -83,6 +84,7 @@ struct ScenarioReader {
     }
     scenario.replication.groupSize = scenario.groupSize
     if let traffic = try root.optional("traffic") { scenario.traffic = try TrafficChoice(traffic) }
+    scenario.includesMirrored = try root.optional("include-mirrored")?.bool() ?? false
     if let named = scenario.mirroring?.named, !named.isEmpty, !named.contains(NodeID(1)) {
       throw try root.object("mirroring").member("nodes").mismatch(
         expected: "a list that includes n1, where queues are declared")

@@ -71,6 +71,10 @@ package enum ScenarioSchema {
     ],
     "expect": reference("sentence", "The expected result, in the syntax of --expect."),
     "traffic": TrafficChoice.schema,
+    "include-mirrored": [
+      "description": "Run mirrored queues by default on the embedded broker too (default: false).",
+      "type": "boolean",
+    ],
   ]
 
   private static let workload: JSONValue = [

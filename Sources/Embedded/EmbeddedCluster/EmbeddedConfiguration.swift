@@ -1,4 +1,5 @@
 import Broker
+import BrokerAdapter
 import BrokerServer
 import CanonicalJSON
 package import Environment
@@ -36,6 +37,11 @@ package struct EmbeddedConfiguration: Sendable {
     settings.directory = layout.dataDirectory(of: node)
     settings.controlPath = controlPath(of: node)
     settings.netTick = plan.netTick
+    guard let handling = NodeConfiguration.PartitionHandling(plan.partitionHandling) else {
+      throw SystemFailure(
+        .rejected, "the embedded broker does not implement \(plan.partitionHandling.rawValue)")
+    }
+    settings.node.partitionHandling = handling
     settings.user = credentials.user
     settings.password = credentials.password
     for name in plantedBugs {

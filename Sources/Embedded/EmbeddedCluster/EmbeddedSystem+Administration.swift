@@ -1,4 +1,5 @@
 import Broker
+import BrokerAdapter
 import BrokerServer
 package import Environment
 package import Harness
@@ -8,23 +9,40 @@ import Systems
 extension EmbeddedSystem: QueueAdministration {
   private static let commandTimeout = Duration.seconds(30)
 
-  /// There are no mirrored queues yet.
+  /// Sets the policy of each of these queues, and leaves those of others.
   package func setMirroring(
-    _ mirroring: Mirroring, of queues: [QueuePlan]
+    _ mirroring: Harness.Mirroring, of queues: [QueuePlan]
   ) async throws(SystemFailure) {
-    guard queues.isEmpty else { throw Self.noMirrors }
+    for queue in queues {
+      guard let policy = Policy(of: queue, mirroring: mirroring) else { continue }
+      _ = try await askAnyNode(.setPolicy(policy))
+    }
   }
 
-  /// No queue has a policy.
+  /// The mirroring that the queues have, according to the first node that answers.
   package func mirroring(of queues: [QueuePlan]) async throws(SystemFailure) -> [String] {
-    queues.map { _ in "" }
+    guard case .queues(let reports) = try await askAnyNode(.queues(queues.map(\.name))) else {
+      throw SystemFailure(.failed, "no node reported its queue status")
+    }
+    let inForce = try await policies()
+    return MirroringWords.words(of: queues, reports: reports, policies: inForce)
   }
 
-  /// Nothing that a queue could have.
-  package func words(for mirroring: Mirroring) -> String { "mirrored queues" }
+  package func words(for mirroring: Harness.Mirroring) -> String {
+    MirroringWords.words(for: mirroring)
+  }
 
-  /// There are no mirrored queues yet.
-  package func synchronise(_ queue: QueuePlan) async throws(SystemFailure) { throw Self.noMirrors }
+  /// Asks the master to synchronise its mirrors.
+  package func synchronise(_ queue: QueuePlan) async throws(SystemFailure) {
+    for node in nodes {
+      guard let master = try? await queueStates([queue.name], on: node).first?.leader else {
+        continue
+      }
+      _ = try await control(of: master).ask(.syncQueue(queue.name), timeout: Self.commandTimeout)
+      return
+    }
+    throw SystemFailure(.failed, "cannot synchronise \(queue.name): it has no running master")
+  }
 
   /// Asks the node that leads the queue to hand it over.
   package func transferLeader(
@@ -35,6 +53,53 @@ extension EmbeddedSystem: QueueAdministration {
       .transferLeader(queue: queue.name, to: node.description), timeout: Self.commandTimeout)
   }
 
-  private static let noMirrors = SystemFailure(
-    .unavailable, "the embedded broker has no mirrored queues yet: use --system rabbitmq for them")
+  /// Sets the policies of the queues, and removes those of an earlier call.
+  func replacePolicies(for queues: [QueuePlan]) async throws(SystemFailure) {
+    let wanted = queues.compactMap { Policy(of: $0) }
+    let existing = try await policies()
+    for old in existing where old.isPlanned {
+      if wanted.contains(where: { $0.name == old.name }) { continue }
+      _ = try await askAnyNode(.clearPolicy(old.name))
+    }
+    for policy in wanted { _ = try await askAnyNode(.setPolicy(policy)) }
+  }
+
+  private func policies() async throws(SystemFailure) -> [Policy] {
+    guard case .policies(let found) = try await askAnyNode(.policies) else {
+      throw SystemFailure(.failed, "no node reported its policies")
+    }
+    return found
+  }
+
+  /// The answer of the first node that accepts the request.
+  private func askAnyNode(_ request: ControlRequest) async throws(SystemFailure) -> ControlAnswer {
+    var last = SystemFailure(.failed, "no node is running")
+    for node in nodes where await isSuspended(node) == false {
+      do throws(SystemFailure) {
+        return try await control(of: node).ask(request, timeout: Self.commandTimeout)
+      } catch {
+        last = error
+      }
+    }
+    throw last
+  }
+}
+
+extension EmbeddedSystem: EffectiveSettings {
+  /// The policy of each queue with settings of the user's; throws if another one applies.
+  package func effectiveSettings(of queues: [QueuePlan]) async throws(SystemFailure) -> [Setting] {
+    var settings: [Setting] = []
+    for queue in queues where queue.hasUserSettings {
+      guard let planned = Policy(of: queue) else { continue }
+      guard case .queues(let reports) = try await askAnyNode(.queues([queue.name])),
+        reports.first?.policy == planned.name
+      else {
+        throw SystemFailure(
+          .rejected,
+          "the embedded broker does not apply the policy \(planned.definition) to \(queue.name)")
+      }
+      settings.append(Setting("effective queue \(queue.name)", "policy \(planned.definition)"))
+    }
+    return settings
+  }
 }

@@ -1,4 +1,5 @@
 import Broker
+import BrokerAdapter
 import BrokerServer
 package import Environment
 package import Harness
@@ -28,17 +29,19 @@ extension EmbeddedSystem: QueueInspection {
       throw SystemFailure(.failed, "there is no node \(node)")
     }
     return try own.get().map { report in
-      state(report) { (try? answers[$0]?.get())?.first { $0.name == report.name }?.replica }
+      QueueState(report, nodes: nodes) { other in
+        (try? answers[other]?.get())?.first { $0.name == report.name }?.replica
+      }
     }
   }
 
-  /// Which nodes `node` sees; it tells of none that it would be partitioned from.
+  /// Which nodes `node` sees, and which it is partitioned from. A paused node sees none.
   package func clusterView(of node: NodeID) async throws(SystemFailure) -> ClusterView {
     guard
-      case .cluster(let running) = try await control(of: node).ask(
-        .cluster, timeout: Self.questionTimeout)
+      case .clusterStatus(let status) = try await control(of: node).ask(
+        .clusterStatus, timeout: Self.questionTimeout)
     else { throw SystemFailure(.failed, "\(node) did not report its cluster status") }
-    return ClusterView(running: running.compactMap(named).sorted(), partitioned: [])
+    return ClusterView(status, nodes: nodes)
   }
 
   private func reports(
@@ -50,22 +53,4 @@ extension EmbeddedSystem: QueueInspection {
     else { throw SystemFailure(.failed, "\(node) did not report its queue status") }
     return reports
   }
-
-  private func state(
-    _ report: QueueReport, replica: (NodeID) -> ReplicaReport?
-  ) -> QueueState {
-    let leader = report.leader.flatMap(named).flatMap { replica($0) == nil ? nil : $0 }
-    let figures = leader.flatMap(replica)
-    return QueueState(
-      name: report.name, leader: leader,
-      replicas: report.members.compactMap(named).map { node in
-        let held = replica(node)
-        return ReplicaState(
-          node: node, online: held != nil, synchronised: held?.contradicts(figures) != true,
-          depth: held.map { $0.ready + $0.held }, digest: held?.digest)
-      },
-      ready: figures?.ready, unacknowledged: figures?.held)
-  }
-
-  private func named(_ name: String) -> NodeID? { nodes.first { $0.description == name } }
 }

@@ -15,6 +15,7 @@ extension EmbeddedSystem: LogFiles {
 extension LogPattern {
   /// What a node logs when something is wrong with it.
   static let embedded = [
+    LogPattern("inconsistent-database", "inconsistent_database"),
     LogPattern("error", " [error] "), LogPattern("crash", "Fatal error"),
   ]
 }

@@ -7,9 +7,7 @@ package import Systems
 
 /// A cluster of nodes of our own broker, each a process `stoat-node broker`.
 ///
-/// Links, processes and files are as those of `RabbitMQSystem`. Its queues are plain and quorum
-/// queues; a node on the smaller side of a partition serves no quorum queue, whatever the plan says
-/// about the handling of partitions.
+/// Links, processes and files are as those of `RabbitMQSystem`, and so are its queue types.
 package final class EmbeddedSystem: SilencedSystem, Sendable {
   /// What is not fixed by the plan.
   package struct Options: Sendable {
@@ -25,15 +23,18 @@ package final class EmbeddedSystem: SilencedSystem, Sendable {
     }
   }
 
-  /// The kinds of queue that it has.
-  package static let kinds: [QueueKind] = [.plain, .quorum]
-
   /// The queue arguments that it implements; it accepts some others and ignores them.
   package static let queueArguments = [
     "x-dead-letter-exchange", "x-dead-letter-routing-key", "x-dead-letter-strategy",
     "x-delivery-limit", "x-expires", "x-max-length", "x-max-length-bytes", "x-message-ttl",
     "x-overflow", "x-queue-leader-locator", "x-queue-type", "x-quorum-initial-group-size",
     "x-single-active-consumer",
+  ]
+
+  /// The policy keys that it implements, besides those of `Mirroring`.
+  package static let policyKeys = [
+    "dead-letter-exchange", "dead-letter-routing-key", "dead-letter-strategy", "delivery-limit",
+    "expires", "ha-sync-batch-size", "max-length", "max-length-bytes", "message-ttl", "overflow",
   ]
 
   /// Addresses, ports and paths of this run.
@@ -96,6 +97,7 @@ package final class EmbeddedSystem: SilencedSystem, Sendable {
     var settings = [
       Setting("nodes", "\(nodes.count)"),
       Setting("net-tick", "\(configuration.plan.netTick)"),
+      Setting("cluster_partition_handling", configuration.plan.partitionHandling.rawValue),
       Setting("addresses", layout.addresses),
     ]
     if filter != nil { settings.append(Setting("cuts between nodes", "by nftables")) }
@@ -127,9 +129,10 @@ package final class EmbeddedSystem: SilencedSystem, Sendable {
     try await awaitCluster(within: configuration.plan.bootDeadline, log: layout.outputFile)
   }
 
-  /// What the queues need is in their declarations.
+  /// Sets the policies of the queues, and removes those of an earlier call.
   package func prepare(_ queues: [QueuePlan]) async throws(SystemFailure) {
     await processes.markLogs()
+    try await replacePolicies(for: queues)
   }
 
   /// Ends the nodes and at last the relays, and looks for anything else that carries the run's

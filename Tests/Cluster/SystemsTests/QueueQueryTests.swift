@@ -1,3 +1,4 @@
+import Configurations
 import Environment
 import Harness
 import Operations
@@ -69,14 +70,14 @@ import Testing
   }
 
   @Test func policyPatternMatchesOneNameOnly() {
-    #expect(PolicyCommand.pattern(of: "plain") == "^plain$")
-    #expect(PolicyCommand.pattern(of: "a.b*(1)|[x]") == #"^a\.b\*\(1\)\|\[x\]$"#)
+    #expect(PlannedPolicy.pattern(of: "plain") == "^plain$")
+    #expect(PlannedPolicy.pattern(of: "a.b*(1)|[x]") == #"^a\.b\*\(1\)\|\[x\]$"#)
   }
 
   @Test func policyDefinitions() {
     let all = Mirroring(replicas: 0, syncMode: .manual, promoteOnFailure: .always)
     #expect(
-      PolicyCommand.words(all, layout.erlangName(of:))
+      PlannedPolicy.words(all, layout.erlangName(of:))
         == "policy ha-mode=all ha-promote-on-failure=always ha-sync-mode=manual")
     var two = Mirroring(replicas: 2, syncMode: .automatic, promoteOnFailure: .whenSynced)
     two.promoteOnShutdown = .always
@@ -84,15 +85,15 @@ import Testing
       "ha-mode": .string("exactly"), "ha-params": .integer(2), "ha-sync-mode": .string("automatic"),
       "ha-promote-on-failure": .string("when-synced"), "ha-promote-on-shutdown": .string("always"),
     ]
-    #expect(PolicyCommand.definition(two, layout.erlangName(of:)) == expected)
-    #expect(expected.entries.map(\.key) == PolicyCommand.mirroringKeys)
+    #expect(PlannedPolicy.definition(two, layout.erlangName(of:)) == expected)
+    #expect(expected.entries.map(\.key) == PlannedPolicy.mirroringKeys)
     #expect(all.replacing(two).promoteOnShutdown == .always)
     // Policies may name nodes that are not there.
     let named = Mirroring(
       replicas: 0, syncMode: .automatic, promoteOnFailure: .always,
       named: [NodeID(2), NodeID(9)])
     #expect(
-      PolicyCommand.words(named, layout.erlangName(of:))
+      PlannedPolicy.words(named, layout.erlangName(of:))
         == "policy ha-mode=nodes ha-params=r2@n2,r9@n9 ha-promote-on-failure=always "
         + "ha-sync-mode=automatic")
   }

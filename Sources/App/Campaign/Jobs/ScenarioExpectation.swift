@@ -8,6 +8,7 @@ import Scenarios
 ///
 /// A user's own scenario applies unless options change its configuration, queue settings or
 /// traffic. A library scenario describes one RabbitMQ release under the scenario's own settings.
+/// The embedded broker's mirrored queues model RabbitMQ's, and count as another release.
 package struct ScenarioExpectation: Sendable {
   /// The RabbitMQ on which the expectations of the library were observed.
   private static let libraryVersion = "3.10.8"
@@ -33,8 +34,10 @@ package struct ScenarioExpectation: Sendable {
     var written = try PlanOptions(scenario)
     written.seed = options.seed
     let (plan, intended) = (options.plan(), written.plan())
+    let isModel =
+      system.broker == .embedded && system.plantedBugs.isEmpty && options.kinds.contains(.mirrored)
     differences += Self.names([
-      ("broker", system.broker != .rabbitmq),
+      ("broker", system.broker != .rabbitmq && !isModel),
       ("nodes", plan.cluster.nodes != intended.cluster.nodes),
       ("partition handling", plan.cluster.partitionHandling != intended.cluster.partitionHandling),
       ("net tick", plan.cluster.netTick != intended.cluster.netTick),
@@ -45,6 +48,7 @@ package struct ScenarioExpectation: Sendable {
       ("load", plan.load != intended.load),
     ])
     variations = Self.names([
+      ("broker", isModel),
       ("queue types", Set(options.kinds) != Set(written.kinds)),
       ("client", system.client != .stoat),
       ("partition method", system.cuts != .relay),

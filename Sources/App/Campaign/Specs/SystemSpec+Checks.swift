@@ -1,5 +1,4 @@
 import Clients
-import EmbeddedCluster
 package import Harness
 package import Operations
 import RemoteHosts
@@ -10,7 +9,7 @@ extension SystemSpec {
   /// The queue types of the broker, as far as this machine can tell: all of them for a RabbitMQ
   /// that is not installed here. With an upgrade, only those that both versions have.
   package func availableKinds() async throws -> [QueueKind] {
-    if [.embedded, .simulated].contains(broker) { return EmbeddedSystem.kinds }
+    if [.embedded, .simulated].contains(broker) { return QueueKind.allCases }
     let first: RabbitMQInstallation? =
       if let home = try await resolvedHome() {
         try await RabbitMQInstallation.local(home: home)
@@ -23,6 +22,11 @@ extension SystemSpec {
       let next = try? await RabbitMQInstallation.local(home: Self.home(ofUpgrade: upgradeTo))
     else { return kinds }
     return kinds.filter { next.kinds.contains($0) }
+  }
+
+  /// The available queue types that a run has only if the user or the scenario asks for them.
+  package var optInKinds: [QueueKind] {
+    broker == .embedded || broker == .simulated ? [.mirrored] : []
   }
 
   /// Throws if the system cannot carry out the plan, before anything is started.

@@ -15,18 +15,30 @@ extension SystemSpec {
     switch broker {
     case .rabbitmq: try Self.checkLimits(of: plan)
     case .attached:
-      try Self.refuseConfiguration(
-        of: plan, because: "Stoat cannot configure an attached cluster over AMQP")
+      let reason = "Stoat cannot configure an attached cluster over AMQP"
+      try Self.refuseNodeSettings(of: plan, because: reason)
+      try Self.refusePolicies(of: plan, because: reason)
       try Self.refuseDeadLettering(of: plan)
     case .embedded, .simulated:
       let name = broker == .embedded ? "the embedded broker" : "the simulated broker"
-      try Self.refuseConfiguration(
-        of: plan, because: "\(name) is not RabbitMQ and has no such settings")
+      let reason = "\(name) is not RabbitMQ and has no such settings"
+      guard plan.cluster.partitionHandling != .pauseIfAllDown else {
+        throw CommandFailure(
+          ExitStatus.usage,
+          "\(name) does not implement pause_if_all_down: use ignore, pause_minority or autoheal, "
+            + "or test RabbitMQ")
+      }
+      try Self.refuseNodeSettings(of: plan, because: reason)
+      if broker == .embedded {
+        try Self.checkEmbeddedPolicies(of: plan)
+      } else {
+        try Self.refusePolicies(of: plan, because: reason)
+      }
       try Self.checkArguments(of: plan, on: name)
     }
   }
 
-  private static func refuseConfiguration(of plan: TestPlan, because reason: String) throws {
+  private static func refuseNodeSettings(of plan: TestPlan, because reason: String) throws {
     let files: [OmittedSetting.Source] = [.conf, .advanced, .plugin]
     let hasOmissions = plan.cluster.configuration.omitted.contains { files.contains($0.source) }
     if plan.cluster.hasUserSettings || hasOmissions {
@@ -35,11 +47,30 @@ extension SystemSpec {
         "--rabbitmq-conf, --advanced-config and --plugin need RabbitMQ nodes that Stoat starts: "
           + reason)
     }
+  }
+
+  private static func refusePolicies(of plan: TestPlan, because reason: String) throws {
     if plan.queues.contains(where: { !$0.policy.isEmpty || !$0.operatorPolicy.isEmpty }) {
       throw CommandFailure(
         ExitStatus.usage,
         "policies (--policy, --definitions) need RabbitMQ nodes that Stoat starts: \(reason); "
           + "use --queue-arg instead")
+    }
+  }
+
+  private static func checkEmbeddedPolicies(of plan: TestPlan) throws {
+    if plan.queues.contains(where: { !$0.operatorPolicy.isEmpty }) {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "the embedded broker has no operator policies: remove them from --definitions, or test "
+          + "RabbitMQ")
+    }
+    for entry in plan.queues.flatMap(\.policy.entries)
+    where !EmbeddedSystem.policyKeys.contains(entry.key) {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "the embedded broker does not implement the policy key \(entry.key)=\(entry.value): "
+          + "remove it from --policy or --definitions, or test RabbitMQ")
     }
   }
 

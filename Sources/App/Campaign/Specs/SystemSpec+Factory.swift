@@ -18,7 +18,7 @@ extension SystemSpec {
   ) async throws -> SystemFactory {
     switch broker {
     case .rabbitmq: return try await rabbitMQ(options(on: hosts, for: plan), on: hosts, for: plan)
-    case .embedded: return try embedded(options(on: hosts, for: plan), on: hosts, for: plan)
+    case .embedded: return try embedded(options(on: hosts, for: plan), on: hosts)
     case .attached: return try attached(on: hosts)
     case .simulated:
       throw CommandFailure(ExitStatus.usage, "a simulated cluster runs only in stoat simulate")
@@ -42,17 +42,10 @@ extension SystemSpec {
     return options
   }
 
-  private func embedded(
-    _ options: ClusterOptions, on hosts: ReachedHosts?, for plan: TestPlan?
-  ) throws -> SystemFactory {
+  private func embedded(_ options: ClusterOptions, on hosts: ReachedHosts?) throws -> SystemFactory
+  {
     if usesKhepri {
       throw CommandFailure(ExitStatus.usage, "--khepri applies only to RabbitMQ: remove --system")
-    }
-    for queue in plan?.queues ?? [] where !EmbeddedSystem.kinds.contains(queue.kind) {
-      throw CommandFailure(
-        ExitStatus.usage,
-        "the embedded broker has no \(queue.kind.displayName) queues: use --kinds "
-          + EmbeddedSystem.kinds.map(\.rawValue).joined(separator: ","))
     }
     for bug in plantedBugs {
       _ = try known("bug", bug, among: PlantedBugs.allNames) { PlantedBugs(named: $0) }

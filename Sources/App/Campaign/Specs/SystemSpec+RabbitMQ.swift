@@ -102,9 +102,21 @@ extension RabbitMQInstallation {
       throw CommandFailure(
         ExitStatus.usage, "--rabbitmq-home is empty: give a directory, or omit the option")
     }
-    // Nodes have another working directory.
-    return try await find(home: home.map(Paths.absolute), on: HostsAtHand.controller)
+    do throws(SystemFailure) {
+      // Nodes have another working directory.
+      return try await find(home: home.map(Paths.absolute), on: HostsAtHand.controller)
+    } catch {
+      guard home == nil, error.kind == .unavailable else { throw error }
+      throw SystemFailure(
+        .unavailable,
+        "\(error.description) To try Stoat on its own model of RabbitMQ, run: \(embeddedDemo)")
+    }
   }
+
+  /// The command of `make demo`, which needs neither RabbitMQ nor Erlang.
+  package static let embeddedDemo =
+    "stoat compare --system embedded --scenario split-brain --seed 1 --no-control --load 35s "
+    + "--expect scenario"
 
   fileprivate func checkQueueTypes(of plan: TestPlan) throws {
     guard let missing = plan.queues.first(where: { !kinds.contains($0.kind) })?.kind else { return }

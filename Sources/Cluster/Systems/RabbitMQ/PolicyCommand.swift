@@ -1,3 +1,4 @@
+import Configurations
 import Harness
 import Operations
 
@@ -9,7 +10,7 @@ struct PolicyCommand {
   /// Whether the policies of other queues are removed.
   var removesOthers = true
 
-  private static let prefix = "stoat "
+  private static let prefix = PlannedPolicy.namePrefix
 
   /// The Erlang expression; its value is empty or says what RabbitMQ refused, as `EscapedLines`.
   ///
@@ -18,8 +19,9 @@ struct PolicyCommand {
     var policies: [String] = []
     for queue in queues {
       let name = (Self.prefix + queue.name).erlangBinary
-      let pattern = Self.pattern(of: queue.name).erlangBinary
-      let both = [("set", Self.policy(of: queue, erlangName)), ("set_op", queue.operatorPolicy)]
+      let pattern = PlannedPolicy.pattern(of: queue.name).erlangBinary
+      let policy = PlannedPolicy.policy(of: queue, erlangName)
+      let both = [("set", policy), ("set_op", queue.operatorPolicy)]
       for (function, definition) in both where !definition.isEmpty {
         policies.append("{\(function),\(name),\(pattern),\(Self.term(definition))}")
       }
@@ -37,50 +39,6 @@ struct PolicyCommand {
         {error_string, Why} -> Line([N, ": ", unicode:characters_to_binary(Why)]);
         Other -> Line([N, ": ", Term(Other)]) end || {Set, N, R, D} <- Wanted])
       """
-  }
-
-  /// A regular expression that matches `name` and nothing else.
-  static func pattern(of name: String) -> String {
-    let special = #"\.^$|()[]{}*+?-#"#
-    return "^" + name.map { special.contains($0) ? "\\\($0)" : "\($0)" }.joined() + "$"
-  }
-
-  /// The whole policy of a queue: its own keys and, for a mirrored queue, those of its mirroring.
-  static func policy(of queue: QueuePlan, _ erlangName: (NodeID) -> String) -> QueueSettings {
-    var policy = queue.policy
-    guard queue.kind == .mirrored else { return policy }
-    for entry in definition(queue.mirroring, erlangName).entries { policy[entry.key] = entry.value }
-    return policy
-  }
-
-  /// The keys that `definition` can set.
-  static let mirroringKeys = [
-    "ha-mode", "ha-params", "ha-promote-on-failure", "ha-promote-on-shutdown", "ha-sync-mode",
-  ]
-
-  /// The mirroring as a question for the effective policy answers, in order of its keys.
-  static func words(_ mirroring: Mirroring, _ erlangName: (NodeID) -> String) -> String {
-    "policy" + definition(mirroring, erlangName).entries.map { " \($0.key)=\($0.value)" }.joined()
-  }
-
-  /// The policy keys for mirroring.
-  static func definition(_ mirroring: Mirroring, _ erlangName: (NodeID) -> String) -> QueueSettings
-  {
-    var keys: QueueSettings = [
-      "ha-mode": .string("all"), "ha-sync-mode": .string(mirroring.syncMode.rawValue),
-      "ha-promote-on-failure": .string(mirroring.promoteOnFailure.rawValue),
-    ]
-    if let promotion = mirroring.promoteOnShutdown {
-      keys["ha-promote-on-shutdown"] = .string(promotion.rawValue)
-    }
-    if !mirroring.named.isEmpty {
-      keys["ha-mode"] = .string("nodes")
-      keys["ha-params"] = .list(mirroring.named.map { QueueSettings.Value.string(erlangName($0)) })
-    } else if mirroring.replicas > 0 {
-      keys["ha-mode"] = .string("exactly")
-      keys["ha-params"] = .integer(Int64(mirroring.replicas))
-    }
-    return keys
   }
 
   /// A definition as an Erlang property list. Text is written as bytes, so it cannot become code.

@@ -1,3 +1,4 @@
+import Configurations
 package import Environment
 package import Harness
 package import Operations
@@ -21,7 +22,7 @@ extension RabbitMQSystem: QueueAdministration {
   /// The mirroring that the queues have, as the first node says that answers.
   package func mirroring(of queues: [QueuePlan]) async throws(SystemFailure) -> [String] {
     let names = queues.map(\.name.erlangBinary).joined(separator: ",")
-    let keys = PolicyCommand.mirroringKeys.map(\.erlangBinary).joined(separator: ",")
+    let keys = PlannedPolicy.mirroringKeys.map(\.erlangBinary).joined(separator: ",")
     let expression = """
       Word = fun(V) when is_binary(V) -> V; (V) when is_list(V) -> lists:join(",", V);
         (V) -> io_lib:format("~0p", [V]) end,
@@ -37,7 +38,7 @@ extension RabbitMQSystem: QueueAdministration {
 
   /// The definition in the words and the order of `mirroring`.
   package func words(for mirroring: Mirroring) -> String {
-    PolicyCommand.words(mirroring, layout.erlangName(of:))
+    PlannedPolicy.words(mirroring, layout.erlangName(of:))
   }
 
   /// Asks the master to synchronise its mirrors; it works on that by itself.

@@ -1,3 +1,4 @@
+import Configurations
 package import Environment
 package import Harness
 import Locks
@@ -63,7 +64,7 @@ extension RabbitMQSystem: EffectiveSettings {
     between queues: [QueuePlan], and found: [EffectiveQueue], on node: NodeID
   ) -> SystemFailure? {
     for (queue, effective) in zip(queues, found) {
-      let policy = PolicyCommand.policy(of: queue, layout.erlangName(of:))
+      let policy = PlannedPolicy.policy(of: queue, layout.erlangName(of:))
       let differences = effective.differences(policy: policy, operatorPolicy: queue.operatorPolicy)
       if differences.isEmpty { continue }
       return SystemFailure(

@@ -31,6 +31,7 @@ extension ScenarioLibrary {
     # 60 s outage limit, and continues until the restarted node confirms publishes.
     partition-handling: ignore
     net-tick: 5s
+    include-mirrored: true
     workload: {name: push-poll, set: {publish-interval: 60ms, hold: 100ms}}
     load: 62s
     extend-load: 120s
