@@ -6,25 +6,40 @@ extension Catalogue {
   /// The queues that a message goes to, in the order of their making; nil if there is no such
   /// exchange.
   func route(_ message: BrokerMessage, through name: String) -> [UInt32]? {
-    if name.isEmpty { return places(of: message.routingKey) }
+    let additional = message.additionalRoutingKeys
+    if name.isEmpty {
+      var queues = places(of: message.routingKey)
+      for key in additional { queues += places(of: key) }
+      return Self.sortedWithoutDuplicates(queues)
+    }
     guard let first = exchange(name) else { return nil }
     var queues: [UInt32] = []
+    // Each exchange routes once, which ends cycles of bindings and of alternate exchanges.
     var visited = [name]
     var next = [first]
-    while let exchange = next.popLast() {
-      for binding in exchange.bindings where exchange.matches(binding, message) {
+    func visit(_ name: String) {
+      guard !visited.contains(name), let other = self.exchange(name) else { return }
+      visited.append(name)
+      next.append(other)
+    }
+    while let source = next.popLast() {
+      var hasMatch = false
+      for binding in source.bindings where source.matches(binding, message, additional) {
+        hasMatch = true
         switch binding.target {
         case .queue(let id): queues.append(id)
-        case .exchange(let name):
-          guard !visited.contains(name), let other = self.exchange(name) else { continue }
-          visited.append(name)
-          next.append(other)
+        case .exchange(let destination): visit(destination)
         }
       }
+      if !hasMatch, let alternate = source.alternateExchange { visit(alternate) }
     }
+    return Self.sortedWithoutDuplicates(queues)
+  }
+
+  private static func sortedWithoutDuplicates(_ queues: [UInt32]) -> [UInt32] {
     guard queues.count > 1 else { return queues }
-    queues.sort()
-    return queues.enumerated().filter { $0 == 0 || queues[$0 - 1] != $1 }.map(\.element)
+    let sorted = queues.sorted()
+    return sorted.enumerated().filter { $0 == 0 || sorted[$0 - 1] != $1 }.map(\.element)
   }
 
   private func places(of name: String) -> [UInt32] {
@@ -33,13 +48,18 @@ extension Catalogue {
 }
 
 extension Catalogue.Exchange {
-  fileprivate func matches(_ binding: Catalogue.Binding, _ message: BrokerMessage) -> Bool {
+  fileprivate func matches(
+    _ binding: Catalogue.Binding, _ message: BrokerMessage, _ additionalKeys: [String]
+  ) -> Bool {
     switch declaration.type {
-    case "fanout": true
+    case "fanout": return true
     case "topic":
-      Self.matches(Self.words(of: binding.key), Self.words(of: message.routingKey))
-    case "headers": Self.matches(binding.arguments, message.properties.headers ?? [:])
-    default: binding.key == message.routingKey
+      let pattern = Self.words(of: binding.key)
+      if Self.matches(pattern, Self.words(of: message.routingKey)) { return true }
+      return additionalKeys.contains { Self.matches(pattern, Self.words(of: $0)) }
+    case "headers":
+      return Self.matches(binding.arguments, message.withoutBCC.properties.headers ?? [:])
+    default: return binding.key == message.routingKey || additionalKeys.contains(binding.key)
     }
   }
 
