@@ -45,6 +45,9 @@ extension ServerChannel {
       send(.queue(declared), &context)
     case (.delete(_, _, _, let noWait), .count(let count)):
       if !noWait { send(.queue(.deleteOk(messageCount: count)), &context) }
+      let ended = endedConsumers
+      endedConsumers = []
+      for consumer in ended { endConsumer(consumer, &context) }
     case (.purge(_, let noWait), .count(let count)):
       if !noWait { send(.queue(.purgeOk(messageCount: count)), &context) }
     case (.bind(let binding), .done): if !binding.noWait { send(.queue(.bindOk), &context) }
@@ -106,6 +109,8 @@ extension ServerChannel {
 
   /// The broker ended a consumer.
   mutating func endConsumer(_ consumer: UInt32, _ context: inout ConnectionContext) {
+    // RabbitMQ sends delete-ok first, and py-amqp fails the delete otherwise.
+    if case .queue(.delete)? = question?.method { return endedConsumers.append(consumer) }
     guard let place = consumers.firstIndex(where: { $0.number == consumer }) else { return }
     let tag = consumers.remove(at: place).tag
     context.consumers -= 1

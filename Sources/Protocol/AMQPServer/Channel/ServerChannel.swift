@@ -63,6 +63,8 @@ struct ServerChannel: Sendable {
   var transaction: Transaction?
   var unacknowledged = UnacknowledgedDeliveries()
   var consumers: [Consumer] = []
+  /// Consumers whose `basic.cancel` waits for the `queue.delete-ok` of this channel.
+  var endedConsumers: [UInt32] = []
   var lastConsumer: UInt32 = 0
   var prefetch: UInt16 = 0
   /// The weight of the frame that is being handled.
