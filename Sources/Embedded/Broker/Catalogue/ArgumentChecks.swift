@@ -9,6 +9,8 @@ extension QueueDeclaration {
     "x-queue-type", "x-expires", "x-message-ttl", "x-dead-letter-routing-key",
     "x-dead-letter-strategy", "x-max-length", "x-max-length-bytes", "x-max-priority", "x-overflow",
     "x-single-active-consumer", "x-quorum-initial-group-size", "x-delivery-limit",
+    "x-max-in-memory-length", "x-max-in-memory-bytes", "x-queue-mode", "x-queue-version",
+    "x-queue-leader-locator",
   ]
 
   /// What only queues of other types can be asked for.
@@ -66,9 +68,41 @@ extension QueueDeclaration {
         unlessIn: ["drop-head", "reject-publish", "reject-publish-dlx"], "invalid_overflow")
     case "x-single-active-consumer": return value.problem(unlessOf: "bool")
     case "x-quorum-initial-group-size": return value.problem(unlessIn: 1...Int64.max)
+    case "x-queue-mode":
+      return value.problem(
+        unlessIn: ["default", "lazy"], "\"unsupported queue mode '\(value.text ?? "")'\"")
+    case "x-queue-version":
+      if let wrong = value.problem(unlessIn: 0...Int64.max) { return wrong }
+      let version = value.integer ?? 0
+      return version == 1 || version == 2 ? nil : "\"unsupported queue version '\(version)'\""
+    case "x-queue-leader-locator":
+      return value.problem(
+        unlessIn: ["client-local", "balanced", "random", "least-leaders"],
+        "invalid_queue_locator_arg")
     // RabbitMQ takes any delivery limit, and below zero drops what comes back once.
     default: return value.problem(unlessIn: 0...Int64.max)
     }
+  }
+}
+
+extension ConsumeRequest {
+  /// Throws unless a queue of this type accepts a consumer with these arguments.
+  func checkArguments(for queueType: QueueType) throws(Refusal) {
+    func invalid(_ name: String, _ detail: String) -> Refusal {
+      let resource = ResourceName.queue(queue, in: "/")
+      return Refusal(
+        ReplyCode.preconditionFailed, "invalid arg '\(name)' for \(resource)\(detail)")
+    }
+    let wrongQueueType = " of queue type rabbit_\(queueType.rawValue)_queue"
+    if let problem = arguments["x-priority"]?.problem(unlessIn: Int64.min...Int64.max) {
+      throw invalid("x-priority", ": \(problem)")
+    }
+    let failover = "x-cancel-on-ha-failover"
+    if let value = arguments[failover] {
+      if queueType == .quorum { throw invalid(failover, wrongQueueType) }
+      if let problem = value.problem(unlessOf: "bool") { throw invalid(failover, ": \(problem)") }
+    }
+    if arguments["x-stream-offset"] != nil { throw invalid("x-stream-offset", wrongQueueType) }
   }
 }
 
@@ -92,7 +126,7 @@ extension FieldValue {
   }
 
   /// What Erlang calls the type.
-  fileprivate var typeName: String {
+  var typeName: String {
     switch self {
     case .boolean: "bool"
     case .int8: "byte"
