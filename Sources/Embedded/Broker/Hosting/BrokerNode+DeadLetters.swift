@@ -91,61 +91,10 @@ extension BrokerNode {
 
   private func letter(_ message: QueuedMessage, from id: UInt32) -> BrokerMessage? {
     guard let queue = metadata.catalogue.queue(id), let reason = message.dropReason,
-      let exchange = queue.declaration.arguments["x-dead-letter-exchange"]?.text,
+      let exchange = queue.effectiveArguments["x-dead-letter-exchange"]?.text,
       let dropped = BrokerMessage(payload: message.payload)
     else { return nil }
-    let key = queue.declaration.arguments["x-dead-letter-routing-key"]?.text
-    return BrokerMessage(
-      exchange: exchange, routingKey: key ?? dropped.routingKey,
-      properties: dropped.properties.noting(reason, queue.name, dropped), body: dropped.body)
-  }
-}
-
-extension BasicProperties {
-  /// The same with the header `x-death`, which has an entry for each queue and reason, the last
-  /// first. Whoever sends a letter round in circles is seen by it.
-  fileprivate func noting(
-    _ reason: DropReason, _ queue: String, _ message: BrokerMessage
-  ) -> BasicProperties {
-    var properties = self
-    var headers = headers ?? [:]
-    var deaths: [FieldValue] = []
-    if case .array(let old)? = headers["x-death"] { deaths = old }
-    var count: Int64 = 1
-    deaths.removeAll { death in
-      guard case .table(let table) = death, table["queue"]?.text == queue,
-        table["reason"]?.text == reason.text
-      else { return false }
-      count += table["count"]?.integer ?? 0
-      return true
-    }
-    var death: FieldTable = [
-      "count": .int64(count), "reason": .longString(LongString(reason.text)),
-      "queue": .longString(LongString(queue)),
-      "exchange": .longString(LongString(message.exchange)),
-      "routing-keys": .array([.longString(LongString(message.routingKey))]),
-    ]
-    if let expiration { death["original-expiration"] = .longString(LongString(expiration)) }
-    headers["x-death"] = .array([.table(death)] + deaths)
-    if headers["x-first-death-reason"] == nil {
-      headers["x-first-death-reason"] = .longString(LongString(reason.text))
-      headers["x-first-death-queue"] = .longString(LongString(queue))
-      headers["x-first-death-exchange"] = .longString(LongString(message.exchange))
-    }
-    properties.headers = headers
-    // Whatever the reason was, the letter must not expire in the dead-letter queue.
-    properties.expiration = nil
-    return properties
-  }
-}
-
-extension DropReason {
-  fileprivate var text: String {
-    switch self {
-    case .expired: "expired"
-    case .maxLength: "maxlen"
-    case .deliveryLimit: "delivery_limit"
-    case .rejected: "rejected"
-    }
+    let key = queue.effectiveArguments["x-dead-letter-routing-key"]?.text
+    return dropped.deadLetter(from: queue.name, reason: reason, to: exchange, key: key, at: now)
   }
 }
