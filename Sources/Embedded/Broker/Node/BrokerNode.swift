@@ -31,6 +31,7 @@ package struct BrokerNode: Sendable {
   var sessions = Sessions()
   var deadLetters = DeadLetters()
   var shutdown = Shutdown()
+  var unsupportedArguments = UnsupportedArguments()
 
   // The cluster.
   var own: PeerHello
