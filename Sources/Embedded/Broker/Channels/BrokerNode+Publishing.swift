@@ -14,6 +14,7 @@ extension BrokerNode {
     if !isLetter, !name.isEmpty, metadata.catalogue.exchange(name)?.declaration.isInternal == true {
       throw .internalExchange(.exchange(name, in: "/"))
     }
+    if !isLetter { try message.checkRoutingHeaders() }
     let targets = isLetter ? all.filter { !goesInCircles(message, to: $0) } : all
     // A plain queue whose home is down takes nothing, and nobody is told, as in RabbitMQ.
     let queues = targets.filter { link(to: $0, of: session) != nil }
@@ -24,7 +25,7 @@ extension BrokerNode {
     }
     if queues.isEmpty {
       if isMandatory, let client = sessions[session].client {
-        say(.returned(sessions[session].channel, message), to: client)
+        say(.returned(sessions[session].channel, message.withoutBCC), to: client)
       }
       if let sequence { settle(sequence, isAccepted: true, of: session) }
       return
