@@ -127,7 +127,7 @@ extension BrokerDelivery {
 
   /// A message as connections know it; nil if it cannot be read.
   init?(_ handed: HandedMessage, queue: UInt32, consumer: UInt32, count: UInt32?) {
-    guard let message = BrokerMessage(payload: handed.payload) else { return nil }
+    guard let message = BrokerMessage(payload: handed.payload)?.withoutBCC else { return nil }
     self.init(
       handle: DeliveryHandle(queue: queue, consumer: consumer, number: handed.number),
       message: message, isRedelivered: handed.returns > 0, deliveryCount: count.map { Int64($0) })
