@@ -10,6 +10,8 @@ extension BrokerNode {
     let request = subscription.request
     let link = try self.link(to: request.queue, question, of: session)
     let queueType = sessions[session].links[link].queueType
+    try request.checkArguments(for: queueType)
+    for warning in unsupportedArguments.warnings(for: request) { log(.warning, warning) }
     let shared = sessions[session].prefetch
     if queueType == .quorum, shared > 0 { throw .globalPrefetch(.queue(request.queue, in: "/")) }
     // Who acknowledges nothing still gets no more than a connection can take.
