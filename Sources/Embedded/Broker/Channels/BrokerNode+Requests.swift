@@ -98,13 +98,17 @@ extension BrokerNode {
       }
       if declaration.passive { throw .missing(.exchange(name, in: "/")) }
       if name.hasBytePrefix("amq.") { throw .reservedName(name, kind: "exchange") }
-      change(.declareExchange(declaration), then: .done(question))
+      try declaration.checkArguments()
+      change(.declareExchange(declaration.versioned), then: .done(question))
     case .deleteExchange(let name, let ifUnused):
       change(.deleteExchange(name, ifUnused: ifUnused), then: .done(question))
-    case .bindExchange(let binding): change(.bindExchange(binding), then: .done(question))
+    case .bindExchange(let binding):
+      try metadata.catalogue.exchange(binding.source)?.checkBinding(arguments: binding.arguments)
+      change(.bindExchange(binding), then: .done(question))
     case .unbindExchange(let binding): change(.unbindExchange(binding), then: .done(question))
     case .bindQueue(let binding):
       try metadata.catalogue.queue(named: binding.queue)?.checkAccess(of: identity(of: question))
+      try metadata.catalogue.exchange(binding.exchange)?.checkBinding(arguments: binding.arguments)
       change(.bindQueue(binding), then: .done(question))
     case .unbindQueue(let binding): change(.unbindQueue(binding), then: .done(question))
     default: break
@@ -123,6 +127,7 @@ extension BrokerNode {
         try queue.checkAccess(of: connection)
       } else {
         try queue.check(declaration, by: connection)
+        for warning in unsupportedArguments.warnings(for: declaration) { log(.warning, warning) }
         if queue.maker != 0, metadata.council?.leader != nil {
           // Who made it may have given up, and take it back: that is for the log to decide.
           return change(
@@ -139,6 +144,7 @@ extension BrokerNode {
       declaration.queue = "amq.gen-\(String(generator.next(), radix: 36))"
     }
     try declaration.checkArguments()
+    for warning in unsupportedArguments.warnings(for: declaration) { log(.warning, warning) }
     var owner: SessionID?
     if declaration.exclusive, let client = clients.place(of: question.client) {
       owner = clients[client].identity
