@@ -119,17 +119,6 @@ struct Catalogue: Sendable {
   mutating func remove(_ queue: Queue) {
     queues.removeAll { $0.id == queue.id }
     places[queue.name] = nil
-    unbind { $0.target == .queue(queue.id) }
-  }
-
-  /// Removes bindings, and exchanges that were there only for them.
-  mutating func unbind(where isMeant: (Binding) -> Bool) {
-    for place in exchanges.indices.reversed() {
-      let before = exchanges[place].bindings.count
-      exchanges[place].bindings.removeAll(where: isMeant)
-      if exchanges[place].declaration.autoDelete, before > 0, exchanges[place].bindings.isEmpty {
-        exchanges.remove(at: place)
-      }
-    }
+    removeBindings(to: .queue(queue.id))
   }
 }
