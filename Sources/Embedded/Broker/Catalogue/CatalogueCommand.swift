@@ -95,7 +95,7 @@ extension Catalogue {
         throw .inUse(.exchange(name, in: "/"))
       }
       exchanges.removeAll { $0.name == name }
-      unbind { $0.target == .exchange(name) }
+      removeBindings(to: .exchange(name))
     case .bindQueue, .unbindQueue, .bindExchange, .unbindExchange: try bind(command)
     case .setPolicy(let policy):
       policies.removeAll { $0.name == policy.name }
@@ -152,12 +152,6 @@ extension Catalogue {
     guard var exchange = exchange(name) else { throw .missing(.exchange(name, in: "/")) }
     guard !exchange.bindings.contains(binding) else { return }
     exchange.bindings.append(binding)
-    put(exchange)
-  }
-
-  private mutating func remove(_ binding: Binding, from name: String) {
-    guard var exchange = exchange(name) else { return }
-    exchange.bindings.removeAll { $0 == binding }
     put(exchange)
   }
 
