@@ -9,7 +9,6 @@ extension BrokerNode {
     let isPlanted = queue.type == .classic && configuration.planted.contains(.homeEverywhere)
     guard queue.nodes.contains(number) || isPlanted else { return }
     let found = storage.takeRecovered(queue.id)
-    let limits = QueueLimits(queue.declaration.arguments)
     let isSingle = queue.declaration.arguments["x-single-active-consumer"] == true
     switch queue.type {
     case .classic:
@@ -20,6 +19,7 @@ extension BrokerNode {
       settings.endsWithConsumers = queue.declaration.autoDelete
       var stored = found ?? RecoveredGroup(group: queue.id)
       stored.convertExpiries(at: now)
+      let limits = QueueLimits(queue.effectiveArguments)
       let plain = PlainQueue(settings: settings, limits: limits, recovered: stored)
       if let due = plain.nextTimeout { wake(at: due) }
       hosted.homes.add(PlainHome(id: queue.id, queue: plain))
@@ -27,6 +27,7 @@ extension BrokerNode {
       guard hosted.replicas.place(of: queue.id) == nil else { return }
       var settings = QuorumSettings()
       settings.hasSingleActiveConsumer = isSingle
+      let limits = QueueLimits(startOfQuorumLog: queue.declaration.arguments)
       add(queue, QuorumQueue(settings: settings, limits: limits), found)
     }
   }
