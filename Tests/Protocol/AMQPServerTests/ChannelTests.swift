@@ -189,8 +189,8 @@ import Testing
     _ = try bench.methods()
     try bench.send(.queue(.delete(queue: "q")))
     #expect(
-      Set(try bench.methods()) == [
-        .basic(.cancel(consumerTag: "c", noWait: true)), .queue(.deleteOk(messageCount: 0)),
+      try bench.methods() == [
+        .queue(.deleteOk(messageCount: 0)), .basic(.cancel(consumerTag: "c", noWait: true)),
       ])
     // Its end is known, whoever asks.
     try bench.send(.basic(.cancel(consumerTag: "c")))
