@@ -22,7 +22,8 @@ extension Invocation {
                                the address for connections from other nodes (default: none)
       --peer NAME=ADDRESS:PORT another node of the cluster; repeat for each (default: none)
       --data PATH              the data directory (default: ./stoat-data)
-      --control PATH           the unix socket for status queries (default: none)
+      --control PATH           the unix socket for stoat ctl (default: control.sock in the data
+                               directory)
       --net-tick TIME          how long until a silent peer is considered down (default: 5s)
       --user NAME              the initial user of a new cluster (default: guest)
       --password TEXT          that user's password (default: guest); other users can see command

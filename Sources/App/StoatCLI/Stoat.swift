@@ -27,7 +27,7 @@ struct Stoat: AsyncParsableCommand {
       Compare.self, Assess.self, NightlyCommand.self, Test.self, Replay.self, Simulate.self,
       Plan.self, ScenarioListing.self, Check.self, ReportAgain.self, Serve.self, Verify.self,
       Bundle.self, Export.self, Heal.self, Doctor.self, RabbitMQCommand.self, Bench.self,
-      BrokerStart.self,
+      BrokerStart.self, Ctl.self,
     ])
 
   static func main() async {

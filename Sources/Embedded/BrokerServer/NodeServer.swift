@@ -57,9 +57,7 @@ package final class NodeServer {
     let recovered = try directory.recover()
     clients = try ClientTable(at: settings.listen)
     peers = try PeerTable(settings, log: log)
-    controllers = try settings.controlPath.map { (path) throws(SystemFailure) in
-      try ControllerTable(at: path)
-    }
+    controllers = try ControllerTable.open(settings, log: log)
     disk = try JournalDisk(in: directory, news: news)
     node = RunningNode(
       settings.configuration, recovered: recovered, seed: .random(in: 0 ... .max), at: clock.now())

@@ -32,7 +32,7 @@ package struct ServerSettings: Hashable, Sendable {
   package var peers: [Peer] = []
   /// The directory of what it keeps.
   package var directory = "stoat-data"
-  /// The unix socket on which it answers `ControlRequest`s; nil for none.
+  /// The unix socket on which it answers `ControlRequest`s; nil for `defaultControlPath`.
   package var controlPath: String?
   /// How long another node may be silent before it counts as down.
   package var netTick = Duration.seconds(5)
@@ -49,6 +49,12 @@ package struct ServerSettings: Hashable, Sendable {
   package var logs = LogLimits()
   /// The mistakes that it makes on purpose.
   package var planted: PlantedBugs = []
+
+  /// The control socket of a node without `controlPath`. Only one node can lock a data directory,
+  /// so two nodes never share it.
+  package static func defaultControlPath(in directory: String) -> String {
+    directory + "/control.sock"
+  }
 
   /// What `segmentSize` may be.
   package static let segmentSizes = 1 << 16...1 << 31

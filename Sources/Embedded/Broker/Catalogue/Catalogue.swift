@@ -32,6 +32,8 @@ struct Catalogue: Sendable {
     /// The number of the change that made it, which may still be taken back; 0 once somebody else
     /// has declared the queue too.
     var maker: UInt64 = 0
+    /// Derived from `policies`, and not stored.
+    var policy: AppliedPolicy?
 
     var name: String { declaration.queue }
     var type: QueueType { declaration.queueType }
@@ -53,6 +55,8 @@ struct Catalogue: Sendable {
   struct Exchange: Hashable, Sendable {
     var declaration: ExchangeDeclaration
     var bindings: [Binding] = []
+    /// Derived from `policies`, and not stored.
+    var policy: AppliedPolicy?
 
     var name: String { declaration.exchange }
   }
@@ -62,8 +66,7 @@ struct Catalogue: Sendable {
 
   var nodes: [Node] = []
   var users: [User] = []
-  /// By name.
-  var policies: [Policy] = []
+  var policies = PolicySet()
   /// By name.
   var exchanges: [Exchange] = []
   /// By id.
@@ -106,7 +109,9 @@ struct Catalogue: Sendable {
   }
 
   mutating func add(_ queue: Queue) {
-    queues.insert(queue, at: queues.firstPlace { $0.id < queue.id })
+    var added = queue
+    added.policy = policies.policy(forQueue: queue.name, type: queue.type)
+    queues.insert(added, at: queues.firstPlace { $0.id < queue.id })
     places[queue.name] = queue.id
     lastQueue = max(lastQueue, queue.id)
   }

@@ -67,6 +67,7 @@ extension Catalogue {
       guard self.nodes.isEmpty else { break }
       (self.nodes, self.users) = (nodes, users)
       exchanges = Self.standardExchanges
+      reassignPolicies()
     case .admit(let name, let replica):
       if let place = nodes.firstIndex(where: { $0.name == name }) {
         nodes[place].replica = replica
@@ -88,7 +89,8 @@ extension Catalogue {
       if let exchange = exchange(declaration.exchange) {
         try exchange.check(declaration)
       } else {
-        put(Exchange(declaration: declaration))
+        let policy = policies.policy(forExchange: declaration.exchange)
+        put(Exchange(declaration: declaration, policy: policy))
       }
     case .deleteExchange(let name, let ifUnused):
       if ifUnused, exchange(name)?.bindings.isEmpty == false {
@@ -98,9 +100,11 @@ extension Catalogue {
       removeBindings(to: .exchange(name))
     case .bindQueue, .unbindQueue, .bindExchange, .unbindExchange: try bind(command)
     case .setPolicy(let policy):
-      policies.removeAll { $0.name == policy.name }
-      policies.insert(policy, at: policies.firstPlace { $0.name < policy.name })
-    case .clearPolicy(let name): policies.removeAll { $0.name == name }
+      policies.set(policy)
+      reassignPolicies()
+    case .clearPolicy(let name):
+      policies.clear(name)
+      reassignPolicies()
     }
     return .done
   }

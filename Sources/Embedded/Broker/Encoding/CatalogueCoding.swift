@@ -1,6 +1,9 @@
 import AMQP
 import AMQPServer
 
+/// The version of the snapshots that end with active policies. Others are written as version 2.
+private let activePoliciesVersion: UInt8 = 3
+
 /// Declarations and bindings are written as the methods of AMQP that ask for them.
 extension WireWriter {
   private mutating func method(_ method: Method) {
@@ -26,11 +29,13 @@ extension WireWriter {
     longString(user.password)
   }
 
+  /// An inactive policy has the layout of the versions that did not apply policies.
   private mutating func policy(_ policy: Policy) {
     text(policy.name)
     text(policy.pattern)
     long(UInt32(bitPattern: policy.priority))
     text(policy.definition)
+    if policy.isActive { text(policy.applyTo.rawValue) }
   }
 
   private mutating func owner(_ owner: SessionID?) {
@@ -62,7 +67,7 @@ extension WireWriter {
       octet(6)
       longLong(change)
     case .setPolicy(let policy):
-      octet(7)
+      octet(policy.isActive ? 11 : 7)
       self.policy(policy)
     case .clearPolicy(let name):
       octet(8)
@@ -103,8 +108,13 @@ extension WireWriter {
         writer.method(.queue(.bind(method)))
       }
     }
-    list(catalogue.policies) { $0.policy($1) }
+    let inactive = catalogue.policies.all.filter { !$0.isActive }
+    list(inactive) { $0.policy($1) }
     appliedChanges(catalogue.appliedChanges)
+    let active = catalogue.policies.all.filter { $0.isActive }
+    if active.isEmpty { return }
+    octet(activePoliciesVersion)
+    list(active) { $0.policy($1) }
   }
 }
 
@@ -152,9 +162,18 @@ extension WireReader {
     return Catalogue.User(name: name, password: try longString())
   }
 
-  private mutating func policy() throws(WireError) -> Policy {
+  private mutating func inactivePolicy() throws(WireError) -> Policy {
     try Policy(
-      name: text(), pattern: text(), priority: Int32(bitPattern: long()), definition: text())
+      name: text(), pattern: text(), priority: Int32(bitPattern: long()), definition: text(),
+      isActive: false)
+  }
+
+  private mutating func activePolicy() throws(WireError) -> Policy {
+    var policy = try inactivePolicy()
+    guard let target = Policy.Target(rawValue: try text()) else { throw .truncated }
+    policy.applyTo = target
+    policy.isActive = true
+    return policy
   }
 
   private mutating func owner() throws(WireError) -> SessionID? {
@@ -184,7 +203,8 @@ extension WireReader {
       return .declareQueue(try queueDeclaration(), nodes: nodes, owner: owner)
     case 4: return .leave(try session())
     case 6: return .withdrawQueue(change: try longLong())
-    case 7: return .setPolicy(try policy())
+    case 7: return .setPolicy(try inactivePolicy())
+    case 11: return .setPolicy(try activePolicy())
     case 8: return .clearPolicy(try text())
     case 10: return .removeQueues(try list { (reader) throws(WireError) in try reader.long() })
     case 5:
@@ -205,13 +225,23 @@ extension WireReader {
     }
     catalogue.lastQueue = lastQueue
     catalogue.exchanges = try list { (reader) throws(WireError) in try reader.exchange() }
+    var policies: [Policy] = []
     // Snapshots from before policies end here.
     if remaining > 0 {
-      catalogue.policies = try list { (reader) throws(WireError) in try reader.policy() }
+      policies = try list { (reader) throws(WireError) in try reader.inactivePolicy() }
     }
     // Snapshots of version 1 end here.
     if remaining > 0 { catalogue.appliedChanges = try appliedChanges() }
+    // Snapshots of version 2 end here.
+    if remaining > 0 {
+      let version = try octet()
+      guard version == activePoliciesVersion else { throw .unknownFieldType(version) }
+      let active = try list { (reader) throws(WireError) in try reader.activePolicy() }
+      policies.append(contentsOf: active)
+    }
     try finish()
+    for policy in policies { catalogue.policies.set(policy) }
+    catalogue.reassignPolicies()
     return catalogue
   }
 

@@ -5,12 +5,19 @@ package enum ControlRequest: Hashable, Sendable {
   case queues([String]?, withDigests: Bool = false)
   /// Which nodes it sees: answered by `cluster`.
   case cluster
+  /// The nodes, partitions and pause state: answered by `clusterStatus`.
+  case clusterStatus
+  /// Start to synchronise the mirrors of a queue: answered by `done` once the master was asked, or
+  /// by `refused`. The result shows in `queues`.
+  case syncQueue(String)
+  /// Stop a synchronisation that is in progress: answered like `syncQueue`.
+  case cancelSyncQueue(String)
   /// Make this node lead a quorum queue: answered by `done` once it was asked for, or by `refused`.
   case transferLeader(queue: String, to: String)
   /// The policies that this node knows: answered by `policies`.
   case policies
-  /// Keep a policy in place of one of its name: answered by `done` once the nodes that can be
-  /// reached know it, or by `refused` if no majority answers; it may come to pass even then.
+  /// Add or replace a policy: answered by `done` once the reachable nodes know it, or by `refused`
+  /// if it is invalid or no majority answers. In the latter case it may still take effect.
   case setPolicy(Policy)
   /// Forget the policy of this name, if there is one: answered like `setPolicy`.
   case clearPolicy(String)
@@ -25,12 +32,51 @@ package enum ControlAnswer: Hashable, Sendable {
   case queues([QueueReport])
   /// The nodes of the cluster that it sees, itself included.
   case cluster(running: [String])
+  /// The cluster as the node sees it.
+  case clusterStatus(ClusterStatus)
   /// The policies, by name.
   case policies([Policy])
   /// It was done.
   case done
   /// It cannot be done, and why.
   case refused(String)
+}
+
+/// The cluster as one node sees it.
+package struct ClusterStatus: Hashable, Sendable {
+  /// The node that reports.
+  package var node: String
+  /// All nodes of the cluster.
+  package var nodes: [String]
+  /// The nodes that it is connected to, and itself.
+  package var running: [String]
+  /// The nodes that it has detected a partition with.
+  package var partitions: [String]
+  /// Whether `pause_minority` has paused it.
+  package var isPaused: Bool
+
+  package init(
+    node: String, nodes: [String], running: [String], partitions: [String], isPaused: Bool
+  ) {
+    self.node = node
+    self.nodes = nodes
+    self.running = running
+    self.partitions = partitions
+    self.isPaused = isPaused
+  }
+}
+
+/// The mirrors of a mirrored queue.
+package struct MirrorReport: Hashable, Sendable {
+  /// Their nodes, oldest first, without the master.
+  package var mirrors: [String]
+  /// Those that hold all of the master's messages.
+  package var synchronised: [String]
+
+  package init(mirrors: [String], synchronised: [String]) {
+    self.mirrors = mirrors
+    self.synchronised = synchronised
+  }
 }
 
 /// A queue as one node sees it.
@@ -45,16 +91,30 @@ package struct QueueReport: Hashable, Sendable {
   package var members: [String]
   /// What this node's own replica holds; nil if it has none.
   package var replica: ReplicaReport?
+  /// The name of the policy that applies to it.
+  package var policy: String?
+  /// Nil unless the queue is mirrored; `leader` is then its master.
+  package var mirroring: MirrorReport?
+  package var isDurable: Bool
+  package var isAutoDelete: Bool
+  package var isExclusive: Bool
 
   /// A report.
   package init(
-    name: String, type: QueueType, leader: String?, members: [String], replica: ReplicaReport?
+    name: String, type: QueueType, leader: String?, members: [String], replica: ReplicaReport?,
+    policy: String? = nil, mirroring: MirrorReport? = nil, isDurable: Bool = true,
+    isAutoDelete: Bool = false, isExclusive: Bool = false
   ) {
     self.name = name
     self.type = type
     self.leader = leader
     self.members = members
     self.replica = replica
+    self.policy = policy
+    self.mirroring = mirroring
+    self.isDurable = isDurable
+    self.isAutoDelete = isAutoDelete
+    self.isExclusive = isExclusive
   }
 }
 
@@ -70,14 +130,19 @@ package struct ReplicaReport: Hashable, Sendable {
   package var held: Int
   /// Equal for replicas with equal contents at the same index; nil if nobody asked for it.
   package var digest: UInt64?
+  /// How many consumers it has.
+  package var consumers: Int
 
   /// A report.
-  package init(term: UInt64, applied: UInt64, ready: Int, held: Int, digest: UInt64?) {
+  package init(
+    term: UInt64, applied: UInt64, ready: Int, held: Int, digest: UInt64?, consumers: Int = 0
+  ) {
     self.term = term
     self.applied = applied
     self.ready = ready
     self.held = held
     self.digest = digest
+    self.consumers = consumers
   }
 
   /// Whether the two are known to have applied the same entries and to hold something else.

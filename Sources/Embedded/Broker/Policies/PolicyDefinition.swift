@@ -74,13 +74,13 @@ struct PolicyDefinition: Hashable, Sendable {
   var unsupportedKeys: [String] { keys.filter { $0.effect == .unsupported }.map(\.name) }
 
   /// RabbitMQ skips a whole policy for a queue whose type does not support one of its keys.
-  func isApplicable(toQuorumQueue isQuorum: Bool) -> Bool {
-    let own: PolicyKey.Scope = isQuorum ? .quorum : .classic
+  func isApplicable(to type: QueueType) -> Bool {
+    let own: PolicyKey.Scope = type == .quorum ? .quorum : .classic
     return keys.allSatisfy { $0.scope == .any || $0.scope == own }
   }
 
   /// The arguments of a queue, combined with this definition by RabbitMQ's precedence rules.
-  func merged(with arguments: FieldTable, isQuorum: Bool) -> FieldTable {
+  func merged(with arguments: FieldTable, type: QueueType) -> FieldTable {
     var merged = arguments
     for key in keys {
       let name = "x-" + key.name
@@ -94,7 +94,7 @@ struct PolicyDefinition: Hashable, Sendable {
         }
         merged[name] = FieldValue.int64(min(limit, arguments[name]?.integer ?? Int64.max))
       case .argumentWins, .policyWins, .overflow:
-        let overrides = key.effect == .policyWins || (key.effect == .overflow && isQuorum)
+        let overrides = key.effect == .policyWins || (key.effect == .overflow && type == .quorum)
         guard overrides || arguments[name] == nil, let setting = text(key.name) else { continue }
         merged[name] = FieldValue.longString(LongString(setting))
       }

@@ -52,12 +52,12 @@ struct PolicySet: Sendable {
     rules.removeAll { $0.policy.name == name }
   }
 
-  func policy(forQueue name: String, isQuorum: Bool) -> AppliedPolicy? {
-    let own: Policy.Target = isQuorum ? .quorumQueues : .classicQueues
+  func policy(forQueue name: String, type: QueueType) -> AppliedPolicy? {
+    let own: Policy.Target = type == .quorum ? .quorumQueues : .classicQueues
     return firstMatch(of: name) { rule in
       let target = rule.policy.applyTo
       guard target == .all || target == .queues || target == own else { return false }
-      return rule.definition.isApplicable(toQuorumQueue: isQuorum)
+      return rule.definition.isApplicable(to: type)
     }
   }
 

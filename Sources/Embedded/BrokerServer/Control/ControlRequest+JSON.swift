@@ -6,6 +6,9 @@ extension ControlRequest {
   private enum Subject: String, CaseIterable {
     case queues
     case cluster
+    case clusterStatus = "cluster-status"
+    case syncQueue = "sync-queue"
+    case cancelSyncQueue = "cancel-sync-queue"
     case transferLeader = "transfer-leader"
     case policies
     case setPolicy = "set-policy"
@@ -22,6 +25,9 @@ extension ControlRequest {
         "digests": .bool(withDigests),
       ]
     case .cluster: ["ask": "cluster"]
+    case .clusterStatus: ["ask": "cluster-status"]
+    case .syncQueue(let queue): ["ask": "sync-queue", "queue": .string(queue)]
+    case .cancelSyncQueue(let queue): ["ask": "cancel-sync-queue", "queue": .string(queue)]
     case .transferLeader(let queue, let node):
       ["ask": "transfer-leader", "queue": .string(queue), "to": .string(node)]
     case .policies: ["ask": "policies"]
@@ -39,6 +45,9 @@ extension ControlRequest {
         try request.optional("names")?.strings(),
         withDigests: try request.optional("digests")?.bool() ?? false)
     case .cluster: self = .cluster
+    case .clusterStatus: self = .clusterStatus
+    case .syncQueue: self = .syncQueue(try request.string("queue"))
+    case .cancelSyncQueue: self = .cancelSyncQueue(try request.string("queue"))
     case .transferLeader:
       self = .transferLeader(queue: try request.string("queue"), to: try request.string("to"))
     case .policies: self = .policies
@@ -56,6 +65,7 @@ extension ControlAnswer {
     switch self {
     case .queues(let reports): ["queues": .array(reports.map(\.json))]
     case .cluster(let running): ["running": .array(running.map { .string($0) })]
+    case .clusterStatus(let status): ["status": status.json]
     case .policies(let policies): ["policies": .array(policies.map(\.json))]
     case .done: ["done": true]
     case .refused(let reason): ["refused": .string(reason)]
@@ -70,6 +80,8 @@ extension ControlAnswer {
       self = .queues(queues)
     } else if let nodes = try answer.optional("running") {
       self = .cluster(running: try nodes.strings())
+    } else if let status = try answer.optional("status") {
+      self = .clusterStatus(try ClusterStatus(status))
     } else if let policies = try answer.optional("policies") {
       self = .policies(try policies.array().map { (one) throws(JSONError) in try Policy(one) })
     } else if let reason = try answer.optional("refused") {
@@ -86,26 +98,65 @@ extension Policy {
     [
       "name": .string(name), "pattern": .string(pattern), "priority": .integer(Int64(priority)),
       "definition": (try? JSONValue(parsing: definition)) ?? .null,
+      "apply-to": .string(applyTo.rawValue), "active": .bool(isActive),
     ]
   }
 
   fileprivate init(_ policy: JSONReader) throws(JSONError) {
-    try policy.rejectUnknownMembers(allowed: ["name", "pattern", "priority", "definition"])
+    try policy.rejectUnknownMembers(allowed: [
+      "name", "pattern", "priority", "definition", "apply-to", "active",
+    ])
     let definition = try policy.member("definition")
     guard case .object = definition.value else { throw definition.mismatch(expected: "an object") }
+    var target = Target.all
+    if try policy.optional("apply-to") != nil {
+      target = try policy.choice("apply-to", of: Target.self)
+    }
     self.init(
       name: try policy.string("name"), pattern: try policy.string("pattern"),
       priority: try policy.optional("priority")?.integer(in: Int32.min...Int32.max) ?? 0,
-      definition: definition.value.text())
+      definition: definition.value.text(), applyTo: target,
+      isActive: try policy.optional("active")?.bool() ?? true)
+  }
+}
+
+extension ClusterStatus {
+  fileprivate var json: JSONValue {
+    [
+      "node": .string(node), "nodes": .names(nodes), "running": .names(running),
+      "partitions": .names(partitions), "paused": .bool(isPaused),
+    ]
+  }
+
+  fileprivate init(_ status: JSONReader) throws(JSONError) {
+    self.init(
+      node: try status.string("node"), nodes: try status.member("nodes").strings(),
+      running: try status.member("running").strings(),
+      partitions: try status.member("partitions").strings(), isPaused: try status.bool("paused"))
+  }
+}
+
+extension MirrorReport {
+  fileprivate var json: JSONValue {
+    ["mirrors": .names(mirrors), "synchronised": .names(synchronised)]
+  }
+
+  fileprivate init(_ report: JSONReader) throws(JSONError) {
+    self.init(
+      mirrors: try report.member("mirrors").strings(),
+      synchronised: try report.member("synchronised").strings())
   }
 }
 
 extension QueueReport {
   fileprivate var json: JSONValue {
-    [
-      "name": .string(name), "quorum": .bool(type == .quorum),
-      "leader": leader.map { .string($0) } ?? .null,
-      "members": .array(members.map { .string($0) }), "replica": replica?.json ?? .null,
+    let replicaJSON: JSONValue = replica?.json ?? JSONValue.null
+    let mirroringJSON: JSONValue = mirroring?.json ?? JSONValue.null
+    return [
+      "name": .string(name), "quorum": .bool(type == .quorum), "leader": .name(leader),
+      "members": .names(members), "replica": replicaJSON, "policy": .name(policy),
+      "mirroring": mirroringJSON, "durable": .bool(isDurable), "autoDelete": .bool(isAutoDelete),
+      "exclusive": .bool(isExclusive),
     ]
   }
 
@@ -117,6 +168,11 @@ extension QueueReport {
       replica: try report.optional("replica").map { (replica) throws(JSONError) in
         try ReplicaReport(replica)
       })
+    policy = try report.optional("policy")?.string()
+    if let mirrors = try report.optional("mirroring") { mirroring = try MirrorReport(mirrors) }
+    isDurable = try report.optional("durable")?.bool() ?? true
+    isAutoDelete = try report.optional("autoDelete")?.bool() ?? false
+    isExclusive = try report.optional("exclusive")?.bool() ?? false
   }
 }
 
@@ -125,7 +181,7 @@ extension ReplicaReport {
     [
       "term": .integer(Int64(clamping: term)), "applied": .integer(Int64(clamping: applied)),
       "ready": .integer(Int64(ready)), "held": .integer(Int64(held)),
-      "digest": digest.map { .hex($0) } ?? .null,
+      "digest": digest.map { .hex($0) } ?? .null, "consumers": .integer(Int64(consumers)),
     ]
   }
 
@@ -134,6 +190,18 @@ extension ReplicaReport {
       term: try replica.integer("term"), applied: try replica.integer("applied"),
       ready: try replica.integer("ready"), held: try replica.integer("held"),
       digest: try replica.optional("digest")?.hex())
+    if try replica.optional("consumers") != nil { consumers = try replica.integer("consumers") }
+  }
+}
+
+extension JSONValue {
+  fileprivate static func name(_ name: String?) -> JSONValue {
+    guard let name else { return .null }
+    return .string(name)
+  }
+
+  fileprivate static func names(_ names: [String]) -> JSONValue {
+    .array(names.map { JSONValue.string($0) })
   }
 }
 

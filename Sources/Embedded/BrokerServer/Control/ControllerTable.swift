@@ -29,6 +29,20 @@ final class ControllerTable {
     port = try ControlPort(at: path, owner: "a node")
   }
 
+  /// Listens where the settings say. A node also runs without the default socket, which some file
+  /// systems cannot hold.
+  static func open(_ settings: ServerSettings, log: ServerLog) throws(SystemFailure)
+    -> ControllerTable?
+  {
+    if let path = settings.controlPath { return try ControllerTable(at: path) }
+    do throws(SystemFailure) {
+      return try ControllerTable(at: ServerSettings.defaultControlPath(in: settings.directory))
+    } catch {
+      log(.warning, "stoat ctl is unavailable: \(error); choose a socket with --control")
+      return nil
+    }
+  }
+
   func watch(with poller: borrowing Poller) throws(SystemFailure) {
     try poller.add(port.descriptor, token: Token.controlPort)
   }

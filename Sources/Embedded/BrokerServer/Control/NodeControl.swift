@@ -22,19 +22,25 @@ package struct NodeControl: Sendable {
   package func ask(
     _ request: ControlRequest, timeout: Duration
   ) async throws(SystemFailure) -> ControlAnswer {
-    let line = request.json.bytes() + [UInt8(ascii: "\n")]
-    let bytes = try await host.exchange(
-      line, with: .unix(path), until: .hangUp, timeout: timeout)
-    let answer: ControlAnswer
-    do throws(JSONError) {
-      answer = try ControlAnswer(JSONReader(try JSONValue(parsing: bytes), path: "answer"))
-    } catch {
-      throw SystemFailure(.failed, "the node at \(path)\(host.onName) answered \(error)")
-    }
+    let answer = try await send(request, timeout: timeout)
     if case .refused(let reason) = answer {
       throw SystemFailure(
         .failed, "the node at \(path)\(host.onName) rejected the request: \(reason)")
     }
     return answer
+  }
+
+  /// Like `ask`, but a refusal is returned.
+  package func send(
+    _ request: ControlRequest, timeout: Duration
+  ) async throws(SystemFailure) -> ControlAnswer {
+    let line = request.json.bytes() + [UInt8(ascii: "\n")]
+    let bytes = try await host.exchange(
+      line, with: .unix(path), until: .hangUp, timeout: timeout)
+    do throws(JSONError) {
+      return try ControlAnswer(JSONReader(try JSONValue(parsing: bytes), path: "answer"))
+    } catch {
+      throw SystemFailure(.failed, "the node at \(path)\(host.onName) answered \(error)")
+    }
   }
 }

@@ -1,0 +1,40 @@
+import AMQP
+
+extension Catalogue {
+  /// Chooses the policy of every queue and exchange again, after `policies` has changed.
+  mutating func reassignPolicies() {
+    for place in queues.indices {
+      let policy = policies.policy(forQueue: queues[place].name, type: queues[place].type)
+      queues[place].policy = policy
+    }
+    for place in exchanges.indices {
+      let policy = policies.policy(forExchange: exchanges[place].name)
+      exchanges[place].policy = policy
+    }
+  }
+
+  /// The arguments that a new queue would have, with its policy.
+  func effectiveArguments(of declaration: QueueDeclaration) -> FieldTable {
+    let type = declaration.queueType
+    guard let policy = policies.policy(forQueue: declaration.queue, type: type) else {
+      return declaration.arguments
+    }
+    return policy.definition.merged(with: declaration.arguments, type: type)
+  }
+}
+
+extension Catalogue.Queue {
+  /// The declared arguments, combined with the policy.
+  var effectiveArguments: FieldTable {
+    guard let policy else { return declaration.arguments }
+    return policy.definition.merged(with: declaration.arguments, type: type)
+  }
+}
+
+extension Catalogue.Exchange {
+  /// Where unroutable messages go. The argument takes precedence over the policy.
+  var alternateExchange: String? {
+    if let name = declaration.arguments["alternate-exchange"]?.text { return name }
+    return policy?.definition.text("alternate-exchange")
+  }
+}
