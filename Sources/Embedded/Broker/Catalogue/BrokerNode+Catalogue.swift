@@ -125,6 +125,7 @@ extension BrokerNode {
     }
     let new = metadata.catalogue.queues
     for queue in old where differs(queue, from: new) { remove(queue) }
+    applyChangedPolicies(since: old)
     if metadata.isReady { eraseDeletedQueues() }
     postToAll(.catalogueApplied(metadata.applied))
     startGroups()

@@ -11,6 +11,7 @@ extension BrokerNode {
     metadata.markReady()
     log(.info, "\(configuration.name) is ready")
     eraseDeletedQueues()
+    applyAllPolicies()
     routeWaitingLetters()
     for (client, request) in clients.takeDeferred() { take(request, of: client) }
   }

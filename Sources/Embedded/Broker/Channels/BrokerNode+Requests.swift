@@ -150,30 +150,8 @@ extension BrokerNode {
       owner = clients[client].identity
       clients[client].ownsQueues = true
     }
-    change(
-      .declareQueue(declaration, nodes: nodes(for: declaration), owner: owner),
-      then: .declared(question))
-  }
-
-  /// Where a queue is to live: here, and a quorum queue on as many others as it wants, first those
-  /// that can be reached. The first of them leads: this one, or if the queue asks for balance the
-  /// one that leads the fewest.
-  private func nodes(for declaration: QueueDeclaration) -> [UInt32] {
-    guard declaration.queueType == .quorum else { return [number] }
-    let size = declaration.arguments["x-quorum-initial-group-size"]?.integer.map { Int($0) }
-    let others = (1..<max(1, peers.count)).map {
-      (number + UInt32($0)) % UInt32(max(1, peers.count))
-    }
-    let ordered = others.filter { isUp($0) } + others.filter { !isUp($0) }
-    let members = [number] + ordered.prefix(max(1, size ?? peers.count) - 1)
-    guard declaration.arguments["x-queue-leader-locator"]?.text == "balanced" else {
-      return members
-    }
-    func load(_ node: UInt32) -> Int {
-      metadata.catalogue.queues.count { leader(of: $0.id) == node }
-    }
-    let first = members.filter { isUp($0) }.min { load($0) < load($1) } ?? number
-    return [first] + members.filter { $0 != first }
+    let members = nodes(for: declaration)
+    change(.declareQueue(declaration, nodes: members, owner: owner), then: .declared(question))
   }
 
   // MARK: - Counts

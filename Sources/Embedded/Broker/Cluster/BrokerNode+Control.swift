@@ -1,3 +1,4 @@
+import AMQP
 import AMQPServer
 import Environment
 import Raft
@@ -31,24 +32,48 @@ extension BrokerNode {
     case .queues(let names, let withDigests):
       let queues = metadata.catalogue.queues.filter { names?.contains($0.name) ?? true }
       output.append(.answer(number, .queues(queues.map { report($0, withDigest: withDigests) })))
-    case .cluster:
-      let running = peers.indices.filter { isUp(UInt32($0)) }.map { peers[$0].name }
-      output.append(.answer(number, .cluster(running: running)))
+    case .cluster: output.append(.answer(number, .cluster(running: runningNodes)))
+    case .clusterStatus:
+      let status = ClusterStatus(
+        node: configuration.name, nodes: peers.map { $0.name }, running: runningNodes,
+        partitions: partitions, isPaused: isPaused)
+      output.append(.answer(number, .clusterStatus(status)))
+    case .syncQueue(let name): handleSyncQueue(name, cancel: false, number)
+    case .cancelSyncQueue(let name): handleSyncQueue(name, cancel: true, number)
     case .transferLeader(let name, let heir):
       output.append(.answer(number, transfer(name, to: heir)))
-    case .policies: output.append(.answer(number, .policies(metadata.catalogue.policies)))
-    case .setPolicy(let policy): change(.setPolicy(policy), then: .controlled(number))
+    case .policies: output.append(.answer(number, .policies(metadata.catalogue.policies.all)))
+    case .setPolicy(let policy): handleSetPolicy(policy, number)
     case .clearPolicy(let name): change(.clearPolicy(name), then: .controlled(number))
     case .shutDown: stop(number)
     }
   }
 
+  private var runningNodes: [String] {
+    peers.indices.filter { isUp(UInt32($0)) }.map { peers[$0].name }
+  }
+
+  private mutating func handleSyncQueue(_ name: String, cancel: Bool, _ request: ControlNumber) {
+    guard let queue = metadata.catalogue.queue(named: name) else {
+      return output.append(.answer(request, .refused("there is no queue '\(name)'")))
+    }
+    guard queue.mirrorPolicy != nil else {
+      return output.append(.answer(request, .refused("queue '\(name)' is not mirrored")))
+    }
+    let result = syncQueue(queue, cancel: cancel)
+    output.append(.answer(request, result))
+  }
+
   private func report(_ queue: Catalogue.Queue, withDigest: Bool) -> QueueReport {
-    let replica = hosted.queue(queue.id)?.report(withDigest: withDigest)
+    let local = hosted.queue(queue.id)
+    var replica = local?.report(withDigest: withDigest)
+    replica?.consumers = local?.consumerCount ?? 0
     return QueueReport(
       name: queue.name, type: queue.type,
       leader: leader(of: queue.id).map { metadata.catalogue.name(of: $0) },
-      members: queue.nodes.map { metadata.catalogue.name(of: $0) }, replica: replica)
+      members: queue.nodes.map { metadata.catalogue.name(of: $0) }, replica: replica,
+      policy: queue.policy?.name, isDurable: queue.declaration.durable,
+      isAutoDelete: queue.declaration.autoDelete, isExclusive: queue.owner != nil)
   }
 
   private mutating func transfer(_ name: String, to heir: String) -> ControlAnswer {

@@ -85,6 +85,7 @@ extension BrokerNode {
     hosted.replicas[place].startClock(at: now)
     // Clients could not use the queue while it had no leader.
     renewLease(of: id)
+    proposeLimits(of: id)
     log(
       .info, "\(configuration.name) is the leader of queue \(name(of: id)) in term \(term.number)")
     let message = PeerMessage.leads(queue: id, term: UInt64(term.number), true)
@@ -135,6 +136,7 @@ extension BrokerNode {
       hosted.replicas[place].hasRejectedCommand = false
       hosted.replicas[place].isTimeoutAsked = false
       renewLease(of: hosted.replicas[place].id)
+      proposeLimits(of: hosted.replicas[place].id)
       tendSessions(of: hosted.replicas[place].id)
     }
   }
