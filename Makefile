@@ -7,16 +7,30 @@ STOAT = .build/release/stoat
 SEED = 1
 SWIFT_CODE = Package.swift Sources Workloads Checkers Tests
 
-.PHONY: demo build install check test test-build soak bench format lint clean bootstrap bootstrap-tests
+.PHONY: demo demo-rabbitmq build install check test test-build soak bench format lint clean \
+  bootstrap bootstrap-embedded bootstrap-tests
 .DEFAULT_GOAL := demo
 
-# Classic, mirrored and quorum queues on RabbitMQ under the same faults: about four minutes.
-demo: build
+define BUILD_PROGRAMS
+STOAT_TARGETS='stoat stoat-node' swift build $(SWIFT_FLAGS) $(BUILD_FLAGS)
+@scripts/build/note-commit $(STOAT)
+endef
+
+# Classic, mirrored and quorum queues under the same faults, on the embedded broker. The last fault
+# begins by 32 s; the shorter load leaves the 60 s outage limit untested.
+demo: bootstrap-embedded
+	$(BUILD_PROGRAMS)
+	$(STOAT) compare --system embedded --scenario split-brain --seed $(SEED) --no-control --load 36s --expect scenario
+	@echo
+	@echo "This ran on Stoat's embedded broker, a model of RabbitMQ; it is not evidence about RabbitMQ."
+	@echo "To install RabbitMQ and run the same faults on it: make demo-rabbitmq"
+
+# The same on RabbitMQ, with a control run and the full load: about four minutes.
+demo-rabbitmq: build
 	$(STOAT) compare --scenario split-brain --seed $(SEED)
 
 build: bootstrap
-	STOAT_TARGETS='stoat stoat-node' swift build $(SWIFT_FLAGS) $(BUILD_FLAGS)
-	@scripts/build/note-commit $(STOAT)
+	$(BUILD_PROGRAMS)
 
 # For everybody on the machine, or below PREFIX; without Swift to run it.
 PREFIX = /usr/local
@@ -82,6 +96,9 @@ clean:
 
 bootstrap:
 	@scripts/bootstrap
+
+bootstrap-embedded:
+	@scripts/bootstrap --no-rabbitmq
 
 # What tests need besides: an sshd, tools for networks, and a second version of RabbitMQ.
 bootstrap-tests:

@@ -41,7 +41,7 @@ package struct EmbeddedConfiguration: Sendable {
       throw SystemFailure(
         .rejected, "the embedded broker does not implement \(plan.partitionHandling.rawValue)")
     }
-    settings.node.partitionHandling = handling
+    settings.partitionHandling = handling
     settings.user = credentials.user
     settings.password = credentials.password
     for name in plantedBugs {

@@ -97,7 +97,6 @@ package final class EmbeddedSystem: SilencedSystem, Sendable {
     var settings = [
       Setting("nodes", "\(nodes.count)"),
       Setting("net-tick", "\(configuration.plan.netTick)"),
-      Setting("cluster_partition_handling", configuration.plan.partitionHandling.rawValue),
       Setting("addresses", layout.addresses),
     ]
     if filter != nil { settings.append(Setting("cuts between nodes", "by nftables")) }

@@ -77,7 +77,6 @@ import Testing
   @Test func aLibraryScenarioAppliesUnderItsOwnSettings() throws {
     #expect(try Self.codes(Self.losing()) == [1, 0])
     #expect(try Self.codes(Self.losing { $0.seed = 77 }) == [1, 0])
-    #expect(try Self.codes(Self.losing(), on: .embedded) == [0, 1])
     #expect(try Self.codes(Self.losing(), on: .attached) == [0, 1])
     let changes: [(inout PlanOptions) -> Void] = [
       { $0.cluster.partitionHandling = .pauseMinority }, { $0.cluster.nodes = 5 },
@@ -94,6 +93,11 @@ import Testing
     #expect(try Self.codes(Self.losing(), version: "3.13.7") == [0, 0])
     #expect(try Self.codes(Self.losing { $0.kinds = [.mirrored] }) == [0, 0])
     #expect(try Self.codes(Self.losing { $0.kinds = [.plain] }) == [0, 0])
+  }
+
+  @Test func theEmbeddedBrokersMirroredQueuesMayLoseButNeedNot() throws {
+    #expect(try Self.codes(Self.losing(), on: .embedded) == [0, 0])
+    #expect(try Self.codes(Self.losing { $0.cluster.nodes = 5 }, on: .embedded) == [0, 1])
   }
 
   @Test func aUsersScenarioAppliesOnAnyBroker() throws {

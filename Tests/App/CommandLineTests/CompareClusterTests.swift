@@ -47,12 +47,12 @@ import Testing
     #expect(host.processes(marked: try token(of: run)) == [])
   }
 
-  /// The arguments with which `make demo` calls the program.
+  /// The arguments with which `make demo-rabbitmq` calls the program.
   private func demo() throws -> [String] {
     let makefile = try ProjectFiles.text("Makefile")
     let lines = makefile.split(separator: "\n")
     try #require(lines.contains("SEED = 1"))
-    let rule = try #require(lines.firstIndex { $0.hasPrefix("demo:") })
+    let rule = try #require(lines.firstIndex { $0.hasPrefix("demo-rabbitmq:") })
     let words = lines[rule + 1].split(whereSeparator: \.isWhitespace)
     try #require(words.first == "$(STOAT)" && !words.contains("--expect"))
     return words.dropFirst().map { $0 == "$(SEED)" ? "1" : String($0) }
@@ -93,7 +93,7 @@ import Testing
     #expect(recount.output.contains("linearizable-fifo: violated, confirmed"), "\(recount.output)")
   }
 
-  /// What a newcomer sees first: a known loss, found, and named as what was expected.
+  /// The demo on RabbitMQ: a known loss, found, and named as what was expected.
   @Test func mirroredLosesQuorumDoesNot() async throws {
     let demo = try demo()
     let result = try await StoatProgram.run(demo, in: scratch.path, timeout: .seconds(500))

@@ -117,7 +117,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("--plugin", "rabbitmq_top", "--plugin"), ("--policy", "max-length=5", "--policy"),
+    ("--plugin", "rabbitmq_top", "--plugin"), ("--policy", "queue-mode=lazy", "queue-mode"),
     ("--queue-arg", "x-queue-mode=lazy", "x-queue-mode"),
   ])
   func theEmbeddedBrokerRefusesWhatItLacks(option: String, value: String, part: String) async throws

@@ -105,7 +105,7 @@ import Testing
   /// The third line of a file, and a part of its error.
   static let mistakes: [(String, String)] = [
     ("  nodes: [3, many]", "'many'"), ("  nodes: [3, 12]", "1 to 9"), ("  load: 10", "expected"),
-    ("  kinds: [quorum, mirrored]", "add it to exclude"), ("  kinds: quorom", "did you mean"),
+    ("  mirrors: [2, 4]", "add it to exclude"), ("  kinds: quorom", "did you mean"),
     ("  scenario: absent.yaml", "absent.yaml"), ("  scenario: cold-upgrade", "upgrade"),
     ("  hosts: absent.yaml", "absent.yaml"), ("  expect: 'quorum:lots=0'", "--expect"),
     ("  plant-bug: M999", "unknown bug"), ("  khepri: true", "--khepri"),

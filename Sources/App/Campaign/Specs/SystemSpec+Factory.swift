@@ -18,7 +18,7 @@ extension SystemSpec {
   ) async throws -> SystemFactory {
     switch broker {
     case .rabbitmq: return try await rabbitMQ(options(on: hosts, for: plan), on: hosts, for: plan)
-    case .embedded: return try embedded(options(on: hosts, for: plan), on: hosts)
+    case .embedded: return try embedded(options(on: hosts, for: plan), on: hosts, for: plan)
     case .attached: return try attached(on: hosts)
     case .simulated:
       throw CommandFailure(ExitStatus.usage, "a simulated cluster runs only in stoat simulate")
@@ -42,8 +42,9 @@ extension SystemSpec {
     return options
   }
 
-  private func embedded(_ options: ClusterOptions, on hosts: ReachedHosts?) throws -> SystemFactory
-  {
+  private func embedded(
+    _ options: ClusterOptions, on hosts: ReachedHosts?, for plan: TestPlan?
+  ) throws -> SystemFactory {
     if usesKhepri {
       throw CommandFailure(ExitStatus.usage, "--khepri applies only to RabbitMQ: remove --system")
     }
@@ -52,14 +53,18 @@ extension SystemSpec {
     }
     let chosen = EmbeddedSystem.Options(options, plantedBugs: plantedBugs)
     let places = (hosts?.hosts ?? []).map(\.nodeHost)
+    let hasMirrors = plan?.queues.contains(where: { $0.kind == .mirrored }) ?? true
     return { request in
+      // Only mirrored queues need partition handling here; runs without them never pause a node.
+      var cluster = request.cluster
+      if !hasMirrors { cluster.partitionHandling = .ignore }
       var options = chosen
       options.cluster.relayLifetime = request.relayLifetime
       let own = NodeHost(
         host: HostsAtHand.controller, address: NodeLayout.ownAddress,
         directory: request.directory, nodeExecutable: options.cluster.nodeExecutable)
       return try await EmbeddedSystem(
-        on: places.isEmpty ? [own] : places, from: HostsAtHand.controller, plan: request.cluster,
+        on: places.isEmpty ? [own] : places, from: HostsAtHand.controller, plan: cluster,
         directory: request.directory, journal: request.journal, token: request.token,
         options: options)
     }

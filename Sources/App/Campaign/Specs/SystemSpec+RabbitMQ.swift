@@ -115,7 +115,7 @@ extension RabbitMQInstallation {
 
   /// The command of `make demo`, which needs neither RabbitMQ nor Erlang.
   package static let embeddedDemo =
-    "stoat compare --system embedded --scenario split-brain --seed 1 --no-control --load 35s "
+    "stoat compare --system embedded --scenario split-brain --seed 1 --no-control --load 36s "
     + "--expect scenario"
 
   fileprivate func checkQueueTypes(of plan: TestPlan) throws {
