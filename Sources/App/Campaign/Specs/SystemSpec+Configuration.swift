@@ -86,9 +86,7 @@ extension SystemSpec {
 
   private static func checkArguments(of plan: TestPlan, on name: String) throws {
     for entry in plan.queues.flatMap(\.options.arguments.entries) {
-      // It would reject the message without dead-lettering it.
-      let isPartial = entry.key == "x-overflow" && entry.value.string == "reject-publish-dlx"
-      guard isPartial || !EmbeddedSystem.queueArguments.contains(entry.key) else { continue }
+      if EmbeddedSystem.queueArguments.contains(entry.key) { continue }
       throw CommandFailure(
         ExitStatus.usage,
         "\(name) does not implement the queue argument \(entry.key)=\(entry.value): remove it, or "
