@@ -52,19 +52,19 @@ import Testing
     }
   }
 
-  /// The demo's faults and workload, shortened to fit a net-tick of 1 s.
+  /// The demo's faults and workload, shortened to fit a net-tick of 2 s.
   @Test func `a split brain loses mirrored messages and no quorum ones`() async throws {
     let scratch = try ScratchDirectory()
     let yaml = """
       name: short-split-brain
       summary: A short form.
-      net-tick: 1s
+      net-tick: 2s
       include-mirrored: true
-      workload: {name: push-poll, set: {publish-interval: 20ms, hold: 25ms}}
+      workload: {name: push-poll, set: {publish-interval: 20ms, hold: 40ms}}
       tail: 2s
       steps:
         - {at: 1500ms, fault: isolate, target: leader}
-        - {after: 4s, fault: heal}
+        - {after: 6s, fault: heal}
         - {after: 1s, fault: kill, target: step 0}
         - {after: 1s, fault: start, target: step 0}
       """
