@@ -23,6 +23,8 @@ package struct PlanOptions: Sendable {
     bootDeadline: .seconds(90))
   /// The policy of mirrored queues.
   package var mirroring = Mirroring(replicas: 0, syncMode: .automatic, promoteOnFailure: .always)
+  /// Policies that each get their own mirrored queues, in place of `mirroring`; usually empty.
+  var comparedPolicies: [Mirroring] = []
   /// The initial members of a quorum queue; 0 for all nodes.
   package var groupSize = 0
   /// How many queues there are of each kind; they share the faults.
@@ -203,13 +205,17 @@ package struct PlanOptions: Sendable {
   }
 
   private func queues(named name: String, settings: WorkloadSettings) -> [QueuePlan] {
-    let wanted = kinds.flatMap { kind in (1...queuesOfKind).map { (kind, number: $0) } }
-    let chosen = wanted.enumerated().map { index, queue in
-      let (kind, number) = queue
-      return QueuePlan(
-        id: QueueID(UInt32(index)),
-        name: "stoat.\(name).\(kind.rawValue)" + (number == 1 ? "" : "-\(number)"), kind: kind,
-        mirroring: mirroring, groupSize: groupSize, required: [])
+    var chosen: [QueuePlan] = []
+    for kind in kinds {
+      let policies = kind == .mirrored && !comparedPolicies.isEmpty ? comparedPolicies : [mirroring]
+      for index in 0..<policies.count * queuesOfKind {
+        let suffix = index == 0 ? "" : "-\(index + 1)"
+        chosen.append(
+          QueuePlan(
+            id: QueueID(UInt32(chosen.count)), name: "stoat.\(name).\(kind.rawValue)\(suffix)",
+            kind: kind, mirroring: policies[index / queuesOfKind], groupSize: groupSize,
+            required: []))
+      }
     }
     return workload.queues(chosen, parameters: settings)
   }
