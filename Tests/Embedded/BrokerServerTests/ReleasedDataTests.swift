@@ -26,8 +26,15 @@ import Testing
       #expect(bodies == (1...5).map { "\(queue) \($0)" })
     }
     let policy = Policy(
-      name: "short", pattern: "^orders", priority: 1, definition: #"{"max-length":2}"#)
+      name: "short", pattern: "^orders", priority: 1, definition: #"{"max-length":2}"#,
+      isActive: false)
     #expect(try await node.ask(.policies) == .policies([policy]))
+    #expect(node.log.contains("policy 'short' is inactive"))
+    let answer = try await node.ask(.setPolicy(policy))
+    #expect(answer == .done)
+    var active = policy
+    active.isActive = true
+    #expect(try await node.ask(.policies) == .policies([active]))
     guard case .queues(let queues) = try await node.ask(.queues(nil)) else {
       Issue.record("the node lists no queues")
       return

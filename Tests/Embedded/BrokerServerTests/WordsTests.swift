@@ -12,6 +12,7 @@ import Testing
   @Test(arguments: [
     ControlRequest.queues(nil), .queues(["a", "b"]), .cluster, .shutDown,
     .transferLeader(queue: "q", to: "n2"), .policies, .setPolicy(policy), .clearPolicy("p"),
+    .clusterStatus, .syncQueue("q"), .cancelSyncQueue("q"),
   ])
   func `requests come back`(_ request: ControlRequest) throws {
     let text = request.json.text()
@@ -31,6 +32,20 @@ import Testing
   func `answers come back`(_ answer: ControlAnswer) throws {
     let text = answer.json.text()
     #expect(try ControlAnswer(JSONReader(JSONValue(parsing: text), path: "")) == answer)
+  }
+
+  @Test func `mirrors and partitions come back`() throws {
+    let status = ClusterStatus(
+      node: "n1", nodes: ["n1", "n2"], running: ["n1"], partitions: ["n2"], isPaused: true)
+    let queue = QueueReport(
+      name: "q", type: .classic, leader: "n1", members: ["n1"],
+      replica: ReplicaReport(term: 0, applied: 0, ready: 1, held: 2, digest: nil, consumers: 3),
+      policy: "p", mirroring: MirrorReport(mirrors: ["n3", "n2"], synchronised: ["n2"]),
+      isDurable: false, isAutoDelete: true)
+    for answer in [ControlAnswer.clusterStatus(status), ControlAnswer.queues([queue])] {
+      let text = answer.json.text()
+      #expect(try ControlAnswer(JSONReader(JSONValue(parsing: text), path: "")) == answer)
+    }
   }
 
   @Test func `settings come back`() throws {

@@ -5,7 +5,7 @@ import AMQP
 /// Each is given once per run of a node, so clients cannot flood the log.
 struct UnsupportedArguments: Sendable {
   private static let ofQueues: [String] = [
-    "x-max-priority", "x-queue-mode", "x-queue-version", "x-queue-master-locator",
+    "x-max-priority", "x-queue-mode", "x-queue-version",
     "x-max-in-memory-length", "x-max-in-memory-bytes", "x-quorum-target-group-size",
     "x-consumer-timeout",
   ]
@@ -19,10 +19,8 @@ struct UnsupportedArguments: Sendable {
   mutating func warnings(for declaration: QueueDeclaration) -> [String] {
     let arguments = declaration.arguments
     var names = Self.ofQueues.filter { arguments[$0] != nil }
-    if let locator = arguments["x-queue-leader-locator"]?.text,
-      locator == "random" || locator == "least-leaders"
-    {
-      names.append("x-queue-leader-locator=\(locator)")
+    if arguments["x-queue-master-locator"] != nil, !declaration.durable || declaration.exclusive {
+      names.append("x-queue-master-locator")
     }
     if declaration.queueType == .quorum, arguments.hasRejectPublishDLX {
       names.append("x-overflow=reject-publish-dlx")

@@ -19,8 +19,7 @@ extension BrokerNode {
       settings.endsWithConsumers = queue.declaration.autoDelete
       var stored = found ?? RecoveredGroup(group: queue.id)
       stored.convertExpiries(at: now)
-      let limits = QueueLimits(queue.effectiveArguments)
-      let plain = PlainQueue(settings: settings, limits: limits, recovered: stored)
+      let plain = PlainQueue(settings: settings, limits: self.limits(of: queue), recovered: stored)
       if let due = plain.nextTimeout { wake(at: due) }
       hosted.homes.add(PlainHome(id: queue.id, queue: plain))
     case .quorum:

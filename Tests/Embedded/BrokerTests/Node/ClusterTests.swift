@@ -263,10 +263,11 @@ import Testing
       cluster.run(for: .seconds(20)) { $0.seats[1].answers[1] != nil }
       return cluster.seats[1].answers[1]
     }
-    let kept = Policy(name: "kept", pattern: "^a", priority: -1, definition: "{}")
+    let limit = #"{"max-length":9}"#
+    let kept = Policy(name: "kept", pattern: "^a", priority: -1, definition: limit)
     #expect(ask(.setPolicy(kept)) == .done)
     for priority in 1...changes {
-      _ = ask(.setPolicy(Policy(name: "gone", pattern: "", priority: priority, definition: "{}")))
+      _ = ask(.setPolicy(Policy(name: "gone", pattern: "", priority: priority, definition: limit)))
     }
     #expect(ask(.clearPolicy("gone")) == .done)
     for seat in 0..<3 { cluster.kill(seat) }

@@ -9,7 +9,7 @@ import Testing
   private static let metadataGroup: UInt32 = 1
 
   private func setPolicy(_ number: UInt64, in cluster: inout NodeCluster) {
-    let policy = Policy(name: "p", pattern: "", priority: 0, definition: "{}")
+    let policy = Policy(name: "p", pattern: "^x", priority: 0, definition: #"{"max-length":9}"#)
     cluster.give(0, .control(ControlNumber(number), .setPolicy(policy)))
   }
 
