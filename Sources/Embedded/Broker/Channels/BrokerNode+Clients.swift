@@ -6,7 +6,7 @@ import Environment
 /// Client connections: bytes to requests, replies to bytes.
 extension BrokerNode {
   mutating func connect(_ link: ClientLink) {
-    guard !shutdown.hasBegun else { return output.append(.closeClient(link)) }
+    guard !shutdown.hasBegun, !isPaused else { return output.append(.closeClient(link)) }
     let identity = SessionID(node: number, number: newNumber())
     let connection = ServerConnection(ServerConfiguration(), at: now)
     if let due = connection.nextDeadline { wake(at: due) }

@@ -36,7 +36,7 @@ extension BrokerNode {
     case .clusterStatus:
       let status = ClusterStatus(
         node: configuration.name, nodes: peers.map { $0.name }, running: runningNodes,
-        partitions: partitions, isPaused: isPaused)
+        partitions: partitionedPeers, isPaused: isPaused)
       output.append(.answer(number, .clusterStatus(status)))
     case .syncQueue(let name): handleSyncQueue(name, cancel: false, number)
     case .cancelSyncQueue(let name): handleSyncQueue(name, cancel: true, number)

@@ -28,6 +28,7 @@ extension BrokerNode {
     hear(nil, of: node)
     guard wasUp, let replica else { return }
     log(.warning, "\(peers[place].name) is down or unreachable")
+    monitorPeerLost(node)
     tellGroups(.disconnected(MemberID(replica)))
     forgetLeaders(on: node)
     loseNode(node)
@@ -93,6 +94,7 @@ extension BrokerNode {
       hearCount(question, messages: messages, consumers: consumers)
     case .handOver(let queue, let heir): handOver(queue, to: heir)
     case .short(let shortage): hear(shortage, of: node)
+    case .partition(let message): handlePartitionMessage(message, from: node)
     case .delete(let request): handleDelete(request, from: node)
     case .deleteResult(let id, let outcome, let messages):
       finishDelete(id, outcome, messages: messages)
@@ -169,6 +171,7 @@ extension BrokerNode {
     tellLeadership(to: UInt32(place))
     if let shortage = alarms.announced { post(.short(shortage), to: UInt32(place)) }
     tendSessions()
+    if isNew { monitorPeerConnected(UInt32(place), life: hello.life) }
   }
 
   private mutating func hearVerdict(_ isTrusted: Bool, from place: Int) {

@@ -32,6 +32,8 @@ enum PeerMessage: Sendable {
   case delete(ConditionalDelete)
   /// The answer to it, with the number of deleted messages.
   case deleteResult(request: UInt64, ConditionalDelete.Outcome, messages: UInt32)
+  /// For the partition monitor.
+  case partition(PartitionMessage)
 }
 
 /// How a node introduces itself.

@@ -62,6 +62,9 @@ extension WireWriter {
     case .short(let shortage):
       octet(12)
       octet(shortage?.rawValue ?? 0)
+    case .partition(let message):
+      octet(31)
+      partition(message)
     case .delete(let request):
       octet(13)
       conditionalDelete(request)
@@ -189,6 +192,7 @@ extension WireReader {
       let id = try longLong()
       guard let outcome = ConditionalDelete.Outcome(rawValue: try octet()) else { throw .truncated }
       return .deleteResult(request: id, outcome, messages: try long())
+    case 31: return .partition(try partition())
     case let kind: throw .unknownFieldType(kind)
     }
   }

@@ -31,6 +31,7 @@ package struct BrokerNode: Sendable {
   var sessions = Sessions()
   var deadLetters = DeadLetters()
   var shutdown = Shutdown()
+  var partitions: PartitionMonitor
   var unsupportedArguments = UnsupportedArguments()
 
   // The cluster.
@@ -73,6 +74,8 @@ package struct BrokerNode: Sendable {
       own ?? NodeIdentity(replica: generator.next() | 1, cluster: configuration.names)
     peers = identity.cluster.map { Peer(name: $0) }
     number = UInt32(identity.cluster.firstIndex(of: configuration.name) ?? 0)
+    partitions = PartitionMonitor(
+      mode: configuration.partitionHandling, own: number, nodeCount: identity.cluster.count)
     let isBlank = !recovered.groups.contains { $0.group == Self.councilGroup }
     self.own = PeerHello(
       replica: identity.replica, life: life, isBlank: isBlank, end: recovered.end)
@@ -233,6 +236,7 @@ extension BrokerNode {
     guard nextTending <= now else { return }
     nextTending = now + Self.tendingInterval
     if alarms.isDiskFull { hear(.retry) }
+    tickPartitions()
     tend()
   }
 }

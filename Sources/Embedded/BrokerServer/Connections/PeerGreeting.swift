@@ -1,9 +1,9 @@
 import Environment
 
-/// What two nodes say to each other first: `stoat-node 2 n1 n2` from n1 to n2.
+/// What two nodes say to each other first: `stoat-node 3 n1 n2` from n1 to n2.
 struct PeerGreeting: Equatable {
   /// Rises with every change of what nodes say to each other.
-  static let version = 2
+  static let version = 3
   /// The longest greeting, in bytes.
   static let longest = 1000
 

@@ -1,0 +1,49 @@
+import AMQP
+
+extension WireWriter {
+  mutating func partition(_ message: PartitionMessage) {
+    switch message {
+    case .status(let status):
+      octet(0)
+      octet(status.rawValue)
+    case .healRequest: octet(1)
+    case .healQuery(let round):
+      octet(2)
+      longLong(round)
+    case .healReport(let round, let report):
+      octet(3)
+      longLong(round)
+      long(report.node)
+      long(report.clients)
+      list(report.reachable) { $0.long($1) }
+      list(report.partitioned) { $0.long($1) }
+    case .healRestart: octet(4)
+    }
+  }
+}
+
+extension WireReader {
+  mutating func partition() throws(WireError) -> PartitionMessage {
+    switch try octet() {
+    case 0:
+      let code = try octet()
+      guard let status = PartitionMessage.Status(rawValue: code) else {
+        throw .unknownFieldType(code)
+      }
+      return .status(status)
+    case 1: return .healRequest
+    case 2: return .healQuery(round: try longLong())
+    case 3:
+      let round = try longLong()
+      let node = try long()
+      let clients = try long()
+      let reachable = try list { (reader) throws(WireError) in try reader.long() }
+      let partitioned = try list { (reader) throws(WireError) in try reader.long() }
+      let report = AutohealReport(
+        node: node, clients: clients, reachable: reachable, partitioned: partitioned)
+      return .healReport(round: round, report)
+    case 4: return .healRestart
+    case let kind: throw .unknownFieldType(kind)
+    }
+  }
+}
