@@ -7,7 +7,7 @@ extension Invocation {
   private static let brokerOptions = [
     "--config", "--name", "--listen", "--peer-listen", "--peer", "--data", "--control",
     "--net-tick", "--user", "--password", "--segment-size", "--memory-limit", "--log-limit",
-    "--plant-bug",
+    "--plant-bug", "--partition-handling",
   ]
 
   private static let logLimitDefaults = LogLimit.allCases.map { limit -> String in
@@ -25,6 +25,9 @@ extension Invocation {
       --control PATH           the unix socket for stoat ctl (default: control.sock in the data
                                directory)
       --net-tick TIME          how long until a silent peer is considered down (default: 5s)
+      --partition-handling MODE
+                               ignore, pause_minority or autoheal; the same on all nodes
+                               (default: ignore)
       --user NAME              the initial user of a new cluster (default: guest)
       --password TEXT          that user's password (default: guest); other users can see command
                                lines, so prefer a private --config file
@@ -87,6 +90,9 @@ extension Invocation {
       }
       settings.netTick = time
     }
+    if let text = values["--partition-handling"]?.last {
+      settings.partitionHandling = try partitionHandling(text)
+    }
     try setSizes(values, of: &settings)
     for name in values["--plant-bug"] ?? [] {
       guard let bug = PlantedBugs(named: name) else {
@@ -138,6 +144,16 @@ extension Invocation {
     if let number = Int(text.trimmingSpace), range.contains(number) { return number }
     throw UsageError(
       message: "\(option) takes \(range.lowerBound) to \(range.upperBound), not '\(text)'")
+  }
+
+  private static func partitionHandling(
+    _ text: String
+  ) throws(UsageError) -> NodeConfiguration.PartitionHandling {
+    if let mode = WrittenName.choice(text, of: NodeConfiguration.PartitionHandling.self) {
+      return mode
+    }
+    let names = NodeConfiguration.PartitionHandling.allCases.map { $0.rawValue }
+    throw UsageError(message: unknown("partition handling", text, among: names))
   }
 
   private static func peer(_ text: String) throws(UsageError) -> ServerSettings.Peer {

@@ -1,11 +1,12 @@
 import Broker
 package import CanonicalJSON
+import Environment
 import Sockets
 
 extension ServerSettings {
   private static let members = [
     "name", "listen", "peerListen", "peers", "data", "control", "netTick", "user", "password",
-    "segmentSize", "memoryLimit", "logs", "plantedBugs",
+    "segmentSize", "memoryLimit", "logs", "plantedBugs", "partitionHandling",
   ]
 
   /// The settings as the file of `--config` has them; times are nanoseconds.
@@ -18,6 +19,7 @@ extension ServerSettings {
       "data": .string(directory),
       "control": controlPath.map { .string($0) } ?? .null,
       "netTick": .nanoseconds(netTick),
+      "partitionHandling": .string(partitionHandling.rawValue),
       "user": .string(user),
       "password": .string(password),
       "segmentSize": .integer(Int64(segmentSize)),
@@ -42,6 +44,9 @@ extension ServerSettings {
     if let value = try file.optional("data") { directory = try value.string() }
     if let value = try file.optional("control") { controlPath = try value.string() }
     if let value = try file.optional("netTick") { netTick = try value.nanosecondsOrDuration() }
+    if let value = try file.optional("partitionHandling") {
+      partitionHandling = try value.partitionHandling()
+    }
     if let value = try file.optional("user") { user = try value.string() }
     if let value = try file.optional("password") { password = try value.string() }
     if let value = try file.optional("segmentSize") {
@@ -84,6 +89,15 @@ extension JSONReader {
   fileprivate func nanosecondsOrDuration() throws(JSONError) -> Duration {
     if case .integer = value { return try duration() }
     return try writtenDuration()
+  }
+
+  fileprivate func partitionHandling() throws(JSONError) -> NodeConfiguration.PartitionHandling {
+    let text = try string()
+    guard let mode = WrittenName.choice(text, of: NodeConfiguration.PartitionHandling.self) else {
+      let names = NodeConfiguration.PartitionHandling.allCases.map { $0.rawValue }
+      throw mismatch(expected: "one of " + names.joined(separator: ", "))
+    }
+    return mode
   }
 
   fileprivate func endpoint() throws(JSONError) -> TCPEndpoint {

@@ -36,6 +36,8 @@ package struct ServerSettings: Hashable, Sendable {
   package var controlPath: String?
   /// How long another node may be silent before it counts as down.
   package var netTick = Duration.seconds(5)
+  /// The response to a network partition.
+  package var partitionHandling = NodeConfiguration.PartitionHandling.ignore
   /// The user that is there from the beginning.
   package var user = "guest"
   /// That user's password.
@@ -76,6 +78,7 @@ package struct ServerSettings: Hashable, Sendable {
     configuration.user = user
     configuration.password = password
     configuration.netTick = netTick
+    configuration.partitionHandling = partitionHandling
     configuration.segmentSize = segmentSize
     configuration.memoryLimit = memoryLimit ?? Self.machineMemory / 5 * 2
     configuration.logs = logs

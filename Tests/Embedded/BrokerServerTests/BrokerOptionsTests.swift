@@ -20,6 +20,7 @@ import Testing
       (["--log-limit", "entriesOfMessage"], "--log-limit takes NAME=NUMBER"),
       (["--log-limit", "entryOfMessage=3"], "did you mean 'entriesOfMessage'?"),
       (["--log-limit", "entriesOfMessage=0"], "--log-limit entriesOfMessage takes 1 to"),
+      (["--partition-handling", "autohael"], "did you mean 'autoheal'?"),
       (["--user"], "--user needs a value"),
     ] as [([String], String)])
   func `what cannot be is refused`(arguments: [String], message: String) async throws {

@@ -55,11 +55,13 @@ import Testing
     settings.controlPath = "/tmp/x"
     settings.planted = PlantedBugs.named.first?.bug ?? []
     settings.memoryLimit = 1 << 30
+    settings.partitionHandling = .pauseMinority
     for (number, limit) in LogLimit.allCases.enumerated() { settings.logs[limit] = 5_000 + number }
     var read = ServerSettings()
     try read.read(JSONReader(JSONValue(parsing: settings.json.text()), path: "settings"))
     #expect(read == settings)
     #expect(read.configuration.logs == settings.logs)
+    #expect(read.configuration.partitionHandling == .pauseMinority)
   }
 
   @Test func `settings that cannot be right are told`() {
