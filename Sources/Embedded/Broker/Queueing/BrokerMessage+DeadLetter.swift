@@ -45,7 +45,7 @@ extension BrokerMessage {
 
   private func firstDeath(in queue: String, reason: DropReason, at now: Instant) -> FieldTable {
     let keys: [String] = [routingKey] + (properties.headers?.routingKeys(in: "CC") ?? [])
-    var death = FieldTable()
+    var death: FieldTable = [:]
     death["count"] = .int64(1)
     death["reason"] = .longString(LongString(reason.text))
     death["queue"] = .longString(LongString(queue))
