@@ -52,7 +52,7 @@ extension BrokerNode {
       case .stop: stopServing()
       case .start:
         log(.info, "\(configuration.name) rejoins the cluster")
-        startMirroredReplicas()
+        resumeMirroring()
       }
     }
   }
@@ -64,6 +64,6 @@ extension BrokerNode {
       ? "autoheal: another partition won" : "pause_minority: no majority of nodes is reachable"
     log(.warning, "\(reason); closing client connections and stopping mirrored queues")
     tellClients(.closed(.forced("broker forced connection closure with reason 'shutdown'")))
-    stopMirroredReplicas()
+    suspendMirroring()
   }
 }

@@ -1,0 +1,85 @@
+import AMQP
+import Broker
+import Environment
+import Testing
+
+/// The partition handling modes on whole nodes.
+@Suite struct PartitionHandlingTests {
+  /// Three nodes with a queue "q" and one client on n1, which is then cut off for five seconds.
+  private func isolatedCluster(
+    _ mode: NodeConfiguration.PartitionHandling, isMirrored: Bool
+  ) throws -> NodeCluster {
+    var cluster = try NodeCluster(configure: { $0.partitionHandling = mode })
+    let guest = cluster.addGuest(at: 0)
+    if isMirrored {
+      let policy = Policy(
+        name: "ha", pattern: "^q$", priority: 0, definition: #"{"ha-mode":"all"}"#)
+      cluster.give(0, .control(ControlNumber(1), .setPolicy(policy)))
+      cluster.run(for: .seconds(1))
+    }
+    cluster.declare("q", by: guest)
+    cluster.publish(3, to: "q", by: guest)
+    cluster.cut(0, 1)
+    cluster.cut(0, 2)
+    cluster.run(for: .seconds(5))
+    return cluster
+  }
+
+  private func statuses(of cluster: NodeCluster) -> [ClusterStatus] {
+    var statuses: [ClusterStatus] = []
+    for seat in cluster.seats.indices {
+      guard case .clusterStatus(let status)? = cluster.control(seat, .clusterStatus) else {
+        continue
+      }
+      statuses.append(status)
+    }
+    return statuses
+  }
+
+  private func partitions(of cluster: NodeCluster) -> [[String]] {
+    statuses(of: cluster).map { $0.partitions }
+  }
+
+  private func masters(of cluster: NodeCluster) -> [String?] {
+    cluster.seats.indices.map { cluster.report("q", $0)?.leader }
+  }
+
+  @Test func `a cluster without mirrored queues heals under ignore`() throws {
+    var cluster = try isolatedCluster(.ignore, isMirrored: false)
+    cluster.heal()
+    cluster.run(for: .seconds(2))
+    #expect(partitions(of: cluster) == [[], [], []])
+  }
+
+  @Test func `a mirrored queue stays split under ignore until a node restarts`() throws {
+    var cluster = try isolatedCluster(.ignore, isMirrored: true)
+    cluster.heal()
+    cluster.run(for: .seconds(5))
+    #expect(partitions(of: cluster) == [["n2", "n3"], ["n1"], ["n1"]])
+    #expect(masters(of: cluster) == ["n1", "n2", "n2"])
+    try cluster.restart(0)
+    #expect(partitions(of: cluster) == [[], [], []])
+    #expect(masters(of: cluster) == ["n2", "n2", "n2"])
+  }
+
+  @Test func `a minority closes its clients and rejoins after the heal`() throws {
+    var cluster = try isolatedCluster(.pauseMinority, isMirrored: true)
+    #expect(statuses(of: cluster).map { $0.isPaused } == [true, false, false])
+    #expect(!cluster.guests[0].session.isOpen)
+    cluster.heal()
+    cluster.run(for: .seconds(5))
+    #expect(statuses(of: cluster).map { $0.isPaused } == [false, false, false])
+    #expect(masters(of: cluster) == ["n2", "n2", "n2"])
+    #expect(cluster.depth(of: "q", on: 1) == 3)
+  }
+
+  @Test func `autoheal keeps the side with the clients`() throws {
+    var cluster = try isolatedCluster(.autoheal, isMirrored: true)
+    cluster.heal()
+    cluster.run(for: .seconds(5))
+    #expect(partitions(of: cluster) == [[], [], []])
+    #expect(masters(of: cluster) == ["n1", "n1", "n1"])
+    #expect(cluster.depth(of: "q", on: 0) == 3)
+    #expect(cluster.depth(of: "q", on: 1) == 0)
+  }
+}
