@@ -10,10 +10,7 @@ extension WireWriter {
     switch message {
     case .hello(let hello):
       octet(0)
-      longLong(hello.replica)
-      longLong(hello.life)
-      flag(hello.isBlank)
-      place(hello.end)
+      self.hello(hello)
     case .verdict(let replica, let isTrusted):
       octet(1)
       longLong(replica)
@@ -74,6 +71,13 @@ extension WireWriter {
       octet(outcome.rawValue)
       long(messages)
     }
+  }
+
+  private mutating func hello(_ hello: PeerHello) {
+    longLong(hello.replica)
+    longLong(hello.life)
+    flag(hello.isBlank)
+    place(hello.end)
   }
 
   private mutating func conditionalDelete(_ request: ConditionalDelete) {
