@@ -40,7 +40,7 @@ import Testing
     let queue = QueueReport(
       name: "q", type: .classic, leader: "n1", members: ["n1"],
       replica: ReplicaReport(term: 0, applied: 0, ready: 1, held: 2, digest: nil, consumers: 3),
-      policy: "p", mirroring: MirrorReport(mirrors: ["n3", "n2"], synchronised: ["n2"]),
+      policy: "p", mirroring: MirrorList(mirrors: ["n3", "n2"], synchronised: ["n2"]),
       isDurable: false, isAutoDelete: true)
     for answer in [ControlAnswer.clusterStatus(status), ControlAnswer.queues([queue])] {
       let text = answer.json.text()

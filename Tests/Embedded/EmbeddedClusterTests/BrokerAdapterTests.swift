@@ -36,7 +36,7 @@ import Testing
 
   @Test func theMasterComesFirstAndThenTheMirrorsByAge() {
     var seen = report()
-    seen.mirroring = MirrorReport(mirrors: ["n3", "n1"], synchronised: ["n3"])
+    seen.mirroring = MirrorList(mirrors: ["n3", "n1"], synchronised: ["n3"])
     let state = QueueState(seen, nodes: nodes) { node in
       ReplicaReport(term: 0, applied: 0, ready: node == NodeID(1) ? 0 : 4, held: 1, digest: nil)
     }

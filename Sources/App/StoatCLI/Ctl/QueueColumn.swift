@@ -25,6 +25,8 @@ enum QueueColumn: String, CaseIterable {
   /// The cell of a queue as reported by `node`; null if it does not apply or is unknown there.
   func value(of queue: QueueReport, on node: String) -> JSONValue {
     let replica = queue.currentReplica(on: node)
+    // A mirror knows only the total number of messages.
+    let detailed = queue.type == .quorum || queue.leader == node ? replica : nil
     switch self {
     case .name: return .string(queue.name)
     case .type: return .string(queue.type == .quorum ? "quorum" : "classic")
@@ -34,12 +36,9 @@ enum QueueColumn: String, CaseIterable {
     case .policy: return .string(queue.policy ?? "")
     case .state: return .string(queue.leader == nil ? "down" : "running")
     case .messages: return Self.count(replica.map { $0.ready + $0.held })
-    case .messagesReady: return Self.count(replica?.ready)
-    case .messagesUnacknowledged: return Self.count(replica?.held)
-    case .consumers:
-      // A mirror has no consumers of its own.
-      let isKnown = queue.type == .quorum || queue.leader == node
-      return Self.count(isKnown ? replica?.consumers : nil)
+    case .messagesReady: return Self.count(detailed?.ready)
+    case .messagesUnacknowledged: return Self.count(detailed?.held)
+    case .consumers: return Self.count(detailed?.consumers)
     case .pid:
       guard let leader = queue.leader else { return .null }
       return .string("<\(leader)>")

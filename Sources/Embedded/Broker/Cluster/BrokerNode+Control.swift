@@ -1,6 +1,7 @@
 import AMQP
 import AMQPServer
 import Environment
+import Mirroring
 import Raft
 
 /// What people, the harness and the simulator ask beside AMQP.
@@ -38,9 +39,14 @@ extension BrokerNode {
         node: configuration.name, nodes: peers.map { $0.name }, running: runningNodes,
         partitions: partitionedPeers, isPaused: isPaused)
       output.append(.answer(number, .clusterStatus(status)))
-    case .syncQueue(let name): handleSyncQueue(name, cancel: false, number)
-    case .cancelSyncQueue(let name): handleSyncQueue(name, cancel: true, number)
+    case .syncQueue(let name): handleMirrorRequest(.sync, of: name, number)
+    case .cancelSyncQueue(let name): handleMirrorRequest(.cancelSync, of: name, number)
     case .transferLeader(let name, let heir):
+      if metadata.catalogue.queue(named: name)?.mirrorPolicy != nil,
+        let node = metadata.catalogue.node(named: heir)
+      {
+        return handleMirrorRequest(.transfer(to: node), of: name, number)
+      }
       output.append(.answer(number, transfer(name, to: heir)))
     case .policies: output.append(.answer(number, .policies(metadata.catalogue.policies.all)))
     case .setPolicy(let policy): handleSetPolicy(policy, number)
@@ -53,26 +59,41 @@ extension BrokerNode {
     peers.indices.filter { isUp(UInt32($0)) }.map { peers[$0].name }
   }
 
-  private mutating func handleSyncQueue(_ name: String, cancel: Bool, _ request: ControlNumber) {
+  private mutating func handleMirrorRequest(
+    _ wanted: MirrorRequest, of name: String, _ request: ControlNumber
+  ) {
     guard let queue = metadata.catalogue.queue(named: name) else {
       return output.append(.answer(request, .refused("there is no queue '\(name)'")))
     }
     guard queue.mirrorPolicy != nil else {
       return output.append(.answer(request, .refused("queue '\(name)' is not mirrored")))
     }
-    let result = syncQueue(queue, cancel: cancel)
-    output.append(.answer(request, result))
+    if let reason = requestMirroring(wanted, of: queue.id) {
+      return output.append(.answer(request, .refused(reason)))
+    }
+    output.append(.answer(request, .done))
   }
 
   private func report(_ queue: Catalogue.Queue, withDigest: Bool) -> QueueReport {
     let local = hosted.queue(queue.id)
     var replica = local?.report(withDigest: withDigest)
     replica?.consumers = local?.consumerCount ?? 0
+    let master: String? = leader(of: queue.id).map { metadata.catalogue.name(of: $0) }
+    var members: [String] = queue.nodes.map { metadata.catalogue.name(of: $0) }
+    var mirrors = MirrorList(mirrors: [], synchronised: [])
+    if let view = mirrorReport(of: queue.id) {
+      mirrors = MirrorList(mirrors: view.mirrors, synchronised: view.synchronised)
+      members = view.mirrors
+      if let master { members.insert(master, at: 0) }
+      // A mirror does not distinguish ready from unacknowledged messages.
+      if view.role == .mirror {
+        replica = ReplicaReport(term: 0, applied: 0, ready: view.messageCount, held: 0, digest: nil)
+      }
+    }
     return QueueReport(
-      name: queue.name, type: queue.type,
-      leader: leader(of: queue.id).map { metadata.catalogue.name(of: $0) },
-      members: queue.nodes.map { metadata.catalogue.name(of: $0) }, replica: replica,
-      policy: queue.policy?.name, isDurable: queue.declaration.durable,
+      name: queue.name, type: queue.type, leader: master, members: members, replica: replica,
+      policy: queue.policy?.name, mirroring: queue.mirrorPolicy == nil ? nil : mirrors,
+      isDurable: queue.declaration.durable,
       isAutoDelete: queue.declaration.autoDelete, isExclusive: queue.owner != nil)
   }
 

@@ -67,7 +67,7 @@ package struct ClusterStatus: Hashable, Sendable {
 }
 
 /// The mirrors of a mirrored queue.
-package struct MirrorReport: Hashable, Sendable {
+package struct MirrorList: Hashable, Sendable {
   /// Their nodes, oldest first, without the master.
   package var mirrors: [String]
   /// Those that hold all of the master's messages.
@@ -94,7 +94,7 @@ package struct QueueReport: Hashable, Sendable {
   /// The name of the policy that applies to it.
   package var policy: String?
   /// Nil unless the queue is mirrored; `leader` is then its master.
-  package var mirroring: MirrorReport?
+  package var mirroring: MirrorList?
   package var isDurable: Bool
   package var isAutoDelete: Bool
   package var isExclusive: Bool
@@ -102,7 +102,7 @@ package struct QueueReport: Hashable, Sendable {
   /// A report.
   package init(
     name: String, type: QueueType, leader: String?, members: [String], replica: ReplicaReport?,
-    policy: String? = nil, mirroring: MirrorReport? = nil, isDurable: Bool = true,
+    policy: String? = nil, mirroring: MirrorList? = nil, isDurable: Bool = true,
     isAutoDelete: Bool = false, isExclusive: Bool = false
   ) {
     self.name = name

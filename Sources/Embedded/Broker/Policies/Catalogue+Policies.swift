@@ -1,4 +1,5 @@
 import AMQP
+import Mirroring
 
 extension Catalogue {
   /// Chooses the policy of every queue and exchange again, after `policies` has changed.
@@ -28,6 +29,30 @@ extension Catalogue.Queue {
   var effectiveArguments: FieldTable {
     guard let policy else { return declaration.arguments }
     return policy.definition.merged(with: declaration.arguments, type: type)
+  }
+
+  /// Nil unless the queue is mirrored. Exclusive queues never are, and a policy with `ha-mode` does
+  /// not apply to quorum queues.
+  var mirrorPolicy: MirrorPolicy? {
+    guard owner == nil, let definition = policy?.definition, let mode = definition.text("ha-mode")
+    else { return nil }
+    var mirroring = MirrorPolicy(mode: .all)
+    if mode == "exactly", let count = definition.integer("ha-params") {
+      mirroring.mode = .exactly(Int(count))
+    } else if mode == "nodes", let names = definition.strings("ha-params") {
+      mirroring.mode = .nodes(names)
+    }
+    if definition.text("ha-sync-mode") == "automatic" { mirroring.syncMode = .automatic }
+    if let size = definition.integer("ha-sync-batch-size") {
+      mirroring.syncBatchSize = Int(Int32(clamping: size))
+    }
+    if definition.text("ha-promote-on-failure") == "when-synced" {
+      mirroring.promoteOnFailure = .whenSynced
+    }
+    if definition.text("ha-promote-on-shutdown") == "always" {
+      mirroring.promoteOnShutdown = .always
+    }
+    return mirroring
   }
 }
 

@@ -136,7 +136,7 @@ extension ClusterStatus {
   }
 }
 
-extension MirrorReport {
+extension MirrorList {
   fileprivate var json: JSONValue {
     ["mirrors": .names(mirrors), "synchronised": .names(synchronised)]
   }
@@ -169,7 +169,7 @@ extension QueueReport {
         try ReplicaReport(replica)
       })
     policy = try report.optional("policy")?.string()
-    if let mirrors = try report.optional("mirroring") { mirroring = try MirrorReport(mirrors) }
+    if let mirrors = try report.optional("mirroring") { mirroring = try MirrorList(mirrors) }
     isDurable = try report.optional("durable")?.bool() ?? true
     isAutoDelete = try report.optional("autoDelete")?.bool() ?? false
     isExclusive = try report.optional("exclusive")?.bool() ?? false
