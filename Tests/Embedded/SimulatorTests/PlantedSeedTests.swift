@@ -29,7 +29,9 @@ import Testing
     #expect(try complaints(seed, []) == [])
   }
 
-  @Test(arguments: Invariant.allCases) func someMistakeTrips(invariant: Invariant) {
+  /// `MirroredSeedTests` and `MirroredQueueWatchTests` cover those of mirrored queues.
+  @Test(arguments: Invariant.allCases.filter { !$0.isAboutMirroring })
+  func someMistakeTrips(invariant: Invariant) {
     #expect(Self.finds.contains { Complaint.Finder(ofPlanted: $0.bug) == .invariant(invariant) })
   }
 

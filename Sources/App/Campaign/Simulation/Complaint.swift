@@ -24,8 +24,17 @@ package struct Complaint: Hashable, Sendable, CustomStringConvertible {
       case "M8": self = .invariant(.equalReplicas)
       case "no-match": self = .invariant(.logMatching)
       case "any-home": self = .invariant(.oneHome)
+      case "M12": self = .invariant(.matchingAck)
+      case "M13": self = .invariant(.promotion)
+      case "M14": self = .invariant(.emptyJoin)
+      case "M15": self = .invariant(.enqueuedOnce)
       default: return nil
       }
+    }
+
+    /// Whether only a mirrored queue can violate it.
+    package var needsMirroredQueue: Bool {
+      if case .invariant(let invariant) = self { invariant.isAboutMirroring } else { false }
     }
 
     /// For people.

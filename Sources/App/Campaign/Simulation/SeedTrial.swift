@@ -2,7 +2,7 @@ import Checkers
 import Environment
 import Glibc
 package import Harness
-import Judging
+package import Judging
 import Operations
 import Running
 package import Simulator
@@ -22,7 +22,11 @@ package struct SeedTrial: Sendable {
   /// How much virtual time passed.
   package let duration: Duration
   /// How much time of a processor the run took, the checkers included.
-  package let processorTime: Duration
+  package private(set) var processorTime = Duration.zero
+  /// The figures of each queue type and policy; empty if an outcome is unknown.
+  package private(set) var samples: [SimulatedComparison.Sample] = []
+  /// The expected losses of mirrored queues, by cause. They do not fail the seed.
+  package private(set) var attributedLosses: [SimulatedComparison.CauseCount] = []
   /// What the faults came to and what the nodes logged, line by line; empty if nothing went wrong.
   package private(set) var story: [String] = []
 
@@ -43,20 +47,16 @@ package struct SeedTrial: Sendable {
     case .failure(let error):
       complaints.append(Complaint(.run, "the run did not finish: \(error)"))
     }
-    let judged = try HistoryJudge.judge(outcome.history, plan: plan)
+    var judgedPlan = plan
+    // Attribution needs a witness for every lost message.
+    if !settings.mirroredQueues.isEmpty { judgedPlan.criteria.witnessLimit = .max }
+    let judged = try HistoryJudge.judge(outcome.history, plan: judgedPlan)
     verdict = judged.verdict
     confirmed = judged.run.queues.reduce(0) { $0 + ($1.totals?.confirmed ?? 0) }
-    for queue in judged.run.queues {
-      for finding in queue.findings
-      where finding.judgement == .violated && queue.concerns(finding.guarantee) {
-        complaints.append(
-          Complaint(
-            .guarantee(finding.guarantee),
-            "\(queue.description.name): \(finding.guarantee.rawValue) violated "
-              + "\(finding.violations) times"
-              + (finding.witnesses.first.map { ", first: \($0.text)" } ?? "")))
-      }
-    }
+    let queues = judged.run.queues.map { QueueTrial($0, attribution: outcome.attribution) }
+    complaints += queues.flatMap(\.complaints)
+    attributedLosses = SimulatedComparison.merged(queues.flatMap(\.causes))
+    if case .success = outcome.ending { samples = QueueTrial.samples(of: queues, in: plan) }
     // Checkers accuse nobody of what they cannot tell; here all can be told, and has to be.
     for queue in judged.run.queues where complaints.isEmpty && queue.totals?.undrainedConfirmed != 0
     {

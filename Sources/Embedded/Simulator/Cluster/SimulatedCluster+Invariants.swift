@@ -78,6 +78,7 @@ extension SimulatedCluster {
     for node in ids { readLogs(of: host(node)) }
     checkHomes()
     tellBroken()
+    compareMirrors()
     executor.schedule(at: executor.now + .seconds(1)) { [self] in lookAtAll() }
   }
 
@@ -103,7 +104,9 @@ extension SimulatedCluster {
         }
       }
     }
-    for (name, nodes) in homes { invariants.checkHomes(of: name, nodes) }
+    for (name, nodes) in homes where !settings.mirroredQueues.contains(where: { $0.name == name }) {
+      invariants.checkHomes(of: name, nodes)
+    }
   }
 
   /// Reads what the recovery of a node would if its host lost its power now, and everything that

@@ -35,15 +35,21 @@ extension SimulatedCluster {
     configuration.segmentSize = settings.segmentSize
     configuration.logs = settings.logs
     configuration.planted = settings.planted
+    configuration.partitionHandling = settings.partitionHandling
     var actions: [NodeAction] = []
     host.process = SimulatedProcess(
       BrokerNode(
         configuration, recovered: recovered, generator: SeededGenerator(seed: generator.next()),
         at: executor.now, into: &actions))
+    if let mirrors {
+      mirrors.failures.record(.booted, on: host.id, at: executor.now)
+      host.process?.ask { $0.recordMirrorNotices() }
+    }
     perform(actions, of: host)
     wake(host)
     beat(host, life: host.lives)
     lookAtMembers(of: host)
+    inspectMirrors(of: host, after: nil)
   }
 
   /// Ends a process at once; its system ends its connections behind what it had sent.
@@ -61,7 +67,9 @@ extension SimulatedCluster {
     network.silence(node, true)
     if host.isUp { end(host) }
     host.disk.losePower(&generator)
+    mirrors?.failures.record(.lostPower, on: node, at: executor.now)
     guard node == settings.diskLoser else { return }
+    mirrors?.failures.record(.lostDisk, on: node, at: executor.now)
     readLogs(of: host)
     lostDisks.append(host.disk.logs)
     host.disk = SimulatedDisk()
@@ -72,6 +80,7 @@ extension SimulatedCluster {
     host.tick = nil
     host.end()
     invariants.forget(host.id)
+    mirrors?.endProcess(on: host.id, at: executor.now)
   }
 }
 

@@ -30,8 +30,11 @@ final class SimulatedCluster {
   /// What must never happen and did.
   private(set) var violations: [Violation] = []
   var invariants = ClusterInvariants()
+  /// Nil without mirrored queues.
+  let mirrors: MirrorWatch?
+  var phase = Phase.setup
   /// Whether faults may happen now.
-  var isUnderLoad = false
+  var isUnderLoad: Bool { phase == .load }
   /// Whether nodes take no more steps.
   private var isHalted = false
   /// The memory of the last step's actions, to be used again.
@@ -55,6 +58,7 @@ final class SimulatedCluster {
     names = hosts.map(\.name)
     resets = Array(repeating: 0, count: settings.nodes + 1)
     generator = SeededGenerator(seed: settings.seed, stream: Self.stream)
+    mirrors = settings.mirroredQueues.isEmpty ? nil : MirrorWatch(settings, nodes: ids)
   }
 
   func host(_ node: NodeID) -> SimulatedNode { hosts[Int(node.rawValue)] }
@@ -72,11 +76,14 @@ final class SimulatedCluster {
   /// Notes what must never happen. When an invariant is broken the run ends: what nodes do from
   /// then on, if they can go on at all, says nothing.
   func violate(_ words: String, against invariant: Invariant? = nil) {
-    guard violations.count < Self.mostViolations else { return }
-    violations.append(Violation(invariant: invariant, at: executor.now, words: words))
+    record(Violation(invariant: invariant, at: executor.now, words: words))
     guard invariant != nil else { return }
     isHalted = true
     executor.stop()
+  }
+
+  func record(_ violation: Violation) {
+    if violations.count < Self.mostViolations { violations.append(violation) }
   }
 
   /// Lets go of everything that would hold the cluster itself, after a run.
@@ -105,6 +112,7 @@ final class SimulatedCluster {
     swap(&actions, &spareActions)
     wake(host)
     lookAtMembers(of: host)
+    inspectMirrors(of: host, after: input)
   }
 
   func perform(_ actions: [NodeAction], of host: SimulatedNode) {
@@ -121,12 +129,14 @@ final class SimulatedCluster {
         if let peer = node(named: name) { drop(peer, of: host) }
       case .disk(let action): perform(action, of: host)
       case .answer(let number, let answer): answers[number.number] = answer
-      case .log(let level, let line):
-        if log.count < Self.mostLines {
-          log.append(LoggedLine(at: executor.now, node: host.id, level: level, line: line))
-        }
+      case .log(let level, let line): addLogLine(line, level: level, of: host.id)
       }
     }
+  }
+
+  func addLogLine(_ line: String, level: LogLevel, of node: NodeID) {
+    guard log.count < Self.mostLines else { return }
+    log.append(LoggedLine(at: executor.now, node: node, level: level, line: line))
   }
 
   /// Sees to it that the node is told when its next tick is due.

@@ -1,4 +1,5 @@
 package import Broker
+import BrokerAdapter
 import Environment
 package import Harness
 package import Operations
@@ -27,6 +28,13 @@ package struct SimulationSettings: Sendable {
   package var diskLoser: NodeID?
   /// The mistakes that nodes make on purpose.
   package var planted: PlantedBugs = []
+  /// The plan's mirrored queues.
+  package let mirroredQueues: [QueuePlan]
+  /// The plan's mode if it has mirrored queues, otherwise `ignore`.
+  var partitionHandling = NodeConfiguration.PartitionHandling.ignore
+  let traffic: Traffic
+  /// The queues that receive dead letters, and so may get a message twice.
+  let deadLetterQueues: [QueueID]
 
   /// The cluster of a plan. If the plan's faults were drawn, so are the sizes of all that nodes
   /// write and say, and how far apart they are.
@@ -35,6 +43,13 @@ package struct SimulationSettings: Sendable {
     nodes = plan.cluster.nodes
     netTick = plan.cluster.netTick
     bootDeadline = plan.cluster.bootDeadline
+    mirroredQueues = plan.queues.filter { $0.kind == .mirrored }
+    traffic = plan.traffic
+    deadLetterQueues = plan.queues.compactMap(\.options.deadLetters)
+    if !mirroredQueues.isEmpty {
+      partitionHandling =
+        NodeConfiguration.PartitionHandling(plan.cluster.partitionHandling) ?? .ignore
+    }
     if plan.schedule.name == FaultSchedule.drawnName { vary() }
   }
 
@@ -54,6 +69,8 @@ package struct SimulationSettings: Sendable {
     // A term that ends before its first entry is anywhere else needs a fault at that very moment.
     mutesElected = draws.draw(below: 4) == 0
     // One node only, so that a majority keeps what it has; plain queues live on the first.
+    // A mirrored queue can have its only replica on any node.
+    guard mirroredQueues.isEmpty else { return }
     if nodes >= 3, draws.draw(below: 2) == 0 { diskLoser = NodeID(UInt32(nodes)) }
   }
 }

@@ -17,6 +17,27 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
   case equalReplicas = "equal replicas"
   /// A plain queue has one home.
   case oneHome = "one home"
+  /// A synchronised mirror holds what its master holds, apart from updates in transit.
+  case equalMirrors = "equal mirrors"
+  /// A mirror is empty when it joins.
+  case emptyJoin = "empty join"
+  /// The oldest mirror is promoted, and under `when-synced` only a synchronised one.
+  case promotion = "promotion order"
+  /// A mirrored queue has at most one master on each side of a partition.
+  case oneMaster = "one master"
+  /// A master enqueues a publish at most once, and some master enqueues every confirmed one.
+  case enqueuedOnce = "enqueued once"
+  /// An ack removes only a message that a consumer has acknowledged.
+  case matchingAck = "matching ack"
+
+  package var isAboutMirroring: Bool {
+    switch self {
+    case .equalMirrors, .emptyJoin, .promotion, .oneMaster, .enqueuedOnce, .matchingAck: true
+    case .electionSafety, .leaderCompleteness, .logMatching, .commitSafety, .durability,
+      .equalReplicas, .oneHome:
+      false
+    }
+  }
 }
 
 /// An entry of a log, for comparison.

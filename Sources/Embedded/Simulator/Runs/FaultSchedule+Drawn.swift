@@ -14,11 +14,16 @@ extension FaultSchedule {
   ///
   /// Every fourth comes again and again, for a short time each: what goes wrong in the midst of an
   /// election needs the next fault just then.
+  ///
+  /// A drawn policy keeps the promotion settings of `policy`. Without one, no step changes a policy
+  /// or transfers a leader, so that all queues meet the same faults.
   package static func drawn(
-    seed: UInt64, nodes: Int, kinds: [QueueKind], netTick: Duration, load: Duration
+    seed: UInt64, nodes: Int, kinds: [QueueKind], netTick: Duration, load: Duration,
+    policy: Mirroring?
   ) -> FaultSchedule {
     var draws = FaultDraws(
-      generator: SeededGenerator(seed: seed, stream: stream), nodes: nodes, kinds: kinds)
+      generator: SeededGenerator(seed: seed, stream: stream), nodes: nodes, kinds: kinds,
+      policy: policy)
     var troubles: [DrawnTrouble] = []
     let count = Int(draws.generator.draw(in: 1...4))
     for _ in 0..<count {
@@ -76,6 +81,7 @@ private struct FaultDraws {
   var generator: SeededGenerator
   var nodes: Int
   var kinds: [QueueKind]
+  var policy: Mirroring?
 
   /// A time in whole milliseconds.
   mutating func time(from first: Duration, to last: Duration) -> Duration {
@@ -89,10 +95,18 @@ private struct FaultDraws {
       // There is no other version to upgrade to.
       return !form.isRestoring && kind != .upgrade && form.fewestNodes <= nodes
         && form.queues.allSatisfy { kinds.contains($0) }
-        && (form.parameter != .queues || kinds.contains(.quorum))
+        && isAvailable(form.parameter)
     }
     let form = possible[generator.index(of: possible.count)].form
     return form.fault(target(form.aim), parameter(form.parameter))
+  }
+
+  private func isAvailable(_ parameter: FaultParameter.Kind?) -> Bool {
+    switch parameter {
+    case .queues: policy != nil && kinds.contains { $0 != .plain }
+    case .mirroring: policy != nil
+    case nil, .step, .conditions: true
+    }
   }
 
   private mutating func target(_ aim: FaultAim) -> FaultTarget? {
@@ -112,9 +126,16 @@ private struct FaultDraws {
   private mutating func parameter(_ kind: FaultParameter.Kind?) -> FaultParameter? {
     switch kind {
     case nil, .step: return nil
-    case .queues: return .queues(.quorum)
+    case .queues:
+      guard kinds.contains(.mirrored) else { return .queues(.quorum) }
+      let isQuorum = kinds.contains(.quorum) && generator.draw(below: 2) == 0
+      return .queues(isQuorum ? .quorum : .mirrored)
     case .mirroring:
-      return .mirroring(Mirroring(replicas: 2, syncMode: .automatic, promoteOnFailure: .always))
+      guard var changed = policy else { return nil }
+      changed.named = []
+      changed.replicas = generator.draw(below: 2) == 0 ? 0 : 2
+      changed.syncMode = generator.draw(below: 2) == 0 ? .manual : .automatic
+      return .mirroring(changed)
     case .conditions:
       let delay = time(from: .milliseconds(5), to: .milliseconds(800))
       let isLossy = generator.draw(below: 3) == 0

@@ -31,6 +31,8 @@ package struct SimulatedRun {
     package var ending: Result<RunOutcome, any Error>
     /// What must never happen and did.
     package var violations: [Violation]
+    /// Explains the losses of mirrored queues.
+    package var attribution: LossAttribution
     /// The lines that nodes logged, for people.
     package var log: [String]
     /// The SHA-256 of the history and of every step of every node, in hexadecimal digits.
@@ -60,7 +62,7 @@ package struct SimulatedRun {
       },
       watch: { signal in
         if case .event(let event) = signal, case .phase(let phase) = event.event {
-          system.cluster.isUnderLoad = phase == .load
+          system.cluster.phase = phase
         }
       })
     let clients = try plan.requireClients()
@@ -69,16 +71,24 @@ package struct SimulatedRun {
     let ending = Result {
       try executor.run {
         try await system.start()
-        return try await runner.run(clients: clients, recorder: recorder)
+        guard system.hasMirroredQueues else {
+          return try await runner.run(clients: clients, recorder: recorder)
+        }
+        return try await withThrowingDiscardingTaskGroup { group in
+          group.addTask { await system.endSplitBrains() }
+          defer { group.cancelAll() }
+          return try await runner.run(clients: clients, recorder: recorder)
+        }
       }
     }
     _ = recorder.close()
     let history = History(header: header, events: memory.events)
     let cluster = system.cluster
     defer { cluster.dismantle() }
+    let attribution = cluster.concludeMirrors(with: history)
     let digest = SHA256Digest.of(try history.encoded() + cluster.trace.digest.bytes)
     return Outcome(
-      history: history, ending: ending, violations: cluster.violations,
+      history: history, ending: ending, violations: cluster.violations, attribution: attribution,
       log: cluster.log.map(\.description), digest: digest.description,
       steps: cluster.trace.steps, duration: executor.now - .zero)
   }

@@ -1,4 +1,5 @@
 import Broker
+import BrokerAdapter
 package import Environment
 package import Harness
 package import Operations
@@ -10,13 +11,20 @@ extension SimulatedSystem: QueueInspection {
   ) async throws(SystemFailure) -> [QueueState] {
     let reports = try await reports(names, of: node)
     let members = nodes.filter { other in
-      other != node && reports.contains { $0.members.contains(other.description) }
+      other != node
+        && reports.contains { $0.mirroring != nil || $0.members.contains(other.description) }
     }
     var others: [(node: NodeID, reports: [QueueReport]?)] = [(node, reports)]
     for member in members {
       others.append((member, try? await self.reports(names, of: member)))
     }
     return reports.map { report in
+      if report.mirroring != nil {
+        return QueueState(report, nodes: nodes) { member in
+          let own = others.first { $0.node == member }?.reports
+          return own?.first { $0.name == report.name }?.replica
+        }
+      }
       let replicas = nodes.filter { report.members.contains($0.description) }.map { member in
         let own = others.first { $0.node == member }?.reports
         let replica = own?.first { $0.name == report.name }?.replica
@@ -45,6 +53,12 @@ extension SimulatedSystem: QueueInspection {
 
   /// The cluster as `node` sees it.
   package func clusterView(of node: NodeID) async throws(SystemFailure) -> ClusterView {
+    if hasMirroredQueues {
+      guard case .clusterStatus(let status) = try await ask(.clusterStatus, of: node) else {
+        throw SystemFailure(.failed, "\(node) did not report its cluster status")
+      }
+      return ClusterView(status, nodes: nodes)
+    }
     guard case .cluster(let running) = try await ask(.cluster, of: node) else {
       throw SystemFailure(.failed, "\(node) does not say whom it sees")
     }
@@ -54,24 +68,39 @@ extension SimulatedSystem: QueueInspection {
 }
 
 extension SimulatedSystem: QueueAdministration {
-  /// There are no mirrored queues.
+  /// Replaces the policy of each of these queues.
   package func setMirroring(
     _ mirroring: Mirroring, of queues: [QueuePlan]
   ) async throws(SystemFailure) {
-    throw SystemFailure(.failed, "the simulated cluster has no mirrored queues")
+    if mirroring.promoteOnFailure == .always { cluster.mirrors?.allowUnsynchronisedPromotion() }
+    for queue in queues {
+      guard let policy = Policy(of: queue, mirroring: mirroring) else { continue }
+      _ = try await askAnyNode(.setPolicy(policy))
+    }
   }
 
-  /// There are no policies.
+  /// The mirroring that the queues have, according to the first node that answers.
   package func mirroring(of queues: [QueuePlan]) async throws(SystemFailure) -> [String] {
-    queues.map { _ in "" }
+    guard case .queues(let reports) = try await askAnyNode(.queues(queues.map(\.name))),
+      case .policies(let policies) = try await askAnyNode(.policies)
+    else { throw SystemFailure(.failed, "no node reported its queues and policies") }
+    return MirroringWords.words(of: queues, reports: reports, policies: policies)
   }
 
-  /// There are no policies.
-  package func words(for mirroring: Mirroring) -> String { "" }
+  package func words(for mirroring: Mirroring) -> String { MirroringWords.words(for: mirroring) }
 
-  /// There are no mirrors.
+  /// Asks the master to synchronise its mirrors.
   package func synchronise(_ queue: QueuePlan) async throws(SystemFailure) {
-    throw SystemFailure(.failed, "the simulated cluster has no mirrored queues")
+    for node in nodes {
+      guard let master = try? await queueStates([queue.name], on: node).first?.leader else {
+        continue
+      }
+      guard case .refused(let why) = try await ask(.syncQueue(queue.name), of: master) else {
+        return
+      }
+      throw SystemFailure(.failed, "\(master) cannot synchronise \(queue.name): \(why)")
+    }
+    throw SystemFailure(.failed, "cannot synchronise \(queue.name): it has no running master")
   }
 
   /// Asks the queue's leader, or any node that knows it, to hand it over.

@@ -1,4 +1,5 @@
 import Broker
+import BrokerAdapter
 package import Environment
 package import Harness
 package import Operations
@@ -15,6 +16,7 @@ package final class SimulatedSystem: System {
   package let credentials = Credentials(user: "guest", password: "guest")
   /// How long a question may take.
   private static let patience = Duration.seconds(1)
+  private static let commandTimeout = Duration.seconds(30)
   let executor: VirtualExecutor
   let settings: SimulationSettings
   private let bound: ExecutorBound<SimulatedCluster>
@@ -29,6 +31,7 @@ package final class SimulatedSystem: System {
   }
 
   var cluster: SimulatedCluster { bound.value }
+  var hasMirroredQueues: Bool { !settings.mirroredQueues.isEmpty }
 
   /// Makes a session of a client of `node`.
   package func session(
@@ -61,8 +64,13 @@ package final class SimulatedSystem: System {
     throw SystemFailure(.timedOut, "the simulated nodes did not form a cluster")
   }
 
-  /// Queues need nothing before they are declared.
-  package func prepare(_ queues: [QueuePlan]) async throws(SystemFailure) {}
+  /// Sets the policies of the mirrored queues.
+  package func prepare(_ queues: [QueuePlan]) async throws(SystemFailure) {
+    for queue in queues where queue.kind == .mirrored {
+      guard let policy = Policy(of: queue) else { continue }
+      _ = try await askAnyNode(.setPolicy(policy))
+    }
+  }
 
   /// An address that nobody uses.
   package func endpoint(of node: NodeID) -> Endpoint {
@@ -75,6 +83,19 @@ package final class SimulatedSystem: System {
   /// Waits; a run that is cancelled notices elsewhere.
   func pause(_ time: Duration) async {
     try? await executor.sleep(until: executor.now + time)
+  }
+
+  /// The answer of the first node that accepts the request.
+  func askAnyNode(_ request: ControlRequest) async throws(SystemFailure) -> ControlAnswer {
+    var reason = "no node is running"
+    for node in nodes where cluster.host(node).serves {
+      switch try? await ask(request, of: node, within: Self.commandTimeout) {
+      case .refused(let why)?: reason = "\(node) refused the request: \(why)"
+      case let answer?: return answer
+      case nil: reason = "\(node) did not answer"
+      }
+    }
+    throw SystemFailure(.failed, reason)
   }
 
   /// Asks a node something beside the protocol.

@@ -1,0 +1,40 @@
+import Campaign
+
+/// Simulates seeds in parallel, and hands over their results in order.
+struct SeedRunner: Sendable {
+  let options: PlanOptions
+  let system: SystemSpec
+  let drawsFaults: Bool
+  let keepsPartitionHandling: Bool
+  let jobs: Int?
+
+  func run(_ seeds: [UInt64], take: (UInt64, Result<SeedTrial, any Error>) -> Void) async {
+    await ParallelWork(seeds, jobs: jobs).forEach {
+      seed -> (UInt64, Result<SeedTrial, any Error>) in
+      let plan = options.simulatedPlan(
+        seed: seed, drawsFaults: drawsFaults, keepsPartitionHandling: keepsPartitionHandling)
+      do {
+        return (seed, .success(try await JobRunner.simulate(RunSpec(plan: plan, system: system))))
+      } catch {
+        return (seed, .failure(error))
+      }
+    } take: { seed, result in
+      take(seed, result)
+    }
+  }
+
+  /// The index of the first seed in which `finder` reports a violation.
+  func firstIndex(in seeds: [UInt64], foundBy finder: Complaint.Finder) async -> Int? {
+    // Small batches, because the seeds after a find are wasted.
+    let batch = 4 * ParallelWork(seeds, jobs: jobs).atATime
+    for start in stride(from: 0, to: seeds.count, by: batch) {
+      var found: UInt64?
+      await run(Array(seeds[start...].prefix(batch))) { seed, result in
+        let complaints = (try? result.get())?.complaints ?? []
+        if found == nil, complaints.contains(where: { $0.finder == finder }) { found = seed }
+      }
+      if let found { return seeds.firstIndex(of: found) }
+    }
+    return nil
+  }
+}

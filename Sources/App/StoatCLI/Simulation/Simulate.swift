@@ -1,0 +1,178 @@
+import ArgumentParser
+import Broker
+import BrokerServer
+import Campaign
+import Environment
+import Harness
+import Operations
+import Report
+import Scenarios
+import Store
+
+/// `stoat simulate`: many seeds in virtual time.
+struct Simulate: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    abstract: "Run the embedded broker in a deterministic simulation.",
+    discussion: """
+      Nodes, clients and the harness run the same code as in real runs. The network, disks, \
+      processes and time are simulated, and the seed determines every random choice. By default \
+      each seed gets random faults, and the queue types are classic and quorum; --scenario runs a \
+      scenario instead. Each failing seed is printed with the command that reproduces it.
+
+      Mirrored queues run when --kinds, the scenario, --compare or a planted bug asks for them. \
+      With random faults, their policy and the partition handling also vary by seed unless options \
+      set them. A mirrored loss fails a seed only if it has no known cause.
+
+      Exit codes: 0 no seed failed, 1 a seed failed.
+
+      Example:
+        stoat simulate --seeds 100
+        stoat simulate --compare --seeds 1000 --output comparison.html
+        stoat simulate --plant-bug M4 --until-found --seeds 2000
+      """)
+
+  @OptionGroup(title: "Plan") var plan: PlanArguments
+
+  @Option(
+    help: """
+      The number of seeds to run, starting at --seed; or a list such as 1..10, 1-10 or 1,5,9. At \
+      most \(Self.mostSeeds).
+      """)
+  var seeds = "1"
+
+  @Option(help: "The number of seeds to run in parallel, 1 to 1024. (default: one per core)")
+  var jobs: Int?
+
+  @Flag(help: "Print a SHA-256 digest of each seed's history and node steps.")
+  var digest = false
+
+  @Option(help: "Plant a bug in the nodes; may be repeated: \(Self.bugNames). (default: none)")
+  var plantBug: [String] = []
+
+  @Option(
+    help: """
+      A node, e.g. n3, that restarts with an empty disk after each kill-host fault. (default: none)
+      """)
+  var loseDisk: String?
+
+  @Flag(
+    help: """
+      Stop at the first seed in which the responsible checker finds the planted bug. The exit code \
+      is 0 if it is found, 1 if not. For M12 to M15 it tries \(Self.searchedSeeds) seeds unless \
+      --seeds is given.
+      """)
+  var untilFound = false
+
+  @Flag(
+    help: """
+      Run classic queues, quorum queues and several mirroring policies under the same faults, and \
+      show how often and how much each loses.
+      """)
+  var compare = false
+
+  @Option(help: "With --compare, also write the result to this .html file. (default: none)")
+  var output: String?
+
+  private static let bugNames = PlantedBugs.allNames.joined(separator: ", ")
+  private static let mostSeeds = 10_000_000
+  /// The seeds that --until-found tries for a mirroring bug unless --seeds is given.
+  private static let searchedSeeds = 2_000
+
+  func run() async throws {
+    try checkOptions()
+    _ = try PlantedBugs(names: plantBug)
+    let bugs = plantBug.map { WrittenName.find($0, among: PlantedBugs.allNames) ?? $0 }
+    let hasMirroringBug = bugs.contains {
+      Complaint.Finder(ofPlanted: $0)?.needsMirroredQueue == true
+    }
+    let searches = untilFound && hasMirroringBug && !ProgramArguments.has("--seeds")
+    let chosenSeeds = try readSeeds(searches ? String(Self.searchedSeeds) : seeds)
+    let runner = try makeRunner(bugs: bugs, hasMirroringBug: hasMirroringBug)
+    if untilFound { return try await search(chosenSeeds, for: bugs, with: runner) }
+    var console = SimulationConsole(
+      seeds: chosenSeeds.count, printsDigests: digest, compares: compare)
+    await runner.run(chosenSeeds) { seed, result in console.add(result, of: seed) }
+    if let report = console.finish(), let output {
+      try SmallFile.replace(output, with: Array(report.html.utf8))
+      Terminal.say("report: \(output)")
+    }
+    if console.failed > 0 { throw ExitCode(1) }
+  }
+
+  private func checkOptions() throws {
+    if let jobs, !(1...1024).contains(jobs) {
+      throw CommandFailure(ExitStatus.usage, "--jobs takes 1 to 1024, not \(jobs)")
+    }
+    if compare, untilFound {
+      throw CommandFailure(ExitStatus.usage, "--compare cannot be combined with --until-found")
+    }
+    guard let output else { return }
+    guard compare else { throw CommandFailure(ExitStatus.usage, "--output needs --compare") }
+    guard output.hasSuffix(".html") else {
+      throw CommandFailure(ExitStatus.usage, "--output takes an .html file, not \(output)")
+    }
+    guard Paths.isDirectory("\(output.cut(atLast: "/")?.before ?? ".")/") else {
+      throw CommandFailure(ExitStatus.usage, "--output: the directory of \(output) does not exist")
+    }
+  }
+
+  private func makeRunner(bugs: [String], hasMirroringBug: Bool) throws -> SeedRunner {
+    // Faults that are drawn fit into any load.
+    var arguments = plan
+    arguments.schedule = plan.schedule ?? ScenarioLibrary.none.name
+    if hasMirroringBug, !compare, plan.kinds == nil, plan.schedule == nil {
+      arguments.kinds = QueueKind.mirrored.rawValue
+    }
+    var options = try arguments.options(
+      attachedTo: [], available: QueueKind.allCases,
+      optIn: compare || hasMirroringBug ? [] : [.mirrored])
+    if compare { options.comparePolicies() }
+    var system = SystemSpec(.simulated)
+    try system.checkConfiguration(of: options.plan())
+    system.plantedBugs = bugs
+    if let loseDisk {
+      let nodes = options.plan().nodes
+      system.diskLoser = try known("node", loseDisk, among: nodes.map(\.description)) { name in
+        nodes.first { $0.description == name }
+      }
+    }
+    return SeedRunner(
+      options: options, system: system, drawsFaults: plan.schedule == nil,
+      keepsPartitionHandling: plan.partitionHandling != nil, jobs: jobs)
+  }
+
+  /// A single number is a count.
+  private func readSeeds(_ text: String) throws -> [UInt64] {
+    let list = try SeedList(parsing: text, limit: Self.mostSeeds)
+    guard let count = list.loneNumber else {
+      try SeedList.refuseSeedOption()
+      Terminal.complain("--seeds is read as \(list.reading)")
+      return list.all
+    }
+    guard count > 0 else {
+      throw CommandFailure(
+        ExitStatus.usage, "--seeds: a count is at least 1; for seed 0 write --seed 0")
+    }
+    guard count <= UInt64(Self.mostSeeds) else { throw SeedList.tooMany(limit: Self.mostSeeds) }
+    let first = plan.seed.value
+    if count > 1 {
+      Terminal.complain("--seeds is read as \(count) seeds: \(first) to \(first &+ (count - 1))")
+    } else if ProgramArguments.has("--seeds") {
+      Terminal.complain("--seeds is read as 1 seed: \(first)")
+    }
+    return (0..<count).map { first &+ $0 }
+  }
+
+  /// Runs seeds until the responsible checker finds the planted bug.
+  private func search(_ seeds: [UInt64], for bugs: [String], with runner: SeedRunner) async throws {
+    guard bugs.count == 1, let finder = Complaint.Finder(ofPlanted: bugs[0]) else {
+      throw CommandFailure(ExitStatus.usage, "--until-found needs one --plant-bug")
+    }
+    guard let index = await runner.firstIndex(in: seeds, foundBy: finder) else {
+      Terminal.say("\(bugs[0]): not found by \(finder.name) in \(seeds.count) seeds")
+      throw ExitCode(1)
+    }
+    Terminal.say(
+      "\(bugs[0]): found by \(finder.name) in seed \(seeds[index]), after \(index + 1) seeds")
+  }
+}

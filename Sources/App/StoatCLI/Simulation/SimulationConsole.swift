@@ -1,0 +1,82 @@
+import Campaign
+import Harness
+import Judging
+import Report
+
+/// Prints each failing seed as it finishes, and the totals at the end.
+struct SimulationConsole {
+  private let seeds: Int
+  private let printsDigests: Bool
+  private let compares: Bool
+  private(set) var failed = 0
+  private var inconclusive = 0
+  private var virtualTime = Duration.zero
+  private var processorTime = Duration.zero
+  private var causes: [SimulatedComparison.CauseCount] = []
+  private var samples: [[SimulatedComparison.Sample]] = []
+
+  init(seeds: Int, printsDigests: Bool, compares: Bool) {
+    self.seeds = seeds
+    self.printsDigests = printsDigests
+    self.compares = compares
+  }
+
+  mutating func add(_ result: Result<SeedTrial, any Error>, of seed: UInt64) {
+    switch result {
+    case .failure(let error): fail(seed, ["\(error)"], story: [])
+    case .success(let trial):
+      if printsDigests { Terminal.say("seed \(seed): \(trial.digest)") }
+      virtualTime += trial.duration
+      processorTime += trial.processorTime
+      causes = SimulatedComparison.merged(causes + trial.attributedLosses)
+      if compares, !trial.samples.isEmpty { samples.append(trial.samples) }
+      if !trial.complaints.isEmpty {
+        fail(seed, trial.complaints.map(\.description), story: trial.story)
+      } else if trial.verdict != .valid, trial.attributedLosses.isEmpty {
+        inconclusive += 1
+      }
+    }
+  }
+
+  /// Prints the totals, and returns the comparison if one was asked for and any seed has figures.
+  func finish() -> SimulationReport? {
+    let report = samples.isEmpty ? nil : SimulationReport(SimulatedComparison(seeds: samples))
+    if let report {
+      Terminal.say(report.terminalText(Terminal.style) + "\n")
+    } else {
+      for line in SimulationReport.lines(of: causes) { Terminal.say(line) }
+    }
+    let ratio = processorTime > .zero ? Int((virtualTime / processorTime).rounded()) : 0
+    Terminal.say(
+      "\(failed) of \(seeds) seeds failed; \(virtualTime.components.seconds) s of virtual time, "
+        + "\(ratio) s per CPU second")
+    if compares, samples.count < seeds {
+      Terminal.say("\(seeds - samples.count) seeds are not compared: their losses are unknown")
+    }
+    if inconclusive > 0, !compares {
+      Terminal.say(
+        "\(inconclusive) of the passing seeds are inconclusive (verdict unknown), for example "
+          + "because a fault targeted a node that was already down; all their confirmed messages "
+          + "are accounted for")
+    }
+    return report
+  }
+
+  private mutating func fail(_ seed: UInt64, _ complaints: [String], story: [String]) {
+    failed += 1
+    let others = complaints.count == 1 ? "" : " (and \(complaints.count - 1) more)"
+    Terminal.say("seed \(seed): \(Terminal.printable(complaints[0]))\(others)")
+    Terminal.say("  stoat simulate \(Self.reproduction(of: seed))")
+    guard seeds == 1 else { return }
+    for complaint in complaints.dropFirst() { Terminal.say("  \(complaint)") }
+    for line in story { Terminal.say("  " + Terminal.printable(line)) }
+  }
+
+  /// The options that run one seed alone.
+  private static func reproduction(of seed: UInt64) -> String {
+    let same = Reproduction(
+      arguments: ProgramArguments.ofCommand, isPlan: true,
+      without: ["--seed", "--seeds", "--jobs", "--output"])
+    return ((same.text.isEmpty ? [] : [same.text]) + ["--seed \(seed)"]).joined(separator: " ")
+  }
+}

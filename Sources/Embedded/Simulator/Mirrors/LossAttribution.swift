@@ -1,0 +1,106 @@
+import Environment
+package import Operations
+
+/// Explains why a mirrored queue lost a confirmed message.
+///
+/// It follows the succession of masters back from the last one, to the first that lacked the
+/// message, and asks whether the algorithm allowed that replica to lack it. A replica that the
+/// confirm had to wait for has no excuse.
+package struct LossAttribution: Sendable {
+  var lineages: [QueueID: MasterLineage] = [:]
+  var failures = FailureLog()
+  var clients = ClientRecord()
+  /// How long a channel may take to learn of a new mirror.
+  var detectionTime = Duration.zero
+  var isAutohealing = false
+  var acknowledgesAutomatically = false
+  /// The queues that dead-letter what they drop.
+  var deadLettering: [QueueID] = []
+
+  /// Nil if nothing that mirrored queues allow explains the loss.
+  package func cause(ofLosing message: MessageID, from queue: QueueID) -> LossCause? {
+    guard let lineage = lineages[queue], let publish = clients.confirmed[message],
+      let enqueue = lineage.enqueues[message]
+    else { return nil }
+    if lineage.removed[message] != nil {
+      if acknowledgesAutomatically { return .automaticAck }
+      return deadLettering.contains(queue) ? .deadLettering : nil
+    }
+    let chain = lineage.survivors
+    let survivors = chain.map { lineage.terms[$0] }
+    let abandoned = lineage.terms.indices.filter { !chain.contains($0) }
+      .map { lineage.terms[$0] }.filter { $0.held.contains(message) }
+    guard let holder = survivors.firstIndex(where: { $0.held.contains(message) }) else {
+      return cause(ofAbandoning: abandoned, for: survivors)
+    }
+    guard holder > 0 else { return nil }
+    let (master, successor) = (survivors[holder], survivors[holder - 1])
+    if let mirror = successor.mirror {
+      return cause(ofPromoting: mirror, to: successor, after: master, publish, enqueue)
+    }
+    let wasEnqueuer = enqueue.term == chain[holder]
+    return cause(ofRestarting: master, as: successor, publish, wasEnqueuer: wasEnqueuer)
+      ?? cause(ofAbandoning: abandoned, for: survivors)
+  }
+
+  /// The message was on masters that have no successor.
+  private func cause(
+    ofAbandoning abandoned: [MasterLineage.Term], for survivors: [MasterLineage.Term]
+  ) -> LossCause? {
+    guard !abandoned.isEmpty else { return nil }
+    let isSplit = abandoned.contains { term in survivors.contains { $0.overlaps(term) } }
+    return isSplit ? .splitBrain : .singleSurvivor
+  }
+
+  private func cause(
+    ofPromoting mirror: MasterLineage.Mirror, to successor: MasterLineage.Term,
+    after master: MasterLineage.Term, _ publish: ClientRecord.Publish,
+    _ enqueue: MasterLineage.Enqueue
+  ) -> LossCause? {
+    let node = successor.node
+    if failures.happened(.lostDisk, on: node, from: mirror.joinedAt, until: successor.startedAt) {
+      return .singleSurvivor
+    }
+    if enqueue.at > successor.startedAt { return .splitBrain }
+    if !mirror.isSynchronised {
+      if let purgedAt = mirror.purgedAt, purgedAt >= enqueue.at { return .interruptedSync }
+      if enqueue.at <= mirror.joinedAt {
+        return mirror.hasRejoined ? .rollingRestart : .unsynchronisedPromotion
+      }
+    }
+    // A synchronised mirror holds the messages from before the master admitted it.
+    let wasAdmitted = enqueue.mirrors.contains(node)
+    guard enqueue.at + (wasAdmitted ? detectionTime : .zero) >= mirror.joinedAt else { return nil }
+    let isCutOff = [publish.node, master.node].contains {
+      failures.isCutOff(node, from: $0, start: publish.invokedAt, end: publish.confirmedAt)
+    }
+    if isCutOff { return master.overlaps(successor) ? .splitBrain : .singleSurvivor }
+    // Channels on other nodes learn of a new mirror later than the master does.
+    let isNew =
+      mirror.joinedAt >= clients.loadStartedAt
+      && publish.invokedAt < mirror.joinedAt + detectionTime
+    return isNew && publish.node != master.node ? .mirrorNotReady : nil
+  }
+
+  /// The successor was no mirror: it started from its disk, or empty.
+  private func cause(
+    ofRestarting master: MasterLineage.Term, as successor: MasterLineage.Term,
+    _ publish: ClientRecord.Publish, wasEnqueuer: Bool
+  ) -> LossCause? {
+    let (node, start, end) = (master.node, master.startedAt, successor.startedAt)
+    if master.wasDiscarded, isAutohealing { return .splitBrain }
+    if failures.happened(.lostDisk, on: node, from: start, until: end) { return .singleSurvivor }
+    guard failures.happened(.lostPower, on: node, from: start, until: end) else { return nil }
+    // Other replicas confirmed the message before this one had synced it, and then failed too.
+    let isCutOff = failures.isCutOff(
+      node, from: publish.node, start: publish.invokedAt, end: publish.confirmedAt)
+    return !wasEnqueuer || isCutOff ? .singleSurvivor : nil
+  }
+}
+
+extension MasterLineage.Term {
+  fileprivate func overlaps(_ other: MasterLineage.Term) -> Bool {
+    let start = max(startedAt, other.startedAt)
+    return [endedAt, other.endedAt].allSatisfy { end in end.map { $0 > start } ?? true }
+  }
+}

@@ -1,0 +1,128 @@
+import Environment
+import Operations
+
+/// The masters that one mirrored queue has had, whom each succeeded, and which messages each held.
+struct MasterLineage: Sendable {
+  /// A mirror, from its join until it is promoted or discarded.
+  struct Mirror: Sendable {
+    var joinedAt: Instant
+    /// Whether its node had a replica before.
+    var hasRejoined: Bool
+    var purgedAt: Instant?
+    var isSynchronised = false
+    /// The master that it follows, and since when.
+    var master: (node: NodeID, since: Instant)?
+  }
+
+  /// The time in which one replica was master without interruption.
+  struct Term: Sendable {
+    var node: NodeID
+    var startedAt: Instant
+    var endedAt: Instant?
+    var wasDiscarded = false
+    /// Whether it began with a promotion rather than a declaration or a restart.
+    var wasPromoted: Bool
+    /// The index of the term that it succeeded.
+    var parent: Int?
+    /// The mirror that it was before; nil for a new queue and for a master that restarted.
+    var mirror: Mirror?
+    /// Every message that it inherited or enqueued.
+    var held: Set<MessageID>
+  }
+
+  /// How a message first entered the queue.
+  struct Enqueue: Sendable {
+    var term: Int
+    var at: Instant
+    /// The master's mirrors at that time.
+    var mirrors: [NodeID]
+  }
+
+  private(set) var terms: [Term] = []
+  private(set) var enqueues: [MessageID: Enqueue] = [:]
+  /// When a master first removed a message, for an ack or any other reason.
+  private(set) var removed: [MessageID: Instant] = [:]
+  private var mirrors: [NodeID: Mirror] = [:]
+  private var openTerms: [NodeID: Int] = [:]
+  private var formerHosts: Set<NodeID> = []
+
+  func isMaster(_ node: NodeID) -> Bool { openTerms[node] != nil }
+
+  /// The terms that lead to the last master, newest first.
+  var survivors: [Int] {
+    var chain: [Int] = []
+    var next = terms.lastIndex { $0.endedAt == nil } ?? terms.indices.last
+    while let index = next {
+      chain.append(index)
+      next = terms[index].parent
+    }
+    return chain
+  }
+
+  mutating func join(_ node: NodeID, at now: Instant) {
+    endTerm(of: node, at: now, isDiscarded: true)
+    let isFirst = formerHosts.insert(node).inserted
+    mirrors[node] = Mirror(joinedAt: now, hasRejoined: !isFirst)
+  }
+
+  mutating func purge(_ node: NodeID, at now: Instant) { mirrors[node]?.purgedAt = now }
+
+  mutating func follow(_ master: NodeID?, on node: NodeID, isSynchronised: Bool, at now: Instant) {
+    guard var mirror = mirrors[node] else { return }
+    mirror.isSynchronised = isSynchronised
+    if let master, master != node, mirror.master?.node != master { mirror.master = (master, now) }
+    mirrors[node] = mirror
+  }
+
+  mutating func discard(_ node: NodeID, at now: Instant) {
+    mirrors[node] = nil
+    endTerm(of: node, at: now, isDiscarded: true)
+  }
+
+  mutating func endTerm(of node: NodeID, at now: Instant, isDiscarded: Bool = false) {
+    guard let index = openTerms.removeValue(forKey: node) else { return }
+    terms[index].endedAt = now
+    terms[index].wasDiscarded = isDiscarded
+  }
+
+  /// A replica becomes master with these messages; `wasSynchronised` is nil unless it is promoted.
+  mutating func startTerm(
+    on node: NodeID, holding messages: Set<MessageID>, wasSynchronised: Bool?, at now: Instant
+  ) {
+    endTerm(of: node, at: now)
+    formerHosts.insert(node)
+    var mirror = mirrors.removeValue(forKey: node)
+    if let wasSynchronised { mirror?.isSynchronised = wasSynchronised }
+    var parent = mirror == nil ? terms.lastIndex(where: { $0.node == node }) : nil
+    if let master = mirror?.master {
+      parent =
+        terms.firstIndex { $0.node == master.node && ($0.endedAt ?? now) >= master.since }
+        ?? terms.lastIndex { $0.node == master.node }
+    }
+    // A classic queue that gets a policy has messages that no master was seen to enqueue.
+    for message in messages where enqueues[message] == nil {
+      enqueues[message] = Enqueue(term: terms.count, at: now, mirrors: [])
+    }
+    let term = Term(
+      node: node, startedAt: now, wasPromoted: wasSynchronised != nil,
+      parent: parent ?? terms.indices.last, mirror: mirror, held: messages)
+    openTerms[node] = terms.count
+    terms.append(term)
+  }
+
+  /// Returns false if a promoted master has had the message before. One that restarted cannot
+  /// recognise a publish that a channel sends again.
+  mutating func enqueue(
+    _ message: MessageID, on node: NodeID, mirrors: [NodeID], at now: Instant
+  ) -> Bool {
+    guard let index = openTerms[node] else { return true }
+    if enqueues[message] == nil {
+      enqueues[message] = Enqueue(term: index, at: now, mirrors: mirrors)
+    }
+    return terms[index].held.insert(message).inserted || !terms[index].wasPromoted
+  }
+
+  mutating func remove(_ message: MessageID, at now: Instant) {
+    if removed[message] == nil { removed[message] = now }
+  }
+}

@@ -1,0 +1,129 @@
+import Broker
+import Environment
+import Harness
+import Operations
+
+/// Watches all mirrored queues of a cluster. It only reads the nodes, and never changes a run.
+final class MirrorWatch {
+  var failures = FailureLog()
+  private let settings: SimulationSettings
+  private let nodes: [NodeID]
+  private let reader: ReplicaReader
+  private var queues: [MirroredQueueWatch]
+  /// Since when each pair of nodes has been connected and running.
+  private var connectedSince: [[NodeID]: Instant] = [:]
+
+  init(_ settings: SimulationSettings, nodes: [NodeID]) {
+    self.settings = settings
+    self.nodes = nodes
+    reader = ReplicaReader(nodes: nodes, seed: settings.seed)
+    queues = settings.mirroredQueues.map { queue in
+      let isRepeating =
+        settings.traffic.resendsUnconfirmed || settings.deadLetterQueues.contains(queue.id)
+      return MirroredQueueWatch(queue, receivesMessagesOnce: !isRepeating)
+    }
+  }
+
+  /// How long a message between nodes may be delayed before one of them drops the connection.
+  private var detectionTime: Duration { settings.netTick * 2 + .seconds(2) }
+
+  func takeViolations() -> [Violation] {
+    var violations: [Violation] = []
+    for index in queues.indices { violations += queues[index].takeViolations() }
+    return violations
+  }
+
+  /// A policy that allows it may reach each node at any time from now on.
+  func allowUnsynchronisedPromotion() {
+    for index in queues.indices { queues[index].requiresSynchronisedMirror = false }
+  }
+
+  /// To be called after every step of a node.
+  func observe(_ process: SimulatedProcess, on node: NodeID, at now: Instant) {
+    let reader = reader
+    let notices = process.ask { $0.takeMirrorNotices() }
+    let reports = process.ask { $0.mirrorReports }
+    for index in queues.indices {
+      let name = queues[index].queue.name
+      let events = notices.compactMap { $0.queue == name ? reader.event(of: $0) : nil }
+      let view = reader.view(of: reports.first { $0.queue == name }, on: node)
+      if events.isEmpty, view == queues[index].views[node] { continue }
+      queues[index].observe(events, on: node, view: view, at: now) {
+        reader.contents(of: name, in: process)
+      }
+    }
+  }
+
+  func endProcess(on node: NodeID, at now: Instant) {
+    for index in queues.indices { queues[index].endProcess(on: node, at: now) }
+  }
+
+  /// Compares the replicas of nodes that can talk to each other.
+  func compare(
+    at now: Instant, areConnected: (NodeID, NodeID) -> Bool, process: (NodeID) -> SimulatedProcess?
+  ) {
+    for first in nodes {
+      for second in nodes where first < second {
+        checkMasters(first, second, areConnected: areConnected(first, second), at: now)
+      }
+    }
+    let limit = detectionTime
+    for index in queues.indices {
+      let name = queues[index].queue.name
+      for node in nodes {
+        guard let master = queues[index].master(ofSynchronised: node), areConnected(master, node),
+          let ofMirror = process(node), let ofMaster = process(master)
+        else {
+          queues[index].stopComparing(node)
+          continue
+        }
+        let mirrored = reader.contents(of: name, in: ofMirror)
+        let mastered = reader.contents(of: name, in: ofMaster)
+        queues[index].compare(
+          mirror: (node, mirrored), master: (master, mastered), at: now, limit: limit)
+      }
+    }
+  }
+
+  /// Nodes that never lost each other are on one side, whatever they report.
+  private func checkMasters(_ first: NodeID, _ second: NodeID, areConnected: Bool, at now: Instant)
+  {
+    let pair = [first, second]
+    let isOneSide =
+      areConnected && !failures.isCutOff(first, from: second, start: now, end: now)
+      && !failures.isCutOff(second, from: first, start: now, end: now)
+    guard isOneSide else {
+      connectedSince[pair] = nil
+      return
+    }
+    let since = connectedSince[pair] ?? now
+    connectedSince[pair] = since
+    let deadline = now + (Duration.zero - detectionTime)
+    guard since < deadline else { return }
+    for index in queues.indices {
+      queues[index].checkMasters(on: pair, startedBefore: deadline, at: now)
+    }
+  }
+
+  /// `isFinished` says that the run came to its end, and so that no partition should remain.
+  func conclude(_ history: History, isFinished: Bool, at now: Instant) -> LossAttribution {
+    let clients = ClientRecord(history)
+    var attribution = LossAttribution()
+    attribution.failures = failures
+    attribution.clients = clients
+    attribution.detectionTime = detectionTime
+    attribution.isAutohealing = settings.partitionHandling == .autoheal
+    attribution.acknowledgesAutomatically =
+      settings.traffic.acknowledgesAutomatically || clients.hasTaken
+    for index in queues.indices {
+      let queue = queues[index].queue
+      let drops = queue.dropPolicy.canDrop || queue.options.messageTTL > .zero
+      queues[index].check(
+        against: clients, removesWithoutAck: drops || attribution.acknowledgesAutomatically)
+      if isFinished { queues[index].checkMasters(on: nodes, startedBefore: now, at: now) }
+      attribution.lineages[queue.id] = queues[index].lineage
+      if queue.options.deadLetters != nil { attribution.deadLettering.append(queue.id) }
+    }
+    return attribution
+  }
+}

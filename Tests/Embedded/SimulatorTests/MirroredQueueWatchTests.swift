@@ -1,0 +1,155 @@
+import Environment
+import Harness
+import Operations
+import Testing
+
+@testable import Simulator
+
+/// The invariants and the attribution of losses, on hand-written steps. n1 is the first master.
+@Suite struct MirroredQueueWatchTests {
+  private struct Script {
+    static let message = MessageID(client: ClientID(0), sequence: 0)
+
+    var watch: MirroredQueueWatch
+    var failures = FailureLog()
+    var now = Instant.zero
+    private var history: History
+
+    init(promotion: Promotion = .always) {
+      let plan = SimulationSamples.plan(kinds: [.mirrored])
+      var queue = plan.queues[0]
+      queue.mirroring.promoteOnFailure = promotion
+      watch = MirroredQueueWatch(queue, receivesMessagesOnce: true)
+      let client = ClientDescription(
+        id: ClientID(0), role: .publisher, node: NodeID(1), queue: queue.id)
+      let header = HistoryHeader(
+        name: "script", seed: 1, system: "script", originUnixNanoseconds: 0, nodes: plan.nodes,
+        queues: plan.queueDescriptions, clients: [client])
+      history = History(header: header, events: [])
+      failures.record(.connected(to: NodeID(2)), on: NodeID(1), at: now)
+      step(1, .master)
+    }
+
+    mutating func step(
+      _ node: UInt32, _ role: ReplicaView.Role, _ events: [ReplicaEvent] = [],
+      holding contents: [MessageID] = []
+    ) {
+      now = now + .seconds(1)
+      let view = ReplicaView(role: role, master: NodeID(1), mirrors: [NodeID(2)])
+      watch.observe(events, on: NodeID(node), view: view, at: now) { contents }
+    }
+
+    mutating func join() { step(2, .mirror, [.joined(holding: 0)]) }
+
+    mutating func publish(isEnqueued: Bool = true) {
+      let invocation = Invocation(
+        operation: OperationID(0), client: ClientID(0), queue: QueueID(0),
+        action: .publish(Self.message))
+      history.events.append(TimedEvent(at: now, .invoked(invocation)))
+      if isEnqueued { step(1, .master, [.enqueued(Self.message)], holding: [Self.message]) }
+      history.events.append(TimedEvent(at: now, .completed(OperationID(0), .ok(.confirmed))))
+    }
+
+    mutating func cut() { failures.record(.lost(peer: NodeID(2)), on: NodeID(1), at: now) }
+
+    mutating func killMaster() { watch.endProcess(on: NodeID(1), at: now) }
+
+    mutating func promote(isSynchronised: Bool) {
+      let synchronised = isSynchronised ? [NodeID(2)] : []
+      step(2, .master, [.promoted(candidates: [NodeID(2)], synchronised: synchronised)])
+    }
+
+    var cause: LossCause? {
+      var attribution = LossAttribution()
+      attribution.lineages[QueueID(0)] = watch.lineage
+      attribution.failures = failures
+      attribution.clients = ClientRecord(history)
+      return attribution.cause(ofLosing: Self.message, from: QueueID(0))
+    }
+
+    mutating func violated() -> [Invariant] {
+      watch.check(against: ClientRecord(history), removesWithoutAck: false)
+      return watch.takeViolations().compactMap(\.invariant)
+    }
+  }
+
+  @Test(
+    arguments: [(false, LossCause.unsynchronisedPromotion), (true, nil)] as [(Bool, LossCause?)])
+  func onlyAnUnsynchronisedMirrorMayLackOlderMessages(isSynchronised: Bool, cause: LossCause?) {
+    var script = Script()
+    script.publish()
+    script.join()
+    script.killMaster()
+    script.promote(isSynchronised: isSynchronised)
+    #expect(script.cause == cause)
+  }
+
+  @Test(arguments: [false, true])
+  func aMirrorThatTheConfirmAwaitedHasNoExcuse(isSynchronised: Bool) {
+    var script = Script()
+    script.join()
+    script.publish()
+    script.killMaster()
+    script.promote(isSynchronised: isSynchronised)
+    #expect(script.cause == nil)
+  }
+
+  @Test func aPurgeExplainsTheLoss() {
+    var script = Script()
+    script.join()
+    script.publish()
+    script.step(2, .mirror, [.purgedForSync])
+    script.killMaster()
+    script.promote(isSynchronised: false)
+    #expect(script.cause == .interruptedSync)
+  }
+
+  @Test(arguments: [(true, LossCause.singleSurvivor), (false, LossCause.splitBrain)])
+  func aMasterThatIsCutOffConfirmsAlone(diesFirst: Bool, cause: LossCause) {
+    var script = Script()
+    script.join()
+    script.cut()
+    script.publish()
+    if diesFirst { script.killMaster() }
+    script.promote(isSynchronised: true)
+    script.step(2, .master)
+    script.killMaster()
+    #expect(script.cause == cause)
+  }
+
+  @Test func aConfirmWithoutAnEnqueueIsAViolation() {
+    var script = Script()
+    script.join()
+    script.cut()
+    script.publish(isEnqueued: false)
+    script.promote(isSynchronised: true)
+    #expect(script.cause == nil)
+    let violated = script.violated()
+    #expect(violated == [.enqueuedOnce])
+  }
+
+  @Test func eachViolationNamesItsInvariant() {
+    var script = Script(promotion: .whenSynced)
+    script.publish()
+    script.step(2, .mirror, [.joined(holding: 1)])
+    script.promote(isSynchronised: false)
+    script.step(2, .master, [.enqueued(Script.message), .enqueued(Script.message)])
+    let (now, nodes) = (script.now, [NodeID(1), NodeID(2)])
+    script.watch.checkMasters(on: nodes, startedBefore: now, at: now)
+    script.step(2, .master, [.removed(Script.message)])
+    let violated = script.violated()
+    #expect(violated == [.emptyJoin, .promotion, .enqueuedOnce, .oneMaster, .matchingAck])
+  }
+
+  @Test(arguments: [(2, []), (3, [.equalMirrors])] as [(Int, [Invariant])])
+  func onlyALastingDifferenceIsAViolation(seconds: Int, expected: [Invariant]) {
+    var script = Script()
+    for second in 0...seconds {
+      script.watch.compare(
+        mirror: (NodeID(2), []), master: (NodeID(1), [Script.message]),
+        at: Instant.zero + .seconds(second), limit: .seconds(2))
+    }
+    let violated = script.violated()
+    #expect(violated == expected)
+  }
+}
