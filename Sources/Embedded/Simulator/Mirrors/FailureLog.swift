@@ -17,23 +17,26 @@ struct FailureLog: Sendable {
     entries.append((now, node, kind))
   }
 
-  /// When this last happened to the node, at or before `end`.
-  func last(_ kind: Kind, on node: NodeID, until end: Instant) -> Instant? {
-    entries.last { $0.at <= end && $0.node == node && $0.kind == kind }?.at
-  }
-
   func happened(_ kind: Kind, on node: NodeID, from start: Instant, until end: Instant) -> Bool {
-    guard let at = last(kind, on: node, until: end) else { return false }
-    return at >= start
+    entries.contains { $0.at >= start && $0.at <= end && $0.node == node && $0.kind == kind }
   }
 
   /// Whether `observer` had reason not to wait for `peer` at some time from `start` to `end`: it
   /// had not connected yet, or had lost the peer's incarnation. A partition outlasts the reconnect.
   func isCutOff(_ peer: NodeID, from observer: NodeID, start: Instant, end: Instant) -> Bool {
     guard peer != observer else { return false }
-    let boots = [peer, observer].map { last(.booted, on: $0, until: start) ?? .zero }
-    let since = max(boots[0], boots[1])
-    return !happened(.connected(to: peer), on: observer, from: since, until: start)
-      || happened(.lost(peer: peer), on: observer, from: since, until: end)
+    var (isConnected, isLost) = (false, false)
+    for entry in entries where entry.at <= end {
+      switch entry.kind {
+      case .booted where entry.at <= start && (entry.node == peer || entry.node == observer):
+        (isConnected, isLost) = (false, false)
+      case .connected(let other) where entry.at <= start && entry.node == observer && other == peer:
+        isConnected = true
+      case .lost(let other) where isConnected && entry.node == observer && other == peer:
+        isLost = true
+      default: break
+      }
+    }
+    return !isConnected || isLost
   }
 }

@@ -75,10 +75,12 @@ package struct LossAttribution: Sendable {
       failures.isCutOff(node, from: $0, start: publish.invokedAt, end: publish.confirmedAt)
     }
     if isCutOff { return master.overlaps(successor) ? .splitBrain : .singleSurvivor }
-    // Channels on other nodes learn of a new mirror later than the master does.
+    // A channel on another node learns of a mirror some time after the join, or after connecting.
+    let recently = max(clients.loadStartedAt, publish.invokedAt + (Duration.zero - detectionTime))
     let isNew =
-      mirror.joinedAt >= clients.loadStartedAt
-      && publish.invokedAt < mirror.joinedAt + detectionTime
+      mirror.joinedAt > recently
+      || failures.happened(
+        .connected(to: node), on: publish.node, from: recently, until: publish.confirmedAt)
     return isNew && publish.node != master.node ? .mirrorNotReady : nil
   }
 
