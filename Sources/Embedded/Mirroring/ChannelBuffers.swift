@@ -24,7 +24,7 @@ struct ChannelBuffers: Sendable {
 
   init(handled: [PublishID] = []) {
     for id in handled {
-      let index = index(of: id)
+      let index = self.index(of: id)
       channels[index].handled = id
     }
   }
@@ -45,7 +45,7 @@ struct ChannelBuffers: Sendable {
 
   /// Answers a channel copy that a master has already handled; false if none has.
   mutating func answer(_ id: PublishID, into actions: inout [MirrorAction]) -> Bool {
-    let index = index(of: id)
+    let index = self.index(of: id)
     guard id.number <= channels[index].handled.number else { return false }
     while let first = channels[index].stored.first, first.number <= id.number {
       channels[index].stored.removeFirst()
@@ -59,15 +59,20 @@ struct ChannelBuffers: Sendable {
 
   /// Keeps a channel copy until the master's arrives. A channel resends after a reconnection.
   mutating func buffer(_ copy: ChannelCopy) {
-    let index = index(of: copy.id)
+    let index = self.index(of: copy.id)
     guard copy.id.number > channels[index].buffered.last?.id.number ?? 0 else { return }
     channels[index].buffered.append(copy)
     bytes += copy.payload.count
   }
 
+  mutating func isHandled(_ id: PublishID) -> Bool {
+    let index = self.index(of: id)
+    return id.number <= channels[index].handled.number
+  }
+
   /// Notes that this node handles a publish as the master.
   mutating func markHandled(_ id: PublishID) {
-    let index = index(of: id)
+    let index = self.index(of: id)
     channels[index].handled.number = max(channels[index].handled.number, id.number)
   }
 
@@ -75,7 +80,7 @@ struct ChannelBuffers: Sendable {
   mutating func match(
     _ id: PublishID, _ message: MirroredMessage?, into actions: inout [MirrorAction]
   ) {
-    let index = index(of: id)
+    let index = self.index(of: id)
     channels[index].handled.number = max(channels[index].handled.number, id.number)
     while let copy = channels[index].buffered.first, copy.id.number <= id.number {
       channels[index].buffered.removeFirst()

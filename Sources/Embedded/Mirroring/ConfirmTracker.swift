@@ -21,7 +21,7 @@ package struct ConfirmTracker: Sendable {
 
   /// Where publishes go.
   package private(set) var route = MirrorRoute(master: nil)
-  /// The nodes of the route.
+  /// The nodes of the route that take publishes.
   package private(set) var destinations: [UInt32] = []
   /// Every node that has been a destination. Confirms wait for the first 64.
   private var slots: [UInt32] = []
@@ -50,7 +50,7 @@ package struct ConfirmTracker: Sendable {
   package mutating func answer(
     _ numbers: ClosedRange<UInt64>, from node: UInt32, isConfirmed: Bool
   ) -> [Outcome] {
-    let bit = bit(of: node)
+    let bit = self.bit(of: node)
     var settled: [Outcome] = []
     var index = entries.partitionPoint { $0.outcome.number < numbers.lowerBound }
     while index < entries.count, entries[index].outcome.number <= numbers.upperBound {
@@ -77,11 +77,12 @@ package struct ConfirmTracker: Sendable {
   package mutating func reroute(_ new: MirrorRoute) -> (settled: [Outcome], added: [UInt32]) {
     let old = destinations
     route = new
-    destinations = new.nodes
+    let nodes = new.nodes
+    destinations = nodes.filter { !new.joining.contains($0) }
     let added = destinations.filter { !old.contains($0) }
-    for node in added where !slots.contains(node) { slots.append(node) }
+    for node in nodes where !slots.contains(node) { slots.append(node) }
     let previous = everyone
-    everyone = destinations.reduce(0) { $0 | bit(of: $1) }
+    everyone = nodes.reduce(UInt64(0)) { $0 | bit(of: $1) }
     var settled: [Outcome] = []
     for index in entries.indices where entries[index].awaited != 0 {
       entries[index].awaited = (entries[index].awaited & everyone) | (everyone & ~previous)

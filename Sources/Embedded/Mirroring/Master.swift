@@ -79,7 +79,7 @@ struct Master: Sendable {
     var rest = unsent.instructions[...]
     while !rest.isEmpty, !followers.isEmpty {
       let start = unsent.end - UInt64(rest.count)
-      let part = Self.take(from: &rest, limit: .max) { instruction in
+      let part = Self.take(from: &rest, limit: .max) { (instruction) -> Int in
         guard case .publish(_, let message) = instruction else { return 0 }
         return message.payload.count
       }

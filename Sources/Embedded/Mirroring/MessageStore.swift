@@ -16,7 +16,8 @@ struct MessageStore: Sendable {
   mutating func insert(_ message: MirroredMessage) {
     if let last = messages.last, last.number >= message.number {
       _ = remove(message.number...message.number)
-      messages.insert(message, at: messages.partitionPoint { $0.number < message.number })
+      let index = messages.partitionPoint { $0.number < message.number }
+      messages.insert(message, at: index)
     } else {
       messages.append(message)
     }
@@ -65,7 +66,7 @@ extension RandomAccessCollection where Index == Int {
 
 extension [ClosedRange<UInt64>] {
   /// Appends a number, extending the last range if it is adjacent.
-  mutating func appendNumber(_ number: UInt64) {
+  package mutating func appendNumber(_ number: UInt64) {
     if let last, last.upperBound + 1 == number {
       self[count - 1] = last.lowerBound...number
     } else {

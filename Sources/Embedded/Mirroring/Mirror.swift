@@ -52,7 +52,7 @@ struct Mirror: Sendable {
   }
 
   /// Stores a batch of a synchronisation, which begins with a purge.
-  mutating func store(
+  mutating func receive(
     batch: [MirroredMessage], isLast: Bool, purges: Bool, into actions: inout [MirrorAction]
   ) {
     guard isSyncing || missing > 0 else { return }

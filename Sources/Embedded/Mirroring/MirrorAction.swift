@@ -16,18 +16,18 @@ package enum MirrorAction: Hashable, Sendable {
   /// Start serving the queue with these messages, which are already stored, and then enqueue the
   /// buffered publishes. All count as redelivered.
   case serve([MirroredMessage], buffered: [ChannelCopy])
-  case event(MirrorEvent)
+  case event(ReplicaEvent)
 }
 
 /// What a log reader or a checker needs to explain a loss.
-package enum MirrorEvent: Hashable, Sendable {
+package enum ReplicaEvent: Hashable, Sendable {
   /// This mirror became the master without `missing` messages. Candidates are oldest first.
   case promoted(missing: Int, candidates: [MirrorCandidate])
   /// No replica was running, and this one became the master with its stored messages.
   case recovered
   case discarded(DiscardReason, [MirroredMessage])
-  /// This node became a mirror that lacks `missing` messages.
-  case joined(master: UInt32, missing: Int)
+  /// This node became a mirror that holds `depth` messages and lacks `missing`.
+  case joined(master: UInt32, depth: Int, missing: Int)
   /// The master lost a mirror. With none remaining it confirms alone.
   case mirrorLost(node: UInt32, remaining: Int)
   case syncStarted(mirrors: [UInt32], messages: Int)

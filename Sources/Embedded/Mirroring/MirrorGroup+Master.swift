@@ -2,7 +2,7 @@
 extension MirrorGroup {
   /// Whether any node is known to have mirrored the queue.
   package var hasHistory: Bool {
-    status.view.epoch > 0 || peers.up.contains { peers[$0].status?.view.epoch ?? 0 > 0 }
+    status.view.epoch > 0 || peers.up.contains { (peers[$0].status?.view.epoch ?? 0) > 0 }
   }
 
   /// Makes this node's classic queue of `depth` messages the first master.
@@ -26,6 +26,11 @@ extension MirrorGroup {
     master?.append(instruction)
   }
 
+  /// Ends the master's handling of a publish. Unless it was recorded, it counts as rejected.
+  package mutating func finishPublish(_ id: PublishID) {
+    if !channels.isHandled(id) { record(.reject(id)) }
+  }
+
   /// Sends the recorded instructions and applies the policy.
   ///
   /// The node must have carried out all earlier actions. `messages` lists the master's queue in
@@ -35,16 +40,16 @@ extension MirrorGroup {
     announce()
     guard master != nil, !isSyncing else { return }
     master?.multicast(into: &actions)
-    if let heir = heir() { return handOver(to: heir, messages: messages()) }
-    let allowed = status.view.mirrors.filter(allows).prefix(policy?.maximumMirrors ?? 0)
+    if let heir = chooseHeir() { return handOver(to: heir, messages: messages()) }
+    let allowed = status.view.mirrors.filter { allows($0) }.prefix(policy?.maximumMirrors ?? 0)
     for member in status.view.mirrors where !allowed.contains(member) { removeMirror(member) }
     announce()
-    admit(
-      peers.up.filter { peer in
-        guard let other = peers[peer].status else { return false }
-        return other.role == .idle && other.isRunning && other.view.master == node
-          && other.view.epoch == status.view.epoch
-      })
+    let available = peers.up.filter { peer in
+      guard let other = peers[peer].status else { return false }
+      return other.role == .idle && other.isRunning && other.view.master == node
+        && other.view.epoch == status.view.epoch
+    }
+    admit(available)
     guard master?.wantsSync == true else { return }
     master?.wantsSync = false
     let view = status.view
@@ -60,7 +65,7 @@ extension MirrorGroup {
 
   /// The synchronised mirror to which the queue moves, on request or because the policy omits the
   /// master's node.
-  private func heir() -> UInt32? {
+  private func chooseHeir() -> UInt32? {
     let view = status.view
     if let heir = master?.heir, view.synchronised.contains(heir) { return heir }
     guard policy != nil, !allows(node) else { return nil }

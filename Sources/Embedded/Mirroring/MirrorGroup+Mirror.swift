@@ -21,12 +21,13 @@ extension MirrorGroup {
     channels = ChannelBuffers(handled: handled)
     mirror = Mirror(store: stored, position: position, missing: depth, joined: view.version)
     stored = MessageStore()
-    actions.append(.event(.joined(master: view.master, missing: depth)))
+    actions.append(.event(.joined(master: view.master, depth: self.depth, missing: depth)))
   }
 
   mutating func handleMulticast(_ segment: MulticastSegment, stable: UInt64, from peer: UInt32) {
     guard follows(peer) else { return }
     guard mirror?.apply(segment, &channels, into: &actions) == true else {
+      send(.leave, to: peer)
       discard(.excluded)
       return review()
     }
@@ -41,7 +42,7 @@ extension MirrorGroup {
     guard follows(peer) else { return }
     // M14: the old messages stay.
     let purges = !planted.contains(.keepOnRejoin)
-    mirror?.store(batch: batch, isLast: isLast, purges: purges, into: &actions)
+    mirror?.receive(batch: batch, isLast: isLast, purges: purges, into: &actions)
     reportSynchronised()
     actions.append(.sendWhenDurable(.syncAck(number), to: peer))
   }
@@ -123,7 +124,7 @@ extension MirrorGroup {
   }
 
   private mutating func promote(
-    followers: [(node: UInt32, flush: MirrorFlush)], event: MirrorEvent
+    followers: [(node: UInt32, flush: MirrorFlush)], event: ReplicaEvent
   ) {
     guard let log = mirror?.log else { return }
     let messages = self.messages

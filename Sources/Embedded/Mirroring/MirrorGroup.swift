@@ -47,25 +47,28 @@ package struct MirrorGroup: Sendable {
   /// Where this node's channels publish; nil if no master has ever been known.
   package var route: MirrorRoute? {
     let view = status.view
-    guard view.epoch > 0 else { return nil }
+    guard hasHistory else { return nil }
     let hasMaster =
       switch status.role {
       case .master: true
       case .mirror: absent == nil
-      case .idle: peers[view.master].status?.role == .master
+      case .idle: view.epoch > 0 && peers[view.master].status?.role == .master
       case .stopped: false
       }
-    let mirrors = view.mirrors.filter { member in
-      if member == node { return status.role == .mirror }
-      if hasMaster { return peers[member].isUp }
-      let role = peers[member].status?.role
-      return role == .mirror || role == .master
+    var route = MirrorRoute(master: hasMaster ? view.master : nil)
+    for member in view.mirrors where member == node || peers[member].isUp {
+      let role = member == node ? status.role : peers[member].status?.role
+      let hasReplica = role == .mirror || role == .master
+      if hasReplica || hasMaster { route.mirrors.append(member) }
+      if !hasReplica, hasMaster { route.joining.append(member) }
     }
-    return MirrorRoute(master: hasMaster ? view.master : nil, mirrors: mirrors)
+    return route
   }
 
   /// Whether a synchronisation blocks the queue.
   package var isSyncing: Bool { master?.isSyncing ?? false }
+  /// Whether this node's replica holds all of the master's messages.
+  package var isSynchronised: Bool { master != nil || mirror?.missing == 0 }
   /// The messages of a mirror or a stopped replica.
   package var messages: [MirroredMessage] { Array(mirror?.store.messages ?? stored.messages) }
   /// How many messages this node's replica holds.
@@ -88,6 +91,14 @@ package struct MirrorGroup: Sendable {
     review()
   }
 
+  /// Takes the messages of a classic queue whose first status never reached the disk.
+  package mutating func adopt(_ messages: [MirroredMessage]) {
+    guard status.role == .idle, !messages.isEmpty else { return }
+    if status.view.epoch == 0 { status.view.master = node }
+    status.role = .stopped
+    stored = MessageStore(messages)
+  }
+
   /// Lets the node take part. A stopped replica then rejoins or recovers.
   package mutating func start() {
     guard !status.isRunning else { return }
@@ -107,6 +118,7 @@ package struct MirrorGroup: Sendable {
       }
       leave(keeping: MessageStore(messages))
     } else if let store = mirror?.store {
+      send(.leave, to: status.view.master)
       leave(keeping: store)
     }
     review()
@@ -167,6 +179,7 @@ package struct MirrorGroup: Sendable {
     case .exclude: if absent != nil { discard(.excluded) }
     case .takeover(let view, let segment): handleTakeover(view, segment)
     case .request(let request): handleRequest(request)
+    case .declined: return
     }
     review()
   }
@@ -217,7 +230,7 @@ package struct MirrorGroup: Sendable {
   mutating func announce() {
     guard status != announced else { return }
     announced = status
-    actions.append(.writeStatus(status))
+    if status.view.epoch > 0 { actions.append(.writeStatus(status)) }
     for peer in peers.up { send(.status(status), to: peer) }
   }
 
@@ -240,7 +253,6 @@ package struct MirrorGroup: Sendable {
 
   /// Turns a running replica into a stopped one.
   mutating func leave(keeping store: MessageStore) {
-    if status.role == .mirror { send(.leave, to: status.view.master) }
     for copy in channels.takeBuffered() { actions.append(.decline(copy.id)) }
     channels = ChannelBuffers()
     stored = store

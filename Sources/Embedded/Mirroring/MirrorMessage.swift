@@ -142,4 +142,6 @@ package enum MirrorMessage: Hashable, Sendable {
   case takeover(MirrorView, MulticastSegment)
   /// For the master.
   case request(MirrorRequest)
+  /// For a channel: the sender will not confirm this publish.
+  case declined(PublishID)
 }

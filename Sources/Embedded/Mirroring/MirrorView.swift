@@ -53,6 +53,8 @@ package struct MirrorRoute: Hashable, Sendable {
   package var master: UInt32?
   /// The reachable mirrors.
   package var mirrors: [UInt32]
+  /// The mirrors that have not started yet. Confirms wait for them, and their copies follow.
+  package var joining: [UInt32] = []
 
   /// A route.
   package init(master: UInt32?, mirrors: [UInt32] = []) {

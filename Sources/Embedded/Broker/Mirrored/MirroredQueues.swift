@@ -1,0 +1,70 @@
+import Environment
+import Mirroring
+
+/// This node's part in a queue that is or has been mirrored.
+///
+/// A master is an ordinary `PlainHome` whose changes are recorded in `group`.
+struct MirroredQueue: Sendable {
+  let id: UInt32
+  var group: MirrorGroup
+  /// The route that this node's links use; nil until a master is known.
+  var route: MirrorRoute?
+  /// Since when mirrors have been reachable, but no master.
+  var masterlessSince: Instant?
+  /// The orders that wait for the end of a synchronisation.
+  var deferred: [QueueOrder] = []
+  var isDirty = false
+
+  init(id: UInt32, group: MirrorGroup) {
+    self.id = id
+    self.group = group
+    route = group.route
+  }
+}
+
+/// The mirrored queues that a node knows, sorted by id.
+struct MirroredQueues: RandomAccessCollection, Sendable {
+  private var all: [MirroredQueue] = []
+  private var dirty: [UInt32] = []
+  /// Collected only if `NodeConfiguration.recordsMirrorEvents` is set.
+  var events: [MirrorEvent] = []
+
+  var startIndex: Int { 0 }
+  var endIndex: Int { all.count }
+
+  /// Yields the queue in place: a getter and setter would copy its messages on every change.
+  subscript(place: Int) -> MirroredQueue {
+    _read { yield all[place] }
+    _modify { yield &all[place] }
+  }
+
+  /// The bytes that count towards the memory limit, besides those of masters.
+  var footprint: Int { all.reduce(0) { $0 + $1.group.bytes } }
+
+  func place(of id: UInt32) -> Int? {
+    let place = all.firstPlace { $0.id < id }
+    return place < all.count && all[place].id == id ? place : nil
+  }
+
+  /// Nil for a queue that has never had a master.
+  func route(of id: UInt32) -> MirrorRoute? { place(of: id).flatMap { all[$0].route } }
+
+  /// Adds a queue and returns its place.
+  mutating func add(_ queue: MirroredQueue) -> Int {
+    precondition(place(of: queue.id) == nil, "queue \(queue.id) is mirrored twice")
+    let position = all.firstPlace { $0.id < queue.id }
+    all.insert(queue, at: position)
+    return position
+  }
+
+  mutating func remove(at place: Int) { all.remove(at: place) }
+
+  /// Schedules a flush of the queue at `place`.
+  mutating func markDirty(_ place: Int) {
+    guard !all[place].isDirty else { return }
+    all[place].isDirty = true
+    dirty.append(all[place].id)
+  }
+
+  mutating func popDirty() -> UInt32? { dirty.popLast() }
+}
