@@ -35,6 +35,10 @@ package struct PlainQueue: Sendable {
   var consumers: Consumers
   /// The consumer that is to be alone.
   var exclusive: ConsumerID?
+  /// Whether it is a master, and reports its changes in `PlainOutput.changes`.
+  var isMirrored = false
+  /// Whether new messages count as redelivered, as those that a promoted mirror had buffered.
+  var marksRedelivered = false
 
   /// An empty queue.
   package init(settings: PlainSettings, limits: QueueLimits = QueueLimits()) {
