@@ -9,6 +9,8 @@ package struct PlainOutput: Hashable, Sendable {
   package private(set) var records: [JournalRecord] = []
   /// To be done when the records are durable.
   package private(set) var held: [QueueEffect] = []
+  /// For the mirrors of a master, in order.
+  var changes: [MasterChange] = []
 
   /// Nothing.
   package init() {}
