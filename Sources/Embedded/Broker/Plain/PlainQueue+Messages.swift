@@ -18,7 +18,9 @@ extension PlainQueue {
     nextNumber += 1
     var message = message
     message.isRecorded = isPersistent && settings.isDurable
+    if marksRedelivered { message.returns = 1 }
     ready.append(message)
+    if isMirrored { output.changes.append(.enqueued(message, session, sequence: sequence)) }
     let confirm = QueueEffect.confirm(session, sequence: sequence)
     if message.isRecorded {
       output.record(message, of: settings.group, then: confirm)
@@ -55,6 +57,7 @@ extension PlainQueue {
   /// After this no start of the node brings the message back.
   mutating func forget(_ message: QueuedMessage, _ output: inout PlainOutput) {
     if message.isRecorded { output.forget(message.number, of: settings.group) }
+    if isMirrored { output.changes.append(.removed(message)) }
   }
 
   /// Parts with a message that nobody has acknowledged.
