@@ -1,3 +1,4 @@
+import Mirroring
 import Raft
 
 /// Mistakes that a node makes on purpose; each is asked for at exactly one place.
@@ -17,6 +18,15 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
   /// M8: snapshots lack what consumers hold.
   package static let snapshotWithoutHeld = Self(rawValue: 1 << 18)
 
+  /// M12: an ack of the old master's delivery removes the new master's delivery of that number.
+  package static let staleAcks = Self(rawValue: 1 << 20)
+  /// M13: the youngest mirror is promoted, whatever `ha-promote-on-failure` says.
+  package static let promoteYoungest = Self(rawValue: 1 << 24)
+  /// M14: a replica keeps its old messages when it rejoins.
+  package static let keepOnRejoin = Self(rawValue: 1 << 25)
+  /// M15: a promoted mirror confirms its buffered publishes without enqueuing them.
+  package static let dropBufferedPublishes = Self(rawValue: 1 << 26)
+
   /// Every node keeps every plain queue.
   package static let homeEverywhere = Self(rawValue: 1 << 19)
 
@@ -24,13 +34,17 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
   package static let named: [(name: String, bug: PlantedBugs)] = {
     let own: [(name: String, bug: PlantedBugs)] = [
       ("M1", .confirmBeforeCommit), ("M2", .confirmBeforeSync), ("M8", .snapshotWithoutHeld),
-      ("any-home", .homeEverywhere),
+      ("M12", .staleAcks), ("M13", .promoteYoungest), ("M14", .keepOnRejoin),
+      ("M15", .dropBufferedPublishes), ("any-home", .homeEverywhere),
     ]
     let ofRaft = PlantedRaftBugs.named.map {
       (name: $0.name, bug: Self(rawValue: UInt32($0.bug.rawValue)))
     }
     return (own + ofRaft).sorted { ($0.name.count, $0.name) < ($1.name.count, $1.name) }
   }()
+
+  /// Those of mirror groups, which are the top byte.
+  var ofMirroring: PlantedMirrorBugs { PlantedMirrorBugs(rawValue: UInt8(rawValue >> 24)) }
 
   /// Those that members of groups make.
   var ofRaft: PlantedRaftBugs { PlantedRaftBugs(rawValue: UInt16(truncatingIfNeeded: rawValue)) }
