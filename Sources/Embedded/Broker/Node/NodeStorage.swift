@@ -1,3 +1,4 @@
+import Mirroring
 import Raft
 
 /// A node's journal, what was recovered from it, and what waits for it to be durable.
@@ -8,6 +9,8 @@ struct NodeStorage: Sendable {
     case written(group: UInt32, WriteNumber)
     /// A plain queue has a message.
     case effect(queue: UInt32, QueueEffect)
+    /// A mirror has stored what a message to `node` reports.
+    case mirror(queue: UInt32, MirrorMessage, node: UInt32)
     /// All is written, for who wants to end the node; then so is the proof of it.
     case unsealed(ControlNumber)
     case sealed(ControlNumber)
