@@ -30,6 +30,7 @@ extension BrokerNode {
         if place + 1 < promises.count, case .written(group, _) = promises[place + 1] { continue }
         drive(group, .persisted(upTo: write))
       case .effect(let queue, let effect): tell(effect, of: queue)
+      case .mirror(let queue, let message, let node): post(.mirror(queue: queue, message), to: node)
       case .unsealed(let number):
         var actions: [JournalAction] = []
         storage.journal.seal(into: &actions)
