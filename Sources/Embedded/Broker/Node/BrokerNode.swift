@@ -27,6 +27,7 @@ package struct BrokerNode: Sendable {
   var alarms: Alarms
   var metadata = Metadata()
   var hosted = HostedQueues()
+  var mirrored = MirroredQueues()
   var clients = Clients()
   var sessions = Sessions()
   var deadLetters = DeadLetters()
@@ -84,6 +85,7 @@ package struct BrokerNode: Sendable {
     nextTick = nextTending
     if own == nil, ownRecord != nil { halt(cannotDecode: "the node's identity") }
     recallDisks()
+    recoverMirrorGroups()
     begin(isKnown: own != nil)
     finishTurn()
     stopIfDamaged(discardingFrom: 0)
@@ -200,6 +202,8 @@ package struct BrokerNode: Sendable {
         talk(to: client)
       } else if hosted.hasApplied {
         tellApplied()
+      } else if let queue = mirrored.popDirty() {
+        flushMirrorGroup(queue)
       } else {
         break
       }
