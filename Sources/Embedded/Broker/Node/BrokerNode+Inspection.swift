@@ -95,8 +95,10 @@ extension BrokerNode {
       digest: QuorumQueue(state).digest())
   }
 
-  /// The plain queues that have their home here, by name.
-  package var plainQueues: [String] { hosted.homes.map { name(of: $0.id) } }
+  /// The unmirrored classic queues that have their home here, by name.
+  package var plainQueues: [String] {
+    hosted.homes.filter { !$0.queue.isMirrored }.map { name(of: $0.id) }
+  }
 }
 
 extension MemberReport {
