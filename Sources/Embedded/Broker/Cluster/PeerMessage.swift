@@ -1,3 +1,4 @@
+import Mirroring
 import Raft
 
 /// What nodes tell each other.
@@ -26,6 +27,8 @@ enum PeerMessage: Sendable {
   case counted(question: UInt64, messages: UInt32, consumers: UInt32)
   /// Let another node lead a queue.
   case handOver(queue: UInt32, to: UInt32)
+  /// For a mirror group, or for a channel that publishes to it.
+  case mirror(queue: UInt32, MirrorMessage)
   /// What the sender is short of, or that it no longer is.
   case short(Shortage?)
   /// For the home of a plain queue.
