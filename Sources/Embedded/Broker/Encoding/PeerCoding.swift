@@ -56,6 +56,9 @@ extension WireWriter {
       octet(11)
       long(queue)
       long(node)
+    case .mirror(let queue, let message):
+      octet(15)
+      mirrorMessage(message, of: queue)
     case .short(let shortage):
       octet(12)
       octet(shortage?.rawValue ?? 0)
@@ -188,6 +191,7 @@ extension WireReader {
     case 11:
       let queue = try long()
       return .handOver(queue: queue, to: try long())
+    case 15: return try .mirror(queue: long(), mirrorMessage())
     case 12: return .short(Shortage(rawValue: try octet()))
     case 13:
       return try .delete(
