@@ -157,6 +157,9 @@ extension QueueOrder {
     }
   }
 
+  /// Whether encoded bytes are a publish.
+  static func isPublish(_ bytes: [UInt8]) -> Bool { bytes[8] == Kind.enqueue.rawValue }
+
   /// Whose order it is.
   static func session(of bytes: [UInt8]) -> SessionID {
     guard bytes.count >= 29 else { return .none }
