@@ -86,7 +86,8 @@ extension BrokerNode {
     case .leads(let queue, let term, let isLeading):
       hearLeader(node, of: queue, term: term, isLeading: isLeading)
     case .order(let queue, let bytes): take(bytes, for: queue, from: node)
-    case .event(let queue, let event): hear(event, of: queue)
+    case .event(let queue, let event): handleQueueEvent(event, of: queue, from: node)
+    case .mirror(let queue, let message): handleMirrorMessage(message, of: queue, from: node)
     case .recall(let queue, let consumer, let first):
       recall(from: first, by: consumer, of: queue, for: node)
     case .count(let queue, let question): count(queue, question, for: node)
