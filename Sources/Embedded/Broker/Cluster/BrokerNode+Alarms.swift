@@ -17,7 +17,7 @@ enum Shortage: UInt8, Sendable {
 /// Publishers wait while any node is short of something, since their messages may go to any.
 extension BrokerNode {
   /// The bytes that count towards the memory limit.
-  private var memoryUse: Int { hosted.footprint + letterBytes }
+  private var memoryUse: Int { hosted.footprint + mirrored.footprint + letterBytes }
 
   /// Frees Raft logs if they are large or memory is short, then raises or clears the memory alarm.
   /// Publishers go on when a fifth is free.
