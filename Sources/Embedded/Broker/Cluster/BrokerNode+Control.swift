@@ -12,6 +12,7 @@ extension BrokerNode {
     tendCouncil()
     if metadata.isReady { removeAbandonedQueues() } else { reviewReadiness() }
     tendLinks()
+    for place in mirrored.indices { reroute(at: place) }
     expireDeletes()
     retryRejectedCommands()
     tendLetters()
@@ -90,14 +91,19 @@ extension BrokerNode {
         replica = ReplicaReport(term: 0, applied: 0, ready: view.messageCount, held: 0, digest: nil)
       }
     }
-    return QueueReport(
+    var report = QueueReport(
       name: queue.name, type: queue.type, leader: master, members: members, replica: replica,
       policy: queue.policy?.name, mirroring: queue.mirrorPolicy == nil ? nil : mirrors,
       isDurable: queue.declaration.durable,
       isAutoDelete: queue.declaration.autoDelete, isExclusive: queue.owner != nil)
+    addMirroring(to: &report, of: queue.id)
+    return report
   }
 
   private mutating func transfer(_ name: String, to heir: String) -> ControlAnswer {
+    if let queue = metadata.catalogue.queue(named: name), queue.mirrorPolicy != nil {
+      return transferMaster(of: queue, to: heir)
+    }
     guard let queue = metadata.catalogue.queue(named: name), queue.type == .quorum else {
       return .refused("there is no quorum queue '\(name)'")
     }
@@ -130,6 +136,7 @@ extension BrokerNode {
     }
     shutdown.begin(number, at: now)
     tellClients(.closed(.forced("broker forced connection closure with reason 'shutdown'")))
+    stopMirrorGroups(isGraceful: true)
     for id in led {
       let heir = metadata.catalogue.queue(id)?.nodes.first { $0 != self.number && isUp($0) }
       if let heir { handOver(id, to: heir) }
