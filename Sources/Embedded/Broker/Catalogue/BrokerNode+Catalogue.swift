@@ -126,6 +126,7 @@ extension BrokerNode {
     let new = metadata.catalogue.queues
     for queue in old where differs(queue, from: new) { remove(queue) }
     applyChangedPolicies(since: old)
+    reviewMirroring()
     if metadata.isReady { eraseDeletedQueues() }
     postToAll(.catalogueApplied(metadata.applied))
     startGroups()
@@ -207,7 +208,8 @@ extension BrokerNode {
   /// Removes the transient queues of a node that cannot be reached.
   mutating func endNode(_ node: UInt32) {
     guard metadata.council?.role == .leader else { return }
-    let ids = metadata.catalogue.queues.filter { $0.isTransient && $0.nodes == [node] }.map(\.id)
+    let queues = metadata.catalogue.queues.filter { $0.isTransient && $0.nodes == [node] }
+    let ids = queues.map(\.id).filter { mirrored.route(of: $0) == nil }
     if !ids.isEmpty { change(.removeQueues(ids), then: .nothing) }
   }
 
