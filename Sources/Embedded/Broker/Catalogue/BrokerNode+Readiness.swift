@@ -12,6 +12,7 @@ extension BrokerNode {
     log(.info, "\(configuration.name) is ready")
     eraseDeletedQueues()
     applyAllPolicies()
+    reviewMirroring()
     routeWaitingLetters()
     for (client, request) in clients.takeDeferred() { take(request, of: client) }
   }
@@ -43,7 +44,7 @@ extension BrokerNode {
     for queue in metadata.catalogue.queues where queue.isTransient && queue.nodes == [number] {
       // A queue lives where it was declared, and no client gets in before the node is ready.
       let isInUse = queue.owner.map { connections.contains($0) } ?? metadata.hasBeenReady
-      if !isInUse { ids.append(queue.id) }
+      if !isInUse, mirrored.route(of: queue.id) == nil { ids.append(queue.id) }
     }
     return ids
   }
