@@ -32,7 +32,9 @@ extension BrokerNode {
       post(.resend(session), of: queue)
     case .confirm(let session, let sequence):
       // Those of quorum queues are told with all other orders.
-      if hosted.homes.place(of: queue) != nil { hosted.noteApplied(sequence, of: session, queue) }
+      if hosted.homes.place(of: queue) != nil || mirrored.place(of: queue) != nil {
+        hosted.noteApplied(sequence, of: session, queue)
+      }
     case .refused(let session, let sequence): post(.refused(session, sequence), of: queue)
     case .acceptPublishes(let session, let isAccepting):
       post(.accepts(session, isAccepting), of: queue)
@@ -88,6 +90,7 @@ extension BrokerNode {
     if let due = hosted.homes[place].queue.nextTimeout { wake(at: due) }
     var mark = storage.journal.last
     for record in output.records { mark = storage.journal.append(record) }
+    if !output.changes.isEmpty { multicast(output, of: command, home) }
     for effect in output.effects { tell(effect, of: home) }
     for effect in output.held { hold(.effect(queue: home, effect), until: mark) }
   }
