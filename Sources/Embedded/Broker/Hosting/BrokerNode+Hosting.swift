@@ -9,14 +9,12 @@ extension BrokerNode {
     let isPlanted = queue.type == .classic && configuration.planted.contains(.homeEverywhere)
     guard queue.nodes.contains(number) || isPlanted else { return }
     let found = storage.takeRecovered(queue.id)
-    let isSingle = queue.declaration.arguments["x-single-active-consumer"] == true
     switch queue.type {
     case .classic:
       guard hosted.homes.place(of: queue.id) == nil else { return }
-      var settings = PlainSettings(group: queue.id)
-      settings.isDurable = queue.declaration.durable
-      settings.hasSingleActiveConsumer = isSingle
-      settings.endsWithConsumers = queue.declaration.autoDelete
+      // The group of a mirrored queue has its messages, and decides where the master is.
+      guard found != nil || mirrored.route(of: queue.id) == nil else { return }
+      let settings = PlainSettings(queue)
       var stored = found ?? RecoveredGroup(group: queue.id)
       stored.convertExpiries(at: now)
       let plain = PlainQueue(settings: settings, limits: self.limits(of: queue), recovered: stored)
@@ -25,7 +23,7 @@ extension BrokerNode {
     case .quorum:
       guard hosted.replicas.place(of: queue.id) == nil else { return }
       var settings = QuorumSettings()
-      settings.hasSingleActiveConsumer = isSingle
+      settings.hasSingleActiveConsumer = queue.hasSingleActiveConsumer
       let limits = QueueLimits(startOfQuorumLog: queue.declaration.arguments)
       add(queue, QuorumQueue(settings: settings, limits: limits), found)
     }
@@ -76,6 +74,7 @@ extension BrokerNode {
     if hosted.remove(queue.id) {
       _ = storage.journal.append(JournalRecord(group: queue.id, .removal))
     }
+    removeMirrorGroup(queue.id)
     leaders[queue.id] = nil
     metadata.declaredAt[queue.id] = nil
     endLinks(to: queue.id)
@@ -83,6 +82,10 @@ extension BrokerNode {
 
   /// Takes an order of a session, for a queue that lives or is led here.
   mutating func take(_ bytes: [UInt8], for queue: UInt32, from node: UInt32) {
+    if let place = mirrored.place(of: queue) {
+      if let order = try? QueueOrder(bytes) { handleMirroredOrder(order, at: place) }
+      return
+    }
     switch hosted.location(of: queue) {
     case .home?:
       if let order = try? QueueOrder(bytes) { take(order, home: queue) }
@@ -154,6 +157,21 @@ extension BrokerNode {
     else { return }
     hosted.replicas[place].isTimeoutAsked = true
     propose(.timeout, to: id)
+  }
+}
+
+extension Catalogue.Queue {
+  fileprivate var hasSingleActiveConsumer: Bool {
+    declaration.arguments["x-single-active-consumer"] == true
+  }
+}
+
+extension PlainSettings {
+  init(_ queue: Catalogue.Queue) {
+    self.init(group: queue.id)
+    isDurable = queue.declaration.durable
+    hasSingleActiveConsumer = queue.hasSingleActiveConsumer
+    endsWithConsumers = queue.declaration.autoDelete
   }
 }
 
