@@ -164,15 +164,19 @@ extension BrokerNode {
       let isKnown = hosted.replicas[place].queue.sessions.contains { $0.id.node == node }
       if isKnown { propose(.nodeDown(node), to: id) }
     }
-    for place in hosted.homes.indices {
-      let consumers = hosted.homes[place].queue.consumers.members.map(\.id)
-      var last: SessionID?
-      for id in consumers where id.session.node == node {
-        if id.session != last { order(.close(id.session), home: hosted.homes[place].id) }
-        last = id.session
-      }
-    }
+    for id in hosted.homes.map(\.id) { closeConsumers(on: node, of: id) }
     abandonLinks(toHomesOn: node)
+  }
+
+  /// Closes a node's sessions at a classic queue, which requeues what their consumers hold.
+  mutating func closeConsumers(on node: UInt32, of queue: UInt32) {
+    guard let place = hosted.homes.place(of: queue) else { return }
+    let consumers = hosted.homes[place].queue.consumers.members.map(\.id)
+    var last: SessionID?
+    for id in consumers where id.session.node == node {
+      if id.session != last { order(.close(id.session), home: queue) }
+      last = id.session
+    }
   }
 
   /// A consumer's session lacks what the queue handed out from a number on.
