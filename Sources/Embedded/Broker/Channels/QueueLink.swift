@@ -1,4 +1,5 @@
 import Environment
+import Mirroring
 
 /// What one channel has to do with one queue, which may live anywhere.
 ///
@@ -36,19 +37,28 @@ struct QueueLink: Sendable {
     var last: UInt64 = 0
     /// Whether it waits for what got lost on the way.
     var isRecalling = false
+    /// Its settings, for the next master of a mirrored queue.
+    var prefetch: UInt32 = 0
+    var priority: Int32 = 0
+    var isExclusive = false
+    var cancelsOnFailover = false
+    /// Whether it was attached to a new master without its client's knowledge.
+    var isReattached = false
   }
 
   /// How many orders are under way at one time; the rest waits here.
   static let window = 1_024
 
   let queue: UInt32
-  /// The only node of a plain queue; nil for a quorum queue.
-  let home: UInt32?
+  /// The node of a classic queue or of its last known master; nil for a quorum queue.
+  var home: UInt32?
+  /// The replicas that publishes wait for; nil unless the queue is or has been mirrored.
+  var confirms: ConfirmTracker?
   private(set) var lastNumber: UInt64 = 0
   private(set) var lastPublish: UInt64 = 0
   private(set) var lastConsumer: UInt32 = 0
   private var orders = NumberedDeque<Order>()
-  private var sentUpTo: UInt64 = 0
+  private(set) var sentUpTo: UInt64 = 0
   private var inFlight = 0
   /// How many bytes all orders have that wait.
   private(set) var bytes = 0
@@ -152,6 +162,36 @@ struct QueueLink: Sendable {
       _ = finish(order.number...order.number)
     }
   }
+
+  /// Starts to track confirms when the queue becomes mirrored. Those in flight wait for its home.
+  mutating func trackConfirms() {
+    guard confirms == nil else { return }
+    var tracker = ConfirmTracker(route: MirrorRoute(master: home))
+    for order in all where order.number <= sentUpTo {
+      if case .publish = order.purpose { tracker.track(order.number) }
+    }
+    confirms = tracker
+  }
+
+  /// The waiting orders among `numbers` that are not publishes.
+  func requests(in numbers: ClosedRange<UInt64>) -> [UInt64] {
+    var requests: [UInt64] = []
+    for (number, order) in orders.elements(from: numbers.lowerBound) {
+      guard number <= numbers.upperBound else { break }
+      if case .publish = order.purpose { continue }
+      requests.append(number)
+    }
+    return requests
+  }
+
+  /// Forgets all orders but publishes, and returns what they were for.
+  mutating func takeRequests() -> [Purpose] {
+    var purposes: [Purpose] = []
+    for number in requests(in: 0...UInt64.max) { purposes += finish(number...number) }
+    return purposes
+  }
+
+  func encodedOrder(_ number: UInt64) -> [UInt8]? { orders[number]?.bytes }
 
   /// The first order that is meant, if it waits.
   func first(where isMeant: (Order) -> Bool) -> Order? {
