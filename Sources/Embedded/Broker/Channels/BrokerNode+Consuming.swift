@@ -20,10 +20,12 @@ extension BrokerNode {
     if request.noAck { prefetch = UInt32(QueueLink.window) }
     let number = sessions[session].links[link].nextConsumer()
     let id = ConsumerID(session: sessions[session].id, number: number)
-    sessions[session].links[link].consumers.append(
-      QueueLink.Consumer(
-        number: number, consumer: subscription.consumer, noAck: request.noAck))
     let priority = Int32(clamping: request.arguments["x-priority"]?.integer ?? 0)
+    let consumer = QueueLink.Consumer(
+      number: number, consumer: subscription.consumer, noAck: request.noAck, prefetch: prefetch,
+      priority: priority, isExclusive: request.exclusive,
+      cancelsOnFailover: request.arguments["x-cancel-on-ha-failover"] == true)
+    sessions[session].links[link].consumers.append(consumer)
     order(
       .consume(id, prefetch: prefetch, priority: priority),
       .consume(question, consumer: subscription.consumer), session, link,
