@@ -1,5 +1,6 @@
 import AMQP
 import AMQPServer
+import Mirroring
 
 /// Publishes, from channels to queues and back to confirms.
 extension BrokerNode {
@@ -45,7 +46,8 @@ extension BrokerNode {
     let isLost =
       !sessions[session].links[link].isOpen && sessions[session].links[link].queueType == .quorum
       && sessions[session].client != nil && leader(of: queue) == nil
-    if isLost || sessions[session].links[link].isRefusing {
+    let isDown = sessions[session].links[link].confirms?.route.isDown == true
+    if isLost || isDown || sessions[session].links[link].isRefusing {
       if let sequence { settle(sequence, isAccepted: false, of: session) }
       return
     }
