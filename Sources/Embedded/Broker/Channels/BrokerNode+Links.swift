@@ -2,6 +2,7 @@ import AMQP
 import AMQPServer
 import DequeModule
 import Environment
+import Mirroring
 
 /// The way from sessions to queues, and what happens when it changes.
 extension BrokerNode {
@@ -9,7 +10,9 @@ extension BrokerNode {
   func leader(of id: UInt32) -> UInt32? {
     guard let queue = metadata.catalogue.queue(id) else { return nil }
     switch queue.type {
-    case .classic: return queue.nodes.first.flatMap { isUp($0) ? $0 : nil }
+    case .classic:
+      if let route = mirrored.route(of: id) { return route.master }
+      return queue.nodes.first.flatMap { isUp($0) ? $0 : nil }
     case .quorum: return leaders[id]?.node
     }
   }
@@ -22,7 +25,8 @@ extension BrokerNode {
       throw .missing(.queue(name, in: "/"))
     }
     try queue.checkAccess(of: identity(of: question))
-    guard let link = link(to: queue.id, of: session) else {
+    guard mirrored.route(of: queue.id)?.isDown != true, let link = link(to: queue.id, of: session)
+    else {
       throw .homeIsDown(.queue(name, in: "/"), node: metadata.catalogue.name(of: queue.nodes[0]))
     }
     return link
@@ -36,8 +40,12 @@ extension BrokerNode {
     var link: QueueLink
     switch queue.type {
     case .classic:
-      guard let home = leader(of: id) else { return nil }
+      let route = mirrored.route(of: id)
+      guard let home = leader(of: id) ?? (route == nil ? nil : queue.nodes.first) else {
+        return nil
+      }
       link = QueueLink(queue: id, home: home, after: sessions[session].pastLinks)
+      link.confirms = route.map { ConfirmTracker(route: $0) }
     case .quorum:
       let session = sessions[session].id
       link = QueueLink(queue: id)
@@ -60,6 +68,7 @@ extension BrokerNode {
 
   /// Sends what may be sent.
   mutating func send(_ session: Int, _ link: Int) {
+    if sessions[session].links[link].confirms != nil { return sendToReplicas(session, link) }
     let queue = sessions[session].links[link].queue
     guard let node = sessions[session].links[link].home ?? leaders[queue]?.node else { return }
     // A home that is still replaying the catalogue would drop dead letters without an answer.
@@ -202,7 +211,9 @@ extension BrokerNode {
   mutating func abandonLinks(toHomesOn node: UInt32) {
     for session in sessions.indices.reversed() {
       for link in sessions[session].links.indices.reversed()
-      where sessions[session].links[link].home == node {
+      where sessions[session].links[link].home == node
+        && sessions[session].links[link].confirms == nil
+      {
         let name = name(of: sessions[session].links[link].queue)
         end(
           link, of: session, isAccepted: false,
@@ -212,7 +223,8 @@ extension BrokerNode {
     }
   }
 
-  private mutating func end(
+  /// Removes a link, and settles or refuses all that waits on it.
+  mutating func end(
     _ place: Int, of session: Int, isAccepted: Bool, _ refusal: Refusal?
   ) {
     let link = sessions[session].links.remove(at: place)
