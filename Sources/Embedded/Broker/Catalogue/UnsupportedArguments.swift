@@ -10,7 +10,7 @@ struct UnsupportedArguments: Sendable {
     "x-consumer-timeout",
   ]
   private static let ofConsumers: [String] = [
-    "x-cancel-on-ha-failover", "x-credit", "x-consumer-timeout",
+    "x-credit", "x-consumer-timeout",
   ]
 
   private var reported: Set<String> = []
