@@ -91,19 +91,14 @@ extension BrokerNode {
         replica = ReplicaReport(term: 0, applied: 0, ready: view.messageCount, held: 0, digest: nil)
       }
     }
-    var report = QueueReport(
+    return QueueReport(
       name: queue.name, type: queue.type, leader: master, members: members, replica: replica,
       policy: queue.policy?.name, mirroring: queue.mirrorPolicy == nil ? nil : mirrors,
       isDurable: queue.declaration.durable,
       isAutoDelete: queue.declaration.autoDelete, isExclusive: queue.owner != nil)
-    addMirroring(to: &report, of: queue.id)
-    return report
   }
 
   private mutating func transfer(_ name: String, to heir: String) -> ControlAnswer {
-    if let queue = metadata.catalogue.queue(named: name), queue.mirrorPolicy != nil {
-      return transferMaster(of: queue, to: heir)
-    }
     guard let queue = metadata.catalogue.queue(named: name), queue.type == .quorum else {
       return .refused("there is no quorum queue '\(name)'")
     }
