@@ -90,7 +90,7 @@ extension BrokerNode {
     if let due = hosted.homes[place].queue.nextTimeout { wake(at: due) }
     var mark = storage.journal.last
     for record in output.records { mark = storage.journal.append(record) }
-    if !output.changes.isEmpty { multicast(output, of: command, home) }
+    if !output.changes.isEmpty { multicast(output.changes, of: home) }
     for effect in output.effects { tell(effect, of: home) }
     for effect in output.held { hold(.effect(queue: home, effect), until: mark) }
   }
