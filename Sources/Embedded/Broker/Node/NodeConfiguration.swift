@@ -34,8 +34,6 @@ package struct NodeConfiguration: Sendable {
   package var logs = LogLimits()
   /// The mistakes that are made on purpose, to see whether somebody finds them.
   package var planted: PlantedBugs = []
-  /// Whether the node collects events for `BrokerNode.takeMirrorEvents()`.
-  package var recordsMirrorEvents = false
 
   /// A node with the usual settings.
   package init(name: String, cluster: [String]) {
