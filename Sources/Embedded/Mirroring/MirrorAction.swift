@@ -16,11 +16,11 @@ package enum MirrorAction: Hashable, Sendable {
   /// Start serving the queue with these messages, which are already stored, and then enqueue the
   /// buffered publishes. All count as redelivered.
   case serve([MirroredMessage], buffered: [ChannelCopy])
-  case event(ReplicaEvent)
+  case event(MirrorEvent)
 }
 
 /// What a log reader or a checker needs to explain a loss.
-package enum ReplicaEvent: Hashable, Sendable {
+package enum MirrorEvent: Hashable, Sendable {
   /// This mirror became the master without `missing` messages. Candidates are oldest first.
   case promoted(missing: Int, candidates: [MirrorCandidate])
   /// No replica was running, and this one became the master with its stored messages.

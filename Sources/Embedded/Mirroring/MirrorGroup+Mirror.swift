@@ -124,7 +124,7 @@ extension MirrorGroup {
   }
 
   private mutating func promote(
-    followers: [(node: UInt32, flush: MirrorFlush)], event: ReplicaEvent
+    followers: [(node: UInt32, flush: MirrorFlush)], event: MirrorEvent
   ) {
     guard let log = mirror?.log else { return }
     let messages = self.messages

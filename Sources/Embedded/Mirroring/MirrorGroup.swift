@@ -1,3 +1,5 @@
+import DequeModule
+
 /// One node's part in one mirrored queue: a state machine without clock, I/O or randomness.
 ///
 /// Every node has a group, also without a replica, because its channels need the `route`. The node
@@ -67,8 +69,6 @@ package struct MirrorGroup: Sendable {
 
   /// Whether a synchronisation blocks the queue.
   package var isSyncing: Bool { master?.isSyncing ?? false }
-  /// Whether this node's replica holds all of the master's messages.
-  package var isSynchronised: Bool { master != nil || mirror?.missing == 0 }
   /// The messages of a mirror or a stopped replica.
   package var messages: [MirroredMessage] { Array(mirror?.store.messages ?? stored.messages) }
   /// How many messages this node's replica holds.

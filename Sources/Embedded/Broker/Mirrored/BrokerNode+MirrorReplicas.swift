@@ -29,9 +29,9 @@ extension BrokerNode {
   }
 
   /// Records for the mirrors what a command did to the master's queue.
-  mutating func multicast(_ result: PlainOutput, of command: PlainCommand, _ id: UInt32) {
+  mutating func multicast(_ changes: [MasterChange], of id: UInt32) {
     guard let place = mirrored.place(of: id) else { return }
-    for change in result.changes {
+    for change in changes {
       switch change {
       case .enqueued(let message, let session, let sequence):
         let publish = PublishID(session, number: sequence)
@@ -41,7 +41,7 @@ extension BrokerNode {
       }
     }
     mirrored.markDirty(place)
-    if configuration.recordsMirrorEvents { recordEvents(result, of: command, id) }
+    if mirrored.recordsNotices { recordNotices(of: changes, id) }
   }
 
   /// Multicasts what a master has done in this turn, and lets it apply its policy.
@@ -100,7 +100,7 @@ extension BrokerNode {
         }
       case .decline(let publish): post(.mirror(queue: id, .declined(publish)), to: publish.node)
       case .serve(let messages, let buffered): serve(messages, buffered: buffered, at: place)
-      case .event(let event): reportReplicaEvent(event, of: id)
+      case .event(let event): reportMirrorEvent(event, of: id)
       }
     }
   }

@@ -1,128 +1,121 @@
+import AMQPServer
 import Mirroring
 
 /// Inspection of mirrored queues, their log lines, and the requests of operators.
 extension BrokerNode {
-  /// The masters and mirrors that run on this node.
-  package var mirroredReplicas: [MirroredReplicaReport] {
-    mirrored.compactMap { queue -> MirroredReplicaReport? in
-      let status = queue.group.status
-      guard status.role == .master || status.role == .mirror else { return nil }
-      return MirroredReplicaReport(
-        queue: name(of: queue.id), isMaster: status.role == .master,
-        master: queue.route?.master.map { nodeName($0) },
-        mirrors: status.view.mirrors.map { nodeName($0) },
-        isSynchronised: queue.group.isSynchronised)
-    }
+  /// The queues that are or have been mirrored.
+  package var mirrorReports: [MirrorReport] {
+    mirrored.indices.compactMap { mirrorReport(of: mirrored[$0].id) }
   }
 
-  /// The ready and unacknowledged messages of this node's replica, in order.
-  package func mirroredPayloads(of queue: String) -> [[UInt8]] {
+  /// The bodies of the ready and unacknowledged messages of this node's replica, in order.
+  package func mirroredBodies(of queue: String) -> [[UInt8]] {
     guard let id = metadata.catalogue.queue(named: queue)?.id, let place = mirrored.place(of: id)
     else { return [] }
-    return (homeMessages(of: id) + mirrored[place].group.messages).map(\.payload)
+    let messages = homeMessages(of: id) + mirrored[place].group.messages
+    return messages.map { Self.body(of: $0.payload) }
   }
 
-  /// Removes and returns the events recorded under `NodeConfiguration.recordsMirrorEvents`.
-  package mutating func takeMirrorEvents() -> [MirrorEvent] {
-    defer { mirrored.events = [] }
-    return mirrored.events
+  /// Makes the node collect notices, which the caller must take regularly.
+  package mutating func recordMirrorNotices() { mirrored.recordsNotices = true }
+
+  /// Removes and returns the collected notices.
+  package mutating func takeMirrorNotices() -> [MirrorNotice] {
+    var notices: [MirrorNotice] = []
+    // A mirror can start before its node has applied the queue's declaration.
+    var unnamed: [(queue: UInt32, kind: MirrorNotice.Kind)] = []
+    for notice in mirrored.notices {
+      if let queue = metadata.catalogue.queue(notice.queue) {
+        notices.append(MirrorNotice(queue: queue.name, kind: notice.kind))
+      } else if notice.queue > metadata.catalogue.lastQueue {
+        unnamed.append(notice)
+      }
+    }
+    mirrored.notices = unnamed
+    return notices
   }
 
-  /// Adds the members and the mirror's contents to the report of a mirrored queue.
-  func addMirroring(to report: inout QueueReport, of id: UInt32) {
-    guard let place = mirrored.place(of: id) else { return }
+  /// Nil for a queue that has never had a master.
+  func mirrorReport(of id: UInt32) -> MirrorReport? {
+    guard let place = mirrored.place(of: id), let route = mirrored[place].route else { return nil }
     let status = mirrored[place].group.status
-    let mirrors = mirrored[place].route?.mirrors ?? []
-    if status.view.epoch > 0 {
-      report.members = ([status.view.master] + mirrors).map { nodeName($0) }
-    }
-    if mirrored[place].group.policy != nil {
-      report.mirroring = MirrorReport(
-        mirrors: mirrors.map { nodeName($0) },
-        synchronised: mirrors.filter { status.view.synchronised.contains($0) }.map { nodeName($0) })
-    }
-    guard status.role == .mirror else { return }
-    report.replica = ReplicaReport(
-      term: 0, applied: 0, ready: mirrored[place].group.depth, held: 0, digest: nil)
+    let mirrors = status.role == .mirror ? status.view.mirrors : route.mirrors
+    let synchronised = mirrors.filter { status.view.synchronised.contains($0) }
+    return MirrorReport(
+      queue: name(of: id), role: status.role, epoch: status.view.epoch,
+      master: route.master.map { nodeName($0) }, mirrors: mirrors.map { nodeName($0) },
+      synchronised: synchronised.map { nodeName($0) }, isSyncing: mirrored[place].group.isSyncing,
+      messageCount: mirrored[place].group.depth)
   }
 
-  mutating func syncQueue(_ queue: Catalogue.Queue, cancel: Bool) -> ControlAnswer {
-    requestOfMaster(cancel ? .cancelSync : .sync, queue)
-  }
-
-  /// Moves the master to a synchronised mirror.
-  mutating func transferMaster(of queue: Catalogue.Queue, to heir: String) -> ControlAnswer {
-    guard let node = metadata.catalogue.node(named: heir), let place = mirrored.place(of: queue.id)
-    else { return .refused("queue '\(queue.name)' has no mirror on '\(heir)'") }
-    if leader(of: queue.id) == node { return .done }
-    guard mirrored[place].group.status.view.synchronised.contains(node) else {
-      return .refused("queue '\(queue.name)' has no synchronised mirror on '\(heir)'")
+  /// Passes a request to the master. Returns the reason if that is not possible.
+  mutating func requestMirroring(_ request: MirrorRequest, of id: UInt32) -> String? {
+    guard let place = mirrored.place(of: id), let master = mirrored[place].route?.master else {
+      return "queue '\(name(of: id))' has no master"
     }
-    return requestOfMaster(.transfer(to: node), queue)
-  }
-
-  private mutating func requestOfMaster(
-    _ request: MirrorRequest, _ queue: Catalogue.Queue
-  ) -> ControlAnswer {
-    guard let master = mirrored.route(of: queue.id)?.master else {
-      return .refused("queue '\(queue.name)' has no master")
+    if case .transfer(let heir) = request, heir != master,
+      !mirrored[place].group.status.view.synchronised.contains(heir)
+    {
+      return "queue '\(name(of: id))' has no synchronised mirror on '\(nodeName(heir))'"
     }
-    post(.mirror(queue: queue.id, .request(request)), to: master)
-    return .done
+    post(.mirror(queue: id, .request(request)), to: master)
+    return nil
   }
 
   // MARK: - Events
 
-  mutating func recordEvents(_ result: PlainOutput, of command: PlainCommand, _ id: UInt32) {
-    var isAck = false
-    if case .settle = command { isAck = true }
-    for change in result.changes {
+  mutating func recordNotices(of changes: [MasterChange], _ id: UInt32) {
+    for change in changes {
       switch change {
-      case .enqueued(let message, _, _): recordEvent(.enqueued(message.payload), of: id)
+      case .enqueued(let message, _, _):
+        recordNotice(.enqueued(body: Self.body(of: message.payload)), of: id)
       case .removed(let message):
-        // The command that acknowledges one message may also drop another.
-        let isDropped = DropReason.allCases.contains {
-          result.effects.contains(.dropped(number: message.number, $0))
-        }
-        let payload = message.payload
-        recordEvent(isAck && !isDropped ? .acknowledged(payload) : .dropped(payload), of: id)
+        recordNotice(.removed(body: Self.body(of: message.payload)), of: id)
       }
     }
   }
 
-  mutating func reportReplicaEvent(_ event: ReplicaEvent, of id: UInt32) {
-    let (node, queue) = (configuration.name, "queue '\(name(of: id))'")
+  mutating func reportMirrorEvent(_ event: MirrorEvent, of id: UInt32) {
+    let node = configuration.name
+    let queue = "queue '\(name(of: id))'"
     switch event {
     case .promoted(let missing, let candidates):
-      let names = candidates.map { nodeName($0.node) }
-      recordEvent(.promoted(wasSynchronised: missing == 0, candidates: names), of: id)
-      let loss = missing == 0 ? "" : "; it was not synchronised, and \(missing) messages are lost"
+      recordNotice(.promoted(missing: missing, candidates: candidates), of: id)
+      let loss = missing == 0 ? "" : "; it was not synchronised, and lacks \(missing) messages"
       log(missing == 0 ? .info : .warning, "\(node) is promoted to master of \(queue)\(loss)")
-    case .recovered: log(.info, "\(node) is the master of \(queue) with its stored messages")
+    case .recovered:
+      recordNotice(.recovered, of: id)
+      log(.info, "\(node) is the master of \(queue) with its stored messages")
     case .discarded(let reason, let messages):
-      recordEvent(reason == .sync ? .purgedForSync : .discarded, of: id)
+      if mirrored.recordsNotices {
+        recordNotice(.discarded(reason, bodies: messages.map { Self.body(of: $0.payload) }), of: id)
+      }
       guard !messages.isEmpty else { return }
       log(
         reason == .superseded ? .warning : .info,
         "\(node) discards \(messages.count) messages of \(queue): \(reason.explanation)")
     case .joined(let master, let depth, let missing):
-      recordEvent(.joined(depth: depth), of: id)
+      recordNotice(.joined(holding: depth), of: id)
       let state = missing == 0 ? "synchronised" : "without its \(missing) earlier messages"
       log(.info, "\(node) mirrors \(queue) from \(nodeName(master)), \(state)")
     case .mirrorLost(let mirror, let remaining):
+      recordNotice(.mirrorLost(node: mirror, remaining: remaining), of: id)
       log(.warning, "\(queue) lost its mirror on \(nodeName(mirror)); mirrors left: \(remaining)")
     case .syncStarted(let mirrors, let messages):
       let names = mirrors.map { nodeName($0) }.joined(separator: ", ")
       log(.info, "synchronising \(messages) messages of \(queue) to \(names)")
     case .syncEnded(let isComplete):
-      log(.info, "synchronisation of \(queue) is \(isComplete ? "complete" : "interrupted")")
+      let outcome = isComplete ? "complete" : "interrupted"
+      log(.info, "synchronisation of \(queue) is \(outcome)")
     }
   }
 
-  private mutating func recordEvent(_ kind: MirrorEvent.Kind, of id: UInt32) {
-    guard configuration.recordsMirrorEvents else { return }
-    let event = MirrorEvent(queue: name(of: id), kind: kind)
-    mirrored.events.append(event)
+  private mutating func recordNotice(_ kind: MirrorNotice.Kind, of id: UInt32) {
+    if mirrored.recordsNotices { mirrored.notices.append((queue: id, kind: kind)) }
+  }
+
+  private static func body(of payload: [UInt8]) -> [UInt8] {
+    BrokerMessage(payload: payload)?.body ?? []
   }
 
   private func nodeName(_ node: UInt32) -> String {

@@ -26,8 +26,8 @@ struct MirroredQueue: Sendable {
 struct MirroredQueues: RandomAccessCollection, Sendable {
   private var all: [MirroredQueue] = []
   private var dirty: [UInt32] = []
-  /// Collected only if `NodeConfiguration.recordsMirrorEvents` is set.
-  var events: [MirrorEvent] = []
+  var recordsNotices = false
+  var notices: [(queue: UInt32, kind: MirrorNotice.Kind)] = []
 
   var startIndex: Int { 0 }
   var endIndex: Int { all.count }
