@@ -107,6 +107,7 @@ let targets: [Target] = [
   module(.pure, "Sources/Base/Environment", ["CChecksum"]),
   module(.shell, "Sources/Base/Locks"),
   module(.pure, "Sources/Base/Digests", ["CCrypto"]),
+  module(.pure, "Sources/Base/Patterns", ["CPCRE"]),
   module(.pure, "Sources/Base/CanonicalJSON", ["Environment"]),
   module(.pure, "Sources/Base/YAMLDocuments", ["Environment", "CanonicalJSON", yams]),
 
@@ -119,7 +120,7 @@ let targets: [Target] = [
     .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
   module(
     .pure, "Sources/Core/Configurations",
-    ["CPCRE", "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
+    ["Environment", "Patterns", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
   module(
     .pure, "Sources/Core/Scenarios",
     ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
@@ -148,8 +149,8 @@ let targets: [Target] = [
   module(
     .shell, "Sources/Cluster/Systems",
     [
-      "CLibSSL", "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "AMQP", "Hosts",
-      "Sockets", "Relays",
+      "CLibSSL", "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Configurations",
+      "AMQP", "Hosts", "Sockets", "Relays",
     ]),
   module(
     .shell, "Sources/Cluster/Clients",
@@ -160,8 +161,13 @@ let targets: [Target] = [
 
   // Embedded
   module(.pure, "Sources/Embedded/Raft", ["Environment"]),
-  module(.pure, "Sources/Embedded/Mirroring", ["Environment"]),
-  module(.pure, "Sources/Embedded/Broker", ["Environment", "AMQP", "AMQPServer", "Raft", deque]),
+  module(.pure, "Sources/Embedded/Mirroring", [deque]),
+  module(
+    .pure, "Sources/Embedded/Broker",
+    ["Environment", "Patterns", "CanonicalJSON", "AMQP", "AMQPServer", "Raft", "Mirroring", deque]),
+  module(
+    .pure, "Sources/Embedded/BrokerAdapter",
+    ["CanonicalJSON", "Operations", "Harness", "Configurations", "Broker"]),
   module(
     .shell, "Sources/Embedded/BrokerServer",
     ["Environment", "Locks", "CanonicalJSON", "Hosts", "Sockets", "Broker"]),
@@ -169,13 +175,13 @@ let targets: [Target] = [
     .shell, "Sources/Embedded/EmbeddedCluster",
     [
       "Environment", "CanonicalJSON", "Operations", "Harness", "Hosts", "Sockets", "Systems",
-      "Broker", "BrokerServer",
+      "Broker", "BrokerAdapter", "BrokerServer",
     ]),
   module(
     .procedure, "Sources/Embedded/Simulator",
     [
       "Environment", "Locks", "Digests", "Operations", "HistoryFormats", "Harness", "Running",
-      "Workloads", "Sessions", "Broker", deque, heap,
+      "Workloads", "Sessions", "Mirroring", "Broker", "BrokerAdapter", deque, heap,
     ]),
 
   // Analysis
@@ -228,9 +234,8 @@ let targets: [Target] = [
     [
       "CNode", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations",
       "HistoryFormats", "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH",
-      "RemoteHosts", "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Simulator",
-      "Store", "Linearizability", "Judging", "Report", "Campaign", "Nightly", "Benchmarks",
-      argumentParser,
+      "RemoteHosts", "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Store",
+      "Linearizability", "Judging", "Report", "Campaign", "Nightly", "Benchmarks", argumentParser,
     ]),
   .executableTarget(
     name: "stoat", dependencies: ["StoatCLI"], path: "Sources/App/stoat", swiftSettings: strict),
@@ -312,8 +317,8 @@ let targets: [Target] = [
   tests(
     "Tests/Cluster/SystemsTests",
     [
-      "Environment", "Locks", "Operations", "Harness", "Hosts", "Sockets", "Relays", "Systems",
-      "TestSupport",
+      "Environment", "Locks", "Operations", "Harness", "Configurations", "Hosts", "Sockets",
+      "Relays", "Systems", "TestSupport",
     ]),
   tests(
     "Tests/Cluster/ClientsTests",
@@ -323,7 +328,8 @@ let targets: [Target] = [
     ]),
   tests("Tests/Embedded/RaftTests", ["Environment", "Raft"], optimized: true),
   tests("Tests/Embedded/MirroringTests", ["Environment", "Mirroring"]),
-  tests("Tests/Embedded/BrokerTests", ["Environment", "AMQP", "Broker"], optimized: true),
+  tests(
+    "Tests/Embedded/BrokerTests", ["Environment", "AMQP", "AMQPServer", "Broker"], optimized: true),
   tests(
     "Tests/Embedded/BrokerServerTests",
     [
@@ -333,14 +339,14 @@ let targets: [Target] = [
   tests(
     "Tests/Embedded/EmbeddedClusterTests",
     [
-      "Environment", "Operations", "Harness", "AMQP", "Hosts", "Sockets", "Systems",
-      "EmbeddedCluster", "TestSupport",
+      "Environment", "Operations", "Harness", "AMQP", "Hosts", "Sockets", "Systems", "Broker",
+      "BrokerAdapter", "EmbeddedCluster", "TestSupport",
     ]),
   tests(
     "Tests/Embedded/SimulatorTests",
     [
       "Environment", "Locks", "Operations", "Harness", "Scenarios", "Running", "Workloads", "AMQP",
-      "Broker", "Simulator", "Campaign", "TestSupport",
+      "Broker", "Simulator", "Judging", "Report", "Campaign", "TestSupport",
     ]),
   tests(
     "Tests/Analysis/StoreTests",
