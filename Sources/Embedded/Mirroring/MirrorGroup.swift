@@ -49,7 +49,7 @@ package struct MirrorGroup: Sendable {
   /// Where this node's channels publish; nil if no master has ever been known.
   package var route: MirrorRoute? {
     let view = status.view
-    guard hasHistory else { return nil }
+    guard view.epoch > 0 || status.role == .stopped || peers.knowsLostMaster else { return nil }
     let hasMaster =
       switch status.role {
       case .master: true

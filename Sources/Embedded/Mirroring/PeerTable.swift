@@ -23,6 +23,14 @@ struct PeerTable: Sendable {
   /// The connected peers.
   var up: [UInt32] { peers.indices.filter { peers[$0].isUp }.map { UInt32($0) } }
 
+  /// Whether a peer has known a master from which no announcement can be expected.
+  var knowsLostMaster: Bool {
+    peers.contains { peer in
+      guard let status = peer.status, status.view.epoch > 0 else { return false }
+      return status.role == .stopped || !self[status.view.master].isUp
+    }
+  }
+
   /// The view of the master to follow. In a split brain, a member of the previous view is
   /// preferred, then the larger side, then the later master.
   func bestMaster(after previous: MirrorView) -> MirrorView? {

@@ -1,3 +1,4 @@
+import AMQP
 import AMQPServer
 import DequeModule
 import Environment

@@ -1,4 +1,3 @@
-import Environment
 import Mirroring
 
 /// Runs masters and mirrors: their orders, their multicast and the actions of their groups.
