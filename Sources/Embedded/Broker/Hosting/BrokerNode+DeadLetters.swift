@@ -5,13 +5,13 @@ import AMQPServer
 extension BrokerNode {
   /// Publishes a dropped message, and forgets it.
   mutating func bury(_ message: QueuedMessage, from queue: UInt32) {
-    guard let letter = letter(message, from: queue) else { return }
-    deadLetters.addUnrouted(letter)
+    deadLetters.addUnrouted(message, from: queue)
     if metadata.isReady { routeWaitingLetters() }
   }
 
   mutating func routeWaitingLetters() {
-    for letter in deadLetters.takeUnrouted() {
+    for (message, queue) in deadLetters.takeUnrouted() {
+      guard let letter = letter(message, from: queue) else { continue }
       let clerk = clerk()
       try? publish(letter, nil, false, from: clerk)
     }

@@ -1,5 +1,3 @@
-import AMQPServer
-
 /// A dead letter that has to reach all its queues before its own forgets it.
 struct PendingLetter: Sendable {
   var sequence: UInt64
@@ -14,14 +12,16 @@ struct PendingLetter: Sendable {
 struct DeadLetters: Sendable {
   /// At-least-once dead letters, each of them once.
   private(set) var pending: [PendingLetter] = []
-  /// At-most-once dead letters that wait until the node is ready and can route them.
-  private var unrouted: [BrokerMessage] = []
+  /// Dropped messages that wait until the node is ready and knows their dead-letter exchange.
+  private var unrouted: [(message: QueuedMessage, queue: UInt32)] = []
 
-  var unroutedBytes: Int { unrouted.reduce(0) { $0 + $1.body.count } }
+  var unroutedBytes: Int { unrouted.reduce(0) { $0 + $1.message.payload.count } }
 
-  mutating func addUnrouted(_ letter: BrokerMessage) { unrouted.append(letter) }
+  mutating func addUnrouted(_ message: QueuedMessage, from queue: UInt32) {
+    unrouted.append((message: message, queue: queue))
+  }
 
-  mutating func takeUnrouted() -> [BrokerMessage] {
+  mutating func takeUnrouted() -> [(message: QueuedMessage, queue: UInt32)] {
     defer { unrouted = [] }
     return unrouted
   }

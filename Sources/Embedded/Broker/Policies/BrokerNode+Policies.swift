@@ -18,8 +18,11 @@ extension BrokerNode {
 
   /// The limits that a classic queue enforces now.
   func limits(of queue: Catalogue.Queue) -> QueueLimits {
-    guard metadata.isReady || queue.policy == nil else { return QueueLimits() }
-    return QueueLimits(queue.effectiveArguments)
+    if metadata.isReady { return QueueLimits(queue.effectiveArguments) }
+    var provisional = queue.policy == nil ? QueueLimits(queue.declaration.arguments) : QueueLimits()
+    // Stored messages may expire now, and a policy may yet name a dead-letter exchange for them.
+    provisional.deadLettering = .atMostOnce
+    return provisional
   }
 
   /// Called when the node becomes ready.

@@ -120,6 +120,25 @@ import Testing
     #expect(cluster.depth(of: "dead", on: 0) == 2)
   }
 
+  @Test func messagesThatExpireWhileTheNodeIsDownGoToThePolicysDeadLetterExchange() throws {
+    var cluster = try NodeCluster(1)
+    let guest = cluster.addGuest(at: 0)
+    cluster.declare("q", by: guest)
+    cluster.declare("dead", by: guest)
+    // After the restart, the node is not ready until it has removed this queue.
+    cluster.declare(QueueDeclaration(queue: "transient"), by: guest)
+    let definition =
+      #"{"message-ttl":5000,"dead-letter-exchange":"","dead-letter-routing-key":"dead"}"#
+    set(policy(definition), in: &cluster)
+    cluster.publish(2, to: "q", by: guest)
+    cluster.kill(0, losesPower: false)
+    cluster.run(for: .seconds(6))
+    try cluster.start(0)
+    cluster.run(for: .seconds(5))
+    #expect(cluster.depth(of: "q", on: 0) == 0)
+    #expect(cluster.depth(of: "dead", on: 0) == 2)
+  }
+
   @Test(arguments: [false, true])
   func expiryCountsFromWhenThePolicyIsSet(isQuorum: Bool) throws {
     var cluster = try NodeCluster(1)
