@@ -16,6 +16,8 @@ struct NodeCluster {
     var paused: Set<ClientLink> = []
     /// What has come on them meanwhile.
     var unread: [ClientLink: [UInt8]] = [:]
+    var peerBytesSent = 0
+    var peerBytesReceived = 0
   }
 
   struct Guest {
@@ -173,6 +175,8 @@ struct NodeCluster {
         guard let other = seats.firstIndex(where: { $0.name == name }),
           let connection = connections[pair(seat, other)]
         else { continue }
+        seats[seat].peerBytesSent += bytes.count
+        seats[other].peerBytesReceived += bytes.count
         later(.peer(from: seat, to: other, connection: connection, bytes))
       case .closePeer(let name):
         Issue.record("\(seats[seat].name) does not understand \(name)")
