@@ -17,6 +17,8 @@ package struct ConfirmTracker: Sendable {
     var outcome: Outcome
     /// A bit for each of `slots`; 0 once the publish is settled.
     var awaited: UInt64
+    /// Whether replicas that join the route get a copy, and are waited for.
+    var isReplicated: Bool
   }
 
   /// Where publishes go.
@@ -33,17 +35,23 @@ package struct ConfirmTracker: Sendable {
     _ = reroute(route)
   }
 
-  /// The numbers of the unsettled publishes, in order.
-  package var unsettled: [UInt64] { entries.filter { $0.awaited != 0 }.map(\.outcome.number) }
+  /// The numbers of the unsettled publishes that a new destination needs, in order.
+  package var unsettled: [UInt64] {
+    entries.filter { $0.awaited != 0 && $0.isReplicated }.map(\.outcome.number)
+  }
 
   private func bit(of node: UInt32) -> UInt64 {
     slots.firstIndex(of: node).map { UInt64(1) << UInt64($0) } ?? 0
   }
 
   /// Notes a publish that was sent to all destinations.
-  package mutating func track(_ number: UInt64) {
+  ///
+  /// A publish from before the queue was mirrored is not replicated: the master may have enqueued
+  /// it without a multicast, and a mirror would then never answer its copy.
+  package mutating func track(_ number: UInt64, isReplicated: Bool = true) {
     precondition(number > entries.last?.outcome.number ?? 0, "publishes are tracked in order")
-    entries.append(Entry(outcome: Outcome(number: number, isConfirmed: false), awaited: everyone))
+    let outcome = Outcome(number: number, isConfirmed: false)
+    entries.append(Entry(outcome: outcome, awaited: everyone, isReplicated: isReplicated))
   }
 
   /// Takes a replica's answer to the publishes among `numbers`, and returns those now settled.
@@ -85,7 +93,8 @@ package struct ConfirmTracker: Sendable {
     everyone = nodes.reduce(UInt64(0)) { $0 | bit(of: $1) }
     var settled: [Outcome] = []
     for index in entries.indices where entries[index].awaited != 0 {
-      entries[index].awaited = (entries[index].awaited & everyone) | (everyone & ~previous)
+      let joined: UInt64 = entries[index].isReplicated ? everyone & ~previous : 0
+      entries[index].awaited = (entries[index].awaited & everyone) | joined
       if entries[index].awaited == 0 { settled.append(entries[index].outcome) }
     }
     trim()

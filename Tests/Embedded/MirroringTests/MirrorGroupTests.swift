@@ -162,6 +162,17 @@ import Testing
     #expect(network.contents(of: 0).isEmpty)
   }
 
+  @Test func `a publish from before the mirroring waits only for the master`() {
+    var tracker = ConfirmTracker(route: MirrorRoute(master: 0))
+    tracker.track(1, isReplicated: false)
+    _ = tracker.reroute(MirrorRoute(master: 0, mirrors: [1]))
+    tracker.track(2)
+    let resent = tracker.unsettled
+    let settled = tracker.answer(1...2, from: 0, isConfirmed: true)
+    #expect(resent == [2])
+    #expect(settled.map(\.number) == [1])
+  }
+
   @Test func `a publish is acked if one replica confirmed it, and nacked if none did`() {
     var tracker = ConfirmTracker(route: MirrorRoute(master: 0, mirrors: [1]))
     tracker.track(1)

@@ -168,7 +168,7 @@ struct QueueLink: Sendable {
     guard confirms == nil else { return }
     var tracker = ConfirmTracker(route: MirrorRoute(master: home))
     for order in all where order.number <= sentUpTo {
-      if case .publish = order.purpose { tracker.track(order.number) }
+      if case .publish = order.purpose { tracker.track(order.number, isReplicated: false) }
     }
     confirms = tracker
   }
