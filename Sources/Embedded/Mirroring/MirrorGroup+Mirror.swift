@@ -92,7 +92,9 @@ extension MirrorGroup {
         // The master's own announcement of that view is still on its way.
         if isNewer, view.master == status.view.master { continue }
         peers[peer].flush = nil
-        send(status.view.supersedes(view) ? .exclude : .abstain, to: peer)
+        // Two masters that are connected would never learn of their split.
+        let excludes = status.role == .master || status.view.supersedes(view)
+        send(excludes ? .exclude : .abstain, to: peer)
       }
     }
   }
@@ -161,7 +163,9 @@ extension MirrorGroup {
   }
 
   mutating func handleTakeover(_ view: MirrorView, _ segment: MulticastSegment) {
-    guard absent != nil, view.epoch >= status.view.epoch,
+    // Another master of the same epoch has given the same positions to other instructions.
+    let isSameMaster = view.epoch == status.view.epoch && view.master == status.view.master
+    guard absent != nil, view.epoch > status.view.epoch || isSameMaster,
       mirror?.apply(segment, &channels, into: &actions) == true
     else { return send(.leave, to: view.master) }
     absent = nil

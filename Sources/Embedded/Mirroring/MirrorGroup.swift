@@ -254,6 +254,8 @@ package struct MirrorGroup: Sendable {
   /// Turns a running replica into a stopped one.
   mutating func leave(keeping store: MessageStore) {
     for copy in channels.takeBuffered() { actions.append(.decline(copy.id)) }
+    // Mirrors that have flushed would wait for this one forever.
+    for peer in peers.up where peers[peer].flush != nil { send(.abstain, to: peer) }
     channels = ChannelBuffers()
     stored = store
     master = nil
