@@ -17,7 +17,9 @@ extension BrokerNode {
   }
 
   mutating func monitorPeerConnected(_ node: UInt32, life: UInt64) {
-    let isMirroring = hasMirroredQueues
+    // A restarted node has its groups before its metadata. The peer would drop what they send
+    // ahead of this node's status.
+    let isMirroring = hasMirroredQueues || !mirrored.isEmpty
     let actions = partitions.peerConnected(node, life: life, hasMirroredQueues: isMirroring)
     execute(actions)
   }
