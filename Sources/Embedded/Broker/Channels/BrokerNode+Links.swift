@@ -188,7 +188,9 @@ extension BrokerNode {
     let id = sessions[session].id
     for link in sessions[session].links.indices {
       // What nobody can take now, nobody will miss: its publisher did not wait for it.
-      if leader(of: sessions[session].links[link].queue) == nil {
+      // Mirrors take publishes also during a promotion.
+      let hasMirrors = sessions[session].links[link].confirms?.route.isDown == false
+      if !hasMirrors, leader(of: sessions[session].links[link].queue) == nil {
         sessions[session].links[link].forgetPublishes()
       }
       order(.close(id), .close, session, link)
