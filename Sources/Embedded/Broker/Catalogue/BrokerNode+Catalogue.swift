@@ -167,6 +167,7 @@ extension BrokerNode {
         return true
       }
       guard queue.type == .classic || leader(of: id) != nil else { return false }
+      guard isLate || hasStartedMirrors(queue) else { return false }
       answer(question, .queue(name: queue.name, messages: 0, consumers: 0))
     case .declaredAgain(let question):
       guard case .queue(let id) = outcome.answer, let queue = metadata.catalogue.queue(id) else {

@@ -162,6 +162,7 @@ extension BrokerNode {
   ) throws(Refusal) {
     let node = leader(of: queue.id)
     if node == nil, queue.type == .classic {
+      if deferCount(of: queue.id, purpose, question) { return }
       throw .homeIsDown(
         .queue(queue.name, in: "/"), node: metadata.catalogue.name(of: queue.nodes[0]))
     }

@@ -31,6 +31,7 @@ extension BrokerNode {
 
   mutating func removeMirrorGroup(_ id: UInt32) {
     guard let place = mirrored.place(of: id) else { return }
+    retryCounts(at: place)
     mirrored.remove(at: place)
     _ = storage.journal.append(JournalRecord(group: id, .removal))
   }

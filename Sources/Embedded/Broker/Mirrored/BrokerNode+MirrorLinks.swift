@@ -79,6 +79,44 @@ extension BrokerNode {
     let queue = mirrored[place].id
     for id in sessions.map(\.id) { reroute(id, to: queue, route) }
     if route.isDown { abandonLinks(toMirrored: queue) }
+    retryCounts(at: place)
+    finishChanges()
+  }
+
+  /// Whether a queue needs no mirrors, or its master and all reachable mirrors run.
+  func hasStartedMirrors(_ queue: Catalogue.Queue) -> Bool {
+    guard queue.mirrorPolicy != nil else { return true }
+    guard let route = mirrored.route(of: queue.id) else { return false }
+    return route.master != nil && route.joining.isEmpty
+  }
+
+  /// Keeps a request for a queue's counts until its promotion ends; false if there is none.
+  mutating func deferCount(
+    of queue: UInt32, _ purpose: CountQuestion.Purpose, _ question: Question
+  ) -> Bool {
+    guard let place = mirrored.place(of: queue), mirrored[place].route?.isDown == false else {
+      return false
+    }
+    mirrored[place].waitingCounts.append((purpose: purpose, question: question))
+    return true
+  }
+
+  /// Repeats the deferred requests for counts, or refuses them if the queue is deleted.
+  mutating func retryCounts(at place: Int) {
+    let id = mirrored[place].id
+    let waiting = mirrored[place].waitingCounts
+    mirrored[place].waitingCounts = []
+    for (purpose, question) in waiting {
+      guard let queue = metadata.catalogue.queue(id) else {
+        refuse(question, .missing(.queue("", in: "/")))
+        continue
+      }
+      do throws(Refusal) {
+        try count(queue, purpose, question)
+      } catch {
+        refuse(question, error)
+      }
+    }
   }
 
   /// Nacks the unsettled publishes to a queue, and cancels its consumers.

@@ -13,6 +13,8 @@ struct MirroredQueue: Sendable {
   var masterlessSince: Instant?
   /// The orders that wait for the end of a synchronisation.
   var deferred: [QueueOrder] = []
+  /// The declarations and deletions that wait for the end of a promotion.
+  var waitingCounts: [(purpose: CountQuestion.Purpose, question: Question)] = []
   var isDirty = false
 
   init(id: UInt32, group: MirrorGroup) {
