@@ -54,7 +54,9 @@ extension NodeCluster {
 
   /// Stops n1 as an operator would.
   mutating func stopFirstNode() {
-    administer(.shutDown)
+    give(0, .control(ControlNumber(9), .shutDown))
+    let hasStopped = run(for: .seconds(10)) { $0.seats[0].answers[9] == .done }
+    #expect(hasStopped)
     kill(0, losesPower: false)
     run(for: .seconds(1))
   }
