@@ -34,11 +34,12 @@ extension MirrorGroup {
   /// Sends the recorded instructions and applies the policy.
   ///
   /// The node must have carried out all earlier actions. `messages` lists the master's queue in
-  /// order, and is called only for a synchronisation or a handover. If the role is no longer
+  /// order, and is called only for a synchronisation or a change of role. If the role is no longer
   /// `master` afterwards, the node removes its queue.
   package mutating func flush(messages: () -> [MirroredMessage]) {
     announce()
     guard master != nil, !isSyncing else { return }
+    if isSuperseded { return stepDown(messages: messages()) }
     master?.multicast(into: &actions)
     if let heir = chooseHeir() { return handOver(to: heir, messages: messages()) }
     let allowed = status.view.mirrors.filter { allows($0) }.prefix(policy?.maximumMirrors ?? 0)
@@ -57,6 +58,24 @@ extension MirrorGroup {
     guard !targets.isEmpty, let batchSize = policy?.syncBatchSize else { return }
     let queue = messages()
     master?.startSync(of: targets, with: queue, batchSize: batchSize, into: &actions)
+  }
+
+  /// Whether a later master is connected. A node that restarts during a split brain is connected
+  /// to both sides, and no partition is reported if it is then promoted.
+  private var isSuperseded: Bool {
+    let epoch = status.view.epoch
+    return peers.up.contains { (peer) -> Bool in
+      guard let other = peers[peer].status, other.role == .master else { return false }
+      return other.view.epoch > epoch || (other.view.epoch == epoch && peer < node)
+    }
+  }
+
+  /// Drops the mirrors, so that none is promoted, and rejoins as after a restart.
+  private mutating func stepDown(messages: [MirroredMessage]) {
+    for member in status.view.mirrors { removeMirror(member) }
+    announce()
+    leave(keeping: MessageStore(messages))
+    review()
   }
 
   private func allows(_ member: UInt32) -> Bool {

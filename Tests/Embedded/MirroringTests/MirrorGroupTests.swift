@@ -127,6 +127,20 @@ import Testing
     #expect(network.view(on: 1).mirrors == [2, 0])
   }
 
+  @Test(arguments: [UInt64](1...8))
+  func `of two connected masters one remains`(seed: UInt64) {
+    var network = MirrorNetwork(all, seed: seed)
+    network.isolate(0)
+    network.settle()
+    network.kill(2)
+    network.start(2)
+    network.settle()
+    network.kill(1)
+    network.settle()
+    #expect(network.masters.count == 1)
+    #expect(network.view(on: 0) == network.view(on: 2))
+  }
+
   @Test func `after all nodes stop, the last master recovers`() {
     var network = MirrorNetwork(all)
     network.kill(0)
