@@ -5,8 +5,10 @@ import Operations
 extension SimulatedSystem {
   /// Does what an operator must do under `ignore`: once the load has ended and the network has
   /// healed, it restarts the nodes outside the largest side. It runs until it is cancelled.
+  ///
+  /// Under `pause_minority` a partial partition, in which no node pauses, needs the same.
   func endSplitBrains() async {
-    guard settings.partitionHandling == .ignore else { return }
+    guard settings.partitionHandling != .autoheal else { return }
     while !Task.isCancelled {
       await pause(.seconds(1))
       guard cluster.phase > .load, isFullyConnected else { continue }
