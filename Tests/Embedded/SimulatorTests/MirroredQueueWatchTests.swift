@@ -94,6 +94,16 @@ import Testing
     #expect(script.cause == nil)
   }
 
+  @Test func aPartitionBeforeTheJoinIsNoExcuse() {
+    var script = Script()
+    script.cut()
+    script.join()
+    script.publish()
+    script.killMaster()
+    script.promote(isSynchronised: true)
+    #expect(script.cause == nil)
+  }
+
   @Test func aPurgeExplainsTheLoss() {
     var script = Script()
     script.join()

@@ -23,7 +23,11 @@ struct FailureLog: Sendable {
 
   /// Whether `observer` had reason not to wait for `peer` at some time from `start` to `end`: it
   /// had not connected yet, or had lost the peer's incarnation. A partition outlasts the reconnect.
-  func isCutOff(_ peer: NodeID, from observer: NodeID, start: Instant, end: Instant) -> Bool {
+  /// Losses before `rejoinedAt` do not count.
+  func isCutOff(
+    _ peer: NodeID, from observer: NodeID, start: Instant, end: Instant,
+    rejoinedAt: Instant = Instant.zero
+  ) -> Bool {
     guard peer != observer else { return false }
     var (isConnected, isLost) = (false, false)
     for entry in entries where entry.at <= end {
@@ -33,7 +37,7 @@ struct FailureLog: Sendable {
       case .connected(let other) where entry.at <= start && entry.node == observer && other == peer:
         isConnected = true
       case .lost(let other) where isConnected && entry.node == observer && other == peer:
-        isLost = true
+        isLost = entry.at >= rejoinedAt
       default: break
       }
     }

@@ -71,8 +71,14 @@ package struct LossAttribution: Sendable {
     // A synchronised mirror holds the messages from before the master admitted it.
     let wasAdmitted = enqueue.mirrors.contains(node)
     guard enqueue.at + (wasAdmitted ? detectionTime : .zero) >= mirror.joinedAt else { return nil }
-    let isCutOff = [publish.node, master.node].contains {
-      failures.isCutOff(node, from: $0, start: publish.invokedAt, end: publish.confirmedAt)
+    // A pause or an autoheal ends a partition without a boot, as the master's admission shows.
+    let admittedAt = mirror.joinedAt + (Duration.zero - detectionTime)
+    let isOwnMirror = wasAdmitted && master.startedAt <= admittedAt
+    let isCutOff = [publish.node, master.node].contains { observer in
+      let rejoinedAt = isOwnMirror && observer == master.node ? admittedAt : Instant.zero
+      return failures.isCutOff(
+        node, from: observer, start: publish.invokedAt, end: publish.confirmedAt,
+        rejoinedAt: rejoinedAt)
     }
     if isCutOff { return master.overlaps(successor) ? .splitBrain : .singleSurvivor }
     // A channel on another node learns of a mirror some time after the join, or after connecting.
