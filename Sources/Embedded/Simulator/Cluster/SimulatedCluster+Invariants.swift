@@ -1,5 +1,6 @@
 import Broker
 import Environment
+import Harness
 import Operations
 
 /// What must be true of all nodes together is looked at while they run.
