@@ -2,7 +2,7 @@ import BrokerServer
 package import Environment
 package import Harness
 package import Hosts
-package import Operations
+import Operations
 package import Systems
 
 /// A cluster of nodes of our own broker, each a process `stoat-node broker`.
