@@ -14,6 +14,7 @@ package struct Night: Hashable, Sendable {
 
 /// How far the process of a night has come. It is rewritten every few seconds.
 package struct NightStatus: Hashable, Sendable {
+  /// Whether the night can be resumed.
   package enum Phase: String, CaseIterable, Sendable {
     /// Also the phase of a night whose process was killed.
     case running

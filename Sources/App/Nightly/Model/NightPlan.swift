@@ -29,6 +29,7 @@ package struct NightPlan: Hashable, Sendable {
 
 /// One run of a night.
 package struct PlannedRun: Hashable, Sendable {
+  /// Why the run is in the plan.
   package enum Purpose: String, CaseIterable, Sendable {
     /// A run with a planted bug, which has to be detected.
     case canary

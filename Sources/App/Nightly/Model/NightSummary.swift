@@ -2,6 +2,7 @@ package import Judging
 
 /// A signature in one configuration, over the nights up to one night.
 package struct TrackedFinding: Hashable, Sendable {
+  /// How this night compares with earlier ones.
   package enum Status: String, CaseIterable, Sendable {
     case new
     case stillFailing = "still-failing"
@@ -44,6 +45,7 @@ package struct TrackedFinding: Hashable, Sendable {
 
 /// A night's answer. Every output is rendered from it.
 package struct NightSummary: Hashable, Sendable {
+  /// Whether the planted bug was found.
   package enum Canary: String, CaseIterable, Sendable {
     case detected, missed
     case notRun = "not-run"

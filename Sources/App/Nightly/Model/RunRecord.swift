@@ -4,6 +4,7 @@ package import Operations
 
 /// What became of a planned run. It outlives the run directory, which retention may remove.
 package struct RunRecord: Hashable, Sendable {
+  /// How far the run has come.
   package enum State: String, CaseIterable, Sendable {
     /// Running, or interrupted.
     case started

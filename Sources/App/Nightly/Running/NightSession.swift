@@ -46,6 +46,7 @@ final class NightSession: Sendable {
   private var now: Duration { machine.now() - origin }
   private var unixSeconds: Int { Int(WallClock.unixNanoseconds() / 1_000_000_000) }
   private var isInterrupted: Bool { Task.isCancelled || isStopped.withLock { $0 } }
+  private var isHalted: Bool { ledger.withLock { $0.haltReason != nil } }
 
   func run() async throws -> NightStatus {
     DiskSpace.reserve(in: directory)
@@ -54,10 +55,12 @@ final class NightSession: Sendable {
       group.addTask {
         while (try? await Task.sleep(for: Self.statusInterval)) != nil { self.tick() }
       }
-      group.addTask { await self.stopWorkersOnceHalted() }
+      group.addTask { await self.waitUntilHalted() }
       group.addTask { await self.workTogether() }
-      // Without cancellation, a run whose nodes were stopped would wait for its deadlines.
       _ = await group.next()
+      // On a full disk, a broker blocks its clients, and the run would last until its deadlines.
+      if isHalted { warn(left: await stopWorkers()) }
+      // Without cancellation, so would a run whose nodes were stopped.
       group.cancelAll()
     }
     if isInterrupted {
@@ -94,14 +97,10 @@ final class NightSession: Sendable {
     }
   }
 
-  /// On a full disk, a broker blocks its clients, and the run would last until its deadlines.
-  private func stopWorkersOnceHalted() async {
-    while ledger.withLock({ $0.haltReason }) == nil {
+  private func waitUntilHalted() async {
+    while !isHalted {
       guard (try? await Task.sleep(for: Self.idleInterval)) != nil else { return }
     }
-    // Cancellation must not cut the cleanup short.
-    let stopping = Task { await self.stopWorkers() }
-    warn(left: await stopping.value)
   }
 
   private func workTogether() async {
@@ -131,7 +130,7 @@ final class NightSession: Sendable {
   private func make(_ run: PlannedRun, on worker: any JobWorker) async -> Bool {
     guard let runnable = cells[run.cell] else { preconditionFailure("the runner checks the cells") }
     var retries = 0
-    while !isInterrupted, ledger.withLock({ $0.haltReason }) == nil {
+    while !isInterrupted, !isHalted {
       if isDiskLow {
         halt(because: DiskSpace.fullDisk)
         break

@@ -42,10 +42,10 @@ struct NightEvidenceTests {
       atPath: "\(ProjectFiles.root)/\(Self.fixture)", toPath: "\(path)/runs/\(name)")
   }
 
-  private func write(_ file: String) throws {
+  private func write(_ file: String, text: String = "text\n") throws {
     let folder = file.split(separator: "/").dropLast().joined(separator: "/")
     try RunDirectory.makeDirectories("\(path)/\(folder)")
-    try SmallFile.replace("\(path)/\(file)", with: Array("text\n".utf8))
+    try SmallFile.replace("\(path)/\(file)", with: Array(text.utf8))
   }
 
   @discardableResult
@@ -91,7 +91,7 @@ struct NightEvidenceTests {
   @Test(arguments: ["summary.md", "runs/cluster/nodes/n1/logs/stdout.log", "notes.txt"])
   func aChangedOrAddedFileIsNamed(file: String) throws {
     try writeManifest()
-    try write(file)
+    try write(file, text: "changed\n")
     #expect(texts(.failed).map { $0.hasPrefix(file + ": ") } == [true])
     #expect(try writeManifest().warnings.count == 1)
   }
