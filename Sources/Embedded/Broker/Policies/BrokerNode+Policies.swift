@@ -1,3 +1,5 @@
+import AMQP
+
 /// Applies policies to the queues that are hosted on this node.
 ///
 /// Until the node is ready, the metadata may be replaying a policy that was cleared long ago. Its
