@@ -3,7 +3,7 @@ import AMQP
 /// Applies policies to the queues that are hosted on this node.
 ///
 /// Until the node is ready, the metadata may be replaying a policy that was cleared long ago. Its
-/// limits would drop messages, so limits are applied only from then on.
+/// limits could drop messages, so those that can are applied only from then on.
 extension BrokerNode {
   mutating func handleSetPolicy(_ policy: Policy, _ request: ControlNumber) {
     do throws(PolicyError) {
@@ -20,8 +20,10 @@ extension BrokerNode {
 
   /// The limits that a classic queue enforces now.
   func limits(of queue: Catalogue.Queue) -> QueueLimits {
-    if metadata.isReady { return QueueLimits(queue.effectiveArguments) }
-    var provisional = queue.policy == nil ? QueueLimits(queue.declaration.arguments) : QueueLimits()
+    let effective = QueueLimits(queue.effectiveArguments)
+    if metadata.isReady { return effective }
+    let declared = QueueLimits(queue.declaration.arguments)
+    var provisional = queue.policy == nil ? declared : effective.provisional(declared: declared)
     // Stored messages may expire now, and a policy may yet name a dead-letter exchange for them.
     provisional.deadLettering = .atMostOnce
     return provisional

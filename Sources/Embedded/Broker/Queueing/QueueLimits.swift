@@ -44,6 +44,15 @@ package struct QueueLimits: Hashable, Sendable {
   /// No limits.
   package init() {}
 
+  /// The part of these limits that is safe while the policy behind them may be out of date: the
+  /// length limits if they reject publishes, and the declared TTL, which no policy can extend.
+  package func provisional(declared: QueueLimits) -> QueueLimits {
+    var limits = overflow == .rejectPublish ? self : QueueLimits()
+    limits.timeToLive = declared.timeToLive
+    limits.expiry = nil
+    return limits
+  }
+
   /// How dropped messages really go on.
   var effectiveDeadLettering: DeadLettering {
     deadLettering == .atLeastOnce && overflow == .dropHead ? .atMostOnce : deadLettering

@@ -165,6 +165,21 @@ import Testing
     #expect(cluster.depth(of: "rest", on: 0) == 1)
   }
 
+  @Test(arguments: [QueueLimits.Overflow.dropHead, .rejectPublish])
+  func provisionalLimitsDropNothingForAPolicy(overflow: QueueLimits.Overflow) {
+    var declared = QueueLimits()
+    declared.timeToLive = Duration.seconds(9)
+    var effective = QueueLimits()
+    effective.overflow = overflow
+    effective.maxLength = 2
+    effective.timeToLive = Duration.seconds(1)
+    effective.expiry = Duration.seconds(1)
+    var expected = declared
+    expected.overflow = overflow
+    if overflow == .rejectPublish { expected.maxLength = 2 }
+    #expect(effective.provisional(declared: declared) == expected)
+  }
+
   @Test func minMastersSpreadsClassicQueues() throws {
     var cluster = try NodeCluster()
     let guest = cluster.addGuest(at: 0)
