@@ -57,7 +57,7 @@ struct CtlSession {
       zip(columns, row).contains { $0.0.isCount && $0.1 == JSONValue.null }
     }
     if lacksCounts, !output.isQuiet {
-      Terminal.complain("\(node) does not know the empty counts; ask the node in the pid column")
+      Terminal.complain("\(node) has no counts for some queues; ask the node in their pid column")
     }
   }
 
