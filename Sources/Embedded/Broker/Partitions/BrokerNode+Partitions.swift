@@ -10,7 +10,7 @@ extension BrokerNode {
 
   /// Whether a node takes part in mirroring with this one. A node that is up may be partitioned or
   /// paused.
-  func isMirrorPeer(_ node: UInt32) -> Bool { partitions.isJoined(node) }
+  package func isMirrorPeer(_ node: UInt32) -> Bool { partitions.isJoined(node) }
 
   private var hasMirroredQueues: Bool {
     metadata.catalogue.queues.contains { $0.mirrorPolicy != nil }
