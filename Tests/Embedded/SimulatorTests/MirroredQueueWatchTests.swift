@@ -13,15 +13,16 @@ import Testing
     var watch: MirroredQueueWatch
     var failures = FailureLog()
     var now = Instant.zero
+    var mirrors = [NodeID(2)]
     private var history: History
 
-    init(promotion: Promotion = .always) {
+    init(promotion: Promotion = .always, publisher: UInt32 = 1) {
       let plan = SimulationSamples.plan(kinds: [.mirrored])
       var queue = plan.queues[0]
       queue.mirroring.promoteOnFailure = promotion
       watch = MirroredQueueWatch(queue, receivesMessagesOnce: true)
       let client = ClientDescription(
-        id: ClientID(0), role: .publisher, node: NodeID(1), queue: queue.id)
+        id: ClientID(0), role: .publisher, node: NodeID(publisher), queue: queue.id)
       let header = HistoryHeader(
         name: "script", seed: 1, system: "script", originUnixNanoseconds: 0, nodes: plan.nodes,
         queues: plan.queueDescriptions, clients: [client])
@@ -35,24 +36,34 @@ import Testing
       holding contents: [MessageID] = []
     ) {
       now = now + .seconds(1)
-      let view = ReplicaView(role: role, master: NodeID(1), mirrors: [NodeID(2)])
+      let view = ReplicaView(role: role, master: NodeID(1), mirrors: mirrors)
       watch.observe(events, on: NodeID(node), view: view, at: now) { contents }
     }
 
     mutating func join() { step(2, .mirror, [.joined(holding: 0)]) }
 
-    mutating func publish(isEnqueued: Bool = true) {
+    mutating func publish(on master: UInt32 = 1, isEnqueued: Bool = true) {
       let invocation = Invocation(
         operation: OperationID(0), client: ClientID(0), queue: QueueID(0),
         action: .publish(Self.message))
       history.events.append(TimedEvent(at: now, .invoked(invocation)))
-      if isEnqueued { step(1, .master, [.enqueued(Self.message)], holding: [Self.message]) }
+      if isEnqueued { step(master, .master, [.enqueued(Self.message)], holding: [Self.message]) }
       history.events.append(TimedEvent(at: now, .completed(OperationID(0), .ok(.confirmed))))
     }
 
     mutating func cut() { failures.record(.lost(peer: NodeID(2)), on: NodeID(1), at: now) }
 
-    mutating func killMaster() { watch.endProcess(on: NodeID(1), at: now) }
+    mutating func record(_ kinds: [FailureLog.Kind], on node: UInt32) {
+      for kind in kinds {
+        now = now + .seconds(1)
+        failures.record(kind, on: NodeID(node), at: now)
+      }
+    }
+
+    mutating func killMaster(_ node: UInt32 = 1) {
+      watch.endProcess(on: NodeID(node), at: now)
+      failures.record(.ended, on: NodeID(node), at: now)
+    }
 
     mutating func promote(isSynchronised: Bool) {
       let synchronised = isSynchronised ? [NodeID(2)] : []
@@ -124,6 +135,79 @@ import Testing
     script.promote(isSynchronised: true)
     script.step(2, .master)
     script.killMaster()
+    #expect(script.cause == cause)
+  }
+
+  @Test func aStaleMasterMayRecoverOnlyAfterAPowerLoss() {
+    let cases: [([FailureLog.Kind], LossCause?)] = [([], nil), ([.lostPower], .singleSurvivor)]
+    for (failures, cause) in cases {
+      var script = Script()
+      script.join()
+      script.killMaster()
+      script.record([.lost(peer: NodeID(1))], on: 2)
+      script.promote(isSynchronised: true)
+      script.publish(on: 2)
+      script.killMaster(2)
+      script.record(failures, on: 2)
+      script.step(1, .master, [.recovered])
+      #expect(script.cause == cause, "\(failures)")
+    }
+  }
+
+  @Test(arguments: [1, 2] as [UInt32]) func twoMastersNeedAPartition(loser: UInt32) {
+    let peer = NodeID(1)
+    let cases: [([FailureLog.Kind], LossCause?)] = [
+      ([], nil), ([.cut(to: peer), .opened(to: peer)], nil), ([.lost(peer: peer), .booted], nil),
+      ([.cut(to: peer)], .splitBrain), ([.lost(peer: peer)], .splitBrain),
+    ]
+    for (failures, cause) in cases {
+      var script = Script()
+      script.record(failures, on: 2)
+      script.join()
+      script.promote(isSynchronised: true)
+      script.publish(on: loser)
+      script.killMaster(loser)
+      #expect(script.cause == cause, "\(failures)")
+    }
+  }
+
+  @Test(arguments: [(false, LossCause.splitBrain), (true, nil)] as [(Bool, LossCause?)])
+  func aMirrorMayMissANodeThatHasJustBooted(hasJoined: Bool, cause: LossCause?) {
+    var script = Script()
+    script.join()
+    script.record([.booted], on: 3)
+    if hasJoined { script.record([.joined(peer: NodeID(3))], on: 2) }
+    script.promote(isSynchronised: true)
+    script.publish(on: 2)
+    script.killMaster(2)
+    #expect(script.cause == cause)
+  }
+
+  @Test(arguments: [(false, LossCause.singleSurvivor), (true, nil)] as [(Bool, LossCause?)])
+  func aPublishersPartitionCountsUntilItEnds(hasEnded: Bool, cause: LossCause?) {
+    var script = Script(publisher: 3)
+    let mirror = NodeID(2)
+    script.join()
+    script.record([.connected(to: mirror), .lost(peer: mirror), .connected(to: mirror)], on: 3)
+    if hasEnded { script.record([.joined(peer: mirror)], on: 3) }
+    script.step(1, .master)
+    script.publish()
+    script.killMaster()
+    script.promote(isSynchronised: true)
+    #expect(script.cause == cause)
+  }
+
+  @Test(arguments: [(true, LossCause.singleSurvivor), (false, nil)] as [(Bool, LossCause?)])
+  func aDroppedMirrorMayBePromotedOnlyIfItIsCutOff(isCut: Bool, cause: LossCause?) {
+    var script = Script()
+    script.join()
+    if isCut { script.record([.cut(to: NodeID(2))], on: 1) }
+    script.mirrors = []
+    script.step(1, .master)
+    script.publish()
+    script.killMaster()
+    script.record([.lost(peer: NodeID(1))], on: 2)
+    script.promote(isSynchronised: true)
     #expect(script.cause == cause)
   }
 

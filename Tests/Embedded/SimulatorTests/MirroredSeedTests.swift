@@ -11,7 +11,7 @@ import Testing
 @Suite struct MirroredSeedTests {
   /// Each bug is found by this seed at the latest.
   static let bounds: [(bug: String, lastSeed: UInt64)] = [
-    ("M12", 200), ("M13", 50), ("M14", 50), ("M15", 100),
+    ("M12", 80), ("M13", 3), ("M14", 3), ("M15", 9),
   ]
 
   private func trial(_ plan: TestPlan, planted: PlantedBugs = []) throws -> SeedTrial {

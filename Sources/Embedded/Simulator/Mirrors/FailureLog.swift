@@ -1,14 +1,20 @@
 import Environment
 import Operations
 
-/// What the simulator did to hosts, and what it told nodes about their connections.
+/// What the simulator did to hosts and links, and what nodes knew about their peers.
 struct FailureLog: Sendable {
   enum Kind: Hashable, Sendable {
     case booted
+    case ended
     case lostPower
     case lostDisk
     case connected(to: NodeID)
     case lost(peer: NodeID)
+    case cut(to: NodeID)
+    case opened(to: NodeID)
+    /// From now on the node mirrors with the peer, and its channels wait for the peer's confirms.
+    case joined(peer: NodeID)
+    case left(peer: NodeID)
   }
 
   private var entries: [(at: Instant, node: NodeID, kind: Kind)] = []
@@ -42,5 +48,54 @@ struct FailureLog: Sendable {
       }
     }
     return !isConnected || isLost
+  }
+
+  /// Since when `observer` has mirrored with `peer`; nil unless it did from `start` to `end`.
+  func joinTime(of peer: NodeID, on observer: NodeID, start: Instant, end: Instant) -> Instant? {
+    let kinds: [Kind] = [.joined(peer: peer), .left(peer: peer), .ended]
+    let last = entries.last { $0.at <= end && $0.node == observer && kinds.contains($0.kind) }
+    guard let last, last.kind == .joined(peer: peer), last.at <= start else { return nil }
+    return last.at
+  }
+
+  /// Whether another node was running with which `node` did not mirror, as just after a boot.
+  func hadUnknownPeer(_ node: NodeID, at time: Instant) -> Bool {
+    entries.contains { entry in
+      guard entry.kind == .booted, entry.node != node, entry.at <= time else { return false }
+      return !happened(.ended, on: entry.node, from: entry.at, until: time)
+        && joinTime(of: entry.node, on: node, start: time, end: time) == nil
+    }
+  }
+
+  /// Whether, at some time from `start` to `end`, a link was cut, two running nodes were
+  /// partitioned, or a host lost its power. The end of a process alone is none of these.
+  /// Only `nodes` and the links between them count, unless it is nil.
+  func wasDisrupted(among nodes: [NodeID]? = nil, from start: Instant, until end: Instant) -> Bool {
+    func counts(_ node: NodeID) -> Bool { nodes?.contains(node) ?? true }
+    return entries.contains { entry in
+      guard entry.at <= end, counts(entry.node) else { return false }
+      switch entry.kind {
+      case .lostPower: return entry.at >= start
+      case .cut(let peer):
+        return counts(peer)
+          && !happened(.opened(to: peer), on: entry.node, from: entry.at, until: start)
+      case .lost(let peer):
+        return counts(peer) && isPartition(of: entry.node, from: peer, at: entry.at, until: start)
+      default: return false
+      }
+    }
+  }
+
+  /// Whether `observer` lost a running `peer` at `time`, and neither has booted until `end`.
+  private func isPartition(
+    of observer: NodeID, from peer: NodeID, at time: Instant, until end: Instant
+  ) -> Bool {
+    let connection = entries.last { entry in
+      entry.at < time && entry.node == observer && entry.kind == .connected(to: peer)
+    }
+    if happened(.ended, on: peer, from: connection?.at ?? Instant.zero, until: time) {
+      return false
+    }
+    return ![observer, peer].contains { happened(.booted, on: $0, from: time, until: end) }
   }
 }

@@ -28,10 +28,8 @@ package struct LossAttribution: Sendable {
     }
     let chain = lineage.survivors
     let survivors = chain.map { lineage.terms[$0] }
-    let abandoned = lineage.terms.indices.filter { !chain.contains($0) }
-      .map { lineage.terms[$0] }.filter { $0.held.contains(message) }
     guard let holder = survivors.firstIndex(where: { $0.held.contains(message) }) else {
-      return cause(ofAbandoning: abandoned, for: survivors)
+      return cause(ofAbandoning: message, in: lineage)
     }
     guard holder > 0 else { return nil }
     let (master, successor) = (survivors[holder], survivors[holder - 1])
@@ -40,16 +38,32 @@ package struct LossAttribution: Sendable {
     }
     let wasEnqueuer = enqueue.term == chain[holder]
     return cause(ofRestarting: master, as: successor, publish, wasEnqueuer: wasEnqueuer)
-      ?? cause(ofAbandoning: abandoned, for: survivors)
+      ?? cause(ofAbandoning: message, in: lineage)
   }
 
   /// The message was on masters that have no successor.
-  private func cause(
-    ofAbandoning abandoned: [MasterLineage.Term], for survivors: [MasterLineage.Term]
-  ) -> LossCause? {
-    guard !abandoned.isEmpty else { return nil }
-    let isSplit = abandoned.contains { term in survivors.contains { $0.overlaps(term) } }
+  private func cause(ofAbandoning message: MessageID, in lineage: MasterLineage) -> LossCause? {
+    let (terms, chain) = (lineage.terms, lineage.survivors)
+    let abandoned = terms.indices.filter { !chain.contains($0) && terms[$0].held.contains(message) }
+    let isExcused = abandoned.contains { index in
+      guard let fork = lineage.fork(of: index) else { return false }
+      return mayFork(fork.origin, into: fork.branches)
+    }
+    guard isExcused else { return nil }
+    let isSplit = abandoned.contains { index in
+      chain.contains { terms[$0].overlaps(terms[index]) }
+    }
     return isSplit ? .splitBrain : .singleSurvivor
+  }
+
+  /// Whether a failure kept masters from knowing of each other. Killed processes do not: a replica
+  /// that restarts waits for those that may have outlived it.
+  private func mayFork(_ origin: MasterLineage.Term, into branches: [MasterLineage.Term]) -> Bool {
+    let starts = branches.map(\.startedAt)
+    guard let first = starts.min(), let last = starts.max() else { return false }
+    let start = min(first, origin.endedAt ?? first) + (Duration.zero - detectionTime)
+    return failures.wasDisrupted(from: start, until: last)
+      || branches.contains { $0.wasPromoted && failures.hadUnknownPeer($0.node, at: $0.startedAt) }
   }
 
   private func cause(
@@ -61,7 +75,9 @@ package struct LossAttribution: Sendable {
     if failures.happened(.lostDisk, on: node, from: mirror.joinedAt, until: successor.startedAt) {
       return .singleSurvivor
     }
-    if enqueue.at > successor.startedAt { return .splitBrain }
+    if enqueue.at > successor.startedAt {
+      return mayFork(master, into: [successor]) ? .splitBrain : nil
+    }
     if !mirror.isSynchronised {
       if let purgedAt = mirror.purgedAt, purgedAt >= enqueue.at { return .interruptedSync }
       if enqueue.at <= mirror.joinedAt {
@@ -71,23 +87,42 @@ package struct LossAttribution: Sendable {
     // A synchronised mirror holds the messages from before the master admitted it.
     let wasAdmitted = enqueue.mirrors.contains(node)
     guard enqueue.at + (wasAdmitted ? detectionTime : .zero) >= mirror.joinedAt else { return nil }
+    if isCutOff(mirror, becoming: successor, from: master, publish, wasAdmitted: wasAdmitted) {
+      return master.overlaps(successor) ? .splitBrain : .singleSurvivor
+    }
+    // A channel on another node learns of a mirror some time after the join, or after connecting.
+    let recently = max(clients.loadStartedAt, publish.invokedAt + (Duration.zero - detectionTime))
+    let meetings: [FailureLog.Kind] = [.connected(to: node), .joined(peer: node)]
+    let hasJustMet = meetings.contains { kind in
+      failures.happened(kind, on: publish.node, from: recently, until: publish.confirmedAt)
+    }
+    let isNew = mirror.joinedAt > recently || hasJustMet
+    return isNew && publish.node != master.node ? .mirrorNotReady : nil
+  }
+
+  /// Whether a partition let the publish be confirmed without the mirror.
+  private func isCutOff(
+    _ mirror: MasterLineage.Mirror, becoming successor: MasterLineage.Term,
+    from master: MasterLineage.Term, _ publish: ClientRecord.Publish, wasAdmitted: Bool
+  ) -> Bool {
+    let (node, start, end) = (successor.node, publish.invokedAt, publish.confirmedAt)
+    // A policy can drop a mirror before anyone has detected that it is cut off.
+    if let droppedAt = mirror.droppedAt, droppedAt <= end,
+      failures.wasDisrupted(
+        among: [node, master.node], from: droppedAt, until: successor.startedAt)
+    {
+      return true
+    }
     // A pause or an autoheal ends a partition without a boot, as the master's admission shows.
     let admittedAt = mirror.joinedAt + (Duration.zero - detectionTime)
     let isOwnMirror = wasAdmitted && master.startedAt <= admittedAt
-    let isCutOff = [publish.node, master.node].contains { observer in
-      let rejoinedAt = isOwnMirror && observer == master.node ? admittedAt : Instant.zero
-      return failures.isCutOff(
-        node, from: observer, start: publish.invokedAt, end: publish.confirmedAt,
-        rejoinedAt: rejoinedAt)
+    let rejoinedAt = isOwnMirror ? admittedAt : Instant.zero
+    if failures.isCutOff(node, from: master.node, start: start, end: end, rejoinedAt: rejoinedAt) {
+      return true
     }
-    if isCutOff { return master.overlaps(successor) ? .splitBrain : .singleSurvivor }
-    // A channel on another node learns of a mirror some time after the join, or after connecting.
-    let recently = max(clients.loadStartedAt, publish.invokedAt + (Duration.zero - detectionTime))
-    let isNew =
-      mirror.joinedAt > recently
-      || failures.happened(
-        .connected(to: node), on: publish.node, from: recently, until: publish.confirmedAt)
-    return isNew && publish.node != master.node ? .mirrorNotReady : nil
+    return failures.joinTime(of: node, on: publish.node, start: start, end: end) == nil
+      && publish.node != master.node
+      && failures.isCutOff(node, from: publish.node, start: start, end: end)
   }
 
   /// The successor was no mirror: it started from its disk, or empty.

@@ -9,6 +9,8 @@ struct MasterLineage: Sendable {
     /// Whether its node had a replica before.
     var hasRejoined: Bool
     var purgedAt: Instant?
+    /// When its master removed it, which a mirror that is cut off does not learn.
+    var droppedAt: Instant?
     var isSynchronised = false
     /// The master that it follows, and since when.
     var master: (node: NodeID, since: Instant)?
@@ -50,8 +52,21 @@ struct MasterLineage: Sendable {
 
   /// The terms that lead to the last master, newest first.
   var survivors: [Int] {
+    ancestry(of: terms.lastIndex(where: { $0.endedAt == nil }) ?? terms.indices.last)
+  }
+
+  /// The last surviving term from which an abandoned one descends, and the first term of each
+  /// branch after it. There is one branch if that term is the last master's.
+  func fork(of abandoned: Int) -> (origin: Term, branches: [Term])? {
+    let chains = [ancestry(of: abandoned), survivors]
+    guard let origin = chains[0].first(where: { chains[1].contains($0) }) else { return nil }
+    let branches = chains.compactMap { chain in chain.last(where: { $0 > origin }) }
+    return (terms[origin], branches.map { terms[$0] })
+  }
+
+  private func ancestry(of term: Int?) -> [Int] {
     var chain: [Int] = []
-    var next = terms.lastIndex { $0.endedAt == nil } ?? terms.indices.last
+    var next = term
     while let index = next {
       chain.append(index)
       next = terms[index].parent
@@ -66,6 +81,10 @@ struct MasterLineage: Sendable {
   }
 
   mutating func purge(_ node: NodeID, at now: Instant) { mirrors[node]?.purgedAt = now }
+
+  mutating func drop(_ node: NodeID, by master: NodeID, at now: Instant) {
+    if mirrors[node]?.master?.node == master { mirrors[node]?.droppedAt = now }
+  }
 
   mutating func follow(_ master: NodeID?, on node: NodeID, isSynchronised: Bool, at now: Instant) {
     guard var mirror = mirrors[node] else { return }

@@ -12,6 +12,8 @@ final class MirrorWatch {
   private var queues: [MirroredQueueWatch]
   /// Since when each pair of nodes has been connected and running.
   private var connectedSince: [[NodeID]: Instant] = [:]
+  /// The peers with which each node mirrors.
+  private var mirrorPeers: [NodeID: [NodeID]] = [:]
 
   init(_ settings: SimulationSettings, nodes: [NodeID]) {
     self.settings = settings
@@ -40,6 +42,7 @@ final class MirrorWatch {
 
   /// To be called after every step of a node.
   func observe(_ process: SimulatedProcess, on node: NodeID, at now: Instant) {
+    observePeers(of: process, on: node, at: now)
     let reader = reader
     let notices = process.ask { $0.takeMirrorNotices() }
     let reports = process.ask { $0.mirrorReports }
@@ -54,7 +57,22 @@ final class MirrorWatch {
     }
   }
 
+  private func observePeers(of process: SimulatedProcess, on node: NodeID, at now: Instant) {
+    for (number, peer) in nodes.enumerated() where peer != node {
+      let isJoined = process.ask { $0.isMirrorPeer(UInt32(number)) }
+      guard isJoined != mirrorPeers[node, default: []].contains(peer) else { continue }
+      failures.record(isJoined ? .joined(peer: peer) : .left(peer: peer), on: node, at: now)
+      if isJoined {
+        mirrorPeers[node, default: []].append(peer)
+      } else {
+        mirrorPeers[node]?.removeAll { $0 == peer }
+      }
+    }
+  }
+
   func endProcess(on node: NodeID, at now: Instant) {
+    failures.record(.ended, on: node, at: now)
+    mirrorPeers[node] = nil
     for index in queues.indices { queues[index].endProcess(on: node, at: now) }
   }
 

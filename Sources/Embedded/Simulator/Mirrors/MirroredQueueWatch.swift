@@ -92,6 +92,11 @@ struct MirroredQueueWatch {
       case .discarded: lineage.discard(node, at: now)
       }
     }
+    if view.role == .master, let previous = views[node], previous.role == .master {
+      for mirror in previous.mirrors where !view.mirrors.contains(mirror) {
+        lineage.drop(mirror, by: node, at: now)
+      }
+    }
     views[node] = view
     if view.role != .master {
       lineage.endTerm(of: node, at: now)

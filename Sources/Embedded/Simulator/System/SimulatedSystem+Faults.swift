@@ -74,6 +74,7 @@ extension SimulatedSystem: LinkFaults {
   /// Cuts these ways.
   package func cut(_ ways: [LinkWay], onlyStream: Bool) async throws(SystemFailure) {
     cluster.network.cut(ways, onlyStream: onlyStream)
+    record(ways) { .cut(to: $0) }
   }
 
   /// Makes these ways worse.
@@ -82,7 +83,17 @@ extension SimulatedSystem: LinkFaults {
   }
 
   /// Ends cuts.
-  package func open(_ ways: [LinkWay]) async throws(SystemFailure) { cluster.network.open(ways) }
+  package func open(_ ways: [LinkWay]) async throws(SystemFailure) {
+    cluster.network.open(ways)
+    record(ways) { .opened(to: $0) }
+  }
+
+  private func record(_ ways: [LinkWay], as kind: (NodeID) -> FailureLog.Kind) {
+    for way in ways {
+      guard case .node(let from) = way.from, case .node(let to) = way.to else { continue }
+      cluster.mirrors?.failures.record(kind(to), on: from, at: executor.now)
+    }
+  }
 
   /// Ends conditions.
   package func smooth(_ ways: [LinkWay]) async throws(SystemFailure) {
