@@ -29,6 +29,11 @@ extension BrokerNode {
     for place in mirrored.indices { startMirrorGroup(at: place) }
   }
 
+  /// Starts the groups that have waited for a peer's status.
+  mutating func startWaitingMirrorGroups() {
+    if mirrored.contains(where: { !$0.group.status.isRunning }) { reviewMirroring() }
+  }
+
   mutating func removeMirrorGroup(_ id: UInt32) {
     guard let place = mirrored.place(of: id) else { return }
     retryCounts(at: place)
@@ -122,7 +127,8 @@ extension BrokerNode {
       mirrored[place].group.configure(queue.mirrorPolicy)
       if mirrored[place].group.status.role != .master { convertHome(of: queue, at: place) }
     }
-    mirrored[place].group.start()
+    // That peer may be the master, beside which a stopped replica must not recover.
+    if !partitions.isAwaitingStatus { mirrored[place].group.start() }
     updateMirrorGroup(at: place)
   }
 

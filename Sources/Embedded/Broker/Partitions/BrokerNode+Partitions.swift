@@ -28,11 +28,13 @@ extension BrokerNode {
     let isMirroring = hasMirroredQueues
     let actions = partitions.peerLost(node, hasMirroredQueues: isMirroring, at: now)
     execute(actions)
+    startWaitingMirrorGroups()
   }
 
   mutating func handlePartitionMessage(_ message: PartitionMessage, from node: UInt32) {
     let actions = partitions.receive(message, from: node, clients: clients.count, at: now)
     execute(actions)
+    startWaitingMirrorGroups()
   }
 
   mutating func tickPartitions() {

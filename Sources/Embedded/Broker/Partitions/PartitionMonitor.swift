@@ -53,6 +53,9 @@ package struct PartitionMonitor: Sendable {
   /// The connected peers that this node is partitioned from.
   package var partitioned: [UInt32] { peers { $0.isPartitioned } }
 
+  /// Whether a connected peer has not yet said if it takes part in mirroring.
+  var isAwaitingStatus: Bool { links.contains { $0.isAwaitingStatus } }
+
   /// Whether a node takes part in mirroring with this one.
   package func isJoined(_ node: UInt32) -> Bool {
     if node == own { return !isStopped }

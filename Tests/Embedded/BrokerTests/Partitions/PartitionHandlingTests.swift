@@ -7,9 +7,9 @@ import Testing
 @Suite struct PartitionHandlingTests {
   /// Three nodes with a queue "q" and one client on n1, which is then cut off for five seconds.
   private func isolatedCluster(
-    _ mode: NodeConfiguration.PartitionHandling, isMirrored: Bool
+    _ mode: NodeConfiguration.PartitionHandling, isMirrored: Bool, seed: UInt64 = 1
   ) throws -> NodeCluster {
-    var cluster = try NodeCluster(configure: { $0.partitionHandling = mode })
+    var cluster = try NodeCluster(seed: seed, configure: { $0.partitionHandling = mode })
     let guest = cluster.addGuest(at: 0)
     if isMirrored {
       let policy = Policy(
@@ -60,6 +60,22 @@ import Testing
     try cluster.restart(0)
     #expect(partitions(of: cluster) == [[], [], []])
     #expect(masters(of: cluster) == ["n2", "n2", "n2"])
+  }
+
+  /// The metadata leader's first frame makes the node ready before it has read that peer's status.
+  @Test(arguments: UInt64(1)...8)
+  func `a restarted master of a split brain never displaces the running one`(seed: UInt64) throws {
+    var cluster = try isolatedCluster(.ignore, isMirrored: true, seed: seed)
+    cluster.heal()
+    cluster.run(for: .seconds(5))
+    let guest = cluster.addGuest(at: 1)
+    cluster.publish(2, to: "q", by: guest)
+    cluster.kill(0, losesPower: false)
+    cluster.run(for: .seconds(4))
+    try cluster.start(0)
+    cluster.run(for: .seconds(5))
+    #expect(masters(of: cluster) == ["n2", "n2", "n2"])
+    #expect(cluster.depth(of: "q", on: 1) == 5)
   }
 
   @Test func `a minority closes its clients and rejoins after the heal`() throws {
