@@ -12,7 +12,10 @@ extension BrokerNode {
     tendCouncil()
     if metadata.isReady { removeAbandonedQueues() } else { reviewReadiness() }
     tendLinks()
-    for place in mirrored.indices { reroute(at: place) }
+    for place in mirrored.indices {
+      reroute(at: place)
+      flushStaleRoutes(at: place)
+    }
     expireDeletes()
     retryRejectedCommands()
     tendLetters()

@@ -65,6 +65,7 @@ extension BrokerNode {
 
   mutating func mirrorPeerDown(_ node: UInt32) {
     for place in mirrored.indices {
+      keepStaleRoute(to: node, at: place)
       mirrored[place].deferred.removeAll { $0.command.session?.node == node }
       if mirrored[place].group.status.role == .master {
         closeConsumers(on: node, of: mirrored[place].id)

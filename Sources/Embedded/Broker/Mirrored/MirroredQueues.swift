@@ -9,6 +9,7 @@ struct MirroredQueue: Sendable {
   var group: MirrorGroup
   /// The route that this node's links use; nil until a master is known.
   var route: MirrorRoute?
+  var stale: [StaleDestination] = []
   /// Since when mirrors have been reachable, but no master.
   var masterlessSince: Instant?
   /// The orders that wait for the end of a synchronisation.

@@ -53,6 +53,7 @@ extension BrokerNode {
           .warning,
           "inconsistent_database: mirrored queues stay partitioned from \(peers[Int(node)].name) "
             + "until one side restarts")
+        for place in mirrored.indices { flushStaleRoutes(at: place) }
       case .stop: stopServing()
       case .start:
         log(.info, "\(configuration.name) rejoins the cluster")

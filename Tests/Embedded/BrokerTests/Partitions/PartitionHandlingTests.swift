@@ -78,6 +78,22 @@ import Testing
     #expect(cluster.depth(of: "q", on: 1) == 5)
   }
 
+  /// Both sides have a master. n2 gets the publish only if n1 reconnects soon after losing it.
+  @Test(arguments: [(Duration.milliseconds(200), 4), (Duration.seconds(2), 3)])
+  func `a channel still sends to a mirror that it has just lost`(
+    outage: Duration, depth: Int
+  ) throws {
+    var cluster = try NodeCluster.mirrored()
+    cluster.cut(0, 1)
+    cluster.cut(0, 2)
+    cluster.publishNumbers(3..<4, by: 0)
+    cluster.run(for: outage)
+    cluster.heal()
+    cluster.run(for: .seconds(2))
+    #expect(cluster.depth(of: "q", on: 0) == 4)
+    #expect(cluster.depth(of: "q", on: 1) == depth)
+  }
+
   @Test func `a minority closes its clients and rejoins after the heal`() throws {
     var cluster = try isolatedCluster(.pauseMinority, isMirrored: true)
     #expect(statuses(of: cluster).map { $0.isPaused } == [true, false, false])
