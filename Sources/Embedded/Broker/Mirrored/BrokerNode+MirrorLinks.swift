@@ -42,6 +42,8 @@ extension BrokerNode {
       let requests = sessions[session].links[link].requests(in: numbers)
       finishPublishes(outcomes ?? [], of: id, to: queue)
       for order in requests { hear(.applied(id, order...order), of: queue) }
+      // A consume, get or purge ends with its own answer, and a close may be waiting for that.
+      if let (session, link) = mirroredLink(of: id, to: queue) { send(session, link) }
     case .refused(_, let order):
       sessions[session].links[link].confirms?.forget(order)
       hear(event, of: queue)

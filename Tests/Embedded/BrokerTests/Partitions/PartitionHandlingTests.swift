@@ -94,6 +94,17 @@ import Testing
     #expect(cluster.depth(of: "q", on: 1) == depth)
   }
 
+  @Test func `a client that is lost while its consume is in flight holds no message`() throws {
+    var cluster = try NodeCluster.mirrored()
+    cluster.stall(from: 0, to: 1)
+    cluster.begin(.consume(ConsumeRequest(queue: "q", consumerTag: "c")), by: 1)
+    let link = try #require(cluster.guests[1].link)
+    cluster.give(1, .clientLost(ClientLink(link.number)))
+    cluster.resume(from: 0, to: 1)
+    cluster.run(for: .seconds(1))
+    #expect(cluster.drainNumbers(by: 2) == [0, 1, 2])
+  }
+
   @Test func `a minority closes its clients and rejoins after the heal`() throws {
     var cluster = try isolatedCluster(.pauseMinority, isMirrored: true)
     #expect(statuses(of: cluster).map { $0.isPaused } == [true, false, false])
