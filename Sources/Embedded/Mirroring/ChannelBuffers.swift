@@ -106,6 +106,13 @@ struct ChannelBuffers: Sendable {
     return copies
   }
 
+  /// Forgets a channel that the master has closed, unless copies from it are still on their way.
+  /// Such a copy would look new, and a promotion would enqueue it again.
+  mutating func close(_ channel: UInt64, on node: UInt32) {
+    let index = self.index(of: PublishID(channel: channel, node: node, number: 0))
+    if channels[index].stored.isEmpty { forget(on: node) { $0 == channel } }
+  }
+
   /// Forgets the closed channels of a node.
   mutating func forget(on node: UInt32, where isClosed: (UInt64) -> Bool) {
     var freed = 0

@@ -37,7 +37,7 @@ struct Mirror: Sendable {
         missing = max(0, missing - (numbers.count - removed.count))
         if removed.hasPersistent { actions.append(.erase(numbers)) }
       case .retain(let ranges): retain(ranges, into: &actions)
-      case .closeChannel(let channel, let node): channels.forget(on: node) { $0 == channel }
+      case .closeChannel(let channel, let node): channels.close(channel, on: node)
       }
     }
     return true
