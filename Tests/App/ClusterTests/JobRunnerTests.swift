@@ -19,9 +19,9 @@ import Testing
     scratch = try ScratchDirectory()
   }
 
-  private func job(seed: UInt64 = 1, kinds: [QueueKind] = [.quorum]) throws -> Job {
+  private func job(seed: UInt64 = 1) throws -> Job {
     var options = try PlanOptions(ScenarioLibrary.none)
-    (options.seed, options.kinds, options.load) = (seed, kinds, .seconds(4))
+    (options.seed, options.kinds, options.load) = (seed, [.quorum], .seconds(4))
     return Job(RunSpec(plan: options.plan(), system: SystemSpec(.embedded)), reproduce: "")
   }
 
@@ -43,7 +43,9 @@ import Testing
 
   @Test func aUsageErrorEndsASeriesBeforeAnythingStarts() async throws {
     var failed: [Int] = []
-    let series = JobSeries(try [job(kinds: [.mirrored]), job()])
+    let upgrade = try PlanOptions(#require(ScenarioLibrary.named("rolling-upgrade"))).plan()
+    let refused = Job(RunSpec(plan: upgrade, system: SystemSpec(.embedded)), reproduce: "")
+    let series = JobSeries(try [refused, job()])
     let outcome = try await series.run(with: JobRunner(runsDirectory: scratch.path)) { event in
       if case .failed(let index, _) = event { failed.append(index) }
     }
