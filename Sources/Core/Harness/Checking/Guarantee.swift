@@ -49,6 +49,12 @@ public enum Guarantee: String, Hashable, Sendable, CaseIterable {
   case oldestPromoted = "oldest-promoted"
   /// Once nothing moves any more every unacknowledged message is in the hands of a live session.
   case noOrphans = "no-orphans"
+  /// After the last fault has ended, the cluster is whole again, if its partition mode says so.
+  case clusterRecovers = "cluster-recovers"
+  /// Clients of healthy nodes get confirms and deliveries again, also while a minority is down.
+  case progress
+  /// A queue with a single active consumer delivers to one consumer at a time.
+  case singleActive = "single-active"
 }
 
 extension Guarantee {
@@ -77,6 +83,9 @@ extension Guarantee {
     case .replicasAgree: .replicasAgree
     case .oldestPromoted: .oldestPromoted
     case .noOrphans: .noOrphans
+    case .clusterRecovers: .clusterRecovers
+    case .progress: .progress
+    case .singleActive: .singleActive
     }
   }
 }
