@@ -1,0 +1,65 @@
+package import Environment
+package import Operations
+
+/// A system whose nodes keep their data on disks that can lose power, slow down, fill up and fail.
+package protocol DiskFaults: HostFaults {
+  /// Cuts the power of these nodes at one instant: freezes their disks, kills their hosts as
+  /// `killHost` does, then discards what was not synced. With a `tearSeed`, a random part of it
+  /// survives. A node that is already down loses its unsynced data too. `launch` restores power.
+  func cutPower(of nodes: [NodeID], tearSeed: UInt64?) async throws(SystemFailure)
+  /// Replaces the conditions of the node's disk. They outlast restarts and power losses.
+  func setDiskConditions(_ conditions: DiskConditions, of node: NodeID) async throws(SystemFailure)
+  /// Evidence from the disk itself, whether or not the node is running.
+  func probeDisk(of node: NodeID) async throws(SystemFailure) -> DiskProbe
+  /// Makes everything that the nodes have written so far durable.
+  func syncDisks() async throws(SystemFailure)
+}
+
+/// How a disk misbehaves.
+package struct DiskConditions: Hashable, Sendable {
+  /// How much longer each sync takes.
+  package var delay: Duration
+  /// Whether writes that need space fail with ENOSPC.
+  package var isFull: Bool
+  /// Whether writes and syncs fail with EIO.
+  package var isFailing: Bool
+
+  /// Conditions; by default those of a healthy disk.
+  package init(delay: Duration = .zero, isFull: Bool = false, isFailing: Bool = false) {
+    self.delay = delay
+    self.isFull = isFull
+    self.isFailing = isFailing
+  }
+
+  /// A disk without faults.
+  package static let healthy = DiskConditions()
+}
+
+/// What a disk reports about itself. Counters start at zero with the system and only grow.
+package struct DiskProbe: Hashable, Sendable {
+  /// The conditions in force.
+  package var conditions = DiskConditions.healthy
+  /// Bytes that a power loss would put at risk now.
+  package var unsyncedBytes = 0
+  /// How often the disk has lost power.
+  package var powerLosses = 0
+  /// Unsynced bytes that power losses have discarded.
+  package var droppedBytes = 0
+  /// Operations that were delayed.
+  package var delayedOperations = 0
+  /// Operations that failed with ENOSPC.
+  package var rejectedOperations = 0
+  /// Operations that failed with EIO.
+  package var failedOperations = 0
+
+  /// A healthy disk that has never had a fault.
+  package init() {}
+}
+
+/// A system whose nodes can lose all their data, as when a disk is replaced.
+package protocol DataErasure: ProcessFaults {
+  /// Erases the data of a node that is not running. It is blank at its next `launch`.
+  func eraseData(of node: NodeID) async throws(SystemFailure)
+  /// Evidence from the disk: how many entries the node's data directory holds.
+  func dataEntries(of node: NodeID) async throws(SystemFailure) -> Int
+}
