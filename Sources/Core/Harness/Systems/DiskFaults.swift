@@ -18,17 +18,30 @@ package protocol DiskFaults: HostFaults {
 /// How a disk misbehaves.
 package struct DiskConditions: Hashable, Sendable {
   /// How much longer each sync takes.
-  package var delay: Duration
+  package var syncDelay: Duration
+  /// How much longer each write takes.
+  package var writeDelay: Duration
   /// Whether writes that need space fail with ENOSPC.
   package var isFull: Bool
-  /// Whether writes and syncs fail with EIO.
-  package var isFailing: Bool
+  /// The operations that fail with EIO.
+  package var failing: Set<DiskOperation>
 
   /// Conditions; by default those of a healthy disk.
-  package init(delay: Duration = .zero, isFull: Bool = false, isFailing: Bool = false) {
-    self.delay = delay
+  package init(
+    syncDelay: Duration = .zero, writeDelay: Duration = .zero, isFull: Bool = false,
+    failing: Set<DiskOperation> = []
+  ) {
+    self.syncDelay = syncDelay
+    self.writeDelay = writeDelay
     self.isFull = isFull
-    self.isFailing = isFailing
+    self.failing = failing
+  }
+
+  /// These conditions together with others: the longer delays, and the errors of both.
+  package func combined(with other: DiskConditions) -> DiskConditions {
+    DiskConditions(
+      syncDelay: max(syncDelay, other.syncDelay), writeDelay: max(writeDelay, other.writeDelay),
+      isFull: isFull || other.isFull, failing: failing.union(other.failing))
   }
 
   /// A disk without faults.
