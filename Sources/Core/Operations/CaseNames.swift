@@ -118,6 +118,10 @@ extension FaultFigure.Name: NamedCase {
     case .vanished: "vanished"
     case .queues: "queues"
     case .changedQueues: "changed-queues"
+    case .before: "before"
+    case .after: "after"
+    case .expected: "expected"
+    case .affected: "affected"
     }
   }
 }

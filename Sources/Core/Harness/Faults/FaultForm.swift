@@ -17,12 +17,32 @@ package struct FaultForm: Sendable {
   package var isRestoring: Bool
   /// What a run with it has tried.
   package var tries: [Trouble]
-  private var make: @Sendable (FaultTarget?, FaultParameter?) -> Fault?
+  /// The options that a step may set.
+  package var options: [FaultOption] = []
+  /// What checkers and systems need to know about it.
+  package var traits: Set<FaultTrait> = []
+  private var make: @Sendable (FaultTarget?, FaultParameter?, FaultOptions) -> Fault?
 
   /// The fault with this target and parameter; nil if one is missing or of the wrong kind.
-  package func fault(_ target: FaultTarget?, _ parameter: FaultParameter?) -> Fault? {
-    make(target, parameter)
+  package func fault(
+    _ target: FaultTarget?, _ parameter: FaultParameter?, options: FaultOptions = FaultOptions()
+  ) -> Fault? {
+    make(target, parameter, options)
   }
+}
+
+/// A property of a kind of fault.
+package enum FaultTrait: Hashable, Sendable {
+  /// It kills the target's process.
+  case killsProcess
+  /// The target or its queues may crash because of it.
+  case mayCrashNode
+  /// It stops queue replicas on a target that keeps running.
+  case stopsReplicas
+  /// It needs the fault-injecting file system.
+  case needsFileSystem
+  /// Nothing ends it.
+  case permanent
 }
 
 /// Whom a kind of fault can be aimed at.
@@ -35,6 +55,8 @@ package enum FaultAim: Hashable, Sendable {
   case part
   /// Exactly one node.
   case one
+  /// Exactly two nodes.
+  case pair
 }
 
 /// What users fear; a report says what of it a run has not tried.
@@ -57,6 +79,14 @@ package enum Trouble: String, Hashable, Sendable, CaseIterable {
   case changes = "policy or leader changes"
   /// A node comes back as another version.
   case upgrades
+  /// Unsynced data is lost.
+  case powerLoss = "power loss"
+  /// A disk is slow, full, failing or erased.
+  case diskFaults = "disk faults"
+  /// A node blocks publishers.
+  case alarms = "resource alarms"
+  /// Membership changes, maintenance mode and feature flags.
+  case operatorActions = "operator actions"
 }
 
 /// What a fault takes besides a target.
@@ -130,7 +160,7 @@ extension FaultForm {
   ) -> FaultForm {
     FaultForm(
       aim: .nobody, fewestNodes: nodes, queues: queues, endedBy: endedBy, isRestoring: false,
-      tries: tries, make: { _, parameter in parameter == nil ? fault : nil })
+      tries: tries, make: { _, parameter, _ in parameter == nil ? fault : nil })
   }
 
   /// A fault of the whole cluster with a parameter.
@@ -140,14 +170,14 @@ extension FaultForm {
   ) -> FaultForm {
     FaultForm(
       aim: .nobody, parameter: slot.kind, fewestNodes: 1, queues: queues, isRestoring: false,
-      tries: tries, make: { _, parameter in parameter.flatMap(slot.value).map(make) })
+      tries: tries, make: { _, parameter, _ in parameter.flatMap(slot.value).map(make) })
   }
 
   /// What undoes one step, or all.
   static func healing(_ make: @escaping @Sendable (FaultID?) -> Fault) -> FaultForm {
     FaultForm(
       aim: .nobody, parameter: .step, fewestNodes: 1, queues: [], isRestoring: true, tries: []
-    ) { _, parameter in
+    ) { _, parameter, _ in
       switch parameter {
       case nil: make(nil)
       case .step(let step): make(step)
@@ -158,12 +188,12 @@ extension FaultForm {
 
   /// A fault that is aimed at nodes.
   static func aimed(
-    _ aim: FaultAim = .anyone, nodes: Int = 1, endedBy: FaultKind? = nil,
+    _ aim: FaultAim = .anyone, nodes: Int = 1, queues: [QueueKind] = [], endedBy: FaultKind? = nil,
     isRestoring: Bool = false, tries: Trouble..., make: @escaping @Sendable (FaultTarget) -> Fault
   ) -> FaultForm {
     FaultForm(
-      aim: aim, fewestNodes: nodes, queues: [], endedBy: endedBy, isRestoring: isRestoring,
-      tries: tries, make: { target, parameter in parameter == nil ? target.map(make) : nil })
+      aim: aim, fewestNodes: nodes, queues: queues, endedBy: endedBy, isRestoring: isRestoring,
+      tries: tries, make: { target, parameter, _ in parameter == nil ? target.map(make) : nil })
   }
 
   /// A fault that is aimed at nodes and takes a parameter.
@@ -174,9 +204,36 @@ extension FaultForm {
     FaultForm(
       aim: aim, parameter: slot.kind, fewestNodes: nodes, queues: [], endedBy: endedBy,
       isRestoring: false, tries: tries
-    ) { target, parameter in
+    ) { target, parameter, _ in
       guard let target, let value = parameter.flatMap(slot.value) else { return nil }
       return make(target, value)
     }
+  }
+
+  /// A fault that is aimed at any nodes and has options, which `option` declares.
+  static func configurable(
+    endedBy: FaultKind? = nil, tries: Trouble...,
+    make: @escaping @Sendable (FaultTarget, FaultOptions) -> Fault
+  ) -> FaultForm {
+    FaultForm(
+      aim: .anyone, fewestNodes: 1, queues: [], endedBy: endedBy, isRestoring: false, tries: tries
+    ) { target, parameter, options in
+      guard let target, parameter == nil else { return nil }
+      return make(target, options)
+    }
+  }
+
+  /// The row with one more option.
+  func option<Value>(_ key: FaultOptionKey<Value>) -> FaultForm {
+    var form = self
+    form.options.append(key.option)
+    return form
+  }
+
+  /// The row with these traits.
+  func with(_ traits: FaultTrait...) -> FaultForm {
+    var form = self
+    form.traits.formUnion(traits)
+    return form
   }
 }

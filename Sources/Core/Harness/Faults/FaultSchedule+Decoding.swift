@@ -13,9 +13,9 @@ extension FaultSchedule {
 }
 
 extension FaultStep {
-  private static let members =
+  private static let members: [String] =
     ["at_ns", "on", "delay_ns", "bound_ns", "fault", "target"]
-    + FaultParameter.Kind.allCases.map(\.rawValue)
+    + FaultParameter.Kind.allCases.map(\.rawValue) + FaultOption.all.map(\.planKey)
 
   /// Reads the step after `earlier` ones.
   fileprivate init(_ step: JSONReader, nodes: Int, earlier: Int) throws(JSONError) {
@@ -50,10 +50,35 @@ extension Fault {
     if let kind = form.parameter {
       parameter = try FaultParameter(kind, of: step, earlier: earlier)
     }
-    guard let fault = form.fault(target, parameter) else {
+    var options = FaultOptions()
+    for option in form.options {
+      guard let value = try step.optional(option.planKey) else { continue }
+      options.set(option, to: try option.decode(value))
+    }
+    guard let fault = form.fault(target, parameter, options: options) else {
       throw step.mismatch(expected: "the parameters of \(kind.rawValue)")
     }
     self = fault
+  }
+}
+
+extension FaultOption {
+  fileprivate func decode(_ reader: JSONReader) throws(JSONError) -> FaultOptionValue {
+    switch defaultValue {
+    case .duration: return .duration(try reader.duration())
+    case .choice: return .choice(try decodeChoice(reader))
+    case .choices:
+      var names: [String] = []
+      for item in try reader.array() { names.append(try decodeChoice(item)) }
+      guard !names.isEmpty else { throw reader.mismatch(expected: choices.alternatives) }
+      return .choices(names)
+    }
+  }
+
+  private func decodeChoice(_ reader: JSONReader) throws(JSONError) -> String {
+    let name = try reader.string()
+    guard choices.contains(name) else { throw reader.mismatch(expected: choices.alternatives) }
+    return name
   }
 }
 

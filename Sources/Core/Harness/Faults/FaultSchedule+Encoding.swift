@@ -15,7 +15,20 @@ extension FaultStep {
     if let parameter = fault.parameter {
       members.append(JSONMember(parameter.kind.rawValue, parameter.json))
     }
+    for option in fault.kind.form.options {
+      members.append(JSONMember(option.planKey, fault.options.value(of: option).json))
+    }
     return .object(members)
+  }
+}
+
+extension FaultOptionValue {
+  fileprivate var json: JSONValue {
+    switch self {
+    case .duration(let duration): .nanoseconds(duration)
+    case .choice(let name): .string(name)
+    case .choices(let names): .array(names.map { .string($0) })
+    }
   }
 }
 

@@ -66,6 +66,9 @@ public struct FaultSchedule: Hashable, Sendable {
 }
 
 extension FaultSchedule {
+  /// Whether the data directories must be on the fault-injecting file system.
+  package var needsFaultFileSystem: Bool { steps.contains { $0.fault.kind.needsFaultFileSystem } }
+
   /// Whether a step does something to single packets, which needs kernels that can.
   package var disordersPackets: Bool {
     steps.contains { step in

@@ -81,6 +81,14 @@ public struct FaultFigure: Hashable, Sendable {
     case queues = 28
     /// How many of them are as they were to be.
     case changedQueues = 29
+    /// The quantity that the fault changes, before it; docs/faults.md names it for each fault.
+    case before = 30
+    /// That quantity after the fault.
+    case after = 31
+    /// The value that the quantity should have.
+    case expected = 32
+    /// How many operations, bytes or connections the fault affected.
+    case affected = 33
   }
 
   /// What it is.

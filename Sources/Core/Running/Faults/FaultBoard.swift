@@ -37,6 +37,9 @@ struct LinkRelease: Hashable {
   var isEmpty: Bool { open.isEmpty && smooth.isEmpty && shape.isEmpty }
 }
 
+/// Ends a fault that is not a link fault, and returns the way to verify that.
+typealias FaultUndo = @Sendable () async throws(SystemFailure) -> FaultInjector.Proof
+
 /// What the steps of a schedule know of each other: whom earlier targets resolved to, and which
 /// ways of the network are in whose hands.
 final class FaultBoard: Sendable {
@@ -44,8 +47,10 @@ final class FaultBoard: Sendable {
     var targets: [FaultID: [NodeID]] = [:]
     /// The steps that have done what they do, or will not do it.
     var done: Set<FaultID> = []
-    /// The steps that are about to do something to links, or have done it.
-    var linkFaults: [FaultID] = []
+    /// The steps that `heal` ends and that have begun.
+    var healable: [FaultID] = []
+    /// The undos that have not run, in the order of their registration.
+    var undos: [(step: FaultID, undo: FaultUndo)] = []
     /// Who waits for the target of a step.
     var waiting: [Waiter] = []
     var waiters = 0
@@ -61,13 +66,28 @@ final class FaultBoard: Sendable {
   }
   private let state = Lock(State())
 
-  /// Notes that a step is about to do something to links.
-  func beginLinkFault(_ step: FaultID) { state.withLock { $0.linkFaults.append(step) } }
+  /// Notes that a step which `heal` ends is about to act.
+  func beginHealable(_ step: FaultID) { state.withLock { $0.healable.append(step) } }
 
-  /// Waits until a step, or every one that is about to do something to links, has done it: what is
-  /// done after it was healed would stay.
-  func waitForLinkFaults(_ step: FaultID?) async {
-    let steps = step.map { [$0] } ?? state.withLock { $0.linkFaults }
+  /// Registers what `heal` runs to end a step. Call it before injecting, so that a fault which
+  /// fails halfway is undone too.
+  func registerUndo(for step: FaultID, _ undo: @escaping FaultUndo) {
+    state.withLock { $0.undos.append((step: step, undo: undo)) }
+  }
+
+  /// Removes and returns the undos of a step, or of all steps, latest first.
+  func takeUndos(of step: FaultID?) -> [FaultUndo] {
+    state.withLock { state -> [FaultUndo] in
+      let taken = state.undos.filter { step == nil || $0.step == step }
+      state.undos.removeAll { step == nil || $0.step == step }
+      return taken.reversed().map { $0.undo }
+    }
+  }
+
+  /// Waits until a step, or every healable step that has begun, has acted: a fault injected after
+  /// its heal would stay in force.
+  func waitForHealable(_ step: FaultID?) async {
+    let steps = step.map { [$0] } ?? state.withLock { $0.healable }
     for step in steps { _ = await target(of: step, untilDone: true) }
   }
 

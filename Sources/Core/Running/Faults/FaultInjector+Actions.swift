@@ -25,7 +25,17 @@ extension FaultInjector {
     case .setMirroring(let mirroring): try await setMirroring(mirroring)
     case .synchronise: try await synchronise()
     case .transferLeader(let kind, _): try await transferLeader(of: kind, to: nodes[0])
+    case .resetLinks: try await resetLinks(of: nodes)
+    case .cutLink: try await cutLink(step, between: nodes)
+    case .powerLoss, .slowDisk, .diskFull, .diskError: throw unsupported(step)
+    case .memoryAlarm, .diskAlarm, .wipe, .addMember, .removeMember, .replaceNode, .drain, .revive,
+      .enableFeatureFlags, .killForever:
+      throw unsupported(step)
     }
+  }
+
+  private func unsupported(_ step: FaultStep) -> SystemFailure {
+    SystemFailure(.unavailable, "this system does not support \(step.fault.name)")
   }
 
   /// Repeats a look until it shows the effect or the time for evidence is over: `within`, or as

@@ -21,6 +21,18 @@ extension FaultInjector {
     return await cutProof(links, ways, onlyStream: onlyStream)
   }
 
+  func cutLink(_ step: FaultStep, between nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let links: any LinkFaults = try capability("cutting links")
+    guard nodes.count == 2 else {
+      throw SystemFailure(.failed, "cut-link needs two nodes, but its target resolved to \(nodes)")
+    }
+    let way = LinkWay(from: .node(nodes[0]), to: .node(nodes[1]))
+    let both = [way, way.reversed]
+    try board.take(both, .cut(onlyStream: false), by: step.id)
+    try await links.cut(both, onlyStream: false)
+    return await cutProof(links, both, onlyStream: false)
+  }
+
   func cutClients(_ step: FaultStep, of nodes: [NodeID]) async throws(SystemFailure) -> Proof {
     let links: any LinkFaults = try capability("cutting links")
     let ways = nodes.map { LinkWay(from: .clients($0), to: .node($0)) }
@@ -61,13 +73,8 @@ extension FaultInjector {
     }
   }
 
-  func heal(_ step: FaultID?) async throws(SystemFailure) -> Proof {
+  func restoreLinks(_ release: LinkRelease) async throws(SystemFailure) -> Proof {
     let links: any LinkFaults = try capability("cutting links")
-    await board.waitForLinkFaults(step)
-    let release = board.release(step)
-    guard !release.isEmpty else {
-      throw SystemFailure(.failed, "there is nothing to heal: no link is cut or slowed")
-    }
     let (open, smooth) = (release.open, release.smooth)
     let before = (cut: try await links.probe(open), slow: try await links.probe(smooth))
     try await links.open(open)

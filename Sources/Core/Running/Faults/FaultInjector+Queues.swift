@@ -100,7 +100,7 @@ extension FaultInjector {
     return leaders
   }
 
-  private func queues(of kind: QueueKind) throws(SystemFailure) -> [QueuePlan] {
+  func queues(of kind: QueueKind) throws(SystemFailure) -> [QueuePlan] {
     let found = queues.filter { $0.kind == kind }
     guard !found.isEmpty else {
       throw SystemFailure(.failed, "the plan has no \(kind.rawValue) queue")

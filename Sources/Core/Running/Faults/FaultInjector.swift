@@ -67,7 +67,7 @@ package struct FaultInjector: Sendable {
 
   /// Does one fault, proves it, and reports its stages.
   package func carryOut(_ step: FaultStep) async {
-    if step.fault.kind.endedBy == .heal { board.beginLinkFault(step.id) }
+    if step.fault.kind.endedBy == .heal { board.beginHealable(step.id) }
     let nodes = await resolve(step)
     board.resolve(step.id, nodes)
     defer { board.finish(step.id) }
