@@ -237,7 +237,7 @@ extension Action {
   fileprivate var takes: Bool {
     switch self {
     case .get, .take, .drain: true
-    case .publish, .consume: false
+    case .publish, .consume, .cancel: false
     }
   }
 }

@@ -121,7 +121,7 @@ package struct DeliveryProtocol: Checker {
     case .consume:
       let client = Int(invocation.client.rawValue)
       if client < consumedAt.count, consumedAt[client] == nil { consumedAt[client] = at }
-    case .get, .take, .drain: break
+    case .get, .take, .drain, .cancel: break
     }
     try operations.open(invocation.operation, open)
   }

@@ -184,7 +184,7 @@ struct DropLog: Sendable {
       let trace = QueueExposure.Trace(publisher: message.client, invokedAt: at)
       _ = queues[queue].add(trace, for: message)
     case .get, .take, .drain: dequeues.append(invocation.operation)
-    case .consume: break
+    case .consume, .cancel: break
     }
   }
 
@@ -204,6 +204,11 @@ struct DropLog: Sendable {
     guard let open = operations[operation] else { return }
     switch open.action {
     case .consume: return
+    case .cancel:
+      // Deliveries that were in flight may have been requeued unseen.
+      if case .ok = outcome, let session = open.session {
+        queues[open.queue].unsubscribe(session, at: at)
+      }
     case .publish(let message):
       guard let place = queues[open.queue].places[message] else { break }
       if outcome.isConfirmed { queues[open.queue].traces[place].confirmedAt = at }

@@ -68,6 +68,9 @@ extension Ledger {
     case .get:
       sessions[place].unseen.append(
         UnseenGet(operation: operation, queue: other.queue, epoch: other.epoch))
+    case .cancel:
+      // A quorum queue requeues the deliveries that reach the channel after the cancel.
+      queues[other.queue].mayHideDeliveries = true
     case .take, .drain, .publish: break
     }
   }

@@ -25,7 +25,7 @@ struct TakenInDoubt: Sendable {
     case .drain:
       makeRoom(for: epoch)
       drains[epoch] += difference
-    case .publish, .get, .consume: break
+    case .publish, .get, .consume, .cancel: break
     }
   }
 

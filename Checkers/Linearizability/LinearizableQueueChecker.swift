@@ -168,7 +168,7 @@ package struct LinearizableQueueChecker: Checker {
       let dequeue = queues[queue].beginDrain(operation: operation, at: at)
       drains[client] = operation
       open = .drain(queue: queue, dequeue, client: client)
-    case .consume: queues[queue].notePush()
+    case .consume, .cancel: queues[queue].notePush()
     }
     try operations.open(invocation.operation, open)
   }

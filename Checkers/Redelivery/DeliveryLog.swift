@@ -11,6 +11,7 @@ struct DeliveryLog: Sendable {
     case publish(queue: Int, Int32)
     case question(queue: Int, Question)
     case consume(queue: Int, prefetch: UInt16, invokedAt: Int64, hidden: Int)
+    case cancel(queue: Int)
   }
   /// A get, take or drain that has not ended.
   struct Question: Sendable {
@@ -97,6 +98,7 @@ struct DeliveryLog: Sendable {
         queue: queue, prefetch: prefetch, invokedAt: at, hidden: queues[queue].hidden.count)
       let most = prefetch == 0 ? Int.max : Int(prefetch)
       queues[queue].hidden.append(.init(since: at, most: most, session: -1))
+    case .cancel: open = .cancel(queue: queue)
     case .get, .take, .drain:
       open = .question(queue: queue, Question(action: invocation.action, invokedAt: at))
     }
@@ -112,6 +114,9 @@ struct DeliveryLog: Sendable {
       let place = try place(of: written.session)
       sessions[place].sending.consume(prefetch: prefetch, invokedAt: invokedAt)
       queues[queue].hidden[hidden].session = Int32(place)
+    case .cancel(let queue):
+      let session = Int32(try place(of: written.session))
+      queues[queue].cancelConsumer(of: session)
     case .publish: break
     case nil:
       guard operations.isPast(written.operation) else {
@@ -136,6 +141,7 @@ struct DeliveryLog: Sendable {
         let question = Question(action: .get, invokedAt: invokedAt)
         try receive(receipt, from: queue, at: at, asked: question)
       }
+    case .cancel: break
     case .question(let queue, let question):
       try end(question, operation, of: queue, outcome, at: at)
     }

@@ -39,6 +39,13 @@ struct QueueDeliveries: Sendable {
   /// Takes and drains of which nobody knows what they took, and settlements of what nobody saw.
   var takesInDoubt = 0
 
+  /// A session cancels its consumer. Deliveries in flight may be requeued unseen, even if the
+  /// session survives.
+  mutating func cancelConsumer(of session: Int32) {
+    guard let place = hidden.lastIndex(where: { $0.session == session }) else { return }
+    hidden[place].session = -1
+  }
+
   /// A get, take or drain may have brought something that nobody saw.
   mutating func doubt(_ action: Action, since: Int64) {
     switch action {
@@ -49,7 +56,7 @@ struct QueueDeliveries: Sendable {
     case .drain:
       hidden.append(Hidden(since: since, most: .max, session: -1))
       takesInDoubt += 1
-    case .publish, .consume: break
+    case .publish, .consume, .cancel: break
     }
   }
 }

@@ -117,6 +117,9 @@ public enum Action: Hashable, Sendable {
   /// Take messages, each recorded as a `take` of its own, until the queue is empty; if it ends in
   /// doubt, any number of messages may be lost.
   case drain
+  /// Cancel the client's consumer. Its unacknowledged messages stay with the session, and
+  /// deliveries may arrive until the operation completes.
+  case cancel
 }
 
 /// That an operation's first byte was handed to the connection.

@@ -187,7 +187,7 @@ extension LegalBroker {
       switch $0.action {
       case .publish: return !$0.isReturned
       case .get, .take: return !isCalm
-      case .consume, .drain: return false
+      case .consume, .cancel, .drain: return false
       }
     }
     guard !candidates.isEmpty else { return }
@@ -279,7 +279,7 @@ extension Action {
   fileprivate var isQuestion: Bool {
     switch self {
     case .get, .take, .drain: true
-    case .publish, .consume: false
+    case .publish, .consume, .cancel: false
     }
   }
 }

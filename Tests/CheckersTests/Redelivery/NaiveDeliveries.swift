@@ -142,7 +142,7 @@ struct NaiveDeliveries {
           if case .message = answer { continue }
           empties.append((known.at, end.at, end.place))
         }
-      case .publish: break
+      case .publish, .cancel: break
       }
     }
   }

@@ -71,6 +71,7 @@ struct HistoryFactsReader {
         HistoryFacts.Dequeue(
           operation: invocation.operation, action: invocation.action, client: invocation.client,
           queue: invocation.queue, invoked: place))
+    case .cancel: break
     case .consume:
       facts.pushed.insert(invocation.queue)
       operations[invocation.operation] = .consume(invocation, place: place)

@@ -41,7 +41,7 @@ extension ExcerptSelector {
       dequeues[operation] = ExcerptDequeue(
         action: invocation.action, queue: invocation.queue)
       add(event, .dequeue(operation))
-    case .consume:
+    case .consume, .cancel:
       consumes[operation] = invocation.queue
       add(event, .consume(operation, invocation.queue))
     }

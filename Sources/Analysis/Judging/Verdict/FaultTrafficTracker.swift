@@ -119,7 +119,7 @@ extension FaultTrafficTracker {
     case .publish: attempt = .publish
     case .get: attempt = .get
     case .take: attempt = .take
-    case .consume, .drain: return
+    case .consume, .cancel, .drain: return
     }
     let node = clientNodes[invocation.client.rawValue]
     guard let counter = counter(invocation.queue, node) else { return }

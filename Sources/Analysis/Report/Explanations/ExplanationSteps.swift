@@ -89,6 +89,7 @@ extension StepWords {
     case .get: return "\(who) sent basic.get \(from)"
     case .take: return "\(who) began a dequeue \(from)"
     case .drain: return "\(who) began to drain the queue \(from)"
+    case .cancel: return "\(who) sent basic.cancel \(from)"
     case .consume(let prefetch):
       let limit = prefetch == 0 ? "unlimited prefetch" : "prefetch \(prefetch)"
       return "\(who) began to consume with \(limit) \(from)"

@@ -99,6 +99,7 @@ struct WitnessDraft {
     case .drain:
       drains[invocation.client] = invocation.operation
       label = "drain\(origin(invocation.queue))"
+    case .cancel: label = "cancel"
     case .consume(let prefetch):
       label = prefetch == 0 ? "consume, unlimited prefetch" : "consume, prefetch \(prefetch)"
     }

@@ -111,7 +111,7 @@ package struct OperationTrace: Sendable {
       var place = add(client, at: instant, .open)
       if case .take = invocation.action { place?.isTake = true }
       open[invocation.operation] = place
-    case .consume, .drain: break
+    case .consume, .cancel, .drain: break
     }
   }
 

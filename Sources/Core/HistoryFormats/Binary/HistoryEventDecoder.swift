@@ -59,7 +59,7 @@ package struct HistoryEventDecoder {
   /// The event behind a tag of the long form; nil if there is no such tag.
   private mutating func long(_ tag: UInt8) throws(MalformedPayload) -> Event? {
     switch tag {
-    case EventTag.publish...EventTag.drain: return .invoked(try invocation(tag))
+    case EventTag.publish...EventTag.cancel: return .invoked(try invocation(tag))
     case EventTag.written:
       let operation = try operation()
       let session = SessionID(try input.number())
@@ -102,6 +102,7 @@ package struct HistoryEventDecoder {
     case EventTag.consume: action = .consume(prefetch: try input.shortNumber("prefetch"))
     case EventTag.take: action = .take
     case EventTag.drain: action = .drain
+    case EventTag.cancel: action = .cancel
     default:
       let isOwn = tag == EventTag.publish || tag == EventTag.latePublish
       let author = isOwn ? client : ClientID(try input.number())

@@ -95,6 +95,7 @@ package struct HistoryEventEncoder {
       return EventTag.consume
     case .take: return EventTag.take
     case .drain: return EventTag.drain
+    case .cancel: return EventTag.cancel
     case .publish(let message):
       let own = message.client.rawValue == invocation.client.rawValue
       if !own { out.small(message.client.rawValue) }

@@ -129,7 +129,7 @@ package struct JepsenExport: Sendable {
       gets.insert(invocation.operation)
     case .take: function = .dequeue
     case .drain: function = .drain
-    case .consume:
+    case .consume, .cancel:
       // Whatever it is given may go back, received or not.
       gaps.insert(.returns)
       return

@@ -35,7 +35,7 @@ struct JepsenSending: Sendable {
     switch invocation.action {
     case .publish(let message): publishedAt[message] = at
     case .consume(let prefetch): consumes[invocation.operation] = (at, Int(prefetch))
-    case .get, .take, .drain: break
+    case .get, .take, .drain, .cancel: break
     }
   }
 

@@ -122,6 +122,9 @@ extension HistoryLines {
     case .take, .drain:
       try line.allow(members)
       action = name == .take ? .take : .drain
+    case .cancel:
+      try line.allow(members)
+      action = .cancel
     }
     return Invocation(
       operation: OperationID(try line.integer("op")),

@@ -168,6 +168,7 @@ extension HistoryLineOutput {
       member(",\"prefetch\":", UInt32(prefetch))
     case .take: member(",\"action\":", ActionName.take)
     case .drain: member(",\"action\":", ActionName.drain)
+    case .cancel: member(",\"action\":", ActionName.cancel)
     }
   }
 

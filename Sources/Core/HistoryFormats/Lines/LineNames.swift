@@ -26,6 +26,7 @@ enum ActionName: String, NamedCase {
   case consume
   case take
   case drain
+  case cancel
 
   var name: String { rawValue }
 }
