@@ -21,16 +21,27 @@ enum Invocation {
     var lock: String?
   }
 
+  /// The options of `stoat-node disk`.
+  struct Disk {
+    var directory: String
+    var controlPath: String
+    var lifetimeSeconds = usualLifetime
+  }
+
   /// To say this.
   case help(String)
   case version
   case relay(Relay)
   case agent(Agent)
+  case disk(Disk)
+  case checkDisk(directory: String)
   case broker(ServerSettings)
 
   static let helpText = """
     usage: stoat-node relay --control PATH [--max-lifetime SECONDS]
            stoat-node agent --directory PATH [--lock PATH]
+           stoat-node disk --directory PATH --control PATH [--max-lifetime SECONDS]
+           stoat-node disk --check PATH
            stoat-node broker [options]
            stoat-node --help | --version
 
@@ -39,6 +50,7 @@ enum Invocation {
     commands
       relay   run the TCP proxy that partitions, delays or throttles traffic between nodes
       agent   execute a controller's requests, received over standard input and output
+      disk    mount a file system that injects disk faults over a directory
       broker  serve AMQP 0-9-1, standalone or as one node of a cluster
 
     relay options
@@ -49,12 +61,18 @@ enum Invocation {
       --directory PATH         the directory for the agent's state (required)
       --lock PATH              serve only if no other agent has locked this file (default: no lock)
 
+    disk options
+      --directory PATH         the directory to mount over; its files stay in it (required)
+      --control PATH           the unix socket for commands, outside that directory (required)
+      --max-lifetime SECONDS   unmount after this time, e.g. 600 or 6h (default: \(usualLifetime))
+      --check PATH             only test whether a mount over this directory works
+
     broker options
     \(brokerOptionsText)
 
     The TCP proxy keeps its state when its controller exits; it stops on SIGTERM, SIGINT or the
     command 'shutdown'. The agent exits when its input closes; daemons that it started keep
-    running. The broker shuts down gracefully on SIGTERM or SIGINT.
+    running. On SIGTERM or SIGINT the disk unmounts and the broker shuts down gracefully.
     Exit codes: 0 graceful shutdown, 64 usage error, 70 startup or runtime failure.
 
     Example:
@@ -66,7 +84,7 @@ enum Invocation {
   private static let usualLifetime = RelayEngine.Configuration.usualLifetime.components.seconds
   private static let longestLifetime =
     RelayEngine.Configuration.longestLifetime.components.seconds
-  private static let commands = ["relay", "agent", "broker", "--help", "--version"]
+  private static let commands = ["relay", "agent", "disk", "broker", "--help", "--version"]
 
   init(_ arguments: [String]) throws(UsageError) {
     guard let command = arguments.first else { throw UsageError(message: "missing command") }
@@ -75,6 +93,7 @@ enum Invocation {
     case "--version": self = .version
     case "relay": self = try Self.relay(Array(arguments.dropFirst()))
     case "agent": self = try Self.agent(Array(arguments.dropFirst()))
+    case "disk": self = try Self.disk(Array(arguments.dropFirst()))
     case "broker": self = try Self.broker(Array(arguments.dropFirst()))
     default: throw UsageError(message: Self.unknown("command", command, among: Self.commands))
     }
@@ -100,6 +119,24 @@ enum Invocation {
       throw UsageError(message: "agent needs --directory PATH, the directory for its state")
     }
     return .agent(Agent(directory: path, lock: values["--lock"]?.last))
+  }
+
+  private static func disk(_ arguments: [String]) throws(UsageError) -> Invocation {
+    let known = ["--directory", "--control", "--max-lifetime", "--check"]
+    guard let values = try values(of: known, in: arguments) else { return .help(helpText) }
+    if let directory = values["--check"]?.last {
+      guard values.count == 1 else { throw UsageError(message: "--check takes no other option") }
+      return .checkDisk(directory: directory)
+    }
+    guard let directory = values["--directory"]?.last, !directory.isEmpty else {
+      throw UsageError(message: "disk needs --directory PATH, the directory to mount over")
+    }
+    guard let path = values["--control"]?.last, !path.isEmpty else {
+      throw UsageError(message: "disk needs --control PATH, the unix socket for its commands")
+    }
+    var options = Disk(directory: directory, controlPath: path)
+    if let text = values["--max-lifetime"]?.last { options.lifetimeSeconds = try seconds(text) }
+    return .disk(options)
   }
 
   /// The values of options, in their order; nil if help is asked for.

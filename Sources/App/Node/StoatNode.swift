@@ -28,6 +28,8 @@ import Glibc
       return ExitCode.success
     case .relay(let options): return runRelay(options)
     case .agent(let options): return await runAgent(options)
+    case .disk(let options): return runDisk(options)
+    case .checkDisk(let directory): return checkDisk(directory)
     case .broker(let settings): return runBroker(settings)
     }
   }

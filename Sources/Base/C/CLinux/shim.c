@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include <fcntl.h>
+#include <stdio.h>
 #include <sys/pidfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -21,6 +22,15 @@ int stoat_pipe(int ends[2], int flags) { return pipe2(ends, flags); }
 
 int stoat_accept(int listener, void *address, unsigned int *length, int flags) {
   return accept4(listener, address, length, flags);
+}
+
+int stoat_allocate(int descriptor, int mode, long offset, long length) {
+  return fallocate(descriptor, mode, offset, length);
+}
+
+int stoat_rename(int directory, const char *name, int new_directory, const char *new_name,
+                 unsigned int flags) {
+  return renameat2(directory, name, new_directory, new_name, flags);
 }
 
 int stoat_process_descriptor(int process, unsigned int flags) {

@@ -30,6 +30,13 @@ int stoat_pipe(int ends[2], int flags);
 /// accept4 of <sys/socket.h>: `address` is a struct sockaddr or null, `length` a socklen_t or null.
 int stoat_accept(int listener, void *address, unsigned int *length, int flags);
 
+/// fallocate of <fcntl.h>.
+int stoat_allocate(int descriptor, int mode, long offset, long length);
+
+/// renameat2 of <stdio.h>.
+int stoat_rename(int directory, const char *name, int new_directory, const char *new_name,
+                 unsigned int flags);
+
 /// pidfd_open of <sys/pidfd.h>.
 int stoat_process_descriptor(int process, unsigned int flags);
 
