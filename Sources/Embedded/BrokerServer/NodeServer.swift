@@ -58,7 +58,7 @@ package final class NodeServer {
     clients = try ClientTable(at: settings.listen)
     peers = try PeerTable(settings, log: log)
     controllers = try ControllerTable.open(settings, log: log)
-    disk = try JournalDisk(in: directory, news: news)
+    disk = try JournalDisk(in: directory, planted: settings.planted, news: news)
     node = RunningNode(
       settings.configuration, recovered: recovered, seed: .random(in: 0 ... .max), at: clock.now())
     try poller.add(news.outlet, token: Token.wake)

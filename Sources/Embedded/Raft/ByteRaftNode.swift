@@ -40,6 +40,8 @@ package struct ByteRaftNode: Sendable {
   package var lastInSnapshot: EntryID { node.lastInSnapshot }
   /// The membership in force here.
   package var membership: Membership { node.membership }
+  /// The membership as of the last committed entry.
+  package var committedMembership: Membership { node.committedMembership }
   /// The snapshot that stands for the beginning of the log.
   package var snapshot: RaftSnapshot { node.snapshot }
   /// The bytes of the commands in memory, including those that are kept behind the snapshot.

@@ -74,6 +74,9 @@ package struct RaftNode<Command: Sendable & Equatable>: Sendable {
   /// The membership in force here: the last one in the log, committed or not.
   package var membership: Membership { memberships.latest }
 
+  /// The membership as of the last committed entry.
+  package var committedMembership: Membership { memberships.membership(at: committed) }
+
   /// The last entry that `snapshotTaken` or a leader's snapshot stands for.
   package var lastInSnapshot: EntryID { snapshot.last }
 

@@ -28,6 +28,9 @@ package struct Complaint: Hashable, Sendable, CustomStringConvertible {
       case "M13": self = .invariant(.promotion)
       case "M14": self = .invariant(.emptyJoin)
       case "M15": self = .invariant(.enqueuedOnce)
+      case "no-rejoin": self = .guarantee(.clusterRecovers)
+      case "M10", "stays-suspended": self = .guarantee(.progress)
+      case "two-active": self = .guarantee(.singleActive)
       default: return nil
       }
     }

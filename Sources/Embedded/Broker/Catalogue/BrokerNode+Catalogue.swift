@@ -125,6 +125,10 @@ extension BrokerNode {
     }
     let new = metadata.catalogue.queues
     for queue in old where differs(queue, from: new) { remove(queue) }
+    for previous in old where previous.type == .quorum {
+      guard let queue = metadata.catalogue.queue(previous.id) else { continue }
+      if queue.nodes != previous.nodes { host(queue) }
+    }
     applyChangedPolicies(since: old)
     reviewMirroring()
     if metadata.isReady { eraseDeletedQueues() }
@@ -231,8 +235,7 @@ extension BrokerNode {
     if let node = unknownNode(), metadata.changes.isEmpty {
       change(.admit(name: node.name, replica: node.replica), then: .nothing)
     }
-    let wanted = metadata.catalogue.nodes.map { MemberID($0.replica) }
-    guard let step = step(of: member, towards: wanted) else { return }
+    guard let step = step(of: member, towards: metadata.catalogue.councilMembers) else { return }
     if (try? metadata.council?.change(step, at: now)) != nil { metadata.isDirty = true }
   }
 }

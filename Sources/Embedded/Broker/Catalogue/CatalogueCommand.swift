@@ -1,5 +1,6 @@
 import AMQP
 import AMQPServer
+import Raft
 
 /// A change of the catalogue. A node that gets no answer submits it again; `AppliedChanges` filters
 /// the duplicates.
@@ -28,6 +29,10 @@ enum CatalogueCommand: Hashable, Sendable {
   case unbindExchange(ExchangeBinding)
   case setPolicy(Policy)
   case clearPolicy(String)
+  /// Adds or removes a node's member of these quorum queues.
+  case setMember(node: UInt32, queues: [UInt32], isMember: Bool)
+  /// Removes a node from all groups. `admit` brings it back into the cluster.
+  case forgetNode(UInt32)
 
   /// Whether a duplicate is harmless in a log that holds only such commands.
   var isRepeatable: Bool {
@@ -105,6 +110,8 @@ extension Catalogue {
     case .clearPolicy(let name):
       policies.clear(name)
       reassignPolicies()
+    case .setMember(let node, let ids, let isMember): setMember(node, of: ids, isMember: isMember)
+    case .forgetNode(let node): forget(node)
     }
     return .done
   }
@@ -120,9 +127,7 @@ extension Catalogue {
     var queue = Queue(
       id: lastQueue + 1, declaration: declaration, nodes: nodes, founders: [], owner: owner,
       maker: change)
-    if queue.type == .quorum {
-      queue.founders = nodes.filter { $0 < self.nodes.count }.map { self.nodes[Int($0)].replica }
-    }
+    if queue.type == .quorum { queue.founders = members(on: nodes).map(\.number) }
     add(queue)
     return queue.id
   }

@@ -5,8 +5,10 @@ import Environment
 
 /// Client connections: bytes to requests, replies to bytes.
 extension BrokerNode {
+  var acceptsClients: Bool { !shutdown.hasBegun && !isPaused && !isDrained }
+
   mutating func connect(_ link: ClientLink) {
-    guard !shutdown.hasBegun, !isPaused else { return output.append(.closeClient(link)) }
+    guard acceptsClients else { return output.append(.closeClient(link)) }
     let identity = SessionID(node: number, number: newNumber())
     let connection = ServerConnection(ServerConfiguration(), at: now)
     if let due = connection.nextDeadline { wake(at: due) }

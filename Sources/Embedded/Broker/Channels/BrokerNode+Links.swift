@@ -100,8 +100,7 @@ extension BrokerNode {
   private mutating func restartLinks(to queue: UInt32, on node: UInt32) {
     for session in sessions.indices {
       guard let link = sessions[session].link(to: queue) else { continue }
-      sessions[session].links[link].restart()
-      send(session, link)
+      resend(session, link)
       for consumer in sessions[session].links[link].consumers.indices {
         sessions[session].links[link].consumers[consumer].isRecalling = true
         let state = sessions[session].links[link].consumers[consumer]
@@ -158,10 +157,19 @@ extension BrokerNode {
     sessions.nextResend = nil
     for session in sessions.indices {
       for link in sessions[session].links.indices where sessions[session].links[link].isStalled {
-        sessions[session].links[link].restart()
-        send(session, link)
+        resend(session, link)
       }
     }
+  }
+
+  private mutating func resend(_ session: Int, _ link: Int) {
+    // M10: what was sent once is not sent again.
+    if configuration.planted.contains(.noResend) {
+      sessions[session].links[link].isStalled = false
+    } else {
+      sessions[session].links[link].restart()
+    }
+    send(session, link)
   }
 
   /// Questions to queues without a leader are answered in the end.

@@ -4,6 +4,8 @@ struct Alarms: Sendable {
   let limit: Int
   var isDiskFull = false
   private(set) var isMemoryFull = false
+  /// The alarms that an operator has raised.
+  var forced: Set<Shortage> = []
   /// What peers were last told that this node is short of.
   private(set) var announced: Shortage?
   /// Why publishers are blocked: the shortage of this node or of a peer.
@@ -21,7 +23,11 @@ struct Alarms: Sendable {
   /// Whether so much has arrived that the memory check must not wait for its timer.
   var isCheckDue: Bool { uncheckedBytes > min(limit / 16, 16 << 20) }
 
-  private var shortage: Shortage? { isDiskFull ? .disk : isMemoryFull ? .memory : nil }
+  private var shortage: Shortage? { isRaised(.disk) ? .disk : isRaised(.memory) ? .memory : nil }
+
+  func isRaised(_ alarm: Shortage) -> Bool {
+    forced.contains(alarm) || (alarm == .disk ? isDiskFull : isMemoryFull)
+  }
 
   mutating func noteReceived(bytes: Int) { uncheckedBytes += bytes }
 

@@ -1,7 +1,7 @@
 import AMQPServer
 
 /// What a node has too little of.
-enum Shortage: UInt8, Sendable {
+package enum Shortage: UInt8, CaseIterable, Sendable {
   case memory = 1
   case disk = 2
 

@@ -24,11 +24,11 @@ extension BrokerNode {
     for id in led {
       guard let queue = metadata.catalogue.queue(id), let place = hosted.replicas.place(of: id)
       else { continue }
-      let wanted = queue.nodes.filter { $0 < metadata.catalogue.nodes.count }
-        .map { MemberID(metadata.catalogue.nodes[Int($0)].replica) }
+      let wanted = metadata.catalogue.members(on: queue.nodes)
       guard let step = step(of: hosted.replicas[place].raft, towards: wanted) else { continue }
       if (try? hosted.replicas[place].raft.change(step, at: now)) != nil { flush(id) }
     }
+    if isDrained { transferLeadersAway() }
     if let request = shutdown.request, shutdown.isOverdue(at: now) { end(request) }
   }
 
@@ -55,6 +55,7 @@ extension BrokerNode {
     case .policies: output.append(.answer(number, .policies(metadata.catalogue.policies.all)))
     case .setPolicy(let policy): handleSetPolicy(policy, number)
     case .clearPolicy(let name): change(.clearPolicy(name), then: .controlled(number))
+    case .operate(let command): handleOperatorRequest(command, number)
     case .shutDown: stop(number)
     }
   }

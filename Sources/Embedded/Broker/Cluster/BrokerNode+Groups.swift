@@ -111,14 +111,19 @@ extension BrokerNode {
 
   /// Changes a group's membership by one step towards `wanted`; only its leader can.
   ///
-  /// Who is gone is removed first: the majority stays as it is, and one disk less counts for it.
+  /// An unreachable member is removed first: the majority stays as it is, and one disk less counts
+  /// for it. A reachable one stays for as long as the others would have no majority without it.
   func step(
     of raft: ByteRaftNode, towards wanted: [MemberID]
   ) -> MembershipChange? {
     guard raft.role == .leader else { return nil }
     let (voters, learners) = (raft.membership.voters, raft.membership.learners)
-    if let gone = (learners + voters).first(where: { !wanted.contains($0) }) {
-      return .remove(gone)
+    let unwanted = (learners + voters).filter { !wanted.contains($0) }
+    if let gone = unwanted.first(where: { node(of: $0) == nil }) { return .remove(gone) }
+    for member in unwanted {
+      let rest = voters.filter { $0 != member }
+      let reachable = rest.filter { node(of: $0) != nil }
+      if reachable.count > rest.count / 2 { return .remove(member) }
     }
     if let new = wanted.first(where: { !voters.contains($0) && !learners.contains($0) }) {
       return .addLearner(new)

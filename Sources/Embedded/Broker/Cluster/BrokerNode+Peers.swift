@@ -22,7 +22,12 @@ extension BrokerNode {
     guard peers[place].isConnected else { return }
     let (node, wasUp) = (UInt32(place), peers[place].isUp)
     let replica = peers[place].hello?.replica
+    // no-rejoin: the peer stays marked as down when it reconnects.
+    if wasUp, configuration.planted.contains(.noRejoin) {
+      peers[place].ignoredLife = peers[place].hello?.life
+    }
     peers[place].isConnected = false
+    peers[place].isDrained = false
     peers[place].hello = nil
     peers[place].outgoing = []
     hear(nil, of: node)
@@ -43,6 +48,10 @@ extension BrokerNode {
       log(.error, "\(peers[place].name) sent a corrupt or incompatible message")
       output.append(.closePeer(peers[place].name))
       return
+    }
+    if let ignored = peers[place].ignoredLife {
+      guard case .hello(let hello)? = frame.messages.first, hello.life != ignored else { return }
+      peers[place].ignoredLife = nil
     }
     for message in frame.messages { hear(message, from: UInt32(place)) }
     note(frame.end, of: place)
@@ -95,6 +104,7 @@ extension BrokerNode {
       hearCount(question, messages: messages, consumers: consumers)
     case .handOver(let queue, let heir): handOver(queue, to: heir)
     case .short(let shortage): hear(shortage, of: node)
+    case .drained(let isDrained): peers[Int(node)].isDrained = isDrained
     case .partition(let message): handlePartitionMessage(message, from: node)
     case .delete(let request): handleDelete(request, from: node)
     case .deleteResult(let id, let outcome, let messages):
@@ -171,6 +181,7 @@ extension BrokerNode {
     post(.catalogueApplied(metadata.applied), to: UInt32(place))
     tellLeadership(to: UInt32(place))
     if let shortage = alarms.announced { post(.short(shortage), to: UInt32(place)) }
+    if isDrained { post(.drained(true), to: UInt32(place)) }
     tendSessions()
     if isNew { monitorPeerConnected(UInt32(place), life: hello.life) }
   }

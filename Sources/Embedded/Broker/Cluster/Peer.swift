@@ -13,6 +13,10 @@ struct Peer: Sendable {
   var catalogueApplied: UInt64 = 0
   /// What it is short of, as long as it can be reached.
   var shortage: Shortage?
+  /// Whether it is in maintenance mode, as long as it can be reached.
+  var isDrained = false
+  /// The incarnation that the planted bug `no-rejoin` ignores.
+  var ignoredLife: UInt64?
   /// What it will be told at the end of the turn.
   var outgoing: [PeerMessage] = []
 

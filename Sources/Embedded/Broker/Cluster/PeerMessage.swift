@@ -31,6 +31,8 @@ enum PeerMessage: Sendable {
   case mirror(queue: UInt32, MirrorMessage)
   /// What the sender is short of, or that it no longer is.
   case short(Shortage?)
+  /// Whether the sender is in maintenance mode.
+  case drained(Bool)
   /// For the home of a plain queue.
   case delete(ConditionalDelete)
   /// The answer to it, with the number of deleted messages.

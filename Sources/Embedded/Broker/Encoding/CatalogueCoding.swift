@@ -75,6 +75,14 @@ extension WireWriter {
     case .removeQueues(let ids):
       octet(10)
       list(ids) { $0.long($1) }
+    case .setMember(let node, let ids, let isMember):
+      octet(12)
+      long(node)
+      list(ids) { $0.long($1) }
+      flag(isMember)
+    case .forgetNode(let node):
+      octet(13)
+      long(node)
     default:
       octet(5)
       method(command.method)
@@ -131,7 +139,7 @@ extension CatalogueCommand {
     case .bindExchange(let binding): .exchange(.bind(binding))
     case .unbindExchange(let binding): .exchange(.unbind(binding))
     case .found, .admit, .ended, .declareQueue, .withdrawQueue, .leave, .setPolicy, .clearPolicy,
-      .removeQueues:
+      .removeQueues, .setMember, .forgetNode:
       .queue(.bindOk)
     }
   }
@@ -207,6 +215,11 @@ extension WireReader {
     case 11: return .setPolicy(try activePolicy())
     case 8: return .clearPolicy(try text())
     case 10: return .removeQueues(try list { (reader) throws(WireError) in try reader.long() })
+    case 12:
+      let node = try long()
+      let ids = try list { (reader) throws(WireError) in try reader.long() }
+      return .setMember(node: node, queues: ids, isMember: try flag())
+    case 13: return .forgetNode(try long())
     case 5:
       guard let command = CatalogueCommand(try Method(from: &self)) else { throw .truncated }
       return command

@@ -62,6 +62,9 @@ extension WireWriter {
     case .short(let shortage):
       octet(12)
       octet(shortage?.rawValue ?? 0)
+    case .drained(let isDrained):
+      octet(32)
+      flag(isDrained)
     case .partition(let message):
       octet(31)
       partition(message)
@@ -200,6 +203,7 @@ extension WireReader {
       let id = try longLong()
       guard let outcome = ConditionalDelete.Outcome(rawValue: try octet()) else { throw .truncated }
       return .deleteResult(request: id, outcome, messages: try long())
+    case 32: return .drained(try flag())
     case 31: return .partition(try partition())
     case let kind: throw .unknownFieldType(kind)
     }

@@ -61,7 +61,7 @@ struct QueueOrder {
     case .nodeDown(let node), .nodeUp(let node), .nodeRemoved(let node): writer.long(node)
     case .configure(let limits): writer.limits(limits)
     case .deadLettersConfirmed(let numbers): writer.range(numbers)
-    case .open, .purge, .close, .touch, .timeout: break
+    case .open, .purge, .close, .touch, .timeout, .activateByPriority: break
     }
     return writer.take()
   }
@@ -80,6 +80,7 @@ struct QueueOrder {
   enum Kind: UInt8 {
     case open, enqueue, consume, setPrefetch, cancel, get, settle, giveBack, discard, purge, close
     case nodeDown, nodeUp, nodeRemoved, configure, touch, timeout, deadLettersConfirmed
+    case activateByPriority
 
     init(_ command: QuorumCommand) {
       self =
@@ -102,6 +103,7 @@ struct QueueOrder {
         case .touch: .touch
         case .timeout: .timeout
         case .deadLettersConfirmed: .deadLettersConfirmed
+        case .activateByPriority: .activateByPriority
         }
     }
   }
@@ -153,6 +155,7 @@ extension QueueOrder {
     case .configure: command = .configure(try reader.limits())
     case .touch: command = .touch
     case .timeout: command = .timeout
+    case .activateByPriority: command = .activateByPriority
     case .deadLettersConfirmed: command = .deadLettersConfirmed(try reader.range())
     }
   }
@@ -178,7 +181,9 @@ extension QuorumCommand {
     case .consume(let id, _, _), .setPrefetch(let id, _), .cancel(let id), .get(let id),
       .settle(let id, _), .giveBack(let id, _), .discard(let id, _):
       id.session
-    case .nodeDown, .nodeUp, .nodeRemoved, .configure, .touch, .timeout, .deadLettersConfirmed: nil
+    case .nodeDown, .nodeUp, .nodeRemoved, .configure, .touch, .timeout, .deadLettersConfirmed,
+      .activateByPriority:
+      nil
     }
   }
 }

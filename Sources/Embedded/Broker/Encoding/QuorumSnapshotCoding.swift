@@ -29,6 +29,7 @@ extension QuorumSnapshot {
     writer.list(deadLetters) { $0.delivery($1) }
     writer.longLong(nextDeadLetter)
     writer.longLong(lastForwarded)
+    if activatesByPriority { writer.octet(1) }
     return writer.take()
   }
 
@@ -125,10 +126,18 @@ extension WireReader {
     let isRefusing = try flag()
     let deadLetters = try list { (reader) throws(WireError) in try reader.delivery() }
     let nextDeadLetter = try longLong()
+    let lastForwarded = try longLong()
+    // Snapshots of version 1 end here.
+    var activatesByPriority = false
+    if remaining > 0 {
+      guard try octet() == 1 else { throw .truncated }
+      activatesByPriority = true
+    }
     return QuorumSnapshot(
       settings: settings, limits: limits, now: now, lastUse: lastUse, nextNumber: nextNumber,
       returned: returned, arrived: arrived, sessions: sessions, members: members, lines: lines,
       nextRank: nextRank, active: active.first, isRefusing: isRefusing, deadLetters: deadLetters,
-      nextDeadLetter: nextDeadLetter, lastForwarded: try longLong())
+      nextDeadLetter: nextDeadLetter, lastForwarded: lastForwarded,
+      activatesByPriority: activatesByPriority)
   }
 }

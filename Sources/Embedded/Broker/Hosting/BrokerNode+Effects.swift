@@ -117,7 +117,7 @@ extension QueueOrder {
     case .configure(let limits): .configure(limits)
     case .touch: .touch
     case .timeout: .timeout
-    case .open, .nodeDown, .nodeUp, .nodeRemoved, .deadLettersConfirmed: nil
+    case .open, .nodeDown, .nodeUp, .nodeRemoved, .deadLettersConfirmed, .activateByPriority: nil
     }
   }
 }

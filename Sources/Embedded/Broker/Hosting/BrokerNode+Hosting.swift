@@ -7,7 +7,9 @@ extension BrokerNode {
   /// Makes the part of a queue that belongs here, from what the disk had of it.
   mutating func host(_ queue: Catalogue.Queue) {
     let isPlanted = queue.type == .classic && configuration.planted.contains(.homeEverywhere)
-    guard queue.nodes.contains(number) || isPlanted else { return }
+    // A removed member keeps its log and vote: it comes back under the same id if it is added.
+    let wasMember = queue.type == .quorum && storage.recovered.contains { $0.group == queue.id }
+    guard queue.nodes.contains(number) || wasMember || isPlanted else { return }
     let found = storage.takeRecovered(queue.id)
     switch queue.type {
     case .classic:
@@ -55,6 +57,7 @@ extension BrokerNode {
       }
       replica.queue = QuorumQueue(snapshot)
     }
+    replica.queue.consumers.keepsFormerActive = configuration.planted.contains(.twoActive)
     if queue.nodes.first == number { replica.startsAt = metadata.applied }
     wake(at: replica.nextTick)
     hosted.replicas.add(replica)
@@ -100,7 +103,7 @@ extension BrokerNode {
       let term = UInt64(hosted.replicas[place].raft.term.number)
       return post(.leads(queue: queue, term: term, false), to: node)
     }
-    if !propose(bytes, at: place) {
+    if !enablePriorities(for: bytes, at: place) || !propose(bytes, at: place) {
       post(.event(queue: queue, .resend(QueueOrder.session(of: bytes))), to: node)
     } else if configuration.planted.contains(.confirmBeforeCommit),
       let order = try? QueueOrder(bytes), case .enqueue(let session, _, _, _) = order.command
@@ -108,6 +111,16 @@ extension BrokerNode {
       // M1: a publish counts as done when the leader has it.
       post(.event(queue: queue, .applied(session, order.correlation...order.correlation)), to: node)
     }
+  }
+
+  /// Proposes `activateByPriority` ahead of the first consumer that needs it; false if that fails.
+  private mutating func enablePriorities(for bytes: [UInt8], at place: Int) -> Bool {
+    guard hosted.replicas[place].queue.settings.hasSingleActiveConsumer,
+      !hosted.replicas[place].queue.consumers.activatesByPriority,
+      let order = try? QueueOrder(bytes),
+      case .consume(_, _, let priority) = order.command, priority != 0
+    else { return true }
+    return propose(QueueOrder.bytes(.activateByPriority), at: place)
   }
 
   /// Puts an order into the queue's log; false if it is not taken.

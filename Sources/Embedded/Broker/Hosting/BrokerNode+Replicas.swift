@@ -36,7 +36,9 @@ extension BrokerNode {
     guard let state = QuorumSnapshot(snapshot.state) else {
       return halt(cannotDecode: "the leader's snapshot of queue '\(name(of: queue))'")
     }
-    hosted.replicas[place].queue = QuorumQueue(state)
+    var restored = QuorumQueue(state)
+    restored.consumers.keepsFormerActive = hosted.replicas[place].queue.consumers.keepsFormerActive
+    hosted.replicas[place].queue = restored
     hosted.replicas[place].applied = snapshot.last.index
     hosted.replicas[place].loggedBytes = 0
   }
@@ -152,6 +154,8 @@ extension BrokerNode {
         propose(.close(session), to: queue)
       } else if session.node != seen {
         seen = session.node
+        // stays-suspended: only the loss of a node reaches the queue.
+        if isUp(session.node), configuration.planted.contains(.staysSuspended) { continue }
         propose(isUp(session.node) ? .nodeUp(session.node) : .nodeDown(session.node), to: queue)
       }
     }

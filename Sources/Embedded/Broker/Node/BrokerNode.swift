@@ -32,6 +32,8 @@ package struct BrokerNode: Sendable {
   var sessions = Sessions()
   var deadLetters = DeadLetters()
   var shutdown = Shutdown()
+  /// Whether the node is in maintenance mode.
+  var isDrained = false
   var partitions: PartitionMonitor
   var unsupportedArguments = UnsupportedArguments()
 

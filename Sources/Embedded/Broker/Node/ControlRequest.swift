@@ -21,6 +21,8 @@ package enum ControlRequest: Hashable, Sendable {
   case setPolicy(Policy)
   /// Forget the policy of this name, if there is one: answered like `setPolicy`.
   case clearPolicy(String)
+  /// An operator's command or query.
+  case operate(OperatorRequest)
   /// End in order: hand over what is led, seal the journal; answered by `done`, after which the
   /// node wants nothing more.
   case shutDown
@@ -36,6 +38,10 @@ package enum ControlAnswer: Hashable, Sendable {
   case clusterStatus(ClusterStatus)
   /// The policies, by name.
   case policies([Policy])
+  /// The voting members of a quorum queue.
+  case voters([String])
+  /// What operators have changed on the node.
+  case operatorStatus(OperatorStatus)
   /// It was done.
   case done
   /// It cannot be done, and why.

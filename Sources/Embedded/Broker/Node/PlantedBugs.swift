@@ -3,11 +3,11 @@ import Raft
 
 /// Mistakes that a node makes on purpose; each is asked for at exactly one place.
 package struct PlantedBugs: OptionSet, Hashable, Sendable {
-  /// The set as a number: the lower half are the mistakes of members of groups.
-  package let rawValue: UInt32
+  /// The set as a number: the lowest 16 bits are the bugs of Raft members.
+  package let rawValue: UInt64
 
   /// A set.
-  package init(rawValue: UInt32) {
+  package init(rawValue: UInt64) {
     self.rawValue = rawValue
   }
 
@@ -30,21 +30,34 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
   /// Every node keeps every plain queue.
   package static let homeEverywhere = Self(rawValue: 1 << 19)
 
+  /// A peer that was lost is ignored until it or this node restarts.
+  package static let noRejoin = Self(rawValue: 1 << 32)
+  /// M10: a channel never resends what was in flight when a quorum queue's leader changed.
+  package static let noResend = Self(rawValue: 1 << 33)
+  /// A quorum queue is not told that a node is back, so that node's consumers stay suspended.
+  package static let staysSuspended = Self(rawValue: 1 << 34)
+  /// A single active consumer that was replaced while its node was unreachable stays active.
+  package static let twoActive = Self(rawValue: 1 << 35)
+
   /// Every mistake with its name, for command lines and reports, the short names first.
   package static let named: [(name: String, bug: PlantedBugs)] = {
     let own: [(name: String, bug: PlantedBugs)] = [
       ("M1", .confirmBeforeCommit), ("M2", .confirmBeforeSync), ("M8", .snapshotWithoutHeld),
       ("M12", .staleAcks), ("M13", .promoteYoungest), ("M14", .keepOnRejoin),
       ("M15", .dropBufferedPublishes), ("any-home", .homeEverywhere),
+      ("no-rejoin", .noRejoin), ("M10", .noResend), ("stays-suspended", .staysSuspended),
+      ("two-active", .twoActive),
     ]
     let ofRaft = PlantedRaftBugs.named.map {
-      (name: $0.name, bug: Self(rawValue: UInt32($0.bug.rawValue)))
+      (name: $0.name, bug: Self(rawValue: UInt64($0.bug.rawValue)))
     }
     return (own + ofRaft).sorted { ($0.name.count, $0.name) < ($1.name.count, $1.name) }
   }()
 
-  /// Those of mirror groups, which are the top byte.
-  var ofMirroring: PlantedMirrorBugs { PlantedMirrorBugs(rawValue: UInt8(rawValue >> 24)) }
+  /// Those of mirror groups, which are bits 24 to 31.
+  var ofMirroring: PlantedMirrorBugs {
+    PlantedMirrorBugs(rawValue: UInt8(truncatingIfNeeded: rawValue >> 24))
+  }
 
   /// Those that members of groups make.
   var ofRaft: PlantedRaftBugs { PlantedRaftBugs(rawValue: UInt16(truncatingIfNeeded: rawValue)) }

@@ -11,6 +11,11 @@ struct Consumers: Sendable {
   var nextRank: UInt64 = 1
   /// The single active consumer.
   var active: ConsumerID?
+  /// Whether a consumer of higher priority replaces the single active one.
+  var activatesByPriority = false
+  /// The planted bug `two-active`, and the consumer that it has left active.
+  var keepsFormerActive = false
+  var formerActive: ConsumerID?
 
   init(hasSingleActive: Bool) {
     self.hasSingleActive = hasSingleActive
@@ -71,7 +76,16 @@ struct Consumers: Sendable {
 
   func canTake(_ subscriber: Subscriber) -> Bool {
     subscriber.status == .up && subscriber.held.count < subscriber.prefetch
-      && (!hasSingleActive || active == subscriber.id)
+      && (!hasSingleActive || isActive(subscriber))
+  }
+
+  private func isActive(_ subscriber: Subscriber) -> Bool {
+    active == subscriber.id ? !isOutranked(subscriber) : formerActive == subscriber.id
+  }
+
+  private func isOutranked(_ subscriber: Subscriber) -> Bool {
+    activatesByPriority
+      && members.contains { $0.status == .up && $0.priority > subscriber.priority }
   }
 
   /// Puts a consumer in line, or takes it out, as it can take a message or not.
@@ -121,11 +135,17 @@ struct Consumers: Sendable {
   /// Makes the next consumer the single active one if there is none that gets messages, and says
   /// who it is.
   ///
-  /// The one before may still work on what it holds: this is no lock.
+  /// A cancelled one may still work on what it holds: this is no lock. An outranked one gets no
+  /// more messages, and is replaced once it holds none.
   mutating func chooseActive() -> ConsumerID? {
     guard hasSingleActive else { return nil }
-    if let active, let index = place(of: active), members[index].status == .up { return nil }
-    active = members.filter { $0.status == .up }.min { $0.rank < $1.rank }?.id
+    if let current = active, let index = place(of: current), members[index].status == .up {
+      guard activatesByPriority else { return nil }
+      updateLine(of: current)
+      guard isOutranked(members[index]), members[index].held.count == 0 else { return nil }
+    }
+    let candidates = members.filter { $0.status == .up && !isOutranked($0) }
+    active = candidates.min { $0.rank < $1.rank }?.id
     if let active { updateLine(of: active) }
     return active
   }

@@ -39,4 +39,7 @@ package enum QuorumCommand: Hashable, Sendable {
   case timeout
   /// Dead letters that have arrived wherever they had to go.
   case deadLettersConfirmed(ClosedRange<UInt64>)
+  /// From here on, priorities choose the single active consumer. It is a command because stored
+  /// logs must replay under the rule that they were written with.
+  case activateByPriority
 }

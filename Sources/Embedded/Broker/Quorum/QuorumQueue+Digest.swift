@@ -65,6 +65,7 @@ extension QuorumQueue {
     digest.add(consumers.nextRank)
     digest.add(isRefusing ? 1 : 0)
     if let active { digest.add(active) }
+    if consumers.activatesByPriority { digest.add(UInt64.max) }
     digest.add(ready.returned.count)
     for message in ready.returned { digest.add(message, limit: payloadLimit) }
     digest.add(ready.arrived.count)

@@ -82,6 +82,8 @@ extension QuorumQueue {
       if active == id {
         consumers.members[index].rank = consumers.nextRank
         consumers.nextRank += 1
+        // two-active: the consumer is still active when its node returns.
+        if consumers.keepsFormerActive { consumers.formerActive = id }
       }
       consumers.updateLine(of: id)
       consumers.removeIfDone(id)

@@ -3,8 +3,9 @@ package import Environment
 
 /// A replicated queue: the state machine that each replica drives with the same log.
 ///
-/// The rules are those of RabbitMQ 3.10's quorum queues. Time comes in with the commands, as the
-/// leader wrote it down, so that a message expires on all replicas or on none.
+/// The rules are those of RabbitMQ 3.10's quorum queues, with the consumer priorities of 4.0. Time
+/// comes in with the commands, as the leader wrote it down, so that a message expires on all
+/// replicas or on none.
 package struct QuorumQueue: Sendable {
   let settings: QuorumSettings
   /// What arguments and policies ask for.
@@ -63,7 +64,10 @@ package struct QuorumQueue: Sendable {
     case .touch: lastUse = now
     case .timeout: reportDisuse(&effects)
     case .deadLettersConfirmed(let numbers): confirmDeadLetters(numbers, &effects)
+    case .activateByPriority: consumers.activatesByPriority = true
     }
+    // Any command may have taken the last message from an outranked consumer.
+    if consumers.activatesByPriority { chooseActive(&effects) }
     serve(&effects)
     keepLimits(&effects)
   }

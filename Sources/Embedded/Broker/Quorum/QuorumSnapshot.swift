@@ -37,6 +37,7 @@ package struct QuorumSnapshot: Hashable, Sendable {
   var deadLetters: [Delivery]
   var nextDeadLetter: UInt64
   var lastForwarded: UInt64
+  var activatesByPriority = false
 }
 
 extension QuorumQueue {
@@ -58,7 +59,7 @@ extension QuorumQueue {
       },
       nextRank: consumers.nextRank, active: consumers.active, isRefusing: isRefusing,
       deadLetters: deadLetters.deliveries(), nextDeadLetter: deadLetters.nextNumber,
-      lastForwarded: lastForwarded)
+      lastForwarded: lastForwarded, activatesByPriority: consumers.activatesByPriority)
   }
 
   /// The queue that a snapshot was made of.
@@ -71,6 +72,7 @@ extension QuorumQueue {
     sessions = snapshot.sessions
     consumers.nextRank = snapshot.nextRank
     consumers.active = snapshot.active
+    consumers.activatesByPriority = snapshot.activatesByPriority
     isRefusing = snapshot.isRefusing
     consumers.lines = snapshot.lines.map {
       ServiceLine(priority: $0.priority, consumers: Deque($0.consumers))
@@ -80,8 +82,11 @@ extension QuorumQueue {
         id: member.id, priority: member.priority, prefetch: member.prefetch,
         status: member.status, rank: member.rank)
       subscriber.held = HeldMessages(member.held, nextNumber: member.nextDelivery)
-      subscriber.isInLine = consumers.canTake(subscriber)
       return subscriber
+    }
+    for index in consumers.members.indices {
+      let isInLine = consumers.canTake(consumers.members[index])
+      consumers.members[index].isInLine = isInLine
     }
     deadLetters = HeldMessages(snapshot.deadLetters, nextNumber: snapshot.nextDeadLetter)
     lastForwarded = snapshot.lastForwarded

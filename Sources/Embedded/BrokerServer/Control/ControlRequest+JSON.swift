@@ -13,6 +13,7 @@ extension ControlRequest {
     case policies
     case setPolicy = "set-policy"
     case clearPolicy = "clear-policy"
+    case operate
     case shutDown = "shut-down"
   }
 
@@ -33,6 +34,7 @@ extension ControlRequest {
     case .policies: ["ask": "policies"]
     case .setPolicy(let policy): ["ask": "set-policy", "policy": policy.json]
     case .clearPolicy(let name): ["ask": "clear-policy", "name": .string(name)]
+    case .operate(let request): ["ask": "operate", "request": request.json]
     case .shutDown: ["ask": "shut-down"]
     }
   }
@@ -53,6 +55,7 @@ extension ControlRequest {
     case .policies: self = .policies
     case .setPolicy: self = .setPolicy(try Policy(request.member("policy")))
     case .clearPolicy: self = .clearPolicy(try request.string("name"))
+    case .operate: self = .operate(try OperatorRequest(request.member("request")))
     case .shutDown: self = .shutDown
     }
   }
@@ -67,6 +70,8 @@ extension ControlAnswer {
     case .cluster(let running): ["running": .array(running.map { .string($0) })]
     case .clusterStatus(let status): ["status": status.json]
     case .policies(let policies): ["policies": .array(policies.map(\.json))]
+    case .voters(let nodes): ["voters": .names(nodes)]
+    case .operatorStatus(let status): ["operatorStatus": status.json]
     case .done: ["done": true]
     case .refused(let reason): ["refused": .string(reason)]
     }
@@ -84,6 +89,10 @@ extension ControlAnswer {
       self = .clusterStatus(try ClusterStatus(status))
     } else if let policies = try answer.optional("policies") {
       self = .policies(try policies.array().map { (one) throws(JSONError) in try Policy(one) })
+    } else if let nodes = try answer.optional("voters") {
+      self = .voters(try nodes.strings())
+    } else if let status = try answer.optional("operatorStatus") {
+      self = .operatorStatus(try OperatorStatus(status))
     } else if let reason = try answer.optional("refused") {
       self = .refused(try reason.string())
     } else {
@@ -200,13 +209,13 @@ extension JSONValue {
     return .string(name)
   }
 
-  fileprivate static func names(_ names: [String]) -> JSONValue {
+  static func names(_ names: [String]) -> JSONValue {
     .array(names.map { JSONValue.string($0) })
   }
 }
 
 extension JSONReader {
-  fileprivate func strings() throws(JSONError) -> [String] {
+  func strings() throws(JSONError) -> [String] {
     var strings: [String] = []
     for element in try array() { strings.append(try element.string()) }
     return strings

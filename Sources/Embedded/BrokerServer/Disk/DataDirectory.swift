@@ -14,7 +14,7 @@ package final class DataDirectory: Sendable {
   /// Makes the directory if it is not there. Throws `addressInUse` if another node has it.
   package init(_ path: String) throws(SystemFailure) {
     self.path = path
-    try LocalHost().makeDirectory(path, mode: 0o700)
+    try Self.createDurably(path)
     descriptor = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     guard descriptor >= 0 else {
       throw SystemFailure(.failed, "cannot open \(path): \(systemMessage())")
@@ -29,6 +29,28 @@ package final class DataDirectory: Sendable {
           .addressInUse,
           "another node uses \(path): stop it, or choose another directory with --data")
         : SystemFailure(.failed, "cannot lock \(path): \(systemMessage(code))")
+    }
+  }
+
+  /// Creates the missing directories, and syncs the parent of each: otherwise a power loss could
+  /// take the whole journal with the directory's name.
+  private static func createDurably(_ path: String) throws(SystemFailure) {
+    var missing = 0
+    var ancestor = path.split(separator: "/")
+    let root = path.hasPrefix("/") ? "/" : ""
+    while !ancestor.isEmpty, access(root + ancestor.joined(separator: "/"), F_OK) != 0 {
+      missing += 1
+      ancestor.removeLast()
+    }
+    try LocalHost().makeDirectory(path, mode: 0o700)
+    var parent = path
+    for _ in 0..<missing {
+      parent += "/.."
+      let descriptor = open(parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+      defer { if descriptor >= 0 { close(descriptor) } }
+      guard descriptor >= 0, fsync(descriptor) == 0 else {
+        throw SystemFailure(.failed, "cannot sync \(parent): \(systemMessage())")
+      }
     }
   }
 

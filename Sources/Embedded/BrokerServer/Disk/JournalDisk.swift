@@ -19,13 +19,13 @@ final class JournalDisk: Sendable {
   private let news: WakePipe
 
   /// Starts the thread; it wakes `news` when there are events.
-  init(in directory: DataDirectory, news: WakePipe) throws(SystemFailure) {
+  init(in directory: DataDirectory, planted: PlantedBugs, news: WakePipe) throws(SystemFailure) {
     guard let work = WakePipe() else {
       throw SystemFailure(.failed, "cannot create a pipe for disk I/O: \(systemMessage())")
     }
     self.work = work
     self.news = news
-    guard startOwnThread({ self.run(in: directory) }) else {
+    guard startOwnThread({ self.run(in: directory, planted: planted) }) else {
       throw SystemFailure(.failed, "cannot start a thread for disk I/O")
     }
   }
@@ -53,8 +53,8 @@ final class JournalDisk: Sendable {
     while !state.withLock({ $0.isOver }) { news.wait(milliseconds: 100) }
   }
 
-  private func run(in directory: DataDirectory) {
-    var files = JournalFiles(in: directory)
+  private func run(in directory: DataDirectory, planted: PlantedBugs) {
+    var files = JournalFiles(in: directory, planted: planted)
     do throws(SystemFailure) {
       while let actions = next() {
         for action in actions {

@@ -10,13 +10,16 @@ import Hosts
 struct JournalFiles: ~Copyable {
   private let directory: DataDirectory
   private var open: [UInt32: Int32] = [:]
-  /// Whether names were changed since the directory was synced.
-  private var hasNewNames = false
+  /// Whether names may have changed since the directory was synced. An earlier process may have
+  /// been killed between creating a file and syncing its name.
+  private var hasNewNames = true
   /// Whether something found no space since the last sync.
   private var isFull = false
+  private let skipsSyncs: Bool
 
-  init(in directory: DataDirectory) {
+  init(in directory: DataDirectory, planted: PlantedBugs = []) {
     self.directory = directory
+    skipsSyncs = planted.contains(.confirmBeforeSync)
   }
 
   deinit {
@@ -75,7 +78,8 @@ struct JournalFiles: ~Copyable {
   }
 
   private mutating func sync(_ number: UInt32) throws(SystemFailure) -> JournalEvent {
-    if !isFull, fdatasync(try file(number)) != 0 { try noteNoSpace("sync", number) }
+    // M2: writing the data back is left to the kernel.
+    if !isFull, !skipsSyncs, fdatasync(try file(number)) != 0 { try noteNoSpace("sync", number) }
     if !isFull, hasNewNames {
       if fsync(directory.descriptor) == 0 {
         hasNewNames = false

@@ -38,6 +38,7 @@ extension ReferenceQueue {
       for session in sessions where session.id.node == node { close(session.id) }
     case .configure(let limits): configure(limits)
     case .touch: lastUse = now
+    case .activateByPriority: preconditionFailure("CommandSource does not generate it")
     case .timeout:
       let isUsed = consumers.contains { !$0.isCancelled }
       if let expiry = limits.expiry, !isUsed, now > lastUse + expiry {
