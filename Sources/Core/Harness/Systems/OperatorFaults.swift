@@ -1,3 +1,4 @@
+package import Environment
 package import Operations
 
 /// A system whose quorum queues can gain and lose members.

@@ -1,0 +1,156 @@
+import Harness
+
+/// The Erlang expressions of operator actions, for RabbitMQ 3.8 and later. A command yields no line
+/// if it succeeds, and otherwise the reason. Node names come from `RabbitMQLayout`.
+enum OperatorCommand {
+  /// How long Ra may take to commit a new member, in milliseconds.
+  private static let memberTimeout = 10_000
+  /// How long one member may take to name the others, in milliseconds.
+  private static let queryTimeout = 1_000
+
+  /// `Report` turns a result into a line without the quotes and backslashes that `ErlangCall`
+  /// cannot read. `Each` applies a function to all elements in parallel.
+  private static let helpers = """
+    Report = fun(ok) -> <<>>; (Bad) -> iolist_to_binary([lists:sublist(
+      [Ch || Ch <- lists:flatten(io_lib:format("~0p", [Bad])),
+        Ch >= 32, Ch < 127, Ch =/= 34, Ch =/= 92], 300), 10]) end,
+    Each = fun(Work, Items) ->
+      Jobs = [spawn_monitor(fun() -> exit({done, catch Work(Item)}) end) || Item <- Items],
+      [receive {'DOWN', Ref, process, _, {done, Value}} -> Value;
+        {'DOWN', Ref, process, _, Crash} -> Crash end || {_, Ref} <- Jobs] end,
+    Has = fun(Mod, Fun, Arity) ->
+      _ = code:ensure_loaded(Mod), erlang:function_exported(Mod, Fun, Arity) end,
+    """
+
+  /// `Listed` gives the members in a queue's metadata, and `Actual` those that its Raft leader has,
+  /// or `unknown`. The local member is asked first, because it is always reachable.
+  private static let memberHelpers = """
+    Lookup = fun(QName) ->
+      {ok, Found} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, QName)), Found end,
+    Listed = fun(Q1) -> case amqqueue:get_type_state(Q1) of
+      #{nodes := Map} when is_map(Map) -> lists:usort(maps:keys(Map));
+      #{nodes := List} -> lists:usort(List) end end,
+    Actual = fun(Q2) ->
+      {Server, _} = amqqueue:get_pid(Q2),
+      {Here, There} = lists:partition(fun(N1) -> N1 =:= node() end, Listed(Q2)),
+      lists:foldl(fun(N2, unknown) -> case catch ra:members({Server, N2}, \(queryTimeout)) of
+          {ok, Ids, _} -> lists:usort([N3 || {_, N3} <- Ids]); _ -> unknown end;
+        (_, Known) -> Known end, unknown, Here ++ There) end,
+    """
+
+  private static func command(_ body: String) -> String {
+    "\(helpers)\nReport(catch begin \(body) end)"
+  }
+
+  private static func list(_ texts: [String]) -> String {
+    "[" + texts.map(\.erlangBinary).joined(separator: ",") + "]"
+  }
+
+  private static func forEach(_ queues: [String], _ body: String) -> String {
+    """
+    \(helpers)
+    \(memberHelpers)
+    iolist_to_binary([Report(Result) || Result <- Each(fun(Name) -> \(body) end, \(list(queues)))])
+    """
+  }
+
+  /// After a removal that timed out, the metadata may list a member that Raft has dropped. RabbitMQ
+  /// would then add nothing, so the removal is completed first.
+  static func addMember(_ node: String, to queues: [String]) -> String {
+    forEach(
+      queues,
+      """
+      Q = Lookup(Name), Members = Actual(Q),
+      IsStale = is_list(Members) andalso lists:member('\(node)', Listed(Q) -- Members),
+      _ = IsStale andalso rabbit_quorum_queue:delete_member(<<"/">>, Name, '\(node)'),
+      rabbit_quorum_queue:add_member(<<"/">>, Name, '\(node)', \(memberTimeout))
+      """)
+  }
+
+  static func removeMember(_ node: String, from queues: [String]) -> String {
+    forEach(queues, "rabbit_quorum_queue:delete_member(<<\"/\">>, Name, '\(node)')")
+  }
+
+  /// One line per queue: `members NODE...`, or `unknown` if no leader answers or a change has
+  /// reached only one of Raft and the metadata.
+  static func members(of queues: [String]) -> String {
+    """
+    \(helpers)
+    \(memberHelpers)
+    Agreed = fun(Name) -> Q = Lookup(Name),
+      case Actual(Q) =:= Listed(Q) of true -> {ok, Listed(Q)}; false -> unknown end end,
+    iolist_to_binary([case Answer of
+      {ok, Nodes} -> ["members", [[32, atom_to_list(N)] || N <- Nodes], 10];
+      _ -> ["unknown", 10] end || Answer <- Each(Agreed, \(list(queues)))])
+    """
+  }
+
+  /// What `rabbitmqctl forget_cluster_node` does.
+  static func forget(_ node: String) -> String {
+    command(
+      """
+      _ = rabbit_quorum_queue:shrink_all('\(node)'),
+      case Has(rabbit_db_cluster, forget_member, 2) of
+        true -> rabbit_db_cluster:forget_member('\(node)', false);
+        false -> rabbit_mnesia:forget_cluster_node('\(node)', false) end
+      """)
+  }
+
+  /// One line per member of the cluster.
+  static let clusterMembers = """
+    \(helpers)
+    iolist_to_binary([[atom_to_list(N), 10] || N <- case Has(rabbit_nodes, list_members, 0) of
+      true -> rabbit_nodes:list_members(); false -> rabbit_mnesia:cluster_nodes(all) end])
+    """
+
+  static let drain = command("rabbit_maintenance:drain()")
+  static let revive = command("rabbit_maintenance:revive()")
+
+  /// `true` or `false`.
+  static let isDrained =
+    "atom_to_binary(rabbit_maintenance:is_being_drained_local_read(node()), utf8)"
+
+  /// One line per flag.
+  static let disabledFeatureFlags = """
+    iolist_to_binary([[atom_to_list(Flag), 10]
+      || Flag <- lists:sort(maps:keys(rabbit_feature_flags:list(disabled, stable)))])
+    """
+
+  static func enableFeatureFlags(_ flags: [String]) -> String {
+    command(
+      "rabbit_feature_flags:enable([binary_to_existing_atom(Flag, utf8) || Flag <- \(list(flags))])"
+    )
+  }
+
+  /// Sets a limit that no machine meets. The node itself keeps the original one, so that both are
+  /// gone after a restart.
+  static func raise(_ alarm: ResourceAlarm) -> String {
+    let (monitor, limit, unmet) = setting(of: alarm)
+    return command(
+      """
+      Original = application:get_env(stoat, \(limit), \(monitor):get_\(limit)()),
+      ok = application:set_env(stoat, \(limit), Original),
+      \(monitor):set_\(limit)(\(unmet))
+      """)
+  }
+
+  /// A node that has paused itself has no monitor, and reads its configuration when it resumes.
+  static func clear(_ alarm: ResourceAlarm) -> String {
+    let (monitor, limit, _) = setting(of: alarm)
+    return command(
+      """
+      case {application:get_env(stoat, \(limit)), whereis(\(monitor))} of
+        {{ok, Original}, Pid} when is_pid(Pid) -> \(monitor):set_\(limit)(Original);
+        _ -> ok end
+      """)
+  }
+
+  private static func setting(
+    of alarm: ResourceAlarm
+  ) -> (monitor: String, limit: String, unmet: String) {
+    switch alarm {
+    case .memory: ("vm_memory_monitor", "vm_memory_high_watermark", "0")
+    case .disk: ("rabbit_disk_monitor", "disk_free_limit", "1 bsl 58")
+    }
+  }
+}

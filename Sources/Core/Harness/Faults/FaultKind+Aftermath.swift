@@ -1,0 +1,40 @@
+package import Operations
+
+extension FaultKind {
+  /// Whether the run undoes the fault before recovery if no step has.
+  package var isUndoneAutomatically: Bool { Self.undoneAutomatically.contains(self) }
+
+  /// Whether the cluster may differ from a newly booted one even after the fault is undone.
+  package var changesClusterForGood: Bool { Self.irreversible.contains(self) }
+
+  private static let undoneAutomatically: [FaultKind] = [
+    .powerLoss, .slowDisk, .diskFull, .diskError, .wipe, .memoryAlarm, .diskAlarm, .cutLink,
+    .removeMember, .replaceNode, .drain,
+  ]
+
+  private static let irreversible: [FaultKind] = [
+    .upgrade, .wipe, .replaceNode, .killForever, .enableFeatureFlags,
+  ]
+}
+
+extension FaultSchedule {
+  /// The first `kill-forever` step that is certain to leave no majority of `nodes`. Targets that
+  /// depend on the run are checked when their step begins.
+  package func stepLosingMajority(of nodes: [NodeID]) -> FaultStep? {
+    var lost: [NodeID] = []
+    for step in steps where step.fault.kind == .killForever {
+      let survivors = nodes.filter { !lost.contains($0) }
+      for target in step.fault.target?.members ?? [] {
+        switch target {
+        case .node(let node): lost.append(node)
+        case .half: lost += survivors.prefix(survivors.count / 2)
+        case .all: lost += survivors
+        default: break
+        }
+      }
+      let remaining = nodes.count { !lost.contains($0) }
+      if remaining * 2 <= nodes.count { return step }
+    }
+    return nil
+  }
+}
