@@ -22,6 +22,9 @@ package struct FaultInjector: Sendable {
   /// for a boot until somebody leads again, and until they have clients.
   var patience: Duration { evidenceWithin * 6 }
   let board = FaultBoard()
+  let changes = OperatorChanges()
+  /// The nodes that `kill-forever` has killed; the run shares them with its other parts.
+  var lost = LostNodes()
   let report: @Sendable (Event) -> Void
   /// Called when a fault fails because the broker rejects one of the user's settings.
   var onRejection: @Sendable (SystemFailure) -> Void = { _ in }
@@ -75,6 +78,9 @@ package struct FaultInjector: Sendable {
     if nodes.isEmpty, let target = step.fault.target {
       return log.reached(.failed, "the target (\(target.words)) could not be resolved")
     }
+    if let gone = nodes.first(where: { lost.contains($0) }) {
+      return log.reached(.failed, "an earlier step has killed \(gone) forever")
+    }
     log.reached(.began, "")
     do {
       let proof = try await act(step, on: nodes)
@@ -120,7 +126,8 @@ package struct FaultInjector: Sendable {
 
   private func resolve(_ target: FaultTarget, of step: FaultStep) async -> [NodeID] {
     let draws = TargetDraws(seed: seed, step: step.id)
-    if let nodes = draws.resolve(target, among: system.nodes) { return nodes }
+    let survivors = system.nodes.filter { !lost.contains($0) }
+    if let nodes = draws.resolve(target, among: survivors) { return nodes }
     switch target {
     case .sameAs(let earlier):
       // What is still being done cannot be undone yet: a node that is about to end runs.
@@ -150,7 +157,7 @@ package struct FaultInjector: Sendable {
   /// The replicas that do not lead, oldest first.
   private func mirrors(of kind: QueueKind) async -> [NodeID] {
     guard let state = await state(of: kind) else { return [] }
-    return state.replicas.map(\.node).filter { $0 != state.leader }
+    return state.replicas.map(\.node).filter { $0 != state.leader && !lost.contains($0) }
   }
 
   /// The first queue of a kind as the first node sees it that knows its leader.
