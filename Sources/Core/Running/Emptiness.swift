@@ -8,16 +8,28 @@ package import Operations
 package struct Emptiness: Hashable, Sendable {
   /// By queue id: what the nodes said at this look.
   private var seen: [EmptinessEvidence]
+  /// By queue id: whether it cannot work without the lost nodes.
+  private var isStranded: [Bool]
 
   /// Whether this look found the queue empty.
   package func isProved(_ queue: QueueID) -> Bool { seen[Int(queue.rawValue)].isEmptyEverywhere }
 
-  /// Whether it found all of them empty.
-  package var allProved: Bool { seen.allSatisfy(\.isEmptyEverywhere) }
+  /// Whether it found all of them empty, except those that lost nodes have made unavailable.
+  package var allProved: Bool {
+    zip(seen, isStranded).allSatisfy { $0.0.isEmptyEverywhere || $0.1 }
+  }
 
   /// Takes down what the nodes said; `views` holds one entry a node, nil for one that did not
-  /// answer.
-  package init(queues: [QueueDescription], nodes: [NodeID], views: [[QueueState]?]) {
+  /// answer. Replicas on `lost` nodes are left out.
+  package init(
+    queues: [QueueDescription], nodes: [NodeID], views: [[QueueState]?], lost: [NodeID] = []
+  ) {
+    isStranded = queues.map { queue in
+      views.contains { view in
+        let state = view?.first(where: { $0.name == queue.name })
+        return state?.isStranded(queue.kind, without: lost) == true
+      }
+    }
     seen = queues.map { queue in
       var evidence = EmptinessEvidence(looks: nil, isOpen: false, isWell: nil)
       for (node, view) in zip(nodes, views) {
@@ -29,7 +41,7 @@ package struct Emptiness: Hashable, Sendable {
           evidence.strangers.append(node)
           continue
         }
-        evidence.add(state, seenBy: node)
+        evidence.add(state, seenBy: node, without: lost)
       }
       return evidence
     }
@@ -62,23 +74,33 @@ package struct Emptiness: Hashable, Sendable {
       detail: evidence.description + others, evidence: .emptiness(evidence))
   }
 
-  /// Asks every node.
+  /// Asks every node that is not `lost`.
   package static func ask(
-    _ system: any QueueInspection, queues: [QueueDescription]
+    _ system: any QueueInspection, queues: [QueueDescription], without lost: [NodeID] = []
   ) async -> Emptiness {
     var views: [[QueueState]?] = []
-    for node in system.nodes {
+    let nodes = system.nodes.filter { !lost.contains($0) }
+    for node in nodes {
       views.append(try? await system.queueStates(queues.map(\.name), on: node))
     }
-    return Emptiness(queues: queues, nodes: system.nodes, views: views)
+    return Emptiness(queues: queues, nodes: nodes, views: views, lost: lost)
+  }
+}
+
+extension QueueState {
+  /// Whether too few replicas remain for the queue ever to have a leader again.
+  fileprivate func isStranded(_ kind: QueueKind, without lost: [NodeID]) -> Bool {
+    let remaining = replicas.count { !lost.contains($0.node) }
+    guard leader == nil, remaining < replicas.count else { return false }
+    return kind == .quorum ? remaining * 2 <= replicas.count : remaining == 0
   }
 }
 
 extension EmptinessEvidence {
-  fileprivate mutating func add(_ state: QueueState, seenBy node: NodeID) {
+  fileprivate mutating func add(_ state: QueueState, seenBy node: NodeID, without lost: [NodeID]) {
     queues.append(
       QueueCount(seenBy: node, ready: state.ready, unacknowledged: state.unacknowledged))
-    replicas += state.replicas.map { replica in
+    replicas += state.replicas.filter { !lost.contains($0.node) }.map { replica in
       ReplicaCount(
         seenBy: node, replica: replica.node, depth: replica.depth, isOnline: replica.online)
     }
