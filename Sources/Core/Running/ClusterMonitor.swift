@@ -15,15 +15,18 @@ package struct ClusterMonitor: Sendable {
   /// By queue: the replicas that each of its leaders saw last; mirrored queues only.
   private var replicas: [[NodeID: [ReplicaSight]]]
   private let states: NodeStateLog
+  private let lost: LostNodes
 
   /// A monitor of these queues; all nodes are taken to be up. What they are seen to be goes into a
   /// log that others may write to as well.
   package init(
-    system: any QueueInspection, queues: [QueueDescription], states: NodeStateLog = NodeStateLog()
+    system: any QueueInspection, queues: [QueueDescription], states: NodeStateLog = NodeStateLog(),
+    lost: LostNodes = LostNodes()
   ) {
     self.system = system
     self.queues = queues
     self.states = states
+    self.lost = lost
     leaders = Array(repeating: [], count: queues.count)
     up = Array(repeating: true, count: system.nodes.count)
     unsynchronised = Array(repeating: false, count: queues.count)
@@ -36,10 +39,11 @@ package struct ClusterMonitor: Sendable {
     var anyPartition = false
     var answers = 0
     let seen = await look()
+    let gone = lost.all
     for (index, (node, state)) in seen.enumerated() {
       let isServing = state.serves(as: node)
       answers += isServing ? 1 : 0
-      anyPartition = anyPartition || state.partitioned?.isEmpty == false
+      anyPartition = anyPartition || (state.partitioned ?? []).contains { !gone.contains($0) }
       if isServing != up[index] {
         up[index] = isServing
         events.append(
@@ -49,7 +53,7 @@ package struct ClusterMonitor: Sendable {
       }
     }
     events += states.changes(seen)
-    if anyPartition != partitioned, anyPartition || answers == system.nodes.count {
+    if anyPartition != partitioned, anyPartition || answers >= system.nodes.count - gone.count {
       partitioned = anyPartition
       events.append(BrokerEvent(kind: anyPartition ? .partitioned : .healed))
     }
@@ -163,10 +167,11 @@ package struct ClusterHealth: Sendable {
   /// Whether all is well.
   package var isWell: Bool { complaints.isEmpty }
 
-  /// Asks every node of `system`.
-  package static func ask(_ system: any System) async -> ClusterHealth {
+  /// Asks every node of `system`. The `lost` ones are neither asked nor missed.
+  package static func ask(_ system: any System, without lost: [NodeID] = []) async -> ClusterHealth
+  {
     var health = ClusterHealth()
-    for node in system.nodes {
+    for node in system.nodes where !lost.contains(node) {
       var state = await NodeState.outside(of: node, in: system)
       var failure: SystemFailure?
       if let inspected = system as? any QueueInspection {
@@ -178,18 +183,20 @@ package struct ClusterHealth: Sendable {
           failure = error
         }
       }
-      health.add(node, state, failure)
+      health.add(node, state, failure, without: lost)
     }
     return health
   }
 
-  private mutating func add(_ node: NodeID, _ state: NodeState, _ failure: SystemFailure?) {
+  private mutating func add(
+    _ node: NodeID, _ state: NodeState, _ failure: SystemFailure?, without lost: [NodeID]
+  ) {
     states.append((node, state))
     if state.isPortOpen == false { complaints.append("\(node) does not accept clients") }
-    if let unseen = state.unseen, !unseen.isEmpty {
+    if let unseen = state.unseen?.filter({ !lost.contains($0) }), !unseen.isEmpty {
       complaints.append("\(node) does not see \(unseen)")
     }
-    if let partitioned = state.partitioned, !partitioned.isEmpty {
+    if let partitioned = state.partitioned?.filter({ !lost.contains($0) }), !partitioned.isEmpty {
       complaints.append("\(node) reports a partition from \(partitioned)")
     }
     if let failure { complaints.append("\(node) does not answer: \(failure.description)") }
