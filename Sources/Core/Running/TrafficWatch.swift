@@ -47,10 +47,11 @@ final class TrafficWatch: Sendable {
   }
 
   /// Why the cluster does not yet count as serving traffic; nil once it does.
-  var pendingReason: String? {
+  func pendingReason(without lost: [NodeID]) -> String? {
     let current = state.withLock { $0 }
     guard current.isScheduleDone else { return "the last fault step has not finished" }
-    guard let waiting = publishers.first(where: { !current.served.contains($0.id) }) else {
+    let reachable = publishers.filter { !lost.contains($0.node) }
+    guard let waiting = reachable.first(where: { !current.served.contains($0.id) }) else {
       return nil
     }
     return "publisher \(waiting.id) on \(waiting.node) has had no confirm since the last fault"
