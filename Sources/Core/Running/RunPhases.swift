@@ -25,6 +25,7 @@ struct RunPhases: Sendable {
   /// What the nodes were seen to be, by the monitor and by those who wait for the cluster.
   private let states = NodeStateLog()
   private let rejection = FirstRejection()
+  private let lost = LostNodes()
   private var plan: TestPlan { executor.plan }
   private var clock: any RunClock { executor.clock }
 
@@ -56,7 +57,7 @@ struct RunPhases: Sendable {
     var warnings: [String] = []
     try await awaitSessions()
     try await pool.enter(.load)
-    try await load()
+    warnings += try await load()
     try await awaitAnswers()
     if let complaint = try await awaitHealth() { warnings.append(complaint) }
     try await pool.enter(.drain)
@@ -89,14 +90,16 @@ struct RunPhases: Sendable {
   }
 
   /// Runs the schedule beside the clients; the phase lasts as long as the plan says, a fault that
-  /// takes longer (the boot of a node) is waited for in the recovery.
-  private func load() async throws {
+  /// takes longer (the boot of a node) is waited for in the recovery. Then the faults that are
+  /// still in force are undone; returns a warning for each that cannot be.
+  private func load() async throws -> [String] {
     let pool = pool
     let rejection = rejection
     var injector = FaultInjector(
       system: executor.system, clock: clock, queues: plan.queues, seed: plan.seed,
       evidenceWithin: plan.cluster.netTick * 2, occasions: occasions,
       report: { pool.observe($0) })
+    injector.lost = lost
     injector.onRejection = { rejection.record($0) }
     try await withThrowingTaskGroup(of: Void.self) { group in
       group.addTask { [injector] in
@@ -108,6 +111,10 @@ struct RunPhases: Sendable {
       try await pool.enter(.recovery)
       try await group.waitForAll()
     }
+    guard plan.schedule.steps.contains(where: { $0.fault.kind.isUndoneAutomatically }) else {
+      return []
+    }
+    return await injector.restore(after: plan.schedule)
   }
 
   /// Keeps the clients running until restarted nodes have served traffic, so that recovery time is
@@ -115,7 +122,9 @@ struct RunPhases: Sendable {
   private func extendLoad() async throws {
     let deadline = Deadline(after: plan.loadExtension, from: clock.now())
     defer { executor.watch(.waiting(nil)) }
-    while let reason = traffic.pendingReason, !deadline.hasPassed(at: clock.now()) {
+    while let reason = traffic.pendingReason(without: lost.all),
+      !deadline.hasPassed(at: clock.now())
+    {
       tellWaiting(for: reason, until: deadline)
       try await clock.sleep(for: RunExecutor.pollInterval)
     }
@@ -155,7 +164,7 @@ struct RunPhases: Sendable {
 
   /// Asks for the cluster's health, and records what is new about its nodes.
   private func lookAtCluster() async -> ClusterHealth {
-    let health = await ClusterHealth.ask(executor.system)
+    let health = await ClusterHealth.ask(executor.system, without: lost.all)
     for event in states.changes(health.states) { pool.observe(.broker(event)) }
     return health
   }
@@ -195,7 +204,8 @@ struct RunPhases: Sendable {
     defer { executor.watch(.waiting(nil)) }
     while true {
       let health = await lookAtCluster()
-      let emptiness = await Emptiness.ask(inspected, queues: plan.queueDescriptions)
+      let emptiness = await Emptiness.ask(
+        inspected, queues: plan.queueDescriptions, without: lost.all)
       let isProved = health.complaints.isEmpty && emptiness.allProved
       if isProved, last?.allProved == true { return conclude(emptiness, before: last, health) }
       if deadline.hasPassed(at: clock.now()) {
@@ -245,7 +255,7 @@ struct RunPhases: Sendable {
   private func monitor() async throws -> [String]? {
     guard let inspected = executor.system as? any QueueInspection else { return nil }
     var monitor = ClusterMonitor(
-      system: inspected, queues: plan.queueDescriptions, states: states)
+      system: inspected, queues: plan.queueDescriptions, states: states, lost: lost)
     while true {
       for event in await monitor.poll() { pool.observe(event) }
       try await clock.sleep(for: RunExecutor.monitorInterval)
