@@ -71,6 +71,7 @@ extension RabbitMQSystem {
     try await processes.awaitBoot(
       node, onRetry: onRetry,
       permanentFailure: { await self.rejection(by: node, when: { $0.isAboutFiles }) })
+    try await rejoinIfAlone(node, onRetry: onRetry)
   }
 
   /// Why a node has exited during boot, if `isCause` puts that down to the user's configuration.
