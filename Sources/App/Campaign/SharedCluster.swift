@@ -77,7 +77,8 @@ package actor SharedCluster {
   /// The running cluster, if it can serve this spec; otherwise it is stopped.
   func fitting(_ spec: RunSpec) async -> Standing? {
     guard let cluster = standing else { return nil }
-    var fits = cluster.spec.hasSameCluster(as: spec)
+    // The file system for disk faults can only be mounted before a node boots.
+    var fits = cluster.spec.hasSameCluster(as: spec) && !spec.plan.schedule.needsFaultFileSystem
     if fits, policy == .whileHealthy {
       let age: Duration = cluster.clock.now() - Instant.zero
       fits = age + RunLength(spec.plans).longest < cluster.lifetime
@@ -119,7 +120,8 @@ package actor SharedCluster {
   ) -> Bool {
     let leavesTraces = plans.contains { plan in
       !ScheduleDoubts(plan).sentences.isEmpty
-        || plan.schedule.steps.contains { $0.fault.kind == .upgrade }
+        || plan.schedule.needsFaultFileSystem
+        || plan.schedule.steps.contains { $0.fault.kind.changesClusterForGood }
     }
     guard result.run.warnings.isEmpty, !leavesTraces else { return false }
     guard policy == .whileHealthy else { return result.verdict == .valid }
