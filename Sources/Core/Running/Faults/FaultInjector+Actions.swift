@@ -28,9 +28,16 @@ extension FaultInjector {
     case .resetLinks: try await resetLinks(of: nodes)
     case .cutLink: try await cutLink(step, between: nodes)
     case .powerLoss, .slowDisk, .diskFull, .diskError: throw unsupported(step)
-    case .memoryAlarm, .diskAlarm, .wipe, .addMember, .removeMember, .replaceNode, .drain, .revive,
-      .enableFeatureFlags, .killForever:
-      throw unsupported(step)
+    case .memoryAlarm: try await raise(.memory, step, on: nodes)
+    case .diskAlarm: try await raise(.disk, step, on: nodes)
+    case .addMember: try await changeMembership(of: nodes[0], isMember: true)
+    case .removeMember: try await changeMembership(of: nodes[0], isMember: false)
+    case .replaceNode: try await replace(nodes[0])
+    case .drain: try await setMaintenance(of: nodes, isDrained: true)
+    case .revive: try await setMaintenance(of: nodes, isDrained: false)
+    case .enableFeatureFlags: try await enableFeatureFlags()
+    case .killForever: try await killForever(nodes)
+    case .wipe: try await wipe(nodes)
     }
   }
 
