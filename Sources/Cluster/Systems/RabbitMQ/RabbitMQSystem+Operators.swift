@@ -87,12 +87,18 @@ extension RabbitMQSystem: NodeReplacement {
     _ node: NodeID, onRetry: @Sendable (String) -> Void
   ) async throws(SystemFailure) {
     guard nodes.count > 1, await isBlankAndAlone(node) else { return }
+    var joinable: NodeID?
+    for peer in nodes where peer != node && joinable == nil {
+      guard (try? await clusterMembers(via: peer)) != nil else { continue }
+      if await !isBlankAndAlone(peer) { joinable = peer }
+    }
+    guard let peer = joinable else {
+      throw SystemFailure(.failed, "\(node) has no data, and no peer is running that it can join")
+    }
     onRetry("\(node) booted as a cluster of its own; resetting it and joining it again")
     try await kill(node)
-    for peer in nodes where await isSuspended(peer) == false {
-      if await isBlankAndAlone(peer) { continue }
-      if (try? await forget(node, via: peer)) != nil { break }
-    }
+    // Most versions also accept a node that they still list; the outcome is checked below.
+    try? await forget(node, via: peer)
     try await reset(node)
     try await launch(node)
     try await processes.awaitBoot(node, onRetry: onRetry)
