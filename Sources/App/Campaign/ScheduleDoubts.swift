@@ -25,6 +25,11 @@ package struct ScheduleDoubts {
       if case .slowLinks(_, let conditions) = planned.fault, let limit = Self.exceeded(conditions) {
         sentences.append("\(Self.name(step)) will fail on a real cluster: \(limit)")
       }
+      if kind == .enableFeatureFlags,
+        !plan.schedule.steps.contains(where: { $0.fault.kind == .upgrade })
+      {
+        sentences.append("\(Self.name(step)) has nothing to enable: no step upgrades the nodes")
+      }
       if kind.isRestoring {
         let ended = targets.flatMap { Self.ended(by: step, kind, of: $0, among: lasting) }
         if ended.isEmpty {
@@ -40,7 +45,8 @@ package struct ScheduleDoubts {
       }
     }
     let onePerStep = lasting.filter { entry in
-      lasting.first(where: { $0.step.id == entry.step.id }) == entry
+      !entry.kind.isUndoneAutomatically && !entry.kind.isPermanent
+        && lasting.first(where: { $0.step.id == entry.step.id }) == entry
     }
     sentences += onePerStep.map { entry in
       let end = entry.kind.endedBy?.rawValue ?? ""
