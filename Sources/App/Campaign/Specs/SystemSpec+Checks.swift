@@ -87,6 +87,12 @@ extension SystemSpec {
         "only --client stoat supports several channels per connection: use it, or "
           + "--set channels-per-connection=1")
     }
+    if let step = plan.schedule.stepLosingMajority(of: plan.nodes) {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "step \(step.id) is kill-forever and leaves no majority of the \(plan.cluster.nodes) "
+          + "nodes: kill fewer nodes, or use a larger cluster")
+    }
     let steps = plan.schedule.steps
     if upgradeTo == nil, let step = steps.first(where: { $0.fault.kind == .upgrade }) {
       throw CommandFailure(
