@@ -53,6 +53,7 @@ struct Doctor: AsyncParsableCommand {
       Terminal.say("\(finding.isGood ? "ok      " : "missing ") \(finding.text)")
       if let warning = finding.warning { Terminal.say("warning  \(warning)") }
     }
+    Terminal.say(await fuse())
     if !findings.allSatisfy(\.isGood) { throw ExitCode(ExitStatus.unavailable) }
   }
 
@@ -96,6 +97,16 @@ struct Doctor: AsyncParsableCommand {
       return Finding(isGood: true, text: "stoat-node at \(try Paths.nodeExecutable())")
     } catch {
       return Finding(isGood: false, text: CommandFailure(error).message)
+    }
+  }
+
+  /// Only disk faults need FUSE, so its absence does not affect the exit code.
+  private func fuse() async -> String {
+    do {
+      try await HostsAtHand.checkFUSE()
+      return "ok       FUSE is usable: power loss and disk faults can be tested"
+    } catch {
+      return "warning  \(Terminal.printable(CommandFailure(error).message))"
     }
   }
 

@@ -21,7 +21,7 @@ struct HostsReview {
 
   private static let labels = [
     "address", "directory", "machine", "processors", "memory", "free disk", "clock ahead by",
-    "RabbitMQ", "Erlang", "root", "nft partitions", "packet faults",
+    "RabbitMQ", "Erlang", "root", "nft partitions", "packet faults", "disk faults",
   ]
 
   let spec: HostsSpec
@@ -94,11 +94,25 @@ struct HostsReview {
         review.isRootAllowed && review.hasFilter ? "yes" : "no",
         review.canShapePackets ? "yes" : "no netem",
       ]
+      let hasFUSE = await checkFUSE(on: host)
+      column.cells.append(hasFUSE ? "yes" : "no FUSE")
     } catch {
       column.cells = []
       column.missing.append("\(error)")
     }
     return column
+  }
+
+  /// Only disk faults need FUSE, so its absence is a warning.
+  private func checkFUSE(on host: ReachedHost) async -> Bool {
+    do throws(SystemFailure) {
+      try await DiskMounts.checkUsable(
+        on: host.host, program: host.nodeExecutable, directory: host.directory)
+      return true
+    } catch {
+      Terminal.say("warning  \(Terminal.printable(error.description))")
+      return false
+    }
   }
 
   private func cells(_ host: ReachedHost, _ review: HostReview) -> [String] {

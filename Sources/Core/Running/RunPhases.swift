@@ -25,6 +25,7 @@ struct RunPhases: Sendable {
   /// What the nodes were seen to be, by the monitor and by those who wait for the cluster.
   private let states = NodeStateLog()
   private let rejection = FirstRejection()
+  private let diskFaults = DiskFaultLedger()
   private let lost = LostNodes()
   private var plan: TestPlan { executor.plan }
   private var clock: any RunClock { executor.clock }
@@ -56,6 +57,7 @@ struct RunPhases: Sendable {
   private func phases() async throws -> [String] {
     var warnings: [String] = []
     try await awaitSessions()
+    try await syncDisks()
     try await pool.enter(.load)
     warnings += try await load()
     try await awaitAnswers()
@@ -67,6 +69,13 @@ struct RunPhases: Sendable {
     try await pool.enter(.done)
     try await pool.stop()
     return warnings
+  }
+
+  /// Makes what the boot and the setup wrote durable, as the kernel's writeback would have on a
+  /// machine that has been up for a minute. A power loss then affects only what the load wrote.
+  private func syncDisks() async throws {
+    guard plan.schedule.steps.contains(where: { $0.fault.kind == .powerLoss }) else { return }
+    try await (executor.system as? any DiskFaults)?.syncDisks()
   }
 
   private func awaitSessions() async throws {
@@ -100,6 +109,7 @@ struct RunPhases: Sendable {
       evidenceWithin: plan.cluster.netTick * 2, occasions: occasions,
       report: { pool.observe($0) })
     injector.lost = lost
+    injector.diskFaults = diskFaults
     injector.onRejection = { rejection.record($0) }
     try await withThrowingTaskGroup(of: Void.self) { group in
       group.addTask { [injector] in
@@ -147,6 +157,7 @@ struct RunPhases: Sendable {
     var patience = Deadline(after: plan.cluster.bootDeadline, from: clock.now())
     defer { executor.watch(.waiting(nil)) }
     while true {
+      await diskFaults.restartCrashedNodes(of: executor.system)
       let health = await lookAtCluster()
       if health.complaints.isEmpty { return nil }
       tellWaiting(for: health.complaints.joined(separator: "; "), until: deadline)

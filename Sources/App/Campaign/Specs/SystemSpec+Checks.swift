@@ -32,6 +32,7 @@ extension SystemSpec {
   /// Throws if the system cannot carry out the plan, before anything is started.
   func check(_ plan: TestPlan, on hosts: ReachedHosts?) async throws {
     try checkOptions(for: plan)
+    try await checkFUSE(for: plan, on: hosts)
     guard plan.schedule.disordersPackets else { return }
     guard let hosts else { throw Self.needsNetem }
     for host in hosts.hosts {
@@ -68,6 +69,19 @@ extension SystemSpec {
       if broker == .rabbitmq, plantedBugs.isEmpty { return }
     }
     _ = try await local.factory(on: nil, for: plan)
+    if hosts == nil { try await checkFUSE(for: plan, on: nil) }
+  }
+
+  /// Throws if the plan has disk faults and a host of its nodes cannot mount the file system.
+  private func checkFUSE(for plan: TestPlan, on hosts: ReachedHosts?) async throws {
+    guard plan.schedule.needsFaultFileSystem, broker == .rabbitmq || broker == .embedded else {
+      return
+    }
+    guard let hosts else { return try await HostsAtHand.checkFUSE() }
+    for host in hosts.hosts.prefix(plan.cluster.nodes) {
+      try await DiskMounts.checkUsable(
+        on: host.host, program: host.nodeExecutable, directory: host.directory)
+    }
   }
 
   private static let needsNetem = CommandFailure(

@@ -27,7 +27,9 @@ extension FaultInjector {
     case .transferLeader(let kind, _): try await transferLeader(of: kind, to: nodes[0])
     case .resetLinks: try await resetLinks(of: nodes)
     case .cutLink: try await cutLink(step, between: nodes)
-    case .powerLoss, .slowDisk, .diskFull, .diskError: throw unsupported(step)
+    case .powerLoss(_, let options):
+      try await cutPower(step, of: nodes, unsynced: options[.unsynced])
+    case .slowDisk, .diskFull, .diskError: try await degradeDisks(step, of: nodes)
     case .memoryAlarm: try await raise(.memory, step, on: nodes)
     case .diskAlarm: try await raise(.disk, step, on: nodes)
     case .addMember: try await changeMembership(of: nodes[0], isMember: true)

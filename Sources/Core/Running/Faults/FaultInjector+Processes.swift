@@ -25,25 +25,30 @@ extension FaultInjector {
     try await together(nodes) { (node) async throws(SystemFailure) in
       try await hosts.killHost(node)
     }
-    return {
-      var seen = await lookForDeath(of: nodes, before, hosts)
-      var silent: [NodeID] = []
-      for node in nodes {
-        let isSilent = try? await hosts.isSilent(node)
-        if isSilent == true { silent.append(node) }
-        if let isSilent {
-          seen.evidence?.figures.append(FaultFigure(.silent, isSilent ? 1 : 0, of: node))
-        }
+    return { await lookForSilentDeath(of: nodes, before, hosts) }
+  }
+
+  /// Whether the nodes are dead and all their links are silent.
+  func lookForSilentDeath(
+    of nodes: [NodeID], _ before: [NodeIncarnation?], _ hosts: any HostFaults
+  ) async -> Sighting {
+    var seen = await lookForDeath(of: nodes, before, hosts)
+    var silent: [NodeID] = []
+    for node in nodes {
+      let isSilent = try? await hosts.isSilent(node)
+      if isSilent == true { silent.append(node) }
+      if let isSilent {
+        seen.evidence?.figures.append(FaultFigure(.silent, isSilent ? 1 : 0, of: node))
       }
-      seen.isProved = seen.isProved && silent == nodes
-      seen.words += "; silent on every link: \(silent)"
-      return seen
     }
+    seen.isProved = seen.isProved && silent == nodes
+    seen.words += "; silent on every link: \(silent)"
+    return seen
   }
 
   /// Ends the nodes at the same time: whoever outlived the death of another would take over from
   /// it, and that is another fault. All are tried; throws the failure that came first.
-  private func together(
+  func together(
     _ nodes: [NodeID], _ end: @escaping @Sendable (NodeID) async throws(SystemFailure) -> Void
   ) async throws(SystemFailure) {
     let failure = await withTaskGroup(of: SystemFailure?.self) { group in

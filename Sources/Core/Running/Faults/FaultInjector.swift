@@ -22,6 +22,8 @@ package struct FaultInjector: Sendable {
   /// for a boot until somebody leads again, and until they have clients.
   var patience: Duration { evidenceWithin * 6 }
   let board = FaultBoard()
+  /// The disk faults in force; the run shares them with its recovery phase.
+  var diskFaults = DiskFaultLedger()
   let changes = OperatorChanges()
   /// The nodes that `kill-forever` has killed; the run shares them with its other parts.
   var lost = LostNodes()
@@ -82,6 +84,8 @@ package struct FaultInjector: Sendable {
       return log.reached(.failed, "an earlier step has killed \(gone) forever")
     }
     log.reached(.began, "")
+    diskFaults.begin(step, on: nodes)
+    defer { diskFaults.end(step, on: nodes) }
     do {
       let proof = try await act(step, on: nodes)
       board.finish(step.id)

@@ -1,0 +1,169 @@
+import Environment
+import Harness
+import Operations
+
+extension FaultInjector {
+  private static let tearStream: UInt64 = 0x7465_6172
+
+  func cutPower(
+    _ step: FaultStep, of nodes: [NodeID], unsynced: UnsyncedData
+  ) async throws(SystemFailure) -> Proof {
+    let disks: any DiskFaults = try capability("power loss")
+    let processes = try await incarnations(of: nodes, disks)
+    let before = try await probes(of: nodes, disks)
+    var draws = SeededGenerator(
+      seed: seed, stream: Self.tearStream, index: UInt64(step.id.rawValue))
+    try await disks.cutPower(of: nodes, tearSeed: unsynced == .tear ? draws.next() : nil)
+    // Before the step counts as done: a node that has started again writes new data.
+    let after = try await probes(of: nodes, disks)
+    return {
+      var seen = await lookForSilentDeath(of: nodes, processes, disks)
+      for (index, node) in nodes.enumerated() {
+        let (old, new) = (before[index], after[index])
+        let isLost = new.powerLosses > old.powerLosses && !new.hasUnsyncedData
+        let dropped = isLost ? new.droppedBytes : 0
+        seen.isProved = seen.isProved && isLost
+        seen.words +=
+          isLost ? "; \(node) lost \(dropped) unsynced bytes" : "; the disk of \(node) kept power"
+        seen.evidence?.figures += [
+          FaultFigure(.before, Int64(old.powerLosses), of: node),
+          FaultFigure(.after, Int64(new.powerLosses), of: node),
+          FaultFigure(.affected, Int64(dropped), of: node),
+        ]
+      }
+      return seen
+    }
+  }
+
+  /// Injects `slow-disk`, `disk-full` or `disk-error`.
+  func degradeDisks(
+    _ step: FaultStep, of nodes: [NodeID]
+  ) async throws(SystemFailure) -> Proof {
+    let disks: any DiskFaults = try capability("disk faults")
+    let wanted = step.fault.diskConditions
+    let before = try await probes(of: nodes, disks)
+    board.registerUndo(for: step.id) { () async throws(SystemFailure) -> Proof in
+      try await restoreDisks(step, of: nodes, disks)
+    }
+    diskFaults.add(wanted, on: nodes, by: step.id)
+    for node in nodes { try await updateDisk(of: node, disks) }
+    return {
+      await repeatUntilEvidence { () async throws(SystemFailure) in
+        let now = try await probes(of: nodes, disks)
+        var isProved = true
+        var words: [String] = []
+        var figures: [FaultFigure] = []
+        for (index, node) in nodes.enumerated() {
+          let affected = now[index].affectedOperations - before[index].affectedOperations
+          let isInForce = now[index].conditions.includes(wanted)
+          isProved = isProved && isInForce && affected > 0
+          words.append(
+            "\(node): \(isInForce ? "in force" : "not in force"), "
+              + "\(affected) disk operations affected")
+          figures.append(FaultFigure(.after, isInForce ? 1 : 0, of: node))
+          figures.append(FaultFigure(.affected, Int64(affected), of: node))
+        }
+        return Sighting(isProved, words.joined(separator: "; "), FaultEvidence(figures: figures))
+      }
+    }
+  }
+
+  /// A node that is already down is erased too.
+  func wipe(_ nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let erasure: any DataErasure = try capability("erasing data")
+    let processes = try await incarnations(of: nodes, erasure)
+    try await together(nodes) { (node) async throws(SystemFailure) in
+      try await erasure.kill(node)
+    }
+    var isProved = true
+    var words: [String] = []
+    var evidence = FaultEvidence()
+    for (node, process) in zip(nodes, processes) {
+      let before = try await erasure.dataEntries(of: node)
+      try await erasure.eraseData(of: node)
+      let after = try await erasure.dataEntries(of: node)
+      let now = try await erasure.incarnation(of: node)
+      isProved = isProved && now == nil && before > 0 && after == 0
+      words.append(
+        "\(node): \(now?.description ?? "no process"), \(before) entries in its data directory "
+          + "before, \(after) after")
+      evidence.incarnations.append(
+        IncarnationChange(node: node, before: process?.description, after: now?.description))
+      evidence.figures.append(FaultFigure(.before, Int64(before), of: node))
+      evidence.figures.append(FaultFigure(.after, Int64(after), of: node))
+    }
+    let seen = Sighting(isProved, words.joined(separator: "; "), evidence)
+    return { seen }
+  }
+
+  /// Ends one step's conditions, and starts the nodes that crashed under them.
+  private func restoreDisks(
+    _ step: FaultStep, of nodes: [NodeID], _ disks: any DiskFaults
+  ) async throws(SystemFailure) -> Proof {
+    let ended = step.fault.diskConditions
+    let before = try await probes(of: nodes, disks)
+    diskFaults.remove(step.id)
+    var isProved = true
+    var words: [String] = []
+    var figures: [FaultFigure] = []
+    for (node, old) in zip(nodes, before) {
+      let wanted = try await updateDisk(of: node, disks)
+      let now = try await disks.probeDisk(of: node).conditions
+      let (wasInForce, isInForce) = (old.conditions.includes(ended), now.includes(ended))
+      // Another step may have changed the disk since, or may impose the same fault.
+      isProved = isProved && wasInForce && (now == wanted || now == diskFaults.conditions(of: node))
+      words.append(
+        "\(node): \(step.fault.name) \(wasInForce ? "was" : "was not") in force and "
+          + (isInForce ? "still is" : "is not now"))
+      figures.append(FaultFigure(.before, wasInForce ? 1 : 0, of: node))
+      figures.append(FaultFigure(.after, isInForce ? 1 : 0, of: node))
+    }
+    let restarted = await diskFaults.restartCrashedNodes(of: system)
+    let restored = Sighting(
+      isProved, words.joined(separator: "; "), FaultEvidence(figures: figures))
+    return {
+      var seen = restored
+      for node in restarted {
+        // Whether the node can boot is a result of the run, not evidence of the heal.
+        try? await awaitBoot(of: [node], disks)
+        let now = try? await disks.incarnation(of: node)
+        seen.words += "; \(node) had crashed and was started again"
+        seen.evidence?.incarnations.append(
+          IncarnationChange(node: node, before: nil, after: now?.description))
+      }
+      return seen
+    }
+  }
+
+  /// Gives the disk the conditions of all faults in force, and returns them. It repeats if a
+  /// concurrent step has changed them meanwhile.
+  @discardableResult
+  private func updateDisk(
+    of node: NodeID, _ disks: any DiskFaults
+  ) async throws(SystemFailure) -> DiskConditions {
+    while true {
+      let wanted = diskFaults.conditions(of: node)
+      try await disks.setDiskConditions(wanted, of: node)
+      if diskFaults.conditions(of: node) == wanted { return wanted }
+    }
+  }
+
+  private func probes(
+    of nodes: [NodeID], _ disks: any DiskFaults
+  ) async throws(SystemFailure) -> [DiskProbe] {
+    var found: [DiskProbe] = []
+    for node in nodes { found.append(try await disks.probeDisk(of: node)) }
+    return found
+  }
+}
+
+extension DiskConditions {
+  fileprivate func includes(_ other: DiskConditions) -> Bool { combined(with: other) == self }
+}
+
+extension DiskProbe {
+  /// All kinds count, because where faults overlap only the first one hits an operation.
+  fileprivate var affectedOperations: Int {
+    delayedOperations + rejectedOperations + failedOperations
+  }
+}
