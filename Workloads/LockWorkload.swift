@@ -20,10 +20,6 @@ public struct LockWorkload: Workload {
   /// The one message.
   public static let minimumConfirmed = 1
 
-  /// More often than contenders can give the message back in any run. Without a limit of its own
-  /// a quorum queue of RabbitMQ 4.0 drops the message when it comes back for the 21st time.
-  private static let deliveryLimit = 1_000_000_000
-
   private let seed: UInt64
   private let settings: WorkloadSettings
 
@@ -37,11 +33,7 @@ public struct LockWorkload: Workload {
   public static func queues(
     _ queues: [QueuePlan], parameters: WorkloadSettings
   ) -> [QueuePlan] {
-    queues.map { queue in
-      var queue = queue
-      queue.options.deliveryLimit = deliveryLimit
-      return queue
-    }
+    queues.map { $0.allowingEndlessRequeues() }
   }
 
   /// One publisher of one message a queue, and contenders on every node.

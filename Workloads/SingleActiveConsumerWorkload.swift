@@ -19,7 +19,24 @@ public struct SingleActiveConsumerWorkload: Workload {
       WorkloadParameter(
         "dropped-per-mille", 2, in: 0...1_000,
         "deliveries at which the consumer drops its connection, so that another takes over"),
+      nacked, priorities, priorityDelay, joinInterval,
     ]
+
+  private static let nacked = WorkloadParameter(
+    "nacked-per-mille", 0, in: 0...1_000, "deliveries requeued by basic.nack"
+  ).omittedAtDefault()
+  private static let priorities = WorkloadParameter(
+    "priorities", 1, in: 1...32,
+    "consumer priority levels (x-priority); each level above 0 has one consumer per queue"
+  ).omittedAtDefault()
+  private static let priorityDelay = WorkloadParameter(
+    "priority-delay-ns", 2_000_000_000, in: 0...3_600_000_000_000,
+    "how much later a consumer first subscribes, per level of its priority"
+  ).omittedAtDefault()
+  private static let joinInterval = WorkloadParameter(
+    "join-interval-ns", 0, in: 0...3_600_000_000_000,
+    "interval between the first subscriptions of a queue's consumers"
+  ).omittedAtDefault()
 
   private let seed: UInt64
   private let settings: WorkloadSettings
@@ -35,7 +52,7 @@ public struct SingleActiveConsumerWorkload: Workload {
     _ queues: [QueuePlan], parameters: WorkloadSettings
   ) -> [QueuePlan] {
     queues.map { queue in
-      var queue = queue
+      var queue = parameters.value(of: nacked) > 0 ? queue.allowingEndlessRequeues() : queue
       queue.options.singleActiveConsumer = true
       return queue
     }
@@ -46,8 +63,20 @@ public struct SingleActiveConsumerWorkload: Workload {
     let consumption = Consumption(
       supply: .push(prefetch: Int(settings["prefetch"])),
       hold: .nanoseconds(settings["hold-ns"]),
-      answers: AnswerMix(seed: seed, dropped: Int(settings["dropped-per-mille"])))
-    return Publishing(seed: seed, settings: settings)
+      answers: AnswerMix(
+        seed: seed, requeued: Int(settings.value(of: Self.nacked)),
+        dropped: Int(settings["dropped-per-mille"])))
+    let clients = Publishing(seed: seed, settings: settings)
       .clients(nodes: nodes, queues: queues, consuming: consumption)
+    let levels = Int(settings.value(of: Self.priorities))
+    let delay = Duration.nanoseconds(settings.value(of: Self.priorityDelay))
+    let interval = Duration.nanoseconds(settings.value(of: Self.joinInterval))
+    if levels == 1, interval == .zero { return clients }
+    // With one consumer per higher level, each reconnection of the highest causes a takeover.
+    return clients.assigningLifecycles { rank, count in
+      let priority = max(0, rank - max(0, count - levels))
+      return ConsumerLifecycle(
+        priority: levels > 1 ? Int32(priority) : nil, joinDelay: interval * rank + delay * priority)
+    }
   }
 }

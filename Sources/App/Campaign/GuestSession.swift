@@ -42,7 +42,10 @@ extension GuestQueues {
       if Duration.milliseconds(given) > expiry { queue.options.arguments["x-expires"] = nil }
       return .declare(operation, queue: queue, deadLetters: deadLetters.map { $0 + suffix })
     case .count(let operation, let queue): return .count(operation, queue: queue + suffix)
-    case .settle, .drop: return command
+    case .subscribe(let operation, var subscription):
+      subscription.queue += suffix
+      return .subscribe(operation, subscription)
+    case .settle, .cancel, .closeChannel, .closeConnection, .drop: return command
     }
   }
 }

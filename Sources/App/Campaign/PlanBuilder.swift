@@ -186,8 +186,7 @@ package struct PlanOptions: Sendable {
   }
 
   func plan(name: String, faults: FaultSchedule, load: Duration) -> TestPlan {
-    var settings = WorkloadSettings(defaultsOf: workload.parameters)
-    for entry in parameters { settings[entry.name] = entry.value }
+    let settings = WorkloadSettings(workload.parameters, choosing: parameters)
     // Policies match by name, and the control must get the settings of the faulted run.
     var queues = self.queues(named: scenario.name, settings: settings)
     let cluster = applySettings(to: &queues)

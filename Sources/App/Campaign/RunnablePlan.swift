@@ -30,11 +30,12 @@ extension TestPlan {
     }
     if generatorVersion < SeededGenerator.version { addNewParameters(of: type) }
     let given = workload.settings.entries
-    guard given.map(\.name) == type.parameters.map(\.name) else {
+    let expected = parameters(of: type)
+    guard given.map(\.name) == expected.map(\.name) else {
       return "plan.workload.parameters: found \(given.map(\.name)), expected "
-        + "\(type.parameters.map(\.name))"
+        + "\(expected.map(\.name))"
     }
-    for (entry, parameter) in zip(given, type.parameters)
+    for (entry, parameter) in zip(given, expected)
     where !parameter.range.contains(entry.value) {
       return "plan.workload.parameters.\(entry.name): found \(entry.value), expected "
         + "\(parameter.range.lowerBound) to \(parameter.range.upperBound)"
@@ -42,11 +43,17 @@ extension TestPlan {
     return nil
   }
 
+  /// The workload's parameters, without those that the plan may omit and does.
+  private func parameters(of type: any Workload.Type) -> [WorkloadParameter] {
+    let names = workload.settings.entries.map(\.name)
+    return type.parameters.filter { !$0.isOmittedAtDefault || names.contains($0.name) }
+  }
+
   /// Parameters that an older version did not have yet: their defaults do what it did.
   private mutating func addNewParameters(of type: any Workload.Type) {
     let given = workload.settings.entries
     workload.settings.entries =
-      type.parameters.map { parameter in
+      parameters(of: type).map { parameter in
         given.first { $0.name == parameter.name }
           ?? WorkloadSettings.Entry(parameter.name, parameter.defaultValue)
       } + given.filter { entry in !type.parameters.contains { $0.name == entry.name } }

@@ -111,15 +111,25 @@ package struct SessionDriver: Sendable {
     var translated: [ChannelCommand] = []
     translated.reserveCapacity(commands.count)
     for command in commands {
-      if case .drop = command {
+      if let ending = Self.ending(by: command, on: lane) {
         feed(.submitAll(translated, lane: lane), at: now)
         translated.removeAll()
-        feed(.drop, at: now)
+        feed(ending, at: now)
       } else {
         translations[lane].translate(command, into: &translated)
       }
     }
     if !translated.isEmpty { feed(.submitAll(translated, lane: lane), at: now) }
+  }
+
+  /// The input for a command that ends the channel or the connection; nil for any other.
+  private static func ending(by command: SessionCommand, on lane: Int) -> SessionInput? {
+    switch command {
+    case .drop: .drop
+    case .closeChannel: .closeChannel(lane: lane)
+    case .closeConnection: .closeConnection
+    default: nil
+    }
   }
 
   private mutating func feed(_ input: SessionInput, at now: Instant) {

@@ -5,8 +5,8 @@ import Operations
 
 /// Translates between the harness's commands and events and those of AMQP.
 ///
-/// Every event of AMQP is at most one of the harness. `drop` is no command of AMQP: whoever feeds
-/// the machine takes it for the machine's own.
+/// Every event of AMQP is at most one of the harness. Commands that end the channel or the
+/// connection are not translated: the driver passes them to the session machine.
 package struct SessionTranslation: Sendable {
   private static let consumerTag = "stoat"
   /// Tokens of commands that are no operations of the history.
@@ -41,10 +41,8 @@ package struct SessionTranslation: Sendable {
     case .get(let operation, let queue):
       commands.append(.init(token: UInt64(operation.rawValue), .get(queue: queue, noAck: noAck)))
     case .consume(let operation, let queue, let prefetch):
-      let request = ConsumeRequest(queue: queue, consumerTag: Self.consumerTag, noAck: noAck)
-      commands.append(
-        .init(token: Self.silentToken, .qos(prefetchCount: UInt16(clamping: prefetch))))
-      commands.append(.init(token: UInt64(operation.rawValue), .consume(request)))
+      let subscription = Subscription(queue: queue, tag: Self.consumerTag, prefetch: prefetch)
+      subscribe(operation, subscription, into: &commands)
     case .settle(let incarnation, let tag, let multiple, let kind):
       commands.append(settlement(incarnation, tag, multiple, kind))
     case .declare(let operation, let queue, let deadLetters):
@@ -54,8 +52,25 @@ package struct SessionTranslation: Sendable {
       counting.insert(UInt64(operation.rawValue))
       let declaration = QueueDeclaration(queue: queue, passive: true)
       commands.append(.init(token: UInt64(operation.rawValue), .declare(declaration)))
-    case .drop: break
+    case .subscribe(let operation, let subscription):
+      subscribe(operation, subscription, into: &commands)
+    case .cancel(let operation, let tag):
+      commands.append(.init(token: UInt64(operation.rawValue), .cancel(consumerTag: tag)))
+    case .closeChannel, .closeConnection, .drop: break
     }
+  }
+
+  private func subscribe(
+    _ operation: OperationID, _ subscription: Subscription, into commands: inout [ChannelCommand]
+  ) {
+    if let prefetch = subscription.prefetch {
+      commands.append(
+        .init(token: Self.silentToken, .qos(prefetchCount: UInt16(clamping: prefetch))))
+    }
+    let request = ConsumeRequest(
+      queue: subscription.queue, consumerTag: subscription.tag, noAck: noAck,
+      arguments: subscription.arguments)
+    commands.append(.init(token: UInt64(operation.rawValue), .consume(request)))
   }
 
   private mutating func settlement(

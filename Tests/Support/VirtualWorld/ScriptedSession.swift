@@ -132,6 +132,8 @@ final class ScriptedSession: BrokerSession {
         return .counted(
           ready: copy.ready.count, consumers: script.countedConsumers ?? copy.consumers.count)
       }
+    case .subscribe, .cancel, .closeChannel, .closeConnection:
+      preconditionFailure("consumer lifecycles need the simulator, not a scripted cluster")
     case .drop: close("the client dropped it")
     }
   }

@@ -8,7 +8,11 @@ enum LineMethod: Hashable, Sendable {
   case publish(queue: String, properties: BasicProperties, body: [UInt8])
   case get(queue: String, noAck: Bool = false)
   case limitPrefetch(UInt16)
-  case consume(queue: String, noAck: Bool = false)
+  case consume(
+    queue: String, noAck: Bool = false, tag: String = RabbitMQMachine.consumerTag,
+    arguments: FieldTable = [:])
+  case cancel(consumerTag: String)
+  case closeChannel
   case declare(QueueDeclaration)
   case ack(tag: UInt64, multiple: Bool)
   case nack(tag: UInt64, multiple: Bool, requeue: Bool)
@@ -40,6 +44,10 @@ enum LineAnswer: Hashable, Sendable {
   case confirmsSelected
   case prefetchLimited
   case consuming
+  /// basic.cancel-ok.
+  case cancelAccepted
+  /// channel.close-ok.
+  case closeAccepted
   case declared(ready: UInt32, consumers: UInt32)
   case empty
   case message(LineMessage)

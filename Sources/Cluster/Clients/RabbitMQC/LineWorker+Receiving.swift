@@ -75,7 +75,7 @@ extension LineWorker {
     case AMQP_BASIC_DELIVER_METHOD:
       let deliver = try method.arguments(amqp_basic_deliver_t.self)
       let consumer = String(deliver.consumer_tag)
-      guard consumer == RabbitMQMachine.consumerTag else { throw .unknownConsumer(consumer) }
+      guard consumer == consumerTag else { throw .unknownConsumer(consumer) }
       collector.begin(.delivery(tag: deliver.delivery_tag, redelivered: deliver.redelivered != 0))
     case AMQP_BASIC_GET_OK_METHOD:
       let message = try method.arguments(amqp_basic_get_ok_t.self)
@@ -93,6 +93,8 @@ extension LineWorker {
     case AMQP_CONFIRM_SELECT_OK_METHOD: report(.confirmsSelected)
     case AMQP_BASIC_QOS_OK_METHOD: report(.prefetchLimited)
     case AMQP_BASIC_CONSUME_OK_METHOD: report(.consuming)
+    case AMQP_BASIC_CANCEL_OK_METHOD: report(.cancelAccepted)
+    case AMQP_CHANNEL_CLOSE_OK_METHOD: report(.closeAccepted)
     case AMQP_QUEUE_DECLARE_OK_METHOD:
       let found = try method.arguments(amqp_queue_declare_ok_t.self)
       report(.declared(ready: found.message_count, consumers: found.consumer_count))

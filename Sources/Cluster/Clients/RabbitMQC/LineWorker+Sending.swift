@@ -6,6 +6,7 @@ extension LineWorker {
   mutating func send(
     _ method: LineMethod, over connection: amqp_connection_state_t
   ) throws(LineEnd) {
+    if case .consume(_, _, let tag, _) = method { consumerTag = tag }
     let status = transmit(method, over: connection)
     guard status < 0 else { return }
     // The broker may have said why before it went away.
@@ -31,7 +32,10 @@ extension LineWorker {
     case .limitPrefetch(let count):
       var qos = amqp_basic_qos_t(prefetch_size: 0, prefetch_count: count, global: 0)
       return transmit(AMQP_BASIC_QOS_METHOD, &qos, over: connection)
-    case .consume(let queue, let noAck): return consume(queue, noAck: noAck, over: connection)
+    case .consume(let queue, let noAck, let tag, let arguments):
+      return consume(queue, noAck: noAck, tag: tag, arguments: arguments, over: connection)
+    case .cancel(let tag): return cancel(tag, over: connection)
+    case .closeChannel: return closeChannel(over: connection)
     case .declare(let declaration): return declare(declaration, over: connection)
     case .ack(let tag, let multiple):
       return amqp_basic_ack(connection, Self.channel, tag, multiple ? 1 : 0)
@@ -74,16 +78,34 @@ extension LineWorker {
   }
 
   private func consume(
-    _ queue: String, noAck: Bool, over connection: amqp_connection_state_t
+    _ queue: String, noAck: Bool, tag: String, arguments: FieldTable,
+    over connection: amqp_connection_state_t
   ) -> Int32 {
-    queue.withAMQPBytes { queue in
-      RabbitMQMachine.consumerTag.withAMQPBytes { tag in
+    let storage = TableStorage(arguments)
+    return queue.withAMQPBytes { queue in
+      tag.withAMQPBytes { tag in
         var consume = amqp_basic_consume_t()
         consume.queue = queue
         consume.consumer_tag = tag
         consume.no_ack = noAck ? 1 : 0
+        consume.arguments = storage.table
         return transmit(AMQP_BASIC_CONSUME_METHOD, &consume, over: connection)
       }
+    }
+  }
+
+  private func cancel(_ tag: String, over connection: amqp_connection_state_t) -> Int32 {
+    tag.withAMQPBytes { tag in
+      var cancel = amqp_basic_cancel_t(consumer_tag: tag, nowait: 0)
+      return transmit(AMQP_BASIC_CANCEL_METHOD, &cancel, over: connection)
+    }
+  }
+
+  private func closeChannel(over connection: amqp_connection_state_t) -> Int32 {
+    "closed by the client".withAMQPBytes { text in
+      var close = amqp_channel_close_t(
+        reply_code: ReplyCode.success, reply_text: text, class_id: 0, method_id: 0)
+      return transmit(AMQP_CHANNEL_CLOSE_METHOD, &close, over: connection)
     }
   }
 

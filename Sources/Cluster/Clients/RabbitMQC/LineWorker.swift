@@ -31,6 +31,8 @@ struct LineWorker: ~Copyable {
   var brokersEnd: CloseNotice?
   /// Whether the broker broke the protocol; then the session is about to close.
   var isViolated = false
+  /// The tag of the latest basic.consume; a session has one consumer at a time.
+  var consumerTag = RabbitMQMachine.consumerTag
 
   init(line: Line, endpoint: Endpoint, configuration: SessionConfiguration) {
     self.line = line

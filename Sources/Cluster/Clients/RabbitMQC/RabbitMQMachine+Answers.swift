@@ -7,6 +7,7 @@ import Sessions
 extension RabbitMQMachine {
   /// Takes what the broker says on the channel.
   mutating func receive(_ answer: LineAnswer, at now: Instant) {
+    if isClosingChannel, phase == .openingChannel { return receiveWhileClosing(answer, at: now) }
     switch (phase, answer) {
     case (.openingChannel, .channelOpened):
       phase = .selectingConfirms
@@ -35,6 +36,9 @@ extension RabbitMQMachine {
     case .empty: answered(.get, answer, .ok(.empty))
     case .message(let message): fetched(message)
     case .consuming: answered(.consume, answer, .ok(.done))
+    case .cancelAccepted:
+      (isConsuming, hasConsumed) = (false, false)
+      answered(.cancel, answer, .ok(.done))
     case .declared(let ready, let consumers):
       if !counted(ready: Int(ready), consumers: Int(consumers)) {
         answered(.declare, answer, .ok(.done))
@@ -54,7 +58,7 @@ extension RabbitMQMachine {
       actions.append(.send(.acceptFlow(active: active)))
       mayPublish = active
       pump()
-    case .channelOpened, .confirmsSelected, .channelClosed: unexpected(answer)
+    case .channelOpened, .confirmsSelected, .channelClosed, .closeAccepted: unexpected(answer)
     }
   }
 

@@ -18,8 +18,8 @@ extension RabbitMQMachine {
     case .get(let operation, let queue):
       admit(operation, .get(queue: queue, noAck: noAck), until: now + timeout)
     case .consume(let operation, let queue, let prefetch):
-      admit(nil, .limitPrefetch(UInt16(clamping: prefetch)), until: now + timeout)
-      admit(operation, .consume(queue: queue, noAck: noAck), until: now + timeout)
+      let subscription = Subscription(queue: queue, tag: Self.consumerTag, prefetch: prefetch)
+      subscribe(operation, subscription, until: now + timeout)
     case .settle(let incarnation, let tag, let multiple, let kind):
       let settlement = Settlement(
         incarnation: incarnation, tag: tag, multiple: multiple, kind: kind)
@@ -30,8 +30,26 @@ extension RabbitMQMachine {
     case .count(let operation, let queue):
       admit(
         operation, .declare(QueueDeclaration(queue: queue, passive: true)), until: now + timeout)
+    case .subscribe(let operation, let subscription):
+      subscribe(operation, subscription, until: now + timeout)
+    case .cancel(let operation, let tag):
+      admit(operation, .cancel(consumerTag: tag), until: now + timeout)
+    case .closeChannel: closeChannel(at: now)
+    case .closeConnection: closeConnection()
     case .drop: drop(at: now)
     }
+  }
+
+  private mutating func subscribe(
+    _ operation: OperationID, _ subscription: Subscription, until deadline: Instant
+  ) {
+    if let prefetch = subscription.prefetch {
+      admit(nil, .limitPrefetch(UInt16(clamping: prefetch)), until: deadline)
+    }
+    let method = LineMethod.consume(
+      queue: subscription.queue, noAck: noAck, tag: subscription.tag,
+      arguments: subscription.arguments)
+    admit(operation, method, until: deadline)
   }
 
   private mutating func admit(
@@ -66,7 +84,7 @@ extension RabbitMQMachine {
       // All that is awaited are gets if the first one is.
       guard let first = awaiting.first else { return true }
       return first.question == .get && awaiting.count < Self.maximumGets
-    case .limitPrefetch, .consume, .declare: return awaiting.isEmpty
+    case .limitPrefetch, .consume, .cancel, .declare: return awaiting.isEmpty
     default: return true
     }
   }
@@ -79,6 +97,7 @@ extension RabbitMQMachine {
     switch waiting.method {
     case .publish(let queue, _, let bytes): publish(waiting, queue: queue, bytes)
     case .get: ask(.get, waiting)
+    case .cancel: ask(.cancel, waiting)
     case .limitPrefetch: ask(.limitPrefetch, waiting)
     case .declare(let declaration): ask(declaration.passive ? .count : .declare, waiting)
     case .consume:
@@ -138,7 +157,7 @@ extension LineMethod {
   /// Whether the name of the queue fits into a short string.
   fileprivate var isEncodable: Bool {
     switch self {
-    case .publish(let queue, _, _), .get(let queue, _), .consume(let queue, _):
+    case .publish(let queue, _, _), .get(let queue, _), .consume(let queue, _, _, _):
       queue.utf8.count <= 255
     case .declare(let declaration): declaration.queue.utf8.count <= 255
     default: true

@@ -58,6 +58,7 @@ extension RabbitMQMachine {
     unconfirmed = UnconfirmedPublishes()
     isConsuming = false
     hasConsumed = false
+    isClosingChannel = false
     mayPublish = true
     actions.append(.send(.openChannel))
   }
@@ -107,7 +108,7 @@ extension RabbitMQMachine {
 
   /// Tells the owner once that the incarnation, or the attempt at one, is over, and settles its
   /// commands.
-  private mutating func endIncarnation(_ reason: LossReason) {
+  mutating func endIncarnation(_ reason: LossReason) {
     deadline = nil
     switch phase {
     case .open: tell(.lost(incarnation: incarnation, reason: SessionLoss(reason)))

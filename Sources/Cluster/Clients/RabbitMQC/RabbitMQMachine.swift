@@ -52,7 +52,7 @@ struct RabbitMQMachine: Sendable {
   static let maximumGets = ChannelMachine.maximumGets
   /// How many commands may wait for their turn.
   static let maximumPending = ChannelMachine.maximumPending
-  /// The consumer tag; a session has one consumer.
+  /// The default consumer tag; a session has one consumer at a time.
   static let consumerTag = "stoat"
 
   enum Phase: Hashable, Sendable {
@@ -86,6 +86,7 @@ struct RabbitMQMachine: Sendable {
     case get
     case limitPrefetch
     case consume
+    case cancel
     case declare
     case count
   }
@@ -116,6 +117,8 @@ struct RabbitMQMachine: Sendable {
   var isConsuming = false
   /// Whether the channel ever had a consumer; what was on its way to it may come after its end.
   var hasConsumed = false
+  /// Whether, in `openingChannel`, the close-ok of the previous channel is still awaited.
+  var isClosingChannel = false
   var mayPublish = true
   var actions: [MachineAction] = []
 

@@ -35,6 +35,14 @@ package enum SessionCommand: Hashable, Sendable {
   case declare(OperationID, queue: QueuePlan, deadLetters: String?)
   /// Ask what the broker counts in a queue that is there.
   case count(OperationID, queue: String)
+  /// Start a consumer with a chosen tag and priority.
+  indirect case subscribe(OperationID, Subscription)
+  /// Cancel the consumer with this tag; its unacknowledged deliveries can still be settled.
+  case cancel(OperationID, tag: String)
+  /// Close the channel in order; the session then opens another.
+  case closeChannel
+  /// Close the connection in order; the session then reconnects.
+  case closeConnection
   /// Drop the connection without a word, as a client that dies does; the session then reconnects.
   case drop
 }

@@ -16,6 +16,9 @@ extension Interpreter {
       case idle(retryAt: Instant)
       case asked(OperationID)
       case consuming
+      case cancelling(OperationID, reusesTag: Bool)
+      /// It has asked its session to close, and waits for the loss.
+      case closing
     }
     struct Session: Sendable {
       var id: SessionID
@@ -36,12 +39,15 @@ extension Interpreter {
     var flush = ConsumerFlush.none
     /// Nil unless it resends unconfirmed messages.
     var resender: Resender?
+    /// Nil unless it is a consumer with a lifecycle.
+    var schedule: SubscriptionSchedule?
     let acknowledgesAutomatically: Bool
     let consumesOnlyInDrain: Bool
 
     init(_ plan: ClientPlan) {
       description = plan.description
       behaviour = plan.behaviour
+      schedule = plan.lifecycle.map { SubscriptionSchedule($0, of: plan.description.id) }
       resender = plan.resendsUnconfirmed ? Resender() : nil
       acknowledgesAutomatically = plan.acknowledgesAutomatically
       consumesOnlyInDrain = plan.consumesOnlyInDrain
@@ -108,6 +114,11 @@ extension Interpreter {
     if clients[index].consumesOnlyInDrain, phase != .drain { return nil }
     settleDue(index, session, at: now, into: &actions)
     let due = clients[index].held.first?.due
+    if clients[index].schedule != nil, case .push(let prefetch) = consumption.supply {
+      let change = followLifecycle(
+        index, prefetch: prefetch, incarnation: session.incarnation, at: now, into: &actions)
+      return change.map { min(due ?? $0, $0) } ?? due
+    }
     guard case .idle(let retryAt) = clients[index].consumer else { return due }
     if case .get = consumption.supply, due != nil { return due }
     if retryAt > now { return min(due ?? retryAt, retryAt) }

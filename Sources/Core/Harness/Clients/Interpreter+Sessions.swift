@@ -120,6 +120,7 @@ extension Interpreter {
     clients[index].outstanding -= 1
     clients[index].resender?.end(operation, isConfirmed: outcome == .confirmed, at: now)
     if clients[index].consumer == .asked(operation) { answered(index, outcome, at: now) }
+    completeCancel(operation, outcome, of: index, at: now)
     if outcome == .confirmed { count({ $0.confirmed += 1 }, for: index) }
     if outcome == .empty { count({ $0.emptyGets += 1 }, for: index) }
     record(.completed(operation, history(outcome, of: index)), at: now, into: &actions)

@@ -46,6 +46,9 @@ public struct WorkloadParameter: Hashable, Sendable {
   public var range: ClosedRange<Int64>
   /// One sentence for `--help`.
   public var help: String
+  /// Whether plans list it only if it differs from its default. This keeps the plans of a released
+  /// workload unchanged when it gains a parameter; read it with `WorkloadSettings.value(of:)`.
+  package var isOmittedAtDefault = false
 
   /// A parameter.
   public init(_ name: String, _ defaultValue: Int64, in range: ClosedRange<Int64>, _ help: String) {
@@ -53,6 +56,13 @@ public struct WorkloadParameter: Hashable, Sendable {
     self.defaultValue = defaultValue
     self.range = range
     self.help = help
+  }
+
+  /// The parameter with `isOmittedAtDefault` set.
+  package func omittedAtDefault() -> WorkloadParameter {
+    var parameter = self
+    parameter.isOmittedAtDefault = true
+    return parameter
   }
 }
 
@@ -81,7 +91,21 @@ public struct WorkloadSettings: Hashable, Sendable {
 
   /// The defaults of `parameters`.
   public init(defaultsOf parameters: [WorkloadParameter]) {
-    entries = parameters.map { Entry($0.name, $0.defaultValue) }
+    self.init(parameters, choosing: [])
+  }
+
+  /// The defaults of `parameters`, overridden by `chosen`; the last choice of a name wins.
+  package init(_ parameters: [WorkloadParameter], choosing chosen: [Entry]) {
+    entries = parameters.compactMap { parameter in
+      let value = chosen.last { $0.name == parameter.name }?.value ?? parameter.defaultValue
+      let isOmitted = parameter.isOmittedAtDefault && value == parameter.defaultValue
+      return isOmitted ? nil : Entry(parameter.name, value)
+    }
+  }
+
+  /// The value of a parameter, or its default if it is omitted.
+  package func value(of parameter: WorkloadParameter) -> Int64 {
+    entries.first { $0.name == parameter.name }?.value ?? parameter.defaultValue
   }
 
   /// The value of a parameter that the workload declares.
@@ -116,6 +140,8 @@ public struct ClientPlan: Sendable {
   package var acknowledgesAutomatically = false
   /// Whether it is a consumer that stays idle until the drain.
   package var consumesOnlyInDrain = false
+  /// Nil for a consumer that subscribes at the start, without a priority, and stays.
+  package var lifecycle: ConsumerLifecycle?
 
   /// A client.
   public init(_ description: ClientDescription, _ behaviour: ClientBehaviour) {

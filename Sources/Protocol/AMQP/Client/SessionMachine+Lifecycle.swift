@@ -104,6 +104,7 @@ extension SessionMachine {
       frameMax: connection.frameMax, configuration: configuration)
     fresh.receive(.open, at: now, into: &output)
     lanes[lane].channel = fresh
+    lanes[lane].isReopening = false
     lanes[lane].deadline = now + configuration.handshakeTimeout
   }
 
@@ -111,6 +112,7 @@ extension SessionMachine {
   /// opened or one after another is closed at once; then the connection is given up as well, so
   /// that the pause grows and nobody is asked without end.
   private mutating func channelClosed(_ reason: LossReason, on lane: Int, at now: Instant) {
+    if lanes[lane].isReopening { return openChannel(of: lane, at: now) }
     let wasOpen = lanes[lane].isOpen
     // It has said what became of its commands.
     lanes[lane].channel = nil
@@ -152,7 +154,7 @@ extension SessionMachine {
   }
 
   /// Tells each owner once that the incarnation, or the attempt at one, is over.
-  private mutating func endIncarnations(_ reason: LossReason, at now: Instant) {
+  mutating func endIncarnations(_ reason: LossReason, at now: Instant) {
     switch phase {
     case .connecting, .handshaking, .open:
       for lane in lanes.indices { endIncarnation(of: lane, reason, at: now) }

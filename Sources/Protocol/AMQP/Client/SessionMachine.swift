@@ -20,6 +20,10 @@ package enum SessionInput: Hashable, Sendable {
   case submitAll([ChannelCommand], lane: Int = 0)
   /// Drop the connection without a word, as a client that dies does, and begin anew.
   case drop
+  /// Close a lane's channel in order, and open another.
+  case closeChannel(lane: Int)
+  /// Close the connection in order, and reconnect.
+  case closeConnection
   /// End for good: close in an orderly manner, or abruptly after `closeTimeout`.
   case stop
 }
@@ -100,6 +104,8 @@ package struct SessionMachine: Sendable {
     var opened = Instant.zero
     /// How many channels in a row the broker closed right after their opening.
     var shortLives = 0
+    /// Whether the owner closed the channel, and the close-ok is awaited.
+    var isReopening = false
     /// Until when the channel may take to open.
     var deadline: Instant?
   }
@@ -152,6 +158,8 @@ package struct SessionMachine: Sendable {
     case .submitAll(let commands, let lane):
       for command in commands { submit(command, on: lane, at: now) }
     case .drop: drop(at: now)
+    case .closeChannel(let lane): closeChannel(of: lane, at: now)
+    case .closeConnection: closeConnection(at: now)
     case .stop: stop(at: now)
     }
     flush(at: now)
