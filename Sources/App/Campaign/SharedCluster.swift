@@ -170,6 +170,7 @@ extension RunSpec {
   /// Whether both boot the same cluster.
   package func hasSameCluster(as other: RunSpec) -> Bool {
     system == other.system && plan.cluster.hasSameNodes(as: other.plan.cluster)
+      && plan.schedule.needsFaultFileSystem == other.plan.schedule.needsFaultFileSystem
   }
 }
 

@@ -17,12 +17,14 @@ package enum Undo: Hashable, Sendable {
   case removeFilter(table: String, host: String = HostName.controller)
   /// Remove what a run has told the kernel to do to packets.
   case removeDisorder(host: String = HostName.controller)
+  /// Unmount the fault-injecting file system at this path.
+  case unmount(path: String, host: String = HostName.controller)
 
   /// The name of the host that it is about.
   package var host: String {
     switch self {
     case .endMarked(_, let host), .healRelay(_, let host), .endRelay(_, let host),
-      .removeFilter(_, let host), .removeDisorder(let host):
+      .removeFilter(_, let host), .removeDisorder(let host), .unmount(_, let host):
       host
     case .continueProcess(let process, _), .endProcess(let process, _): process.host
     }

@@ -8,7 +8,7 @@ package import Systems
 /// A cluster of nodes of our own broker, each a process `stoat-node broker`.
 ///
 /// Links, processes and files are as those of `RabbitMQSystem`, and so are its queue types.
-package final class EmbeddedSystem: SilencedSystem, Sendable {
+package final class EmbeddedSystem: MountedSystem, Sendable {
   /// What is not fixed by the plan.
   package struct Options: Sendable {
     /// How nodes of any broker are run.
@@ -51,6 +51,8 @@ package final class EmbeddedSystem: SilencedSystem, Sendable {
   package let passedBefore = PassedBytes()
   /// The nodes that are off the network.
   package let silenced = SilencedNodes()
+  /// The data directories of the nodes.
+  package let disks: NodeDisks
   let configuration: EmbeddedConfiguration
   private let hosts: [NodeHost]
   private let options: Options
@@ -83,8 +85,10 @@ package final class EmbeddedSystem: SilencedSystem, Sendable {
     processes = NodeProcesses(
       programs: configuration.programs(on: hosts), hosts: network.hosts, token: token,
       journal: journal, bootDeadline: plan.bootDeadline, clock: clock)
+    disks = NodeDisks(network.layout, on: hosts, options: options.cluster)
     end = ClusterEnd(
-      network: network, places: hosts, processes: processes, filter: filter, disorder: disorder,
+      network: network, places: hosts, processes: processes, disks: disks, filter: filter,
+      disorder: disorder,
       options: options.cluster,
       files: DistantFiles(network.layout, on: hosts, controller: controller, clock: clock))
   }
@@ -99,6 +103,7 @@ package final class EmbeddedSystem: SilencedSystem, Sendable {
       Setting("net-tick", "\(configuration.plan.netTick)"),
       Setting("addresses", layout.addresses),
     ]
+    settings += disks.settings
     if filter != nil { settings.append(Setting("cuts between nodes", "by nftables")) }
     if !options.plantedBugs.isEmpty {
       settings.append(Setting("planted bugs", options.plantedBugs.joined(separator: ", ")))
@@ -121,6 +126,7 @@ package final class EmbeddedSystem: SilencedSystem, Sendable {
     }
     try await startRelays(in: processes)
     try await filter?.start(journal: processes.journal)
+    try await disks.mount(in: processes)
     for node in nodes { try await processes.start(node) }
     try await processes.forEachNode { (node) async throws(SystemFailure) in
       try await self.awaitBoot(node, onRetry: self.options.cluster.onNotice)

@@ -76,7 +76,7 @@ import Testing
         "RABBITMQ_CONFIG_FILE": "/run/nodes/n3/config/rabbitmq.conf",
         "RABBITMQ_ADVANCED_CONFIG_FILE": "/run/nodes/n3/config/advanced.config",
         "RABBITMQ_ENABLED_PLUGINS_FILE": "/run/nodes/n3/config/enabled_plugins",
-        "RABBITMQ_PID_FILE": "/run/nodes/n3/data/pid", "RABBITMQ_CONF_ENV_FILE": "/dev/null",
+        "RABBITMQ_PID_FILE": "/run/nodes/n3/pid", "RABBITMQ_CONF_ENV_FILE": "/dev/null",
         "RABBITMQ_CONFIG_FILES": "/dev/null", "RABBITMQ_MOTD_FILE": "/run/nodes/n3/config/motd",
         "RABBITMQ_SCHEDULER_BIND_TYPE": "u",
         "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS":

@@ -48,6 +48,9 @@ package struct DistantRuns: Sendable {
       undos.append(.removeFilter(table: mark, host: host.name))
     }
     if found[1] != nil { undos.append(.removeDisorder(host: host.name)) }
+    for path in try await DiskMounts.mountPoints(under: run, on: host) {
+      undos.append(.unmount(path: path, host: host.name))
+    }
     return undos
   }
 

@@ -2,6 +2,7 @@ import CanonicalJSON
 import Environment
 package import Hosts
 import Judging
+import Systems
 
 /// Takes back what a run changed on its hosts, from its undo journal: restores links, ends the
 /// processes that the run started, then ends its relays. It touches nothing else, and may be run
@@ -52,6 +53,9 @@ package struct Healer: Sendable {
       do throws(SystemFailure) {
         let found = try await host.marks(under: directory)
         undos += Self.undos(of: found, on: host.name)
+        for path in try await DiskMounts.mountPoints(under: directory, on: host) {
+          undos.append(.unmount(path: path, host: host.name))
+        }
         guard found.unseen > 0 else { continue }
         notes.append(
           "\(path) has no run ID, and \(Readable.counted(found.unseen, "process", "processes")) of "
@@ -91,7 +95,7 @@ package struct Healer: Sendable {
     package var left: [String] = []
   }
 
-  /// Takes everything back, host by host, on each in the order links, processes, relays.
+  /// Takes everything back, host by host, on each in the order links, processes, relays, mounts.
   package func heal() async -> Outcome {
     var outcome = Outcome()
     for host in hosts {
@@ -118,6 +122,7 @@ extension Undo {
     case .endRelay(let socket, _): "the TCP proxy at \(socket)"
     case .removeFilter(let table, _): "the nftables table inet \(table)"
     case .removeDisorder: "the netem packet fault"
+    case .unmount(let path, _): "the mount at \(path)"
     }
   }
 }

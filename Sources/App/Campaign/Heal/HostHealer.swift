@@ -53,6 +53,20 @@ struct HostHealer {
       outcome.done.append("stopped the TCP proxy at \(relay.path)\(host.onName)")
     }
     for token in tokens { try await endMarked(token, &outcome) }
+    await unmount(&outcome)
+  }
+
+  /// A file system daemon unmounts when it is stopped, but not when it is killed.
+  private func unmount(_ outcome: inout Healer.Outcome) async {
+    for case .unmount(let path, _) in undos {
+      do throws(SystemFailure) {
+        if try await DiskMounts.unmount(path, on: host) {
+          outcome.done.append("unmounted \(path)\(host.onName)")
+        }
+      } catch {
+        outcome.left.append("the mount at \(path)\(host.onName): \(error)")
+      }
+    }
   }
 
   /// What the kernel does to packets. Whoever may not end it loses no other undo.
@@ -88,7 +102,8 @@ struct HostHealer {
       switch undo {
       case .healRelay(let socket, _), .endRelay(let socket, _):
         if !sockets.contains(socket) { sockets.append(socket) }
-      case .endMarked, .continueProcess, .endProcess, .removeFilter, .removeDisorder: break
+      case .endMarked, .continueProcess, .endProcess, .removeFilter, .removeDisorder, .unmount:
+        break
       }
     }
   }

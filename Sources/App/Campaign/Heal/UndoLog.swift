@@ -43,6 +43,8 @@ extension Undo {
     case .removeFilter(let table, let host):
       Self.json("remove-filter", host, [JSONMember("table", .string(table))])
     case .removeDisorder(let host): Self.json("remove-disorder", host, [])
+    case .unmount(let path, let host):
+      Self.json("unmount", host, [JSONMember("path", .string(path))])
     }
   }
 
@@ -61,12 +63,13 @@ extension Undo {
     case "end-relay": self = try .endRelay(socket: reader.string("socket"), host: host)
     case "remove-filter": self = try .removeFilter(table: Self.table(reader), host: host)
     case "remove-disorder": self = .removeDisorder(host: host)
+    case "unmount": self = try .unmount(path: reader.string("path"), host: host)
     default:
       throw try reader.member("undo")
         .mismatch(
           expected:
-            "end-marked, continue-process, end-process, heal-relay, end-relay, remove-filter or "
-            + "remove-disorder")
+            "end-marked, continue-process, end-process, heal-relay, end-relay, remove-filter, "
+            + "remove-disorder or unmount")
     }
   }
 

@@ -37,6 +37,7 @@ extension SystemSpec {
     }
     options.cutsPackets = cuts == .nft
     options.disordersPackets = plan?.schedule.disordersPackets ?? false
+    options.mountsDisks = plan?.schedule.needsFaultFileSystem ?? false
     options.keepsDistantFiles = keepsRemoteFiles
     options.usesKhepri = usesKhepri
     return options

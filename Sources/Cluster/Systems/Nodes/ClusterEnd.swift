@@ -8,18 +8,20 @@ package struct ClusterEnd: Sendable {
   let network: ClusterNetwork
   let places: [NodeHost]
   let processes: NodeProcesses
+  let disks: NodeDisks
   let filter: PacketFilter?
   let disorder: PacketDisorder?
   let options: ClusterOptions
   let files: DistantFiles
 
   package init(
-    network: ClusterNetwork, places: [NodeHost], processes: NodeProcesses, filter: PacketFilter?,
-    disorder: PacketDisorder?, options: ClusterOptions, files: DistantFiles
+    network: ClusterNetwork, places: [NodeHost], processes: NodeProcesses, disks: NodeDisks,
+    filter: PacketFilter?, disorder: PacketDisorder?, options: ClusterOptions, files: DistantFiles
   ) {
     self.network = network
     self.places = places
     self.processes = processes
+    self.disks = disks
     self.filter = filter
     self.disorder = disorder
     self.options = options
@@ -33,7 +35,9 @@ package struct ClusterEnd: Sendable {
     // Nodes that do not see each other may wait with their end.
     var left = await filter?.stop() ?? []
     left += await disorder?.stop() ?? []
+    await disks.clearFaults()
     left += await processes.stop()
+    left += await disks.unmount()
     let keepsData = options.keepData || !left.isEmpty
     if !keepsData {
       let layout = network.layout
@@ -41,6 +45,7 @@ package struct ClusterEnd: Sendable {
       try? await processes.forEachNode { (node) async throws(SystemFailure) in
         let host = places[layout.sitePlace(of: node)].host
         try await host.remove(layout.dataDirectory(of: node))
+        try await host.remove(layout.pidFile(of: node))
       }
     }
     left += await files.bringHome(keepsRest: keepsData || options.keepsDistantFiles)

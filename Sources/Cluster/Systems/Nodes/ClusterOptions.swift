@@ -19,6 +19,8 @@ package struct ClusterOptions: Sendable {
   package var cutsPackets = false
   /// Whether kernels lose, double or reorder packets between nodes; that needs the same.
   package var disordersPackets = false
+  /// Whether the data directories are on the fault-injecting file system, which needs FUSE.
+  package var mountsDisks = false
   /// Whether RabbitMQ is told to keep its metadata in Khepri, as it does by itself since 4.3.
   package var usesKhepri = false
   /// Told about what should not be missed although it went well in the end, e.g. a boot that

@@ -126,6 +126,8 @@ package struct NodeLayout: Hashable, Sendable {
   package func logDirectory(of node: NodeID) -> String { directory(of: node) + "/logs" }
   /// A node's database; it goes at the end of the run.
   package func dataDirectory(of node: NodeID) -> String { directory(of: node) + "/data" }
+  /// A node's pid file, outside the data directory so that disk faults do not affect it.
+  package func pidFile(of node: NodeID) -> String { directory(of: node) + "/pid" }
   /// What a node writes to its standard output.
   package func outputFile(of node: NodeID) -> String { logDirectory(of: node) + "/stdout.log" }
   /// Where the relay on the controller's machine writes.

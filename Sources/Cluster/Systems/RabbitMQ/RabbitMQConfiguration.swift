@@ -200,7 +200,7 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
       "RABBITMQ_CONFIG_FILE": "\(config)/rabbitmq.conf",
       "RABBITMQ_ADVANCED_CONFIG_FILE": "\(config)/advanced.config",
       "RABBITMQ_ENABLED_PLUGINS_FILE": "\(config)/enabled_plugins",
-      "RABBITMQ_PID_FILE": "\(data)/pid",
+      "RABBITMQ_PID_FILE": layout.places.pidFile(of: node),
       "RABBITMQ_CONF_ENV_FILE": "/dev/null",
       // The default is the machine's conf.d, which overrides rabbitmq.conf. The value is a glob, so
       // a path in the run's directory could be malformed or match other files.

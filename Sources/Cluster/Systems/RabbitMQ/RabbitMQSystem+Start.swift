@@ -21,6 +21,7 @@ extension RabbitMQSystem {
     }.check()
     try await startRelays(in: processes)
     try await filter?.start(journal: processes.journal)
+    try await disks.mount(in: processes)
     for node in nodes { try await processes.start(node) }
     try await awaitFirstBoot()
     try await awaitCluster(within: plan.bootDeadline, log: layout.keptLogFile)

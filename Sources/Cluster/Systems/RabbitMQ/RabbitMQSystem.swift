@@ -11,7 +11,7 @@ import Relays
 /// find every node, at addresses of a relay, whose links can be cut. All processes carry
 /// `STOAT_RUN=token`, all files are in the run directory, at the end also those of other hosts. How
 /// processes are started, watched and ended is `NodeProcesses`'.
-package final class RabbitMQSystem: SilencedSystem, Sendable {
+package final class RabbitMQSystem: MountedSystem, Sendable {
   /// What is not fixed by the plan.
   package typealias Options = ClusterOptions
 
@@ -31,6 +31,8 @@ package final class RabbitMQSystem: SilencedSystem, Sendable {
   package let passedBefore = PassedBytes()
   /// The nodes that are off the network.
   package let silenced = SilencedNodes()
+  /// The data directories of the nodes.
+  package let disks: NodeDisks
   let configuration: RabbitMQConfiguration
   let plan: ClusterPlan
   let options: Options
@@ -74,8 +76,10 @@ package final class RabbitMQSystem: SilencedSystem, Sendable {
       programs: configuration.programs(on: hosts), hosts: network.hosts, token: token,
       journal: journal, bootDeadline: plan.bootDeadline, clock: clock)
     call = ErlangCall(hosts: hosts, layout: layout, token: token)
+    disks = NodeDisks(network.layout, on: places, options: options)
     end = ClusterEnd(
-      network: network, places: places, processes: processes, filter: filter, disorder: disorder,
+      network: network, places: places, processes: processes, disks: disks, filter: filter,
+      disorder: disorder,
       options: options,
       files: DistantFiles(network.layout, on: places, controller: controller, clock: clock))
   }
@@ -124,6 +128,7 @@ package final class RabbitMQSystem: SilencedSystem, Sendable {
       settings.append(
         Setting("upgraded to", "\(next.version) on Erlang \(next.erlangVersion)"))
     }
+    settings += disks.settings
     if filter != nil { settings.append(Setting("cuts between nodes", "by nftables")) }
     if disorder != nil {
       settings.append(Setting("disorder of packets between nodes", "by netem"))

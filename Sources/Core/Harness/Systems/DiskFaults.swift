@@ -48,15 +48,15 @@ package struct DiskConditions: Hashable, Sendable {
   package static let healthy = DiskConditions()
 }
 
-/// What a disk reports about itself. Counters start at zero with the system and only grow.
+/// What a disk reports about itself. Its counters start at zero with the system.
 package struct DiskProbe: Hashable, Sendable {
   /// The conditions in force.
   package var conditions = DiskConditions.healthy
-  /// Bytes that a power loss would put at risk now.
-  package var unsyncedBytes = 0
+  /// Whether a power loss would put data at risk now.
+  package var hasUnsyncedData = false
   /// How often the disk has lost power.
   package var powerLosses = 0
-  /// Unsynced bytes that power losses have discarded.
+  /// Unsynced bytes that the last power loss discarded.
   package var droppedBytes = 0
   /// Operations that were delayed.
   package var delayedOperations = 0
@@ -75,4 +75,17 @@ package protocol DataErasure: ProcessFaults {
   func eraseData(of node: NodeID) async throws(SystemFailure)
   /// Evidence from the disk: how many entries the node's data directory holds.
   func dataEntries(of node: NodeID) async throws(SystemFailure) -> Int
+}
+
+extension Fault {
+  /// The conditions that the fault imposes on disks until it is healed.
+  package var diskConditions: DiskConditions {
+    switch self {
+    case .slowDisk(_, let options):
+      DiskConditions(syncDelay: options[.syncDelay], writeDelay: options[.writeDelay])
+    case .diskFull: DiskConditions(isFull: true)
+    case .diskError(_, let options): DiskConditions(failing: Set(options[.operations]))
+    default: DiskConditions.healthy
+    }
+  }
 }
