@@ -114,10 +114,13 @@ struct DropLog: Sendable {
     var session: SessionID?
   }
 
-  private static let stoppingFaults = ["kill", "kill-host", "stop", "start", "restart", "upgrade"]
+  private static let stoppingFaults: [String] =
+    ["stop", "start", "restart", "upgrade"]
+    + FaultKind.allCases.filter(\.mayStopQueues).map(\.rawValue)
   /// Faults that neither stop a node nor separate it from its peers.
   private static let harmlessFaults = [
     "cut-clients", "reset-clients", "set-mirroring", "synchronise", "transfer-leader",
+    "memory-alarm", "disk-alarm", "add-member", "revive", "enable-feature-flags",
   ]
 
   private(set) var queues: [QueueExposure]

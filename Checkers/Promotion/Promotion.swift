@@ -86,11 +86,10 @@ package struct Promotion: Checker {
   private mutating func learn(_ fault: FaultEvent) {
     guard fault.stage == .began else { return }
     switch FaultKind(rawValue: fault.name) {
-    case .kill, .killHost, .stop, .restart, .pause, .upgrade: trouble(fault.nodes)
+    case .kill, .killHost, .stop, .restart, .pause, .upgrade, .powerLoss, .wipe, .killForever:
+      trouble(fault.nodes)
     case .start, .resume, .heal, .resetClients, .cutClients: break
-    case .isolate, .bridge, .ring, .oneWay, .oneWayStream, .slowLinks, .setMirroring, .synchronise,
-      .transferLeader, nil:
-      trouble(fault.nodes, isOther: true)
+    default: trouble(fault.nodes, isOther: true)
     }
   }
 

@@ -193,7 +193,9 @@ extension FaultCourse {
     let time = began.map { " at " + Readable.offset($0 - .zero) } ?? ""
     switch step.name {
     case "isolate": return "\(subject) isolated\(time)"
-    case "heal": return "links healed\(time)"
+    case "heal":
+      let isOfLinks = last?.event.evidence.map { $0.figure(.ways) != nil } ?? true
+      return "\(isOfLinks ? "links" : "fault") healed\(time)"
     case "kill": return "\(subject) killed\(time)"
     case "start": return "\(subject) started\(time)\(arrival)"
     default: return "\(step.name)\(subject.isEmpty ? "" : " " + subject)\(time)"

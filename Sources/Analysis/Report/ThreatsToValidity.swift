@@ -119,7 +119,7 @@ struct ThreatsToValidity {
     let missing = Trouble.allCases.filter {
       !tried.contains($0) && !(wasPartitioned && $0 == .partitions)
     }.map(\.rawValue)
-    let never = ["clock changes", "full or failing disks", "power failures", "membership changes"]
+    let never = ["clock changes"]
     let spans = run.faultSpans.filter(\.isProved)
     let isOverlapping = spans.indices.contains { place in
       spans[..<place].contains { $0.overlaps(spans[place].from, spans[place].from) }

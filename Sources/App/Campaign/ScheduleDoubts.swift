@@ -40,7 +40,7 @@ package struct ScheduleDoubts {
       } else if kind == .upgrade || kind == .restart {
         // They start what was stopped.
         lasting.removeAll { $0.kind.endedBy == .start }
-      } else if kind.lasts {
+      } else if kind.endedBy != nil {
         lasting += targets.map { Lasting(step: step, kind: kind, target: $0) }
       }
     }

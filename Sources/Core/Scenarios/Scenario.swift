@@ -103,6 +103,9 @@ extension ScenarioStep {
     if case .when(let occasion, _, _) = beginning, let kind = occasion.arguments.queue {
       kinds.append(kind)
     }
+    if case .when(.milestone(let milestone), _, _) = beginning, milestone != .boot {
+      kinds.append(.quorum)
+    }
     kinds += (fault.target?.members ?? []).compactMap { $0.arguments.queue }
     if case .queues(let kind)? = fault.parameter { kinds.append(kind) }
     return kinds

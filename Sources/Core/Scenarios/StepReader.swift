@@ -6,9 +6,9 @@ import Operations
 /// Reads one step of a schedule, which may refer to the ones before it.
 struct StepReader {
   /// The members of a step, in the order in which they are usually written.
-  static let members =
+  static let members: [String] =
     ["at", "after", "when", "delay", "within", "fault", "target"]
-    + FaultParameter.Kind.allCases.map(\.rawValue)
+    + FaultParameter.Kind.allCases.map(\.rawValue) + FaultOption.all.map(\.name)
   /// The members of which a step has exactly one.
   static let beginnings = ["at", "after", "when"]
 
@@ -23,6 +23,7 @@ struct StepReader {
     let kind = try faultKind()
     try refuseSuperfluous(for: kind)
     let read = ScenarioStep(beginning: try beginning(), fault: try fault(kind))
+    try checkTriggerTarget(of: read)
     guard read.fewestNodes <= nodes else {
       throw try step.member("fault").mismatch(
         expected: "nodes: \(read.fewestNodes) or more for this step, not \(nodes)")
@@ -46,6 +47,23 @@ struct StepReader {
       guard let given = try step.optional(parameter.rawValue) else { continue }
       throw given.superfluous("\(kind.rawValue) has no \(parameter.rawValue)")
     }
+    for option in FaultOption.all where !kind.form.options.contains(option) {
+      guard let given = try step.optional(option.name) else { continue }
+      throw given.superfluous("\(kind.rawValue) has no \(option.name)")
+    }
+  }
+
+  /// The target `trigger` needs a trigger that happens on one node; `after` inherits it.
+  private func checkTriggerTarget(of read: ScenarioStep) throws(JSONError) {
+    guard read.fault.target?.members.contains(.trigger) == true else { return }
+    let origin = (earlier + [read]).last { candidate in
+      if case .after = candidate.beginning { return false }
+      return true
+    }
+    if case .when(.milestone, _, _)? = origin?.beginning { return }
+    throw try step.member("target").mismatch(
+      expected: "another target: trigger requires when: "
+        + Milestone.allCases.map(\.rawValue).alternatives)
   }
 }
 
@@ -98,7 +116,12 @@ extension StepReader {
     let target = form.aim == .nobody ? nil : try target(kind)
     var parameter: FaultParameter?
     if let kind = form.parameter { parameter = try self.parameter(kind) }
-    guard let fault = form.fault(target, parameter) else {
+    var options = FaultOptions()
+    for option in form.options {
+      guard let value = try step.optional(option.name) else { continue }
+      options.set(option, to: try option.read(value))
+    }
+    guard let fault = form.fault(target, parameter, options: options) else {
       throw step.mismatch(expected: "the parameters of \(kind.rawValue)")
     }
     return fault
@@ -124,18 +147,20 @@ extension StepReader {
     guard let reader = try step.optional("step") else {
       guard earlier.contains(where: { $0.fault.kind.endedBy == .heal }) else {
         throw try step.member("fault").mismatch(
-          expected: "an earlier partition or slow-links step, for heal to undo")
+          expected: "an earlier link fault, disk fault or alarm, for heal to undo")
       }
       return nil
     }
     let step = FaultID(try reader.integer(in: 0...UInt32.max))
     guard try reader.earlierStep(step, among: earlier).fault.kind.endedBy == .heal else {
-      throw reader.mismatch(expected: "a partition or slow-links step; step \(step) is neither")
+      throw reader.mismatch(
+        expected: "a link fault, disk fault or alarm; heal does not end step \(step)")
     }
     return step
   }
 
   private func queues() throws(JSONError) -> QueueKind {
+    if try step.optional("queues") == nil, QueueKind.replicated.contains(aim) { return aim }
     let reader = try step.member("queues")
     let name = try reader.string()
     let kind: QueueKind

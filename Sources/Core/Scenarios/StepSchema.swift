@@ -6,11 +6,16 @@ import Operations
 enum StepSchema {
   static let json: JSONValue = [
     "type": "object", "additionalProperties": false, "required": ["fault"],
-    "properties": properties,
+    "properties": .object(fixedProperties + FaultOption.all.map { JSONMember($0.name, $0.schema) }),
     "oneOf": .array(StepReader.beginnings.map { ["required": [.string($0)]] }),
     "dependentRequired": ["when": ["within"], "delay": ["when"], "within": ["when"]],
     "allOf": .array(forms.map(rule)),
   ]
+
+  private static var fixedProperties: [JSONMember] {
+    guard case .object(let members) = properties else { return [] }
+    return members
+  }
 
   private static let properties: JSONValue = [
     "at": ScenarioSchema.reference("times", "The start time, from the start of the load."),
@@ -26,11 +31,11 @@ enum StepSchema {
     "conditions": ScenarioSchema.reference("conditions", "The link conditions to apply."),
     "mirroring": ScenarioSchema.reference("mirroring", "The new policy."),
     "queues": [
-      "description": "The queue type whose leaders are transferred.",
+      "description": "The queue type whose leaders are transferred (default: as for leader).",
       "enum": .array(QueueKind.replicated.map { .string($0.rawValue) }),
     ],
     "step": ScenarioSchema.integer(
-      0...Int64(ScenarioReader.stepLimit - 1), "The step to heal (default: all link faults)."),
+      0...Int64(ScenarioReader.stepLimit - 1), "The step to heal (default: all that heal ends)."),
   ]
 
   private static let target: JSONValue = [
@@ -43,13 +48,15 @@ enum StepSchema {
   private struct Form: Hashable {
     var aim: FaultAim
     var parameter: FaultParameter.Kind?
+    var options: [FaultOption]
   }
 
   /// The forms, each with its kinds, in the order of the kinds.
   private static let forms: [(form: Form, kinds: [FaultKind])] = {
     var forms: [(form: Form, kinds: [FaultKind])] = []
     for kind in FaultKind.allCases {
-      let form = Form(aim: kind.form.aim, parameter: kind.form.parameter)
+      let form = Form(
+        aim: kind.form.aim, parameter: kind.form.parameter, options: kind.form.options)
       if let index = forms.firstIndex(where: { $0.form == form }) {
         forms[index].kinds.append(kind)
       } else {
@@ -74,11 +81,18 @@ enum StepSchema {
       required.append("target")
       let single: JSONValue = ["not": ["enum": ["minority", "half", "all"]], "maxItems": 1]
       members.append(JSONMember("target", single))
+    case .pair:
+      required.append("target")
+      members.append(JSONMember("target", ["type": "array", "minItems": 2, "maxItems": 2]))
     }
     for parameter in FaultParameter.Kind.allCases where parameter != form.parameter {
       members.append(JSONMember(parameter.rawValue, false))
     }
-    if let parameter = form.parameter, parameter.isRequired {
+    for option in FaultOption.all where !form.options.contains(option) {
+      members.append(JSONMember(option.name, false))
+    }
+    // A scenario has a default queue type, which a plan has not.
+    if let parameter = form.parameter, parameter.isRequired, parameter != .queues {
       required.append(.string(parameter.rawValue))
     }
     return [

@@ -29,6 +29,11 @@ struct TargetReader {
     if kind.form.aim == .one, meant.count > 1 || meant.contains(where: { groups.contains($0) }) {
       throw reader.mismatch(expected: "one node for \(kind.rawValue)")
     }
+    if kind.form.aim == .pair,
+      members.count != 2 || meant.count != 2 || meant.contains(where: { groups.contains($0) })
+    {
+      throw reader.mismatch(expected: "two nodes for \(kind.rawValue), such as [n1, n2]")
+    }
     return members.count == 1 ? first : .list(members)
   }
 

@@ -4,12 +4,13 @@ extension ScenarioLibrary {
     """
     name: transfer-leader
     summary: Move the leaders of the mirrored and the quorum queue to another replica.
+    # Without a mirrored queue, the first step moves the quorum queue's leader too.
+    include-mirrored: true
     tail: 12s
     steps:
       - at: 8s..10s
         fault: transfer-leader
-        queues: mirrored
-        target: mirror of mirrored
+        target: mirror
       - after: 5s
         fault: transfer-leader
         queues: quorum

@@ -78,6 +78,12 @@ extension Fault {
 
 /// Draws single faults by the table of all of them.
 private struct FaultDraws {
+  /// Changing this list or its order changes the plan of every seed.
+  private static let drawable: [FaultKind] = [
+    .isolate, .bridge, .ring, .oneWay, .oneWayStream, .cutClients, .slowLinks, .resetClients, .kill,
+    .killHost, .stop, .restart, .pause, .setMirroring, .synchronise, .transferLeader,
+  ]
+
   var generator: SeededGenerator
   var nodes: Int
   var kinds: [QueueKind]
@@ -90,10 +96,9 @@ private struct FaultDraws {
   }
 
   mutating func fault() -> Fault? {
-    let possible = FaultKind.allCases.filter { kind in
+    let possible = Self.drawable.filter { kind in
       let form = kind.form
-      // There is no other version to upgrade to.
-      return !form.isRestoring && kind != .upgrade && form.fewestNodes <= nodes
+      return form.fewestNodes <= nodes
         && form.queues.allSatisfy { kinds.contains($0) }
         && isAvailable(form.parameter)
     }
@@ -116,6 +121,7 @@ private struct FaultDraws {
     let choices: [FaultTarget]
     switch aim {
     case .nobody: return nil
+    case .pair: preconditionFailure("no drawable fault takes a pair of nodes")
     case .one: choices = single
     case .part: choices = nodes > 2 ? single + [.minority] : single
     case .anyone: choices = nodes > 2 ? single + [.minority, .all] : single

@@ -1,0 +1,51 @@
+import CanonicalJSON
+import Environment
+import Harness
+
+/// How the options of faults are written in scenarios.
+extension FaultOption {
+  /// The longest delay; beyond it a node could not be stopped in time.
+  private static let longestDuration = Duration.seconds(60)
+
+  /// The option's entry in the schema of a step.
+  var schema: JSONValue {
+    let names = JSONValue.array(choices.map { .string($0) })
+    switch defaultValue {
+    case .duration: return ScenarioSchema.reference("time", summary)
+    case .choice: return ["description": .string(summary), "enum": names]
+    case .choices:
+      return [
+        "description": .string(summary), "type": "array", "minItems": 1, "items": ["enum": names],
+      ]
+    }
+  }
+
+  /// Reads the value that a step gives the option.
+  func read(_ reader: JSONReader) throws(JSONError) -> FaultOptionValue {
+    switch defaultValue {
+    case .duration:
+      let duration = try reader.time()
+      guard duration <= Self.longestDuration else {
+        throw reader.mismatch(expected: "at most \(Self.longestDuration.written)")
+      }
+      return .duration(duration)
+    case .choice: return .choice(try choice(reader))
+    case .choices:
+      var names: [String] = []
+      for item in try reader.array() { names.append(try choice(item)) }
+      guard !names.isEmpty else {
+        throw reader.mismatch(expected: "at least one of \(choices.alternatives)")
+      }
+      return .choices(names)
+    }
+  }
+
+  private func choice(_ reader: JSONReader) throws(JSONError) -> String {
+    let text = try reader.string()
+    guard let name = choices.first(where: { WrittenName.matches(text, $0) }) else {
+      throw reader.mismatch(
+        expected: choices.alternatives + NearestName.suggestion(for: text, among: choices))
+    }
+    return name
+  }
+}
