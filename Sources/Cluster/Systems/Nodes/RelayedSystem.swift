@@ -5,7 +5,7 @@ package import Operations
 import Locks
 
 /// A system whose links go through relays of its own.
-package protocol RelayedSystem: LinkFaults, LinkWatch {
+package protocol RelayedSystem: PeerResets, LinkWatch {
   /// The relays and their links.
   var relays: LinkRelays { get }
   /// How much had passed each direction when it was restored last.
@@ -114,6 +114,26 @@ extension RelayedSystem {
   package func resetConnections(of nodes: [NodeID]) async throws(SystemFailure) -> Int {
     let found = try await evidence(clientLinks(of: nodes).map(\.direction))
     return Int(clamping: found.reduce(0) { $0 + $1.resets })
+  }
+
+  /// Resets the connections between these nodes and their peers, whichever side opened them.
+  package func resetPeers(of nodes: [NodeID]) async throws(SystemFailure) {
+    let outgoing = nodes.flatMap { peerDirections(from: $0) }
+    let directions = outgoing + outgoing.map(\.reversed)
+    _ = try await relays.ask { (relay, part) async throws(RelayError) in
+      let links = part.topology.links.filter { directions.contains($0.direction) }
+      return try await relay.resetConnections(of: links.map(\.name))
+    }
+  }
+
+  /// What the proxies counted on the node's links to its peers.
+  package func peerResets(of node: NodeID) async throws(SystemFailure) -> Int {
+    let found = try await evidence(peerDirections(from: node))
+    return Int(clamping: found.reduce(0) { $0 + $1.resets })
+  }
+
+  private func peerDirections(from node: NodeID) -> [Direction] {
+    nodes.filter { $0 != node }.map { LinkWay(from: .node(node), to: .node($0)).direction }
   }
 
   /// What the relays and the kernels say about these ways.

@@ -108,6 +108,15 @@ extension LinkFaults {
   package var dropsPackets: Bool { false }
 }
 
+/// A system in which the connections between nodes can be reset.
+package protocol PeerResets: LinkFaults {
+  /// Resets every connection between these nodes and any other node, at both ends. New connections
+  /// pass at once.
+  func resetPeers(of nodes: [NodeID]) async throws(SystemFailure)
+  /// How many connections between the node and its peers were reset since the system started.
+  func peerResets(of node: NodeID) async throws(SystemFailure) -> Int
+}
+
 /// What some ways were seen to do, summed up; a relay tells of one direction at a time.
 package struct LinkProbe: Hashable, Sendable {
   /// How many ways were asked.

@@ -129,6 +129,30 @@ extension FaultInjector {
     }
   }
 
+  /// Verified if every target lost a connection to a peer. A target without one is tried again.
+  func resetLinks(of nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let links: any PeerResets = try capability("resetting connections between nodes")
+    var counts: [Int] = []
+    for node in nodes { counts.append(try await links.peerResets(of: node)) }
+    let before = counts
+    try await links.resetPeers(of: nodes)
+    return {
+      await repeatUntilEvidence { () async throws(SystemFailure) in
+        var resets: [Int] = []
+        for (node, earlier) in zip(nodes, before) {
+          resets.append(try await links.peerResets(of: node) - earlier)
+        }
+        let missed = zip(nodes, resets).filter { $1 == 0 }.map(\.0)
+        if !missed.isEmpty { try await links.resetPeers(of: missed) }
+        let words = zip(nodes, resets).map { "\($1) peer connections of \($0) were reset" }
+        return Sighting(
+          missed.isEmpty, words.joined(separator: "; "),
+          FaultEvidence(
+            figures: zip(nodes, resets).map { FaultFigure(.affected, Int64($1), of: $0) }))
+      }
+    }
+  }
+
   private func look(
     _ links: any LinkFaults, _ ways: [LinkWay], wanted: String,
     until isSeen: @Sendable (LinkProbe) -> Bool

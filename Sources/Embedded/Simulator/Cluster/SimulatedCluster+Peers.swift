@@ -95,6 +95,18 @@ extension SimulatedCluster {
     loseConnection(with: other, of: host)
   }
 
+  /// Resets the connection between two nodes at both ends; false if neither end has one.
+  func resetConnection(between node: NodeID, and peer: NodeID) -> Bool {
+    let (first, second) = (host(node), host(peer))
+    let ends = [first.peers[place(of: second)], second.peers[place(of: first)]]
+    guard ends.contains(where: { $0.connection != nil }) else { return false }
+    loseConnection(with: second, of: first)
+    loseConnection(with: first, of: second)
+    peerResets[node, default: 0] += 1
+    peerResets[peer, default: 0] += 1
+    return true
+  }
+
   /// The system of `host` ends its connection with `other`, behind what was sent.
   func hangUp(on other: SimulatedNode, from host: SimulatedNode) {
     guard let connection = host.peers[place(of: other)].connection else { return }

@@ -25,6 +25,10 @@ final class SimulatedCluster {
   private var answers: [UInt64: ControlAnswer] = [:]
   /// How many client connections of each node were reset.
   var resets: [Int]
+  /// How many connections between each node and its peers were reset.
+  var peerResets: [NodeID: Int] = [:]
+  /// Told every line that a node logs, while a trigger waits for a milestone.
+  var logFollowers: [NodeID: (String) -> Void] = [:]
   /// What the nodes logged.
   private(set) var log: [LoggedLine] = []
   /// What must never happen and did.
@@ -135,6 +139,7 @@ final class SimulatedCluster {
   }
 
   func addLogLine(_ line: String, level: LogLevel, of node: NodeID) {
+    logFollowers[node]?(line)
     guard log.count < Self.mostLines else { return }
     log.append(LoggedLine(at: executor.now, node: node, level: level, line: line))
   }

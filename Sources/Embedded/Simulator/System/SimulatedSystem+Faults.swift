@@ -117,3 +117,23 @@ extension SimulatedSystem: LinkFaults {
     nodes.reduce(0) { $0 + cluster.resets[Int($1.rawValue)] }
   }
 }
+
+extension SimulatedSystem: PeerResets {
+  /// Resets the connections of these nodes to their peers.
+  package func resetPeers(of targets: [NodeID]) async throws(SystemFailure) {
+    for node in targets {
+      for peer in nodes where peer != node {
+        guard cluster.resetConnection(between: node, and: peer) else { continue }
+        // For the attribution of losses, a reset is a partition of no length.
+        let way = LinkWay(from: .node(node), to: .node(peer))
+        record([way, way.reversed]) { .cut(to: $0) }
+        record([way, way.reversed]) { .opened(to: $0) }
+      }
+    }
+  }
+
+  /// How many of the node's connections to its peers were reset so far.
+  package func peerResets(of node: NodeID) async throws(SystemFailure) -> Int {
+    cluster.peerResets[node] ?? 0
+  }
+}
