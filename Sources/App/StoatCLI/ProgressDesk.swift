@@ -147,7 +147,8 @@ final class ProgressDesk: Sendable {
     case .bootRetried:
       state.writer.message("\(broker.node.map(\.description) ?? ""): \(broker.displayDetail)")
     case .leader, .drained, .undrained, .healed, .partitioned, .unsynchronised, .synchronised,
-      .logged, .nodeState, .emptied, .replicas:
+      .logged, .nodeState, .emptied, .replicas, .electionStarted, .electionWon, .snapshotTaken,
+      .snapshotInstalled, .booting:
       break
     }
   }

@@ -29,7 +29,8 @@ enum FirstFormatEvidence {
       guard detail == "proved twice on all nodes" else { return nil }
       return .emptiness(EmptinessEvidence(looks: 2, isOpen: false, isWell: true))
     case .undrained: return .emptiness(undrained(detail))
-    case .nodeUp, .nodeDown, .nodeState, .bootRetried, .healed, .partitioned, .emptied, .replicas:
+    case .nodeUp, .nodeDown, .nodeState, .bootRetried, .healed, .partitioned, .emptied, .replicas,
+      .electionStarted, .electionWon, .snapshotTaken, .snapshotInstalled, .booting:
       return nil
     }
   }

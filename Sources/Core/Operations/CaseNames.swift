@@ -67,6 +67,11 @@ extension BrokerEventKind: NamedCase {
     case .nodeState: "node-state"
     case .emptied: "emptied"
     case .replicas: "replicas"
+    case .electionStarted: "election-started"
+    case .electionWon: "election-won"
+    case .snapshotTaken: "snapshot-taken"
+    case .snapshotInstalled: "snapshot-installed"
+    case .booting: "booting"
     }
   }
 }

@@ -133,6 +133,17 @@ public enum BrokerEventKind: UInt8, Hashable, Sendable, CaseIterable {
   case emptied = 12
   /// `node` leads the mirrored `queue` and sees these replicas, or sees others than before.
   case replicas = 13
+  /// The replica of `queue` on `node` asks for votes. This kind and those below are recorded only
+  /// if a step waits for them.
+  case electionStarted = 14
+  /// The replica of `queue` on `node` has won an election.
+  case electionWon = 15
+  /// The replica of `queue` on `node` has taken a snapshot.
+  case snapshotTaken = 16
+  /// The replica of `queue` on `node` has installed its leader's snapshot.
+  case snapshotInstalled = 17
+  /// `node` boots, or restarts its application.
+  case booting = 18
 }
 
 /// The phases of a run, in order.

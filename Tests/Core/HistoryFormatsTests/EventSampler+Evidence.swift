@@ -37,7 +37,9 @@ extension EventSampler {
       case .emptied: .passive(passive())
       case .logged: .log(logRecord())
       case .nodeUp, .nodeDown, .nodeState: .node(nodeState())
-      case .bootRetried, .healed, .partitioned: nil
+      case .bootRetried, .healed, .partitioned, .electionStarted, .electionWon, .snapshotTaken,
+        .snapshotInstalled, .booting:
+        nil
       }
     return BrokerEvent(
       kind: kind, node: maybe { NodeID($0.small()) }, queue: maybe { QueueID($0.small()) },

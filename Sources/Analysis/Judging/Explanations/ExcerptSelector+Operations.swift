@@ -179,7 +179,9 @@ extension ExcerptSelector {
     case .logged: rules.keeps.contains(.logs)
     case .unsynchronised, .synchronised: guarantee == .replicasAgree
     case .replicas: guarantee == .oldestPromoted
-    case .nodeUp, .healed: false
+    case .nodeUp, .healed, .electionStarted, .electionWon, .snapshotTaken, .snapshotInstalled,
+      .booting:
+      false
     }
   }
 }

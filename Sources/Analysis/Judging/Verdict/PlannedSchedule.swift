@@ -78,6 +78,7 @@ extension Trigger {
       case .unsynchronised(let kind): "unsynchronised replica of \(kind.displayName)"
       case .unconfirmed(let kind, let count): "\(count) unconfirmed on \(kind.displayName)"
       case .proved(let step): "fault \(step) verified"
+      case .milestone(let milestone): "“\(milestone.rawValue)”"
       }
     return delay == .zero ? "at " + what : "\(Readable.setting(delay)) after \(what)"
   }

@@ -279,7 +279,9 @@ struct WitnessDraft {
     case .synchronised: addMoment(.brokers, "all replicas are synchronised", at, isKey: true)
     case .replicas:
       addMoment(.brokers, "\(node) leads \(queue): \(event.displayDetail)", at, isKey: true)
-    case .nodeUp, .nodeState, .healed: break
+    case .nodeUp, .nodeState, .healed, .electionStarted, .electionWon, .snapshotTaken,
+      .snapshotInstalled, .booting:
+      break
     }
   }
 

@@ -110,6 +110,11 @@ extension BrokerEventKind {
     case .synchronised: "all mirrors are synchronised"
     case .logged: "log entry"
     case .nodeState: "node status"
+    case .electionStarted: "started an election"
+    case .electionWon: "won an election"
+    case .snapshotTaken: "took a snapshot"
+    case .snapshotInstalled: "installed a snapshot"
+    case .booting: "began to boot"
     case .replicas: "replicas, oldest first"
     }
   }

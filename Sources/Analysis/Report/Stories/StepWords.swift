@@ -101,6 +101,11 @@ struct StepWords {
       let pattern = String(event.detail.prefix { $0 != ":" })
       return isBrief ? "\(node)logged \(pattern)" : "\(node)logged\(detail)"
     case .replicas: return "\(node)reported the queue's replicas\(detail)"
+    case .electionStarted: return "\(node)started an election"
+    case .electionWon: return "\(node)won an election"
+    case .snapshotTaken: return "\(node)took a snapshot"
+    case .snapshotInstalled: return "\(node)installed a snapshot"
+    case .booting: return "\(node)began to boot"
     case .nodeState: return "\(node)status\(event.stateWords ?? detail)"
     }
   }

@@ -8,6 +8,12 @@ public enum Trigger: Hashable, Sendable {
   /// happened by the bound, the step is not carried out, and reported as not exercised.
   case on(Occasion, delay: Duration, bound: Duration)
 
+  /// The milestone that it waits for, if any.
+  package var milestone: Milestone? {
+    guard case .on(.milestone(let milestone), _, _) = self else { return nil }
+    return milestone
+  }
+
   /// The latest time at which the step begins.
   public var latest: Duration {
     switch self {
@@ -27,6 +33,8 @@ public enum Occasion: Hashable, Sendable {
   case unconfirmed(QueueKind, count: Int)
   /// An earlier step has been proved.
   case proved(FaultID)
+  /// Any node reaches this milestone, for any quorum queue of the plan.
+  case milestone(Milestone)
 }
 
 /// A fault and its time.

@@ -22,6 +22,8 @@ public enum FaultTarget: Hashable, Sendable {
   case all
   /// The nodes that an earlier fault of the schedule resolved to.
   case sameAs(FaultID)
+  /// The node that reached the milestone for which the step waits.
+  case trigger
   /// The nodes of all these targets, each once and in this order. None of them is a list.
   case list([FaultTarget])
 
@@ -43,6 +45,7 @@ public enum FaultTarget: Hashable, Sendable {
     case .half: "half of the nodes"
     case .all: "all nodes"
     case .sameAs(let fault): "same as fault \(fault)"
+    case .trigger: "the node of the trigger"
     case .list(let targets): targets.map(\.words).joined(separator: " and ")
     }
   }
@@ -77,7 +80,7 @@ public struct TargetDraws: Hashable, Sendable {
     case .minority: shuffled(nodes).prefix((nodes.count - 1) / 2).sorted()
     case .half: Array(nodes.prefix(nodes.count / 2))
     case .all: nodes
-    case .leader, .mirror, .oldestMirror, .sameAs, .list: nil
+    case .leader, .mirror, .oldestMirror, .sameAs, .trigger, .list: nil
     }
   }
 }

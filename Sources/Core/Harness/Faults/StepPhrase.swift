@@ -124,6 +124,7 @@ extension FaultTarget: StepPhrased {
   package static let forms: [StepPhrase<FaultTarget>] = [
     .words("random", in: "nodes", .random), .words("minority", in: "nodes", .minority),
     .words("half", in: "nodes", .half), .words("all", in: "nodes", .all),
+    .words("trigger", in: "nodes", .trigger),
     .queue("leader of ", QueueKind.allCases, in: "leader_of") { .leader($0) },
     .queue("mirror of ", QueueKind.replicated, in: "mirror_of") { .mirror($0) },
     .queue("oldest mirror of ", QueueKind.replicated, in: "oldest_mirror_of") {
@@ -136,7 +137,7 @@ extension FaultTarget: StepPhrased {
   /// The node, the kind of queue or the step that it names.
   package var arguments: StepArguments {
     switch self {
-    case .random, .minority, .half, .all, .list: StepArguments()
+    case .random, .minority, .half, .all, .trigger, .list: StepArguments()
     case .leader(let kind), .mirror(let kind), .oldestMirror(let kind): StepArguments(queue: kind)
     case .node(let node): StepArguments(number: node.rawValue)
     case .sameAs(let step): StepArguments(number: step.rawValue)
@@ -153,6 +154,8 @@ extension Occasion: StepPhrased {
       .unconfirmed($0, count: Int($1))
     },
     .number("step ", .step, " proved", in: "proved") { .proved(FaultID($0)) },
+    .milestone(.electionStarted), .milestone(.electionWon), .milestone(.snapshotTaken),
+    .milestone(.snapshotInstalled), .milestone(.boot),
   ]
 
   /// The kind of queue, the count or the step that it names.
@@ -162,6 +165,13 @@ extension Occasion: StepPhrased {
     case .unconfirmed(let kind, let count):
       StepArguments(queue: kind, number: UInt32(clamping: count))
     case .proved(let step): StepArguments(number: step.rawValue)
+    case .milestone: StepArguments()
     }
+  }
+}
+
+extension StepPhrase where Meaning == Occasion {
+  fileprivate static func milestone(_ milestone: Milestone) -> Self {
+    .words(milestone.rawValue, in: "milestone", Occasion.milestone(milestone))
   }
 }

@@ -38,7 +38,9 @@ extension JSONReader {
       guard try bool("read") else { throw mismatch(expected: "a pattern, or \"read\":true") }
       return .log(.read)
     case .nodeUp, .nodeDown, .nodeState: return .node(try EvidenceTable.nodeState.parse(self))
-    case .bootRetried, .healed, .partitioned: return nil
+    case .bootRetried, .healed, .partitioned, .electionStarted, .electionWon, .snapshotTaken,
+      .snapshotInstalled, .booting:
+      return nil
     }
   }
 }

@@ -53,6 +53,9 @@ package struct FaultInjector: Sendable {
   package func run(_ schedule: FaultSchedule) async {
     let began = clock.now()
     await withDiscardingTaskGroup { group in
+      if let milestones = MilestoneRecorder(schedule, system: system, queues: queues) {
+        group.addTask { await milestones.run(from: began, clock: clock, report: report) }
+      }
       for step in schedule.steps {
         group.addTask {
           guard let late = await wait(for: step, from: began) else {
@@ -136,6 +139,7 @@ package struct FaultInjector: Sendable {
     case .sameAs(let earlier):
       // What is still being done cannot be undone yet: a node that is about to end runs.
       return await board.target(of: earlier, untilDone: step.fault.kind.isRestoring)
+    case .trigger: return occasions?.triggeringNode(of: step.id).map { [$0] } ?? []
     case .leader(let kind): return await leader(of: kind).map { [$0] } ?? []
     case .mirror(let kind):
       let mirrors = await mirrors(of: kind)

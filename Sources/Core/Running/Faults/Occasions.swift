@@ -37,6 +37,11 @@ package final class Occasions: Sendable {
     for waker in woken { waker.finish() }
   }
 
+  /// The node whose milestone woke a step; nil if none did.
+  func triggeringNode(of step: FaultID) -> NodeID? {
+    state.withLock { $0.book.triggeringNodes[step] }
+  }
+
   /// Waits for the occasion of a step; false if it does not come in time.
   func await(_ step: FaultID, until deadline: Instant, _ clock: any RunClock) async -> Bool {
     guard let stream = streams[step] else { return false }
@@ -63,6 +68,8 @@ package struct OccasionBook: Sendable {
   private var unanswered: [OperationID: QueueKind] = [:]
   private var counts: [QueueKind: Int] = [:]
   private var isLoading = false
+  /// For each step that a milestone woke, the node that reached it.
+  private(set) var triggeringNodes: [FaultID: NodeID] = [:]
 
   /// A book of the steps that wait for something.
   package init(_ schedule: FaultSchedule, queues: [QueueDescription]) {
@@ -82,6 +89,9 @@ package struct OccasionBook: Sendable {
     guard isLoading, !happened.isEmpty else { return [] }
     let woken = waiting.filter { happened.contains($0.occasion) }.map(\.step)
     waiting.removeAll { woken.contains($0.step) }
+    if case .milestone? = happened.first, case .broker(let broker) = event {
+      for step in woken { triggeringNodes[step] = broker.node }
+    }
     return woken
   }
 
@@ -105,6 +115,9 @@ package struct OccasionBook: Sendable {
   }
 
   private mutating func take(_ broker: BrokerEvent) -> [Occasion] {
+    if let milestone = Milestone.allCases.first(where: { $0.eventKind == broker.kind }) {
+      return [.milestone(milestone)]
+    }
     guard let queue = broker.queue, let kind = kind(of: queue) else { return [] }
     switch broker.kind {
     case .leader:
@@ -133,6 +146,7 @@ extension Occasion {
     case .unconfirmed(let kind, let count):
       "\(count) unconfirmed publishes to the \(kind.rawValue) queue"
     case .proved(let step): "the evidence of fault \(step)"
+    case .milestone(let milestone): "the trigger '\(milestone.rawValue)'"
     }
   }
 }

@@ -1,0 +1,55 @@
+import Environment
+import Harness
+import Operations
+
+/// Records the first occurrence of each milestone that a schedule waits for.
+struct MilestoneRecorder: Sendable {
+  private let system: any MilestoneWatch
+  private let queues: [QueuePlan]
+  private let awaited: [Milestone]
+  /// The latest deadline of a step, from the start of the load.
+  private let bound: Duration
+
+  /// Nil if no step waits for a milestone, or the system reports none.
+  init?(_ schedule: FaultSchedule, system: any System, queues: [QueuePlan]) {
+    var awaited: [Milestone] = []
+    var latest = Duration.zero
+    for step in schedule.steps {
+      guard case .on(.milestone(let milestone), _, let bound) = step.trigger else { continue }
+      awaited.append(milestone)
+      latest = max(latest, bound)
+    }
+    guard !awaited.isEmpty, let watch = system as? any MilestoneWatch else { return nil }
+    self.system = watch
+    self.queues = queues.filter { $0.kind == .quorum }
+    self.awaited = awaited
+    bound = latest
+  }
+
+  /// Watches all nodes until every milestone has occurred or no step waits any longer.
+  func run(from start: Instant, clock: any RunClock, report: @Sendable (Event) -> Void) async {
+    let (events, sink) = AsyncStream.makeStream(of: BrokerEvent.self)
+    await withDiscardingTaskGroup { group in
+      for node in system.nodes {
+        group.addTask {
+          await system.watchMilestones(of: node, queues: queues.map(\.name)) { reached in
+            let queue = queues.first { $0.name == reached.queue }
+            sink.yield(BrokerEvent(kind: reached.milestone.eventKind, node: node, queue: queue?.id))
+          }
+        }
+      }
+      group.addTask {
+        try? await clock.sleep(until: start + bound)
+        sink.finish()
+      }
+      var missing = awaited.map(\.eventKind)
+      for await event in events {
+        guard missing.contains(event.kind) else { continue }
+        report(.broker(event))
+        missing.removeAll { $0 == event.kind }
+        if missing.isEmpty { break }
+      }
+      group.cancelAll()
+    }
+  }
+}
