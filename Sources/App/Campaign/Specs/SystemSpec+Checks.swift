@@ -50,6 +50,12 @@ extension SystemSpec {
         throw CommandFailure(
           ExitStatus.usage, "step \(step.id) upgrades nodes, which the embedded broker cannot do")
       }
+      if broker == .attached, let milestone = step.trigger.milestone {
+        throw CommandFailure(
+          ExitStatus.usage,
+          "step \(step.id) waits for '\(milestone.rawValue)', which Stoat cannot observe on an "
+            + "attached cluster: use at or after")
+      }
       if broker == .attached, ![FaultKind.cutClients, .resetClients, .heal].contains(kind) {
         throw CommandFailure(
           ExitStatus.usage,

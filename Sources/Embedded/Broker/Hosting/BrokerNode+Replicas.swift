@@ -41,6 +41,13 @@ extension BrokerNode {
     hosted.replicas[place].queue = restored
     hosted.replicas[place].applied = snapshot.last.index
     hosted.replicas[place].loggedBytes = 0
+    logSnapshot("installed", at: place)
+  }
+
+  private mutating func logSnapshot(_ verb: String, at place: Int) {
+    let (queue, index) = (name(of: hosted.replicas[place].id), hosted.replicas[place].applied)
+    log(
+      .info, "\(configuration.name) \(verb) a snapshot of queue \(queue) at index \(index.number)")
   }
 
   /// Takes a snapshot when the log is much longer than what it came to.
@@ -78,6 +85,7 @@ extension BrokerNode {
       at: hosted.replicas[place].applied, state: snapshot.bytes)
     hosted.replicas[place].loggedBytes = 0
     hosted.markDirty(place)
+    logSnapshot("took", at: place)
   }
 
   /// All that former leaders have committed is applied: from now on this replica speaks.
@@ -98,6 +106,13 @@ extension BrokerNode {
   }
 
   mutating func hear(_ standing: RaftStanding, of queue: UInt32) {
+    if standing.role == .preCandidate || standing.role == .candidate {
+      let ballot = standing.role == .candidate ? "vote" : "pre-vote"
+      log(
+        .info,
+        "\(configuration.name) starts an election for queue \(name(of: queue)) "
+          + "(\(ballot) in term \(standing.term.number))")
+    }
     guard let place = hosted.replicas.place(of: queue), let office = hosted.replicas[place].office,
       standing.role != .leader || standing.term != office
     else { return }

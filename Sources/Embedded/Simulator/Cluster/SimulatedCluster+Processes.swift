@@ -36,6 +36,7 @@ extension SimulatedCluster {
     configuration.logs = settings.logs
     configuration.planted = settings.planted
     configuration.partitionHandling = settings.partitionHandling
+    addLogLine("\(host.name) is listening on a simulated port", level: .info, of: host.id)
     var actions: [NodeAction] = []
     host.process = SimulatedProcess(
       BrokerNode(
