@@ -169,19 +169,22 @@ let targets: [Target] = [
     .pure, "Sources/Embedded/BrokerAdapter",
     ["CanonicalJSON", "Operations", "Harness", "Configurations", "Broker"]),
   module(
+    .procedure, "Sources/Embedded/BrokerControl",
+    ["Environment", "Operations", "Harness", "Broker"]),
+  module(
     .shell, "Sources/Embedded/BrokerServer",
     ["Environment", "Locks", "CanonicalJSON", "Hosts", "Sockets", "Broker"]),
   module(
     .shell, "Sources/Embedded/EmbeddedCluster",
     [
       "Environment", "CanonicalJSON", "Operations", "Harness", "Hosts", "Sockets", "Systems",
-      "Broker", "BrokerAdapter", "BrokerServer",
+      "Broker", "BrokerAdapter", "BrokerControl", "BrokerServer",
     ]),
   module(
     .procedure, "Sources/Embedded/Simulator",
     [
       "Environment", "Locks", "Digests", "Operations", "HistoryFormats", "Harness", "Running",
-      "Workloads", "Sessions", "Mirroring", "Broker", "BrokerAdapter", deque, heap,
+      "Workloads", "Sessions", "Mirroring", "Broker", "BrokerAdapter", "BrokerControl", deque, heap,
     ]),
 
   // Analysis

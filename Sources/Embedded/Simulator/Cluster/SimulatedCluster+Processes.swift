@@ -19,6 +19,7 @@ extension SimulatedCluster {
   }
 
   private func boot(_ host: SimulatedNode) {
+    guard host.disk.files.isEmpty || admit(.read, on: host) else { return }
     var recovery = JournalRecovery()
     let recovered: RecoveredJournal
     do throws(JournalDamage) {
@@ -69,68 +70,34 @@ extension SimulatedCluster {
     if host.isUp { end(host) }
     host.disk.losePower(&generator)
     mirrors?.failures.record(.lostPower, on: node, at: executor.now)
-    guard node == settings.diskLoser else { return }
-    mirrors?.failures.record(.lostDisk, on: node, at: executor.now)
-    readLogs(of: host)
-    lostDisks.append(host.disk.logs)
-    host.disk = SimulatedDisk()
+    if node == settings.diskLoser { replaceDisk(of: host) }
+  }
+
+  /// Kills the host, and drops its unsynced writes: all of them, or a part chosen by `tearSeed`.
+  func cutPower(of node: NodeID, tearSeed: UInt64?) {
+    let host = host(node)
+    network.silence(node, true)
+    if host.isUp { end(host) }
+    let dropped: Int
+    if let tearSeed {
+      var draws = SeededGenerator(seed: tearSeed, stream: UInt64(node.rawValue))
+      dropped = host.disk.losePower(&draws)
+    } else {
+      dropped = host.disk.dropUnsynced()
+    }
+    host.diskHealth.notePowerLoss(droppedBytes: dropped)
+    mirrors?.failures.record(.lostPower, on: node, at: executor.now)
   }
 
   private func end(_ host: SimulatedNode) {
     if let tick = host.tick { executor.cancel(tick.timer) }
     host.tick = nil
+    // What a faulty disk had not accepted yet is lost with the process, as with the power.
+    if !host.diskHealth.isHealthy || host.hasIOError {
+      mirrors?.failures.record(.lostPower, on: host.id, at: executor.now)
+    }
     host.end()
     invariants.forget(host.id)
     mirrors?.endProcess(on: host.id, at: executor.now)
-  }
-}
-
-/// Files take their time.
-extension SimulatedCluster {
-  func perform(_ action: JournalAction, of host: SimulatedNode) {
-    switch action {
-    case .create(let file): host.disk.create(file)
-    case .write(let place, let bytes): host.disk.write(bytes, at: place)
-    case .sync(let file):
-      let sync = host.disk.beginSync()
-      finish(on: host, after: syncTime()) { host in
-        host.disk.finishSync(sync, of: file)
-        return .synced(file)
-      }
-    case .read(let place, let count):
-      finish(on: host, after: .microseconds(100)) { .read(place, $0.disk.read(count, at: place)) }
-    case .delete(let file):
-      host.disk.delete(file)
-      let sync = host.disk.beginSync()
-      finish(on: host, after: syncTime()) { host in
-        host.disk.finishSync(sync, of: nil)
-        return .deleted(file)
-      }
-    case .stopWriters, .resumeWriters: break
-    case .stop(let damage):
-      violate("\(host.id) stopped on a journal error: \(damage.description)")
-      kill(host.id)
-    }
-  }
-
-  /// Mostly a few milliseconds, sometimes many, as disks are.
-  private func syncTime() -> Duration {
-    let isSlow = generator.draw(below: 100) == 0
-    return .microseconds(generator.draw(in: isSlow ? 20_000...200_000 : 200...4_000))
-  }
-
-  /// Does something to the disk once all before it is done, and tells the process, if it still is.
-  private func finish(
-    on host: SimulatedNode, after time: Duration,
-    _ change: @escaping (SimulatedNode) -> JournalEvent
-  ) {
-    let life = host.lives
-    host.diskFreeAt = max(host.diskFreeAt, executor.now) + time
-    executor.schedule(at: host.diskFreeAt) { [self] in
-      // The system ends a sync without its process, but not without power.
-      guard host.lives == life, !network.isSilent(host.id) else { return }
-      let event = change(host)
-      host.reach(life: life) { [self] in feed(.disk(event), to: host) }
-    }
   }
 }

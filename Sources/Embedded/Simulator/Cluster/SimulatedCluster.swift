@@ -37,6 +37,8 @@ final class SimulatedCluster {
   /// Nil without mirrored queues.
   let mirrors: MirrorWatch?
   var phase = Phase.setup
+  /// The targets of `kill-forever`.
+  var permanentTargets: [NodeID] = []
   /// Whether faults may happen now.
   var isUnderLoad: Bool { phase == .load }
   /// Whether nodes take no more steps.

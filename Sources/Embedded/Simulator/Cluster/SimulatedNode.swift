@@ -20,6 +20,11 @@ final class SimulatedNode {
   private(set) var lives = 0
   private(set) var isSuspended = false
   var disk = SimulatedDisk()
+  var diskHealth = DiskHealth()
+  /// Whether a write of the latest process has failed with ENOSPC since its last sync.
+  var hasRejectedWrite = false
+  /// Whether the latest process has met EIO, and so exits or has exited.
+  var hasIOError = false
   /// When the disk has done what it was told; one thing follows the other.
   var diskFreeAt = Instant.zero
   /// Its connections with clients, by number.
@@ -43,6 +48,8 @@ final class SimulatedNode {
 
   func begin() {
     lives += 1
+    hasRejectedWrite = false
+    hasIOError = false
     isSuspended = false
     isUp = true
   }

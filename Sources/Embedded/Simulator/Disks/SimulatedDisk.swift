@@ -39,6 +39,18 @@ struct SimulatedDisk {
     pending.reduce(into: synced) { files, pending in files.apply(pending.change) }
   }
 
+  var hasUnsyncedData: Bool { !pending.isEmpty }
+
+  private var unsyncedBytes: Int {
+    pending.reduce(0) { sum, one in
+      guard case .written(_, let bytes) = one.change else { return sum }
+      return sum + bytes.count
+    }
+  }
+
+  /// The size of a file, unsynced writes included.
+  func size(of file: UInt32) -> Int { files.first { $0.number == file }?.bytes.count ?? 0 }
+
   mutating func create(_ file: UInt32) { add(.created(file)) }
   mutating func write(_ bytes: [UInt8], at place: FilePlace) { add(.written(place, bytes)) }
   mutating func delete(_ file: UInt32) { add(.deleted(file)) }
@@ -64,6 +76,11 @@ struct SimulatedDisk {
         pending.append(one)
       }
     }
+  }
+
+  mutating func syncAll() {
+    for one in pending { keep(one.change) }
+    pending = []
   }
 
   private mutating func keep(_ change: Change) {
@@ -92,8 +109,16 @@ struct SimulatedDisk {
     return Array(file.bytes.dropFirst(place.offset).prefix(count))
   }
 
-  /// The power fails: what was not synced is lost, or not, or in part.
-  mutating func losePower(_ generator: inout SeededGenerator) {
+  /// Loses everything that was not synced, and returns how many bytes that is.
+  mutating func dropUnsynced() -> Int {
+    defer { pending = [] }
+    return unsyncedBytes
+  }
+
+  /// Loses a random part of what was not synced, and returns how many bytes that is.
+  @discardableResult
+  mutating func losePower(_ generator: inout SeededGenerator) -> Int {
+    var dropped = unsyncedBytes
     let spares = generator.draw(below: 4)
     for pending in pending {
       let isSpared = spares == 0 ? false : spares == 1 ? true : generator.draw(below: 2) == 0
@@ -101,11 +126,14 @@ struct SimulatedDisk {
       if case .written(let place, let bytes) = pending.change, generator.draw(below: 4) == 0 {
         let kept = Array(bytes.prefix(generator.index(of: bytes.count + 1)))
         keep(.written(place, kept))
+        dropped -= kept.count
       } else {
         keep(pending.change)
+        if case .written(_, let bytes) = pending.change { dropped -= bytes.count }
       }
     }
     pending = []
+    return dropped
   }
 }
 

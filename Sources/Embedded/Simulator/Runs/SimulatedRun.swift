@@ -64,6 +64,11 @@ package struct SimulatedRun {
         if case .event(let event) = signal, case .phase(let phase) = event.event {
           system.cluster.phase = phase
         }
+        if case .event(let event) = signal, case .fault(let fault) = event.event,
+          fault.name == FaultKind.killForever.rawValue
+        {
+          system.cluster.permanentTargets += fault.nodes
+        }
       })
     let clients = try plan.requireClients()
     let header = runner.header(origin: 0, clients: clients, system: "simulated 1")

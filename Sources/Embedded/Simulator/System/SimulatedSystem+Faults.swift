@@ -39,6 +39,9 @@ extension SimulatedSystem: ProcessFaults, HostFaults {
   ) async throws(SystemFailure) {
     let deadline = executor.now + settings.bootDeadline
     while !cluster.host(node).serves {
+      if !cluster.host(node).isUp, cluster.host(node).hasIOError {
+        throw SystemFailure(.failed, "\(node) exited during its boot: I/O error")
+      }
       if executor.now >= deadline || Task.isCancelled {
         throw SystemFailure(.timedOut, "\(node) did not boot")
       }

@@ -55,8 +55,9 @@ extension SimulatedSystem {
   }
 
   private var isFullyConnected: Bool {
-    nodes.allSatisfy { node in
-      nodes.allSatisfy { $0 == node || cluster.areConnected(node, $0) }
+    let survivors = nodes.filter { cluster.host($0).isUp || !cluster.permanentTargets.contains($0) }
+    return survivors.allSatisfy { node in
+      survivors.allSatisfy { $0 == node || cluster.areConnected(node, $0) }
     }
   }
 }

@@ -1,0 +1,13 @@
+package import Broker
+package import BrokerControl
+package import Environment
+package import Harness
+package import Operations
+
+extension SimulatedSystem: ControlledBroker {
+  package func send(
+    _ request: ControlRequest, to node: NodeID, timeout: Duration
+  ) async throws(SystemFailure) -> ControlAnswer {
+    try await ask(request, of: node, within: timeout)
+  }
+}
