@@ -67,6 +67,7 @@ extension BrokerEventKind: NamedCase {
     case .nodeState: "node-state"
     case .emptied: "emptied"
     case .replicas: "replicas"
+    case .queueOperation: "queue-operation"
     case .electionStarted: "election-started"
     case .electionWon: "election-won"
     case .snapshotTaken: "snapshot-taken"

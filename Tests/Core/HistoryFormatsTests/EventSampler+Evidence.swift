@@ -35,6 +35,7 @@ extension EventSampler {
       case .drained: .emptiness(emptiness())
       case .undrained: flag() ? .emptiness(emptiness()) : .passive(passive())
       case .emptied: .passive(passive())
+      case .queueOperation: .churn(churn())
       case .logged: .log(logRecord())
       case .nodeUp, .nodeDown, .nodeState: .node(nodeState())
       case .bootRetried, .healed, .partitioned, .electionStarted, .electionWon, .snapshotTaken,
@@ -78,6 +79,12 @@ extension EventSampler {
       unasked: nodes(), strangers: nodes(), consumers: maybe { $0.amount() },
       held: maybe { $0.amount() }, emptyGets: maybe { $0.amount() },
       isFlushed: maybe { $0.flag() })
+  }
+
+  private mutating func churn() -> ChurnOperation {
+    ChurnOperation(
+      number: amount(), function: pick(ChurnOperation.Function.allCases),
+      stage: pick(ChurnOperation.Stage.allCases), message: maybe { $0.amount() })
   }
 
   private mutating func logRecord() -> LogRecord {

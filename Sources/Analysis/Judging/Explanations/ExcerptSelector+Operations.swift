@@ -178,6 +178,7 @@ extension ExcerptSelector {
     case .leader, .nodeDown, .nodeState, .partitioned, .bootRetried: true
     case .logged: rules.keeps.contains(.logs)
     case .unsynchronised, .synchronised: guarantee == .replicasAgree
+    case .queueOperation: guarantee == .queueLifecycle
     case .replicas: guarantee == .oldestPromoted
     case .nodeUp, .healed, .electionStarted, .electionWon, .snapshotTaken, .snapshotInstalled,
       .booting:

@@ -27,6 +27,7 @@ package struct RunTimeline: Hashable, Sendable {
     switch event.event {
     case .phase(let phase): enter(phase, at: event.at)
     case .fault(let fault): faults.append(FaultRecord(at: event.at, fault))
+    case .broker(let broker) where broker.kind == .queueOperation: break
     // Whoever wants to know more of nodes than that they come and go reads the history; that a log
     // was read says nothing about it.
     case .broker(let broker) where broker.kind != .nodeState && broker.log != .read:

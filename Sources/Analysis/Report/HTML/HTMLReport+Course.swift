@@ -115,6 +115,7 @@ extension BrokerEventKind {
     case .snapshotTaken: "took a snapshot"
     case .snapshotInstalled: "installed a snapshot"
     case .booting: "began to boot"
+    case .queueOperation: "operation on a churned queue"
     case .replicas: "replicas, oldest first"
     }
   }

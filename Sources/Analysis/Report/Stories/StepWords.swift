@@ -100,6 +100,7 @@ struct StepWords {
       if let crash = BrokerCrash(event) { return "\(node)logged a crash: \(crash.text)" }
       let pattern = String(event.detail.prefix { $0 != ":" })
       return isBrief ? "\(node)logged \(pattern)" : "\(node)logged\(detail)"
+    case .queueOperation: return "\(node)had an operation on a churned queue\(detail)"
     case .replicas: return "\(node)reported the queue's replicas\(detail)"
     case .electionStarted: return "\(node)started an election"
     case .electionWon: return "\(node)won an election"

@@ -80,6 +80,7 @@ struct DistinctViolation {
     case .emptyWhileReady: "ready messages were not returned"
     case .requeuePosition: "deliveries overtook ready messages"
     case .oldestPromoted: "the wrong mirror was promoted"
+    case .queueLifecycle: "queues vanished, lost messages or came back"
     case .cleanLogs: "the broker logged a crash or an inconsistency"
     default: "\(finding.guarantee.rawValue) was violated"
     }

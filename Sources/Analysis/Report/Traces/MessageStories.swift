@@ -80,6 +80,7 @@ package struct MessageStories: Sendable {
           session: opening.session, client: opening.client, node: opening.node)
       }
     case .sessionLost(let session, let reason): lose(session, reason.words, at: at)
+    case .broker(let broker) where broker.kind == .queueOperation: break
     case .broker(let broker):
       // Lines of logs and states are many, and tell of nodes rather than of queues.
       if broker.kind != .logged, broker.kind != .nodeState, brokerEvents.count < Self.contextLimit {

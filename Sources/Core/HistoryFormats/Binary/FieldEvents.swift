@@ -27,6 +27,7 @@ enum FieldKey {
     static let state: UInt64 = 19
     static let passive: UInt64 = 21
     static let replicas: UInt64 = 23
+    static let churn: UInt64 = 25
   }
 }
 
@@ -56,6 +57,7 @@ extension FieldList {
     case .replicas(let replicas): list(Key.replicas, EvidenceTable.replicas.encode(replicas))
     case .emptiness(let evidence): list(Key.emptiness, EvidenceTable.emptiness.encode(evidence))
     case .passive(let evidence): list(Key.passive, EvidenceTable.passive.encode(evidence))
+    case .churn(let operation): list(Key.churn, EvidenceTable.churn.encode(operation))
     case .log(.read): list(Key.log, FieldList())
     case .log(.matched(let found)): list(Key.log, EvidenceTable.log.encode(found.row))
     case .node(let state): list(Key.state, EvidenceTable.nodeState.encode(state))
@@ -124,6 +126,7 @@ extension PayloadInput {
       case Key.replicas: event.evidence = .replicas(try EvidenceTable.replicas.decode(&input))
       case Key.emptiness: event.evidence = .emptiness(try EvidenceTable.emptiness.decode(&input))
       case Key.passive: event.evidence = .passive(try EvidenceTable.passive.decode(&input))
+      case Key.churn: event.evidence = .churn(try EvidenceTable.churn.decode(&input))
       case Key.log: event.evidence = .log(try EvidenceTable.log.decode(&input).record)
       case Key.state: event.evidence = .node(try EvidenceTable.nodeState.decode(&input))
       default: return false

@@ -15,6 +15,7 @@ extension BrokerEvidence {
     case .replicas(let replicas): EvidenceTable.replicas.json(replicas)
     case .emptiness(let evidence): EvidenceTable.emptiness.json(evidence)
     case .passive(let evidence): EvidenceTable.passive.json(evidence)
+    case .churn(let operation): EvidenceTable.churn.json(operation)
     case .log(.read): JSONValue.object([JSONMember("read", .bool(true))])
     case .log(.matched(let found)): EvidenceTable.log.json(found.row)
     case .node(let state): EvidenceTable.nodeState.json(state)
@@ -33,6 +34,7 @@ extension JSONReader {
       return .emptiness(try EvidenceTable.emptiness.parse(self))
     case .emptied: return .passive(try EvidenceTable.passive.parse(self))
     case .replicas: return .replicas(try EvidenceTable.replicas.parse(self))
+    case .queueOperation: return .churn(try EvidenceTable.churn.parse(self))
     case .logged:
       if try optional("pattern") != nil { return .log(try EvidenceTable.log.parse(self).record) }
       guard try bool("read") else { throw mismatch(expected: "a pattern, or \"read\":true") }

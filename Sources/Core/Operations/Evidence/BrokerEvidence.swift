@@ -14,6 +14,8 @@ public enum BrokerEvidence: Hashable, Sendable {
   case log(LogRecord)
   /// What the node was seen to be (`nodeUp`, `nodeDown`, `nodeState`).
   case node(NodeState)
+  /// What a client did to a churned queue (`queueOperation`).
+  case churn(ChurnOperation)
 
   /// Whether events of this kind may carry it.
   public func belongs(to kind: BrokerEventKind) -> Bool {
@@ -23,6 +25,7 @@ public enum BrokerEvidence: Hashable, Sendable {
     case .replicas: kind == .replicas
     case .emptiness: kind == .drained || kind == .undrained
     case .passive: kind == .drained || kind == .emptied || kind == .undrained
+    case .churn: kind == .queueOperation
     case .log: kind == .logged
     case .node: kind == .nodeUp || kind == .nodeDown || kind == .nodeState
     }
@@ -39,6 +42,7 @@ extension BrokerEvidence: CustomStringConvertible {
     case .replicas(let replicas): replicas.map(\.description).joined(separator: ", ")
     case .emptiness(let evidence): evidence.description
     case .passive(let evidence): evidence.description
+    case .churn(let operation): operation.description
     case .log(let record): record.description
     case .node(let state): state.description
     }
