@@ -8,6 +8,7 @@ extension Guarantee {
     switch self {
     case .deadLetters: queue.deadLetters != nil
     case .oldestPromoted: queue.kind == .mirrored
+    case .queueLifecycle: queue.isChurnTemplate
     default: true
     }
   }

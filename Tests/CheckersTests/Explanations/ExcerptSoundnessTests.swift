@@ -16,7 +16,9 @@ import Testing
     ProcessInfo.processInfo.environment["STOAT_EXCERPTS"].flatMap(UInt64.init) ?? 2_000
 
   static let reducible = Guarantee.allCases.filter { guarantee in
-    if case .nothing = guarantee.facts.excerpt.reducibility { false } else { true }
+    if case .nothing = guarantee.facts.excerpt.reducibility { return false }
+    // These histories churn no queues.
+    return guarantee != .queueLifecycle
   }
 
   @Test(arguments: 0..<2 as Range<UInt64>) func partsOfLegalHistoriesAreLegal(

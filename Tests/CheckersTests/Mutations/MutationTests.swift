@@ -51,7 +51,8 @@ import Testing
     }
     guard Sample.isComplete else { return }
     #expect(mutated > CleanHistoryTests.histories)
-    #expect(broken == Set(Guarantee.allCases))
+    // These histories churn no queues; QueueLifecycleTests mutates simulated runs that do.
+    #expect(broken == Set(Guarantee.allCases).subtracting([.queueLifecycle]))
   }
 
   /// Requires that the checkers find what was done, name it and find nothing else; what was

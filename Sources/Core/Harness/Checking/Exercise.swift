@@ -67,6 +67,8 @@ public enum ExerciseKind: String, Hashable, Sendable, CaseIterable {
   case placedDeliveries = "placed-deliveries"
   /// Times at which one of several mirrors took the place of a leader that was gone.
   case promotions
+  /// Churned queues that had to exist, or had to be gone, and were audited.
+  case auditedQueues = "audited-queues"
 }
 
 extension ExerciseKind {
@@ -98,7 +100,7 @@ extension ExerciseKind {
     case .placedDeliveries: "deliveries that could overtake"
     case .confirmedMessages, .deliveries, .orderedPairs, .deadLetters, .answeredDequeues,
       .answeredPublishes, .returnedMessages, .readLogs, .countedReplicas, .readyMessages,
-      .promotions:
+      .auditedQueues, .promotions:
       rawValue.split(separator: "-").joined(separator: " ")
     }
   }

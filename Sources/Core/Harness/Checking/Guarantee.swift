@@ -55,6 +55,8 @@ public enum Guarantee: String, Hashable, Sendable, CaseIterable {
   case progress
   /// A queue with a single active consumer delivers to one consumer at a time.
   case singleActive = "single-active"
+  /// A declared durable queue keeps its confirmed messages, and a deleted one does not come back.
+  case queueLifecycle = "queue-lifecycle"
 }
 
 extension Guarantee {
@@ -86,6 +88,7 @@ extension Guarantee {
     case .clusterRecovers: .clusterRecovers
     case .progress: .progress
     case .singleActive: .singleActive
+    case .queueLifecycle: .queueLifecycle
     }
   }
 }

@@ -98,6 +98,9 @@ extension [QueuePlan] {
       if change.guarantee == .deadLetters, self[place].options.deadLetters == nil { continue }
       // Nor does one without mirrors promise which of them is next.
       if change.guarantee == .oldestPromoted, self[place].kind != .mirrored { continue }
+      if change.guarantee == .queueLifecycle, !self[place].description.isChurnTemplate {
+        continue
+      }
       let isTarget = targets.contains(self[place].id)
       if isTarget, change.isRequired, change.guarantee.isAboutPublishes { continue }
       self[place].requirements.set(change.guarantee, isRequired: change.isRequired)

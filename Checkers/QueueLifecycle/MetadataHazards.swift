@@ -1,0 +1,54 @@
+import Environment
+import Harness
+import Operations
+
+/// What happened in a run that lets a correct broker undo a declare or a delete.
+///
+/// With Mnesia, both sides of a partition accept changes, and those of the side that restarts are
+/// discarded. A history cannot tell which side that was or when the split ended, so every change
+/// from the first possible split on is uncertain.
+struct MetadataHazards: Sendable {
+  /// Faults that cannot leave two running nodes disconnected. Any other fault may.
+  private static let neverSplitting: [FaultKind] = [
+    .kill, .killHost, .killForever, .stop, .start, .restart, .upgrade, .powerLoss, .resetClients,
+    .cutClients, .heal, .resume, .setMirroring, .synchronise, .transferLeader, .memoryAlarm,
+    .diskAlarm, .addMember, .removeMember, .drain, .revive, .enableFeatureFlags,
+  ]
+  /// Faults that take a node's copy of a queue away for good.
+  private static let destroying: [FaultKind] = [.wipe, .replaceNode, .killForever]
+
+  private var firstFault: Instant?
+  private var firstSplit: Instant?
+  private var isDataDestroyed = false
+  /// The nodes that never return, so that their clients cannot audit.
+  private(set) var goneNodes: Set<NodeID> = []
+
+  mutating func observe(_ event: TimedEvent) {
+    switch event.event {
+    case .fault(let fault):
+      let kind = FaultKind(rawValue: fault.name)
+      firstFault = firstFault ?? event.at
+      if kind == .killForever { goneNodes.formUnion(fault.nodes) }
+      if Self.destroying.contains(where: { $0 == kind }) { isDataDestroyed = true }
+      if !Self.neverSplitting.contains(where: { $0 == kind }) {
+        firstSplit = firstSplit ?? event.at
+      }
+    case .broker(let broker) where broker.kind == .partitioned:
+      // A partition is reported only after it has ended, so an unplanned one has no known start.
+      firstSplit = firstSplit ?? firstFault ?? Instant(nanoseconds: .min)
+    default: break
+    }
+  }
+
+  /// Whether a declare or delete that succeeded at this instant has to last.
+  func isBinding(_ completed: Instant) -> Bool {
+    firstSplit.map { completed < $0 } ?? true
+  }
+
+  /// Whether a queue may have had all its replicas on nodes whose data is gone. Only a quorum queue
+  /// that was declared in a whole cluster is known to have others.
+  func mayHaveDestroyed(_ kind: QueueKind, declared: Instant) -> Bool {
+    guard isDataDestroyed, let firstFault else { return false }
+    return kind != .quorum || declared >= firstFault
+  }
+}
