@@ -26,6 +26,16 @@ final class GuestSession: BrokerSession {
 }
 
 extension GuestQueues {
+  private func expiring(_ planned: QueuePlan) -> QueuePlan {
+    var queue = planned
+    queue.name += suffix
+    queue.options.expiry = expiry
+    // The user's own x-expires must not keep the queue on the cluster for longer.
+    let given = queue.options.arguments["x-expires"]?.integer ?? 0
+    if Duration.milliseconds(given) > expiry { queue.options.arguments["x-expires"] = nil }
+    return queue
+  }
+
   /// The command for the run's own queues.
   func own(_ command: SessionCommand) -> SessionCommand {
     switch command {
@@ -34,13 +44,16 @@ extension GuestQueues {
     case .get(let operation, let queue): return .get(operation, queue: queue + suffix)
     case .consume(let operation, let queue, let prefetch):
       return .consume(operation, queue: queue + suffix, prefetch: prefetch)
-    case .declare(let operation, var queue, let deadLetters):
-      queue.name += suffix
-      queue.options.expiry = expiry
-      // The user's own x-expires must not keep the queue on the cluster for longer.
-      let given = queue.options.arguments["x-expires"]?.integer ?? 0
-      if Duration.milliseconds(given) > expiry { queue.options.arguments["x-expires"] = nil }
-      return .declare(operation, queue: queue, deadLetters: deadLetters.map { $0 + suffix })
+    case .declare(let operation, let queue, let deadLetters):
+      let target = deadLetters.map { $0 + suffix }
+      return .declare(operation, queue: expiring(queue), deadLetters: target)
+    case .declareTransient(let operation, let queue, let isExclusive):
+      return .declareTransient(operation, queue: expiring(queue), isExclusive: isExclusive)
+    case .delete(let operation, let queue): return .delete(operation, queue: queue + suffix)
+    case .bind(let operation, let queue, let key):
+      return .bind(operation, queue: queue + suffix, key: key + suffix)
+    case .publishToExchange(let operation, let key, let message, let bytes):
+      return .publishToExchange(operation, key: key + suffix, message: message, bytes: bytes)
     case .count(let operation, let queue): return .count(operation, queue: queue + suffix)
     case .subscribe(let operation, var subscription):
       subscription.queue += suffix

@@ -43,6 +43,13 @@ extension QueueDeclaration {
     }
     self.init(queue: queue.name, durable: true, arguments: arguments)
   }
+
+  /// The declaration of a transient queue with the arguments of a plan's classic queue.
+  package init(transient queue: QueuePlan, isExclusive: Bool, defaults: QueueDefaults) {
+    self.init(queue, deadLetters: nil, defaults: defaults)
+    durable = false
+    exclusive = isExclusive
+  }
 }
 
 extension FieldValue {

@@ -48,6 +48,21 @@ package struct SessionTranslation: Sendable {
     case .declare(let operation, let queue, let deadLetters):
       let declaration = QueueDeclaration(queue, deadLetters: deadLetters, defaults: queueDefaults)
       commands.append(.init(token: UInt64(operation.rawValue), .declare(declaration)))
+    case .declareTransient(let operation, let queue, let isExclusive):
+      let declaration = QueueDeclaration(
+        transient: queue, isExclusive: isExclusive, defaults: queueDefaults)
+      commands.append(.init(token: UInt64(operation.rawValue), .declare(declaration)))
+    case .delete(let operation, let queue):
+      commands.append(.init(token: UInt64(operation.rawValue), .delete(queue: queue)))
+    case .bind(let operation, let queue, let key):
+      let binding = QueueBinding(queue: queue, exchange: FanOutExchange.name, routingKey: key)
+      commands.append(.init(token: UInt64(operation.rawValue), .bind(binding)))
+    case .publishToExchange(let operation, let key, let message, let bytes):
+      let publication = Publication(
+        exchange: FanOutExchange.name, routingKey: key,
+        properties: MessageProperties.of(message, isTransient: body.isTransient),
+        body: body.encode(message, bytes: bytes))
+      commands.append(.init(token: UInt64(operation.rawValue), .publish(publication)))
     case .count(let operation, let queue):
       counting.insert(UInt64(operation.rawValue))
       let declaration = QueueDeclaration(queue: queue, passive: true)

@@ -119,6 +119,8 @@ final class ScriptedSession: BrokerSession {
         session.cluster.declare(plan)
         session.answer(operation, .accepted)
       }
+    case .declareTransient, .delete, .bind, .publishToExchange:
+      preconditionFailure("a scripted cluster has a fixed topology; use the simulator")
     case .count(let operation, let queue):
       let script = cluster.script
       let isConsumers = operation.rawValue > UInt32.max / 2

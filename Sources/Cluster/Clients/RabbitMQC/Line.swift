@@ -212,6 +212,9 @@ extension Line.State {
 extension LineMethod {
   /// Bytes on the wire, roughly.
   fileprivate var approximateSize: Int {
-    if case .publish(_, _, let body) = self { body.count + 128 } else { 128 }
+    switch self {
+    case .publish(_, _, let body), .publishToExchange(_, _, let body): body.count + 128
+    default: 128
+    }
   }
 }

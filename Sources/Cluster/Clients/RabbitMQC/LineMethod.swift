@@ -14,6 +14,11 @@ enum LineMethod: Hashable, Sendable {
   case cancel(consumerTag: String)
   case closeChannel
   case declare(QueueDeclaration)
+  case deleteQueue(String)
+  /// To `FanOutExchange`.
+  case bind(queue: String, key: String)
+  /// As `publish`, through `FanOutExchange`.
+  case publishToExchange(key: String, properties: BasicProperties, body: [UInt8])
   case ack(tag: UInt64, multiple: Bool)
   case nack(tag: UInt64, multiple: Bool, requeue: Bool)
   case reject(tag: UInt64)
@@ -49,6 +54,8 @@ enum LineAnswer: Hashable, Sendable {
   /// channel.close-ok.
   case closeAccepted
   case declared(ready: UInt32, consumers: UInt32)
+  case queueDeleted
+  case bound
   case empty
   case message(LineMessage)
   case delivery(LineMessage)

@@ -98,6 +98,8 @@ extension LineWorker {
     case AMQP_QUEUE_DECLARE_OK_METHOD:
       let found = try method.arguments(amqp_queue_declare_ok_t.self)
       report(.declared(ready: found.message_count, consumers: found.consumer_count))
+    case AMQP_QUEUE_DELETE_OK_METHOD: report(.queueDeleted)
+    case AMQP_QUEUE_BIND_OK_METHOD: report(.bound)
     case AMQP_CHANNEL_CLOSE_METHOD:
       report(.channelClosed(CloseNotice(try method.arguments(amqp_channel_close_t.self))))
     case AMQP_CHANNEL_FLOW_METHOD:

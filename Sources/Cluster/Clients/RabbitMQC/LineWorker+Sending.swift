@@ -1,5 +1,6 @@
 import AMQP
 import CRabbitMQ
+import Harness
 
 extension LineWorker {
   /// Sends one method; ends the connection if that fails, since nobody knows how much left.
@@ -23,7 +24,11 @@ extension LineWorker {
       var select = amqp_confirm_select_t()
       return transmit(AMQP_CONFIRM_SELECT_METHOD, &select, over: connection)
     case .publish(let queue, let properties, let body):
-      return publish(body, properties, to: queue, over: connection)
+      return publish(body, properties, to: "", key: queue, over: connection)
+    case .publishToExchange(let key, let properties, let body):
+      return publish(body, properties, to: FanOutExchange.name, key: key, over: connection)
+    case .deleteQueue(let queue): return delete(queue, over: connection)
+    case .bind(let queue, let key): return bind(queue, key: key, over: connection)
     case .get(let queue, let noAck):
       return queue.withAMQPBytes { queue in
         var get = amqp_basic_get_t(ticket: 0, queue: queue, no_ack: noAck ? 1 : 0)
@@ -64,14 +69,39 @@ extension LineWorker {
   }
 
   private func publish(
-    _ body: [UInt8], _ properties: BasicProperties, to queue: String,
+    _ body: [UInt8], _ properties: BasicProperties, to exchange: String, key: String,
     over connection: amqp_connection_state_t
   ) -> Int32 {
+    exchange.withAMQPBytes { exchange in
+      key.withAMQPBytes { key in
+        body.withAMQPBytes { body in
+          properties.withAMQPProperties { properties in
+            amqp_basic_publish(connection, Self.channel, exchange, key, 1, 0, properties, body)
+          }
+        }
+      }
+    }
+  }
+
+  private func delete(_ queue: String, over connection: amqp_connection_state_t) -> Int32 {
     queue.withAMQPBytes { queue in
-      body.withAMQPBytes { body in
-        properties.withAMQPProperties { properties in
-          amqp_basic_publish(
-            connection, Self.channel, amqp_bytes_t(), queue, 1, 0, properties, body)
+      var request = amqp_queue_delete_t()
+      request.queue = queue
+      return transmit(AMQP_QUEUE_DELETE_METHOD, &request, over: connection)
+    }
+  }
+
+  private func bind(
+    _ queue: String, key: String, over connection: amqp_connection_state_t
+  ) -> Int32 {
+    queue.withAMQPBytes { queue in
+      FanOutExchange.name.withAMQPBytes { exchange in
+        key.withAMQPBytes { key in
+          var request = amqp_queue_bind_t()
+          request.queue = queue
+          request.exchange = exchange
+          request.routing_key = key
+          return transmit(AMQP_QUEUE_BIND_METHOD, &request, over: connection)
         }
       }
     }

@@ -43,6 +43,8 @@ extension RabbitMQMachine {
       if !counted(ready: Int(ready), consumers: Int(consumers)) {
         answered(.declare, answer, .ok(.done))
       }
+    case .queueDeleted: answered(.deleteQueue, answer, .ok(.done))
+    case .bound: answered(.bind, answer, .ok(.done))
     case .prefetchLimited: answered(.limitPrefetch, answer, .ok(.done))
     case .delivery(let message):
       guard hasConsumed else { return close(because: .unknownConsumer(Self.consumerTag)) }

@@ -27,6 +27,19 @@ extension RabbitMQMachine {
     case .declare(let operation, let queue, let deadLetters):
       let declaration = QueueDeclaration(queue, deadLetters: deadLetters, defaults: queueDefaults)
       admit(operation, .declare(declaration), until: now + timeout)
+    case .declareTransient(let operation, let queue, let isExclusive):
+      let declaration = QueueDeclaration(
+        transient: queue, isExclusive: isExclusive, defaults: queueDefaults)
+      admit(operation, .declare(declaration), until: now + timeout)
+    case .delete(let operation, let queue):
+      admit(operation, .deleteQueue(queue), until: now + timeout)
+    case .bind(let operation, let queue, let key):
+      admit(operation, .bind(queue: queue, key: key), until: now + timeout)
+    case .publishToExchange(let operation, let key, let message, let bytes):
+      let method = LineMethod.publishToExchange(
+        key: key, properties: MessageProperties.of(message, isTransient: body.isTransient),
+        body: body.encode(message, bytes: bytes))
+      admit(operation, method, until: now + configuration.confirmTimeout)
     case .count(let operation, let queue):
       admit(
         operation, .declare(QueueDeclaration(queue: queue, passive: true)), until: now + timeout)
@@ -79,7 +92,8 @@ extension RabbitMQMachine {
 
   private func mayWrite(_ method: LineMethod) -> Bool {
     switch method {
-    case .publish: return mayPublish && !unconfirmed.isFull
+    case .publish, .publishToExchange: return mayPublish && !unconfirmed.isFull
+    case .deleteQueue, .bind: return awaiting.isEmpty
     case .get:
       // All that is awaited are gets if the first one is.
       guard let first = awaiting.first else { return true }
@@ -95,7 +109,11 @@ extension RabbitMQMachine {
         waiting.operation, .failed(.notWritten(.unencodable(.shortStringTooLong(256)))))
     }
     switch waiting.method {
-    case .publish(let queue, _, let bytes): publish(waiting, queue: queue, bytes)
+    case .publish(let queue, _, let bytes): publish(waiting, to: "", key: queue, bytes)
+    case .publishToExchange(let key, _, let bytes):
+      publish(waiting, to: FanOutExchange.name, key: key, bytes)
+    case .deleteQueue: ask(.deleteQueue, waiting)
+    case .bind: ask(.bind, waiting)
     case .get: ask(.get, waiting)
     case .cancel: ask(.cancel, waiting)
     case .limitPrefetch: ask(.limitPrefetch, waiting)
@@ -111,11 +129,13 @@ extension RabbitMQMachine {
     }
   }
 
-  private mutating func publish(_ waiting: Waiting, queue: String, _ bytes: [UInt8]) {
+  private mutating func publish(
+    _ waiting: Waiting, to exchange: String, key: String, _ bytes: [UInt8]
+  ) {
     guard let operation = waiting.operation else { return }
     let tag = unconfirmed.append(
       token: UInt64(operation.rawValue), deadline: waiting.deadline,
-      fingerprint: .init(exchange: "", routingKey: queue, messageID: nil, body: bytes))
+      fingerprint: .init(exchange: exchange, routingKey: key, messageID: nil, body: bytes))
     note(waiting.deadline)
     tell(.written(operation, incarnation: incarnation, sequence: tag))
     actions.append(.send(waiting.method))
@@ -159,6 +179,8 @@ extension LineMethod {
     switch self {
     case .publish(let queue, _, _), .get(let queue, _), .consume(let queue, _, _, _):
       queue.utf8.count <= 255
+    case .publishToExchange(let name, _, _), .deleteQueue(let name): name.utf8.count <= 255
+    case .bind(let queue, let key): max(queue.utf8.count, key.utf8.count) <= 255
     case .declare(let declaration): declaration.queue.utf8.count <= 255
     default: true
     }

@@ -88,6 +88,8 @@ struct RabbitMQMachine: Sendable {
     case consume
     case cancel
     case declare
+    case deleteQueue
+    case bind
     case count
   }
 

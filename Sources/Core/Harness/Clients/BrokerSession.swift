@@ -33,6 +33,14 @@ package enum SessionCommand: Hashable, Sendable {
   case settle(incarnation: UInt32, tag: UInt64, multiple: Bool, kind: SettlementKind)
   /// Declare a durable queue of this kind, whose dead letters go to the named queue.
   case declare(OperationID, queue: QueuePlan, deadLetters: String?)
+  /// Declare a classic queue that does not survive its node.
+  case declareTransient(OperationID, queue: QueuePlan, isExclusive: Bool)
+  /// Delete a queue with its messages.
+  case delete(OperationID, queue: String)
+  /// Bind a queue to `FanOutExchange`.
+  case bind(OperationID, queue: String, key: String)
+  /// Publish to `FanOutExchange`: mandatory and confirmed.
+  case publishToExchange(OperationID, key: String, message: MessageID, bytes: Int)
   /// Ask what the broker counts in a queue that is there.
   case count(OperationID, queue: String)
   /// Start a consumer with a chosen tag and priority.
