@@ -7,7 +7,8 @@ public enum WorkloadCatalogue {
   public static let all: [any Workload.Type] = [
     QueueWorkload.self, RequeueWorkload.self, DeadLetterWorkload.self,
     SingleActiveConsumerWorkload.self, LockWorkload.self, TasksWorkload.self,
-    LinearizableWorkload.self, PushPollWorkload.self, ConsumerChurnWorkload.self,
+    LinearizableWorkload.self, PushPollWorkload.self,
+    FanOutWorkload.self, QueueChurnWorkload.self, ConsumerChurnWorkload.self,
   ]
 
   /// The workload with this name.

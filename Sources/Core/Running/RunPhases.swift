@@ -64,6 +64,7 @@ struct RunPhases: Sendable {
     if let complaint = try await awaitHealth() { warnings.append(complaint) }
     try await pool.enter(.drain)
     try await drain()
+    try await ChurnAudit(plan: plan, pool: pool, clock: clock, watch: executor.watch).wait()
     await readLogs()
     try await lookAtHarness()
     try await pool.enter(.done)

@@ -10,10 +10,13 @@ package enum PlannedPolicy {
   /// The keys that `definition` can set.
   package static let mirroringKeys = MirroringKeys.names.sorted()
 
-  /// A regular expression that matches `name` and nothing else.
+  /// A regular expression that matches `name` and nothing else, except the queues that are
+  /// churned with it as their template.
   package static func pattern(of name: String) -> String {
     let special = #"\.^$|()[]{}*+?-#"#
-    return "^" + name.map { special.contains($0) ? "\\\($0)" : "\($0)" }.joined() + "$"
+    let escaped: String = name.map { special.contains($0) ? "\\\($0)" : "\($0)" }.joined()
+    let churned = name.hasSuffix(QueueDescription.churnSuffix) ? #"(\.n[0-9]+\.[0-9]+)?"# : ""
+    return "^\(escaped)\(churned)$"
   }
 
   /// The whole policy of a queue: its own keys and, for a mirrored queue, those of its mirroring.

@@ -18,6 +18,8 @@ package final class ClientLoop {
   private var actions: [Interpreter.Action] = []
   private var isProcessing = false
   private var wake: Instant?
+  /// Nil unless the workload churns queues.
+  private var churn: ChurnLoop?
 
   /// A loop of these clients. Events of the history go to `sink`. `schedule` asks for a call of
   /// `tick` at an instant, in place of what it asked for before.
@@ -31,6 +33,10 @@ package final class ClientLoop {
     self.schedule = schedule
     interpreter = Interpreter(clients: clients, queues: queues)
     for client in clients {
+      if client.original != nil {
+        sessions.append(CopiedSession())
+        continue
+      }
       let id = client.description.id
       // A session may outlive the run by the time that its orderly close takes.
       let report: (SessionEvent) -> Void = { [weak self] in self?.post(.session(id, $0)) }
@@ -39,16 +45,23 @@ package final class ClientLoop {
       }
       sessions.append(added ?? connect(client.description, report))
     }
+    let churners = clients.flatMap(\.churners)
+    if !churners.isEmpty {
+      churn = ChurnLoop(churners, now: now, connect: connect, sink: sink)
+      churn?.onChange = { [weak self] in self?.scheduleWake() }
+    }
   }
 
   /// Opens all sessions.
   package func start() {
     for session in sessions { session.start() }
+    churn?.start()
   }
 
   /// Closes all sessions.
   package func stop() {
     for session in sessions { session.stop() }
+    churn?.stop()
   }
 
   /// The time has come for which `schedule` was called.
@@ -66,7 +79,9 @@ package final class ClientLoop {
 
   /// What the clients are at.
   package func snapshot(largestLag: Duration) -> Snapshot {
-    Snapshot(interpreter, now: now(), largestLag: largestLag)
+    var snapshot = Snapshot(interpreter, now: now(), largestLag: largestLag)
+    snapshot.unauditedQueues = churn?.unaudited ?? 0
+    return snapshot
   }
 
   private func process() {
@@ -83,9 +98,16 @@ package final class ClientLoop {
       }
       batch.removeAll(keepingCapacity: true)
       swap(&batch, &actions)
+      if let churn { churn.observe(input) }
     }
     isProcessing = false
-    guard let next = interpreter.nextWake else { return }
+    scheduleWake()
+  }
+
+  private func scheduleWake() {
+    var earliest = interpreter.nextWake
+    if let due = churn?.nextWake { earliest = min(earliest ?? due, due) }
+    guard let next = earliest else { return }
     if let wake, wake <= next { return }
     wake = next
     schedule(next)

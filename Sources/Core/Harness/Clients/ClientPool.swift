@@ -50,6 +50,8 @@ package struct Snapshot: Hashable, Sendable {
   package var refusal: String?
   /// By how much the pool was late at worst.
   package var largestLag: Duration
+  /// How many churned queues the audit after the drain has not finished.
+  package var unauditedQueues = 0
 
   /// What the clients of `interpreter` are at.
   package init(_ interpreter: Interpreter, now: Instant, largestLag: Duration) {

@@ -97,6 +97,11 @@ extension Interpreter {
       clients[index].published += 1
       let operation = invoke(.publish(message), by: index, due: due, at: now, into: &actions)
       clients[index].resender?.begin(operation, publishing: message, bytes: bytes)
+      if invokeCopies(of: message, due: due, at: now, into: &actions) {
+        let command = SessionCommand.publishToExchange(
+          operation, key: queue, message: message, bytes: bytes)
+        return actions.append(.submit(client.id, command))
+      }
       actions.append(
         .submit(
           client.id, .publish(operation, queue: queue, message: message, bytes: bytes)))

@@ -40,6 +40,7 @@ package struct Interpreter: Sendable {
 
   var clients: [Client]
   let queueNames: [String]
+  let fanOut: FanOutCopies?
   /// The phase that the run is in.
   package private(set) var phase: Phase = .setup
   private(set) var loadBegan: Instant = .zero
@@ -53,6 +54,7 @@ package struct Interpreter: Sendable {
   package init(clients: [ClientPlan], queues: [QueueDescription]) {
     self.clients = clients.map(Client.init)
     queueNames = queues.map(\.name)
+    fanOut = FanOutCopies(clients)
     progress = Progress(queues: queues.count)
   }
 
@@ -94,7 +96,12 @@ package struct Interpreter: Sendable {
   /// Takes an input and appends what is to be done.
   package mutating func receive(_ input: Input, at now: Instant, into actions: inout [Action]) {
     switch input {
-    case .session(let client, let event): receive(event, of: client, at: now, into: &actions)
+    case .session(let client, let event):
+      if let fanOut {
+        receive(event, of: client, copying: fanOut, at: now, into: &actions)
+      } else {
+        receive(event, of: client, at: now, into: &actions)
+      }
     case .observed(let event): record(event, at: now, into: &actions)
     case .phase(let phase): enter(phase, at: now, into: &actions)
     case .flush(let queues): flush(queues, into: &actions)

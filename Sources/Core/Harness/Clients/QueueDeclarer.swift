@@ -1,8 +1,8 @@
 package import Environment
 import Operations
 
-/// Declares the queues of a plan through one session, in order. A value without a session: the
-/// shell hands it what the session reports and does what it says.
+/// Declares the queues of a plan through one session, in order, and then their bindings. A value
+/// without a session: the shell hands it what the session reports and does what it says.
 ///
 /// A session that is lost begins again with the queue that was not accepted.
 package struct QueueDeclarer: Sendable {
@@ -44,6 +44,9 @@ package struct QueueDeclarer: Sendable {
         if code == 406, !queues[next].options.arguments.isEmpty { failure.kind = .rejected }
         return .fail(failure)
       }
+      if case .channelClosed(let code) = doubt, Refusal.isCertain(code), let bound = nextBound {
+        return .fail(refusal("the binding of \(bound.name) to \(FanOutExchange.name)", reason))
+      }
     case .completed(_, .accepted):
       next += 1
       return declaration
@@ -56,7 +59,17 @@ package struct QueueDeclarer: Sendable {
     SystemFailure(.unavailable, "the broker refused \(what): \(reason)")
   }
 
+  /// The queue to bind next; nil before all are declared and after all are bound.
+  private var nextBound: QueuePlan? {
+    guard next >= queues.count else { return nil }
+    return queues.filter { $0.options.fanOut != nil }.dropFirst(next - queues.count).first
+  }
+
   private var declaration: Step {
+    if let bound = nextBound, let first = bound.options.fanOut {
+      let key = queues[Int(first.rawValue)].name
+      return .submit(.bind(OperationID(UInt32(next)), queue: bound.name, key: key))
+    }
     guard next < queues.count else { return .finish }
     let queue = queues[next]
     let target = queue.options.deadLetters.map { queues[Int($0.rawValue)].name }

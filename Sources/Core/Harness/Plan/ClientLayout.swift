@@ -16,6 +16,14 @@ package struct ClientLayout: Sendable {
 
   package init(of plan: TestPlan, workload type: any Workload.Type) {
     let workload = type.init(seed: plan.seed, parameters: plan.workload.settings)
+    arrange(workload, for: plan)
+    clients.addFanOutCopies(for: plan.queues)
+    if let churning = workload as? any ChurningWorkload {
+      clients.addChurners(of: churning, in: plan)
+    }
+  }
+
+  private mutating func arrange(_ workload: any Workload, for plan: TestPlan) {
     let (nodes, queues) = (plan.nodes, plan.queueDescriptions)
     let traffic = plan.traffic
     let own = workload.clients(nodes: nodes, queues: queues)

@@ -107,6 +107,9 @@ public struct QueueOptions: Hashable, Sendable {
   public var deliveryLimit: Int
   /// The user's own arguments, with their `x-` prefix. They override Stoat's defaults.
   package var arguments = QueueSettings()
+  /// The queue whose name is the routing key that binds this one to `FanOutExchange`; nil if it is
+  /// not bound.
+  package var fanOut: QueueID?
 
   /// Options.
   public init(

@@ -107,7 +107,7 @@ extension QueueOptions {
   init(_ reader: JSONReader, queues: Int) throws(JSONError) {
     try reader.rejectUnknownMembers(allowed: [
       "message_ttl_ns", "dead_letters", "dead_letters_surely", "single_active_consumer",
-      "expiry_ns", "delivery_limit", "arguments",
+      "expiry_ns", "delivery_limit", "arguments", "fan_out",
     ])
     var target: QueueID?
     if let given = try reader.optional("dead_letters") {
@@ -119,6 +119,9 @@ extension QueueOptions {
       deadLettersSurely: reader.bool("dead_letters_surely"),
       singleActiveConsumer: reader.bool("single_active_consumer"),
       expiry: reader.duration("expiry_ns"), deliveryLimit: limit ?? 0)
+    if let given = try reader.optional("fan_out") {
+      fanOut = QueueID(try given.integer(in: 0...UInt32(queues - 1)))
+    }
     if let given = try reader.optional("arguments") { arguments = try QueueSettings(given) }
   }
 }

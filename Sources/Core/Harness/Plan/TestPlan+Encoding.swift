@@ -94,6 +94,7 @@ extension QueueOptions {
     if deliveryLimit > 0 {
       members.append(JSONMember("delivery_limit", .integer(Int64(deliveryLimit))))
     }
+    if let fanOut { members.append(JSONMember("fan_out", .integer(Int64(fanOut.rawValue)))) }
     if !arguments.isEmpty { members.append(JSONMember("arguments", arguments.json)) }
     return .object(members)
   }

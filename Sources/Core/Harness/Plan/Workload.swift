@@ -140,6 +140,10 @@ public struct ClientPlan: Sendable {
   package var acknowledgesAutomatically = false
   /// Whether it is a consumer that stays idle until the drain.
   package var consumesOnlyInDrain = false
+  /// The fan-out publisher whose publishes this client repeats in the history; see `FanOutCopies`.
+  package var original: ClientID?
+  /// The clients that churn queues beside this client's queue; they are not listed in a history.
+  package var churners: [ChurnPlan] = []
   /// Nil for a consumer that subscribes at the start, without a priority, and stays.
   package var lifecycle: ConsumerLifecycle?
 

@@ -3,6 +3,7 @@ import BrokerAdapter
 import Environment
 package import Harness
 package import Operations
+import Workloads
 
 /// What a simulated cluster is like.
 package struct SimulationSettings: Sendable {
@@ -35,6 +36,8 @@ package struct SimulationSettings: Sendable {
   let traffic: Traffic
   /// The queues that receive dead letters, and so may get a message twice.
   let deadLetterQueues: [QueueID]
+  /// How the history numbers the messages of bound queues; nil without fan-out.
+  let fanOut: FanOutCopies?
 
   /// The cluster of a plan. If the plan's faults were drawn, so are the sizes of all that nodes
   /// write and say, and how far apart they are.
@@ -46,6 +49,8 @@ package struct SimulationSettings: Sendable {
     mirroredQueues = plan.queues.filter { $0.kind == .mirrored }
     traffic = plan.traffic
     deadLetterQueues = plan.queues.compactMap(\.options.deadLetters)
+    let hasBindings = plan.queues.contains { $0.options.fanOut != nil }
+    fanOut = hasBindings ? FanOutCopies(plan.clients ?? []) : nil
     if !mirroredQueues.isEmpty {
       partitionHandling =
         NodeConfiguration.PartitionHandling(plan.cluster.partitionHandling) ?? .ignore

@@ -18,7 +18,7 @@ final class MirrorWatch {
   init(_ settings: SimulationSettings, nodes: [NodeID]) {
     self.settings = settings
     self.nodes = nodes
-    reader = ReplicaReader(nodes: nodes, seed: settings.seed)
+    reader = ReplicaReader(nodes: nodes, seed: settings.seed, fanOut: settings.fanOut)
     queues = settings.mirroredQueues.map { queue in
       let isRepeating =
         settings.traffic.resendsUnconfirmed || settings.deadLetterQueues.contains(queue.id)
@@ -47,12 +47,15 @@ final class MirrorWatch {
     let notices = process.ask { $0.takeMirrorNotices() }
     let reports = process.ask { $0.mirrorReports }
     for index in queues.indices {
-      let name = queues[index].queue.name
-      let events = notices.compactMap { $0.queue == name ? reader.event(of: $0) : nil }
+      let queue = queues[index].queue
+      let name = queue.name
+      let events = notices.compactMap {
+        $0.queue == name ? reader.event(of: $0, in: queue.id) : nil
+      }
       let view = reader.view(of: reports.first { $0.queue == name }, on: node)
       if events.isEmpty, view == queues[index].views[node] { continue }
       queues[index].observe(events, on: node, view: view, at: now) {
-        reader.contents(of: name, in: process)
+        reader.contents(of: queue, in: process)
       }
     }
   }
@@ -87,7 +90,7 @@ final class MirrorWatch {
     }
     let limit = detectionTime
     for index in queues.indices {
-      let name = queues[index].queue.name
+      let queue = queues[index].queue
       for node in nodes {
         guard let master = queues[index].master(ofSynchronised: node), areConnected(master, node),
           let ofMirror = process(node), let ofMaster = process(master)
@@ -95,8 +98,8 @@ final class MirrorWatch {
           queues[index].stopComparing(node)
           continue
         }
-        let mirrored = reader.contents(of: name, in: ofMirror)
-        let mastered = reader.contents(of: name, in: ofMaster)
+        let mirrored = reader.contents(of: queue, in: ofMirror)
+        let mastered = reader.contents(of: queue, in: ofMaster)
         queues[index].compare(
           mirror: (node, mirrored), master: (master, mastered), at: now, limit: limit)
       }

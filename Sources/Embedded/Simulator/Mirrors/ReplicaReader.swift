@@ -8,8 +8,10 @@ struct ReplicaReader {
   private let nodes: [NodeID]
   private let names: [String]
   private let body: MessageBody
+  private let fanOut: FanOutCopies?
 
-  init(nodes: [NodeID], seed: UInt64) {
+  init(nodes: [NodeID], seed: UInt64, fanOut: FanOutCopies? = nil) {
+    self.fanOut = fanOut
     self.nodes = nodes
     names = nodes.map(\.description)
     body = MessageBody(nonce: seed)
@@ -26,11 +28,11 @@ struct ReplicaReader {
       isSynchronised: report.synchronised.contains { self.node(named: $0) == node })
   }
 
-  func event(of notice: MirrorNotice) -> ReplicaEvent? {
+  func event(of notice: MirrorNotice, in queue: QueueID) -> ReplicaEvent? {
     switch notice.kind {
     case .joined(let holding): .joined(holding: holding)
-    case .enqueued(let bytes): .enqueued(message(in: bytes))
-    case .removed(let bytes): .removed(message(in: bytes))
+    case .enqueued(let bytes): .enqueued(message(in: bytes, of: queue))
+    case .removed(let bytes): .removed(message(in: bytes, of: queue))
     case .promoted(_, let candidates):
       .promoted(
         candidates: candidates.map { nodes[Int($0.node)] },
@@ -44,11 +46,14 @@ struct ReplicaReader {
     }
   }
 
-  func contents(of queue: String, in process: SimulatedProcess) -> [MessageID] {
-    process.ask { $0.mirroredBodies(of: queue) }.map { message(in: $0) }
+  func contents(of queue: QueuePlan, in process: SimulatedProcess) -> [MessageID] {
+    process.ask { $0.mirroredBodies(of: queue.name) }.map { message(in: $0, of: queue.id) }
   }
 
-  private func message(in bytes: [UInt8]) -> MessageID { body.decode(bytes).message }
+  private func message(in bytes: [UInt8], of queue: QueueID) -> MessageID {
+    let message = body.decode(bytes).message
+    return fanOut?.message(message, in: queue) ?? message
+  }
 
   private func node(named name: String) -> NodeID? {
     names.firstIndex(of: name).map { nodes[$0] }

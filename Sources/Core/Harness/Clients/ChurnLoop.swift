@@ -1,0 +1,85 @@
+import DequeModule
+import Environment
+import Operations
+
+/// The churning clients of a run and their sessions. It belongs to the thread of its `ClientLoop`.
+final class ChurnLoop {
+  private let now: () -> Instant
+  private let sink: (TimedEvent) -> Void
+  private var churners: [QueueChurner]
+  private var sessions: [any BrokerSession] = []
+  private var inbox = Deque<(index: Int, event: SessionEvent)>()
+  private var isProcessing = false
+  /// Called when `nextWake` may have changed.
+  var onChange: () -> Void = {}
+
+  init(
+    _ plans: [ChurnPlan], now: @escaping () -> Instant, connect: ClientLoop.Connect,
+    sink: @escaping (TimedEvent) -> Void
+  ) {
+    self.now = now
+    self.sink = sink
+    churners = plans.enumerated().map { QueueChurner($0.element, index: $0.offset) }
+    for index in churners.indices {
+      let report: (SessionEvent) -> Void = { [weak self] event in
+        self?.inbox.append((index: index, event: event))
+        self?.process()
+      }
+      sessions.append(connect(churners[index].description, report))
+    }
+  }
+
+  var nextWake: Instant? { churners.compactMap(\.nextWake).min() }
+
+  var unaudited: Int { churners.reduce(0) { $0 + $1.unaudited } }
+
+  func start() {
+    for session in sessions { session.start() }
+  }
+
+  func stop() {
+    for session in sessions { session.stop() }
+  }
+
+  /// Takes an input of the interpreter, after the interpreter has recorded it.
+  func observe(_ input: Interpreter.Input) {
+    switch input {
+    case .phase(let phase): tell(.phase(phase))
+    case .observed(let event): tell(event)
+    case .tick: process()
+    case .session, .flush: break
+    }
+  }
+
+  private func tell(_ event: Event) {
+    for index in churners.indices { churners[index].observe(event) }
+    process()
+  }
+
+  /// A session may report from within `submit`, so its events wait in the inbox.
+  private func process() {
+    if isProcessing { return }
+    isProcessing = true
+    repeat {
+      while let (index, event) = inbox.popFirst() {
+        let actions = churners[index].receive(event, at: now())
+        perform(actions, for: index)
+      }
+      for index in churners.indices {
+        let actions = churners[index].advance(at: now())
+        perform(actions, for: index)
+      }
+    } while !inbox.isEmpty
+    isProcessing = false
+    onChange()
+  }
+
+  private func perform(_ actions: [QueueChurner.Action], for index: Int) {
+    for action in actions {
+      switch action {
+      case .record(let event): sink(TimedEvent(at: now(), event))
+      case .submit(let command): sessions[index].submit(command)
+      }
+    }
+  }
+}

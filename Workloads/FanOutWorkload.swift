@@ -1,0 +1,69 @@
+public import Harness
+public import Operations
+
+/// Each publish goes through an exchange to several queues, and each queue has its own consumers.
+public struct FanOutWorkload: Workload {
+  /// The name on the command line.
+  public static let name = "fan-out"
+  /// One sentence for help.
+  public static let summary = "publish through an exchange to several queues; consume from each"
+  /// The parameters and their defaults.
+  public static let parameters =
+    Publishing.parameters + [
+      WorkloadParameter("bound-queues", 3, in: 2...16, "queues that each publish is routed to"),
+      WorkloadParameter("consumers-per-node", 1, in: 0...32, "consumers per node and bound queue"),
+      WorkloadParameter(
+        "prefetch", 10, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
+      WorkloadParameter(
+        "hold-ns", 80_000_000, in: 0...3_600_000_000_000,
+        "consumer processing time per message"),
+    ]
+
+  private let seed: UInt64
+  private let settings: WorkloadSettings
+
+  /// The workload with these parameters.
+  public init(seed: UInt64, parameters: WorkloadSettings) {
+    self.seed = seed
+    settings = parameters
+  }
+
+  /// The given queues, followed by the further queues that are bound with each one's routing key.
+  public static func queues(
+    _ queues: [QueuePlan], parameters: WorkloadSettings
+  ) -> [QueuePlan] {
+    var all = queues
+    for (index, queue) in queues.enumerated() {
+      all[index].options.fanOut = queue.id
+      for number in 1..<parameters["bound-queues"] {
+        var bound = all[index]
+        bound.id = QueueID(UInt32(all.count))
+        bound.name += ".bound-\(number + 1)"
+        all.append(bound)
+      }
+    }
+    return all
+  }
+
+  /// Consumers of every queue, and publishers for the first queue of each group. The plan's layout
+  /// adds the copies that stand for a publisher in the other queues.
+  public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
+    let publishing = Publishing(seed: seed, settings: settings)
+    let consumption = Consumption(
+      prefetch: Int(settings["prefetch"]), hold: .nanoseconds(settings["hold-ns"]))
+    let groups = queues.count / Int(settings["bound-queues"])
+    var roster = ClientRoster()
+    for (index, queue) in queues.enumerated() {
+      let publishers = index < groups ? settings["publishers-per-node"] : 0
+      for node in nodes {
+        roster.add(publishers, .publisher, on: node, of: queue.id) {
+          publishing.behaviour(of: $0)
+        }
+        roster.add(settings["consumers-per-node"], .consumer, on: node, of: queue.id) { _ in
+          .consume(consumption)
+        }
+      }
+    }
+    return roster.clients
+  }
+}
