@@ -49,7 +49,7 @@ class Session:
 
 
 class Operation:
-    """A get, take, drain or consumer."""
+    """A get, take, drain, consume or cancel."""
 
     def __init__(self, event, order):
         self.action, self.queue, self.client = event["action"], event["queue"], event["client"]
@@ -57,6 +57,7 @@ class Operation:
         self.session = self.written = self.ended = None
         self.outcome = "info"
         self.answer = None
+        self.is_cancelled = False
 
 
 class History:
@@ -95,7 +96,8 @@ class History:
             operation = self.messages[event["message"]] = Message(event, order)
         else:
             operation = Operation(event, order)
-            self.operations.append(operation)
+            if operation.action != "cancel":
+                self.operations.append(operation)
         self._by_id[event["op"]] = operation
 
     def _written(self, event, order):
@@ -107,6 +109,9 @@ class History:
                 self.sessions[event["session"]].waiting[event["sequence"]] = operation
         elif operation.action == "consume":
             self.sessions[event["session"]].consumers.append(operation)
+        elif operation.action == "cancel":
+            for consumer in self.sessions[event["session"]].consumers[-1:]:
+                consumer.is_cancelled = True
 
     def _completed(self, event, order):
         operation = self._by_id[event["op"]]

@@ -113,7 +113,8 @@ def _hidden(history, queue, disturbed):
         if operation.action == "consume":
             session = history.sessions.get(operation.session)
             lived = history.is_whole and session is not None and session.lost is None
-            since = max(operation.invoked, disturbed) if lived else operation.invoked
+            saw_all = lived and not operation.is_cancelled
+            since = max(operation.invoked, disturbed) if saw_all else operation.invoked
             steps.append((since, operation.prefetch or FOREVER))
         elif operation.outcome == "info":
             steps.append((operation.invoked, FOREVER if operation.action == "drain" else 1))

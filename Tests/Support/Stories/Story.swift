@@ -41,7 +41,7 @@ struct Story {
   /// Who judges a story: all that a few pushed deliveries put to the test.
   static let checkers = CheckerSuite.all.filter { checker in
     checker != LinearizableQueueChecker.self && checker != Redelivery.self
-      && checker != Promotion.self
+      && checker != Promotion.self && checker != SingleActive.self
   }
   /// What they can judge of the queues of `header`.
   static let guarantees = Guarantee.allCases.filter { guarantee in

@@ -15,7 +15,7 @@ package struct CheckerSuite: Sendable {
     Ledger.self, EventualDrain.self, LinearizableQueueChecker.self, ConfirmProtocol.self,
     DeliveryProtocol.self,
     Prefetch.self, Availability.self, LogPatterns.self,
-    Redelivery.self, ReplicaAgreement.self, Promotion.self, Orphans.self,
+    Redelivery.self, ReplicaAgreement.self, Promotion.self, Orphans.self, SingleActive.self,
     QueueLifecycle.self,
   ]
 

@@ -47,6 +47,7 @@ package struct HistoryJudge: Sendable {
     plan.criteria.deliveryLimitedQueues = plan.queues
       .filter { $0.options.deliveryLimit > 0 || $0.dropPolicy.deliveryLimit != nil }.map(\.id)
     plan.criteria.allowances = plan.queueAllowances
+    plan.criteria.singleActiveQueues = plan.queues.filter(\.options.singleActiveConsumer).map(\.id)
     self.plan = plan
     self.isPlanKnown = isPlanKnown
     self.requirementsIfCalm = requirementsIfCalm

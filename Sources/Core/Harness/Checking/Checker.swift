@@ -52,6 +52,8 @@ public struct Criteria: Hashable, Sendable {
   public var deliveryLimitedQueues: [QueueID] = []
   /// The losses and duplicates that policies and client choices allow. Not stored either.
   package var allowances: [QueueAllowance] = []
+  /// The queues that were declared with a single active consumer. Not stored either.
+  package var singleActiveQueues: [QueueID] = []
 
   /// Criteria.
   public init(
