@@ -15,6 +15,11 @@ struct ScriptedNode {
   var lives = 1
   /// It goes on as the next version.
   var isUpgraded = false
+  var hasNewFlag = false
+  var isDrained = false
+  /// It was removed from the cluster and has not been reset.
+  var isForgotten = false
+  var alarms: [ResourceAlarm] = []
 
   var serves: Bool { isUp && !isBooting && !isSuspended }
 }
@@ -214,6 +219,7 @@ final class ScriptedCluster {
   /// Confirms what all replicas that count have.
   func confirm(_ queue: ScriptedQueue, _ copy: QueueCopy) {
     guard let leader = copy.leader, state(leader).serves, !copy.pending.isEmpty else { return }
+    if nodes.contains(where: { !state($0).alarms.isEmpty }) { return }
     let isReplicated =
       switch queue.kind {
       case .plain: true
