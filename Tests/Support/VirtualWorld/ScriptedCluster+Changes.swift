@@ -24,6 +24,8 @@ extension ScriptedCluster {
     guard state(node).isUp else { return }
     states[node]?.isUp = false
     states[node]?.isSuspended = false
+    states[node]?.isDrained = false
+    states[node]?.alarms = []
     // Who restarts has forgotten what it held against others.
     partitioned.removeAll { $0.contains(node) }
     for queue in queues where queue.kind == .plain {
