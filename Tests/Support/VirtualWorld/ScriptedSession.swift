@@ -47,7 +47,7 @@ final class ScriptedSession: BrokerSession {
     cluster.executor.schedule(at: cluster.executor.now + Self.latency) { [self] in
       if isStopped || isOpen { return }
       guard cluster.state(node).serves, !cluster.clientsAreCut(from: node),
-        !cluster.script.unreachable.contains(node)
+        !cluster.script.unreachable.contains(node), !cluster.state(node).isDrained
       else {
         report(.attemptFailed(reason: "\(node) does not answer"))
         return retry()
