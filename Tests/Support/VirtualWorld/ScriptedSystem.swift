@@ -164,7 +164,7 @@ extension ScriptedSystem: ProcessFaults, HostFaults {
   }
   /// Whether the node serves clients.
   package func acceptsClients(_ node: NodeID) async -> Bool {
-    cluster.state(node).serves && !hasPausedItself(node)
+    cluster.state(node).serves && !cluster.state(node).isDrained && !hasPausedItself(node)
   }
 
   /// Whether the node serves nobody although it answers.
