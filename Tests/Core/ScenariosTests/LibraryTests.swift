@@ -18,7 +18,8 @@ import Workloads
         "kill-host", "one-way", "slow-links",
         "halves-5", "bridge-5", "ring-5", "reset-clients", "cut-clients", "transfer-leader",
         "mirrors-under-load", "named-mirrors", "flapping", "flapping-elections",
-        "leader-change-while-down", "many-consumers",
+        "leader-change-while-down", "many-consumers", "maintenance", "membership", "alarms",
+        "replace-node", "node-lost",
       ])
     for name in names { #expect(ScenarioLibrary.named(name)?.name == name) }
     #expect(ScenarioLibrary.named("nothing") == nil)
