@@ -39,7 +39,7 @@ install: build
 
 # Tests that start processes run one at a time within a lane, because exit tests cannot stand other
 # children in their process. There are two lanes: with more, RabbitMQ boots time out on two cores.
-PROCESS_TESTS = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Systems|Relays|Cluster|Clients|CommandLine|Liar|StoatCLI)Tests\.
+PROCESS_TESTS = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Systems|Relays|FaultyDisk|Cluster|Clients|CommandLine|Liar|StoatCLI)Tests\.
 SECOND_LANE = ^(CommandLine|Hosts|Relays)Tests\.
 test: test-build
 	@scripts/test/all '$(PROCESS_TESTS)' '$(SECOND_LANE)'
@@ -64,6 +64,7 @@ soak: test-build
 	scripts/soak/clients
 	scripts/soak/losing
 	scripts/soak/scenarios
+	scripts/soak/disks
 	scripts/soak/heal
 	scripts/soak/hosts
 	scripts/soak/install

@@ -87,6 +87,9 @@ let targets: [Target] = [
     name: "CCrypto", path: "Sources/Base/C/CCrypto", pkgConfig: "libcrypto",
     providers: [.apt(["libssl-dev"])]),
   .systemLibrary(
+    name: "CFuse", path: "Sources/Base/C/CFuse", pkgConfig: "fuse3",
+    providers: [.apt(["libfuse3-dev"])]),
+  .systemLibrary(
     name: "CLibSSH", path: "Sources/Base/C/CLibSSH", pkgConfig: "libssh",
     providers: [.apt(["libssh-dev"])]),
   .systemLibrary(
@@ -139,6 +142,10 @@ let targets: [Target] = [
   module(.shell, "Sources/Cluster/Hosts", ["CLinux", "Environment", "Locks"]),
   module(.shell, "Sources/Cluster/Sockets", ["CLinux", "Environment", "Hosts"]),
   module(.shell, "Sources/Cluster/Relays", ["CLinux", "Environment", "Hosts", "Sockets"]),
+  module(.pure, "Sources/Cluster/DiskControl"),
+  module(
+    .shell, "Sources/Cluster/FaultyDisk",
+    ["CFuse", "CLinux", "Environment", "Locks", "Hosts", "Sockets", "DiskControl"]),
   module(.shell, "Sources/Cluster/Agent", ["Environment", "Locks", "Hosts"]),
   module(
     .shell, "Sources/Cluster/SSH",
@@ -244,7 +251,9 @@ let targets: [Target] = [
     name: "stoat", dependencies: ["StoatCLI"], path: "Sources/App/stoat", swiftSettings: strict),
   .executableTarget(
     name: "stoat-node",
-    dependencies: ["CNode", "Environment", "Sockets", "Relays", "Agent", "Broker", "BrokerServer"],
+    dependencies: [
+      "CNode", "Environment", "Sockets", "Relays", "FaultyDisk", "Agent", "Broker", "BrokerServer",
+    ],
     path: "Sources/App/Node", swiftSettings: strict,
     // No test depends on it: the flag would link the tests like that.
     linkerSettings: isSanitized ? [] : [.unsafeFlags(["-static-executable"])]),
@@ -305,6 +314,9 @@ let targets: [Target] = [
   tests(
     "Tests/Cluster/RelaysTests", ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays"],
     optimized: true),
+  tests(
+    "Tests/Cluster/FaultyDiskTests",
+    ["CLinux", "Environment", "Hosts", "DiskControl", "TestSupport"], optimized: true),
   tests(
     "Tests/Cluster/AgentTests", ["Environment", "Locks", "Hosts", "Agent", "TestSupport"],
     optimized: true),
