@@ -2,7 +2,7 @@ package import Broker
 package import BrokerControl
 import BrokerServer
 package import Environment
-package import Harness
+import Harness
 package import Operations
 import Systems
 

@@ -90,6 +90,17 @@ extension SystemSpec {
     }
   }
 
+  /// Throws if the plan has a fault that does not apply to the embedded broker, real or simulated.
+  package func checkEmbeddedFaults(of plan: TestPlan) throws {
+    guard broker == .embedded || broker == .simulated,
+      let step = plan.schedule.steps.first(where: { $0.fault.kind == .enableFeatureFlags })
+    else { return }
+    throw CommandFailure(
+      ExitStatus.usage,
+      "step \(step.id) is enable-feature-flags, but the embedded broker has no feature flags: "
+        + "remove the step, or test RabbitMQ")
+  }
+
   private static let needsNetem = CommandFailure(
     ExitStatus.unavailable,
     "the scenario drops, duplicates or reorders packets, which needs hosts with netem: give a "
@@ -100,6 +111,7 @@ extension SystemSpec {
 
   private func checkOptions(for plan: TestPlan) throws {
     try checkConfiguration(of: plan)
+    try checkEmbeddedFaults(of: plan)
     if broker == .attached { try checkAttached(plan) }
     if client != .stoat, plan.clients?.contains(where: { $0.connectionOwner != nil }) == true {
       throw CommandFailure(

@@ -129,6 +129,7 @@ struct Simulate: AsyncParsableCommand {
     if compare { options.comparePolicies() }
     var system = SystemSpec(.simulated)
     try system.checkConfiguration(of: options.plan())
+    try system.checkEmbeddedFaults(of: options.plan())
     system.plantedBugs = bugs
     if let loseDisk {
       let nodes = options.plan().nodes

@@ -1,7 +1,7 @@
 package import Broker
 package import BrokerControl
 package import Environment
-package import Harness
+import Harness
 package import Operations
 
 extension SimulatedSystem: ControlledBroker {
