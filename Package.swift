@@ -355,7 +355,7 @@ let targets: [Target] = [
     "Tests/Embedded/EmbeddedClusterTests",
     [
       "Environment", "Operations", "Harness", "AMQP", "Hosts", "Sockets", "Systems", "Broker",
-      "BrokerAdapter", "EmbeddedCluster", "TestSupport",
+      "BrokerAdapter", "BrokerControl", "EmbeddedCluster", "TestSupport",
     ]),
   tests(
     "Tests/Embedded/SimulatorTests",

@@ -13,6 +13,9 @@ import Testing
     ControlRequest.queues(nil), .queues(["a", "b"]), .cluster, .shutDown,
     .transferLeader(queue: "q", to: "n2"), .policies, .setPolicy(policy), .clearPolicy("p"),
     .clusterStatus, .syncQueue("q"), .cancelSyncQueue("q"),
+    .operate(.setMember(node: "n2", queues: ["a", "b"], isMember: false)),
+    .operate(.forgetNode("n3")), .operate(.voters(queue: "q")), .operate(.setDrained(true)),
+    .operate(.setAlarm(.disk, isRaised: true)), .operate(.status),
   ])
   func `requests come back`(_ request: ControlRequest) throws {
     let text = request.json.text()
@@ -21,7 +24,9 @@ import Testing
 
   @Test(arguments: [
     ControlAnswer.cluster(running: ["n1"]), .done, .refused("why"), .queues([]),
-    .policies([policy]),
+    .policies([policy]), .voters(["n1", "n3"]),
+    .operatorStatus(
+      OperatorStatus(members: ["n1"], isDrained: true, acceptsClients: false, alarms: [.memory])),
     .queues([
       QueueReport(
         name: "q", type: .quorum, leader: nil, members: ["n1", "n2"],

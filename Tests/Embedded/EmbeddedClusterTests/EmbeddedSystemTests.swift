@@ -1,4 +1,5 @@
 import AMQP
+import BrokerControl
 import EmbeddedCluster
 import Environment
 import Harness
@@ -57,6 +58,24 @@ import Testing
     #expect(await system.stop() == [])
   }
 
+  /// Applies and undoes operator faults on a node that does not lead the queue.
+  private func operate(on node: NodeID, of system: EmbeddedSystem) async throws {
+    let peer = system.nodes[0]
+    let others: [NodeID]? = system.nodes.filter { $0 != node }
+    let all: [NodeID]? = system.nodes
+    try await system.removeMember(node, from: ["q"], via: peer)
+    #expect(try await eventually { try await system.members(of: ["q"], via: peer) == [others] })
+    try await system.addMember(node, to: ["q"], via: peer)
+    #expect(try await eventually { try await system.members(of: ["q"], via: peer) == [all] })
+    try await system.drain(node)
+    #expect(try await system.maintenanceStatus(of: node).isListening == false)
+    try await system.revive(node)
+    try await system.raise(.disk, on: node)
+    #expect(try await system.alarms(on: node) == [.disk])
+    try await system.clear(.disk, on: node)
+    #expect(try await system.alarms(on: node) == [])
+  }
+
   private func endure(_ system: EmbeddedSystem) async throws {
     let nodes = system.nodes
     let publisher = try client(of: nodes[0], system)
@@ -66,6 +85,8 @@ import Testing
     let message = ChannelOperation.publish(Publication(routingKey: "q", body: [1]))
     #expect(try await publisher.perform(message) == .ok(.confirmed))
     #expect(try await state(system, on: nodes[2])?.leader == nodes[0])
+
+    try await operate(on: nodes[2], of: system)
 
     try await system.transferLeader(of: Self.quorum, to: nodes[1])
     #expect(try await eventually { try await state(system, on: nodes[2])?.leader == nodes[1] })

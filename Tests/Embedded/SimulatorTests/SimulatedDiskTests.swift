@@ -29,6 +29,18 @@ import Testing
     #expect(disk.files == [SimulatedDisk.File(number: 1, bytes: [1, 2])])
   }
 
+  @Test func droppingUnsyncedDataCountsItsBytes() {
+    var disk = SimulatedDisk()
+    disk.create(1)
+    disk.write([1, 2], at: place(0))
+    disk.syncAll()
+    disk.write([3, 4, 5], at: place(2))
+    #expect(disk.hasUnsyncedData)
+    let dropped = disk.dropUnsynced()
+    #expect(dropped == 3)
+    #expect(disk.files == [SimulatedDisk.File(number: 1, bytes: [1, 2])])
+  }
+
   @Test func aLossOfPowerSparesWhatWasSyncedAndDrawsTheRest() {
     var left: Set<[UInt8]> = []
     for seed in 0..<2_000 as Range<UInt64> {

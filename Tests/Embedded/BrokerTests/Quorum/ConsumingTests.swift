@@ -123,6 +123,41 @@ struct QuorumConsumingTests {
     #expect(bench.queue.active == getter)
   }
 
+  @Test("An outranked active consumer gets no more, and is replaced once it holds nothing")
+  func singleActiveByPriority() {
+    var bench = QuorumBench(single: true)
+    bench.perform(.activateByPriority)
+    bench.consume(first)
+    bench.publish(1, 2)
+    #expect(bench.consume(second, priority: 1) == [.consuming(second)])
+    #expect(bench.publish(3).deliveries == [])
+    #expect(bench.perform(.settle(first, 1...1)) == [])
+    let takeover = bench.perform(.giveBack(first, 2...2))
+    #expect(takeover.first == .activated(second))
+    #expect(takeover.deliveries == [Handed(second, 1, 3), Handed(second, 2, 2, returns: 1)])
+    bench.perform(.cancel(second))
+    #expect(bench.queue.active == first)
+  }
+
+  @Test("The active consumer resumes if the one that outranked it leaves before the takeover")
+  func singleActiveResumes() {
+    var bench = QuorumBench(single: true)
+    bench.perform(.activateByPriority)
+    bench.consume(first)
+    bench.publish(1)
+    bench.consume(second, priority: 1)
+    bench.publish(2)
+    #expect(bench.perform(.cancel(second)).deliveries == [Handed(first, 2, 2)])
+  }
+
+  @Test("A log without activateByPriority replays in the order of arrival")
+  func singleActiveInEarlierLogs() {
+    var bench = QuorumBench(single: true)
+    bench.consume(first)
+    bench.consume(second, priority: 1)
+    #expect(bench.publish(1).deliveries == [Handed(first, 1, 1)])
+  }
+
   @Test("An active consumer whose node was away goes to the back of the reserve")
   func singleActiveNodeDown() {
     var bench = QuorumBench(single: true)
