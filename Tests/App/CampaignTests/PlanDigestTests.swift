@@ -50,7 +50,9 @@ import Workloads
   }
 
   /// Rows are never changed: faults that came later are known by a scenario of their own.
-  private static let storedKinds = Set(FaultKind.allCases).subtracting([.upgrade])
+  private static let storedKinds = Set(FaultKind.allCases.prefix { $0 != .powerLoss }).subtracting([
+    .upgrade
+  ])
 
   @Test func everyStepIsKnown() throws {
     let scenario = try Scenario(yaml: StoredPlan.scenario, file: "every-step.yaml")

@@ -84,7 +84,7 @@ import Testing
       (["plan", "--schedule", "nothing.yaml"], "nothing.yaml"),
       (["plan", "--schedule", "halves-5", "--nodes", "1"], "needs at least 2 nodes, not 1"),
       (
-        ["plan", "--schedule", "transfer-leader", "--kinds", "quorum"],
+        ["plan", "--schedule", "mirrors-under-load", "--kinds", "quorum"],
         "add mirrored to --kinds"
       ),
       (["plan", "--set", "hold=80"], "such as 80s or 80ms, not \"80\""),

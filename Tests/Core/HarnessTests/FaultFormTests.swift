@@ -37,23 +37,27 @@ import Testing
 
   @Test func theRowsSayWhatEachKindNeeds() {
     let aims = Dictionary(grouping: FaultKind.allCases) { $0.form.aim }
-    #expect(aims[.nobody] == [.ring, .heal, .setMirroring, .synchronise])
-    #expect(aims[.part] == [.isolate, .bridge, .oneWay, .oneWayStream, .slowLinks])
-    #expect(aims[.one] == [.transferLeader])
+    #expect(aims[.nobody] == [.ring, .heal, .setMirroring, .synchronise, .enableFeatureFlags])
+    #expect(
+      aims[.part] == [.isolate, .bridge, .oneWay, .oneWayStream, .slowLinks, .wipe, .killForever])
+    #expect(aims[.one] == [.transferLeader, .addMember, .removeMember, .replaceNode])
+    #expect(aims[.pair] == [.cutLink])
     let ends = Dictionary(grouping: FaultKind.allCases) { $0.endedBy }
     #expect(
       ends[.heal] == [
-        .isolate, .bridge, .ring, .oneWay, .oneWayStream, .cutClients, .slowLinks,
+        .isolate, .bridge, .ring, .oneWay, .oneWayStream, .cutClients, .slowLinks, .slowDisk,
+        .diskFull, .diskError, .memoryAlarm, .diskAlarm, .cutLink,
       ])
-    #expect(ends[.start] == [.kill, .killHost, .stop])
+    #expect(ends[.start] == [.kill, .killHost, .stop, .powerLoss, .wipe])
+    #expect(ends[.revive] == [.drain])
     #expect(ends[.resume] == [.pause])
-    #expect(FaultKind.allCases.filter(\.isRestoring) == [.heal, .start, .resume])
+    #expect(FaultKind.allCases.filter(\.isRestoring) == [.heal, .start, .resume, .revive])
     #expect(
       FaultKind.allCases.filter { $0.form.queues == [.mirrored] }
         == [.setMirroring, .synchronise])
     #expect(
       FaultKind.allCases.filter { $0.form.fewestNodes > 1 }.map(\.form.fewestNodes)
-        == [2, 3, 4, 2, 2, 2])
+        == [2, 3, 4, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2])
     #expect(Set(FaultKind.allCases.flatMap(\.form.tries)) == Set(Trouble.allCases))
   }
 
@@ -73,7 +77,10 @@ import Testing
         #expect(try comesBack(Occasion.unconfirmed(kind, count: count)))
       }
     }
-    for target in [FaultTarget.random, .minority, .half, .all] { #expect(try comesBack(target)) }
+    for target in [FaultTarget.random, .minority, .half, .all, .trigger] {
+      #expect(try comesBack(target))
+    }
+    for milestone in Milestone.allCases { #expect(try comesBack(Occasion.milestone(milestone))) }
     for number in [1, 9] as [UInt32] { #expect(try comesBack(FaultTarget.node(NodeID(number)))) }
     for number in [0, 99] as [UInt32] {
       #expect(try comesBack(FaultTarget.sameAs(FaultID(number))))
@@ -84,7 +91,10 @@ import Testing
   @Test(
     arguments: [
       ([:], "x: found an object, expected nodes, leader_of, mirror_of, oldest_mirror_of, node or "),
-      (["nodes": "most"], "x.nodes: found \"most\", expected random, minority, half or all"),
+      (
+        ["nodes": "most"],
+        "x.nodes: found \"most\", expected random, minority, half, all or trigger"
+      ),
       (["nodes": 3], "x.nodes: found 3, expected a string"),
       (["node": 4], "x.node: found 4, expected a whole number from 1 to 3"),
       (["leader_of": "queue"], "x.leader_of: found \"queue\", expected one of plain, "),
@@ -100,7 +110,7 @@ import Testing
 
   @Test(
     arguments: [
-      ([:], 2, "expected leader_change, unsynchronised, unconfirmed or proved"),
+      ([:], 2, "expected leader_change, unsynchronised, unconfirmed, proved or milestone"),
       (["unconfirmed": "plain"], 2, "x.count: missing required key"),
       (
         ["unconfirmed": "plain", "count": 0], 2, "x.count: found 0, expected a whole number from 1"

@@ -20,6 +20,14 @@ import Testing
     .pause(.leader(.plain)),
     .resume(.sameAs(FaultID(2))), .setMirroring(mirroring), .synchronise,
     .transferLeader(.quorum, .node(NodeID(3))),
+    .powerLoss(.all, FaultOptions().setting(.unsynced, to: UnsyncedData.tear)),
+    .slowDisk(.random, FaultOptions().setting(.writeDelay, to: Duration.milliseconds(5))),
+    .diskFull(.random),
+    .diskError(.random, FaultOptions().setting(.operations, to: [DiskOperation.read])),
+    .memoryAlarm(.all), .diskAlarm(.half), .wipe(.trigger), .addMember(.random),
+    .removeMember(.random), .replaceNode(.random), .drain(.random), .revive(.all),
+    .enableFeatureFlags, .killForever(.minority), .resetLinks(.all),
+    .cutLink(.list([.node(NodeID(1)), .node(NodeID(2))])),
   ]
   private static let triggers: [Trigger] = [
     .at(.seconds(3)),
@@ -27,6 +35,7 @@ import Testing
     .on(.unsynchronised(.mirrored), delay: .zero, bound: .seconds(30)),
     .on(.unconfirmed(.quorum, count: 100), delay: .zero, bound: .seconds(5)),
     .on(.proved(FaultID(0)), delay: .milliseconds(1), bound: .seconds(9)),
+    .on(.milestone(.snapshotInstalled), delay: .zero, bound: .seconds(9)),
   ]
 
   private var plan: TestPlan {

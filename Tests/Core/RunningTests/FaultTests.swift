@@ -36,6 +36,8 @@ import VirtualWorld
     Case(fault: .heal(nil), before: [.partition(.isolate(n2))], method: "open"),
     Case(fault: .heal(FaultID(0)), before: [.slowLinks(n2, slow)], method: "smooth"),
     Case(fault: .resetClients(n2), method: "resetClients"),
+    Case(fault: .resetLinks(n2), method: "resetPeers"),
+    Case(fault: .cutLink(.list([.node(NodeID(1)), n2])), method: "cut"),
     Case(fault: .kill(n2), method: "kill"),
     Case(fault: .killHost(n2), method: "killHost"),
     Case(fault: .stop(n2), method: "shutDown"),

@@ -159,7 +159,11 @@ import YAMLDocuments
       ),
       ("at: 1s, fault: set-mirroring", "scenario.steps[1].mirroring: missing"),
       ("at: 1s, fault: set-mirroring, mirroring: {replicas: 4}", "from 0 to 3"),
-      ("at: 1s, fault: transfer-leader, target: n1", "scenario.steps[1].queues: missing"),
+      ("at: 1s, fault: cut-link, target: [n1, half]", "expected two nodes for cut-link"),
+      ("at: 1s, fault: kill, target: trigger", "trigger requires when"),
+      ("at: 1s, fault: disk-full, target: n1, sync-delay: 1s", "disk-full has no sync-delay"),
+      ("at: 1s, fault: slow-disk, target: n1, sync-delay: 2m", "expected at most"),
+      ("at: 1s, fault: power-loss, target: n1, unsynced: torn", "expected drop or tear"),
       ("at: 1s, fault: transfer-leader, queues: plain, target: n1", "expected mirrored or quorum"),
       ("at: 1s, fault: transfer-leader, queues: quorum, target: half", "expected one node"),
       ("at: 1s, fault: kill, target: n1, wait: 3s", "scenario.steps[1].wait: found an unknown"),
@@ -176,7 +180,7 @@ import YAMLDocuments
         ["after: 1s, fault: synchronise"],
         "expected no such key here: the first step has no previous step"
       ),
-      (["at: 1s, fault: heal"], "expected an earlier partition or slow-links step"),
+      (["at: 1s, fault: heal"], "expected an earlier link fault, disk fault or alarm"),
       (["at: 1s, fault: kill, target: step 0"], "expected an earlier step: there is none"),
       (["when: step 0 proved, within: 1s, fault: synchronise"], "an earlier step: there is none"),
       (
@@ -185,7 +189,7 @@ import YAMLDocuments
       ),
       (
         ["at: 1s, fault: kill, target: n1", "after: 1s, fault: heal, step: 0"],
-        "step 0 is neither"
+        "heal does not end step 0"
       ),
       (
         [

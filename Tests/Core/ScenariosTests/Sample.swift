@@ -28,10 +28,13 @@ enum Sample {
 
   /// A fault of this kind with what it needs.
   static func fault(_ kind: FaultKind) -> String {
-    let target = kind.form.aim == .nobody ? "" : ", target: n2"
+    let target = kind.form.aim == .nobody ? "" : ", target: \(Self.target(of: kind))"
     guard let parameter = kind.form.parameter else { return "fault: \(kind.rawValue)\(target)" }
     return "fault: \(kind.rawValue)\(target), \(parameter.rawValue): \(value(of: parameter))"
   }
+
+  /// A target that suits a fault of this kind.
+  static func target(of kind: FaultKind) -> String { kind.form.aim == .pair ? "[n1, n2]" : "n2" }
 
   /// A value of a parameter.
   static func value(of parameter: FaultParameter.Kind) -> String {

@@ -58,6 +58,10 @@ import YAMLDocuments
       Sample.text(["at: 1s, fault: kill, target: mirror of plain"]),
       Sample.text(["at: 1s, fault: kill, target: leader of"]),
       Sample.text(["at: 1s, fault: isolate, target: all"]),
+      Sample.text(["at: 1s, fault: cut-link, target: n1"]),
+      Sample.text(["at: 1s, fault: kill, target: n1, unsynced: tear"]),
+      Sample.text(["at: 1s, fault: power-loss, target: n1, unsynced: keep"]),
+      Sample.text(["at: 1s, fault: disk-error, target: n1, operations: []"]),
       Sample.text(["at: 1s, fault: transfer-leader, queues: quorum, target: half"]),
       Sample.text(["at: 1s, fault: transfer-leader, queues: plain, target: n1"]),
       Sample.text(["at: 1s, fault: slow-links, target: n1, conditions: {}"]),
@@ -77,7 +81,7 @@ import YAMLDocuments
     var accepted = 0
     for choice in 0..<(2 << FaultParameter.Kind.allCases.count) {
       var step = "after: 1s, fault: \(kind.rawValue)"
-      if choice & 1 == 1 { step += ", target: n2" }
+      if choice & 1 == 1 { step += ", target: \(Sample.target(of: kind))" }
       for (bit, parameter) in FaultParameter.Kind.allCases.enumerated()
       where choice >> (bit + 1) & 1 == 1 {
         step += ", \(parameter.rawValue): \(Sample.value(of: parameter))"
@@ -86,13 +90,13 @@ import YAMLDocuments
       #expect(try isValid(text) == isReadable(text), "\(step)")
       if isReadable(text) { accepted += 1 }
     }
-    #expect(accepted == (kind == .heal ? 2 : 1))
+    #expect(accepted == (kind == .heal || kind == .transferLeader ? 2 : 1))
   }
 
   @Test func targetsAndOccasionsAreThoseOfTheReader() throws {
     for target in FaultTarget.examples() + ["n3", "n0", "step 9", "leader of classic", "most"] {
       let text = Sample.text([Sample.cut, "at: 1s, fault: kill, target: '\(target)'"])
-      let refersAhead = target == "step 9"
+      let refersAhead = target == "step 9" || target == "trigger"
       #expect(try isValid(text) == (isReadable(text) || refersAhead), "\(target)")
     }
     for occasion in Occasion.examples(like: "0") + Occasion.examples(like: "7") + ["", "x"] {

@@ -67,6 +67,7 @@ final class ScriptedCluster {
   /// How many bytes wait in cut ways, in words of the probe.
   var passed: [LinkWay: Int] = [:]
   var resets: [NodeID: Int] = [:]
+  var peerResets: [NodeID: Int] = [:]
   /// Mirrors that lack something.
   var unsynchronised: Set<NodeID> = []
   /// Somebody has asked for the mirrors to be brought up to date.

@@ -1,4 +1,3 @@
-import Configurations
 import Harness
 
 /// A long poll of a node's boot state and of Ra's counters for some quorum queues.

@@ -1,0 +1,17 @@
+package import Environment
+package import Harness
+package import Operations
+
+extension ScriptedSystem: PeerResets {
+  /// Resets one connection to each peer.
+  package func resetPeers(of nodes: [NodeID]) async throws(SystemFailure) {
+    try act("resetPeers") { cluster in
+      for node in nodes { cluster.peerResets[node, default: 0] += cluster.nodes.count - 1 }
+    }
+  }
+
+  /// How many connections to peers were reset.
+  package func peerResets(of node: NodeID) async throws(SystemFailure) -> Int {
+    cluster.peerResets[node] ?? 0
+  }
+}
