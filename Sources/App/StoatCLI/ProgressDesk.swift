@@ -148,7 +148,7 @@ final class ProgressDesk: Sendable {
       state.writer.message("\(broker.node.map(\.description) ?? ""): \(broker.displayDetail)")
     case .leader, .drained, .undrained, .healed, .partitioned, .unsynchronised, .synchronised,
       .logged, .nodeState, .emptied, .replicas, .electionStarted, .electionWon, .snapshotTaken,
-      .snapshotInstalled, .booting:
+      .snapshotInstalled, .booting, .queueOperation:
       break
     }
   }

@@ -30,7 +30,7 @@ enum FirstFormatEvidence {
       return .emptiness(EmptinessEvidence(looks: 2, isOpen: false, isWell: true))
     case .undrained: return .emptiness(undrained(detail))
     case .nodeUp, .nodeDown, .nodeState, .bootRetried, .healed, .partitioned, .emptied, .replicas,
-      .electionStarted, .electionWon, .snapshotTaken, .snapshotInstalled, .booting:
+      .electionStarted, .electionWon, .snapshotTaken, .snapshotInstalled, .booting, .queueOperation:
       return nil
     }
   }

@@ -133,8 +133,6 @@ public enum BrokerEventKind: UInt8, Hashable, Sendable, CaseIterable {
   case emptied = 12
   /// `node` leads the mirrored `queue` and sees these replicas, or sees others than before.
   case replicas = 13
-  /// A client on `node` invoked or completed an operation on a queue churned beside `queue`.
-  case queueOperation = 14
   /// The replica of `queue` on `node` asks for votes. This kind and those below are recorded only
   /// if a step waits for them.
   case electionStarted = 14
@@ -146,6 +144,8 @@ public enum BrokerEventKind: UInt8, Hashable, Sendable, CaseIterable {
   case snapshotInstalled = 17
   /// `node` boots, or restarts its application.
   case booting = 18
+  /// A client on `node` invoked or completed an operation on a queue churned beside `queue`.
+  case queueOperation = 19
 }
 
 /// The phases of a run, in order.

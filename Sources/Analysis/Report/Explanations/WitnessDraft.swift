@@ -280,7 +280,7 @@ struct WitnessDraft {
     case .replicas:
       addMoment(.brokers, "\(node) leads \(queue): \(event.displayDetail)", at, isKey: true)
     case .nodeUp, .nodeState, .healed, .electionStarted, .electionWon, .snapshotTaken,
-      .snapshotInstalled, .booting:
+      .snapshotInstalled, .booting, .queueOperation:
       break
     }
   }
