@@ -148,10 +148,11 @@ import Testing
       let ofQuorum: [Guarantee] = marks + (polls ? [.linearizableBag] : [])
       for queue in Self.queues(workload) {
         let control = workload.requirements(of: queue, isFaulted: false)
-        #expect(control.required == usual)
+        let own: [Guarantee] = queue.description.isChurnTemplate ? [.queueLifecycle] : []
+        #expect(control.required == usual + own)
         #expect(control.claimed == always + marks + calm)
         let faulted = workload.requirements(of: queue, isFaulted: true)
-        #expect(faulted.required == usual)
+        #expect(faulted.required == usual + own)
         #expect(faulted.claimed == always + (queue.kind == .quorum ? ofQuorum : []))
       }
     }

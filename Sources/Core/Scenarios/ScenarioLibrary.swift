@@ -6,6 +6,7 @@ package enum ScenarioLibrary {
   package static let all: [Scenario] =
     [
       noFault, losingFaults, processFaults, networkFaults, fiveNodes, clientFaults, replicaFaults,
+      topologyFaults,
       sustainedFaults, operatorFaults,
     ]
     .joined().map(read)

@@ -20,7 +20,10 @@ import VirtualWorld
     "bridge-5": "a node that learns of the others through a third one does not drop that one",
   ]
 
-  @Test(arguments: ScenarioLibrary.all.map(\.name))
+  /// The scripted cluster has no bindings and deletes no queues; the simulator runs these.
+  static let simulated = ["fan-out", "queue-churn"]
+
+  @Test(arguments: ScenarioLibrary.all.map(\.name).filter { !Self.simulated.contains($0) })
   func theQuorumQueueIsValid(name: String) throws {
     let scenario = try #require(ScenarioLibrary.named(name))
     let plan = try PlanOptions(scenario).plan()

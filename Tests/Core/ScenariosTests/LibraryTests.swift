@@ -17,7 +17,8 @@ import Workloads
         "kill-leader", "kill-all", "restart-leader", "rolling-upgrade", "cold-upgrade",
         "kill-host", "one-way", "slow-links",
         "halves-5", "bridge-5", "ring-5", "reset-clients", "cut-clients", "transfer-leader",
-        "mirrors-under-load", "named-mirrors", "flapping", "flapping-elections",
+        "mirrors-under-load", "named-mirrors", "fan-out", "queue-churn",
+        "flapping", "flapping-elections",
         "leader-change-while-down", "many-consumers", "maintenance", "membership", "alarms",
         "replace-node", "node-lost",
       ])

@@ -1,0 +1,32 @@
+extension ScenarioLibrary {
+  /// Node failures under workloads that use bindings, or declare and delete queues.
+  static let topologyFaults = [
+    """
+    name: fan-out
+    summary: Kill the leader's node while each publish is routed to three queues.
+    workload:
+      name: fan-out
+      set: {publish-interval: 50ms}
+    require: [cluster-recovers, progress]
+    tail: 20s
+    steps:
+      - {at: 8s..10s, fault: kill, target: leader}
+      - {after: 4s, fault: start, target: step 0}
+    expect: "quorum:valid"
+    """,
+    """
+    name: queue-churn
+    summary: Kill one node and restart another while queues are declared and deleted.
+    workload:
+      name: queue-churn
+      set: {publish-interval: 50ms}
+    require: [cluster-recovers, progress]
+    tail: 30s
+    steps:
+      - {at: 8s..10s, fault: kill, target: n1}
+      - {after: 4s, fault: start, target: step 0}
+      - {after: 25s, fault: restart, target: n2}
+    expect: "quorum:valid"
+    """,
+  ]
+}

@@ -1,0 +1,117 @@
+import Environment
+import Harness
+import Operations
+import Testing
+
+@testable import Checkers
+
+/// Histories of one churned queue, written operation by operation.
+@Suite struct QueueLifecycleTests {
+  enum Line: Sendable {
+    /// An invocation and its completion.
+    case call(ChurnOperation.Function, ChurnOperation.Stage, Int?)
+    case fault(String)
+    case drain(isHealthy: Bool)
+  }
+
+  struct Case: Sendable, CustomTestStringConvertible {
+    var testDescription: String
+    var lines: [Line]
+    var verdict: Verdict
+    var audited: Int
+
+    init(_ name: String, _ parts: [[Line]], _ verdict: Verdict, audited: Int) {
+      testDescription = name
+      lines = Array(parts.joined())
+      self.verdict = verdict
+      self.audited = audited
+    }
+  }
+
+  private static let filled: [Line] = [.call(.declare, .ok, nil), .call(.publish, .ok, 0)]
+  private static let deleted: [Line] = [.call(.delete, .ok, nil)]
+  private static let drained: [Line] = [.drain(isHealthy: true)]
+  private static let partition: [Line] = [.fault("isolate")]
+  private static let absent: [Line] = [.call(.probe, .returned, 1)]
+  private static let intact: [Line] = [
+    .call(.probe, .ok, 1), .call(.get, .ok, 0), .call(.get, .ok, 1), .call(.get, .empty, nil),
+    .call(.delete, .ok, nil),
+  ]
+  private static let empty: [Line] = [
+    .call(.probe, .ok, 1), .call(.get, .ok, 1), .call(.get, .empty, nil), .call(.delete, .ok, nil),
+  ]
+  private static let maybeDeleted: [Line] = [.call(.delete, .info, nil)]
+  private static let unsentDelete: [Line] = [.call(.delete, .fail, nil)]
+  private static let maybeDeclared: [Line] = [.call(.declare, .info, nil)]
+  private static let transient: [Line] = [.call(.declareTransient, .ok, nil)]
+  private static let unconfirmed: [Line] = [.call(.declare, .ok, nil), .call(.publish, .info, 0)]
+  private static let lostGet: [Line] = [.call(.probe, .ok, 2), .call(.get, .info, nil)]
+  private static let earlyEmpty: [Line] = [.call(.probe, .ok, 1), .call(.get, .empty, nil)]
+  private static let unhealthy: [Line] = [.drain(isHealthy: false)]
+  private static let kill: [Line] = [.fault("kill")]
+  private static let wipe: [Line] = [.fault("wipe")]
+
+  static let cases: [Case] = [
+    Case("kept", [filled, kill, drained, intact], .valid, audited: 1),
+    Case("deleted", [filled, deleted, drained, absent], .valid, audited: 1),
+    Case("unconfirmed message", [unconfirmed, drained, empty], .valid, audited: 1),
+    Case("vanished", [filled, kill, drained, absent], .invalid, audited: 1),
+    Case("lost message", [filled, drained, empty], .invalid, audited: 1),
+    Case("came back", [filled, deleted, drained, intact], .invalid, audited: 1),
+    Case("delete not sent", [filled, unsentDelete, drained, absent], .invalid, audited: 1),
+    Case(
+      "declared before a partition", [filled, partition, drained, absent], .invalid, audited: 1),
+    Case("declared in a partition", [partition, filled, drained, absent], .unknown, audited: 0),
+    Case(
+      "deleted in a partition", [filled, partition, deleted, drained, intact], .unknown, audited: 0),
+    Case("indeterminate delete", [filled, maybeDeleted, drained, absent], .unknown, audited: 0),
+    Case("indeterminate declare", [maybeDeclared, drained, absent], .unknown, audited: 0),
+    Case("transient", [transient, kill, drained, absent], .unknown, audited: 0),
+    Case("indeterminate get", [filled, drained, lostGet, empty], .unknown, audited: 0),
+    Case("empty before the probe", [filled, drained, earlyEmpty], .unknown, audited: 0),
+    Case("unhealthy cluster", [filled, kill, unhealthy, absent], .unknown, audited: 0),
+    Case("wiped node", [filled, wipe, drained, absent], .unknown, audited: 0),
+  ]
+
+  @Test(arguments: cases) func verdictFollowsFromTheAudit(example: Case) throws {
+    let finding = try #require(try Self.findings(example.lines, queue: "q.churn").first)
+    #expect(finding.judgement.verdict == example.verdict)
+    #expect(finding.exercises == [Exercise(.auditedQueues, example.audited)])
+    #expect(finding.witnesses.count == (example.verdict == .invalid ? 1 : 0))
+  }
+
+  @Test func otherQueuesGetNoFinding() throws {
+    #expect(try Self.findings(Self.drained, queue: "q").isEmpty)
+  }
+
+  private static func findings(_ lines: [Line], queue name: String) throws -> [Finding] {
+    let header = HistoryHeader(
+      name: "churn", seed: 1, system: "none", originUnixNanoseconds: 0, nodes: [NodeID(1)],
+      queues: [QueueDescription(id: QueueID(0), name: name, kind: .plain)], clients: [])
+    let criteria = Criteria(minimumConfirmed: 100, unavailabilityBound: .seconds(5))
+    var checker = QueueLifecycle(header: header, criteria: criteria)
+    let all: [Event] = lines.flatMap { events(of: $0) } + [Event.phase(.done)]
+    for (place, event) in all.enumerated() {
+      try checker.observe(TimedEvent(at: Instant(nanoseconds: Int64(place)), event))
+    }
+    return try checker.conclude().findings
+  }
+
+  private static func events(of line: Line) -> [Event] {
+    switch line {
+    case .call(let function, let outcome, let message):
+      return [ChurnOperation.Stage.invoke, outcome].map { stage -> Event in
+        let operation = ChurnOperation(
+          number: 0, function: function, stage: stage, message: message)
+        return .broker(
+          BrokerEvent(
+            kind: .queueOperation, node: NodeID(1), queue: QueueID(0), evidence: .churn(operation)))
+      }
+    case .fault(let name):
+      let fault = FaultEvent(fault: FaultID(0), name: name, stage: .proved, nodes: [], detail: "")
+      return [.fault(fault)]
+    case .drain(let isHealthy):
+      return [.broker(BrokerEvent(kind: isHealthy ? .drained : .undrained, queue: QueueID(0)))]
+    }
+  }
+}
