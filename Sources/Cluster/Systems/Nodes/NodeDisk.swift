@@ -20,6 +20,7 @@ final class NodeDisk: Sendable {
   /// The conditions that were set last. The daemon reports which faults are in force, but not
   /// their parameters.
   private let requested = Lock(DiskConditions.healthy)
+  private let erased = Lock(false)
 
   init(of node: NodeID, in layout: NodeLayout, on place: NodeHost) {
     self.node = node
@@ -29,6 +30,8 @@ final class NodeDisk: Sendable {
     socket = layout.directory(of: node) + "/disk.sock"
     log = layout.logDirectory(of: node) + "/disk.log"
   }
+
+  var wasErased: Bool { erased.withLock { $0 } }
 
   /// Journals the undo, starts the daemon among the auxiliaries and waits for the mount.
   func mount(in processes: NodeProcesses, lifetime: Duration) async throws(SystemFailure) {
@@ -116,6 +119,7 @@ final class NodeDisk: Sendable {
   /// Empties the data directory, which stays because it may be a mount point. Disk faults are
   /// lifted meanwhile, and a later power loss does not bring the files back.
   func erase(isMounted: Bool) async throws(SystemFailure) {
+    erased.withLock { $0 = true }
     if isMounted { try await apply(.healthy) }
     for name in try await entries() { try await host.remove("\(directory)/\(name)") }
     guard isMounted else { return }

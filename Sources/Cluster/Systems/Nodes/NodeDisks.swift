@@ -2,7 +2,7 @@ import DiskControl
 package import Environment
 package import Harness
 import Hosts
-import Operations
+package import Operations
 
 /// The data directories of a cluster's nodes. They are on the fault-injecting file system only if
 /// the options ask for it.
@@ -22,6 +22,11 @@ package struct NodeDisks: Sendable {
   /// What a system's description says about its disks.
   package var settings: [Setting] {
     areMounted ? [Setting("data directories", "on Stoat's FUSE file system")] : []
+  }
+
+  /// Whether the node's data has ever been erased.
+  package func wasErased(_ node: NodeID) -> Bool {
+    all.contains { $0.node == node && $0.wasErased }
   }
 
   /// Mounts the file system over each data directory, if needed. Call it before the nodes start.
