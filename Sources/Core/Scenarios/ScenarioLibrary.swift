@@ -7,7 +7,7 @@ package enum ScenarioLibrary {
     [
       noFault, losingFaults, processFaults, networkFaults, fiveNodes, clientFaults, replicaFaults,
       topologyFaults,
-      sustainedFaults, operatorFaults,
+      sustainedFaults, diskFaults, operatorFaults,
     ]
     .joined().map(read)
 

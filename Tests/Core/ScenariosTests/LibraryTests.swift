@@ -19,7 +19,8 @@ import Workloads
         "halves-5", "bridge-5", "ring-5", "reset-clients", "cut-clients", "transfer-leader",
         "mirrors-under-load", "named-mirrors", "fan-out", "queue-churn",
         "flapping", "flapping-elections",
-        "leader-change-while-down", "many-consumers", "maintenance", "membership", "alarms",
+        "leader-change-while-down", "many-consumers", "power-loss", "power-loss-one", "slow-disk",
+        "disk-full", "maintenance", "membership", "alarms",
         "replace-node", "node-lost",
       ])
     for name in names { #expect(ScenarioLibrary.named(name)?.name == name) }

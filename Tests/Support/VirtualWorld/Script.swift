@@ -12,6 +12,8 @@ package struct Script: Sendable {
   package var hangingBoots: [NodeID: Int] = [:]
   /// Whether upgraded nodes reject their configuration.
   package var upgradeIsRejected = false
+  /// Whether a node exits when its disk fails.
+  package var crashesOnDiskErrors = false
   /// Nodes that report a partition for ever.
   package var partitionStays = false
   /// The first node reports a partition from this instant on for so long.

@@ -15,6 +15,8 @@ struct ScriptedNode {
   var lives = 1
   /// It goes on as the next version.
   var isUpgraded = false
+  var disk = DiskProbe()
+  var dataEntries = 1
   var hasNewFlag = false
   var isDrained = false
   /// It was removed from the cluster and has not been reset.
