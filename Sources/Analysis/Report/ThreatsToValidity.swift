@@ -15,7 +15,7 @@ struct ThreatsToValidity {
 
   /// One sentence or two a threat.
   var items: [String] {
-    (run.isAttached ? [attached] : [netTick, relays]) + kills
+    (run.isAttached ? [attached] : [netTick, relays]) + kills + disks
       + [clients] + (run.isAttached ? [] : [machines]) + backlog + [sample]
       + (control == nil ? [noControl] : [])
       + [untried]
@@ -58,7 +58,17 @@ struct ThreatsToValidity {
     guard run.schedule.steps.contains(where: { $0.name == "kill" }) else { return [] }
     return [
       "**A kill is not a power failure.** After `kill -9` the kernel keeps what the process wrote, "
-        + "so data that was never synced to disk survives."
+        + "so data that was never synced to disk survives. The `power-loss` fault discards it."
+    ]
+  }
+
+  private var disks: [String] {
+    let kinds = run.schedule.steps.compactMap { FaultKind(rawValue: $0.name) }
+    guard kinds.contains(where: { $0.needsFaultFileSystem }) else { return [] }
+    return [
+      "**Simulated disks.** Stoat injected the disk faults in software, which changes the timing "
+        + "of I/O. Its disks honour every sync and never write data back on a timer; real drives "
+        + "and file systems may keep more or less in a power loss."
     ]
   }
 
