@@ -10,7 +10,7 @@ enum OperatorCommand {
 
   /// `Report` turns a result into a line without the quotes and backslashes that `ErlangCall`
   /// cannot read. `Each` applies a function to all elements in parallel.
-  private static let helpers = """
+  private static let prelude = """
     Report = fun(ok) -> <<>>; (Bad) -> iolist_to_binary([lists:sublist(
       [Ch || Ch <- lists:flatten(io_lib:format("~0p", [Bad])),
         Ch >= 32, Ch < 127, Ch =/= 34, Ch =/= 92], 300), 10]) end,
@@ -24,7 +24,7 @@ enum OperatorCommand {
 
   /// `Listed` gives the members in a queue's metadata, and `Actual` those that its Raft leader has,
   /// or `unknown`. The local member is asked first, because it is always reachable.
-  private static let memberHelpers = """
+  private static let memberPrelude = """
     Lookup = fun(QName) ->
       {ok, Found} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, QName)), Found end,
     Listed = fun(Q1) -> case amqqueue:get_type_state(Q1) of
@@ -39,7 +39,7 @@ enum OperatorCommand {
     """
 
   private static func command(_ body: String) -> String {
-    "\(helpers)\nReport(catch begin \(body) end)"
+    "\(prelude)\nReport(catch begin \(body) end)"
   }
 
   private static func list(_ texts: [String]) -> String {
@@ -48,8 +48,8 @@ enum OperatorCommand {
 
   private static func forEach(_ queues: [String], _ body: String) -> String {
     """
-    \(helpers)
-    \(memberHelpers)
+    \(prelude)
+    \(memberPrelude)
     iolist_to_binary([Report(Result) || Result <- Each(fun(Name) -> \(body) end, \(list(queues)))])
     """
   }
@@ -75,8 +75,8 @@ enum OperatorCommand {
   /// reached only one of Raft and the metadata.
   static func members(of queues: [String]) -> String {
     """
-    \(helpers)
-    \(memberHelpers)
+    \(prelude)
+    \(memberPrelude)
     Agreed = fun(Name) -> Q = Lookup(Name),
       case Actual(Q) =:= Listed(Q) of true -> {ok, Listed(Q)}; false -> unknown end end,
     iolist_to_binary([case Answer of
@@ -98,7 +98,7 @@ enum OperatorCommand {
 
   /// One line per member of the cluster.
   static let clusterMembers = """
-    \(helpers)
+    \(prelude)
     iolist_to_binary([[atom_to_list(N), 10] || N <- case Has(rabbit_nodes, list_members, 0) of
       true -> rabbit_nodes:list_members(); false -> rabbit_mnesia:cluster_nodes(all) end])
     """
