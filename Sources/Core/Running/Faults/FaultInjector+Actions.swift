@@ -43,10 +43,6 @@ extension FaultInjector {
     }
   }
 
-  private func unsupported(_ step: FaultStep) -> SystemFailure {
-    SystemFailure(.unavailable, "this system does not support \(step.fault.name)")
-  }
-
   /// Repeats a look until it shows the effect or the time for evidence is over: `within`, or as
   /// long as is usual.
   func repeatUntilEvidence(
