@@ -22,11 +22,15 @@ final class OperatorChanges: Sendable {
   private struct State {
     var alarms: [Alarm] = []
     var removals: [Membership] = []
+    var drained: [NodeID] = []
   }
   private let state = Lock(State())
 
   var alarms: [Alarm] { state.withLock { $0.alarms } }
   var removals: [Membership] { state.withLock { $0.removals } }
+  var drained: [NodeID] { state.withLock { $0.drained } }
+
+  func noteDrain(of nodes: [NodeID]) { state.withLock { $0.drained += nodes } }
 
   func noteRemoval(of node: NodeID, from queues: [String]) {
     state.withLock { $0.removals.append(Membership(node: node, queues: queues)) }
