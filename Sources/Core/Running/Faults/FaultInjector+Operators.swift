@@ -29,6 +29,7 @@ extension FaultInjector {
   /// Drains or revives the nodes, one after another.
   func setMaintenance(of nodes: [NodeID], isDrained: Bool) async throws(SystemFailure) -> Proof {
     let broker: any MaintenanceMode = try capability("maintenance mode")
+    if isDrained { changes.noteDrain(of: nodes) }
     var found: [Bool] = []
     for node in nodes {
       found.append(try await broker.maintenanceStatus(of: node).isDrained)
@@ -53,6 +54,17 @@ extension FaultInjector {
         return Sighting(isProved, seen.joined(separator: "; "), FaultEvidence(figures: figures))
       }
     }
+  }
+
+  /// Those of the nodes that are in maintenance mode now.
+  func drainedNodes(among nodes: [NodeID]) async -> [NodeID] {
+    guard let broker = system as? any MaintenanceMode else { return [] }
+    var drained: [NodeID] = []
+    for node in nodes where changes.drained.contains(node) {
+      let status = try? await broker.maintenanceStatus(of: node)
+      if status?.isDrained == true { drained.append(node) }
+    }
+    return drained
   }
 
   /// Enables the stable feature flags that are disabled, as an operator does after an upgrade.
