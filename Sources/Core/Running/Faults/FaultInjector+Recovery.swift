@@ -18,7 +18,7 @@ extension FaultInjector {
         })
     }
     let stopped = await targets(of: [.powerLoss, .wipe, .replaceNode], in: schedule)
-    let drained = await targets(of: [.drain], in: schedule)
+    let drained = await drainedNodes(among: system.nodes)
     warnings.append(
       await attempt("revive \(drained)") { () async throws(SystemFailure) in
         try await revive(drained)
@@ -55,9 +55,7 @@ extension FaultInjector {
 
   private func revive(_ nodes: [NodeID]) async throws(SystemFailure) {
     guard let broker = system as? any MaintenanceMode else { return }
-    for node in await runningNodes() where nodes.contains(node) {
-      if try await broker.maintenanceStatus(of: node).isDrained { try await broker.revive(node) }
-    }
+    for node in nodes { try await broker.revive(node) }
   }
 
   /// Starts the nodes that are down, together because they may need each other to boot.
