@@ -65,8 +65,14 @@ extension FaultInjector {
 
   /// Another step may have started some of them: what counts is that all run in the end. If none
   /// had to be started, nothing was done that could be proved.
-  func start(_ nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+  func start(_ targets: [NodeID]) async throws(SystemFailure) -> Proof {
     let processes: any ProcessFaults = try capability("starting processes")
+    // A drained node accepts no clients, and would be mistaken for one whose boot hangs.
+    let drained = changes.drained.isEmpty ? [] : await drainedNodes(among: targets)
+    let nodes = targets.filter { !drained.contains($0) }
+    guard !nodes.isEmpty else {
+      throw SystemFailure(.failed, "\(targets) are running in maintenance mode: use revive")
+    }
     let before = try await incarnations(of: nodes, processes)
     let isIdle = try await launchStopped(among: nodes, processes) == 0
     try await awaitBoot(of: nodes, processes)
