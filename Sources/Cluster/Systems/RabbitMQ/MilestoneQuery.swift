@@ -19,7 +19,8 @@ struct MilestoneQuery {
   let queues: [String]
 
   /// Returns as soon as the reading differs from `last`, or after about a second. RabbitMQ 4 takes
-  /// most snapshots by promoting a checkpoint.
+  /// most snapshots by promoting a checkpoint. Ra keys its counters by name and node, or in older
+  /// versions by name and process.
   func expression(after last: Reading?) -> String {
     let names = queues.map { "%2F_\($0)".erlangBinary }.joined(separator: ",")
     let known = (last?.numbers ?? []).map { String($0) }.joined(separator: ",")
@@ -29,9 +30,8 @@ struct MilestoneQuery {
       Flag = fun(F) -> case Try(F, false) of true -> 1; _ -> 0 end end,
       Read = fun() ->
         All = Try(fun() -> ra_counters:overview() end, #{}),
-        Sum = fun(Name, Keys) ->
-          Counters = maps:get({Name, node()}, All, #{}),
-          lists:sum([maps:get(K, Counters, 0) || K <- Keys]) end,
+        Sum = fun(Name, Keys) -> lists:sum([maps:get(K, Counters, 0)
+          || {{Owner, _}, Counters} <- maps:to_list(All), Owner =:= Name, K <- Keys]) end,
         [list_to_integer(os:getpid()),
           Flag(fun() -> lists:member(rabbit_boot_state:get(), [booting, core_started]) end)
           | lists:append([[Sum(N, [pre_vote_elections, elections]),
