@@ -7,7 +7,7 @@ import Testing
 
 /// Disk faults on processes of the embedded broker, through FUSE.
 @Suite struct DiskFaultCommandTests {
-  /// The slow disks keep a second of writes unsynced, and the slow consumers keep them queued.
+  /// The consumers are slow, so confirmed messages are still queued at the power loss.
   private static let powerLoss = """
     name: short-power-loss
     summary: Slow down all disks, then cut the power.
@@ -15,10 +15,10 @@ import Testing
     workload: {name: queue, set: {publish-interval: 20ms, hold: 30ms}}
     tail: 4s
     steps:
-      - {at: 1500ms, fault: slow-disk, target: all, sync-delay: 900ms}
+      - {at: 1500ms, fault: slow-disk, target: all, sync-delay: 100ms}
       - {after: 1500ms, fault: power-loss, target: all}
-      - {after: 500ms, fault: heal}
-      - {after: 500ms, fault: start, target: all}
+      - {after: 1s, fault: heal}
+      - {after: 1s, fault: start, target: step 1}
     """
 
   private let scratch: ScratchDirectory

@@ -46,7 +46,9 @@ extension FaultInjector {
       try await restoreDisks(step, of: nodes, disks)
     }
     diskFaults.add(wanted, on: nodes, by: step.id)
-    for node in nodes { try await updateDisk(of: node, disks) }
+    try await together(nodes) { (node) async throws(SystemFailure) in
+      _ = try await updateDisk(of: node, disks)
+    }
     return {
       await repeatUntilEvidence { () async throws(SystemFailure) in
         let now = try await probes(of: nodes, disks)
@@ -137,7 +139,6 @@ extension FaultInjector {
 
   /// Gives the disk the conditions of all faults in force, and returns them. It repeats if a
   /// concurrent step has changed them meanwhile.
-  @discardableResult
   private func updateDisk(
     of node: NodeID, _ disks: any DiskFaults
   ) async throws(SystemFailure) -> DiskConditions {
