@@ -23,7 +23,7 @@ import VirtualWorld
   /// The scripted cluster has no bindings and deletes no queues; the simulator runs these.
   static let simulated = ["fan-out", "queue-churn"]
 
-  @Test(arguments: ScenarioLibrary.all.map(\.name).filter { !Self.simulated.contains($0) })
+  @Test(arguments: ScenarioLibrary.all.map(\.name).filter { !simulated.contains($0) })
   func theQuorumQueueIsValid(name: String) throws {
     let scenario = try #require(ScenarioLibrary.named(name))
     let plan = try PlanOptions(scenario).plan()

@@ -56,6 +56,10 @@ package struct SimulationSettings: Sendable {
         NodeConfiguration.PartitionHandling(plan.cluster.partitionHandling) ?? .ignore
     }
     if plan.schedule.name == FaultSchedule.drawnName { vary() }
+    // Churned classic queues have their only copy on any node.
+    if plan.queueDescriptions.contains(where: { $0.isChurnTemplate && $0.kind == .plain }) {
+      diskLoser = nil
+    }
   }
 
   /// Small sizes bring about in seconds what takes days otherwise: snapshots in the midst of
