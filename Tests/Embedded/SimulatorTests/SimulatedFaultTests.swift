@@ -39,7 +39,7 @@ import Testing
     Case(fault: .killForever(first), kinds: [.quorum]),
   ]
 
-  private func plan(_ faults: [(second: Int, fault: Fault)], kinds: [QueueKind]) -> TestPlan {
+  private func makePlan(_ faults: [(second: Int, fault: Fault)], kinds: [QueueKind]) -> TestPlan {
     var options = PlanOptions()
     options.kinds = kinds
     options.set(WorkloadSettings.Entry("hold-ns", 20_000_000))
@@ -49,7 +49,7 @@ import Testing
   @Test(arguments: cases) func aFaultIsVerifiedAndTheRunIsValid(_ sample: Case) throws {
     var faults = [(second: 3, fault: sample.fault)]
     if let ending = sample.ending { faults.append((second: 8, fault: ending)) }
-    let plan = plan(faults, kinds: sample.kinds)
+    let plan = makePlan(faults, kinds: sample.kinds)
     let outcome = try SimulatedRun(plan).run()
     let verified = outcome.history.events.compactMap { event -> FaultID? in
       guard case .fault(let fault) = event.event, fault.stage == .proved else { return nil }
@@ -63,17 +63,13 @@ import Testing
   @Test(arguments: [Fault.diskFull(.all), Fault.diskError(.all, FaultOptions())])
   func nothingIsConfirmedWhileNoDiskWorks(_ fault: Fault) throws {
     let faults = [(second: 3, fault: fault), (second: 8, fault: Fault.heal(nil))]
-    let history = try SimulatedRun(plan(faults, kinds: [.plain, .quorum])).run().history
+    let history = try SimulatedRun(makePlan(faults, kinds: [.plain, .quorum])).run().history
     var began: [Instant] = []
     var confirms: [Instant] = []
-    var publishes: Set<OperationID> = []
     for timed in history.events {
       switch timed.event {
       case .fault(let event) where event.stage == .began: began.append(timed.at)
-      case .invoked(let invocation):
-        if case .publish = invocation.action { publishes.insert(invocation.operation) }
-      case .completed(let completion) where publishes.contains(completion.operation):
-        if case .ok = completion.outcome { confirms.append(timed.at) }
+      case .completed(_, let outcome) where outcome.isConfirmed: confirms.append(timed.at)
       default: break
       }
     }
@@ -85,7 +81,7 @@ import Testing
   }
 
   @Test func featureFlagsAreRefusedBeforeTheRun() {
-    let plan = plan([(second: 3, fault: .enableFeatureFlags)], kinds: [.quorum])
+    let plan = makePlan([(second: 3, fault: .enableFeatureFlags)], kinds: [.quorum])
     for system in [SystemSpec(.simulated), SystemSpec(.embedded)] {
       #expect(throws: CommandFailure.self) { try system.checkSupport(of: plan) }
     }
