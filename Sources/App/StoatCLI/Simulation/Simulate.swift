@@ -127,6 +127,12 @@ struct Simulate: AsyncParsableCommand {
       attachedTo: [], available: QueueKind.allCases,
       optIn: compare || hasMirroringBug ? [] : [.mirrored])
     if compare { options.comparePolicies() }
+    // A guarantee that is not required by default could not report its bug.
+    for guarantee in Guarantee.alwaysReported
+    where bugs.contains(where: { Complaint.Finder(ofPlanted: $0) == .guarantee(guarantee) }) {
+      let change = RequirementChange(kind: nil, guarantee: guarantee, isRequired: true)
+      options.requirementChanges.insert(change, at: 0)
+    }
     var system = SystemSpec(.simulated)
     try system.checkConfiguration(of: options.plan())
     try system.checkEmbeddedFaults(of: options.plan())
