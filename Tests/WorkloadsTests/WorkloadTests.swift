@@ -209,12 +209,13 @@ import Testing
 
   /// The lock is given back for ever, which RabbitMQ 4 does not allow by default. Other plans leave
   /// that to the broker: in RabbitMQ 3 a limit changes where a queue puts what comes back.
-  @Test func onlyALockSetsADeliveryLimit() {
+  @Test func onlyEndlessRequeuesSetADeliveryLimit() {
     let longestRun = 24 * 3_600 * 10_000
     for workload in WorkloadCatalogue.all {
       for limit in Self.queues(workload).map(\.options.deliveryLimit) {
-        #expect(
-          workload.name == LockWorkload.name ? limit > longestRun : limit == 0, "\(workload.name)")
+        let requeuesEndlessly = [LockWorkload.name, ConsumerChurnWorkload.name]
+          .contains(workload.name)
+        #expect(requeuesEndlessly ? limit > longestRun : limit == 0, "\(workload.name)")
       }
     }
   }
@@ -222,6 +223,17 @@ import Testing
   @Test func oneActiveConsumerIsAnOptionOfTheQueue() {
     #expect(
       Self.queues(SingleActiveConsumerWorkload.self).allSatisfy { $0.options.singleActiveConsumer })
+  }
+
+  @Test func theLastConsumersHaveHigherPrioritiesAndJoinLater() {
+    let type = SingleActiveConsumerWorkload.self
+    let defaults = WorkloadSettings(defaultsOf: type.parameters)
+    #expect(!defaults.entries.map(\.name).contains("priorities"))
+    let settings = WorkloadSettings(type.parameters, choosing: [.init("priorities", 2)])
+    let lifecycles = SingleActiveConsumerWorkload(seed: 1, parameters: settings)
+      .clients(nodes: Self.nodes, queues: [Self.kinds[0].description]).compactMap(\.lifecycle)
+    #expect(lifecycles.compactMap(\.priority) == [0, 0, 1])
+    #expect(lifecycles.map(\.joinDelay) == [.zero, .zero, .seconds(2)])
   }
 
   @Test func answersComeAsOftenAsAsked() {

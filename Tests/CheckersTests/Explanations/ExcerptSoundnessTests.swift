@@ -17,6 +17,8 @@ import Testing
 
   static let reducible = Guarantee.allCases.filter { guarantee in
     if case .nothing = guarantee.facts.excerpt.reducibility { return false }
+    // Their consumers compete.
+    if guarantee == .singleActive { return false }
     // These histories churn no queues.
     return guarantee != .queueLifecycle
   }
