@@ -42,6 +42,11 @@ package struct UnansweredPublishes: Sendable {
       .map { (first + UInt64($0), entries[$0]) }
   }
 
+  /// The lowest number that is unanswered, with its entry.
+  var oldest: (sequence: UInt64, entry: Entry)? {
+    head < entries.count ? (first + UInt64(head), entries[head]) : nil
+  }
+
   /// The entry of a number that is unanswered.
   func entry(_ sequence: UInt64) -> Entry? {
     isUnanswered(sequence) ? entries[Int(sequence - first)] : nil

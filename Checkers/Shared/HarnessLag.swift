@@ -45,8 +45,12 @@ struct HarnessLag: Sendable {
   /// The longest stall that may have been in a stretch of time: one that is recorded there, or one
   /// that would not be recorded because there had been a longer one; nil if there was none of more
   /// than the bound, or if one of the latter kind explains less than `share` of the stretch.
-  func doubt(from: Instant, to: Instant, unseen share: Duration) -> String? {
-    let recorded = stalls.filter { $0.from <= to && $0.to >= from }.map(\.lag).max()
+  /// Recorded stalls shorter than `tolerated` are ignored.
+  func doubt(
+    from: Instant, to: Instant, unseen share: Duration, ignoring tolerated: Duration = .zero
+  ) -> String? {
+    let overlapping = stalls.filter { $0.from <= to && $0.to >= from }
+    let recorded = overlapping.map(\.lag).filter { $0 >= tolerated }.max()
     let earlier = stalls.filter { $0.to < from }.map(\.lag).max()
     let lag = [recorded, earlier.flatMap { $0 >= share ? $0 : nil }].compactMap(\.self).max()
     return lag.map { "the harness lagged by \($0.roundedText) (event loop or TCP proxy)" }

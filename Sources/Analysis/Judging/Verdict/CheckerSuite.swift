@@ -16,7 +16,7 @@ package struct CheckerSuite: Sendable {
     DeliveryProtocol.self,
     Prefetch.self, Availability.self, LogPatterns.self,
     Redelivery.self, ReplicaAgreement.self, Promotion.self, Orphans.self, SingleActive.self,
-    QueueLifecycle.self,
+    QueueLifecycle.self, ClusterRecovery.self, ProgressChecker.self,
   ]
 
   /// The names of all checkers, as on the command line.

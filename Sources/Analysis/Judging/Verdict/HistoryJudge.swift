@@ -48,6 +48,8 @@ package struct HistoryJudge: Sendable {
       .filter { $0.options.deliveryLimit > 0 || $0.dropPolicy.deliveryLimit != nil }.map(\.id)
     plan.criteria.allowances = plan.queueAllowances
     plan.criteria.singleActiveQueues = plan.queues.filter(\.options.singleActiveConsumer).map(\.id)
+    let liveness = isPlanKnown ? LivenessPlan(plan) : nil
+    plan.criteria.liveness = liveness
     self.plan = plan
     self.isPlanKnown = isPlanKnown
     self.requirementsIfCalm = requirementsIfCalm

@@ -54,6 +54,8 @@ public struct Criteria: Hashable, Sendable {
   package var allowances: [QueueAllowance] = []
   /// The queues that were declared with a single active consumer. Not stored either.
   package var singleActiveQueues: [QueueID] = []
+  /// What the liveness checkers need of the plan; nil if that is not known. Not stored either.
+  package var liveness: LivenessPlan?
 
   /// Criteria.
   public init(

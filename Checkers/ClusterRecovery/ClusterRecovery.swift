@@ -1,0 +1,155 @@
+import Environment
+package import Harness
+package import Operations
+
+/// Checks that the cluster is whole at the end of a run, where its partition mode promises that.
+///
+/// It needs the plan and the polls of the nodes. A late recovery is no violation. All queues get
+/// the same finding. O(n); definitions are in docs/checkers.md.
+package struct ClusterRecovery: Checker {
+  /// The name on the command line.
+  package static let name = "cluster-recovery"
+  /// What it judges.
+  package static let guarantees: [Guarantee] = [.clusterRecovers]
+
+  /// Faults after which Mnesia has no partition to resolve.
+  private static let partitionFree: [FaultKind] = [
+    .kill, .stop, .start, .restart, .upgrade, .cutClients, .resetClients, .heal, .setMirroring,
+    .synchronise, .transferLeader, .addMember, .removeMember, .drain, .revive, .memoryAlarm,
+    .diskAlarm, .enableFeatureFlags,
+  ]
+
+  private enum Conclusion {
+    case held
+    case violated(Witness)
+    case untested(String)
+    case unknown(String)
+  }
+
+  private let header: HistoryHeader
+  private let criteria: Criteria
+  private var vacuity: VacuityGuard
+  private var condition: ClusterCondition?
+  private var lag = HarnessLag()
+  /// When the drain ended; until then the nodes are polled.
+  private var lastPoll: Instant?
+  private var drainAttempts = 0
+  /// A node that the harness restarted after the last fault.
+  private var restarted: NodeID?
+
+  /// A checker for one history.
+  package init(header: HistoryHeader, criteria: Criteria) {
+    self.header = header
+    self.criteria = criteria
+    // Recovery does not depend on traffic.
+    var unconditional = criteria
+    unconditional.minimumConfirmed = 0
+    vacuity = VacuityGuard(criteria: unconditional)
+    condition = criteria.liveness.map { ClusterCondition($0, nodes: header.nodes) }
+  }
+
+  /// Takes the next event.
+  @inline(__always)
+  package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
+    vacuity.observe(event.event)
+    switch event.event {
+    case .fault:
+      condition?.observe(event)
+      restarted = nil
+    case .broker(let found):
+      condition?.observe(event)
+      if found.kind == .bootRetried { restarted = found.node }
+      if found.kind == .drained || found.kind == .undrained {
+        lastPoll = event.at
+        drainAttempts += 1
+      }
+    case .watched(let watch): lag.observe(watch, at: event.at)
+    default: break
+    }
+  }
+
+  /// What was found; called once, after the last event.
+  package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
+    var log = ViolationLog(limit: criteria.witnessLimit)
+    var untested: String?
+    var doubt: String?
+    switch conclusion {
+    case .held: break
+    case .violated(let witness): log.add(witness)
+    case .untested(let reason): untested = reason
+    case .unknown(let reason): doubt = reason
+    }
+    let findings = header.queues.map { queue in
+      vacuity.finding(
+        .clusterRecovers, of: queue.id, log, confirmed: 0,
+        exercises: [Exercise(.drainAttempts, drainAttempts)], untested: untested, doubt: doubt)
+    }
+    return CheckerReport(findings: findings, measures: [])
+  }
+
+  private var conclusion: Conclusion {
+    guard let plan = criteria.liveness, let condition else {
+      return .untested("the plan of the run is not known")
+    }
+    guard condition.isPolled, let end = lastPoll else {
+      return .untested("the nodes were not polled until the end")
+    }
+    if condition.faults.lastEvent == nil { return .untested("no fault was injected") }
+    // The history does not show whether the run's own undo succeeded, unless the cluster is whole.
+    if condition.faults.outlastsRun || (condition.faults.isActive && !condition.isWhole) {
+      return .untested("no step of the scenario ended the last fault")
+    }
+    guard let outageStart = condition.outageStart else {
+      guard let restarted else { return .held }
+      return .unknown("the cluster was whole only after Stoat had restarted \(restarted)")
+    }
+    if let excuse = excuse(for: condition, plan.cluster) { return .untested(excuse) }
+    let isPartition = condition.partitionStart != nil
+    let start = condition.partitionStart ?? outageStart
+    let deadline = isPartition ? plan.partitionDeadline : plan.rejoinDeadline
+    guard end - start >= deadline else {
+      return .untested(
+        "the run ended before the cluster's \(deadline.roundedText) to recover had passed")
+    }
+    if let late = lag.doubt(from: start, to: end, unseen: deadline / 4, ignoring: deadline / 4) {
+      return .unknown("the cluster was not whole at the end, but \(late)")
+    }
+    let symptom: LivenessSymptom = isPartition ? .partitioned : .nodeDown
+    let mode = usesKhepri(condition) ? "Khepri" : plan.cluster.partitionHandling.rawValue
+    let text =
+      "\(symptom.rawValue) under \(mode): \(condition.diagnosis), "
+      + "for \((end - start).roundedText) with no fault in force (limit \(deadline.roundedText))"
+    return .violated(Witness(from: start, to: end, text: WitnessText(text)))
+  }
+
+  /// Khepri is the default from 4.2 on, and only Mnesia reports partitions.
+  private func usesKhepri(_ condition: ClusterCondition) -> Bool {
+    guard let version = RequeuePolicy.rabbitMQVersion(of: header.system) else { return false }
+    return (version.major, version.minor ?? 0) >= (4, 2) && !condition.hasReportedPartition
+  }
+
+  /// Why the cluster need not recover by itself; nil if it must.
+  private func excuse(for condition: ClusterCondition, _ cluster: ClusterPlan) -> String? {
+    let faults = condition.faults
+    if !faults.gone.isEmpty { return "recovery may need a node that was killed forever" }
+    if faults.includes(anyOf: [.diskFull, .diskError, .wipe]) {
+      return "a node whose disk failed or was erased may need an operator"
+    }
+    if usesKhepri(condition) { return nil }
+    let healsItself: Bool =
+      switch cluster.partitionHandling {
+      case .autoheal: true
+      // A suspended node cannot notice that it was in a minority.
+      case .pauseMinority: !faults.includes(anyOf: [.pause])
+      case .pauseIfAllDown:
+        cluster.configuration.settings.contains {
+          $0.key.hasSuffix("pause_if_all_down.recover") && $0.value == "autoheal"
+        }
+      case .ignore: false
+      }
+    let mayBePartitioned =
+      condition.hasReportedPartition || !faults.includes(only: Self.partitionFree)
+    if healsItself || !mayBePartitioned { return nil }
+    return "\(cluster.partitionHandling.rawValue) does not promise to end this partition"
+  }
+}

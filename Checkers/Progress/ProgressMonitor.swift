@@ -1,0 +1,296 @@
+import Environment
+import Harness
+import Operations
+
+/// Follows the clients of a history and collects the stalls of those on healthy nodes.
+///
+/// Events update counters; once per second of the history all clients are compared with the
+/// deadline. Every change of the cluster restarts all clocks.
+struct ProgressMonitor: Sendable {
+  /// A client that made no progress for a whole deadline.
+  struct Stall: Sendable {
+    var queue: Int
+    var witness: Witness
+    /// Whether a resource alarm, which no history records, would explain it.
+    var mayBeAlarm = false
+  }
+
+  private struct Client: Sendable {
+    let description: ClientDescription
+    var queue: Int
+    var session: SessionID?
+    var publisher = PublisherProgress()
+    var consumer = ConsumerProgress()
+    var isReported = false
+  }
+  private struct OpenOperation: Sendable {
+    enum Kind: Sendable { case publish, consume, other }
+    var kind: Kind
+    var client: Int
+    var queue: Int
+    var invokedAt: Instant
+  }
+
+  /// A backlog of this many messages may raise a memory alarm.
+  private static let largeBacklog = 10_000
+
+  private let index: HistoryIndex
+  private let deadline: Duration
+  /// Whether a nack is a proper answer, because some queue rejects publishes when it is full.
+  private let expectsNacks: Bool
+  private let hasOwnAlarmLimits: Bool
+  private(set) var condition: ClusterCondition
+  private(set) var queues: [QueueProgress] = []
+  private(set) var stalls: [Stall] = []
+  private var clients: [Client] = []
+  /// By client number and by session number: the place in `clients`.
+  private var clientPlaces: [Int?]
+  private var sessionPlaces: [Int?] = []
+  private var operations = OperationWindow<OpenOperation>()
+  private var phase = Phase.setup
+  private var nextSample = Instant.zero
+  private var sampledChange: Instant?
+  private var lastConfirm = Instant.zero
+
+  /// Nil if the plan does not have the queues of the header.
+  init?(_ plan: LivenessPlan, header: HistoryHeader) {
+    let index = HistoryIndex(header: header)
+    self.index = index
+    deadline = plan.progressDeadline
+    expectsNacks = plan.queues.contains { $0.dropPolicy.rejectsPublishes }
+    hasOwnAlarmLimits = plan.cluster.configuration.settings.contains {
+      $0.key.hasPrefix("vm_memory_high_watermark") || $0.key.hasPrefix("disk_free_limit")
+    }
+    condition = ClusterCondition(plan, nodes: header.nodes)
+    clientPlaces = Array(repeating: nil, count: index.clientBound)
+    let planned = Dictionary(plan.queues.map { ($0.id, $0) }) { first, _ in first }
+    for queue in header.queues {
+      guard let found = planned[queue.id] else { return nil }
+      queues.append(QueueProgress(found))
+    }
+    for client in header.clients where index.lists(client.id) {
+      guard let queue = try? index.place(of: client.queue) else { return nil }
+      clientPlaces[Int(client.id.rawValue)] = clients.count
+      clients.append(Client(description: client, queue: queue))
+      if client.role == .consumer { queues[queue].consumers += 1 }
+    }
+  }
+
+  @inline(__always)
+  mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
+    let now = event.at
+    if now >= nextSample { sample(at: now) }
+    switch event.event {
+    case .invoked(let invocation): try invoke(invocation, at: now)
+    case .completed(let operation, let outcome): try complete(operation, outcome, at: now)
+    case .written(let written):
+      guard written.sequence > 0, let place = place(of: written.session),
+        queues[clients[place].queue].plan.kind == .quorum
+      else { break }
+      try clients[place].publisher.write(written, at: now)
+    case .answered(let answer): receive(answer, at: now)
+    case .delivered(let delivery):
+      let queue = try index.place(of: delivery.queue)
+      queues[queue].deliver(delivery.receipt, at: now)
+      if let place = place(of: delivery.receipt.session) {
+        clients[place].consumer.receive(delivery.receipt.tag)
+      }
+    case .settled(let settlement):
+      if let place = place(of: settlement.session) { clients[place].consumer.settle(settlement) }
+    case .sessionOpened(let opening): try open(opening)
+    case .sessionLost(let session, _):
+      if let place = place(of: session) { setSession(nil, of: place) }
+    default: try observeCluster(event)
+    }
+  }
+
+  private mutating func observeCluster(_ event: TimedEvent) throws(CheckerFailure) {
+    switch event.event {
+    case .phase(let next):
+      sample(at: event.at)
+      phase = next
+    case .fault where phase == .load:
+      for place in queues.indices { queues[place].isTested = false }
+    case .broker(let found) where found.kind == .undrained:
+      guard let queue = found.queue, let counts = found.emptiness?.queues, !counts.isEmpty,
+        counts.allSatisfy({ ($0.ready ?? 0) > 0 })
+      else { break }
+      let place = try index.place(of: queue)
+      queues[place].countReady()
+      nextSample = event.at
+    default: break
+    }
+    condition.observe(event)
+  }
+
+  // MARK: - Clients
+
+  private func place(of session: SessionID) -> Int? {
+    let number = Int(session.rawValue)
+    guard number < sessionPlaces.count, let place = sessionPlaces[number] else { return nil }
+    return clients[place].session == session ? place : nil
+  }
+
+  private func place(of client: ClientID) throws(CheckerFailure) -> Int {
+    let number = Int(client.rawValue)
+    guard number < clientPlaces.count, let place = clientPlaces[number] else {
+      throw CheckerFailure("an event names client \(client), which the header does not list")
+    }
+    return place
+  }
+
+  private mutating func open(_ opening: SessionOpening) throws(CheckerFailure) {
+    let number = Int(opening.session.rawValue)
+    guard number < HistoryIndex.maximumSession else {
+      throw HistoryIndex.sessionLimitFailure(number)
+    }
+    let missing = number + 1 - sessionPlaces.count
+    if missing > 0 { sessionPlaces.append(contentsOf: repeatElement(nil, count: missing)) }
+    let client = try place(of: opening.client)
+    sessionPlaces[number] = client
+    setSession(opening.session, of: client)
+  }
+
+  private mutating func setSession(_ session: SessionID?, of place: Int) {
+    clients[place].session = session
+    clients[place].publisher.endSession()
+    clients[place].consumer = ConsumerProgress()
+  }
+
+  private mutating func invoke(_ invocation: Invocation, at now: Instant) throws(CheckerFailure) {
+    let client = try place(of: invocation.client)
+    let queue = try index.place(of: invocation.queue)
+    var kind = OpenOperation.Kind.other
+    clients[client].queue = queue
+    if case .publish = invocation.action {
+      kind = .publish
+      clients[client].publisher.publish(at: now)
+    } else {
+      // A consumer asks for nothing while it is subscribed, except to cancel.
+      clients[client].consumer.setSubscribed(false)
+    }
+    if case .consume(let prefetch) = invocation.action {
+      kind = .consume
+      if prefetch == 0 { queues[queue].hasUnlimitedConsumer = true }
+    }
+    try operations.open(
+      invocation.operation, OpenOperation(kind: kind, client: client, queue: queue, invokedAt: now))
+  }
+
+  private mutating func complete(
+    _ operation: OperationID, _ outcome: Outcome, at now: Instant
+  ) throws(CheckerFailure) {
+    let open = try operations.close(operation)
+    let calmSince = condition.lastChange
+    switch (open.kind, outcome) {
+    case (.publish, .ok):
+      queues[open.queue].confirm(publishedAt: open.invokedAt, at: now, calmSince: calmSince)
+      clients[open.client].publisher.succeed()
+      lastConfirm = now
+    case (.publish, _): clients[open.client].publisher.fail(at: now, calmSince: calmSince)
+    case (.consume, .ok): clients[open.client].consumer.setSubscribed(true)
+    case (_, .ok(.message(let receipt))): queues[open.queue].deliver(receipt, at: now)
+    default: break
+    }
+  }
+
+  /// A confirm that comes after its publish timed out is progress too.
+  private mutating func receive(_ answer: ConfirmAnswer, at now: Instant) {
+    guard let place = place(of: answer.session) else { return }
+    clients[place].publisher.receive(answer)
+    if answer.positive || expectsNacks { clients[place].publisher.succeed() }
+    if answer.positive { lastConfirm = now }
+  }
+
+  // MARK: - Samples
+
+  private mutating func sample(at now: Instant) {
+    nextSample = now + .seconds(1)
+    guard phase != .setup, phase != .done else { return }
+    if sampledChange != condition.lastChange { restartClocks() }
+    let isDue = now - condition.lastChange >= deadline
+    for place in queues.indices {
+      queues[place].sample(at: now)
+      queues[place].isHeld = false
+      if isDue, phase == .load, !queues[place].healthyNodes.isEmpty {
+        queues[place].isTested = true
+      }
+    }
+    for place in clients.indices where clients[place].consumer.held > 0 {
+      queues[clients[place].queue].isHeld = true
+    }
+    for place in clients.indices { sample(client: place, at: now) }
+  }
+
+  private mutating func restartClocks() {
+    sampledChange = condition.lastChange
+    for place in queues.indices {
+      let healthy = condition.healthyNodes(for: queues[place].plan)
+      queues[place].healthyNodes = healthy
+      queues[place].restartClock()
+    }
+    // A publish to an exchange is confirmed only when all bound queues have taken it.
+    let blocked = queues.filter(\.healthyNodes.isEmpty).compactMap(\.plan.options.fanOut)
+    for place in queues.indices {
+      guard let group = queues[place].plan.options.fanOut, blocked.contains(group) else { continue }
+      queues[place].healthyNodes = []
+    }
+    for place in clients.indices { clients[place].consumer.restartClock() }
+  }
+
+  private mutating func sample(client place: Int, at now: Instant) {
+    let queue = queues[clients[place].queue]
+    let isHealthy = queue.healthyNodes.contains(clients[place].description.node)
+    // The active consumer may be working, or be on a node that cannot be reached.
+    let mayWait =
+      queue.deliversToOneConsumer
+      && (queue.isHeld || queue.healthyNodes.count < index.header.nodes.count)
+    clients[place].consumer.sample(
+      isOwed: isHealthy && !mayWait, deliveries: queue.deliveries, at: now)
+    guard isHealthy, !clients[place].isReported, let stall = stall(of: clients[place], at: now)
+    else { return }
+    clients[place].isReported = true
+    stalls.append(stall)
+  }
+
+  private func stall(of client: Client, at now: Instant) -> Stall? {
+    let calmSince = condition.lastChange
+    if let start = client.publisher.stallStart(calmSince: calmSince, deadline: deadline) {
+      var found = makeStall(.noConfirms, client, "kept publishing in vain", from: start, to: now)
+      found.mayBeAlarm = lastConfirm <= start + .seconds(1) && isAlarmPlausible
+      return found
+    }
+    if let entry = client.publisher.skipped, now - max(entry.writtenAt, calmSince) >= deadline {
+      var found = makeStall(
+        .unansweredPublish, client,
+        "got answers to later publishes, but none to that of \(entry.writtenAt.text)",
+        from: max(entry.writtenAt, calmSince), to: now)
+      found.witness.operations = [entry.operation]
+      return found
+    }
+    guard let idle = client.consumer.idle,
+      let starved = queues[client.queue].starvation(of: idle, at: now, deadline: deadline)
+    else { return nil }
+    let others = queues[client.queue].deliveries - idle.deliveries
+    return makeStall(
+      starved.symptom, client,
+      "was subscribed, held no message and received none (other consumers: \(others))",
+      from: starved.start, to: now)
+  }
+
+  private var isAlarmPlausible: Bool {
+    hasOwnAlarmLimits || condition.faults.lastEvent == nil
+      || queues.contains { $0.backlog >= Self.largeBacklog }
+  }
+
+  private func makeStall(
+    _ symptom: LivenessSymptom, _ client: Client, _ detail: String, from: Instant, to: Instant
+  ) -> Stall {
+    let (who, queue) = (client.description, queues[client.queue])
+    let healthy = queue.healthyNodes.map(\.description).joined(separator: ", ")
+    let text =
+      "\(symptom.rawValue): client \(who.id) of \(queue.plan.name) on \(who.node) \(detail), "
+      + "for \((to - from).roundedText) from \(from.text) (healthy nodes: \(healthy))"
+    return Stall(queue: client.queue, witness: Witness(from: from, to: to, text: WitnessText(text)))
+  }
+}

@@ -1,0 +1,83 @@
+import Environment
+import Harness
+import Operations
+
+/// The traffic of one queue, and the evidence that messages are waiting in it.
+///
+/// The difference between confirms and deliveries is no such evidence by itself: it includes
+/// messages that were lost or dropped.
+struct QueueProgress: Sendable {
+  /// So many messages cannot all have gone to consumers whose connections are dead.
+  private static let fewestUndelivered = 10
+
+  let plan: QueuePlan
+  let deliversToOneConsumer: Bool
+  private let canDrop: Bool
+  /// The nodes whose clients it has to serve.
+  var healthyNodes: [NodeID] = []
+  var consumers = 0
+  /// Such a consumer can be assigned the whole backlog long before it receives it.
+  var hasUnlimitedConsumer = false
+  /// Whether a consumer held a message at the last sample.
+  var isHeld = false
+  /// Whether it was under load for a whole deadline since the last fault.
+  var isTested = false
+  private(set) var confirmed = 0
+  private(set) var deliveries = 0
+  private var firstDeliveries = 0
+  private var lastDelivery = Instant.zero
+  private var backlogSince: Instant?
+  /// Confirmed messages that were published after the last delivery.
+  private var undelivered = 0
+  private var undeliveredSince: Instant?
+
+  init(_ plan: QueuePlan) {
+    self.plan = plan
+    deliversToOneConsumer = plan.deliversToOneConsumer
+    canDrop = plan.dropPolicy.messageTTL != nil || plan.dropPolicy.hasLengthLimit
+  }
+
+  var backlog: Int { confirmed - firstDeliveries }
+
+  mutating func confirm(publishedAt: Instant, at now: Instant, calmSince: Instant) {
+    confirmed += 1
+    guard !canDrop, publishedAt > lastDelivery, publishedAt >= calmSince else { return }
+    undelivered += 1
+    if undelivered == Self.fewestUndelivered { undeliveredSince = now }
+  }
+
+  mutating func deliver(_ receipt: Receipt, at now: Instant) {
+    deliveries += 1
+    if !receipt.redelivered { firstDeliveries += 1 }
+    lastDelivery = now
+    restartClock()
+  }
+
+  /// The nodes counted ready messages, which have been there since the last delivery.
+  mutating func countReady() { undeliveredSince = lastDelivery }
+
+  mutating func restartClock() {
+    undelivered = 0
+    undeliveredSince = nil
+  }
+
+  mutating func sample(at now: Instant) {
+    backlogSince = backlog > 0 ? backlogSince ?? now : nil
+  }
+
+  /// How a consumer that has been idle is starved, and since when; nil if it is not.
+  func starvation(
+    of idle: (since: Instant, deliveries: Int), at now: Instant, deadline: Duration
+  ) -> (symptom: LivenessSymptom, start: Instant)? {
+    if let undeliveredSince {
+      let start = max(idle.since, undeliveredSince)
+      if now - start >= deadline { return (.noDeliveries, start) }
+    }
+    // Round-robin dispatch cannot pass over a consumer that often.
+    guard !deliversToOneConsumer, !hasUnlimitedConsumer, let backlogSince,
+      deliveries - idle.deliveries >= max(100, 10 * consumers)
+    else { return nil }
+    let start = max(idle.since, backlogSince)
+    return now - start >= deadline ? (.starvedConsumer, start) : nil
+  }
+}

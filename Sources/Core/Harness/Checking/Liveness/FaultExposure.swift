@@ -1,0 +1,104 @@
+package import Environment
+package import Operations
+
+/// The faults that may be in force at a point of a history, and those that occurred before it.
+///
+/// It errs towards "in force": a fault ends only when the step that undoes it is verified.
+package struct FaultExposure: Sendable {
+  private struct Entry: Sendable {
+    var id: FaultID
+    /// Nil for a name that this version does not know.
+    var kind: FaultKind?
+    var nodes: [NodeID]
+  }
+
+  /// Faults that take their nodes out of service and leave the others connected.
+  private static let nodeFaults: [FaultKind?] = [
+    .isolate, .kill, .killHost, .killForever, .stop, .start, .restart, .upgrade, .pause, .resume,
+    .powerLoss, .wipe, .replaceNode, .drain, .revive,
+  ]
+
+  private let healedSteps: [FaultID: FaultID]
+  /// In the order in which they began.
+  private var inForce: [Entry] = []
+  private var kinds: [FaultKind] = []
+  /// The nodes that were killed forever.
+  package private(set) var gone: [NodeID] = []
+  /// The nodes whose data was erased.
+  package private(set) var wiped: [NodeID] = []
+  /// When a fault last changed its stage; nil before the first fault.
+  package private(set) var lastEvent: Instant?
+
+  init(_ plan: LivenessPlan) {
+    healedSteps = plan.healedSteps
+  }
+
+  /// Whether a fault other than `kill-forever` may be in force.
+  package var isActive: Bool { inForce.contains { $0.kind != .killForever } }
+
+  /// Whether a fault is in force that the run does not undo by itself before the drain.
+  package var outlastsRun: Bool {
+    inForce.contains { $0.kind != .killForever && $0.kind?.isUndoneAutomatically != true }
+  }
+
+  /// Whether a fault is in force under which no node is expected to make progress.
+  var affectsAllNodes: Bool {
+    inForce.contains { $0.kind != .cutClients && !Self.nodeFaults.contains($0.kind) }
+  }
+
+  /// Whether a fault of one of these kinds has begun so far.
+  package func includes(anyOf wanted: [FaultKind]) -> Bool {
+    kinds.contains { wanted.contains($0) }
+  }
+
+  /// Whether every fault so far was of one of these kinds.
+  package func includes(only wanted: [FaultKind]) -> Bool {
+    kinds.allSatisfy { wanted.contains($0) }
+  }
+
+  func isOutOfService(_ node: NodeID) -> Bool {
+    inForce.contains { Self.nodeFaults.contains($0.kind) && $0.nodes.contains(node) }
+  }
+
+  func cutsClients(of node: NodeID) -> Bool {
+    inForce.contains { $0.kind == .cutClients && $0.nodes.contains(node) }
+  }
+
+  mutating func observe(_ event: FaultEvent, at now: Instant) {
+    lastEvent = now
+    let kind = FaultKind(rawValue: event.name)
+    if event.stage == .began { return begin(event, kind) }
+    guard let kind, !kind.lasts else { return }
+    let place = inForce.lastIndex { $0.id == event.fault && $0.kind == kind }
+    // A restart that failed may have left its node down.
+    if let place, event.stage != .failed || kind.isRestoring { inForce.remove(at: place) }
+    if event.stage == .proved { undo(before: place ?? inForce.count, by: event, kind) }
+  }
+
+  private mutating func begin(_ event: FaultEvent, _ kind: FaultKind?) {
+    inForce.append(Entry(id: event.fault, kind: kind, nodes: event.nodes))
+    guard let kind else { return }
+    if !kinds.contains(kind) { kinds.append(kind) }
+    if kind == .killForever { gone = Self.union(gone, event.nodes) }
+    if kind == .wipe { wiped = Self.union(wiped, event.nodes) }
+  }
+
+  /// Ends what a step undoes among the faults that began before it.
+  private mutating func undo(before end: Int, by event: FaultEvent, _ kind: FaultKind) {
+    let startsNodes = kind == .start || kind == .upgrade
+    for place in (0..<end).reversed() {
+      guard let ending = inForce[place].kind?.endedBy else { continue }
+      if ending == .heal {
+        let named = healedSteps[event.fault] ?? inForce[place].id
+        if kind == .heal, named == inForce[place].id { inForce.remove(at: place) }
+      } else if ending == kind || (startsNodes && (ending == .start || ending == .resume)) {
+        inForce[place].nodes.removeAll { event.nodes.contains($0) }
+        if inForce[place].nodes.isEmpty { inForce.remove(at: place) }
+      }
+    }
+  }
+
+  private static func union(_ nodes: [NodeID], _ more: [NodeID]) -> [NodeID] {
+    nodes + more.filter { !nodes.contains($0) }
+  }
+}

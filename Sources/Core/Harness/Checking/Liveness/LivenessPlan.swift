@@ -1,0 +1,84 @@
+import Operations
+
+/// What the liveness checkers need to know of a plan: the cluster, the queues and the deadlines.
+package struct LivenessPlan: Hashable, Sendable {
+  /// The time by which a run observes for longer than a deadline, since checkers sample.
+  package static let margin = Duration.seconds(3)
+
+  package let cluster: ClusterPlan
+  package let queues: [QueuePlan]
+  /// For each `heal` that names a step, that step.
+  let healedSteps: [FaultID: FaultID]
+
+  package init(cluster: ClusterPlan, queues: [QueuePlan], steps: [FaultStep] = []) {
+    self.cluster = cluster
+    self.queues = queues
+    var healed: [FaultID: FaultID] = [:]
+    for step in steps {
+      if case .heal(let earlier?) = step.fault { healed[step.id] = earlier }
+    }
+    healedSteps = healed
+  }
+
+  package init(_ plan: TestPlan) {
+    self.init(cluster: plan.cluster, queues: plan.queues, steps: plan.schedule.steps)
+  }
+
+  /// How long a client of a healthy node may go without progress. It covers failure detection, an
+  /// election and a reconnect, each of which can take more than a net tick.
+  package var progressDeadline: Duration { cluster.netTick * 4 + .seconds(15) }
+
+  /// How long running nodes may stay partitioned after the last fault.
+  package var partitionDeadline: Duration { cluster.netTick * 4 + .seconds(20) }
+
+  /// How long a node may stay down after the last fault; partition handling can restart it.
+  package var rejoinDeadline: Duration { partitionDeadline + cluster.bootDeadline }
+}
+
+extension Guarantee {
+  /// The guarantees whose violation a summary names even if they are not required.
+  package static let alwaysReported: [Guarantee] = [.clusterRecovers, .progress, .singleActive]
+}
+
+extension QueuePlan {
+  /// Whether the workload or the user's arguments declare it with a single active consumer.
+  package var deliversToOneConsumer: Bool {
+    options.singleActiveConsumer || options.arguments["x-single-active-consumer"] != nil
+  }
+}
+
+extension TestPlan {
+  /// Whether a violation of `progress` counts for some queue.
+  package var checksProgress: Bool { queues.contains { $0.requirements.concern(.progress) } }
+
+  /// Lets the load go on until it has tested `progress` after the last step, if that is checked.
+  package mutating func extendLoadForProgress() {
+    guard checksProgress else { return }
+    let observation = LivenessPlan(self).progressDeadline + LivenessPlan.margin
+    loadExtension = max(loadExtension, cluster.bootDeadline + observation * 2)
+  }
+
+  /// Makes violations of the liveness guarantees and of `single-active` count where they apply. A
+  /// run that cannot test them keeps its verdict.
+  package mutating func claimLiveness(except excluded: [RequirementChange] = []) {
+    for place in queues.indices {
+      let queue = queues[place]
+      queues[place].claimed += Guarantee.alwaysReported.filter { guarantee in
+        let isExcluded = excluded.contains {
+          $0.guarantee == guarantee && !$0.isRequired && ($0.kind ?? queue.kind) == queue.kind
+        }
+        let applies = guarantee != .singleActive || queue.options.singleActiveConsumer
+        return applies && !isExcluded && !queue.requirements.concern(guarantee)
+      }
+    }
+  }
+
+  /// Keeps the liveness guarantees as claims only, for a run that is too short to test them.
+  package mutating func relaxLiveness() {
+    for place in queues.indices {
+      let moved = queues[place].required.filter { $0 == .clusterRecovers || $0 == .progress }
+      queues[place].required.removeAll { moved.contains($0) }
+      queues[place].claimed += moved
+    }
+  }
+}
