@@ -19,6 +19,11 @@ package struct Emptiness: Hashable, Sendable {
     zip(seen, isStranded).allSatisfy { $0.0.isEmptyEverywhere || $0.1 }
   }
 
+  /// Whether messages were counted in every queue that the drain still waits for.
+  var showsMessagesLeft: Bool {
+    zip(seen, isStranded).allSatisfy { $0.0.isEmptyEverywhere || $0.1 || $0.0.hasMessages }
+  }
+
   /// Takes down what the nodes said; `views` holds one entry a node, nil for one that did not
   /// answer. Replicas on `lost` nodes are left out.
   package init(

@@ -59,10 +59,12 @@ package struct RunExecutor: Sendable {
     let watch = watch
     let occasions = Occasions(plan.schedule, queues: plan.queueDescriptions)
     let traffic = TrafficWatch(plan, clients: clients)
+    let recovery = RecoveryWatch(plan)
     let pool = makePool(clients, plan.queueDescriptions) { event in
       recorder.record(event)
       occasions.observe(event.event)
       traffic.observe(event.event)
+      recovery.observe(event)
       switch event.event {
       case .fault, .broker, .phase: watch(.event(event))
       default: break
@@ -71,7 +73,8 @@ package struct RunExecutor: Sendable {
     let effective = try await declare(through: pool)
     try await pool.enter(.setup)
     try await pool.start()
-    let phases = RunPhases(executor: self, pool: pool, occasions: occasions, traffic: traffic)
+    let phases = RunPhases(
+      executor: self, pool: pool, occasions: occasions, traffic: traffic, recovery: recovery)
     let warnings: [String]
     do {
       warnings = try await phases.run()

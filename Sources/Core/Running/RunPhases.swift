@@ -22,6 +22,7 @@ struct RunPhases: Sendable {
   let pool: any ClientPool
   let occasions: Occasions
   let traffic: TrafficWatch
+  let recovery: RecoveryWatch
   /// What the nodes were seen to be, by the monitor and by those who wait for the cluster.
   private let states = NodeStateLog()
   private let rejection = FirstRejection()
@@ -30,11 +31,15 @@ struct RunPhases: Sendable {
   private var plan: TestPlan { executor.plan }
   private var clock: any RunClock { executor.clock }
 
-  init(executor: RunExecutor, pool: any ClientPool, occasions: Occasions, traffic: TrafficWatch) {
+  init(
+    executor: RunExecutor, pool: any ClientPool, occasions: Occasions, traffic: TrafficWatch,
+    recovery: RecoveryWatch
+  ) {
     self.executor = executor
     self.pool = pool
     self.occasions = occasions
     self.traffic = traffic
+    self.recovery = recovery
   }
 
   /// Runs all phases and returns the warnings.
@@ -133,12 +138,18 @@ struct RunPhases: Sendable {
   private func extendLoad() async throws {
     let deadline = Deadline(after: plan.loadExtension, from: clock.now())
     defer { executor.watch(.waiting(nil)) }
-    while let reason = traffic.pendingReason(without: lost.all),
-      !deadline.hasPassed(at: clock.now())
-    {
+    while let reason = reasonToExtendLoad, !deadline.hasPassed(at: clock.now()) {
       tellWaiting(for: reason, until: deadline)
       try await clock.sleep(for: RunExecutor.pollInterval)
     }
+  }
+
+  /// Where `progress` is checked, a publisher without confirms is a finding and not waited for.
+  private var reasonToExtendLoad: String? {
+    guard plan.checksProgress, traffic.isScheduleDone else {
+      return traffic.pendingReason(without: lost.all)
+    }
+    return recovery.pendingObservation(at: clock.now())
   }
 
   private func awaitAnswers() async throws {
@@ -162,6 +173,9 @@ struct RunPhases: Sendable {
       let health = await lookAtCluster()
       if health.complaints.isEmpty { return nil }
       tellWaiting(for: health.complaints.joined(separator: "; "), until: deadline)
+      if recovery.staysPartitioned(at: clock.now()) {
+        return "the cluster stayed partitioned: " + health.complaints.joined(separator: "; ")
+      }
       if patience.hasPassed(at: clock.now()) {
         await cureHungNodes()
         patience = Deadline(after: plan.cluster.bootDeadline, from: clock.now())
@@ -202,7 +216,8 @@ struct RunPhases: Sendable {
     }
   }
 
-  /// Waits for the proof that all queues are empty, twice in a row, in a healthy cluster.
+  /// Waits for the proof that all queues are empty, twice in a row, in a healthy cluster. A drain
+  /// that has stopped making progress ends before its deadline.
   private func drain() async throws {
     // Where nobody can ask past the protocol what the queues hold, the protocol is asked.
     guard let inspected = executor.system as? any QueueInspection else {
@@ -213,6 +228,7 @@ struct RunPhases: Sendable {
     let deadline = Deadline(after: plan.deadlines.drain, from: clock.now())
     // What the look before found, if the cluster was well then.
     var last: Emptiness?
+    var stall = DrainStall(recovery)
     defer { executor.watch(.waiting(nil)) }
     while true {
       let health = await lookAtCluster()
@@ -220,8 +236,9 @@ struct RunPhases: Sendable {
         inspected, queues: plan.queueDescriptions, without: lost.all)
       let isProved = health.complaints.isEmpty && emptiness.allProved
       if isProved, last?.allProved == true { return conclude(emptiness, before: last, health) }
-      if deadline.hasPassed(at: clock.now()) {
-        conclude(emptiness, before: last, health)
+      let diagnosis = stall.observe(emptiness, health, at: clock.now())
+      if diagnosis != nil || deadline.hasPassed(at: clock.now()) {
+        conclude(emptiness, before: last, health, diagnosis: diagnosis)
         return
       }
       last = health.complaints.isEmpty ? emptiness : nil
@@ -242,9 +259,13 @@ struct RunPhases: Sendable {
 
   /// What two looks in a row found empty is proved so; of the rest the history says what stood in
   /// the way, and whether not everybody could be asked.
-  private func conclude(_ emptiness: Emptiness, before: Emptiness?, _ health: ClusterHealth) {
+  private func conclude(
+    _ emptiness: Emptiness, before: Emptiness?, _ health: ClusterHealth, diagnosis: String? = nil
+  ) {
     for queue in plan.queueDescriptions {
-      pool.observe(.broker(emptiness.event(for: queue.id, health, before: before)))
+      var event = emptiness.event(for: queue.id, health, before: before)
+      if let diagnosis, event.kind == .undrained { event.detail += "; " + diagnosis }
+      pool.observe(.broker(event))
     }
   }
 
@@ -278,7 +299,9 @@ struct RunPhases: Sendable {
     while true {
       // That node will never boot again, so waiting for recovery would only hide the reason.
       try rejection.check()
-      executor.watch(.snapshot(try await pool.snapshot()))
+      let snapshot = try await pool.snapshot()
+      recovery.observe(snapshot)
+      executor.watch(.snapshot(snapshot))
       try await clock.sleep(for: .milliseconds(500))
     }
   }

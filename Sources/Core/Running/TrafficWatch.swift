@@ -46,6 +46,8 @@ final class TrafficWatch: Sendable {
     state.withLock { $0.isScheduleDone = true }
   }
 
+  var isScheduleDone: Bool { state.withLock { $0.isScheduleDone } }
+
   /// Why the cluster does not yet count as serving traffic; nil once it does.
   func pendingReason(without lost: [NodeID]) -> String? {
     let current = state.withLock { $0 }
