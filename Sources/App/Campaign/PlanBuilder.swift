@@ -48,6 +48,9 @@ package struct PlanOptions: Sendable {
 
   /// What is asked of the queues otherwise than usual, in this order.
   package var requirementChanges: [RequirementChange] = []
+  /// Whether violations of `cluster-recovers`, `progress` and `single-active` count even if they
+  /// are not required, as in an assessment and a nightly run.
+  package var claimsLiveness = false
 
   /// The policies and arguments of the queues; a later layer overrides an earlier one.
   var queueLayers: [QueueLayer] = []
@@ -139,7 +142,14 @@ package struct PlanOptions: Sendable {
 
   /// The plan of the faulted run.
   package func plan() -> TestPlan {
-    plan(of: scenario, name: scenario.name, load: load)
+    var resolved = plan(of: scenario, name: scenario.name, load: load)
+    if load == nil { resolved.extendLoadForProgress() }
+    guard claimsLiveness else { return resolved }
+    resolved.claimLiveness(except: requirementChanges)
+    // A user's scenario keeps its length unless it requires `progress`.
+    let isFromLibrary = ScenarioLibrary.named(scenario.name)?.yaml == scenario.yaml
+    if load == nil, isFromLibrary, !scenario.steps.isEmpty { resolved.extendLoadForProgress() }
+    return resolved
   }
 
   /// The plan of the control run: the same clients, no fault, a short load. Slow publishers get the
@@ -150,6 +160,7 @@ package struct PlanOptions: Sendable {
     let needed = Duration.nanoseconds(interval?.value ?? 0) * controlIntervals(of: control)
     control.load = max(control.load, min(needed, plan().load))
     fitMinimumConfirmed(of: &control)
+    control.relaxLiveness()
     return control
   }
 
@@ -226,6 +237,6 @@ package struct PlanOptions: Sendable {
       plan.queues[place].requirements = workload.requirements(of: queue, isFaulted: isFaulted)
     }
     plan.adaptRequirements()
-    for change in requirementChanges { plan.queues.apply(change) }
+    for change in scenario.requirements + requirementChanges { plan.queues.apply(change) }
   }
 }

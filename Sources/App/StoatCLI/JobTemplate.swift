@@ -23,9 +23,10 @@ struct JobTemplate: Sendable {
     output = command.output
   }
 
-  func job(seed: UInt64, reproduce: String) throws -> Job {
+  func job(seed: UInt64, reproduce: String, claimsLiveness: Bool = false) throws -> Job {
     var seeded = options
     seeded.seed = seed
+    seeded.claimsLiveness = claimsLiveness
     try seeded.checkFit()
     return try output.job(
       RunSpec(seeded, withControl: withControl, system: system), reproduce: reproduce,

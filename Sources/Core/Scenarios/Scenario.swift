@@ -53,6 +53,8 @@ package struct Scenario: Hashable, Sendable {
   package var traffic: TrafficChoice?
   /// Whether it has mirrored queues by default on the embedded broker too.
   package var includesMirrored = false
+  /// The guarantees that it requires besides the default ones.
+  package var requirements: [RequirementChange] = []
 
   /// When the load of a run ends.
   package enum Ending: Hashable, Sendable {

@@ -50,7 +50,7 @@ struct ScenarioReader {
     [
       "name", "summary", "nodes", "partition-handling", "net-tick", "mirroring", "group-size",
       "queues", "workload", "tail", "load", "extend-load", "steps", "expect", "traffic",
-      "include-mirrored",
+      "include-mirrored", "require",
     ] + ConfigurationReader.members
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
@@ -85,6 +85,9 @@ struct ScenarioReader {
     scenario.replication.groupSize = scenario.groupSize
     if let traffic = try root.optional("traffic") { scenario.traffic = try TrafficChoice(traffic) }
     scenario.includesMirrored = try root.optional("include-mirrored")?.bool() ?? false
+    for entry in try root.optional("require")?.array() ?? [] {
+      scenario.requirements.append(try Self.requirement(entry))
+    }
     if let named = scenario.mirroring?.named, !named.isEmpty, !named.contains(NodeID(1)) {
       throw try root.object("mirroring").member("nodes").mismatch(
         expected: "a list that includes n1, where queues are declared")
@@ -94,6 +97,20 @@ struct ScenarioReader {
         expected: "at least \(scenario.latestBeginning.written), the latest start of the last step")
     }
     return scenario
+  }
+
+  /// `NAME` or `TYPE:NAME`, as for `--require`.
+  private static func requirement(_ entry: JSONReader) throws(JSONError) -> RequirementChange {
+    let text = try entry.string()
+    let parts = text.cut(atFirst: ":")
+    let kind = parts.flatMap { QueueKind(written: $0.before) }
+    guard parts == nil || kind != nil,
+      let guarantee = WrittenName.choice(parts?.after ?? text, of: Guarantee.self)
+    else {
+      throw entry.mismatch(
+        expected: "a guarantee such as progress or quorum:progress; stoat plan --help lists them")
+    }
+    return RequirementChange(kind: kind, guarantee: guarantee, isRequired: true)
   }
 
   private func ending() throws(JSONError) -> Scenario.Ending {

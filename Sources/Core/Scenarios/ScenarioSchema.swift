@@ -1,6 +1,7 @@
 package import CanonicalJSON
 import Environment
 import Harness
+import Operations
 
 /// The JSON Schema (draft 2020-12) of scenarios, for editors and other programs.
 ///
@@ -75,7 +76,17 @@ package enum ScenarioSchema {
       "description": "Run mirrored queues by default on the embedded broker too (default: false).",
       "type": "boolean",
     ],
+    "require": [
+      "description": "Further guarantees to require, each as NAME or TYPE:NAME.",
+      "type": "array",
+      "items": ["type": "string", "pattern": .string(requirement)],
+    ],
   ]
+
+  private static var requirement: String {
+    let types = QueueKind.writtenNames.map { $0.name }.joined(separator: "|")
+    return "^((\(types)):)?(\(Guarantee.allCases.map(\.rawValue).joined(separator: "|")))$"
+  }
 
   private static let workload: JSONValue = [
     "type": ["string", "object"], "additionalProperties": false, "required": ["name"],

@@ -72,6 +72,8 @@ package struct AssessmentPlan: Sendable {
     guard var options = entry.options else { return nil }
     if round > 0, entry.scenario.role == .baseline { return nil }
     options.seed = base.seed &+ UInt64(round)
+    // The nodes of an attached cluster cannot be polled, and a known bug has its own requirements.
+    options.claimsLiveness = system.broker != .attached && entry.scenario.bug == nil
     var spec = RunSpec(options, withControl: false, system: system)
     if entry.mirrorsLate { mirrorLate(&spec.plan) }
     if system.broker == .attached { Self.targetFirstNode(&spec.plan) }

@@ -29,6 +29,8 @@ package struct RunSpec: Hashable, Sendable {
       plan: options.plan(), control: withControl ? options.controlPlan() : nil, system: system)
     var seedless = options
     seedless.seed = 0
+    // Nightly cells are identified by this digest, and keep their history across releases.
+    seedless.claimsLiveness = false
     seedlessDigest = seedless.plan().digest
     summary = options.scenario.summary
   }

@@ -46,7 +46,8 @@ struct CellBuilder {
     let makeJob: @Sendable (UInt64) throws -> Job = { seed in
       var again = Reproduction(arguments: words, isPlan: true)
       again.add("--seed", "\(seed)")
-      return try template.job(seed: seed, reproduce: prefix + again.text)
+      return try template.job(
+        seed: seed, reproduce: prefix + again.text, claimsLiveness: system.broker != .attached)
     }
     let jobs = try seeds.map { try makeJob($0) }
     let plan = jobs[0].spec.plan

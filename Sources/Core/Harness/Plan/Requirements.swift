@@ -101,6 +101,7 @@ extension [QueuePlan] {
       if change.guarantee == .queueLifecycle, !self[place].description.isChurnTemplate {
         continue
       }
+      if change.guarantee == .singleActive, !self[place].options.singleActiveConsumer { continue }
       let isTarget = targets.contains(self[place].id)
       if isTarget, change.isRequired, change.guarantee.isAboutPublishes { continue }
       self[place].requirements.set(change.guarantee, isRequired: change.isRequired)
@@ -113,7 +114,7 @@ extension Guarantee {
   fileprivate var isAboutPublishes: Bool {
     switch self {
     case .atLeastOnce, .deadLetters, .confirmProtocol, .boundedUnavailability, .linearizableFIFO,
-      .linearizableBag, .exactlyOnceEffect:
+      .linearizableBag, .exactlyOnceEffect, .progress:
       true
     default: false
     }
