@@ -26,8 +26,10 @@ package struct QueueTypeResult: Hashable, Sendable {
     guard var worst = findings.max(by: { $0.judgement.severity < $1.judgement.severity }) else {
       return nil
     }
-    // Every queue reports the same broker logs.
-    if guarantee != .cleanLogs { worst.violations = findings.reduce(0) { $0 + $1.violations } }
+    // Every queue reports the same broker logs and the same cluster.
+    if guarantee != .cleanLogs, guarantee != .clusterRecovers {
+      worst.violations = findings.reduce(0) { $0 + $1.violations }
+    }
     return worst
   }
 

@@ -7,7 +7,8 @@ import Operations
 struct DistinctViolation {
   /// The most serious first; guarantees that are not listed follow.
   private static let ranking: [Guarantee] = [
-    .atLeastOnce, .deadLetters, .replicasAgree, .integrity, .noResurrection, .linearizableBag,
+    .atLeastOnce, .deadLetters, .clusterRecovers, .progress, .singleActive, .replicasAgree,
+    .integrity, .noResurrection, .linearizableBag,
     .linearizableFIFO, .exactlyOnceEffect, .eventualDrain, .noOrphans, .exclusiveHold,
     .channelOrder, .flaggedRedelivery,
   ]
@@ -34,7 +35,9 @@ struct DistinctViolation {
         }
         let isRequired = type.queues.contains { $0.decides(guarantee) && $0.violates(guarantee) }
         if let place = found.firstIndex(where: { $0.covers(guarantee, of: type) }) {
-          if guarantee != .cleanLogs { found[place].guarantees.append(guarantee) }
+          if guarantee != found[place].finding.guarantee {
+            found[place].guarantees.append(guarantee)
+          }
           if isRequired { found[place].isRequired = true }
         } else {
           found.append(
@@ -49,6 +52,7 @@ struct DistinctViolation {
   /// Whether a violation of `guarantee` only restates this one.
   private func covers(_ guarantee: Guarantee, of type: QueueTypeResult) -> Bool {
     if guarantee == .cleanLogs { return isAboutLogs }
+    if guarantee == .clusterRecovers { return finding.guarantee == .clusterRecovers }
     guard type.kind == kind else { return false }
     if guarantee == .linearizableFIFO { return finding.guarantee == .linearizableBag }
     // A lost message is never processed; one that is processed twice is another problem.
@@ -58,6 +62,10 @@ struct DistinctViolation {
 
   var isLoss: Bool { finding.guarantee == .atLeastOnce || finding.guarantee == .deadLetters }
   var isAboutLogs: Bool { finding.guarantee == .cleanLogs }
+
+  /// Whether it concerns the whole cluster rather than one queue type.
+  var isAboutCluster: Bool { isAboutLogs || finding.guarantee == .clusterRecovers }
+  var isAlwaysReported: Bool { Guarantee.alwaysReported.contains(finding.guarantee) }
 
   /// What happened, as a short clause.
   var clause: String {
@@ -81,6 +89,9 @@ struct DistinctViolation {
     case .requeuePosition: "deliveries overtook ready messages"
     case .oldestPromoted: "the wrong mirror was promoted"
     case .queueLifecycle: "queues vanished, lost messages or came back"
+    case .clusterRecovers: LivenessSymptom.clause(of: finding) ?? "the cluster did not recover"
+    case .progress: LivenessSymptom.clause(of: finding) ?? "clients made no progress"
+    case .singleActive: "two consumers were active at once"
     case .cleanLogs: "the broker logged a crash or an inconsistency"
     default: "\(finding.guarantee.rawValue) was violated"
     }

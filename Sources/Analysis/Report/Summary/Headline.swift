@@ -20,8 +20,13 @@ struct Headline {
     let lossy = types.filter { Self.lost($0) > 0 }.sorted { Self.lost($0) > Self.lost($1) }
     var clauses: [String] = []
     if !lossy.isEmpty { clauses.append(losses(of: lossy)) }
-    let other = violations.first { lossy.isEmpty || $0.isRequired && !$0.isLoss }
-    if let other { clauses.append(clause(about: other, isFirst: lossy.isEmpty)) }
+    clauses += alwaysReported
+    let isFirst = clauses.isEmpty
+    let other = violations.first { violation in
+      !violation.isAlwaysReported && (isFirst || violation.isRequired)
+        && (lossy.isEmpty || !violation.isLoss)
+    }
+    if let other { clauses.append(clause(about: other, isFirst: isFirst)) }
     if let control = result.control, control.verdict != .valid {
       clauses.append("the control run without faults was \(control.verdict.rawValue)")
     }
@@ -53,6 +58,20 @@ struct Headline {
       parts.append("\(name) queues \(share) confirmed messages\(timing ?? "")")
     }
     return parts.joined(separator: "; ")
+  }
+
+  /// One clause for each symptom that is named whether or not its guarantee is required.
+  private var alwaysReported: [String] {
+    var remaining = violations.filter(\.isAlwaysReported)
+    var clauses: [String] = []
+    while let first = remaining.first {
+      let same = remaining.filter { $0.clause == first.clause }
+      remaining.removeAll { $0.clause == first.clause }
+      let kinds = Readable.list(same.map(\.kind.displayName))
+      let text = first.isAboutCluster ? first.clause : "\(first.clause) in \(kinds) queues"
+      clauses.append(same.contains(where: \.isRequired) ? text : text + " (not required)")
+    }
+    return clauses
   }
 
   private func clause(about violation: DistinctViolation, isFirst: Bool) -> String {
