@@ -10,7 +10,7 @@ import Store
 /// the earlier one. A change to what a checker counts or decides needs a new case here.
 enum CheckerCorrection: Hashable, Sendable {
   // Made after the second release.
-  case requeuePolicy, timeLimits
+  case addedLiveness, requeuePolicy, timeLimits
   // Made after the first release.
   case addedFigures, recoveryTimes, brokerEvents, shortLoad
   case exerciseRules, overtakingRules, sendOrder, possibleLosses, witnessChoice
@@ -21,10 +21,11 @@ enum CheckerCorrection: Hashable, Sendable {
   /// history decides, not a version that the results or the environment claim.
   static func made(since recorded: CompareResult, historyFormat: Int) -> [CheckerCorrection] {
     guard historyFormat == 1, recorded.run.identity.historyDigest.isEmpty else {
-      return [.requeuePolicy, .timeLimits]
+      return [.addedLiveness, .requeuePolicy, .timeLimits]
     }
     return [
-      .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad, .overtakingRules, .sendOrder,
+      .addedLiveness, .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad, .overtakingRules,
+      .sendOrder,
       .possibleLosses, .exerciseRules, .witnessChoice,
     ]
   }
@@ -33,6 +34,7 @@ enum CheckerCorrection: Hashable, Sendable {
     switch self {
     case .requeuePolicy:
       "quorum queues requeue to the back only in RabbitMQ 3.10 to 3.13, without a delivery limit"
+    case .addedLiveness: "cluster-recovers, progress and single-active were added"
     case .timeLimits: "a time limit in an expectation no longer depends on the plan's outage limit"
     case .addedFigures: "guarantees and measures were added"
     case .recoveryTimes: "a recovery has a duration only if publishers were interrupted"
@@ -50,7 +52,9 @@ enum CheckerCorrection: Hashable, Sendable {
   /// recorded answer where the history has what the change was about, so it remains unconfirmed.
   var isReproduced: Bool {
     switch self {
-    case .requeuePolicy, .timeLimits, .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad: true
+    case .addedLiveness, .requeuePolicy, .timeLimits, .addedFigures, .recoveryTimes, .brokerEvents,
+      .shortLoad:
+      true
     case .exerciseRules, .overtakingRules, .sendOrder, .possibleLosses, .witnessChoice: false
     }
   }
@@ -70,6 +74,7 @@ enum CheckerCorrection: Hashable, Sendable {
     switch self {
     case .requeuePolicy: try Self.requeueToTheBack(in: &result, of: run)
     case .timeLimits: break
+    case .addedLiveness: result.removeLiveness(absentFrom: run.recorded, keepingViolations: false)
     case .addedFigures: first.removeAddedFigures(from: &result)
     case .recoveryTimes: first.restoreRecoveryTimes(in: &result)
     case .brokerEvents: try first.restoreBrokerEvents(in: &result)
@@ -100,6 +105,23 @@ enum CheckerCorrection: Hashable, Sendable {
         let place = result.queues.firstIndex(where: { $0.description.id == id })
       else { continue }
       result.queues[place].adoptOvertaking(from: earlier)
+    }
+  }
+}
+
+extension RunResult {
+  /// Removes the findings about `cluster-recovers`, `progress` and `single-active` if the recorded
+  /// result has none and its plan asks for none.
+  mutating func removeLiveness(absentFrom recorded: RunResult, keepingViolations: Bool) {
+    let added = Guarantee.alwaysReported
+    let isRecorded = recorded.queues.contains { queue in added.contains { queue.finding($0) != nil }
+    }
+    let isAsked = queues.contains { queue in added.contains { queue.concerns($0) } }
+    if isRecorded || isAsked { return }
+    for place in queues.indices {
+      queues[place].findings.removeAll { finding in
+        added.contains(finding.guarantee) && !(keepingViolations && finding.judgement == .violated)
+      }
     }
   }
 }

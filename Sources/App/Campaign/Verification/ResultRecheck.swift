@@ -103,6 +103,8 @@ struct RecheckedRun {
     if recorded.queues.allSatisfy({ $0.latency == nil }) {
       for index in today.queues.indices { today.queues[index].latency = nil }
     }
+    // A violation that an earlier release could not find is reported as a correction.
+    today.removeLiveness(absentFrom: recorded, keepingViolations: true)
     // The directory may have been moved since.
     today.identity.directory = recorded.identity.directory
     today.identity.seed = fresh.identity.seed

@@ -145,7 +145,8 @@ package struct RunVerification: Sendable {
       "changed since that release: \(correction.summary)\(remark)")
     let shown = changes.filter { change in
       switch correction {
-      case .addedFigures: change.computed == "violated" || change.place.hasSuffix("verdict")
+      case .addedFigures, .addedLiveness:
+        change.computed == "violated" || change.place.hasSuffix("verdict")
       case .brokerEvents: change.place.hasSuffix("verdict")
       default: true
       }
