@@ -141,6 +141,14 @@ extension SystemSpec {
   }
 
   private func checkAttached(_ plan: TestPlan) throws {
+    for step in plan.schedule.steps {
+      let kind = step.fault.kind
+      guard kind.needsFaultFileSystem || kind == .wipe else { continue }
+      throw CommandFailure(
+        ExitStatus.usage,
+        "step \(step.id) is \(kind.rawValue), but Stoat cannot reach the disks of an attached "
+          + "cluster: remove --attach")
+    }
     guard plan.cluster.nodes == addresses.count else {
       throw CommandFailure(
         ExitStatus.usage,
