@@ -3,11 +3,13 @@ import Environment
 /// The scenarios that everybody has, by name.
 package enum ScenarioLibrary {
   /// The scenarios in the order in which help lists them.
-  package static let all: [Scenario] =
+  package static let all = general + bugReproductions.map(read)
+
+  /// The scenarios that a correct broker survives, each with its expected outcome.
+  package static let general: [Scenario] =
     [
       noFault, losingFaults, processFaults, networkFaults, fiveNodes, clientFaults, replicaFaults,
-      topologyFaults,
-      sustainedFaults, diskFaults, operatorFaults,
+      topologyFaults, sustainedFaults, diskFaults, operatorFaults,
     ]
     .joined().map(read)
 

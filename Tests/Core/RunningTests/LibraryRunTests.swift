@@ -23,7 +23,7 @@ import VirtualWorld
   /// The scripted cluster has no bindings and deletes no queues; the simulator runs these.
   static let simulated = ["fan-out", "queue-churn"]
 
-  @Test(arguments: ScenarioLibrary.all.map(\.name).filter { !simulated.contains($0) })
+  @Test(arguments: ScenarioLibrary.general.map(\.name).filter { !simulated.contains($0) })
   func theQuorumQueueIsValid(name: String) throws {
     let scenario = try #require(ScenarioLibrary.named(name))
     let plan = try PlanOptions(scenario).plan()
@@ -52,11 +52,11 @@ import VirtualWorld
 
   /// What the library says of RabbitMQ claims a valid quorum queue each time.
   @Test func everyScenarioExpectsIt() throws {
-    for scenario in ScenarioLibrary.all {
+    for scenario in ScenarioLibrary.general {
       let terms = try Expectation(parsing: #require(scenario.expectation)).terms.map(\.text)
       #expect(terms.contains("quorum:valid") || terms.contains("run:valid"), "\(scenario.name)")
     }
-    #expect(Set(Self.unmodelled.keys).isSubset(of: ScenarioLibrary.all.map(\.name)))
+    #expect(Set(Self.unmodelled.keys).isSubset(of: ScenarioLibrary.general.map(\.name)))
   }
 }
 

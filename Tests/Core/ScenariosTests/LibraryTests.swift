@@ -11,7 +11,7 @@ import Workloads
     let names = ScenarioLibrary.all.map(\.name)
     #expect(Set(names).count == names.count)
     #expect(
-      names == [
+      ScenarioLibrary.general.map(\.name) == [
         "none", "losing", "split-brain", "late-mirror", "autoheal", "pause-minority",
         "reconnect-minority", "pause-leader",
         "kill-leader", "kill-all", "restart-leader", "rolling-upgrade", "cold-upgrade",
@@ -93,7 +93,7 @@ import Workloads
 
   /// Under `ignore` a partition never ends by itself, so a side has to be restarted after the heal;
   /// and it takes about two net-ticks for a node that is cut off to confirm alone.
-  @Test(arguments: ScenarioLibrary.all.filter { ($0.partitionHandling ?? .ignore) == .ignore })
+  @Test(arguments: ScenarioLibrary.general.filter { ($0.partitionHandling ?? .ignore) == .ignore })
   func aSplitIsEndedByARestart(scenario: Scenario) throws {
     let splitting: Set<FaultKind> = [.isolate, .bridge, .ring, .oneWay, .oneWayStream, .pause]
     let (schedule, _) = scenario.resolve(seed: 1, netTick: .seconds(5))

@@ -5,18 +5,6 @@ extension KnownBug {
   package static let all: [KnownBug] = [
     KnownBug(
       scenario: "uncommitted-tail",
-      yaml: """
-        name: uncommitted-tail
-        summary: A leader behind slow links loses its host, and comes back with entries that \
-        nobody else has.
-        workload: {name: queue, set: {publish-interval: 15ms}}
-        tail: 12s
-        steps:
-          - {at: 4s..5s, fault: slow-links, target: leader, conditions: {delay: 1s}}
-          - {after: 4s, fault: kill-host, target: step 0}
-          - {after: 11s, fault: heal, step: 0}
-          - {after: 1s, fault: start, target: step 0}
-        """,
       title: "Quorum queues lose confirmed messages when a former leader returns",
       links: ["https://github.com/rabbitmq/ra/pull/508"],
       versions: "through 4.0.6; fixed in 4.0.7", fixedIn: [4, 0, 7], isCauseConfirmed: true,
@@ -52,18 +40,6 @@ extension KnownBug {
       symptoms: [.noOrphans], required: [.noOrphans]),
     KnownBug(
       scenario: "same-leader-again",
-      yaml: """
-        name: same-leader-again
-        summary: While one node is down the leader is killed, comes back and leads again.
-        queues: 5
-        workload: {name: queue, set: {publish-interval: 300ms, prefetch: 3, hold: 1500ms}}
-        tail: 5s
-        steps:
-          - {at: 4s..5s, fault: kill, target: n3}
-          - {after: 4s, fault: kill, target: leader}
-          - {after: 4s, fault: start, target: step 1}
-          - {when: step 2 proved, delay: 5s, within: 80s, fault: start, target: step 0}
-        """,
       title: "Quorum queue consumers stall when the same leader is re-elected",
       links: ["https://github.com/rabbitmq/rabbitmq-server/commit/9433100ef6"],
       versions: "seen on 3.8.9; the likely fix is in 3.10.0", fixedIn: [3, 10],

@@ -1,12 +1,11 @@
 package import Harness
-import Operations
+package import Operations
 
-/// A bug in RabbitMQ's quorum queues that a scenario reproduces.
+/// A RabbitMQ bug that a library scenario reproduces; a row of docs/track-record.md.
 package struct KnownBug: Hashable, Sendable {
   /// The name of the scenario.
   package var scenario: String
-  /// The scenario's text; nil if the library has it.
-  package var yaml: String?
+  package var queueType = QueueKind.quorum
   package var title: String
   /// Upstream issues and fixes; empty if the bug has not been reported.
   package var links: [String]
@@ -22,7 +21,9 @@ package struct KnownBug: Hashable, Sendable {
   package var cause: String
   /// A violation of any of these counts as a reproduction.
   package var symptoms: [Guarantee]
-  /// What the run must test, besides the default guarantees.
+  /// Text that the broker must have logged as well, if the symptom is a crash.
+  var crashSite: String?
+  /// What the run must test, besides the default guarantees and those of the scenario.
   package var required: [Guarantee] = []
 
   /// Whether a RabbitMQ version, such as `3.13.7` or `4.1.0-rc.1`, has the bug.
@@ -36,7 +37,12 @@ package struct KnownBug: Hashable, Sendable {
 
   /// Whether a run shows the bug's symptoms.
   package func isShown(by run: RunResult) -> Bool {
-    run.queues(of: .quorum).contains { queue in
+    if let crashSite,
+      !run.timeline.brokerEvents.contains(where: { $0.event.detail.contains(crashSite) })
+    {
+      return false
+    }
+    return run.queues(of: queueType).contains { queue in
       symptoms.contains { queue.finding($0)?.judgement == .violated }
     }
   }

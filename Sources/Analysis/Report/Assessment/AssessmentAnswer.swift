@@ -52,7 +52,7 @@ struct AssessmentAnswer {
     var clauses: [Line] = []
     let reproduced = assessment.scenarios.filter { !$0.reproductions.isEmpty }
     if !reproduced.isEmpty {
-      let count = Readable.counted(reproduced.count, "known quorum queue bug")
+      let count = Readable.counted(reproduced.count, "known bug")
       let start: Line = [.text("separate runs reproduced \(count) of this version")]
       clauses.append(start + names(reproduced) { $0.reproductions.first })
     }

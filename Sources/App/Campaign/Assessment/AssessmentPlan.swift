@@ -140,23 +140,22 @@ package struct AssessmentPlan: Sendable {
   /// The bug's own queues and clients on the assessed nodes: other traffic, or a policy that drops
   /// messages, could hide it.
   private func entry(for bug: KnownBug) throws -> Entry {
-    guard base.kinds.contains(.quorum) else {
-      return Self.excluded(bug, because: "it needs quorum queues")
+    let type = bug.queueType
+    guard base.kinds.contains(type) else {
+      return Self.excluded(bug, because: "it needs \(type.displayName) queues")
     }
-    let scenario: Scenario
-    if let yaml = bug.yaml {
-      scenario = try Scenario(yaml: yaml, file: bug.scenario)
-    } else {
-      scenario = try ScenarioFile.find(bug.scenario)
+    let scenario = try ScenarioFile.find(bug.scenario)
+    if let handling = scenario.partitionHandling, handling != base.cluster.partitionHandling {
+      return Self.excluded(bug, because: "it occurs under \(handling.rawValue)")
     }
     if let reason = obstacle(to: scenario, isStandard: true) {
       return Self.excluded(bug, because: reason)
     }
-    var options = try ScenarioFile.options(of: scenario, aimedAtOneOf: [.quorum])
-    options.kinds = [.quorum]
+    var options = try ScenarioFile.options(of: scenario, aimedAtOneOf: [type])
+    options.kinds = [type]
     options.cluster = base.cluster
-    options.requirementChanges = bug.required.map {
-      RequirementChange(kind: .quorum, guarantee: $0, isRequired: true)
+    options.requirementChanges += bug.required.map {
+      RequirementChange(kind: type, guarantee: $0, isRequired: true)
     }
     return Entry(
       scenario: AssessedScenario(name: bug.scenario, title: bug.title, role: .bug(bug)),

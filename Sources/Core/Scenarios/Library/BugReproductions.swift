@@ -1,0 +1,130 @@
+extension ScenarioLibrary {
+  /// Each reproduces one bug of docs/track-record.md. They expect nothing, because the outcome
+  /// depends on the version.
+  static let bugReproductions = quorumQueueBugs + mirroredQueueBugs + clusteringBugs
+
+  private static let quorumQueueBugs = [
+    """
+    name: uncommitted-tail
+    summary: A leader behind slow links loses its host, and returns with uncommitted entries.
+    workload: {name: queue, set: {publish-interval: 15ms}}
+    tail: 12s
+    steps:
+      - {at: 4s..5s, fault: slow-links, target: leader, conditions: {delay: 1s}}
+      - {after: 4s, fault: kill-host, target: step 0}
+      - {after: 11s, fault: heal, step: 0}
+      - {after: 1s, fault: start, target: step 0}
+    """,
+    """
+    name: same-leader-again
+    summary: While one node is down, the leader is killed, restarts and is elected again.
+    queues: 5
+    workload: {name: queue, set: {publish-interval: 300ms, prefetch: 3, hold: 1500ms}}
+    require: [quorum:no-orphans]
+    tail: 5s
+    steps:
+      - {at: 4s..5s, fault: kill, target: n3}
+      - {after: 4s, fault: kill, target: leader}
+      - {after: 4s, fault: start, target: step 1}
+      - {when: step 2 proved, delay: 5s, within: 80s, fault: start, target: step 0}
+    """,
+    """
+    name: surviving-consumer
+    summary: Partition a node with consumers, and transfer leadership before the heal.
+    queues: 3
+    workload: {name: queue, set: {publish-interval: 100ms, prefetch: 5, hold: 500ms}}
+    require: [quorum:progress]
+    tail: 30s
+    steps:
+      - {at: 5s, fault: isolate, target: n3}
+      - {after: 10s, fault: transfer-leader, queues: quorum, target: n2}
+      - {after: 10s, fault: heal}
+    """,
+    """
+    name: slow-publisher
+    summary: Partition a follower whose publisher sends too little to trigger a resend.
+    # A channel of an affected version resends only once 32 commands are pending.
+    workload: {name: queue, set: {publish-interval: 1500ms}}
+    require: [quorum:progress]
+    tail: 45s
+    steps:
+      - {at: 5s, fault: isolate, target: n3}
+      - {after: 10s, fault: heal}
+    """,
+    """
+    name: resubscribe
+    summary: Consumers cancel and consume again under the same tag while they hold messages.
+    workload:
+      name: consumer-churn
+      set:
+        lifetime: 50ms
+        hold: 100ms
+        publish-interval: 20ms
+        same-tag-per-mille: 1000
+        cancel-per-mille: 0
+        close-channel-per-mille: 0
+        close-connection-per-mille: 0
+        drop-connection-per-mille: 0
+    load: 15s
+    steps: []
+    """,
+    """
+    name: consumer-priority
+    summary: A consumer of higher priority arrives while the active one requeues its messages.
+    workload:
+      name: single-active-consumer
+      set: {prefetch: 1, nacked-per-mille: 500, priorities: 2, dropped-per-mille: 20}
+    require: [quorum:progress, quorum:single-active]
+    load: 40s
+    steps: []
+    """,
+  ]
+
+  private static let mirroredQueueBugs = [
+    """
+    name: full-queue-failover
+    summary: Kill the master of a full mirrored queue while consumers hold messages.
+    workload: {name: queue, set: {prefetch: 50, hold: 2s, max-length: 100}}
+    require: [mirrored:clean-logs]
+    steps:
+      - {at: 10s, fault: kill, target: leader}
+      - {after: 4s, fault: start, target: step 0}
+    """,
+    """
+    name: drain-master
+    summary: Drain the master's node of a queue with one mirror and a backlog, then revive it.
+    queues: 5
+    mirroring: {replicas: 2, sync: automatic, promote: when-synced}
+    workload: {name: queue, set: {publish-interval: 50ms, prefetch: 1, hold: 500ms}}
+    tail: 8s
+    steps:
+      - {at: 10s, fault: drain, target: leader}
+      - {after: 8s, fault: revive, target: step 0}
+    """,
+  ]
+
+  private static let clusteringBugs = [
+    """
+    name: cut-while-resuming
+    summary: Partition a paused node a second time while it resumes.
+    partition-handling: pause_minority
+    workload: {name: queue, set: {publish-interval: 60ms}}
+    require: [cluster-recovers]
+    tail: 20s
+    steps:
+      - {at: 5s, fault: isolate, target: n1}
+      - {after: 18s, fault: heal}
+      - {after: 2500ms, fault: isolate, target: n1}
+      - {after: 30s, fault: heal}
+    """,
+    """
+    name: reset-peers
+    summary: Reset the connections between one node and its peers, which reconnect at once.
+    partition-handling: pause_minority
+    require: [cluster-recovers]
+    tail: 30s
+    steps:
+      - {at: 8s, fault: reset-links, target: n3}
+    """,
+  ]
+}
