@@ -157,7 +157,7 @@ let targets: [Target] = [
     .shell, "Sources/Cluster/Systems",
     [
       "CLibSSL", "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Configurations",
-      "AMQP", "Hosts", "Sockets", "Relays",
+      "AMQP", "Hosts", "Sockets", "Relays", "DiskControl",
     ]),
   module(
     .shell, "Sources/Cluster/Clients",
