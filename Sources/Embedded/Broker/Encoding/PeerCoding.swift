@@ -62,9 +62,7 @@ extension WireWriter {
     case .short(let shortage):
       octet(12)
       octet(shortage?.rawValue ?? 0)
-    case .drained(let isDrained):
-      octet(32)
-      flag(isDrained)
+    case .drained(let isDrained): octet(isDrained ? 32 : 33)
     case .partition(let message):
       octet(31)
       partition(message)
@@ -203,7 +201,8 @@ extension WireReader {
       let id = try longLong()
       guard let outcome = ConditionalDelete.Outcome(rawValue: try octet()) else { throw .truncated }
       return .deleteResult(request: id, outcome, messages: try long())
-    case 32: return .drained(try flag())
+    case 32: return .drained(true)
+    case 33: return .drained(false)
     case 31: return .partition(try partition())
     case let kind: throw .unknownFieldType(kind)
     }
