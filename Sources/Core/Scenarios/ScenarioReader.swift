@@ -108,7 +108,7 @@ struct ScenarioReader {
       let guarantee = WrittenName.choice(parts?.after ?? text, of: Guarantee.self)
     else {
       throw entry.mismatch(
-        expected: "a guarantee such as progress or quorum:progress; stoat plan --help lists them")
+        expected: "a guarantee such as progress or quorum:progress (see docs/checkers.md)")
     }
     return RequirementChange(kind: kind, guarantee: guarantee, isRequired: true)
   }

@@ -126,8 +126,9 @@ package struct TerminalSummary {
       notes.append(Readable.counted(violation.finding.violations, "time"))
     }
     if !violation.isRequired { notes.append("not required") }
+    let subject = violation.isAboutCluster ? "all nodes" : violation.kind.displayName
     let title = layout.paragraph(
-      "\(violation.kind.displayName): \(violation.clause) (\(notes.joined(separator: ", ")))",
+      "\(subject): \(violation.clause) (\(notes.joined(separator: ", ")))",
       limit: 2, tone: violation.isRequired ? .bad : .doubtful, rest: "    ")
     guard let witness = violation.finding.witnesses.first else { return title }
     let timing = violation.timing(among: faults).map { " (\($0))" } ?? ""
