@@ -19,7 +19,7 @@ import Testing
         "ledger", "eventual-drain", "linearizable-queue", "confirm-protocol", "delivery-protocol",
         "prefetch",
         "availability", "log-patterns", "redelivery", "replica-agreement", "promotion",
-        "orphans", "single-active", "queue-lifecycle",
+        "orphans", "single-active", "queue-lifecycle", "cluster-recovery", "progress",
       ])
     let found = try CheckerSuite.choices(named: ["availability", "ledger", "ledger"])
     #expect(found.map(\.name) == ["availability", "ledger"])

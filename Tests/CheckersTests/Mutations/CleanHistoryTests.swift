@@ -32,7 +32,7 @@ import Testing
     // The temptations were there: everything was put to the test, but for a bound on silence that
     // is longer than these histories; `stallPublishes` breaks it.
     for guarantee in CheckerSuite.all.flatMap({ $0.guarantees })
-    where guarantee != .singleActive && guarantee != .boundedUnavailability {
+    where !Guarantee.alwaysReported.contains(guarantee) && guarantee != .boundedUnavailability {
       #expect(held[guarantee, default: 0] > Int(count) / 20, "\(guarantee): \(held)")
     }
   }

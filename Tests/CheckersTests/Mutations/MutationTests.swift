@@ -52,7 +52,12 @@ import Testing
     guard Sample.isComplete else { return }
     #expect(mutated > CleanHistoryTests.histories)
     // These histories churn no queues; QueueLifecycleTests mutates simulated runs that do.
-    #expect(broken == Set(Guarantee.allCases).subtracting([.singleActive, .queueLifecycle]))
+    // Nor do they poll nodes; the tests in Liveness mutate stories that do.
+    #expect(
+      broken
+        == Set(Guarantee.allCases).subtracting([
+          .clusterRecovers, .progress, .singleActive, .queueLifecycle,
+        ]))
   }
 
   /// Requires that the checkers find what was done, name it and find nothing else; what was

@@ -52,16 +52,17 @@ import VirtualWorld
     #expect(outcome.history.told(.drained).count == 3)
   }
 
-  @Test func aQueueThatNeverEmptiesIsToldAfterTheDeadline() throws {
+  @Test func aDrainThatHasStoppedEndsEarly() throws {
     let outcome = try run { $0.stuck = ["mirrored"] }
     let history = outcome.history
     let drain = try #require(history.length(of: .drain))
-    #expect((.seconds(120) ... .seconds(122)).contains(drain), "\(drain)")
+    #expect((.seconds(38) ... .seconds(52)).contains(drain), "\(drain)")
     #expect(history.told(.drained).map(\.event.queue) == [QueueID(0), QueueID(2)])
     let stuck = try #require(history.told(.undrained).first?.event)
     #expect(history.told(.undrained).count == 1 && stuck.queue == QueueID(1))
     #expect(stuck.detail.contains("n1 counts") && stuck.detail.contains("ready"))
     #expect(stuck.detail.contains("messages on the replica of n2"))
+    #expect(stuck.detail.contains("the drain made no progress for 38s"))
     #expect(stuck.emptiness?.isOpen == false, "somebody counted messages")
     #expect(stuck.emptiness?.unasked == [])
   }
@@ -78,7 +79,7 @@ import VirtualWorld
     let told = waits.compactMap(\.self).filter { $0.reason.hasPrefix("mirrored: n1 counts") }
     #expect(told.count > 100)
     #expect(try #require(told.first?.left) > .seconds(118))
-    #expect(try #require(told.last?.left) < .seconds(1))
+    #expect(try #require(told.last?.left) < .seconds(83))
     #expect(waits.last == .some(nil))
   }
 

@@ -131,10 +131,11 @@ import VirtualWorld
   @Test func aPartitionThatStaysIsAWarningAfterTheDeadline() throws {
     let outcome = try run { $0.partitionStays = true }
     let recovery = try #require(outcome.history.length(of: .recovery))
-    #expect((.seconds(180) ... .seconds(182)).contains(recovery), "\(recovery)")
+    #expect(recovery <= .seconds(44), "the deadline is that of cluster-recovers")
+    #expect(try #require(outcome.history.length(of: .drain)) < .seconds(30))
     #expect(outcome.warnings.count == 1)
     let warning = try #require(outcome.warnings.first)
-    #expect(warning.contains("the cluster did not recover within 180"))
+    #expect(warning.contains("the cluster stayed partitioned"))
     #expect(warning.contains("n1 reports a partition from [n3]"))
     // An ill cluster proves nothing, however empty its queues are.
     #expect(outcome.history.told(.drained).isEmpty)

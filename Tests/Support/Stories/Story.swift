@@ -42,6 +42,7 @@ struct Story {
   static let checkers = CheckerSuite.all.filter { checker in
     checker != LinearizableQueueChecker.self && checker != Redelivery.self
       && checker != Promotion.self && checker != SingleActive.self
+      && checker != ClusterRecovery.self && checker != ProgressChecker.self
   }
   /// What they can judge of the queues of `header`.
   static let guarantees = Guarantee.allCases.filter { guarantee in

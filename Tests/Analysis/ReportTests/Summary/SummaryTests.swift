@@ -104,6 +104,19 @@ import Testing
     #expect(found.last?.finding.violations == 5, "all queues share the logs")
   }
 
+  @Test(arguments: [
+    (Guarantee.clusterRecovers, "the cluster did not recover"),
+    (.progress, "clients made no progress in"), (.singleActive, "two consumers were active"),
+  ])
+  func livenessIsNamedBesideALossThoughNotRequired(guarantee: Guarantee, words: String) {
+    var result = SampleResult.compare
+    for place in result.run.queues.indices {
+      let finding = SampleResult.finding(UInt32(place), guarantee, .violated)
+      result.run.queues[place].findings.append(finding)
+    }
+    #expect(RunSummary(result).headline.ranges(of: words).count == 1)
+  }
+
   @Test func aColumnShowsTheQueueThatCouldTestAGuarantee() {
     var (pushed, polled) = (SampleResult.quorum, SampleResult.quorum)
     pushed.findings.append(SampleResult.finding(2, .linearizableFIFO, .notExercised("pushed")))
