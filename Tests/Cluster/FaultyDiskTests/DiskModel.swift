@@ -12,7 +12,8 @@ struct DiskModel {
     }
 
     mutating func resize(_ size: Int) {
-      current = current.prefix(size) + repeatElement(0, count: max(0, size - current.count))
+      current.removeLast(max(0, current.count - size))
+      current += repeatElement(0, count: size - current.count)
       lowestSize = min(lowestSize, size)
     }
 

@@ -1,6 +1,9 @@
 #ifndef STOAT_CFUSE_SHIM_H
 #define STOAT_CFUSE_SHIM_H
 
+// Imported first, so that types such as struct stat remain members of Glibc and not of this module.
+#pragma clang module import SwiftGlibc
+
 // Only the low-level API: the high-level one calls dlopen and iconv, which a static program lacks.
 #define FUSE_USE_VERSION 312
 #include <fuse3/fuse_lowlevel.h>
