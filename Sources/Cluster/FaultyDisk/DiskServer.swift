@@ -1,3 +1,4 @@
+import CFuse
 import DiskControl
 package import Environment
 import Glibc

@@ -56,7 +56,10 @@ struct FuseMount: Sendable {
   func invalidate(_ id: InodeID) { fuse_lowlevel_notify_inval_inode(session, id, 0, 0) }
 
   /// Detaches the mount, even if files are open.
-  func unmount() { fuse_session_unmount(session) }
+  func unmount() {
+    fuse_session_exit(session)
+    fuse_session_unmount(session)
+  }
 
   private func serve() {
     let configuration = fuse_loop_cfg_create()

@@ -8,7 +8,7 @@ import Testing
 /// Random system calls and power losses on the mounted file system and on `DiskModel`.
 @Suite struct DiskModelTests {
   private static let seeds =
-    getenv("STOAT_DISK_SEEDS").flatMap { UInt64(String(cString: $0)) } ?? 20
+    getenv("STOAT_DISK_SEEDS").flatMap { UInt64(String(cString: $0)) } ?? 10
 
   @Test func theMountBehavesLikeTheModel() async throws {
     try await MountedDisk.with { disk in

@@ -5,6 +5,7 @@
 #pragma clang module import SwiftGlibc
 
 // Only the low-level API: the high-level one calls dlopen and iconv, which a static program lacks.
+// The linker still warns about dlopen, because libfuse3.a links the two APIs together.
 #define FUSE_USE_VERSION 312
 #include <fuse3/fuse_lowlevel.h>
 
