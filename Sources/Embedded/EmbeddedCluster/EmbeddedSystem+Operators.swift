@@ -1,5 +1,5 @@
 package import Broker
-package import BrokerControl
+import BrokerControl
 import BrokerServer
 package import Environment
 import Harness

@@ -1,5 +1,5 @@
 package import Broker
-package import BrokerControl
+import BrokerControl
 package import Environment
 import Harness
 package import Operations
