@@ -1,5 +1,5 @@
 package import Environment
-package import Harness
+import Harness
 package import Operations
 
 extension ScriptedSystem: PeerResets {
