@@ -20,8 +20,8 @@ import VirtualWorld
     "bridge-5": "a node that learns of the others through a third one does not drop that one",
   ]
 
-  /// The scripted cluster has no bindings and deletes no queues; the simulator runs these.
-  static let simulated = ["fan-out", "queue-churn"]
+  /// The scripted cluster has no bindings, deletes or cancels; the simulator runs these.
+  static let simulated = ["fan-out", "queue-churn", "consumer-churn"]
 
   @Test(arguments: ScenarioLibrary.general.map(\.name).filter { !simulated.contains($0) })
   func theQuorumQueueIsValid(name: String) throws {

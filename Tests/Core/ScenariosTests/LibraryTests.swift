@@ -17,7 +17,7 @@ import Workloads
         "kill-leader", "kill-all", "restart-leader", "rolling-upgrade", "cold-upgrade",
         "kill-host", "one-way", "slow-links",
         "halves-5", "bridge-5", "ring-5", "reset-clients", "cut-clients", "transfer-leader",
-        "mirrors-under-load", "named-mirrors", "fan-out", "queue-churn",
+        "mirrors-under-load", "named-mirrors", "fan-out", "queue-churn", "consumer-churn",
         "flapping", "flapping-elections",
         "leader-change-while-down", "many-consumers", "power-loss", "power-loss-one", "slow-disk",
         "disk-full", "maintenance", "membership", "alarms",

@@ -9,8 +9,8 @@ import Testing
 
 @testable import Simulator
 
-/// The workloads `fan-out` and `queue-churn` on a simulated cluster, and their histories as a
-/// faulty broker would have left them.
+/// The scenarios `fan-out`, `queue-churn` and `consumer-churn` on a simulated cluster, and their
+/// histories as a faulty broker would have left them.
 @Suite struct TopologyWorkloadTests {
   private func simulate(
     _ name: String, kinds: [QueueKind], set parameters: [WorkloadSettings.Entry] = []
@@ -62,6 +62,16 @@ import Testing
   @Test func mirroredQueuesGetEveryCopy() throws {
     let (plan, history) = try simulate("fan-out", kinds: [.mirrored])
     #expect(try judgements(of: .integrity, history, plan) == [.held, .held, .held])
+  }
+
+  @Test func consumersComeAndGoThroughAFailover() throws {
+    let (plan, history) = try simulate("consumer-churn", kinds: [.quorum])
+    #expect(try HistoryJudge.judge(history, plan: plan).verdict == .valid)
+    let cancels = history.events.filter { event in
+      guard case .invoked(let invocation) = event.event else { return false }
+      return invocation.action == .cancel
+    }
+    #expect(cancels.count > 50)
   }
 
   @Test func aForgottenQueueIsFound() throws {
