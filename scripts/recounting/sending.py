@@ -85,18 +85,24 @@ def _date(session, history, disturbed, anew):
             min((operation.invoked for operation in asked), default=NEVER))
         delivery.sent = delivery.sent_counted = min(channel, delivery.at)
     session.lived = max([channel] + [operation.invoked for _, operation in answers])
-    if len(session.consumers) == 1 and not any(d.get for d in session.deliveries):
+    if session.consumers and not any(d.get for d in session.deliveries):
         _date_by_room(session, disturbed, anew)
 
 
 def _date_by_room(session, disturbed, anew):
-    """The k-th push to a consumer needs the settlement that made room for it."""
+    """The k-th push to a consumer needs the settlement that made room for it. From a session's
+    second subscription on, it is unknown which consumer a push is for.
+    """
     consumer = session.consumers[0]
     if consumer.prefetch == 0:
         return
     room = counted = NEVER
     is_kept = True
+    second = session.consumers[1].written if len(session.consumers) > 1 else float("inf")
     for place, delivery in enumerate(session.deliveries):
+        if delivery.order > second:
+            delivery.sent = delivery.sent_counted = max(delivery.sent, room)
+            continue
         if delivery.at < disturbed and is_kept:
             freed = place - consumer.prefetch
             if freed >= 0:
