@@ -90,11 +90,12 @@ struct EventSampler {
   }
 
   private mutating func action() -> Action {
-    switch random.draw(below: 6) {
+    switch random.draw(below: 7) {
     case 0: .get
     case 1: .consume(prefetch: UInt16(truncatingIfNeeded: small()))
     case 2: .take
     case 3: .drain
+    case 4: .cancel
     default: .publish(message())
     }
   }
