@@ -127,7 +127,7 @@ extension WireReader {
     let deadLetters = try list { (reader) throws(WireError) in try reader.delivery() }
     let nextDeadLetter = try longLong()
     let lastForwarded = try longLong()
-    // Snapshots of version 1 end here.
+    // Only a queue that activates by priority writes a further byte.
     var activatesByPriority = false
     if remaining > 0 {
       guard try octet() == 1 else { throw .truncated }
