@@ -59,6 +59,16 @@ import Testing
     #expect(run.check().judgement(.clusterRecovers) == .held)
   }
 
+  @Test func aNodeWhoseKillForeverFailedIsStillAMember() {
+    var run = LivenessStory()
+    run.story.fault(7, "kill-forever", .began)
+    run.story.fault(7, "kill-forever", .failed)
+    run.inject(["start", "isolate", "heal"])
+    run.poll(1, cutOffFrom: [2, 3])
+    run.story.wait(.seconds(45))
+    #expect(run.check().judgement(.clusterRecovers) == .violated)
+  }
+
   @Test(arguments: [
     (100, "rabbitmq 4.3.6", "not exercised"), (135, "rabbitmq 4.3.6", "violated"),
     (135, "rabbitmq 3.13.7", "not exercised"),

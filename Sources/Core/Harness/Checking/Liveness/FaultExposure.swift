@@ -22,8 +22,6 @@ package struct FaultExposure: Sendable {
   /// In the order in which they began.
   private var inForce: [Entry] = []
   private var kinds: [FaultKind] = []
-  /// The nodes that were killed forever.
-  package private(set) var gone: [NodeID] = []
   /// The nodes whose data was erased.
   package private(set) var wiped: [NodeID] = []
   /// When a fault last changed its stage; nil before the first fault.
@@ -32,6 +30,9 @@ package struct FaultExposure: Sendable {
   init(_ plan: LivenessPlan) {
     healedSteps = plan.healedSteps
   }
+
+  /// The nodes that were killed forever.
+  package var gone: [NodeID] { inForce.filter { $0.kind == .killForever }.flatMap(\.nodes) }
 
   /// Whether a fault other than `kill-forever` may be in force.
   package var isActive: Bool { inForce.contains { $0.kind != .killForever } }
@@ -68,8 +69,10 @@ package struct FaultExposure: Sendable {
     lastEvent = now
     let kind = FaultKind(rawValue: event.name)
     if event.stage == .began { return begin(event, kind) }
-    guard let kind, !kind.lasts else { return }
     let place = inForce.lastIndex { $0.id == event.fault && $0.kind == kind }
+    // The node may be down all the same, but the run still expects it back.
+    if let place, kind == .killForever, event.stage == .failed { inForce[place].kind = .kill }
+    guard let kind, !kind.lasts else { return }
     // A restart that failed may have left its node down.
     if let place, event.stage != .failed || kind.isRestoring { inForce.remove(at: place) }
     if event.stage == .proved { undo(before: place ?? inForce.count, by: event, kind) }
@@ -79,7 +82,6 @@ package struct FaultExposure: Sendable {
     inForce.append(Entry(id: event.fault, kind: kind, nodes: event.nodes))
     guard let kind else { return }
     if !kinds.contains(kind) { kinds.append(kind) }
-    if kind == .killForever { gone = Self.union(gone, event.nodes) }
     if kind == .wipe { wiped = Self.union(wiped, event.nodes) }
   }
 
