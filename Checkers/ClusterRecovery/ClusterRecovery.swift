@@ -124,8 +124,9 @@ package struct ClusterRecovery: Checker {
 
   /// Khepri is the default from 4.2 on, and only Mnesia reports partitions.
   private func usesKhepri(_ condition: ClusterCondition) -> Bool {
+    if condition.hasReportedPartition { return false }
     guard let version = RequeuePolicy.rabbitMQVersion(of: header.system) else { return false }
-    return (version.major, version.minor ?? 0) >= (4, 2) && !condition.hasReportedPartition
+    return criteria.enablesKhepri || (version.major, version.minor ?? 0) >= (4, 2)
   }
 
   /// Why the cluster need not recover by itself; nil if it must.

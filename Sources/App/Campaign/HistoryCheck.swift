@@ -78,6 +78,9 @@ package struct HistoryCheck {
   ) throws -> Judged {
     var plan = plan
     if let requeuePolicy { plan.criteria.requeuePolicy = requeuePolicy }
+    if self.plan != nil, let spec = try? RunSpec(in: RunDirectory(existing: path)) {
+      plan.criteria.enablesKhepri = spec.system.usesKhepri
+    }
     var judge = try HistoryJudge(
       plan: plan, isPlanKnown: self.plan != nil, requirementsIfCalm: requirementsIfCalm,
       header: reader.header, imported: reader.imported, checkers: checkers)

@@ -82,6 +82,17 @@ import Testing
     #expect(run.check(system: system).judgement(.clusterRecovers)?.name == expected)
   }
 
+  @Test(arguments: [(true, "violated"), (false, "not exercised")])
+  func khepriCanBeEnabledBeforeItIsTheDefault(isEnabled: Bool, expected: String) {
+    var run = LivenessStory()
+    run.cluster.partitionHandling = .ignore
+    run.enablesKhepri = isEnabled
+    run.inject(["isolate", "heal"])
+    run.poll(1, isUp: false)
+    run.story.wait(.seconds(135))
+    #expect(run.check(system: "rabbitmq 4.1.3").judgement(.clusterRecovers)?.name == expected)
+  }
+
   /// The probe of a heal can finish after the next partition has begun.
   @Test func aHealDoesNotEndALaterFault() {
     var run = LivenessStory()

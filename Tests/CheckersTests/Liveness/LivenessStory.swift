@@ -29,6 +29,7 @@ struct LivenessStory {
   var cluster = ClusterPlan(
     nodes: 3, partitionHandling: .pauseMinority, netTick: .seconds(5), bootDeadline: .seconds(90))
   var options = QueueOptions()
+  var enablesKhepri = false
   private var backlog: [MessageID] = []
   private var sequence: UInt64 = 0
   private var faults: UInt32 = 0
@@ -118,6 +119,7 @@ struct LivenessStory {
     history.header.system = system
     var criteria = Story.criteria
     criteria.liveness = plan
+    criteria.enablesKhepri = enablesKhepri
     return CheckerSuite.check(
       history, criteria: criteria, checkers: [ClusterRecovery.self, ProgressChecker.self])
   }

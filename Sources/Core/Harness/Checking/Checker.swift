@@ -56,6 +56,8 @@ public struct Criteria: Hashable, Sendable {
   package var singleActiveQueues: [QueueID] = []
   /// What the liveness checkers need of the plan; nil if that is not known. Not stored either.
   package var liveness: LivenessPlan?
+  /// Whether the run enabled Khepri, which its spec says. Not stored either.
+  package var enablesKhepri = false
 
   /// Criteria.
   public init(
