@@ -10,23 +10,51 @@ final class RecoveryWatch: Sendable {
   private struct State {
     var condition: ClusterCondition
     var lastSessionLoss = Instant.zero
+    /// When the run undid faults by itself, which the history does not record.
+    var lastUndo = Instant.zero
     var deliveries = 0
     var lastDelivery = Instant.zero
   }
 
-  /// A broker may take two heartbeats to requeue the messages of a lost connection. This is longer
-  /// than the `no-orphans` checker waits for that.
-  private static let requeueTime = Duration.seconds(50)
   /// How long a drain may stand still in a cluster that stays partitioned.
   private static let partitionedDrainLimit = Duration.seconds(10)
 
   private let plan: LivenessPlan
+  /// How long a drain may stand still in a healthy cluster; nil for as long as its deadline.
+  private let healthyDrainLimit: Duration?
   private let state: Lock<State>
 
   init(_ plan: TestPlan) {
     let liveness = LivenessPlan(plan)
     self.plan = liveness
+    let expiry: Duration = plan.queues.compactMap(\.dropPolicy.messageTTL).max() ?? .zero
+    let hold = plan.workload.settings.entries.first { $0.name == "hold-ns" }
+    let holdTime = Duration.nanoseconds(hold?.value ?? 0)
+    let limit: Duration = liveness.progressDeadline + LivenessPlan.margin + expiry + holdTime
+    healthyDrainLimit = Self.hasSlowTimers(plan) ? nil : limit
     state = Lock(State(condition: ClusterCondition(liveness, nodes: plan.nodes)))
+  }
+
+  /// Whether a timer of the broker may move messages after a long pause: a consumer timeout that
+  /// the user set, or the retry of at-least-once dead-lettering.
+  private static func hasSlowTimers(_ plan: TestPlan) -> Bool {
+    let configuration = plan.cluster.configuration
+    var keys: [String] = configuration.settings.map(\.key)
+    keys += configuration.advanced.map(\.key)
+    for queue in plan.queues {
+      if queue.options.deadLettersSurely { return true }
+      for settings in [queue.options.arguments, queue.policy, queue.operatorPolicy] {
+        keys += settings.entries.map(\.key)
+      }
+    }
+    return keys.contains { key in
+      (key.hasPrefix("consumer") || key.hasPrefix("x-consumer")) && key.hasSuffix("timeout")
+    }
+  }
+
+  /// Restarts the deadlines, because the run has just undone the faults that were still in force.
+  func noteUndo(at now: Instant) {
+    state.withLock { $0.lastUndo = now }
   }
 
   func observe(_ event: TimedEvent) {
@@ -59,8 +87,9 @@ final class RecoveryWatch: Sendable {
 
   /// Whether running nodes have stayed partitioned beyond the deadline.
   func staysPartitioned(at now: Instant) -> Bool {
-    guard let start = state.withLock({ $0.condition.partitionStart }) else { return false }
-    return now - start >= plan.partitionDeadline + LivenessPlan.margin
+    let current = state.withLock { $0 }
+    guard let start = current.condition.partitionStart else { return false }
+    return now - max(start, current.lastUndo) >= plan.partitionDeadline + LivenessPlan.margin
   }
 
   /// The diagnosis of a drain that is not going to finish; nil while it may. The nodes have given
@@ -72,16 +101,13 @@ final class RecoveryWatch: Sendable {
     if staysPartitioned(at: now) {
       return idle >= Self.partitionedDrainLimit ? Self.diagnosis(Self.partitionedDrainLimit) : nil
     }
-    // At-least-once dead-lettering retries only every few minutes.
-    guard isStuck, !plan.queues.contains(where: \.options.deadLettersSurely) else { return nil }
-    let expiry = plan.queues.compactMap(\.dropPolicy.messageTTL).max() ?? .zero
-    let limit = plan.progressDeadline + LivenessPlan.margin + expiry
-    let lastLoss = max(current.lastSessionLoss, current.condition.lastChange)
-    return idle >= limit && now - lastLoss >= Self.requeueTime ? Self.diagnosis(limit) : nil
+    guard isStuck, let limit = healthyDrainLimit else { return nil }
+    let lastLoss = max(current.lastSessionLoss, current.condition.lastChange, current.lastUndo)
+    return idle >= limit && now - lastLoss >= plan.requeueDeadline ? Self.diagnosis(limit) : nil
   }
 
   private static func diagnosis(_ limit: Duration) -> String {
-    "the drain made no progress for \(limit.written)"
+    "the drain made no progress for \(Duration.seconds(limit.components.seconds).written)"
   }
 }
 

@@ -130,6 +130,7 @@ struct RunPhases: Sendable {
     guard plan.schedule.steps.contains(where: { $0.fault.kind.isUndoneAutomatically }) else {
       return []
     }
+    defer { recovery.noteUndo(at: clock.now()) }
     return await injector.restore(after: plan.schedule)
   }
 

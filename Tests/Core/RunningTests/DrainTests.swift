@@ -56,7 +56,7 @@ import VirtualWorld
     let outcome = try run { $0.stuck = ["mirrored"] }
     let history = outcome.history
     let drain = try #require(history.length(of: .drain))
-    #expect((.seconds(38) ... .seconds(52)).contains(drain), "\(drain)")
+    #expect((.seconds(65) ... .seconds(82)).contains(drain), "\(drain)")
     #expect(history.told(.drained).map(\.event.queue) == [QueueID(0), QueueID(2)])
     let stuck = try #require(history.told(.undrained).first?.event)
     #expect(history.told(.undrained).count == 1 && stuck.queue == QueueID(1))
@@ -65,6 +65,13 @@ import VirtualWorld
     #expect(stuck.detail.contains("the drain made no progress for 38s"))
     #expect(stuck.emptiness?.isOpen == false, "somebody counted messages")
     #expect(stuck.emptiness?.unasked == [])
+  }
+
+  @Test func aConsumerTimeoutGetsTheWholeDeadline() throws {
+    var plan = RunSamples.plan(load: .seconds(10))
+    plan.cluster.configuration.settings = [ConfSetting("consumer_timeout", "60000")]
+    let drain = try #require(try run(plan) { $0.stuck = ["mirrored"] }.history.length(of: .drain))
+    #expect(drain >= .seconds(119), "\(drain)")
   }
 
   /// While a run waits, it says what for and for how long at most; afterwards that it does not.

@@ -31,6 +31,10 @@ package struct LivenessPlan: Hashable, Sendable {
   /// How long running nodes may stay partitioned after the last fault.
   package var partitionDeadline: Duration { cluster.netTick * 4 + .seconds(20) }
 
+  /// How long a broker may take to requeue the messages of a consumer that it lost. RabbitMQ 4.3
+  /// waits 60 s for a consumer on an unreachable node, after it has detected the failure.
+  package var requeueDeadline: Duration { cluster.netTick * 4 + .seconds(60) }
+
   /// How long a node may stay down after the last fault; partition handling can restart it.
   package var rejoinDeadline: Duration { partitionDeadline + cluster.bootDeadline }
 }
