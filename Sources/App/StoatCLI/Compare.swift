@@ -28,6 +28,13 @@ struct Compare: AsyncParsableCommand {
   @Flag(help: "Skip the control run, which has no faults.")
   var noControl = false
 
+  @Flag(
+    help: """
+      Count violations of cluster-recovers, progress and single-active, as assess and nightly do. \
+      Unlike with --require, a run that cannot test them keeps its verdict.
+      """)
+  var checkLiveness = false
+
   @Option(
     name: .customLong("repeat"),
     help: "Run each plan this many times, and report the losses that the runs have in common.")

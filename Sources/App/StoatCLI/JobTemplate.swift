@@ -16,17 +16,18 @@ struct JobTemplate: Sendable {
     var arguments = command.plan
     arguments.schedule = scenario
     arguments.seed = Seed(value: seed)
-    options = try arguments.options(
+    var chosen = try arguments.options(
       attachedTo: system.addresses, available: available, optIn: system.optInKinds)
+    chosen.claimsLiveness = command.checkLiveness
+    options = chosen
     self.system = system
     withControl = !command.noControl
     output = command.output
   }
 
-  func job(seed: UInt64, reproduce: String, claimsLiveness: Bool = false) throws -> Job {
+  func job(seed: UInt64, reproduce: String) throws -> Job {
     var seeded = options
     seeded.seed = seed
-    seeded.claimsLiveness = claimsLiveness
     try seeded.checkFit()
     return try output.job(
       RunSpec(seeded, withControl: withControl, system: system), reproduce: reproduce,

@@ -54,6 +54,7 @@ import Testing
       #expect(words.prefix(2) == ["stoat", "compare"])
       #expect(job.spec.plan.seed == 77)
       #expect(job.spec == again)
+      #expect(words.contains("--check-liveness"))
     }
   }
 

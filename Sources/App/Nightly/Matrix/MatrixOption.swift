@@ -24,6 +24,7 @@ package struct MatrixOption: Hashable, Sendable {
     case "repeat": "a night runs each seed once: set seeds at the top level of the file"
     case "runs-directory": "runs go to the store: pass --store to stoat nightly"
     case "one-cluster": "stoat nightly reuses healthy clusters by itself: remove it"
+    case "check-liveness": "stoat nightly always checks liveness: remove it"
     case "quiet", "verbose": "it affects only the terminal: remove it"
     default: NightlyFile.keys.contains(name) ? "move it to the top level of the file" : nil
     }

@@ -30,7 +30,7 @@ struct CellBuilder {
 
   /// The cell, without its label; throws if it cannot run.
   mutating func cell(of combination: MatrixCombination) async throws -> RunnableCell {
-    let command = try Compare.ofCell(combination.arguments)
+    var command = try Compare.ofCell(combination.arguments)
     let system = try command.system.spec()
     if system.broker == .attached, command.system.system.lowercased() == "embedded" {
       throw CommandFailure(
@@ -38,16 +38,18 @@ struct CellBuilder {
         "--system embedded conflicts with an attached cluster: remove attach and attach-file, and "
           + "unset \(AttachedBrokers.variable)")
     }
+    // The nodes of an attached cluster cannot be polled.
+    command.checkLiveness = system.broker != .attached
+    let flags: [String] = command.checkLiveness ? ["--check-liveness"] : []
     let available = try await kinds(of: system)
     let template = try JobTemplate(
       command, scenario: command.plan.schedule, seed: seeds[0], on: system, available: available)
-    let words = QueueOptionSecrets.hidden(in: combination.arguments)
+    let words = QueueOptionSecrets.hidden(in: combination.arguments) + flags
     let prefix = command.system.reproductionPrefix(for: system) + "stoat compare "
     let makeJob: @Sendable (UInt64) throws -> Job = { seed in
       var again = Reproduction(arguments: words, isPlan: true)
       again.add("--seed", "\(seed)")
-      return try template.job(
-        seed: seed, reproduce: prefix + again.text, claimsLiveness: system.broker != .attached)
+      return try template.job(seed: seed, reproduce: prefix + again.text)
     }
     let jobs = try seeds.map { try makeJob($0) }
     let plan = jobs[0].spec.plan
