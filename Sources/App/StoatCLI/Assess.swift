@@ -33,7 +33,7 @@ struct Assess: AsyncParsableCommand {
   @Option(
     help: """
       Finish within this time: runs that cannot fit are skipped, and time to spare adds seeds. \
-      (default: 20m, with one seed)
+      (default: 45m, with one seed)
       """)
   var budget: TimeSpan?
 
@@ -52,7 +52,7 @@ struct Assess: AsyncParsableCommand {
     let prefix = system.reproductionPrefix(for: spec)
     let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
     let series = try AssessmentSeries(
-      assessment, budget: budget?.duration ?? .seconds(20 * 60), addsSeeds: budget != nil,
+      assessment, budget: budget?.duration ?? AssessmentBudget.standard, addsSeeds: budget != nil,
       command: prefix + "stoat assess " + words, runsDirectory: output.runsDirectory,
       makeJob: { try makeJob($0, for: $1, prefix: prefix) })
     let isLocal = spec.broker == .rabbitmq && spec.hosts == nil

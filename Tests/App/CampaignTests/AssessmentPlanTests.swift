@@ -72,17 +72,29 @@ import Testing
     }
   }
 
-  @Test func theStandardSetFitsTwentyMinutesAndMoreTimeAddsSeeds() throws {
-    let standard = try plan()
-    let budget = AssessmentBudget(.seconds(1200), on: system)
+  @Test(
+    arguments: ["3.8.9", "3.10.8", "3.13.7", "4.0.5", "4.3.6"],
+    [PartitionHandling.ignore, .pauseMinority])
+  func theDefaultBudgetFitsAndMoreTimeAddsSeeds(version: String, mode: PartitionHandling) throws {
+    let standard = try plan(version: version) { $0.cluster.partitionHandling = mode }
+    let budget = AssessmentBudget(AssessmentBudget.standard, on: system)
     var total = Duration.zero
     for entry in standard.entries {
       let first = try #require(entry.scenario.plan)
       total += budget.estimate(first, isBug: entry.scenario.bug != nil)
     }
     #expect(total <= budget.deadline)
-    #expect(budget.rounds(of: standard) == 1)
-    #expect(AssessmentBudget(.seconds(3600), on: system).rounds(of: standard) >= 3)
+    #expect(AssessmentBudget(total, on: system).rounds(of: standard) == 1)
+    #expect(AssessmentBudget(total * 4, on: system).rounds(of: standard) >= 3)
+  }
+
+  @Test func theEstimateIncludesTheLoadThatTestsProgress() throws {
+    let extended = try #require(plans(try plan()).first { $0.name == "kill-leader" })
+    var exact = extended
+    exact.loadExtension = .zero
+    let budget = AssessmentBudget(AssessmentBudget.standard, on: system)
+    let extra = budget.estimate(extended, isBug: false) - budget.estimate(exact, isBug: false)
+    #expect(extra == .seconds(36))
   }
 
   @Test func slowRunsRaiseTheEstimate() throws {

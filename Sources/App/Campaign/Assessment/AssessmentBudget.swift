@@ -3,7 +3,12 @@ import Judging
 
 /// Decides which runs fit into the time of an assessment.
 package struct AssessmentBudget: Sendable {
+  /// Enough for the standard set and the known bugs of any version, with one seed.
+  package static let standard = Duration.seconds(45 * 60)
+
   private static let mostRounds = 100
+  /// What a last step, such as a boot, and the elections after it usually take.
+  private static let settlingTime = Duration.seconds(10)
 
   /// When the last run must have ended; the rest of the budget is for teardown and the page.
   package let deadline: Duration
@@ -19,15 +24,25 @@ package struct AssessmentBudget: Sendable {
 
   /// Records how long a run took.
   package mutating func record(_ plan: TestPlan, took duration: Duration) {
-    overheads.append(duration - plan.load)
+    overheads.append(duration - Self.load(of: plan))
   }
 
   /// The median overhead counts, because one stuck drain says little about the next run. A run that
-  /// reproduces a bug may wait for the whole drain timeout.
+  /// reproduces a bug may wait until its drain counts as stalled.
   package func estimate(_ plan: TestPlan, isBug: Bool) -> Duration {
     let median = overheads.isEmpty ? Duration.zero : overheads.sorted()[(overheads.count - 1) / 2]
     let overhead = max(median, defaultOverhead * max(3, plan.cluster.nodes) / 3)
-    return plan.load + overhead + (isBug ? plan.deadlines.drain : Duration.zero)
+    let stall = min(plan.deadlines.drain, LivenessPlan(plan).requeueDeadline)
+    return Self.load(of: plan) + overhead + (isBug ? stall : Duration.zero)
+  }
+
+  /// The length of the load, with the extension that tests `progress` after the last step.
+  private static func load(of plan: TestPlan) -> Duration {
+    guard plan.checksProgress else { return plan.load }
+    let lastStep: Duration = plan.schedule.steps.map(\.trigger.latest).max() ?? .zero
+    let observation: Duration = LivenessPlan(plan).progressDeadline + LivenessPlan.margin
+    let tested: Duration = lastStep + settlingTime + observation
+    return min(max(plan.load, tested), plan.load + plan.loadExtension)
   }
 
   /// Why a run cannot start now; nil if it fits.
