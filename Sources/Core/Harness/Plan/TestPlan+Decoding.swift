@@ -11,6 +11,7 @@ extension TestPlan {
     try plan.rejectUnknownMembers(allowed: [
       "format_version", "generator_version", "name", "seed", "cluster", "leader", "queues",
       "workload", "schedule", "load_ns", "load_extension_ns", "traffic", "deadlines", "criteria",
+      "simulator",
     ])
     let version = try plan.member("format_version")
     guard try version.integer(in: 1...Int.max) == Self.formatVersion else {
@@ -32,6 +33,7 @@ extension TestPlan {
       loadExtension = try plan.duration("load_extension_ns")
     }
     if let given = try plan.optional("traffic") { traffic = try Traffic(given) }
+    if let given = try plan.optional("simulator") { simulator = try SimulatorOptions(given) }
   }
 
   private static func queues(_ readers: [JSONReader]) throws(JSONError) -> [QueuePlan] {

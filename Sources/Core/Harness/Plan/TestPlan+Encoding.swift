@@ -21,6 +21,7 @@ extension TestPlan {
       members.append(JSONMember("load_extension_ns", .nanoseconds(loadExtension)))
     }
     if traffic != Traffic() { members.append(JSONMember("traffic", traffic.json)) }
+    if let simulator { members.append(JSONMember("simulator", simulator.json)) }
     members += [JSONMember("deadlines", deadlines.json), JSONMember("criteria", criteria.json)]
     return .object(members)
   }

@@ -35,6 +35,8 @@ public struct TestPlan: Hashable, Sendable {
   public var deadlines: Deadlines
   /// What has to be met before a guarantee counts as held.
   public var criteria: Criteria
+  /// The environment on the simulated system; nil if the scenario has no `simulator` section.
+  package var simulator: SimulatorOptions?
 
   /// A plan.
   public init(
