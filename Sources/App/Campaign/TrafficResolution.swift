@@ -20,6 +20,7 @@ extension PlanOptions {
     if let resend = choice.resend { traffic.resendsUnconfirmed = resend }
     if let autoAck = choice.autoAck { traffic.acknowledgesAutomatically = autoAck }
     if let transient = choice.transient { traffic.isTransient = transient }
+    if let bursts = choice.bursts { traffic.bursts = bursts }
   }
 
   private static func check(_ option: String, _ count: Int?, in range: ClosedRange<Int>) throws {

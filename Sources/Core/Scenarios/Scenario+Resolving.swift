@@ -15,16 +15,23 @@ extension Scenario {
     let stretch = Stretch(from: self.netTick ?? Self.usualNetTick, to: netTick)
     var resolved: [FaultStep] = []
     var previous = Trigger.at(.zero)
+    var armedFrom: TriggerStart?
     for step in steps {
       switch step.beginning {
-      case .at(let time): previous = .at(stretch.of(time.resolve(&draws)))
+      case .at(let time):
+        previous = .at(stretch.of(time.resolve(&draws)))
+        armedFrom = nil
       case .after(let time): previous = previous.later(by: stretch.of(time.resolve(&draws)))
       case .when(let occasion, let delay, let within):
         previous = .on(
           occasion, delay: stretch.of(delay.resolve(&draws)), bound: stretch.of(within))
+        armedFrom = step.armedFrom
+        if case .time(let time)? = armedFrom { armedFrom = .time(stretch.of(time)) }
       }
       resolved.append(
-        FaultStep(id: FaultID(UInt32(resolved.count)), trigger: previous, fault: step.fault))
+        FaultStep(
+          id: FaultID(UInt32(resolved.count)), trigger: previous, fault: step.fault,
+          isOptional: step.isOptional, armedFrom: armedFrom))
     }
     let load: Duration
     switch ending {

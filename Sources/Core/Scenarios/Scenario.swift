@@ -81,6 +81,10 @@ package struct ScenarioStep: Hashable, Sendable {
   package var beginning: Beginning
   /// What it does.
   package var fault: Fault
+  /// Whether it is skipped if its trigger never fires or it does not apply when it is due.
+  package var isOptional = false
+  /// From when on a `when` trigger counts; nil for the start of the load.
+  package var armedFrom: TriggerStart?
 }
 
 extension Scenario {

@@ -7,7 +7,7 @@ import Operations
 struct StepReader {
   /// The members of a step, in the order in which they are usually written.
   static let members: [String] =
-    ["at", "after", "when", "delay", "within", "fault", "target"]
+    ["at", "after", "when", "from", "delay", "within", "fault", "target", "optional"]
     + FaultParameter.Kind.allCases.map(\.rawValue) + FaultOption.all.map(\.name)
   /// The members of which a step has exactly one.
   static let beginnings = ["at", "after", "when"]
@@ -22,7 +22,9 @@ struct StepReader {
     try step.rejectUnknownMembers(allowed: Self.members)
     let kind = try faultKind()
     try refuseSuperfluous(for: kind)
-    let read = ScenarioStep(beginning: try beginning(), fault: try fault(kind))
+    var read = ScenarioStep(beginning: try beginning(), fault: try fault(kind))
+    read.isOptional = try step.optional("optional")?.bool() ?? false
+    read.armedFrom = try triggerStart()
     try checkTriggerTarget(of: read)
     guard read.fewestNodes <= nodes else {
       throw try step.member("fault").mismatch(
@@ -84,7 +86,7 @@ extension StepReader {
         delay: try step.optional("delay")?.drawnTime() ?? DrawnTime(.zero),
         within: try step.member("within").time())
     }
-    for name in ["delay", "within"] {
+    for name in ["from", "delay", "within"] {
       if let member = try step.optional(name) { throw member.superfluous("it requires when") }
     }
     if let at = try step.optional("at") { return .at(try at.drawnTime()) }
@@ -93,6 +95,24 @@ extension StepReader {
       throw after.superfluous("the first step has no previous step; use at or when")
     }
     return .after(try after.drawnTime())
+  }
+
+  /// Reads `from`: `step 3`, or a time before `within`.
+  private func triggerStart() throws(JSONError) -> TriggerStart? {
+    guard let from = try step.optional("from") else { return nil }
+    if case .string(let text) = from.value, text.lowercased().hasPrefix("step") {
+      guard let number = UInt32(text.dropFirst(4).drop(while: { $0 == " " })) else {
+        throw from.mismatch(expected: "an earlier step, such as step 0, or a time")
+      }
+      _ = try from.earlierStep(FaultID(number), among: earlier)
+      return .step(FaultID(number))
+    }
+    let time = try from.time()
+    let deadline = try step.member("within").time()
+    guard time < deadline else {
+      throw from.mismatch(expected: "a time before within, which is \(deadline.written)")
+    }
+    return .time(time)
   }
 
   private func occasion(_ when: JSONReader) throws(JSONError) -> Occasion {

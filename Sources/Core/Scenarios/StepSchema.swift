@@ -8,7 +8,9 @@ enum StepSchema {
     "type": "object", "additionalProperties": false, "required": ["fault"],
     "properties": .object(fixedProperties + FaultOption.all.map { JSONMember($0.name, $0.schema) }),
     "oneOf": .array(StepReader.beginnings.map { ["required": [.string($0)]] }),
-    "dependentRequired": ["when": ["within"], "delay": ["when"], "within": ["when"]],
+    "dependentRequired": [
+      "when": ["within"], "delay": ["when"], "within": ["when"], "from": ["when"],
+    ],
     "allOf": .array(forms.map(rule)),
   ]
 
@@ -26,6 +28,11 @@ enum StepSchema {
     "delay": ScenarioSchema.reference("times", "The delay after the trigger."),
     "within": ScenarioSchema.reference(
       "time", "The deadline for the trigger, from the start of the load."),
+    "from": triggerStart,
+    "optional": [
+      "description": "Skip the step if its trigger never fires or it does not apply.",
+      "type": "boolean",
+    ],
     "fault": ScenarioSchema.choice(FaultKind.self, "The fault to inject."),
     "target": target,
     "conditions": ScenarioSchema.reference("conditions", "The link conditions to apply."),
@@ -36,6 +43,11 @@ enum StepSchema {
     ],
     "step": ScenarioSchema.integer(
       0...Int64(ScenarioReader.stepLimit - 1), "The step to heal (default: all that heal ends)."),
+  ]
+
+  private static let triggerStart: JSONValue = [
+    "description": "The time, or the earlier step, from which on the trigger counts.",
+    "anyOf": [["$ref": "#/$defs/time"], ["type": "string", "pattern": "^step [0-9]+$"]],
   ]
 
   private static let target: JSONValue = [

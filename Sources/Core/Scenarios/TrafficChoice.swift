@@ -1,6 +1,6 @@
 package import CanonicalJSON
 import Environment
-import Harness
+package import Harness
 
 /// The traffic that a scenario's `traffic` key or the command line asks for; nil is not chosen.
 package struct TrafficChoice: Hashable, Sendable {
@@ -10,6 +10,7 @@ package struct TrafficChoice: Hashable, Sendable {
   package var resend: Bool?
   package var autoAck: Bool?
   package var transient: Bool?
+  package var bursts: Bursts?
 
   package static let producerCounts = 1...Traffic.maximumClients
   package static let consumerCounts = 0...Traffic.maximumClients
@@ -20,6 +21,7 @@ package struct TrafficChoice: Hashable, Sendable {
   package init(_ reader: JSONReader) throws(JSONError) {
     try reader.rejectUnknownMembers(allowed: [
       "rate", "size", "producers", "consumers", "prefetch", "resend", "auto-ack", "transient",
+      "bursts",
     ])
     parameters.rate = try reader.optional("rate")?
       .parsed(by: TrafficParameters.rate(written:), expected: TrafficParameters.rateForms)
@@ -32,6 +34,18 @@ package struct TrafficChoice: Hashable, Sendable {
     resend = try reader.optional("resend")?.bool()
     autoAck = try reader.optional("auto-ack")?.bool()
     transient = try reader.optional("transient")?.bool()
+    if let given = try reader.optional("bursts") { bursts = try Self.readBursts(given) }
+  }
+
+  private static func readBursts(_ reader: JSONReader) throws(JSONError) -> Bursts {
+    try reader.rejectUnknownMembers(allowed: ["interval", "before", "after"])
+    let defaults = Bursts()
+    let interval = try reader.optional("interval")?.time(atLeast: Bursts.shortestInterval)
+    let before = try reader.optional("before")?.time()
+    let after = try reader.optional("after")?.time()
+    return Bursts(
+      interval: interval ?? defaults.interval, before: before ?? defaults.before,
+      after: after ?? defaults.after)
   }
 
   /// A key of this choice and a workload parameter among `settings` that decide the same thing.
@@ -71,6 +85,19 @@ package struct TrafficChoice: Hashable, Sendable {
       "resend": flag("Publish a message again until it is confirmed."),
       "auto-ack": flag("Consume with automatic acknowledgements."),
       "transient": flag("Publish transient messages (delivery mode 1)."),
+      "bursts": burstSchema,
+    ],
+  ]
+
+  private static let burstSchema: JSONValue = [
+    "description": "Dense publishing around fault steps and after elections.",
+    "type": "object", "additionalProperties": false,
+    "properties": [
+      "interval": ScenarioSchema.reference(
+        "time", "The mean time between publishes of one publisher (default: 10ms)."),
+      "before": ScenarioSchema.reference("time", "Its length before a step (default: 100ms)."),
+      "after": ScenarioSchema.reference(
+        "time", "Its length after a step or an election (default: 200ms)."),
     ],
   ]
 

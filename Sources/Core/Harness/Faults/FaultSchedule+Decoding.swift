@@ -14,7 +14,7 @@ extension FaultSchedule {
 
 extension FaultStep {
   private static let members: [String] =
-    ["at_ns", "on", "delay_ns", "bound_ns", "fault", "target"]
+    ["at_ns", "on", "delay_ns", "bound_ns", "from_ns", "from_step", "optional", "fault", "target"]
     + FaultParameter.Kind.allCases.map(\.rawValue) + FaultOption.all.map(\.planKey)
 
   /// Reads the step after `earlier` ones.
@@ -23,6 +23,11 @@ extension FaultStep {
     let trigger = try Trigger(step, nodes: nodes, earlier: earlier)
     let fault = try Fault(step, nodes: nodes, earlier: earlier)
     self.init(id: FaultID(UInt32(earlier)), trigger: trigger, fault: fault)
+    isOptional = try step.optional("optional")?.bool() ?? false
+    if let time = try step.optional("from_ns") { armedFrom = .time(try time.duration()) }
+    if let start = try step.optional("from_step") {
+      armedFrom = .step(try start.earlierStep(of: earlier))
+    }
   }
 }
 

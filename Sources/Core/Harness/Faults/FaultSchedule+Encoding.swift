@@ -18,6 +18,12 @@ extension FaultStep {
     for option in fault.kind.form.options {
       members.append(JSONMember(option.planKey, fault.options.value(of: option).json))
     }
+    switch armedFrom {
+    case .time(let time)?: members.append(JSONMember("from_ns", .nanoseconds(time)))
+    case .step(let step)?: members.append(JSONMember("from_step", .integer(Int64(step.rawValue))))
+    case nil: break
+    }
+    if isOptional { members.append(JSONMember("optional", .bool(true))) }
     return .object(members)
   }
 }

@@ -37,6 +37,14 @@ public enum Occasion: Hashable, Sendable {
   case milestone(Milestone)
 }
 
+/// From when on a step waits for its trigger; earlier occurrences do not count.
+public enum TriggerStart: Hashable, Sendable {
+  /// From this time, measured from the start of the load.
+  case time(Duration)
+  /// Once this earlier step has begun.
+  case step(FaultID)
+}
+
 /// A fault and its time.
 public struct FaultStep: Hashable, Sendable {
   /// Its number in the schedule.
@@ -45,9 +53,18 @@ public struct FaultStep: Hashable, Sendable {
   public var trigger: Trigger
   /// What it does.
   public var fault: Fault
+  /// Whether it is skipped if its trigger never fires or it does not apply when it is due.
+  public var isOptional = false
+  /// From when on its trigger counts; nil for the start of the load, and for a fixed time.
+  public var armedFrom: TriggerStart?
 
   /// A step of a schedule.
-  public init(id: FaultID, trigger: Trigger, fault: Fault) {
+  public init(
+    id: FaultID, trigger: Trigger, fault: Fault, isOptional: Bool = false,
+    armedFrom: TriggerStart? = nil
+  ) {
+    self.isOptional = isOptional
+    self.armedFrom = armedFrom
     self.id = id
     self.trigger = trigger
     self.fault = fault
@@ -56,6 +73,16 @@ public struct FaultStep: Hashable, Sendable {
   /// A step at a time from the beginning of the load phase.
   public init(id: FaultID, at: Duration, fault: Fault) {
     self.init(id: id, trigger: .at(at), fault: fault)
+  }
+
+  /// The earlier steps that it refers to. If one of them is skipped, so is this step.
+  package var prerequisites: [FaultID] {
+    var steps: [FaultID] = []
+    if case .step(let earlier)? = armedFrom { steps.append(earlier) }
+    if case .on(.proved(let earlier), _, _) = trigger { steps.append(earlier) }
+    if case .heal(let earlier?) = fault { steps.append(earlier) }
+    for case .sameAs(let earlier) in fault.target?.members ?? [] { steps.append(earlier) }
+    return steps
   }
 }
 
@@ -74,6 +101,9 @@ public struct FaultSchedule: Hashable, Sendable {
 }
 
 extension FaultSchedule {
+  /// Whether a step is optional. The run then repairs whatever the steps leave broken.
+  package var hasOptionalSteps: Bool { steps.contains { $0.isOptional } }
+
   /// Whether the data directories must be on the fault-injecting file system.
   package var needsFaultFileSystem: Bool { steps.contains { $0.fault.kind.needsFaultFileSystem } }
 

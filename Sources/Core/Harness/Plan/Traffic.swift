@@ -12,6 +12,8 @@ package struct Traffic: Hashable, Sendable {
   package var acknowledgesAutomatically = false
   /// Whether messages are published with delivery mode 1.
   package var isTransient = false
+  /// When publishers exceed their own pace; nil for never.
+  package var bursts: Bursts?
 
   /// The most publishers, and the most consumers, of a queue.
   package static let maximumClients = 288
@@ -23,22 +25,26 @@ package struct Traffic: Hashable, Sendable {
   package init() {}
 
   package var json: JSONValue {
-    [
-      "producers": producers.map { .integer(Int64($0)) } ?? .null,
-      "consumers": consumers.map { .integer(Int64($0)) } ?? .null,
-      "resend": .bool(resendsUnconfirmed), "auto_ack": .bool(acknowledgesAutomatically),
-      "transient": .bool(isTransient),
+    var members: [JSONMember] = [
+      JSONMember("producers", producers.map { JSONValue.integer(Int64($0)) } ?? .null),
+      JSONMember("consumers", consumers.map { JSONValue.integer(Int64($0)) } ?? .null),
+      JSONMember("resend", .bool(resendsUnconfirmed)),
+      JSONMember("auto_ack", .bool(acknowledgesAutomatically)),
+      JSONMember("transient", .bool(isTransient)),
     ]
+    if let bursts { members.append(JSONMember("bursts", bursts.json)) }
+    return .object(members)
   }
 
   package init(_ reader: JSONReader) throws(JSONError) {
     try reader.rejectUnknownMembers(allowed: [
-      "producers", "consumers", "resend", "auto_ack", "transient",
+      "producers", "consumers", "resend", "auto_ack", "transient", "bursts",
     ])
     producers = try reader.optional("producers")?.integer(in: 0...Self.maximumClients)
     consumers = try reader.optional("consumers")?.integer(in: 0...Self.maximumClients)
     resendsUnconfirmed = try reader.bool("resend")
     acknowledgesAutomatically = try reader.bool("auto_ack")
     isTransient = try reader.bool("transient")
+    if let given = try reader.optional("bursts") { bursts = try Bursts(given) }
   }
 }
