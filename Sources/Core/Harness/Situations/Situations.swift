@@ -1,0 +1,72 @@
+/// The name of something that a run can reach, such as `election` or `fault:kill@leader`.
+package struct SituationName: Hashable, Comparable, Sendable, CustomStringConvertible {
+  package let name: String
+
+  package init(_ name: String) {
+    self.name = name
+  }
+
+  package var description: String { name }
+
+  package static func < (lhs: Self, rhs: Self) -> Bool { lhs.name < rhs.name }
+}
+
+/// The situations that a run reached, and how often.
+package struct Situations: Hashable, Sendable {
+  /// One situation that was reached at least once.
+  package struct Count: Hashable, Sendable {
+    package var situation: SituationName
+    package var count: Int
+
+    package var bucket: Int { Situations.bucket(of: count) }
+  }
+
+  private static let lastBucket = 8
+
+  /// Sorted by name.
+  package private(set) var counts: [Count] = []
+
+  package init() {}
+
+  /// The bucket of a count: 0, 1, 2–3, 4–15, 16–63 and so on, up to 4,096 and more. Runs that
+  /// differ only within buckets count as having reached the same.
+  package static func bucket(of count: Int) -> Int {
+    guard count > 1 else { return max(count, 0) }
+    let exponent = Int.bitWidth - 1 - count.leadingZeroBitCount
+    return min(2 + exponent / 2, lastBucket)
+  }
+
+  package var reached: [SituationName] { counts.map(\.situation) }
+
+  /// One key per situation that includes its bucket: `election#3`.
+  package var features: [String] { counts.map { "\($0.situation)#\($0.bucket)" } }
+
+  package subscript(situation: SituationName) -> Int {
+    let index = insertionIndex(of: situation)
+    return index < counts.count && counts[index].situation == situation ? counts[index].count : 0
+  }
+
+  package mutating func record(_ situation: SituationName, count: Int = 1) {
+    guard count > 0 else { return }
+    let index = insertionIndex(of: situation)
+    if index < counts.count, counts[index].situation == situation {
+      counts[index].count += count
+    } else {
+      counts.insert(Count(situation: situation, count: count), at: index)
+    }
+  }
+
+  /// Adds the counts of `other`.
+  package mutating func merge(_ other: Situations) {
+    for entry in other.counts { record(entry.situation, count: entry.count) }
+  }
+
+  private func insertionIndex(of situation: SituationName) -> Int {
+    var (low, high) = (0, counts.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if counts[middle].situation < situation { low = middle + 1 } else { high = middle }
+    }
+    return low
+  }
+}
