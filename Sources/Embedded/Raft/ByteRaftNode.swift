@@ -46,6 +46,8 @@ package struct ByteRaftNode: Sendable {
   package var snapshot: RaftSnapshot { node.snapshot }
   /// The bytes of the commands in memory, including those that are kept behind the snapshot.
   package var logBytes: Int { node.log.bytes(after: node.log.base.index, upTo: node.log.lastIndex) }
+  /// How often uncommitted entries were discarded.
+  package var truncations: Int { node.truncations }
   /// The entry at `index`; nil if a snapshot stands for it, or if there is none.
   package func entry(at index: LogIndex) -> LogEntry<[UInt8]>? {
     let offset = index - node.log.base.index

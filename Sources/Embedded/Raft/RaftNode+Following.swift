@@ -79,6 +79,7 @@ extension RaftNode {
   /// Removes the entry at `index` and all after it.
   mutating func truncate(from index: LogIndex) {
     guard index <= log.lastIndex else { return }
+    truncations += 1
     log.truncate(from: index)
     memberships.truncate(from: index)
     written = min(written, log.lastIndex)

@@ -43,6 +43,8 @@ package struct RaftNode<Command: Sendable & Equatable>: Sendable {
   var votes: [MemberID] = []
   var leadership: Leadership
   var incoming: IncomingSnapshot?
+  /// How often uncommitted entries were discarded.
+  var truncations = 0
   private var announced: RaftStanding
 
   /// The member `id` as `recovered` from its disk. The state machine must be in the state of the

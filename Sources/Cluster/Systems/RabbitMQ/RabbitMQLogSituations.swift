@@ -16,7 +16,7 @@ package struct RabbitMQLogSituations: Sendable {
     (": leader -> follower in term", .leaderStepDown),
     (": follower did not have entry at ", .logMismatch),
     (": term mismatch - follower had entry at ", .logTruncation),
-    ("snapshot written at index", .snapshotTaken),
+    (" written at index ", .snapshotTaken),
     (": receive_snapshot -> follower in term", .snapshotInstalled),
     ("memory resource limit alarm set", .memoryAlarm),
   ]

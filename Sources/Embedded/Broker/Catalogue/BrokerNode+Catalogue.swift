@@ -107,6 +107,7 @@ extension BrokerNode {
     else { return }
     var writer = WireWriter()
     writer.catalogue(metadata.catalogue)
+    transitions.record(.catalogueSnapshot)
     metadata.council?.snapshotTaken(
       at: LogIndex(Int(metadata.applied)), state: writer.take())
     metadata.isDirty = true

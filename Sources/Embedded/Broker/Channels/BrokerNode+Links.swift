@@ -163,6 +163,7 @@ extension BrokerNode {
   }
 
   private mutating func resend(_ session: Int, _ link: Int) {
+    if !sessions[session].links[link].isIdle { transitions.record(.resend) }
     // M10: what was sent once is not sent again.
     if configuration.planted.contains(.noResend) {
       sessions[session].links[link].isStalled = false

@@ -31,6 +31,7 @@ extension BrokerNode {
       if let sequence { settle(sequence, isAccepted: true, of: session) }
       return
     }
+    if queues.count > 1 { transitions.record(.multiQueueRouting) }
     if queues.count > 1, let sequence {
       sessions[session].spread[sequence] = ChannelSession.Spread(left: queues.count)
     }
@@ -92,6 +93,7 @@ extension BrokerNode {
   mutating func commit(
     _ commands: [BrokerCommand], _ question: Question, of session: Int
   ) throws(Refusal) {
+    transitions.record(.transaction)
     // One more, so that the answer waits until all are on their way.
     sessions[session].commit = ChannelSession.Commit(question: question, left: 1)
     for command in commands {

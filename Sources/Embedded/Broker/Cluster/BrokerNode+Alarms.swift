@@ -28,6 +28,7 @@ extension BrokerNode {
     let held = memoryUse
     guard alarms.check(memoryUse: held) else { return }
     let isFull = alarms.isMemoryFull
+    if isFull { transitions.record(.memoryAlarm) }
     log(
       isFull ? .warning : .info,
       isFull

@@ -46,6 +46,7 @@ extension BrokerNode {
       switch action {
       case .stopWriters:
         alarms.isDiskFull = true
+        transitions.record(.diskFull)
         log(.error, "disk alarm set: the disk is full; publishers have to wait")
         reviewAlarm()
       case .resumeWriters:

@@ -50,6 +50,7 @@ extension BrokerNode {
     for action in actions {
       switch action {
       case .send(let message):
+        transitions.record(sent: message)
         if let node = node(of: message.to) { post(.raft(group: group, message), to: node) }
       case .write(let number, let write):
         let mark = record(write, of: group, last: last(of: group))

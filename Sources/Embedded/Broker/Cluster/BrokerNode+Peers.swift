@@ -213,6 +213,7 @@ extension BrokerNode {
   /// The disk has lost something that others count on: its replicas are gone for the groups, and
   /// come back as new ones. Plain queues keep what there is: nobody else has any of it.
   private mutating func renew() {
+    transitions.record(.rolledBackDisk)
     log(.error, "data on disk was lost: this node rejoins as a new member")
     let plain = storage.recovered.filter { $0.group >= Catalogue.firstQueue && $0.isPlain }
     let lost = storage.recovered.map(\.group).filter { group in

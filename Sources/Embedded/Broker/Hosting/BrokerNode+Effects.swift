@@ -35,8 +35,11 @@ extension BrokerNode {
       if hosted.homes.place(of: queue) != nil || mirrored.place(of: queue) != nil {
         hosted.noteApplied(sequence, of: session, queue)
       }
-    case .refused(let session, let sequence): post(.refused(session, sequence), of: queue)
+    case .refused(let session, let sequence):
+      transitions.record(.lengthLimitReject)
+      post(.refused(session, sequence), of: queue)
     case .acceptPublishes(let session, let isAccepting):
+      if !isAccepting { transitions.record(.lengthLimitReject) }
       post(.accepts(session, isAccepting), of: queue)
     case .consuming(let id): post(.consuming(id), of: queue)
     case .consumeRefused(let id): post(.consumeRefused(id), of: queue)
@@ -48,16 +51,21 @@ extension BrokerNode {
         of: queue)
     case .getRefused(let id): post(.getRefused(id), of: queue)
     case .purged(let session, let count):
+      transitions.record(.purge)
       post(.purged(session, count: UInt32(clamping: count)), of: queue)
     case .deadLetter(let message): bury(message, from: queue)
-    case .forward(let letter): forward(letter, from: queue)
+    case .forward(let letter):
+      transitions.record(.atLeastOnceDeadLetter)
+      forward(letter, from: queue)
     case .unused:
       // The removal may wait long for a majority, and cannot be withdrawn.
       if let place = hosted.homes.place(of: queue), hosted.homes[place].queue.limits.expiry != nil {
         hosted.homes[place].isBeingDeleted = true
       }
       change(.removeQueues([queue]), then: .nothing)
-    case .cancelled, .activated, .dropped: break
+    case .cancelled: transitions.record(.consumerCancel)
+    case .activated: transitions.record(.activeConsumerChosen)
+    case .dropped(_, let reason): transitions.record(drop: reason)
     }
   }
 

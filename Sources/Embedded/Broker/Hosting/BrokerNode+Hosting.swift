@@ -56,6 +56,7 @@ extension BrokerNode {
         return halt(cannotDecode: "the snapshot of queue '\(queue.name)'")
       }
       replica.queue = QuorumQueue(snapshot)
+      transitions.record(.snapshotRecovered)
     }
     replica.queue.consumers.keepsFormerActive = configuration.planted.contains(.twoActive)
     if queue.nodes.first == number { replica.startsAt = metadata.applied }
@@ -74,6 +75,7 @@ extension BrokerNode {
 
   /// A queue is deleted: its part here goes, and sessions are told.
   mutating func remove(_ queue: Catalogue.Queue) {
+    transitions.record(.queueDeletion)
     if hosted.remove(queue.id) {
       _ = storage.journal.append(JournalRecord(group: queue.id, .removal))
     }
@@ -127,7 +129,12 @@ extension BrokerNode {
   mutating func propose(_ bytes: [UInt8], at place: Int) -> Bool {
     var bytes = bytes
     QueueOrder.stamp(&bytes, hosted.replicas[place].time(at: now))
-    guard (try? hosted.replicas[place].raft.propose(bytes)) != nil else { return false }
+    do throws(RaftRejection) {
+      _ = try hosted.replicas[place].raft.propose(bytes)
+    } catch {
+      if error == .isOverloaded { transitions.record(.proposalOverload) }
+      return false
+    }
     hosted.markDirty(place)
     return true
   }

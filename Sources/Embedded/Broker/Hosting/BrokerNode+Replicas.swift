@@ -15,7 +15,7 @@ extension BrokerNode {
         {
           takeOffice(place)
         }
-      case .membership: break
+      case .membership: if entry.term != .zero { transitions.record(.membershipChange) }
       case .command(let bytes):
         guard let order = try? QueueOrder(bytes) else {
           let index = (first + offset).number
@@ -41,6 +41,7 @@ extension BrokerNode {
     hosted.replicas[place].queue = restored
     hosted.replicas[place].applied = snapshot.last.index
     hosted.replicas[place].loggedBytes = 0
+    transitions.record(.snapshotInstalled)
     logSnapshot("installed", at: place)
   }
 
@@ -85,6 +86,8 @@ extension BrokerNode {
       at: hosted.replicas[place].applied, state: snapshot.bytes)
     hosted.replicas[place].loggedBytes = 0
     hosted.markDirty(place)
+    transitions.record(.snapshotTaken)
+    if hosted.replicas[place].queue.heldCount > 0 { transitions.record(.snapshotWithUnacked) }
     logSnapshot("took", at: place)
   }
 
@@ -92,6 +95,7 @@ extension BrokerNode {
   private mutating func takeOffice(_ place: Int) {
     let (id, term) = (hosted.replicas[place].id, hosted.replicas[place].raft.term)
     hosted.replicas[place].office = term
+    transitions.record(.electionWon)
     hosted.replicas[place].startClock(at: now)
     // Clients could not use the queue while it had no leader.
     renewLease(of: id)
@@ -106,6 +110,7 @@ extension BrokerNode {
   }
 
   mutating func hear(_ standing: RaftStanding, of queue: UInt32) {
+    if standing.role == .candidate { transitions.record(.election) }
     if standing.role == .preCandidate || standing.role == .candidate {
       let ballot = standing.role == .candidate ? "vote" : "pre-vote"
       log(
@@ -117,6 +122,7 @@ extension BrokerNode {
       standing.role != .leader || standing.term != office
     else { return }
     hosted.replicas[place].office = nil
+    transitions.record(.leaderStepDown)
     hosted.replicas[place].hasRejectedCommand = false
     hosted.replicas[place].isTimeoutAsked = false
     let message = PeerMessage.leads(queue: queue, term: UInt64(office.number), false)
@@ -209,6 +215,7 @@ extension BrokerNode {
     var part: [HandedMessage] = []
     var bytes = 0
     for delivery in hosted.replicas[place].queue.deliveries(to: id, from: first) {
+      transitions.record(.deliveryRecall)
       part.append(HandedMessage(delivery))
       bytes += delivery.message.payload.count
       guard bytes >= PeerFrame.worthSending else { continue }

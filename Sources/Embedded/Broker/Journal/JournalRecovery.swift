@@ -87,6 +87,7 @@ package struct JournalRecovery: Sendable {
       place.offset = frame.payload.upperBound
     }
     found.end = place
+    found.hasTornTail = bytes[place.offset...].prefix(JournalFrame.headSize).contains { $0 != 0 }
     found.lastBatch = Array(bytes[(lastHead?.place.offset ?? 0)..<place.offset])
     try checkTail(bytes, at: place)
   }

@@ -44,6 +44,8 @@ package struct RecoveredJournal: Sendable {
   var lastBatch: [UInt8] = []
   /// Files whose beginning was never finished.
   var leftovers: [UInt32] = []
+  /// Whether the last file ends with an incomplete write.
+  var hasTornTail = false
   var ledger = JournalLedger()
 
   /// What is found where there is nothing.

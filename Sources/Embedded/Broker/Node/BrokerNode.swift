@@ -36,6 +36,7 @@ package struct BrokerNode: Sendable {
   var isDrained = false
   var partitions: PartitionMonitor
   var unsupportedArguments = UnsupportedArguments()
+  var transitions = TransitionCounts()
 
   // The cluster.
   var own: PeerHello
@@ -86,6 +87,7 @@ package struct BrokerNode: Sendable {
     nextTending = now + Self.tendingInterval
     nextTick = nextTending
     if own == nil, ownRecord != nil { halt(cannotDecode: "the node's identity") }
+    if recovered.hasTornTail { transitions.record(.tornTail) }
     recallDisks()
     recoverMirrorGroups()
     begin(isKnown: own != nil)

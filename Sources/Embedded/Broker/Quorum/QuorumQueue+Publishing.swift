@@ -29,6 +29,8 @@ extension QuorumQueue {
           payload: payload, number: nextNumber,
           expiry: limits.expiry(at: now, timeToLive: timeToLive)))
       nextNumber += 1
+    } else {
+      duplicatePublishes += 1
     }
     effects.append(.confirm(id, sequence: sequence))
   }

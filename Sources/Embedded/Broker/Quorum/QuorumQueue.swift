@@ -25,6 +25,8 @@ package struct QuorumQueue: Sendable {
   var lastForwarded: UInt64 = 0
   /// How many of those given out are not confirmed.
   var forwardedCount = 0
+  /// How many publishes this replica has deduplicated; not part of the replicated state.
+  var duplicatePublishes = 0
 
   /// The most dead letters that are on their way at one time.
   static let forwardLimit = 32
