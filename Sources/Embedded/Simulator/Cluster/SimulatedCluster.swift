@@ -34,6 +34,8 @@ final class SimulatedCluster {
   /// What must never happen and did.
   private(set) var violations: [Violation] = []
   var invariants = ClusterInvariants()
+  /// The situations that the simulator itself brings about; nodes count their own.
+  var reach = Situations()
   /// Nil without mirrored queues.
   let mirrors: MirrorWatch?
   var phase = Phase.setup

@@ -14,6 +14,8 @@ final class SimulatedNode {
   var process: SimulatedProcess?
   /// What its members had come to when they were looked at last.
   var seenChanges = -1
+  /// What the processes that have ended had counted.
+  private(set) var pastTransitions = TransitionCounts()
   /// Whether there is a process, whatever it does.
   private(set) var isUp = false
   /// How often a process was started.
@@ -56,6 +58,7 @@ final class SimulatedNode {
 
   /// The process is gone, with all that only it knew.
   func end() {
+    if let process { pastTransitions.merge(process.ask { $0.transitionCounts }) }
     isUp = false
     process = nil
     seenChanges = -1

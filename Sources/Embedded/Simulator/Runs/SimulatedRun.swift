@@ -41,6 +41,15 @@ package struct SimulatedRun {
     package var steps: Int
     /// How much virtual time passed.
     package var duration: Duration
+    /// What the nodes and the simulator counted.
+    var reach = Situations()
+
+    /// The situations of the history and of the reach counters. Each call reads the history.
+    package var situations: Situations {
+      var all = Situations(of: history)
+      all.merge(reach)
+      return all
+    }
   }
 
   /// Runs it, on the thread that calls.
@@ -95,7 +104,7 @@ package struct SimulatedRun {
     return Outcome(
       history: history, ending: ending, violations: cluster.violations, attribution: attribution,
       log: cluster.log.map(\.description), digest: digest.description,
-      steps: cluster.trace.steps, duration: executor.now - .zero)
+      steps: cluster.trace.steps, duration: executor.now - .zero, reach: cluster.situations)
   }
 }
 
