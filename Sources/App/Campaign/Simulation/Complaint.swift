@@ -31,6 +31,12 @@ package struct Complaint: Hashable, Sendable, CustomStringConvertible {
       case "no-rejoin": self = .guarantee(.clusterRecovers)
       case "M10", "stays-suspended": self = .guarantee(.progress)
       case "two-active": self = .guarantee(.singleActive)
+      case "M9", "M17": self = .guarantee(.flaggedRedelivery)
+      case "M11": self = .guarantee(.eventualDrain)
+      case "M16": self = .invariant(.deliveryOrder)
+      case "M18": self = .guarantee(.deliveryProtocol)
+      case "M19": self = .guarantee(.linearizableBag)
+      case "M20": self = .guarantee(.confirmProtocol)
       default: return nil
       }
     }

@@ -10,7 +10,9 @@ extension BrokerNode {
   mutating func connect(_ link: ClientLink) {
     guard acceptsClients else { return output.append(.closeClient(link)) }
     let identity = SessionID(node: number, number: newNumber())
-    let connection = ServerConnection(ServerConfiguration(), at: now)
+    var settings = ServerConfiguration()
+    settings.planted = configuration.planted.ofChannels
+    let connection = ServerConnection(settings, at: now)
     if let due = connection.nextDeadline { wake(at: due) }
     clients.add(Client(link: link, identity: identity, connection: connection))
     if let alarm = alarms.blocking { say(.blocked(reason: alarm.words), to: link) }

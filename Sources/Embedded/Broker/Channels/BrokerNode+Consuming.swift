@@ -36,6 +36,11 @@ extension BrokerNode {
     for (link, state) in sessions[session].links.enumerated() {
       guard let found = state.consumers.first(where: { $0.consumer == consumer }) else { continue }
       let id = ConsumerID(session: sessions[session].id, number: found.number)
+      // M18: the answer does not wait for the queue.
+      if configuration.planted.contains(.deliverAfterCancel) {
+        order(.cancel(id), .nothing, session, link)
+        break
+      }
       return order(.cancel(id), .cancel(question, consumer: consumer), session, link)
     }
     answer(question, .done)
@@ -79,7 +84,9 @@ extension BrokerNode {
         last += 1
       }
       let id = ConsumerID(session: sessions[session].id, number: start.consumer)
-      let numbers = start.number...handles[last].number
+      // M11: the end of a batch is taken as exclusive.
+      let isOneShort = last > first && configuration.planted.contains(.settleOneShort)
+      let numbers = start.number...handles[isOneShort ? last - 1 : last].number
       first = last + 1
       guard let link = sessions[session].link(to: start.queue) else { continue }
       switch settlement {

@@ -68,6 +68,12 @@ extension BrokerNode {
       order(.purge(sessions[session].id), .purge(question), session, link)
     case .get(let name, let noAck):
       let link = try self.link(to: name, question, of: session)
+      // M19: without a leader, the local replica is taken to be current.
+      if configuration.planted.contains(.staleGet),
+        isEmptyWithoutLeader(sessions[session].links[link].queue)
+      {
+        return answer(question, .empty)
+      }
       let getter = sessions[session].links[link].nextConsumer()
       let id = ConsumerID(session: sessions[session].id, number: getter)
       order(.get(id), .get(question, getter: getter, noAck: noAck), session, link)
@@ -79,6 +85,13 @@ extension BrokerNode {
       answer(question, .done)
     default: try performChange(command, question)
     }
+  }
+
+  private func isEmptyWithoutLeader(_ queue: UInt32) -> Bool {
+    guard leader(of: queue) == nil, let place = hosted.replicas.place(of: queue) else {
+      return false
+    }
+    return hosted.replicas[place].readyCount == 0
   }
 
   func identity(of question: Question) -> SessionID {

@@ -59,6 +59,7 @@ extension BrokerNode {
       transitions.record(.snapshotRecovered)
     }
     replica.queue.consumers.keepsFormerActive = configuration.planted.contains(.twoActive)
+    replica.queue.planted = configuration.planted
     if queue.nodes.first == number { replica.startsAt = metadata.applied }
     wake(at: replica.nextTick)
     hosted.replicas.add(replica)

@@ -10,6 +10,10 @@ extension BrokerNode {
       hosted.replicas[place].applied = first + offset
       switch entry.content {
       case .noOperation:
+        // M9: deduplication starts afresh in each term.
+        if configuration.planted.contains(.deduplicationReset) {
+          hosted.replicas[place].queue.forgetPublishNumbers()
+        }
         if hosted.replicas[place].raft.role == .leader,
           hosted.replicas[place].raft.term == entry.term
         {
@@ -38,6 +42,7 @@ extension BrokerNode {
     }
     var restored = QuorumQueue(state)
     restored.consumers.keepsFormerActive = hosted.replicas[place].queue.consumers.keepsFormerActive
+    restored.planted = configuration.planted
     hosted.replicas[place].queue = restored
     hosted.replicas[place].applied = snapshot.last.index
     hosted.replicas[place].loggedBytes = 0

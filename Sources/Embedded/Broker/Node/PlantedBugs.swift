@@ -1,3 +1,4 @@
+import AMQPServer
 import Mirroring
 import Raft
 
@@ -39,6 +40,21 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
   /// A single active consumer that was replaced while its node was unreachable stays active.
   package static let twoActive = Self(rawValue: 1 << 35)
 
+  /// M9: a quorum queue forgets at each leader change which publishes it already has.
+  package static let deduplicationReset = Self(rawValue: 1 << 36)
+  /// M11: a settlement of several deliveries omits the last one.
+  package static let settleOneShort = Self(rawValue: 1 << 37)
+  /// M16: the unacked messages of a lost consumer are requeued in reverse order.
+  package static let reversedRequeue = Self(rawValue: 1 << 38)
+  /// M17: messages that are requeued from an unreachable node keep their delivery count.
+  package static let uncountedFailover = Self(rawValue: 1 << 39)
+  /// M19: a node that knows no leader answers `basic.get` from its own replica, if that is empty.
+  package static let staleGet = Self(rawValue: 1 << 40)
+  /// M18: a cancel is answered before the queue has applied it, and deliveries follow the answer.
+  package static let deliverAfterCancel = Self(ofChannels: .deliverAfterCancel)
+  /// M20: a confirm with `multiple` covers one publish too many.
+  package static let confirmBeyondBatch = Self(ofChannels: .confirmBeyondBatch)
+
   /// Every mistake with its name, for command lines and reports, the short names first.
   package static let named: [(name: String, bug: PlantedBugs)] = {
     let own: [(name: String, bug: PlantedBugs)] = [
@@ -46,7 +62,9 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
       ("M12", .staleAcks), ("M13", .promoteYoungest), ("M14", .keepOnRejoin),
       ("M15", .dropBufferedPublishes), ("any-home", .homeEverywhere),
       ("no-rejoin", .noRejoin), ("M10", .noResend), ("stays-suspended", .staysSuspended),
-      ("two-active", .twoActive),
+      ("two-active", .twoActive), ("M9", .deduplicationReset), ("M11", .settleOneShort),
+      ("M16", .reversedRequeue), ("M17", .uncountedFailover), ("M18", .deliverAfterCancel),
+      ("M19", .staleGet), ("M20", .confirmBeyondBatch),
     ]
     let ofRaft = PlantedRaftBugs.named.map {
       (name: $0.name, bug: Self(rawValue: UInt64($0.bug.rawValue)))
@@ -57,6 +75,15 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
   /// Those of mirror groups, which are bits 24 to 31.
   var ofMirroring: PlantedMirrorBugs {
     PlantedMirrorBugs(rawValue: UInt8(truncatingIfNeeded: rawValue >> 24))
+  }
+
+  private init(ofChannels bugs: PlantedChannelBugs) {
+    self.init(rawValue: UInt64(bugs.rawValue) << 48)
+  }
+
+  /// Those of channels, which are bits 48 to 55.
+  var ofChannels: PlantedChannelBugs {
+    PlantedChannelBugs(rawValue: UInt8(truncatingIfNeeded: rawValue >> 48))
   }
 
   /// Those that members of groups make.

@@ -13,12 +13,18 @@ extension QuorumQueue {
     effects.append(.opened(id, acceptsPublishes: !isRefusing))
   }
 
+  /// For the planted bug M9: the next publish of each session is accepted whatever its number.
+  mutating func forgetPublishNumbers() {
+    for index in sessions.indices { sessions[index].nextPublish = 0 }
+  }
+
   mutating func enqueue(
     _ payload: [UInt8], from id: SessionID, sequence: UInt64, timeToLive: Duration?,
     _ effects: inout [QueueEffect]
   ) {
     let (index, isFound) = search(id)
     guard isFound else { return effects.append(.unknownSession(id)) }
+    if sessions[index].nextPublish == 0 { sessions[index].nextPublish = sequence }
     let next = sessions[index].nextPublish
     guard sequence <= next else { return effects.append(.missingPublishes(id, next: next)) }
     // What was sent again after a change of leaders is in the queue, or was.

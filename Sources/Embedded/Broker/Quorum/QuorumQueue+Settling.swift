@@ -33,10 +33,10 @@ extension QuorumQueue {
   private var deliveryLimit: Int? { limits.deliveryLimit ?? settings.defaultDeliveryLimit }
 
   private mutating func takeBack(
-    _ message: QueuedMessage, toTail: Bool, _ effects: inout [QueueEffect]
+    _ message: QueuedMessage, toTail: Bool, isCounted: Bool = true, _ effects: inout [QueueEffect]
   ) {
     var message = message
-    message.returns += 1
+    if isCounted { message.returns += 1 }
     if let deliveryLimit, message.returns > deliveryLimit {
       drop(message, .deliveryLimit, &effects)
     } else if toTail {
@@ -47,10 +47,13 @@ extension QuorumQueue {
   }
 
   /// Takes everything back from a subscriber that is gone or may be.
-  private mutating func takeAllBack(at index: Int, _ effects: inout [QueueEffect]) {
-    for message in consumers.members[index].held.take(0...UInt64.max) {
-      takeBack(message, toTail: false, &effects)
-    }
+  private mutating func takeAllBack(
+    at index: Int, isCounted: Bool = true, _ effects: inout [QueueEffect]
+  ) {
+    var held = consumers.members[index].held.take(0...UInt64.max)
+    // M16: the newest message comes back first.
+    if planted.contains(.reversedRequeue) { held.reverse() }
+    for message in held { takeBack(message, toTail: false, isCounted: isCounted, &effects) }
   }
 
   private func subscribers(where isMeant: (SessionID) -> Bool) -> [ConsumerID] {
@@ -77,7 +80,8 @@ extension QuorumQueue {
   mutating func suspectNode(_ node: UInt32, _ effects: inout [QueueEffect]) {
     for id in subscribers(where: { $0.node == node }) {
       guard let index = consumers.place(of: id) else { continue }
-      takeAllBack(at: index, &effects)
+      // M17: the deliveries to a lost node are taken never to have arrived.
+      takeAllBack(at: index, isCounted: !planted.contains(.uncountedFailover), &effects)
       if consumers.members[index].status == .up { consumers.members[index].status = .suspected }
       if active == id {
         consumers.members[index].rank = consumers.nextRank

@@ -27,6 +27,7 @@ package struct QuorumQueue: Sendable {
   var forwardedCount = 0
   /// How many publishes this replica has deduplicated; not part of the replicated state.
   var duplicatePublishes = 0
+  var planted: PlantedBugs = []
 
   /// The most dead letters that are on their way at one time.
   static let forwardLimit = 32

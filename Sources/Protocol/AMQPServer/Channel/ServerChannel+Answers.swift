@@ -65,7 +65,9 @@ extension ServerChannel {
       if !request.noWait { send(.basic(.consumeOk(consumerTag: request.consumerTag)), &context) }
     case (.cancel(let tag, let noWait), .done):
       if let place = consumers.firstIndex(where: { $0.tag == tag }) {
-        consumers.remove(at: place)
+        let cancelled = consumers.remove(at: place)
+        // M18: the consumer still gets what is in flight.
+        if bounds.planted.contains(.deliverAfterCancel) { cancelledConsumer = cancelled }
         context.consumers -= 1
       }
       if !noWait { send(.basic(.cancelOk(consumerTag: tag)), &context) }
@@ -94,13 +96,14 @@ extension ServerChannel {
   mutating func deliver(
     _ delivery: BrokerDelivery, to consumer: UInt32, _ context: inout ConnectionContext
   ) {
-    guard let consumer = consumers.first(where: { $0.number == consumer }) else {
+    let active = consumers.first { $0.number == consumer }
+    guard let target = active ?? cancelledConsumer, target.number == consumer else {
       context.request(.settle([delivery.handle], .requeue), of: id)
       return
     }
     let message = delivery.message
     let arguments = DeliverArguments(
-      consumerTag: consumer.tag, deliveryTag: tag(for: delivery, noAck: consumer.noAck, &context),
+      consumerTag: target.tag, deliveryTag: tag(for: delivery, noAck: target.noAck, &context),
       redelivered: delivery.isRedelivered, exchange: message.exchange,
       routingKey: message.routingKey)
     context.send(
@@ -132,6 +135,14 @@ extension ServerChannel {
   /// Sends the confirms that are due.
   mutating func flushConfirms(_ context: inout ConnectionContext) {
     let number = number
-    confirms?.drain { context.send(.basic($0), on: number) }
+    let isOffByOne = bounds.planted.contains(.confirmBeyondBatch)
+    confirms?.drain { confirm in
+      var confirm = confirm
+      // M20: the end of a batch is taken as exclusive.
+      if isOffByOne, case .ack(let tag, true) = confirm {
+        confirm = .ack(deliveryTag: tag + 1, multiple: true)
+      }
+      context.send(.basic(confirm), on: number)
+    }
   }
 }

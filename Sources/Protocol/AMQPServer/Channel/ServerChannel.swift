@@ -65,6 +65,8 @@ struct ServerChannel: Sendable {
   var consumers: [Consumer] = []
   /// Consumers whose `basic.cancel` waits for the `queue.delete-ok` of this channel.
   var endedConsumers: [UInt32] = []
+  /// The consumer that was cancelled last; set only by the planted bug M18.
+  var cancelledConsumer: Consumer?
   var lastConsumer: UInt32 = 0
   var prefetch: UInt16 = 0
   /// The weight of the frame that is being handled.

@@ -29,6 +29,8 @@ package struct ServerConfiguration: Sendable {
   package var maximumUnacknowledged = 1 << 20
   /// Unconfirmed publishes of the connection; beyond it reading pauses.
   package var maximumUnconfirmed = 1 << 18
+  /// Deliberate bugs.
+  package var planted: PlantedChannelBugs = []
 
   /// The defaults; set what differs.
   package init() {}
