@@ -41,6 +41,8 @@ extension Interpreter {
     var resender: Resender?
     /// Nil unless it is a consumer with a lifecycle.
     var schedule: SubscriptionSchedule?
+    /// Nil unless it is a publisher with bursts.
+    var bursts: BurstTimer?
     let acknowledgesAutomatically: Bool
     let consumesOnlyInDrain: Bool
 
@@ -49,6 +51,7 @@ extension Interpreter {
       behaviour = plan.behaviour
       schedule = plan.lifecycle.map { SubscriptionSchedule($0, of: plan.description.id) }
       resender = plan.resendsUnconfirmed ? Resender() : nil
+      bursts = plan.bursts
       acknowledgesAutomatically = plan.acknowledgesAutomatically
       consumesOnlyInDrain = plan.consumesOnlyInDrain
     }
@@ -69,19 +72,36 @@ extension Interpreter {
       return nil
     }
     defer { clients[index].behaviour = .publish(generator) }
+    var burstInterval: Duration?
+    var nextBurst: Instant?
+    if let bursts = clients[index].bursts {
+      let confirmed = progress.queues[Int(clients[index].description.queue.rawValue)].confirmed
+      burstInterval = bursts.interval(at: now, loadBegan: loadBegan, confirmed: confirmed)
+      nextBurst = bursts.nextStart(after: now, loadBegan: loadBegan)
+    }
     while clients[index].outstanding < Self.maximumOutstanding {
-      let situation = Situation(
+      var situation = Situation(
         now: now, loadBegan: loadBegan, outstanding: clients[index].outstanding,
         isOpen: clients[index].session != nil)
+      situation.burstInterval = burstInterval
       let resend = clients[index].resender?.step(at: now)
       switch resend ?? generator.next(in: situation) {
       case .exhausted: return nil
-      case .wait(let until): return until
+      case .wait(let until): return min(until, nextBurst ?? until)
       case .invoke(let request, let due):
         perform(request, by: index, due: due, at: now, into: &actions)
       }
     }
     return now + .milliseconds(10)
+  }
+
+  /// Wakes the publishers for which an event may start a burst.
+  mutating func startBursts(on event: Event, at now: Instant, into actions: inout [Action]) {
+    guard phase == .load else { return }
+    for index in clients.indices {
+      let mayStart = clients[index].bursts?.observe(event, at: now) ?? false
+      if mayStart { advance(index, at: now, into: &actions) }
+    }
   }
 
   private mutating func perform(

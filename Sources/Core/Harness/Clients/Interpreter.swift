@@ -102,7 +102,9 @@ package struct Interpreter: Sendable {
       } else {
         receive(event, of: client, at: now, into: &actions)
       }
-    case .observed(let event): record(event, at: now, into: &actions)
+    case .observed(let event):
+      record(event, at: now, into: &actions)
+      startBursts(on: event, at: now, into: &actions)
     case .phase(let phase): enter(phase, at: now, into: &actions)
     case .flush(let queues): flush(queues, into: &actions)
     case .tick: break

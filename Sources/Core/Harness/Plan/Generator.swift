@@ -19,6 +19,8 @@ public struct Situation: Hashable, Sendable {
   public var outstanding: Int
   /// Whether the client has an open session.
   public var isOpen: Bool
+  /// The time between publishes that a burst asks for; nil outside a burst.
+  package var burstInterval: Duration?
 
   /// A situation.
   public init(now: Instant, loadBegan: Instant, outstanding: Int, isOpen: Bool) {
@@ -77,6 +79,8 @@ public struct Paced<Base: Generator>: Generator {
   private let seed: UInt64
   private let client: UInt64
   private var count: UInt64 = 0
+  private var burstCount: UInt64 = 0
+  private var nextInBurst = Instant(nanoseconds: .min)
 
   /// `base` at one operation an `interval`, which must be above zero.
   public init(_ base: Base, interval: Duration, seed: UInt64, client: UInt32) {
@@ -92,12 +96,23 @@ public struct Paced<Base: Generator>: Generator {
     var draws = SeededGenerator(seed: seed, stream: 0x7061_0000_0000 | client, index: count)
     let delay = Duration.nanoseconds(draws.draw(in: 0...(interval.nanoseconds - 1)))
     let due = situation.loadBegan + interval * Int(count) + delay
-    if situation.now < due { return .wait(until: due) }
+    if situation.now < due { return burstStep(in: situation, until: due) }
     count += 1
     switch base.next(in: situation) {
     case .invoke(let request, _): return .invoke(request, due: due)
     case let other: return other
     }
+  }
+
+  /// A burst adds operations between the regular ones, at half to one and a half of its interval.
+  private mutating func burstStep(in situation: Situation, until due: Instant) -> Step {
+    guard let burst = situation.burstInterval, burst < interval else { return .wait(until: due) }
+    if situation.now < nextInBurst { return .wait(until: min(due, nextInBurst)) }
+    var draws = SeededGenerator(seed: seed, stream: 0x6275_0000_0000 | client, index: burstCount)
+    burstCount += 1
+    let jitter = Duration.nanoseconds(draws.draw(in: 0...burst.nanoseconds))
+    nextInBurst = situation.now + burst / 2 + jitter
+    return base.next(in: situation)
   }
 }
 
@@ -172,6 +187,7 @@ public struct Thoughtful<Base: Generator>: Generator {
   public mutating func next(in situation: Situation) -> Step {
     if situation.outstanding < outstanding { nextThought = situation.now + thinkTime }
     outstanding = situation.outstanding
+    if let burst = situation.burstInterval { nextThought = min(nextThought, situation.now + burst) }
     if situation.now < nextThought { return .wait(until: nextThought) }
     let step = base.next(in: situation)
     if case .invoke = step { outstanding += 1 }

@@ -146,6 +146,8 @@ public struct ClientPlan: Sendable {
   package var churners: [ChurnPlan] = []
   /// Nil for a consumer that subscribes at the start, without a priority, and stays.
   package var lifecycle: ConsumerLifecycle?
+  /// Nil unless it is a publisher with bursts.
+  package var bursts: BurstTimer?
 
   /// A client.
   public init(_ description: ClientDescription, _ behaviour: ClientBehaviour) {
