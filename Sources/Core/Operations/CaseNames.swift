@@ -45,6 +45,8 @@ extension FaultStage: NamedCase {
     case .proved: "proved"
     case .unproved: "unproved"
     case .failed: "failed"
+    case .skipped: "skipped"
+    case .superseded: "superseded"
     }
   }
 }

@@ -37,6 +37,10 @@ public enum FaultStage: UInt8, Hashable, Sendable, CaseIterable {
   case unproved = 2
   /// The injection itself failed.
   case failed = 3
+  /// The step was not carried out, and this is its only event. Checkers do not see it.
+  case skipped = 4
+  /// An optional step began, but another step got in the way of its injection or its probe.
+  case superseded = 5
 }
 
 /// Something that the harness learnt from the system rather than from a client.

@@ -60,8 +60,15 @@ package struct RunExecutor: Sendable {
     let occasions = Occasions(plan.schedule, queues: plan.queueDescriptions)
     let traffic = TrafficWatch(plan, clients: clients)
     let recovery = RecoveryWatch(plan)
-    let pool = makePool(clients, plan.queueDescriptions) { event in
+    var paced = clients
+    for index in paced.indices where paced[index].description.role == .publisher {
+      paced[index].bursts = BurstTimer(of: paced[index].description.queue, in: plan)
+    }
+    let pool = makePool(paced, plan.queueDescriptions) { event in
       recorder.record(event)
+      if case .fault(let fault) = event.event, fault.stage == .skipped {
+        return watch(.event(event))
+      }
       occasions.observe(event.event)
       traffic.observe(event.event)
       recovery.observe(event)
@@ -74,7 +81,8 @@ package struct RunExecutor: Sendable {
     try await pool.enter(.setup)
     try await pool.start()
     let phases = RunPhases(
-      executor: self, pool: pool, occasions: occasions, traffic: traffic, recovery: recovery)
+      executor: self, pool: pool, clients: clients.map(\.description), occasions: occasions,
+      traffic: traffic, recovery: recovery)
     let warnings: [String]
     do {
       warnings = try await phases.run()

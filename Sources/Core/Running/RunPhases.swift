@@ -20,6 +20,7 @@ private final class FirstRejection: Sendable {
 struct RunPhases: Sendable {
   let executor: RunExecutor
   let pool: any ClientPool
+  let clients: [ClientDescription]
   let occasions: Occasions
   let traffic: TrafficWatch
   let recovery: RecoveryWatch
@@ -32,11 +33,13 @@ struct RunPhases: Sendable {
   private var clock: any RunClock { executor.clock }
 
   init(
-    executor: RunExecutor, pool: any ClientPool, occasions: Occasions, traffic: TrafficWatch,
+    executor: RunExecutor, pool: any ClientPool, clients: [ClientDescription], occasions: Occasions,
+    traffic: TrafficWatch,
     recovery: RecoveryWatch
   ) {
     self.executor = executor
     self.pool = pool
+    self.clients = clients
     self.occasions = occasions
     self.traffic = traffic
     self.recovery = recovery
@@ -115,6 +118,9 @@ struct RunPhases: Sendable {
       evidenceWithin: plan.cluster.netTick * 2, occasions: occasions,
       report: { pool.observe($0) })
     injector.lost = lost
+    injector.clients = clients
+    injector.ignoresPartitions = plan.cluster.partitionHandling == .ignore
+    injector.recordsElections = plan.allGroups.contains { $0.traffic.bursts != nil }
     injector.diskFaults = diskFaults
     injector.onRejection = { rejection.record($0) }
     try await withThrowingTaskGroup(of: Void.self) { group in
@@ -123,6 +129,7 @@ struct RunPhases: Sendable {
         traffic.finishSchedule()
       }
       try await clock.sleep(for: plan.load)
+      if plan.schedule.hasOptionalSteps { try await awaitRepairAndConfirms() }
       if plan.loadExtension > .zero { try await extendLoad() }
       try await pool.enter(.recovery)
       try await group.waitForAll()
@@ -132,6 +139,23 @@ struct RunPhases: Sendable {
     }
     defer { recovery.noteUndo(at: clock.now()) }
     return await injector.restore(after: plan.schedule)
+  }
+
+  /// Keeps the clients running until the cluster is repaired and every queue with publishers has
+  /// the minimum of confirms. What is missing at a deadline shows in the verdict.
+  private func awaitRepairAndConfirms() async throws {
+    let repaired = Deadline(after: plan.cluster.bootDeadline, from: clock.now())
+    while !traffic.isScheduleDone, !repaired.hasPassed(at: clock.now()) {
+      try await clock.sleep(for: RunExecutor.pollInterval)
+    }
+    let published = clients.filter { $0.role == .publisher }.map { Int($0.queue.rawValue) }
+    let minimum = plan.criteria.minimumConfirmed
+    let served = Deadline(after: LivenessPlan(plan).progressDeadline, from: clock.now())
+    while !served.hasPassed(at: clock.now()) {
+      let queues = try await pool.snapshot().progress.queues
+      if published.allSatisfy({ queues[$0].confirmed >= minimum }) { return }
+      try await clock.sleep(for: RunExecutor.pollInterval)
+    }
   }
 
   /// Keeps the clients running until restarted nodes have served traffic, so that recovery time is

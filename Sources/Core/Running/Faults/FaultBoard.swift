@@ -152,6 +152,17 @@ final class FaultBoard: Sendable {
     }
   }
 
+  /// The step in force that would keep `take` from admitting this fault.
+  func conflict(_ ways: [LinkWay], _ fault: LinkFault) -> FaultID? {
+    let either = Set(ways + ways.map(\.reversed))
+    return state.withLock { state -> FaultID? in
+      for held in state.inForce where !held.fault.agrees(with: fault) {
+        if held.ways.contains(where: { either.contains($0) }) { return held.step }
+      }
+      return nil
+    }
+  }
+
   /// Notes what a step does to these ways. Throws if it would change what another step does.
   func take(
     _ ways: [LinkWay], _ fault: LinkFault, by step: FaultID

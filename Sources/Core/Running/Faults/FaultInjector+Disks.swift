@@ -58,7 +58,7 @@ extension FaultInjector {
         for (index, node) in nodes.enumerated() {
           let affected = now[index].affectedOperations - before[index].affectedOperations
           let isInForce = now[index].conditions.includes(wanted)
-          isProved = isProved && isInForce && affected > 0
+          isProved = isProved && isInForce && (affected > 0 || optionalStep != nil)
           words.append(
             "\(node): \(isInForce ? "in force" : "not in force"), "
               + "\(affected) disk operations affected")

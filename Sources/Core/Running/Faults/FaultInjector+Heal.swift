@@ -15,6 +15,9 @@ extension FaultInjector {
       // An undo may need the cluster to be connected.
       undos.insert(restore, at: 0)
     }
+    if undos.isEmpty, optionalStep != nil {
+      return { Sighting(true, "other faults keep its links as they are", FaultEvidence()) }
+    }
     guard !undos.isEmpty else {
       let _: any LinkFaults = try capability("cutting links")
       throw SystemFailure(

@@ -47,6 +47,9 @@ extension FaultInjector {
   private func cutProof(
     _ links: any LinkFaults, _ ways: [LinkWay], onlyStream: Bool
   ) async -> Proof {
+    if optionalStep != nil {
+      return { await look(links, ways, wanted: "stalled") { $0.stalled == $0.ways } }
+    }
     let isAlone = onlyStream || links.dropsPackets
     let back = isAlone ? [] : ways.map(\.reversed).filter { !ways.contains($0) }
     return {
@@ -68,6 +71,9 @@ extension FaultInjector {
     }
     try board.take(ways, .shape(conditions), by: step.id)
     try await links.shape(ways, conditions)
+    if optionalStep != nil {
+      return { await look(links, ways, wanted: conditions.words) { $0.shaped == $0.ways } }
+    }
     return {
       await look(links, ways, wanted: conditions.words) { conditions.isSeen(in: $0) }
     }
@@ -86,8 +92,9 @@ extension FaultInjector {
         let (cut, slow) = (try await links.probe(open), try await links.probe(smooth))
         let passed = cut.passedBytes + slow.passedBytes
         let connections = cut.connections + slow.connections
+        let isShown = optionalStep != nil || (wasHarmed && (passed > 0 || connections == 0))
         return Sighting(
-          wasHarmed && cut.stalled == 0 && slow.shaped == 0 && (passed > 0 || connections == 0),
+          isShown && cut.stalled == 0 && slow.shaped == 0,
           "\(before.cut.stalled) of \(cut.ways) stalled before, \(cut.stalled) now; "
             + "\(before.slow.shaped) of \(slow.ways) with conditions before, \(slow.shaped) now; "
             + "\(passed) bytes passed since",
@@ -112,7 +119,8 @@ extension FaultInjector {
     let earlier = before
     try await links.resetClients(of: nodes)
     return {
-      await repeatUntilEvidence(within: patience) { () async throws(SystemFailure) in
+      await repeatUntilEvidence(within: optionalStep == nil ? patience : Duration.zero) {
+        () async throws(SystemFailure) in
         var counts: [Int] = []
         for (node, earlier) in zip(nodes, earlier) {
           counts.append(try await links.resetConnections(of: [node]) - earlier)

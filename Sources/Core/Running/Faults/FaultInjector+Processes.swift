@@ -74,7 +74,9 @@ extension FaultInjector {
       throw SystemFailure(.failed, "\(targets) are running in maintenance mode: use revive")
     }
     let before = try await incarnations(of: nodes, processes)
-    let isIdle = try await launchStopped(among: nodes, processes) == 0
+    let launched = try await launchStopped(among: nodes, processes)
+    // A repair also verifies the nodes that an interrupted step has launched.
+    let isIdle = launched == 0 && optionalStep == nil
     try await awaitBoot(of: nodes, processes)
     return { await lookForLife(of: nodes, before, isNew: isIdle, processes) }
   }
@@ -123,6 +125,13 @@ extension FaultInjector {
   }
 
   func awaitBoot(
+    of nodes: [NodeID], _ processes: any ProcessFaults
+  ) async throws(SystemFailure) {
+    guard let optionalStep else { return try await awaitEachBoot(of: nodes, processes) }
+    try await awaitInterruptibleBoot(of: nodes, processes, for: optionalStep)
+  }
+
+  func awaitEachBoot(
     of nodes: [NodeID], _ processes: any ProcessFaults
   ) async throws(SystemFailure) {
     let retries = RetryReports(report: report)

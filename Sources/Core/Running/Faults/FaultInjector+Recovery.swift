@@ -71,7 +71,7 @@ extension FaultInjector {
   }
 
   /// Completes a replacement that failed after the node had left the cluster.
-  private func resetIfForgotten(_ node: NodeID) async throws(SystemFailure) {
+  func resetIfForgotten(_ node: NodeID) async throws(SystemFailure) {
     guard let broker = system as? any NodeReplacement,
       changes.removals.contains(where: { $0.node == node })
     else { return }

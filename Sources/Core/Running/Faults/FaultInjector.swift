@@ -8,14 +8,14 @@ package import Operations
 ///
 /// A fault that the system cannot do, or that fails, is reported as `failed`; one whose probe does
 /// not show the effect as `unproved`. Neither stops the run: what it was to exercise is then not
-/// exercised.
+/// exercised. An optional step that does not apply is reported as `skipped`.
 package struct FaultInjector: Sendable {
   /// How often a probe is repeated.
   static let probeInterval = Duration.milliseconds(100)
 
   let system: any System
   let clock: any RunClock
-  let queues: [QueuePlan]
+  var queues: [QueuePlan]
   let seed: UInt64
   let evidenceWithin: Duration
   /// How long a fault waits for what it is to hit: nodes that a partition paused take as long as
@@ -30,7 +30,17 @@ package struct FaultInjector: Sendable {
   let report: @Sendable (Event) -> Void
   /// Called when a fault fails because the broker rejects one of the user's settings.
   var onRejection: @Sendable (SystemFailure) -> Void = { _ in }
-  private let occasions: Occasions?
+  let occasions: Occasions?
+  let ledger = StepLedger()
+  /// The run's clients, so that an optional `kill-forever` leaves some to every queue.
+  var clients: [ClientDescription] = []
+  /// Whether a partition outlasts its heal.
+  var ignoresPartitions = false
+  /// Whether every election is recorded, because publishers burst after it.
+  var recordsElections = false
+  /// The optional step or repair that this copy carries out. Its link and disk faults are verified
+  /// by the state of the links and disks, whether or not traffic has hit them yet.
+  var optionalStep: FaultID?
 
   /// An injector for `system` that looks for evidence for at most `evidenceWithin`. Without
   /// `occasions` a step that waits for one never happens.
@@ -52,8 +62,10 @@ package struct FaultInjector: Sendable {
   /// cancelled.
   package func run(_ schedule: FaultSchedule) async {
     let began = clock.now()
+    let mayBeSkipped = schedule.hasOptionalSteps
+    let repair: ScheduleRepair? = mayBeSkipped ? ScheduleRepair(of: schedule, by: self) : nil
     await withDiscardingTaskGroup { group in
-      if let milestones = MilestoneRecorder(schedule, system: system, queues: queues) {
+      if let milestones = MilestoneRecorder(schedule, for: self) {
         group.addTask { await milestones.run(from: began, clock: clock, report: report) }
       }
       for step in schedule.steps {
@@ -62,7 +74,13 @@ package struct FaultInjector: Sendable {
             // Whoever waits for its target must not wait for ever.
             return board.giveUp(step.id)
           }
-          if late.isEmpty {
+          if mayBeSkipped, let earlier = await skippedPrerequisite(of: step) {
+            skip(step, because: "step \(earlier) was skipped")
+          } else if step.isOptional, late.isEmpty {
+            await OptionalStep(step: step, injector: self).run()
+          } else if step.isOptional {
+            skip(step, because: late)
+          } else if late.isEmpty {
             await carryOut(step)
           } else {
             StageLog(step: step, nodes: [], report: report).reached(.failed, late)
@@ -70,7 +88,9 @@ package struct FaultInjector: Sendable {
           }
         }
       }
+      if let repair { group.addTask { await repair.begin(after: began) } }
     }
+    if let repair { await repair.finish() }
   }
 
   /// Does one fault, proves it, and reports its stages.
@@ -86,16 +106,32 @@ package struct FaultInjector: Sendable {
     if let gone = nodes.first(where: { lost.contains($0) }) {
       return log.reached(.failed, "an earlier step has killed \(gone) forever")
     }
-    log.reached(.began, "")
+    ledger.begin(step, on: nodes, at: clock.now())
+    await perform(log, detail: "")
+  }
+
+  /// Injects and verifies a step that the ledger has admitted.
+  func perform(claimed step: FaultStep, on nodes: [NodeID], detail: String = "") async {
+    if step.fault.kind.endedBy == .heal { board.beginHealable(step.id) }
+    board.resolve(step.id, nodes)
+    defer { board.finish(step.id) }
+    await perform(StageLog(step: step, nodes: nodes, report: report), detail: detail)
+  }
+
+  private func perform(_ log: StageLog, detail: String) async {
+    let (step, nodes) = (log.step, log.nodes)
+    log.reached(.began, detail)
     diskFaults.begin(step, on: nodes)
     defer { diskFaults.end(step, on: nodes) }
     do {
       let proof = try await act(step, on: nodes)
+      ledger.setActivity(of: step.id, to: .finished)
       board.finish(step.id)
       let seen = await proof()
-      log.reached(seen.isProved ? .proved : .unproved, seen.words, seen.evidence)
+      conclude(log, seen.isProved ? .proved : .unproved, seen.words, seen.evidence)
     } catch {
-      log.reached(.failed, error.description)
+      ledger.setActivity(of: step.id, to: .finished)
+      conclude(log, .failed, error.description, isExcusable: error.kind != .rejected)
       if error.kind == .rejected { onRejection(error) }
     }
   }
@@ -108,8 +144,13 @@ package struct FaultInjector: Sendable {
       case .at(let time):
         try await clock.sleep(until: began + time)
       case .on(let occasion, let delay, let bound):
+        if case .time(let time)? = step.armedFrom {
+          try await clock.sleep(until: began + time)
+          occasions?.arm(step.id)
+        }
         guard let occasions, await occasions.await(step.id, until: began + bound, clock)
         else {
+          occasions?.abandon(step.id)
           return Task.isCancelled ? nil : "\(occasion.words) did not happen within \(bound)"
         }
         try await clock.sleep(for: delay)

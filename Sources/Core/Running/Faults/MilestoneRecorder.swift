@@ -2,16 +2,19 @@ import Environment
 import Harness
 import Operations
 
-/// Records the first occurrence of each milestone that a schedule waits for.
+/// Records the milestones that steps wait for, and the elections that start bursts.
 struct MilestoneRecorder: Sendable {
   private let system: any MilestoneWatch
   private let queues: [QueuePlan]
   private let awaited: [Milestone]
   /// The latest deadline of a step, from the start of the load.
   private let bound: Duration
+  private let recordsElections: Bool
+  /// Tells which later occurrences are awaited; nil if only first ones can be.
+  private let occasions: Occasions?
 
-  /// Nil if no step waits for a milestone, or the system reports none.
-  init?(_ schedule: FaultSchedule, system: any System, queues: [QueuePlan]) {
+  /// Nil if no milestone is needed, or the system reports none.
+  init?(_ schedule: FaultSchedule, for injector: FaultInjector) {
     var awaited: [Milestone] = []
     var latest = Duration.zero
     for step in schedule.steps {
@@ -19,9 +22,14 @@ struct MilestoneRecorder: Sendable {
       awaited.append(milestone)
       latest = max(latest, bound)
     }
-    guard !awaited.isEmpty, let watch = system as? any MilestoneWatch else { return nil }
+    guard !awaited.isEmpty || injector.recordsElections,
+      let watch = injector.system as? any MilestoneWatch
+    else { return nil }
+    if injector.recordsElections { latest = schedule.latestStart + ScheduleRepair.delay }
+    recordsElections = injector.recordsElections
+    occasions = schedule.steps.contains(where: { $0.armedFrom != nil }) ? injector.occasions : nil
     self.system = watch
-    self.queues = queues.filter { $0.kind == .quorum }
+    self.queues = injector.queues.filter { $0.kind == .quorum }
     self.awaited = awaited
     bound = latest
   }
@@ -44,10 +52,11 @@ struct MilestoneRecorder: Sendable {
       }
       var missing = awaited.map(\.eventKind)
       for await event in events {
-        guard missing.contains(event.kind) else { continue }
+        let isAwaited = occasions?.isAwaited(event.kind) ?? missing.contains(event.kind)
+        guard isAwaited || (recordsElections && event.kind == .electionWon) else { continue }
         report(.broker(event))
         missing.removeAll { $0 == event.kind }
-        if missing.isEmpty { break }
+        if missing.isEmpty, occasions == nil, !recordsElections { break }
       }
       group.cancelAll()
     }

@@ -37,6 +37,15 @@ package final class Occasions: Sendable {
     for waker in woken { waker.finish() }
   }
 
+  /// Lets the trigger of a step count from now on.
+  func arm(_ step: FaultID) { state.withLock { $0.book.arm(step) } }
+
+  /// Notes that a step no longer waits.
+  func abandon(_ step: FaultID) { state.withLock { $0.book.abandon(step) } }
+
+  /// Whether an armed step waits for the milestone that events of this kind record.
+  func isAwaited(_ kind: BrokerEventKind) -> Bool { state.withLock { $0.book.isAwaited(kind) } }
+
   /// The node whose milestone woke a step; nil if none did.
   func triggeringNode(of step: FaultID) -> NodeID? {
     state.withLock { $0.book.triggeringNodes[step] }
@@ -63,6 +72,8 @@ package final class Occasions: Sendable {
 /// Which occasions of a schedule have happened, as a function of the history.
 package struct OccasionBook: Sendable {
   private var waiting: [(step: FaultID, occasion: Occasion)]
+  /// The steps whose trigger does not count yet.
+  private var unarmed: [(step: FaultID, start: TriggerStart)] = []
   private let queues: [QueueDescription]
   private var leaders: [QueueID: NodeID] = [:]
   private var unanswered: [OperationID: QueueKind] = [:]
@@ -77,7 +88,23 @@ package struct OccasionBook: Sendable {
     waiting = schedule.steps.compactMap { step in
       if case .on(let occasion, _, _) = step.trigger { (step.id, occasion) } else { nil }
     }
+    for step in schedule.steps {
+      if let start = step.armedFrom { unarmed.append((step: step.id, start: start)) }
+    }
   }
+
+  mutating func arm(_ step: FaultID) { unarmed.removeAll { $0.step == step } }
+
+  mutating func abandon(_ step: FaultID) { waiting.removeAll { $0.step == step } }
+
+  func isAwaited(_ kind: BrokerEventKind) -> Bool {
+    waiting.contains { entry in
+      guard case .milestone(let milestone) = entry.occasion else { return false }
+      return milestone.eventKind == kind && isArmed(entry.step)
+    }
+  }
+
+  private func isArmed(_ step: FaultID) -> Bool { !unarmed.contains { $0.step == step } }
 
   /// The steps whose occasions have not happened.
   package var steps: [FaultID] { waiting.map(\.step) }
@@ -87,7 +114,7 @@ package struct OccasionBook: Sendable {
     if case .phase(let phase) = event { isLoading = phase == .load }
     let happened = take(event)
     guard isLoading, !happened.isEmpty else { return [] }
-    let woken = waiting.filter { happened.contains($0.occasion) }.map(\.step)
+    let woken = waiting.filter { happened.contains($0.occasion) && isArmed($0.step) }.map(\.step)
     waiting.removeAll { woken.contains($0.step) }
     if case .milestone? = happened.first, case .broker(let broker) = event {
       for step in woken { triggeringNodes[step] = broker.node }
@@ -108,7 +135,9 @@ package struct OccasionBook: Sendable {
     case .completed(let operation, _):
       if let kind = unanswered.removeValue(forKey: operation) { counts[kind, default: 1] -= 1 }
       return []
-    case .fault(let fault): return fault.stage == .proved ? [.proved(fault.fault)] : []
+    case .fault(let fault):
+      if fault.stage == .began { unarmed.removeAll { $0.start == .step(fault.fault) } }
+      return fault.stage == .proved ? [.proved(fault.fault)] : []
     case .broker(let broker): return take(broker)
     default: return []
     }

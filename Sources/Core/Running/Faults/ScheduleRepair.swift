@@ -1,0 +1,139 @@
+import Environment
+import Harness
+import Locks
+import Operations
+
+/// Ends whatever a schedule with optional steps has left broken, so that any subset of its steps
+/// ends in a healthy cluster. Each repair is recorded as a step, numbered after the schedule's.
+final class ScheduleRepair: Sendable {
+  /// The time between the latest start of a step and the repair.
+  static let delay = Duration.seconds(1)
+  /// How long nodes take to report a partition that outlasts its heal.
+  private static let partitionDetection = Duration.seconds(3)
+
+  private let injector: FaultInjector
+  private let schedule: FaultSchedule
+  private let nextID: Lock<UInt32>
+
+  init(of schedule: FaultSchedule, by injector: FaultInjector) {
+    self.injector = injector
+    self.schedule = schedule
+    nextID = Lock(UInt32(schedule.steps.count))
+  }
+
+  /// Repairs while steps may still be running: a boot or a membership change may wait for it.
+  func begin(after start: Instant) async {
+    try? await injector.clock.sleep(until: start + schedule.latestStart + Self.delay)
+    await repair(isFinal: false)
+  }
+
+  /// Repairs what is left once every step is over.
+  func finish() async {
+    await repair(isFinal: true)
+    await endSplitBrain()
+  }
+
+  /// The parts run concurrently, because the verification of each may depend on the others.
+  private func repair(isFinal: Bool) async {
+    if Task.isCancelled { return }
+    let heal: FaultID? = injector.ledger.canHeal(nil) ? makeID() : nil
+    await withDiscardingTaskGroup { group in
+      if let heal {
+        group.addTask { await self.perform(.heal(nil), as: heal, on: [], isFinal: isFinal) }
+      }
+      group.addTask { await self.resumeNodes(isFinal: isFinal) }
+      group.addTask {
+        // A node cannot boot from a failing disk.
+        if let heal { _ = await self.injector.board.target(of: heal, untilDone: true) }
+        await self.startNodes(isFinal: isFinal)
+      }
+    }
+    let drained = await injector.drainedNodes(among: injector.runningNodes())
+    await perform(.revive, on: drained, isFinal: isFinal)
+  }
+
+  private func resumeNodes(isFinal: Bool) async {
+    guard let processes = injector.system as? any ProcessFaults else { return }
+    var paused: [NodeID] = []
+    for node in processes.nodes where await processes.isSuspended(node) == true {
+      paused.append(node)
+    }
+    await perform(.resume, on: paused, isFinal: isFinal)
+  }
+
+  /// A node that crashed by itself is left down: that is a finding.
+  private func startNodes(isFinal: Bool) async {
+    let awaited = injector.ledger.nodesAwaitingStart
+    let drained = await injector.drainedNodes(among: injector.runningNodes())
+    let nodes = available(awaited.filter { !drained.contains($0) }, for: .start)
+    for node in nodes where await isDown(node) {
+      // If this fails, so does the start.
+      try? await injector.resetIfForgotten(node)
+    }
+    await perform(.start, on: nodes, isFinal: isFinal)
+  }
+
+  private func isDown(_ node: NodeID) async -> Bool {
+    guard let processes = injector.system as? any ProcessFaults else { return false }
+    return await processes.isSuspended(node) == nil
+  }
+
+  /// Under `ignore` a partition outlasts its heal until an operator restarts one side.
+  private func endSplitBrain() async {
+    let mayPartition = schedule.steps.contains { step in
+      let kind = step.fault.kind
+      return kind == .pause || kind == .slowLinks || kind.form.tries.contains(.partitions)
+    }
+    guard injector.ignoresPartitions, mayPartition,
+      let inspected = injector.system as? any QueueInspection
+    else { return }
+    try? await injector.clock.sleep(for: Self.partitionDetection)
+    let running = await injector.runningNodes()
+    var losers: [NodeID] = []
+    for node in running {
+      guard let view = try? await inspected.clusterView(of: node) else { continue }
+      let side = running.filter { view.partitioned.contains($0) }
+      if !side.isEmpty, losers.isEmpty || side.count < losers.count { losers = side }
+    }
+    if losers.isEmpty { return }
+    await perform(.kill, on: losers, isFinal: false)
+    await startNodes(isFinal: true)
+  }
+
+  private func available(_ nodes: [NodeID], for kind: FaultKind) -> [NodeID] {
+    injector.system.nodes.filter { node in
+      nodes.contains(node) && !injector.lost.contains(node)
+        && injector.ledger.occupant(of: node, blocking: kind) == nil
+    }
+  }
+
+  private func perform(_ kind: FaultKind, on candidates: [NodeID], isFinal: Bool) async {
+    let nodes = available(candidates, for: kind)
+    let target = FaultTarget.list(nodes.map { FaultTarget.node($0) })
+    guard !nodes.isEmpty, !Task.isCancelled, let fault = kind.form.fault(target, nil) else {
+      return
+    }
+    await perform(fault, as: makeID(), on: nodes, isFinal: isFinal)
+  }
+
+  /// No later repair makes up for a final one, so an overlap does not excuse its failure.
+  private func perform(_ fault: Fault, as id: FaultID, on nodes: [NodeID], isFinal: Bool) async {
+    let step = FaultStep(id: id, trigger: .at(.zero), fault: fault, isOptional: !isFinal)
+    var acting = injector
+    acting.optionalStep = id
+    injector.ledger.begin(step, on: nodes, at: injector.clock.now())
+    await acting.perform(claimed: step, on: nodes, detail: "repair after the last step")
+  }
+
+  private func makeID() -> FaultID {
+    nextID.withLock { next -> FaultID in
+      next += 1
+      return FaultID(next - 1)
+    }
+  }
+}
+
+extension FaultSchedule {
+  /// The latest time at which a step can begin, from the start of the load.
+  var latestStart: Duration { steps.map(\.trigger.latest).max() ?? .zero }
+}
