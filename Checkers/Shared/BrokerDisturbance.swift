@@ -60,6 +60,7 @@ package struct BrokerDisturbance: Sendable {
   }
 
   private mutating func begin(_ fault: FaultEvent, at instant: Int64) -> Bool {
+    if fault.stage == .skipped { return false }
     if fault.stage == .began { recounts += 1 }
     let isFirst = !hasFault
     hasFault = true

@@ -87,7 +87,7 @@ package struct VacuityGuard: Sendable {
       case .began: return "\(what) began but was never verified"
       case .unproved: return "\(what) was injected but could not be verified\(detail)"
       case .failed: return "\(what) could not be injected\(detail)"
-      case .proved: break
+      case .proved, .skipped, .superseded: break
       }
     }
     return nil

@@ -80,7 +80,8 @@ class History:
             "session-opened": self._opened, "session-lost": self._lost,
             "answered": self._answered,
             "returned": lambda event, _: self.returned.append(event),
-            "fault": lambda event, order: self.faults.append((event, order)),
+            "fault": lambda event, order: self.faults.extend(
+                [] if event["stage"] == "skipped" else [(event, order)]),
             "broker": lambda event, order: self.broker.append((event, order)),
             "watched": lambda event, _: self.watched.append(event),
             "phase": lambda event, order: self.phases.setdefault(

@@ -14,11 +14,11 @@ extension MarkdownReport {
   }
 
   var faults: String {
-    let rows = run.faultCourses.map { course -> [String] in
+    let rows = run.judgement.stepCourses.map { course -> [String] in
       [
         "\(course.step.id)", MarkdownText.plain(course.label),
         course.began.map(offset) ?? Readable.absent,
-        course.isProved ? course.shortWord : "**\(course.shortWord)**",
+        course.isInDoubt ? "**\(course.shortWord)**" : course.shortWord,
         MarkdownText.plain(course.last?.event.displayDetail ?? ""),
         MarkdownText.plain(run.trafficWords(of: course.step.id)),
       ]

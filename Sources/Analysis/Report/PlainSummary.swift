@@ -118,6 +118,8 @@ struct PlainSummary {
       doubtful == 0
       ? " All were verified."
       : " \(doubtful) of \(courses.count) could not be verified."
+    let skipped = run.judgement.stepCourses.count - courses.count
+    if skipped > 0 { text += " Optional steps skipped: \(skipped)." }
     let idle = courses.compactMap { course -> String? in
       let queues = run.judgement.queuesWithoutTraffic(of: course.step.id)
       if queues.isEmpty { return nil }

@@ -32,7 +32,7 @@ package struct ScheduleDoubts {
       }
       if kind.isRestoring {
         let ended = targets.flatMap { Self.ended(by: step, kind, of: $0, among: lasting) }
-        if ended.isEmpty {
+        if ended.isEmpty, !planned.isOptional {
           sentences.append(
             "\(Self.name(step)) has nothing to undo: no earlier step injects a matching fault")
         }
@@ -44,6 +44,8 @@ package struct ScheduleDoubts {
         lasting += targets.map { Lasting(step: step, kind: kind, target: $0) }
       }
     }
+    // The run repairs what such a schedule leaves broken.
+    if plan.schedule.hasOptionalSteps { return }
     let onePerStep = lasting.filter { entry in
       !entry.kind.isUndoneAutomatically && !entry.kind.isPermanent
         && lasting.first(where: { $0.step.id == entry.step.id }) == entry

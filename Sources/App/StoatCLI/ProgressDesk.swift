@@ -131,7 +131,8 @@ final class ProgressDesk: Sendable {
     let active = ActiveFault(fault)
     switch fault.stage {
     case .began: state.active[fault.fault] = active
-    case .proved, .unproved, .failed:
+    case .skipped: break
+    case .proved, .unproved, .failed, .superseded:
       state.active = state.active.filter { !active.ends($0.value) }
       if active.kind?.lasts != true || fault.stage == .failed { state.active[fault.fault] = nil }
     }

@@ -122,7 +122,8 @@ struct ResultsFileTests {
     ),
     (
       "\"stage\": \"proved\"", "\"stage\": \"sure\"",
-      "results.run.faults[1].stage: found \"sure\", expected one of began, proved, unproved, failed"
+      "results.run.faults[1].stage: found \"sure\", expected one of began, proved, unproved, "
+        + "failed, skipped, superseded"
     ),
     (
       "\"node\": \"n1\"", "\"node\": \"1\"",

@@ -96,7 +96,7 @@ import Testing
     let faults = try Self.run().events.compactMap { timed -> FaultEvent? in
       if case .fault(let fault) = timed.event { fault } else { nil }
     }
-    #expect(faults.map(\.stage) == FaultStage.allCases)
+    #expect(faults.map(\.stage) == [.began, .proved, .unproved, .failed])
     #expect(faults.allSatisfy { $0.evidence == nil && $0.nodes == [NodeID(1), NodeID(3)] })
   }
 

@@ -148,7 +148,9 @@ package struct CampaignSummary {
     run.kinds.map { kind -> MatrixEntry in
       var entry = MatrixEntry(
         run: name, kind: kind, fault: column.schedule == nil ? nil : column.label,
-        faultsProved: run.faultCourses.map(\.isProved), isPartial: run.judgement.isPartial,
+        faultsProved: run.judgement.stepCourses.prefix(run.schedule.steps.count).map {
+          !$0.isInDoubt
+        }, isPartial: run.judgement.isPartial,
         findings: run.queues(of: kind).flatMap(\.findings))
       entry.column = column.label
       return entry

@@ -109,7 +109,7 @@ package struct ExcerptSelector: Sendable {
     case .sessionLost(let session, _):
       held[session] = nil
       add(event, .session(session))
-    case .fault: add(event, .fault)
+    case .fault(let fault): if fault.stage != .skipped { add(event, .fault) }
     case .broker(let learnt): if isNeeded(learnt) { add(event, .broker) }
     case .watched: break
     case .phase: add(event, .always)

@@ -169,6 +169,7 @@ extension PlannedStep {
       occasion: try reader.optional("occasion")?.string() ?? "",
       name: try reader.string("name"), target: try reader.string("target"),
       ends: try ends.map { (step) throws(JSONError) in FaultID(try step.integer()) })
+    isOptional = try reader.optional("optional")?.bool() ?? false
   }
 }
 

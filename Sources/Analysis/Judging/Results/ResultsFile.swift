@@ -126,6 +126,7 @@ extension PlannedStep {
       JSONMember("ends", ends.map { .integer(Int64($0.rawValue)) } ?? .null),
     ]
     if !occasion.isEmpty { members.append(JSONMember("occasion", .string(occasion))) }
+    if isOptional { members.append(JSONMember("optional", .bool(true))) }
     return .object(members)
   }
 }

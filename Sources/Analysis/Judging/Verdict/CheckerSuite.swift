@@ -38,8 +38,22 @@ package struct CheckerSuite: Sendable {
     running = checkers.map { Running(checker: $0.init(header: header, criteria: criteria)) }
   }
 
-  /// Takes the next events; a checker that fails takes no more.
+  /// Takes the next events, except skipped steps; a checker that fails takes no more.
   package mutating func observe(_ events: Span<TimedEvent>) {
+    var hasSkip = false
+    for place in events.indices where Self.isSkip(events[place]) { hasSkip = true }
+    guard hasSkip else { return feed(events) }
+    var kept: [TimedEvent] = []
+    for place in events.indices where !Self.isSkip(events[place]) { kept.append(events[place]) }
+    feed(kept.span)
+  }
+
+  @inline(__always)
+  private static func isSkip(_ timed: TimedEvent) -> Bool {
+    if case .fault(let fault) = timed.event { fault.stage == .skipped } else { false }
+  }
+
+  private mutating func feed(_ events: Span<TimedEvent>) {
     for place in running.indices where running[place].failure == nil {
       do throws(CheckerFailure) {
         try running[place].checker.observe(events)

@@ -48,15 +48,27 @@ package struct QueueTraffic: Hashable, Sendable {
 extension RunJudgement {
   /// Makes what held of a queue not exercised if a fault met no traffic of it, or if there never
   /// was any: nothing can have been broken then. Violations stand.
+  ///
+  /// An optional fault need not happen, so it need not meet traffic. But of the verified ones that
+  /// can reach every queue, at least one must.
   mutating func require(_ traffic: [FaultTraffic], untouched: [QueueID] = []) {
     self.traffic = traffic
     let untouched = Set(untouched)
+    let optional = faultCourses.filter(\.step.isOptional)
+    let mandatory = traffic.filter { fault in !optional.contains { $0.step.id == fault.fault } }
+    let clientFaults = [FaultKind.cutClients.rawValue, FaultKind.resetClients.rawValue]
+    let verified = traffic.filter { fault in
+      !clientFaults.contains(fault.name)
+        && optional.contains { $0.step.id == fault.fault && $0.isProved }
+    }
     for place in queues.indices {
       let id = queues[place].description.id
       let idle =
         untouched.contains(id)
         ? "nothing was published to the queue and nothing was delivered from it" : nil
-      guard let reason = idle ?? traffic.lazy.compactMap({ $0.shortcoming(for: id) }).first
+      let isMet = verified.contains { $0.shortcoming(for: id) == nil }
+      let needed = isMet ? mandatory : mandatory + verified
+      guard let reason = idle ?? needed.lazy.compactMap({ $0.shortcoming(for: id) }).first
       else { continue }
       for index in queues[place].findings.indices
       where queues[place].findings[index].judgement == .held {

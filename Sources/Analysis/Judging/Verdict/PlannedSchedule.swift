@@ -38,6 +38,8 @@ package struct PlannedStep: Hashable, Sendable {
   package var target: String
   /// The earlier step that it ends; nil if it names none, as a heal of all links.
   package var ends: FaultID?
+  /// Whether it may be skipped.
+  package var isOptional = false
 
   /// A step.
   package init(
@@ -57,6 +59,12 @@ package struct PlannedStep: Hashable, Sendable {
     self.init(
       id: step.id, at: step.trigger.latest, occasion: step.trigger.words, name: step.fault.name,
       target: step.fault.target?.words ?? "", ends: step.fault.healedStep)
+    isOptional = step.isOptional
+    switch step.armedFrom {
+    case .time(let time)?: occasion += " from \(Readable.setting(time)) on"
+    case .step(let earlier)?: occasion += " after step \(earlier)"
+    case nil: break
+    }
   }
 }
 
@@ -102,6 +110,12 @@ package struct FaultCourse: Hashable, Sendable {
 
   /// Whether its effect was shown by a probe.
   package var isProved: Bool { last?.event.stage == .proved }
+
+  /// Whether it was not carried out because it did not apply.
+  package var isSkipped: Bool { last?.event.stage == .skipped }
+
+  /// Whether what became of it keeps the run from being valid.
+  package var isInDoubt: Bool { !isProved && !isSkipped && last?.event.stage != .superseded }
 
   /// The nodes that its target resolved to.
   package var nodes: [NodeID] { last?.event.nodes ?? [] }

@@ -49,7 +49,7 @@ package struct RunJudgement: Hashable, Sendable {
   /// What is missing from the run, so that nothing about it is valid whatever is asked.
   package var shortcomings: [String] {
     var shortcomings = endedEarly ? ["the run ended early"] : []
-    shortcomings += faultCourses.filter { !$0.isProved }.map(\.doubt)
+    shortcomings += faultCourses.filter(\.isInDoubt).map(\.doubt)
     return shortcomings + warnings.filter(\.spoilsRun).map(\.text)
   }
 
@@ -61,18 +61,40 @@ package struct RunJudgement: Hashable, Sendable {
   package func judgement(of guarantee: Guarantee, for queue: QueueResult) -> Judgement? {
     switch queue.finding(guarantee)?.judgement {
     case nil: queue.required.contains(guarantee) ? .unknown("no checker covered it") : nil
-    case .held: faultCourses.first { !$0.isProved }.map { .notExercised($0.doubt) } ?? .held
+    case .held: faultCourses.first(where: \.isInDoubt).map { .notExercised($0.doubt) } ?? .held
     case let judgement: judgement
     }
   }
 
   private var endedEarly: Bool { !timeline.phases.isEmpty && !timeline.isComplete }
 
-  /// The planned faults, each with what became of it.
-  package var faultCourses: [FaultCourse] {
+  /// The steps that were not skipped, each with what became of it.
+  package var faultCourses: [FaultCourse] { stepCourses.filter { !$0.isSkipped } }
+
+  /// The repairs that followed a schedule with optional steps.
+  private var repairs: [PlannedStep] {
+    guard schedule.steps.contains(where: \.isOptional) else { return [] }
+    var found: [PlannedStep] = []
+    for record in timeline.faults
+    where record.event.stage == .began && Int(record.event.fault.rawValue) >= schedule.steps.count {
+      var repair = PlannedStep(
+        id: record.event.fault, at: record.at - timeline.loadBegan, occasion: "repair",
+        name: record.event.name,
+        target: record.event.nodes.map(\.description).joined(separator: ", "))
+      repair.isOptional = true
+      found.append(repair)
+    }
+    return found
+  }
+
+  /// All planned steps and then the repairs, each with what became of it.
+  package var stepCourses: [FaultCourse] {
     let faults = Dictionary(grouping: timeline.faults) { $0.event.fault }
-    return schedule.steps.map { step in
+    return (schedule.steps + repairs).map { step in
       let records = faults[step.id] ?? []
+      if let last = records.last, last.event.stage == .skipped {
+        return FaultCourse(step: step, began: nil, last: last)
+      }
       return FaultCourse(
         step: step, began: records.first { $0.event.stage == .began }?.at ?? records.first?.at,
         last: records.last)
@@ -141,6 +163,8 @@ extension FaultCourse {
     case nil: "never began"
     case .began: "was not verified"
     case .unproved: "was not verified: \(last?.event.displayDetail ?? "")"
+    case .skipped: "was skipped: \(last?.event.displayDetail ?? "")"
+    case .superseded: "was superseded: \(last?.event.displayDetail ?? "")"
     case .failed: "could not be injected: \(last?.event.displayDetail ?? "")"
     }
   }

@@ -122,7 +122,7 @@ extension CampaignSummary {
   }
 
   private var proofs: String {
-    let doubtful = results.filter { !$0.run.faultCourses.allSatisfy(\.isProved) }
+    let doubtful = results.filter { $0.run.faultCourses.contains(where: \.isInDoubt) }
     if doubtful.isEmpty { return faults.isEmpty ? "" : "Every planned fault was verified." }
     return "In \(Readable.counted(doubtful.count, "run")) a planned fault was not verified; such "
       + "runs count as not tested unless they found a violation."

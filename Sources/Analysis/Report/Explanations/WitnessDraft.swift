@@ -379,6 +379,8 @@ extension FaultStage {
     case .proved: "verified"
     case .began, .unproved: "not verified"
     case .failed: "failed"
+    case .skipped: "skipped"
+    case .superseded: "superseded"
     }
   }
 }

@@ -43,16 +43,14 @@ extension HTMLReport {
 
   /// The planned faults, what became of them, and how that was seen.
   var faults: Markup {
-    let rows = run.faultCourses.map { course in
+    let rows = run.judgement.stepCourses.map { course in
       [
         MarkupTable.Cell("\(course.step.id.description)", style: "number"),
         MarkupTable.Cell("\(course.label)"),
         MarkupTable.Cell("\(course.step.target.isEmpty ? "the cluster" : course.step.target)"),
         MarkupTable.Cell.figure(course.step.plannedWords),
         .figure(course.began.map(offset) ?? Readable.absent),
-        MarkupTable.Cell(
-          course.isProved ? "✓ verified" : .tag("strong", [:], "? \(course.shortWord)"),
-          style: course.isProved ? "good" : "doubtful"),
+        course.resultCell,
         MarkupTable.Cell("\(course.last?.event.displayDetail ?? "")"),
         MarkupTable.Cell("\(run.trafficWords(of: course.step.id))"),
       ]
@@ -93,12 +91,21 @@ extension HTMLReport {
 }
 
 extension FaultCourse {
+  fileprivate var resultCell: MarkupTable.Cell {
+    guard isProved || isInDoubt else { return MarkupTable.Cell("\(shortWord)") }
+    return MarkupTable.Cell(
+      isProved ? "✓ verified" : .tag("strong", [:], "? \(shortWord)"),
+      style: isProved ? "good" : "doubtful")
+  }
+
   /// What came of a fault, in a word or two.
   var shortWord: String {
     switch last?.event.stage {
     case .proved: "verified"
     case .began, .unproved: "not verified"
     case .failed: "failed"
+    case .skipped: "skipped"
+    case .superseded: "superseded"
     case nil: "never began"
     }
   }

@@ -77,6 +77,8 @@ struct StepWords {
     case .proved: return "\(what) verified\(detail)"
     case .unproved: return "\(what) injected, but not verified\(detail)"
     case .failed: return "\(what) failed\(detail)"
+    case .skipped: return "\(what) skipped\(detail)"
+    case .superseded: return "\(what) superseded\(detail)"
     }
   }
 

@@ -104,10 +104,13 @@ package struct TerminalSummary {
 
   private func faultLine(_ layout: SummaryLayout) -> [String] {
     let courses = run.faultCourses
+    let skipped = run.judgement.stepCourses.count - courses.count
+    if courses.isEmpty, skipped > 0 { return ["Faults: none; every step was skipped"] }
     if courses.isEmpty { return [run.isImported ? "Faults: none recorded" : "Faults: none"] }
     let unverified = courses.count { !$0.isProved }
-    let state =
+    let verification =
       unverified == 0 ? "all verified" : "\(unverified) of \(courses.count) steps not verified"
+    let state = skipped == 0 ? verification : "\(verification), \(skipped) skipped"
     let items = faults.map { fault -> String in
       let start = Readable.offset(fault.from - .zero)
       guard let end = fault.undone, end - fault.from >= .seconds(1) else {

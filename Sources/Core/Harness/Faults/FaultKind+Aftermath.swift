@@ -22,7 +22,7 @@ extension FaultSchedule {
   /// depend on the run are checked when their step begins.
   package func stepLosingMajority(of nodes: [NodeID]) -> FaultStep? {
     var lost: [NodeID] = []
-    for step in steps where step.fault.kind == .killForever {
+    for step in steps where step.fault.kind == .killForever && !step.isOptional {
       let survivors = nodes.filter { !lost.contains($0) }
       for target in step.fault.target?.members ?? [] {
         switch target {
