@@ -49,7 +49,7 @@ struct Replay: AsyncParsableCommand {
     var spec = try RunSpec(
       plan: PlanFile.read(path),
       control: noControl || !Paths.isFile(control.plan) ? nil : PlanFile.read(control.path),
-      system: makeSystem(of: run, stored: stored?.system))
+      system: Self.makeSystem(of: run, stored: stored?.system, options: system))
     if stored?.plan == spec.plan { spec.seedlessDigest = stored?.seedlessDigest }
     spec.summary = stored?.summary
     return spec
@@ -58,8 +58,10 @@ struct Replay: AsyncParsableCommand {
   /// The options, with what the run had where they say nothing. A run without spec.json has the
   /// same facts in its environment. Hosts, addresses and paths are never taken from the run: its
   /// directory may come from somebody else.
-  private func makeSystem(of run: RunResult, stored: SystemSpec?) throws -> SystemSpec {
-    var chosen = try system.spec()
+  static func makeSystem(
+    of run: RunResult, stored: SystemSpec?, options: SystemArguments
+  ) throws -> SystemSpec {
+    var chosen = try options.spec()
     let isChosen =
       chosen.broker == .attached || chosen.version != nil || chosen.home != nil
       || ProgramArguments.has("--system") || (chosen.hosts != nil && run.isAttached)
