@@ -21,12 +21,14 @@ package enum MarkdownText {
   }
 
   /// Lines in a code block.
-  static func block(_ lines: [String]) -> String {
+  package static func block(_ lines: [String]) -> String {
     lines.map { "    " + Readable.printable($0) }.joined(separator: "\n")
   }
 
   /// A table; `figures` says which columns are right-aligned. Cells are Markdown already.
-  static func table(_ headings: [String], figures: Set<Int> = [], _ rows: [[String]]) -> String {
+  package static func table(_ headings: [String], figures: Set<Int> = [], _ rows: [[String]])
+    -> String
+  {
     let rule = headings.indices.map { figures.contains($0) ? "---:" : "---" }
     return ([headings, rule] + rows).map { "| " + $0.joined(separator: " | ") + " |" }
       .joined(separator: "\n")
