@@ -3,12 +3,12 @@
 ///
 /// They are recognised by their form: `s` and 32 hexadecimal digits, in upper case for a cookie.
 /// That also works where the node's configuration is not at hand. The length does not change.
-enum SecretMask {
+package enum SecretMask {
   private static let digits = 32
   /// The bytes that are needed on each side of a piece of a file to mask it like the whole file.
   static let margin = digits + 1
 
-  static func apply(to bytes: inout [UInt8]) {
+  package static func apply(to bytes: inout [UInt8]) {
     var start = 0
     while start + digits < bytes.count {
       if bytes[start] | 0x20 == UInt8(ascii: "s"), isSecret(at: start, in: bytes) {
