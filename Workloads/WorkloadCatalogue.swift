@@ -20,8 +20,7 @@ public enum WorkloadCatalogue {
 extension TestPlan {
   /// The clients of its workload and traffic; nil if there is no workload of that name.
   public var clients: [ClientPlan]? {
-    guard let type = WorkloadCatalogue.named(workload.name) else { return nil }
-    return ClientLayout(of: self, workload: type).clients
+    clients(findingWorkload: WorkloadCatalogue.named)
   }
 
   /// The same; throws if there is no workload of that name.

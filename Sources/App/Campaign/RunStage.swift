@@ -88,14 +88,15 @@ struct RunStage: Sendable {
     to system: any Harness.System, clock: MonotonicClock, nonce: UInt64,
     queueDefaults: QueueDefaults
   ) -> ClientHost.Connect {
-    let (deadlines, traffic) = (plan.deadlines, plan.traffic)
+    let plan = self.plan
     let (guest, client) = (system.guest, client)
-    return { node, name, loop, report in
+    return { node, name, queue, loop, report in
       let session = client.session(
         loop: loop, endpoint: system.endpoint(of: node), clock: clock,
         settings: SessionSettings(
-          name: name, credentials: system.credentials, deadlines: deadlines,
-          body: MessageBody(nonce: nonce), queueDefaults: queueDefaults, traffic: traffic),
+          name: name, credentials: system.credentials, deadlines: plan.deadlines,
+          body: MessageBody(nonce: nonce), queueDefaults: queueDefaults,
+          traffic: plan.traffic(of: queue)),
         report: report)
       return guest.map { GuestSession(session, as: $0) } ?? session
     }

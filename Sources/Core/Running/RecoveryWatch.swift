@@ -28,8 +28,8 @@ final class RecoveryWatch: Sendable {
     let liveness = LivenessPlan(plan)
     self.plan = liveness
     let expiry: Duration = plan.queues.compactMap(\.dropPolicy.messageTTL).max() ?? .zero
-    let hold = plan.workload.settings.entries.first { $0.name == "hold-ns" }
-    let holdTime = Duration.nanoseconds(hold?.value ?? 0)
+    let holds = plan.allGroups.flatMap(\.workload.settings.entries).filter { $0.name == "hold-ns" }
+    let holdTime = Duration.nanoseconds(holds.map(\.value).max() ?? 0)
     let limit: Duration = liveness.progressDeadline + LivenessPlan.margin + expiry + holdTime
     healthyDrainLimit = Self.hasSlowTimers(plan) ? nil : limit
     state = Lock(State(condition: ClusterCondition(liveness, nodes: plan.nodes)))

@@ -103,7 +103,12 @@ package struct RunExecutor: Sendable {
       queue.groupSize = queue.replicas(among: plan.cluster.nodes)
       return queue
     }
-    try await pool.declare(queues, on: plan.leader, within: plan.deadlines.open)
+    var declared = plan
+    declared.queues = queues
+    for group in plan.allGroups {
+      try await pool.declare(
+        declared.narrowed(to: group).queues, on: group.leader, within: plan.deadlines.open)
+    }
     // A policy that does not apply would otherwise show only as a timeout for the mirrors.
     let effective = try await (system as? any EffectiveSettings)?.effectiveSettings(of: queues)
     try await awaitReplicas()
@@ -134,7 +139,7 @@ package struct RunExecutor: Sendable {
       guard let state = states.first(where: { $0.name == queue.name }) else {
         return "\(queue.name) is unknown"
       }
-      guard state.leader == plan.leader else {
+      guard state.leader == plan.group(of: queue.id).leader else {
         return "\(queue.name) is led by \(state.leader?.description ?? "no node")"
       }
       let wanted = queue.replicas(among: plan.cluster.nodes)

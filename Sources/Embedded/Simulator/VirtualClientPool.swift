@@ -6,7 +6,8 @@ package import Operations
 package struct VirtualClientPool: ClientPool {
   /// Makes a session to a node under a name, which reports on the executor's thread.
   package typealias Connect =
-    @Sendable (NodeID, _ name: String, @escaping (SessionEvent) -> Void) -> any BrokerSession
+    @Sendable (NodeID, _ name: String, QueueID?, @escaping (SessionEvent) -> Void) ->
+    any BrokerSession
 
   private let executor: VirtualExecutor
   private let connect: Connect
@@ -22,7 +23,7 @@ package struct VirtualClientPool: ClientPool {
     let timer = VirtualTimer(executor)
     let loop = ClientLoop(
       clients: clients, queues: queues, now: { executor.now },
-      connect: { connect($0.node, $0.sessionName, $1) }, sink: sink,
+      connect: { connect($0.node, $0.sessionName, $0.queue, $1) }, sink: sink,
       schedule: { timer.set($0) })
     timer.clients = loop
     self.clients = ExecutorBound(loop, to: executor)
@@ -33,7 +34,7 @@ package struct VirtualClientPool: ClientPool {
     _ queues: [QueuePlan], on node: NodeID, within timeout: Duration
   ) async throws {
     let declaring = DeclaringSession(QueueDeclarer(queues))
-    let session = connect(node, "declare") { declaring.receive($0) }
+    let session = connect(node, "declare", nil) { declaring.receive($0) }
     defer {
       session.stop()
       declaring.submit = { _ in }
@@ -53,7 +54,7 @@ package struct VirtualClientPool: ClientPool {
     _ queues: [QueueDescription], on node: NodeID, within timeout: Duration
   ) async throws -> [PassiveQueueCount?] {
     let counting = CountingSession(QueueCounter(queues.map(\.name)))
-    let session = connect(node, "count") { counting.receive($0) }
+    let session = connect(node, "count", nil) { counting.receive($0) }
     defer {
       session.stop()
       counting.submit = { _ in }

@@ -56,7 +56,7 @@ package struct VirtualRun {
       makePool: { clients, queues, sink in
         let pool = VirtualClientPool(
           executor: executor, clients: clients, queues: queues,
-          connect: { node, _, report in
+          connect: { node, _, _, report in
             scripted.session(to: node, deadlines: deadlines, report: report)
           }, sink: sink)
         pools.set(pool)

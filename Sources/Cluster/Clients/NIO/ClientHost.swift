@@ -10,7 +10,7 @@ package import Operations
 package final class ClientHost: ClientPool, @unchecked Sendable {
   /// Makes a session to a node under a name; `report` must be called on the event loop only.
   package typealias Connect =
-    @Sendable (NodeID, _ name: String, any EventLoop, @escaping (SessionEvent) -> Void) ->
+    @Sendable (NodeID, _ name: String, QueueID?, any EventLoop, @escaping (SessionEvent) -> Void) ->
     any BrokerSession
 
   private let loop: any EventLoop
@@ -34,7 +34,7 @@ package final class ClientHost: ClientPool, @unchecked Sendable {
     self.wake = wake
     self.clients = ClientLoop(
       clients: clients, queues: queues, now: { clock.now() },
-      connect: { connect($0.node, $0.sessionName, loop, $1) }, sink: sink,
+      connect: { connect($0.node, $0.sessionName, $0.queue, loop, $1) }, sink: sink,
       schedule: { wake.set($0) })
     wake.clients = self.clients
   }
@@ -46,7 +46,7 @@ package final class ClientHost: ClientPool, @unchecked Sendable {
     let (loop, connect) = (loop, connect)
     try await loop.flatSubmit {
       let declaring = DeclaringSession(QueueDeclarer(queues), on: loop)
-      return declaring.run(within: timeout) { connect(node, "declare", loop, $0) }
+      return declaring.run(within: timeout) { connect(node, "declare", nil, loop, $0) }
     }.get()
   }
 
@@ -57,7 +57,7 @@ package final class ClientHost: ClientPool, @unchecked Sendable {
     let (loop, connect) = (loop, connect)
     return try await loop.flatSubmit {
       let counting = CountingSession(QueueCounter(queues.map(\.name)), on: loop)
-      return counting.run(within: timeout) { connect(node, "count", loop, $0) }
+      return counting.run(within: timeout) { connect(node, "count", nil, loop, $0) }
     }.get()
   }
 

@@ -69,6 +69,8 @@ package struct ConsumerChurn: Hashable, Sendable {
   package var dropped = 0
   /// Thousandths of the cancels after which the consumer tag is reused.
   package var sameTag = 1_000
+  /// The id of the first client of the queue group; streams count from it.
+  package var firstClient: UInt32 = 0
 
   /// Churn in which every consumer resubscribes under the same tag.
   package init(seed: UInt64, lifetime: Duration, absence: Duration) {
@@ -80,7 +82,7 @@ package struct ConsumerChurn: Hashable, Sendable {
   /// The choices for subscription `number` of `client`, counted from 0.
   package func turn(of client: ClientID, number: UInt64) -> Turn {
     var draws = SeededGenerator(
-      seed: seed, stream: Self.stream | UInt64(client.rawValue), index: number)
+      seed: seed, stream: Self.stream | UInt64(client.rawValue &- firstClient), index: number)
     let departure = self.departure(at: draws.index(of: 1_000))
     let stay = draws.draw(in: 0...(2 * lifetime.nanoseconds))
     let away = draws.draw(in: 0...(2 * absence.nanoseconds))

@@ -13,6 +13,8 @@ extension TestPlan {
   }
 
   private func allowance(of queue: QueuePlan) -> QueueAllowance {
+    let group = self.group(of: queue.id)
+    let traffic = group.traffic
     var policy = queue.dropPolicy
     if queue.options.deadLetters != nil {
       policy.messageTTL = nil
@@ -26,7 +28,7 @@ extension TestPlan {
     }
     var allowance = QueueAllowance(queue: queue.id, policy: policy)
     let overhead = queue.kind == .quorum ? Self.propertyBytes : 0
-    allowance.largestMessage = largestBody.map { $0 + overhead }
+    allowance.largestMessage = Self.largestBody(of: group.workload).map { $0 + overhead }
     allowance.acknowledgesAutomatically = traffic.acknowledgesAutomatically
     allowance.isTransient = traffic.isTransient && queue.kind != .quorum
     allowance.resendsUnconfirmed = traffic.resendsUnconfirmed
@@ -36,7 +38,7 @@ extension TestPlan {
   }
 
   /// Nil for a workload that chooses its own body sizes.
-  private var largestBody: Int? {
+  private static func largestBody(of workload: WorkloadPlan) -> Int? {
     let sizes = workload.settings.entries.filter {
       $0.name == "payload-min-bytes" || $0.name == "payload-max-bytes"
     }
@@ -45,6 +47,7 @@ extension TestPlan {
 
   /// One sentence for each loss or duplicate that the policies and client choices allow.
   package var allowances: [String] {
+    let traffic = combinedTraffic()
     var rules: [(text: String, kinds: [QueueKind])] = []
     for queue in queues {
       for text in allowance(of: queue).policy.sentences {

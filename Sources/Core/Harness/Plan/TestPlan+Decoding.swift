@@ -9,7 +9,8 @@ extension TestPlan {
 
   package init(_ plan: JSONReader) throws(JSONError) {
     try plan.rejectUnknownMembers(allowed: [
-      "format_version", "generator_version", "name", "seed", "cluster", "leader", "queues",
+      "format_version", "generator_version", "name", "seed", "groups", "cluster", "leader",
+      "queues",
       "workload", "schedule", "load_ns", "load_extension_ns", "traffic", "deadlines", "criteria",
       "simulator",
     ])
@@ -33,6 +34,7 @@ extension TestPlan {
       loadExtension = try plan.duration("load_extension_ns")
     }
     if let given = try plan.optional("traffic") { traffic = try Traffic(given) }
+    if let given = try plan.optional("groups") { groups = try GroupPlan.all(given, of: self) }
     if let given = try plan.optional("simulator") { simulator = try SimulatorOptions(given) }
   }
 

@@ -22,6 +22,7 @@ extension TestPlan {
     }
     if traffic != Traffic() { members.append(JSONMember("traffic", traffic.json)) }
     if let simulator { members.append(JSONMember("simulator", simulator.json)) }
+    if !groups.isEmpty { members.append(JSONMember("groups", .array(groups.map(\.json)))) }
     members += [JSONMember("deadlines", deadlines.json), JSONMember("criteria", criteria.json)]
     return .object(members)
   }

@@ -24,6 +24,9 @@ public struct TestPlan: Hashable, Sendable {
   public var workload: WorkloadPlan
   /// How the clients differ from the workload's own.
   package var traffic = Traffic()
+  /// The queue groups; empty if `leader`, `workload` and `traffic` apply to all queues. Otherwise
+  /// those three repeat the first group's.
+  package var groups: [GroupPlan] = []
   /// The faults; times count from the beginning of the load phase.
   public var schedule: FaultSchedule
   /// The length of the load phase.

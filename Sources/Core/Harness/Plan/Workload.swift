@@ -214,6 +214,8 @@ public struct AnswerMix: Hashable, Sendable {
   public var discarded: Int
   /// Thousandths at which the connection is dropped.
   public var dropped: Int
+  /// The id of the first client of the queue group; streams count from it.
+  package var firstClient: UInt32 = 0
 
   /// A mix; without arguments everything is acknowledged.
   public init(
@@ -229,7 +231,7 @@ public struct AnswerMix: Hashable, Sendable {
   /// What `client` does with its `number`-th delivery, counted from 0.
   public func choice(of client: ClientID, number: UInt64) -> Choice {
     var draws = SeededGenerator(
-      seed: seed, stream: 0x616E_0000_0000 | UInt64(client.rawValue), index: number)
+      seed: seed, stream: 0x616E_0000_0000 | UInt64(client.rawValue &- firstClient), index: number)
     var drawn = Int(draws.draw(below: 1_000))
     for (share, choice) in [
       (requeued, Choice.settle(.requeue)), (rejected, .settle(.reject)),

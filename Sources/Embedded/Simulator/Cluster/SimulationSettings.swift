@@ -47,7 +47,7 @@ package struct SimulationSettings: Sendable {
     netTick = plan.cluster.netTick
     bootDeadline = plan.cluster.bootDeadline
     mirroredQueues = plan.queues.filter { $0.kind == .mirrored }
-    traffic = plan.traffic
+    traffic = plan.combinedTraffic(of: [.mirrored])
     deadLetterQueues = plan.queues.compactMap(\.options.deadLetters)
     let hasBindings = plan.queues.contains { $0.options.fanOut != nil }
     fanOut = hasBindings ? FanOutCopies(plan.clients ?? []) : nil

@@ -62,10 +62,10 @@ package struct SimulatedRun {
       makePool: { [plan] clients, queues, sink in
         VirtualClientPool(
           executor: executor, clients: clients, queues: queues,
-          connect: { node, name, report in
+          connect: { node, name, queue, report in
             let settings = SessionSettings(
               name: name, credentials: system.credentials, deadlines: plan.deadlines,
-              body: MessageBody(nonce: plan.seed), traffic: plan.traffic)
+              body: MessageBody(nonce: plan.seed), traffic: plan.traffic(of: queue))
             return system.session(to: node, settings: settings, report: report)
           }, sink: sink)
       },
