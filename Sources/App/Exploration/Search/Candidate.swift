@@ -1,0 +1,45 @@
+import Generation
+import Scenarios
+
+/// A planned run. Its draft is made by the worker that runs it.
+struct Candidate: Sendable {
+  /// Where the draft comes from.
+  enum Origin: Sendable {
+    case generated
+    case mutation(Corpus.Entry)
+    case crossover(Corpus.Entry, ScenarioDraft)
+    /// The draft of a finding of this search, with the finding's index.
+    case rerun(ScenarioDraft, finding: Int)
+    /// The draft of a finding of an earlier search.
+    case retest(ScenarioDraft)
+  }
+
+  /// Counts the runs of a corpus, from 0.
+  var number: Int
+  var seed: UInt64
+  var origin: Origin
+
+  /// The ID of the corpus entry that it is derived from.
+  var parent: Int? {
+    switch origin {
+    case .mutation(let entry), .crossover(let entry, _): entry.id
+    case .generated, .rerun, .retest: nil
+    }
+  }
+
+  func draft(from generator: ScenarioGenerator) -> ScenarioDraft {
+    switch origin {
+    case .generated: generator.draft(seed: seed)
+    case .mutation(let entry): generator.mutation(of: entry.draft, seed: seed)
+    case .crossover(let entry, let other): generator.crossover(entry.draft, other, seed: seed)
+    case .rerun(let draft, _), .retest(let draft): draft
+    }
+  }
+}
+
+/// A candidate that has run.
+struct FinishedTrial: Sendable {
+  var candidate: Candidate
+  var draft: ScenarioDraft
+  var result: TrialResult
+}

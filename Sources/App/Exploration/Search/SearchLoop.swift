@@ -1,0 +1,199 @@
+import Campaign
+import Environment
+import Generation
+import Glibc
+import Judging
+import Scenarios
+
+/// Keeps the workers of a search busy, and stores what their results are worth keeping for.
+struct SearchLoop {
+  /// How far the simulator plans ahead of its results, which also limits its parallelism.
+  private static let window = 64
+  private static let saveInterval = Duration.seconds(30)
+  /// The wait after an error on a real cluster, so that an outage does not use up the runs.
+  private static let errorPause = Duration.seconds(3)
+
+  private let settings: SearchSettings
+  private let file: CorpusFile?
+  private let directory: SearchDirectory
+  private let workers: [TrialRunner]
+  private let recorder: TrialRunner
+  private let observe: @Sendable (Explorer.Event) -> Void
+  private let clock = MonotonicClock()
+  private let processorStart = Duration.ofProcess
+  private var state: SearchState
+  private var queue: TrialQueue
+  private var kept: [ExplorationSummary.KeptRun] = []
+  private var lastSave = Duration.zero
+  /// The least time that a finished run took beyond its load phase.
+  private var overhead: Duration?
+  private var ending: ExplorationSummary.Ending?
+
+  init(
+    _ settings: SearchSettings, corpus: Corpus, file: CorpusFile?, directory: SearchDirectory,
+    workers: [TrialRunner], recorder: TrialRunner,
+    observe: @escaping @Sendable (Explorer.Event) -> Void
+  ) {
+    self.settings = settings
+    self.file = file
+    self.directory = directory
+    self.workers = workers
+    self.recorder = recorder
+    self.observe = observe
+    state = SearchState(
+      corpus: corpus, seed: settings.seed, strategy: settings.strategy,
+      isSimulated: settings.isSimulated)
+    queue = TrialQueue(
+      window: settings.isSimulated ? Self.window : nil, limit: settings.runLimit,
+      firstNumber: corpus.runs)
+  }
+
+  private var elapsed: Duration { clock.now() - Instant.zero }
+  private var time: SearchTime {
+    SearchTime(elapsed: elapsed, processor: Duration.ofProcess - processorStart)
+  }
+
+  mutating func run() async -> ExplorationSummary {
+    await withTaskGroup(of: (Int, FinishedTrial?).self) { group in
+      var idle = Array(self.workers.indices)
+      var misfits = 0
+      while true {
+        while let slot = idle.last, let work = self.nextWork(for: self.workers[slot]) {
+          idle.removeLast()
+          group.addTask { (slot, await work()) }
+        }
+        guard let (slot, trial) = await group.next() else { break }
+        guard let trial else {
+          // Near the end of the budget, a shorter draft may still fit.
+          misfits += 1
+          if misfits < 20 { idle.append(slot) }
+          continue
+        }
+        idle.append(slot)
+        self.queue.finish(trial)
+        while let next = self.queue.nextResult(planningWith: &self.state) { await self.count(next) }
+      }
+    }
+    if ending == nil, recorder.isStopped { ending = .interrupted }
+    if ending == nil { ending = state.tally.runs == settings.runLimit ? .runs : .budget }
+    saveCorpus()
+    return summary
+  }
+
+  private var summary: ExplorationSummary {
+    ExplorationSummary(
+      settings: settings, directory: directory.path, ending: ending ?? .running, time: time,
+      tally: state.tally, findings: state.findings, keptRuns: kept, corpusFile: file?.path,
+      corpusEntries: state.corpus.entries.count)
+  }
+
+  /// The work gives nil if its run was interrupted or did not fit into the budget.
+  private mutating func nextWork(for worker: TrialRunner) -> (@Sendable () async -> FinishedTrial?)?
+  {
+    let remaining = settings.budget - elapsed
+    guard ending == nil, !worker.isStopped, remaining > .zero,
+      let candidate = queue.take(from: &state)
+    else { return nil }
+    let (target, isSimulated) = (settings.target, settings.isSimulated)
+    let overhead = self.overhead ?? Duration.zero
+    return {
+      let draft = candidate.draft(from: ScenarioGenerator(target: target))
+      guard isSimulated || draft.load + overhead < remaining else { return nil }
+      let timeout = min(remaining, draft.load + draft.loadExtension + TrialRunner.grace)
+      let result = await worker.run(draft, seed: candidate.seed, timeout: timeout)
+      if result.error != nil {
+        if worker.isStopped || result.duration >= remaining {
+          await worker.discard(result)
+          return nil
+        }
+        if !isSimulated { try? await Task.sleep(for: Self.errorPause) }
+      }
+      return FinishedTrial(candidate: candidate, draft: draft, result: result)
+    }
+  }
+
+  private mutating func count(_ trial: FinishedTrial) async {
+    let result = trial.result
+    guard ending == nil else { return await recorder.discard(result) }
+    let now = time
+    let effect = state.record(trial, at: now)
+    if result.error == nil {
+      let extra = max(Duration.zero, result.duration - trial.draft.load)
+      overhead = min(overhead ?? extra, extra)
+    }
+    if let error = result.error, state.tally.errors <= 3 {
+      observe(.warning("the run with seed \(trial.candidate.seed) failed: \(error)"))
+    }
+    if isWorthKeeping(result, effect) {
+      await keep(trial, effect)
+    } else {
+      await recorder.discard(result)
+    }
+    observe(.progress(state.tally, findings: state.findings.count, elapsed: now.elapsed))
+    if settings.stopsAtFirstFinding, !state.findings.isEmpty {
+      end(.found)
+    } else if state.tally.errors == state.tally.runs, state.tally.errors >= 10 {
+      end(.errors)
+    } else if !effect.newFindings.isEmpty || now.elapsed - lastSave >= Self.saveInterval {
+      saveCorpus()
+      attempt("write the summary") { try directory.write(summary) }
+    }
+  }
+
+  private func isWorthKeeping(_ result: TrialResult, _ effect: SearchState.Effect) -> Bool {
+    if !effect.newFindings.isEmpty { return true }
+    guard settings.keepsCleanRuns, result.inconclusive == nil else { return false }
+    return kept.isEmpty || !effect.cleared.isEmpty
+  }
+
+  private mutating func keep(_ trial: FinishedTrial, _ effect: SearchState.Effect) async {
+    let seed = trial.candidate.seed
+    var path = trial.result.directory
+    if path == nil {
+      let recorded = await recorder.record(trial.draft, seed: seed)
+      if let error = recorded.error {
+        observe(.warning("cannot write the run with seed \(seed): \(error)"))
+        await recorder.discard(recorded)
+      } else {
+        path = recorded.directory
+      }
+    }
+    if let path {
+      kept.append(ExplorationSummary.KeptRun(directory: path, seed: seed, cleared: effect.cleared))
+    }
+    for index in effect.newFindings {
+      var scenario: String?
+      attempt("write a scenario") { scenario = try directory.write(trial.draft, ofFinding: index) }
+      state.setFiles(ofFinding: index, directory: path, scenario: scenario)
+      observe(.found(state.findings[index]))
+    }
+  }
+
+  private mutating func end(_ reason: ExplorationSummary.Ending) {
+    ending = reason
+    for worker in workers { worker.cancel() }
+  }
+
+  private mutating func saveCorpus() {
+    lastSave = elapsed
+    attempt("save the corpus") { try file?.save(state.corpus) }
+  }
+
+  /// A failed write does not end the search.
+  private func attempt(_ action: String, _ body: () throws -> Void) {
+    do {
+      try body()
+    } catch {
+      observe(.warning("cannot \(action): \(CommandFailure(error).message)"))
+    }
+  }
+}
+
+extension Duration {
+  /// The CPU time of all threads of this process.
+  fileprivate static var ofProcess: Duration {
+    var time = timespec()
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
+    return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+  }
+}

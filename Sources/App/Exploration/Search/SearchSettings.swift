@@ -1,0 +1,72 @@
+package import Campaign
+import CanonicalJSON
+import Clients
+import Digests
+import Environment
+package import Generation
+import Harness
+import Operations
+import RemoteHosts
+import Scenarios
+import Systems
+
+/// How a search chooses its drafts.
+package enum SearchStrategy: String, CaseIterable, Sendable {
+  /// Half of the drafts are mutations of those that reached new situations.
+  case guided
+  /// Every draft is generated anew.
+  case random
+}
+
+/// What to search, and for how long.
+package struct SearchSettings: Sendable {
+  package var system: SystemSpec
+  package var target: GenerationTarget
+  package var overrides = PlanOverrides()
+  package var seed: UInt64 = 1
+  package var strategy = SearchStrategy.guided
+  package var jobs = 1
+  package var budget = Duration.seconds(3600)
+  package var runLimit: Int?
+  package var stopsAtFirstFinding = false
+  package var runsDirectory = "runs"
+  /// Nil for a corpus that is not stored.
+  package var corpusDirectory: String?
+  /// Where the summary goes; nil for a new directory in `explore` in the runs directory. A caller
+  /// that sets it also heals the runs of a killed search.
+  package var summaryDirectory: String?
+  /// Whether the runs of clean retests and one run without findings are kept too.
+  package var keepsCleanRuns = false
+
+  package init(system: SystemSpec, target: GenerationTarget) {
+    self.system = system
+    self.target = target
+  }
+
+  var isSimulated: Bool { system.broker == .simulated }
+
+  /// Identifies the system and all that restricts its drafts. Configuration files count by their
+  /// names, so a corpus outlives an edit.
+  package var configurationID: String {
+    let choice = overrides.configuration
+    let conf = choice.conf.map { part -> String in
+      switch part {
+      case .path(let entry), .inline(let entry): entry.text.lastPathName
+      }
+    }
+    let files = [choice.advancedConfig, choice.definitions, choice.like].map { $0?.text ?? "" }
+    let values: [ConfigurationChoice.Entry] = choice.policy + choice.queueArguments + choice.plugins
+    let hosts: [String] = system.hosts?.inventory.hosts.map { $0.name } ?? []
+    let parts: [[String]] = [
+      [system.broker.rawValue, system.client.rawValue, system.cuts.rawValue],
+      [system.version ?? "", system.home ?? "", system.upgradeTo ?? "", "\(system.usesKhepri)"],
+      system.plantedBugs.sorted(), system.addresses.map { $0.uri() }, hosts,
+      target.kinds.map { $0.rawValue }.sorted(), target.workloads.map { $0.name },
+      target.faults.map { $0.rawValue }, target.partitionModes.map { $0.rawValue },
+      ["\(target.nodes ?? 0)", "\(target.groupSize ?? -1)", "\(target.netTick?.nanoseconds ?? 0)"],
+      conf, files.map { $0.lastPathName }, values.map { $0.text },
+    ]
+    let digest = SHA256Digest.of(JSONValue.array(parts.map(JSONValue.texts)).bytes())
+    return "\(system.broker.rawValue)-\(digest.description.prefix(12))"
+  }
+}

@@ -1,0 +1,44 @@
+import Harness
+import Judging
+
+/// The counts of a search.
+package struct SearchTally: Sendable {
+  private static let reasonLimit = 50
+
+  package private(set) var runs = 0
+  /// Including the runs that ended with an error.
+  package private(set) var inconclusive = 0
+  package private(set) var errors = 0
+  /// Broker and version; empty until a run has finished.
+  private(set) var system = ""
+  /// The number of runs, by queue type and guarantee.
+  private(set) var documented: [String: Int] = [:]
+  /// The number of runs that reached each situation.
+  private(set) var situations: [Situation: Int] = [:]
+  /// For reasons that differ only in their numbers: the first one, and the number of runs.
+  private var reasonCounts: [String: (example: String, runs: Int)] = [:]
+
+  package var conclusive: Int { runs - inconclusive }
+
+  /// Why runs were inconclusive, the most frequent reason first.
+  var reasons: [(example: String, runs: Int)] {
+    reasonCounts.values.sorted { ($1.runs, $0.example) < ($0.runs, $1.example) }
+  }
+
+  package var commonestReason: String? { reasons.first?.example }
+
+  mutating func add(_ result: TrialResult) {
+    runs += 1
+    if system.isEmpty { system = result.system }
+    if result.error != nil { errors += 1 }
+    for text in Set(result.documented.map(\.withoutCrashSite.text)) {
+      documented[text, default: 0] += 1
+    }
+    for situation in result.situations.reached { situations[situation, default: 0] += 1 }
+    guard let reason = result.inconclusive else { return }
+    inconclusive += 1
+    let key = reason.filter { !$0.isNumber }
+    guard reasonCounts[key] != nil || reasonCounts.count < Self.reasonLimit else { return }
+    reasonCounts[key, default: (example: reason, runs: 0)].runs += 1
+  }
+}

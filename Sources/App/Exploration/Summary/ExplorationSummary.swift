@@ -1,0 +1,107 @@
+import Campaign
+import CanonicalJSON
+import Harness
+package import Judging
+import Operations
+
+/// The outcome of a search, or its state so far.
+package struct ExplorationSummary: Sendable {
+  /// Why the search ended.
+  package enum Ending: String, Sendable {
+    case running, budget, runs, found, interrupted
+    /// No run could be completed.
+    case errors
+  }
+
+  /// A run whose directory was not deleted.
+  package struct KeptRun: Sendable {
+    package var directory: String
+    package var seed: UInt64
+    /// The findings of earlier searches that it retested and did not show.
+    package var cleared: [FindingSignature]
+  }
+
+  var settings: SearchSettings
+  /// Holds explore.md and explore.json.
+  package var directory: String
+  package var ending: Ending
+  package var time: SearchTime
+  package var tally: SearchTally
+  /// In the order of their first sighting.
+  package var findings: [ExploredFinding]
+  package var keptRuns: [KeptRun]
+  var corpusFile: String?
+  var corpusEntries: Int
+
+  /// 1 with a finding, 2 if no run was conclusive, and otherwise 0.
+  package var exitCode: Int32 {
+    if !findings.isEmpty { return 1 }
+    return tally.conclusive == 0 ? ExitStatus.unknown : 0
+  }
+
+  /// The situations of the catalogue that this system has and no run reached.
+  var unreached: [SituationCatalogue.Entry] {
+    let target: SituationCatalogue.Target =
+      switch settings.system.broker {
+      case .rabbitmq: .rabbitMQ
+      case .embedded: .embedded
+      case .simulated: .simulated
+      case .attached: .attached
+      }
+    var reached = Situations()
+    for situation in tally.situations.keys.sorted() { reached.record(situation) }
+    return SituationCatalogue.unreached(by: reached, on: target)
+  }
+
+  /// The contents of explore.json.
+  package var json: JSONValue {
+    let documented = tally.documented.sorted { $0.key < $1.key }.map { text, runs -> JSONValue in
+      ["signature": .string(text), "runs": .count(runs)]
+    }
+    let reasons = tally.reasons.map { reason -> JSONValue in
+      ["reason": .string(reason.example), "runs": .count(reason.runs)]
+    }
+    let situations = tally.situations.sorted { $0.key < $1.key }.map { key, runs -> JSONValue in
+      ["name": .string(key.name), "runs": .count(runs)]
+    }
+    return [
+      "format": "stoat-explore", "version": 1, "broker": .string(settings.system.broker.rawValue),
+      "system": .string(tally.system), "planted_bugs": .texts(settings.system.plantedBugs),
+      "seed": .hex(settings.seed), "strategy": .string(settings.strategy.rawValue),
+      "ending": .string(ending.rawValue), "exit_code": .integer(Int64(exitCode)),
+      "elapsed_ns": .nanoseconds(time.elapsed), "cpu_ns": .nanoseconds(time.processor),
+      "runs": .count(tally.runs), "inconclusive": .count(tally.inconclusive),
+      "errors": .count(tally.errors), "inconclusive_reasons": .array(reasons),
+      "findings": .array(findings.map { $0.json }), "documented_losses": .array(documented),
+      "situations": .array(situations), "never_reached": .texts(unreached.map(\.situation.name)),
+      "corpus": .optionalText(corpusFile), "corpus_entries": .count(corpusEntries),
+    ]
+  }
+}
+
+extension ExploredFinding {
+  /// The scenario file that `stoat shrink` is asked to write.
+  package var shrunkFile: String? { scenarioFile.map { "\($0.dropLast(5))-shrunk.yaml" } }
+
+  var rerunCommand: String? { directory.map { "stoat replay " + ShellWord.quoted($0) } }
+
+  var shrinkCommand: String? {
+    guard let directory, let shrunkFile else { return nil }
+    let choice = sharesRun ? " --finding " + ShellWord.quoted(signature.text) : ""
+    return "stoat shrink \(ShellWord.quoted(directory))\(choice) --output "
+      + ShellWord.quoted(shrunkFile)
+  }
+
+  fileprivate var json: JSONValue {
+    [
+      "signature": signature.json, "text": .string(signature.text),
+      "also_violated": .texts(first.others), "queues": .texts(first.queues),
+      "detail": .string(first.detail), "seed": .hex(seed), "first_run": .count(firstRun),
+      "first_seen_ns": .nanoseconds(firstSeen.elapsed),
+      "first_seen_cpu_ns": .nanoseconds(firstSeen.processor), "sightings": .count(sightings),
+      "reproductions": .count(reproductions), "reruns": .count(reruns),
+      "directory": .optionalText(directory), "scenario": .optionalText(scenarioFile),
+      "rerun": .optionalText(rerunCommand), "shrink": .optionalText(shrinkCommand),
+    ]
+  }
+}

@@ -1,0 +1,92 @@
+import Harness
+package import Judging
+import Operations
+import Report
+
+/// One cause of failure in a run, with all the guarantees that it broke.
+package struct TrialFinding: Hashable, Sendable {
+  /// Names the guarantee or invariant that is closest to the cause.
+  package var signature: FindingSignature
+  /// The further guarantees that the same queues violated.
+  package var others: [String] = []
+  /// The names of the affected queues; empty if only their type is known.
+  package var queues: [String] = []
+  package var detail: String
+
+  /// Most bugs end in these failures, so they say the least about a cause.
+  private static let symptoms: [String] = [
+    Guarantee.clusterRecovers.rawValue, Guarantee.eventualDrain.rawValue,
+    Guarantee.progress.rawValue, Guarantee.boundedUnavailability.rawValue,
+    Guarantee.cleanLogs.rawValue, "run-completes",
+  ]
+
+  package init(_ signature: FindingSignature, detail: String) {
+    self.signature = signature
+    self.detail = detail
+  }
+
+  /// The signatures of all its guarantees.
+  var signatures: [FindingSignature] {
+    var all = [signature]
+    for guarantee in others {
+      var other = signature
+      other.guarantee = guarantee
+      all.append(other)
+    }
+    return all
+  }
+
+  /// Whether a run with this finding reproduces `wanted`.
+  func shows(_ wanted: FindingSignature) -> Bool {
+    if wanted.queueType == nil, others.contains(wanted.guarantee) { return true }
+    return signatures.contains { $0.hasSameCause(as: wanted) }
+  }
+
+  /// Makes one finding of the violations of each queue, and merges the queues with the same cause.
+  static func grouping(_ violations: [QueueViolation]) -> [TrialFinding] {
+    var findings: [TrialFinding] = []
+    var pending = violations.sorted { rank(of: $0.signature) < rank(of: $1.signature) }
+    while let first = pending.first {
+      func isOfSameQueue(_ other: QueueViolation) -> Bool {
+        other.queue == first.queue && other.signature.queueType == first.signature.queueType
+      }
+      let guarantees = pending.filter(isOfSameQueue).map(\.signature.guarantee)
+      pending.removeAll(where: isOfSameQueue)
+      var signature = first.signature
+      // A cluster that does not recover fails the queues of every type.
+      if signature.guarantee == Guarantee.clusterRecovers.rawValue, signature.crashSite == nil {
+        signature.queueType = nil
+      }
+      let index = findings.firstIndex { $0.signature.hasSameCause(as: signature) } ?? findings.count
+      if index == findings.count { findings.append(TrialFinding(signature, detail: first.detail)) }
+      findings[index].add(guarantees, of: first.queue)
+    }
+    return findings
+  }
+
+  private mutating func add(_ guarantees: [String], of queue: String?) {
+    for guarantee in guarantees
+    where guarantee != signature.guarantee && !others.contains(guarantee) {
+      others.append(guarantee)
+    }
+    if let queue { queues.append(queue) }
+  }
+
+  /// The simulator's invariants come first, then diverged replicas, safety and liveness.
+  private static func rank(of signature: FindingSignature) -> Int {
+    let all = Guarantee.allCases
+    if let index = symptoms.firstIndex(of: signature.guarantee) { return 2 + all.count + index }
+    guard let index = all.firstIndex(where: { $0.rawValue == signature.guarantee }) else {
+      return 0
+    }
+    return all[index] == .replicasAgree ? 1 : 2 + index
+  }
+}
+
+extension FindingSignature {
+  /// A crash site identifies a cause, whichever guarantee it breaks in a particular run.
+  func hasSameCause(as other: FindingSignature) -> Bool {
+    queueType == other.queueType && crashSite == other.crashSite
+      && (crashSite != nil || guarantee == other.guarantee)
+  }
+}
