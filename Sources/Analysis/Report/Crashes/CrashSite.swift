@@ -27,7 +27,7 @@ extension BrokerCrash {
   ]
 
   /// The function that raised the error; nil unless the crash is a defect of this queue type.
-  fileprivate func site(in kind: QueueKind) -> String? {
+  func site(in kind: QueueKind) -> String? {
     guard let match = reason.firstMatch(of: #/ in (\w+:\S+)$/#) else { return nil }
     let site = String(match.output.1)
     let cause = reason.drop { !$0.isLetter }.prefix { $0.isLetter || $0 == "_" }
