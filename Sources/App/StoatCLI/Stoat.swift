@@ -17,14 +17,15 @@ struct Stoat: AsyncParsableCommand {
 
       Exit codes: 0 valid or as expected, 1 invalid, 2 unknown, 64 usage error, 65 corrupt data, \
       69 a dependency is missing or access was denied, 70 internal or write error, 75 a nightly \
-      store is in use, 130 interrupted by SIGINT, SIGTERM or SIGHUP.
+      store or a corpus is in use, 130 interrupted by SIGINT, SIGTERM or SIGHUP.
 
       Example:
         stoat compare --scenario split-brain --seed 1
       """,
     version: Surroundings.version,
     subcommands: [
-      Compare.self, Assess.self, NightlyCommand.self, Test.self, Replay.self, Shrink.self,
+      Compare.self, Assess.self, NightlyCommand.self, Explore.self, Test.self, Replay.self,
+      Shrink.self,
       Simulate.self,
       Plan.self, ScenarioListing.self, Check.self, ReportAgain.self, Serve.self, Verify.self,
       Bundle.self, Export.self, Heal.self, Doctor.self, RabbitMQCommand.self, Bench.self,
