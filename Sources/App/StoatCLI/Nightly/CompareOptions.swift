@@ -4,7 +4,7 @@ import CanonicalJSON
 import Environment
 import Nightly
 
-extension Compare {
+extension ParsableCommand {
   /// The options that the parser declares, so that a new one can be an axis without further work.
   static func matrixOptions() throws -> [MatrixOption] {
     let help = try JSONReader(JSONValue(parsing: _dumpHelp()), path: "help")
@@ -23,7 +23,7 @@ extension Compare {
   }
 
   /// Parses the arguments of a cell; the error is one line, without the usage text.
-  static func ofCell(_ arguments: [String]) throws -> Compare {
+  static func ofCell(_ arguments: [String]) throws -> Self {
     do {
       return try parse(arguments)
     } catch {
