@@ -15,6 +15,7 @@ package struct NightlyFile: Sendable {
 
   static let keys = [
     "budget", "seeds", "jobs", "options", "matrix", "include", "exclude", "accepted", "keep-nights",
+    "explore",
   ]
   static let mostSeeds = 10_000
 
@@ -26,6 +27,7 @@ package struct NightlyFile: Sendable {
   package var seeds: Seeds?
   package var accepted: [AcceptedFinding] = []
   package var retention = Retention()
+  package var explore: ExploreEntry?
   var matrix: Matrix
   /// The options that `accepted` entries name.
   var acceptedValues: [MatrixValue] = []
@@ -61,6 +63,7 @@ package struct NightlyFile: Sendable {
     if let reader = try root.optional("seeds") {
       seeds = try readSeeds(reader, in: document)
     }
+    explore = try root.optional("explore").map { try ExploreEntry($0, in: document) }
     try adoptSeedOption()
     for entry in try root.optional("accepted")?.oneOrMore ?? [] {
       let read = try AcceptedEntry(entry, in: document)
