@@ -23,6 +23,7 @@ extension NightlyFile {
     let names = options.map(\.name).filter { MatrixOption.refusal(of: $0) == nil }
     for value in matrix.values { try check(value, among: names, or: ["include", "exclude"]) }
     for value in acceptedValues { try check(value, among: names, or: AcceptedEntry.keys) }
+    if explore != nil, matrix.values.isEmpty { return [] }
     let cells = try Self.asBadFile { try matrix.combinations() }
     guard cells.count <= Self.mostCells else {
       throw failure(
@@ -37,6 +38,21 @@ extension NightlyFile {
       let words = try values.flatMap { try arguments(for: $0, options: options) }
       return MatrixCombination(values: values, arguments: words)
     }
+  }
+
+  /// The arguments of `stoat explore`, whose options these are. They may contain credentials.
+  package func arguments(of entry: ExploreEntry, options: [MatrixOption]) throws -> [String] {
+    let names = options.map(\.name).filter { !ExploreEntry.reservedOptions.contains($0) }
+    for value in entry.options where !names.contains(value.name) {
+      let hint = NearestName.suggestion(for: value.name, among: names)
+      throw failure(
+        at: value.line,
+        ExploreEntry.reservedOptions.contains(value.name)
+          ? "\(value.name) does not apply to the options of explore in a night: remove it"
+          : "unknown option \"\(value.name)\"\(hint); stoat explore --help lists the options")
+    }
+    let given = entry.options.filter { !$0.items.isEmpty }
+    return try given.flatMap { try arguments(for: $0, options: options) }
   }
 
   /// A warning for each option of an `accepted` entry that no cell has.
