@@ -64,7 +64,8 @@ package struct NightPlanner: Sendable {
     }
     let retests = Set(plan.runs.filter { $0.purpose == .retest }.map(\.key))
     let seed = freshSeed(night: plan.id, round: number)
-    return runs(of: plan.cells, seed: seed, round: number).filter { !retests.contains($0.key) }
+    let cells = plan.cells.filter { !$0.isExploration }
+    return runs(of: cells, seed: seed, round: number).filter { !retests.contains($0.key) }
   }
 
   private static func runs(of cells: [Cell], seed: UInt64, round: Int) -> [PlannedRun] {
