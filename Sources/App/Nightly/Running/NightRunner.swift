@@ -46,7 +46,9 @@ package final class NightRunner: Sendable {
   /// Heals what an earlier process left, runs what is missing and returns the stored status, which
   /// is `interrupted` after `stop` or a full disk. Call it once.
   package func run() async throws -> NightStatus {
-    let planned = try store.night(night).plan.runs
+    let plan = try store.night(night).plan
+    let searches = plan.cells.filter(\.isExploration).map(\.id)
+    let planned = plan.runs.filter { !searches.contains($0.cell) }
     if let stranger = planned.first(where: { cells[$0.cell] == nil }) {
       throw CommandFailure(
         ExitStatus.usage,
