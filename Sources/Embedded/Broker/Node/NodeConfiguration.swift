@@ -34,6 +34,8 @@ package struct NodeConfiguration: Sendable {
   package var logs = LogLimits()
   /// The mistakes that are made on purpose, to see whether somebody finds them.
   package var planted: PlantedBugs = []
+  /// Whether the node keeps its steps for `BrokerNode.takeObservedSteps`.
+  package var recordsSteps = false
 
   /// A node with the usual settings.
   package init(name: String, cluster: [String]) {
