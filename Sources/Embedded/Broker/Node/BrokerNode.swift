@@ -22,6 +22,7 @@ package struct BrokerNode: Sendable {
   var now: Instant
   /// What is to be done, in order.
   var output: [NodeAction] = []
+  var observedSteps: [ObservedStep] = []
 
   var storage: NodeStorage
   var alarms: Alarms
