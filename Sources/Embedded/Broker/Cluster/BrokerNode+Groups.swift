@@ -19,6 +19,7 @@ extension BrokerNode {
     } else if let place = hosted.replicas.place(of: group) {
       hosted.replicas[place].raft.receive(input, at: now, into: &actions)
     }
+    observe(actions, of: group, after: input)
     carryOut(actions, of: group)
   }
 
@@ -31,6 +32,7 @@ extension BrokerNode {
       hosted.replicas[place].isDirty = false
       hosted.replicas[place].raft.flush(at: now, into: &actions)
     }
+    observe(actions, of: group)
     carryOut(actions, of: group)
   }
 
@@ -42,6 +44,7 @@ extension BrokerNode {
     } else if let place = hosted.replicas.place(of: group) {
       hosted.replicas[place].raft.stand(at: now, into: &actions)
     }
+    observe(actions, of: group)
     carryOut(actions, of: group)
   }
 
