@@ -138,6 +138,7 @@ extension BrokerNode {
       id: MemberID(own.replica), recovered: state, settings: raftSettings,
       generator: SeededGenerator(seed: generator.next()), at: now)
     metadata.council = member
+    observeStart(of: Self.councilGroup, from: state)
     wake(at: member.nextTick)
   }
 
