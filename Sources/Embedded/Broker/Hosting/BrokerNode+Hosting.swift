@@ -62,6 +62,7 @@ extension BrokerNode {
     replica.queue.planted = configuration.planted
     if queue.nodes.first == number { replica.startsAt = metadata.applied }
     wake(at: replica.nextTick)
+    observeStart(of: replica, empty: machine, from: state)
     hosted.replicas.add(replica)
   }
 
