@@ -29,6 +29,7 @@ extension BrokerNode {
         hosted.replicas[place].isTimeoutAsked = false
         effects.removeAll(keepingCapacity: true)
         hosted.replicas[place].queue.apply(order.command, at: order.time, into: &effects)
+        observe(order, effects: effects, atReplica: place)
         if hosted.replicas[place].office != nil { tell(effects, of: order, queue) }
       }
     }
@@ -47,6 +48,7 @@ extension BrokerNode {
     hosted.replicas[place].applied = snapshot.last.index
     hosted.replicas[place].loggedBytes = 0
     transitions.record(.snapshotInstalled)
+    observeRestore(of: hosted.replicas[place])
     logSnapshot("installed", at: place)
   }
 
@@ -93,6 +95,7 @@ extension BrokerNode {
     hosted.markDirty(place)
     transitions.record(.snapshotTaken)
     if hosted.replicas[place].queue.heldCount > 0 { transitions.record(.snapshotWithUnacked) }
+    observeSnapshot(atReplica: place)
     logSnapshot("took", at: place)
   }
 
