@@ -94,7 +94,9 @@ extension BrokerNode {
   mutating func order(_ command: PlainCommand, home: UInt32) {
     guard let place = hosted.homes.place(of: home) else { return }
     var output = PlainOutput()
+    observeStart(ofHome: place)
     hosted.homes[place].queue.apply(command, at: now, into: &output)
+    observe(command, output: output, atHome: place)
     if let due = hosted.homes[place].queue.nextTimeout { wake(at: due) }
     var mark = storage.journal.last
     for record in output.records { mark = storage.journal.append(record) }
