@@ -95,6 +95,11 @@ extension BrokerNode {
       digest: QuorumQueue(state).digest())
   }
 
+  /// A group's name for reports.
+  package func groupName(_ group: UInt32) -> String {
+    group == Self.councilGroup ? "the metadata group" : "queue \(name(of: group))"
+  }
+
   /// The unmirrored classic queues that have their home here, by name.
   package var plainQueues: [String] {
     hosted.homes.filter { !$0.queue.isMirrored }.map { name(of: $0.id) }
@@ -144,6 +149,15 @@ package struct LogsOnDisk: Sendable {
     if written == identity { return }
     identity = written
     member = written.flatMap { NodeIdentity($0) }?.replica
+  }
+
+  /// A group's term, vote and snapshot index.
+  package func raftState(of group: UInt32) -> (term: Int, vote: UInt64?, snapshot: Int) {
+    let snapshot = Int(clamping: recovery.snapshotIndex(of: group))
+    guard let record = recovery.record(.state, of: group) else { return (0, nil, snapshot) }
+    var reader = WireReader(record.payload)
+    let vote: UInt64? = try? reader.longLong()
+    return (Int(clamping: record.tag), vote == 0 ? nil : vote, snapshot)
   }
 
   /// Whether an entry is there, or a snapshot that stands for it.
