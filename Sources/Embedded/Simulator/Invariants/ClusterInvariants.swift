@@ -30,12 +30,57 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
   /// An ack removes only a message that a consumer has acknowledged.
   case matchingAck = "matching ack"
 
+  // The steps of one Raft member; see `MemberChecker`.
+  /// A member's term and commit index never decrease, nor do the terms in its log.
+  case monotonicState = "monotonic terms and commits"
+  /// A member votes for one candidate per term, across restarts.
+  case singleVote = "one vote per term"
+  /// Votes go only to up-to-date logs, and a leader has the votes of a majority.
+  case electionRule = "election rule"
+  /// A vote, acknowledgement or confirm is sent only when what it promises is durable.
+  case durableBeforeSend = "durable before send"
+  /// A leader only appends to its log.
+  case leaderAppendOnly = "leader append-only"
+  /// A leader commits by an entry of its term on a majority, a follower only what it has matched.
+  case commitRule = "commit rule"
+  /// A follower acknowledges only matching entries, and truncates only conflicting ones.
+  case followerLog = "follower log"
+  /// Only committed entries are applied, once and in order, and snapshots are of applied state.
+  case applyOrder = "apply order"
+  /// Membership changes one voter at a time.
+  case membershipChange = "single membership change"
+
+  // The commands of one queue; see `QueueModel`.
+  /// A message leaves a queue only by its own settlement, a purge, its TTL or a limit.
+  case conservation = "message conservation"
+  /// Messages are delivered in order, and requeued to the right position.
+  case deliveryOrder = "delivery order"
+  /// A quorum queue enqueues each publish of a channel once, in order.
+  case deduplication = "publisher deduplication"
+  /// Ready messages go to eligible consumers with credit, at once, and to no others.
+  case dispatch = "consumer dispatch"
+  /// Each requeue increments the delivery count, which sets the `redelivered` flag.
+  case deliveryCount = "delivery count"
+  /// A queue answers consumes and cancels, and rejects publishes, as specified.
+  case queueReplies = "queue replies"
+  /// A snapshot, and a replica restored from it, equal the model at that index.
+  case restoredState = "restored state"
+
+  /// Whether it is checked only under `SimulationSettings.checksSteps`.
+  package var isStepCheck: Bool {
+    switch self {
+    case .monotonicState, .singleVote, .electionRule, .durableBeforeSend, .leaderAppendOnly,
+      .commitRule, .followerLog, .applyOrder, .membershipChange, .conservation, .deliveryOrder,
+      .deduplication, .dispatch, .deliveryCount, .queueReplies, .restoredState:
+      true
+    default: false
+    }
+  }
+
   package var isAboutMirroring: Bool {
     switch self {
     case .equalMirrors, .emptyJoin, .promotion, .oneMaster, .enqueuedOnce, .matchingAck: true
-    case .electionSafety, .leaderCompleteness, .logMatching, .commitSafety, .durability,
-      .equalReplicas, .oneHome:
-      false
+    default: false
     }
   }
 }
