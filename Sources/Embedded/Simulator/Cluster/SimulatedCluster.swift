@@ -34,6 +34,7 @@ final class SimulatedCluster {
   /// What must never happen and did.
   private(set) var violations: [Violation] = []
   var invariants = ClusterInvariants()
+  var stepChecker = StepChecker()
   /// The situations that the simulator itself brings about; nodes count their own.
   var reach = Situations()
   /// Nil without mirrored queues.
