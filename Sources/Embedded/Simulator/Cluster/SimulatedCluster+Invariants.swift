@@ -10,6 +10,7 @@ extension SimulatedCluster {
 
   /// Looks at a node after a step in which its members came to something.
   func lookAtMembers(of host: SimulatedNode) {
+    checkSteps(of: host)
     guard let process = host.process, process.node.memberChanges != host.seenChanges else { return }
     host.seenChanges = process.node.memberChanges
     for member in process.ask({ $0.members }) where invariants.isNews(member, of: host.id) {
