@@ -36,6 +36,7 @@ extension SimulatedCluster {
     configuration.segmentSize = settings.segmentSize
     configuration.logs = settings.logs
     configuration.planted = settings.planted
+    configuration.recordsSteps = settings.checksSteps
     configuration.partitionHandling = settings.partitionHandling
     addLogLine("\(host.name) is listening on a simulated port", level: .info, of: host.id)
     var actions: [NodeAction] = []
