@@ -29,6 +29,8 @@ package struct SimulationSettings: Sendable {
   package var diskLoser: NodeID?
   /// The mistakes that nodes make on purpose.
   package var planted: PlantedBugs = []
+  /// Whether each step of a Raft member or a queue is checked; see `Invariant.isStepCheck`.
+  package var checksSteps = false
   /// The plan's mirrored queues.
   package let mirroredQueues: [QueuePlan]
   /// The plan's mode if it has mirrored queues, otherwise `ignore`.
@@ -43,6 +45,7 @@ package struct SimulationSettings: Sendable {
   /// write and say, and how far apart they are.
   package init(_ plan: TestPlan) {
     seed = plan.seed
+    checksSteps = plan.simulator?[.strict] == 1
     nodes = plan.cluster.nodes
     netTick = plan.cluster.netTick
     bootDeadline = plan.cluster.bootDeadline
