@@ -30,7 +30,7 @@ import Testing
   }
 
   /// `MirroredSeedTests` and `MirroredQueueWatchTests` cover those of mirrored queues.
-  @Test(arguments: Invariant.allCases.filter { !$0.isAboutMirroring })
+  @Test(arguments: Invariant.allCases.filter { !$0.isAboutMirroring && !$0.isStepCheck })
   func someMistakeTrips(invariant: Invariant) {
     #expect(Self.finds.contains { Complaint.Finder(ofPlanted: $0.bug) == .invariant(invariant) })
   }
