@@ -93,7 +93,12 @@ struct NightConsistency {
     }
     let settings: [Cell.Setting] = plan.cells.first { $0.id == record.run.cell }?.settings ?? []
     let isExplicit = settings.contains { $0.name == "expect" }
-    var fields = outcome.differences(from: RunOutcome(result, isExpectationExplicit: isExplicit))
+    let isExplored = plan.cells.contains { $0.id == record.run.cell && $0.isExploration }
+    let expected =
+      isExplored
+      ? RunOutcome(exploring: result, held: outcome.held)
+      : RunOutcome(result, isExpectationExplicit: isExplicit)
+    var fields = outcome.differences(from: expected)
     if result.run.identity.seed != record.run.seed { fields.append("seed") }
     if fields.isEmpty { return }
     add(.failed, "\(file): differs from runs/\(name)/results.json in \(Readable.list(fields))")
