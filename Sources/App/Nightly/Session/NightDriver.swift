@@ -19,16 +19,18 @@ package final class NightDriver: Sendable {
   private let choice: NightChoice
   private let store: NightStore
   private let runner: NightRunner
+  private let exploration: NightExploration?
   private let observe: @Sendable (NightRunner.Event) -> Void
   private let state = Lock(State())
 
   /// `cells` includes the canary.
   package init(
     _ choice: NightChoice, in store: NightStore, cells: [RunnableCell], jobs: Int,
-    observe: @escaping @Sendable (NightRunner.Event) -> Void
+    exploration: NightExploration? = nil, observe: @escaping @Sendable (NightRunner.Event) -> Void
   ) {
     self.choice = choice
     self.store = store
+    self.exploration = exploration
     self.observe = observe
     runner = NightRunner(
       store: store, night: choice.id, cells: cells, jobs: jobs, shard: choice.shard,
@@ -47,6 +49,7 @@ package final class NightDriver: Sendable {
     var ending = Ending()
     var hasEnded = false
     do {
+      try await exploration?.run(choice.id, in: store)
       hasEnded = try await runner.run().phase == .ended
     } catch {
       let failure = CommandFailure(error)
@@ -69,6 +72,7 @@ package final class NightDriver: Sendable {
 
   /// Stops all clusters, so that `run` returns.
   package func stop() async {
+    exploration?.cancel()
     let isPlanStored = state.withLock { state -> Bool in
       state.isStopped = true
       return state.isPlanStored
