@@ -2,6 +2,7 @@ import ArgumentParser
 import Campaign
 import Environment
 import Hosts
+import Judging
 import Nightly
 
 /// `stoat nightly`: runs, resumes, merges or republishes a night.
@@ -99,6 +100,7 @@ struct NightlyCommand: AsyncParsableCommand {
     let matrix = try await ResolvedMatrix(path: paths[0])
     var file = matrix.file
     file.budget = budget?.duration ?? file.budget
+    let exploration = try await exploration(of: file)
     let workers = jobs ?? file.jobs ?? 1
     let planner = NightPlanner(file: file, cells: matrix.cells, canary: matrix.canary)
     var request: NightChoice.Request = startsNew ? .new : .automatic
@@ -113,6 +115,9 @@ struct NightlyCommand: AsyncParsableCommand {
         plan: choice.remainingPlan(in: existing), cells: matrix.cells, jobs: workers, shard: part,
         skipped: matrix.skipped)
       Terminal.say(choice.announcement + "\n" + text)
+      if let budget = file.explore?.budget {
+        Terminal.say("Before these runs, stoat explore searches for \(Readable.setting(budget)).")
+      }
       return 0
     }
 
@@ -134,7 +139,7 @@ struct NightlyCommand: AsyncParsableCommand {
     let console = self.console
     let driver = NightDriver(
       choice, in: target, cells: matrix.cells + [matrix.canary], jobs: workers,
-      observe: { console.show($0) })
+      exploration: exploration, observe: { console.show($0) })
     if cluster.isRequested {
       let plan = try await driver.handOver()
       try await cluster.submit(file: paths[0], store: target, plan: plan, passing: shardArguments)
@@ -144,6 +149,13 @@ struct NightlyCommand: AsyncParsableCommand {
     return try await console.run(
       driver, announcement: choice.announcement,
       resumption: startsNew ? "the same command without --new" : "the same command")
+  }
+
+  private func exploration(of file: NightlyFile) async throws -> NightExploration? {
+    if file.explore != nil, shard != nil || cluster.isRequested {
+      throw Self.usage("a search cannot be sharded: move explore to a nightly file of its own")
+    }
+    return try await NightExploration.resolve(in: file, isQuiet: quiet)
   }
 
   /// The options that each shard of a Slurm job inherits.
