@@ -35,6 +35,9 @@ extension NightlyFile {
       include:
         - {scenario: restart-leader, nodes: 3}
 
+    # A search with stoat explore before the matrix. Its corpus stays in the store.
+    # explore: {budget: 2h, options: {kinds: quorum}}
+
     # Known findings, which are reported but do not fail the night. An entry has a reason, and any
     # of queue-type, guarantee, crash, finding (its ID) and options of the cell, such as scenario.
     accepted:
