@@ -227,11 +227,18 @@ let targets: [Target] = [
       "Judging", "Report", nioCore, nioPosix,
     ]),
   module(
+    .shell, "Sources/App/Exploration",
+    [
+      "Environment", "Locks", "Digests", "CanonicalJSON", "Operations", "Harness", "Scenarios",
+      "Hosts", "RemoteHosts", "Systems", "Clients", "Store", "Judging", "Report", "Campaign",
+      "Generation",
+    ], optimized: false),
+  module(
     .shell, "Sources/App/Nightly",
     [
       "CScripts", "CSQLite", "Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments",
       "Operations", "Harness", "Scenarios", "Hosts", "RemoteHosts", "Systems", "Store", "Judging",
-      "Report", "Campaign", nioCore, nioHTTP1, nioPosix,
+      "Report", "Campaign", "Exploration", nioCore, nioHTTP1, nioPosix,
     ], exclude: ["Assets"], optimized: false),
   module(
     .shell, "Sources/App/Benchmarks",
@@ -245,7 +252,8 @@ let targets: [Target] = [
       "CNode", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations",
       "HistoryFormats", "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH",
       "RemoteHosts", "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Store",
-      "Linearizability", "Judging", "Report", "Campaign", "Nightly", "Benchmarks", argumentParser,
+      "Linearizability", "Judging", "Report", "Campaign", "Generation", "Exploration", "Nightly",
+      "Benchmarks", argumentParser,
     ]),
   .executableTarget(
     name: "stoat", dependencies: ["StoatCLI"], path: "Sources/App/stoat", swiftSettings: strict),
@@ -381,6 +389,12 @@ let targets: [Target] = [
       "HistoryFormats", "Harness", "Scenarios", "Workloads", "Checkers", "Hosts", "RemoteHosts",
       "Systems", "Clients", "Store", "Linearizability", "Judging", "Report", "Campaign",
       "TestSupport",
+    ]),
+  tests(
+    "Tests/App/ExplorationTests",
+    [
+      "Environment", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Workloads", "Store",
+      "Judging", "Report", "Campaign", "Generation", "Exploration", "TestSupport",
     ]),
   tests(
     "Tests/App/NightlyTests",
