@@ -13,7 +13,7 @@ extension PayloadInput {
   /// The event behind a tag of format 1; nil if there is no such tag.
   mutating func firstFormatEvent(_ tag: UInt8) throws(MalformedPayload) -> Event? {
     switch tag {
-    case Tag.fault...(Tag.fault + FaultStage.failed.rawValue):
+    case Tag.fault..<Tag.broker:
       return try FaultStage(rawValue: tag - Tag.fault).map { (stage) throws(MalformedPayload) in
         .fault(try firstFormatFault(stage))
       }

@@ -37,17 +37,19 @@ struct OptionalStep: Sendable {
       acting.queues = try await queues(changedBy: mirroring)
     }
     // Queues first: asking for them can be slow, and the state of the nodes must be fresh.
-    let queues = await inspectQueues()
+    let inspected = injector.clock.now()
+    let queueStates = await inspectQueues()
     let nodes = await inspectNodes()
     let cluster = Applicability(
-      fault: step.fault, nodes: nodes, queues: queues, clients: injector.clients,
+      fault: step.fault, nodes: nodes, queues: queueStates, clients: injector.clients,
       hasUnhealedFault: injector.ledger.canHeal(nil))
     let targets = try await chooseTargets(in: cluster)
     if let reason = await versionObstacle(targets, in: cluster) { throw Skip(reason) }
     if let reason = obstacle(targets, in: cluster) { throw Skip(reason) }
     if let affected = cluster.affectedQueues(targets) { acting.queues = affected }
-    guard !Task.isCancelled, injector.ledger.claim(step, on: targets, at: injector.clock.now())
-    else { throw Skip("another step is operating on the target") }
+    guard !Task.isCancelled,
+      injector.ledger.claim(step, on: targets, inspected: inspected, at: injector.clock.now())
+    else { throw Skip("another step began at the same time") }
     await acting.perform(claimed: step, on: targets)
   }
 

@@ -63,6 +63,11 @@ final class ScheduleRepair: Sendable {
 
   /// A node that crashed by itself is left down: that is a finding.
   private func startNodes(isFinal: Bool) async {
+    // The others may need the node that goes down last in order to boot.
+    let deadline = injector.clock.now() + injector.patience
+    while injector.ledger.isStoppingNode, injector.clock.now() < deadline, !Task.isCancelled {
+      try? await injector.clock.sleep(for: FaultInjector.probeInterval)
+    }
     let awaited = injector.ledger.nodesAwaitingStart
     let drained = await injector.drainedNodes(among: injector.runningNodes())
     let nodes = available(awaited.filter { !drained.contains($0) }, for: .start)

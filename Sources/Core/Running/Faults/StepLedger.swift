@@ -36,7 +36,9 @@ final class StepLedger: Sendable {
       guard kind.operatesOnNode else { return nil }
       let mayShareBoot = kind.interruptsBoot || kind == .pause || kind == .resume
       let found = entries.first { entry in
-        guard entry.kind.operatesOnNode, entry.nodes.contains(node) else { return false }
+        guard entry.kind.operatesOnNode, !entry.isInterrupted, entry.nodes.contains(node) else {
+          return false
+        }
         return entry.activity == .operating || (entry.activity == .awaitingBoot && !mayShareBoot)
       }
       return found?.id
@@ -86,9 +88,12 @@ final class StepLedger: Sendable {
     state.withLock { $0.begin(step, on: nodes, at: now) }
   }
 
-  /// Notes that a step begins, unless another one occupies one of its nodes.
-  func claim(_ step: FaultStep, on nodes: [NodeID], at now: Instant) -> Bool {
+  /// Notes that a step begins, unless another one occupies one of its nodes. A destructive
+  /// step also yields to any that began since the cluster was `inspected`.
+  func claim(_ step: FaultStep, on nodes: [NodeID], inspected: Instant, at now: Instant) -> Bool {
     state.withLock { state -> Bool in
+      let isOutdated = state.entries.contains { $0.began >= inspected }
+      if isOutdated, Applicability.isDestructive(step.fault.kind) { return false }
       for node in nodes where state.occupant(of: node, blocking: step.fault.kind) != nil {
         return false
       }
@@ -139,6 +144,13 @@ final class StepLedger: Sendable {
       state.entries.contains {
         $0.isInForce && $0.kind.endedBy == .heal && (step ?? $0.id) == $0.id
       }
+    }
+  }
+
+  /// Whether a step is still taking a node down.
+  var isStoppingNode: Bool {
+    state.withLock { state in
+      state.entries.contains { $0.kind.endedBy == .start && $0.activity != .finished }
     }
   }
 
