@@ -1,0 +1,59 @@
+import Campaign
+import Environment
+import Generation
+import Harness
+package import Judging
+import Operations
+import Store
+
+/// A stored run that shows the failure.
+package struct FailingRun: Sendable {
+  package let directory: String
+  package let result: CompareResult
+  let plan: TestPlan
+
+  /// Reads the plan of a run whose results are at hand.
+  package init(_ result: CompareResult, in directory: String) throws {
+    self.directory = directory
+    self.result = result
+    plan = try PlanFile.read(directory)
+  }
+
+  init(in directory: String) throws {
+    let text = try Paths.text(of: RunDirectory(existing: directory).results)
+    try self.init(ResultsFile.read(text), in: directory)
+  }
+
+  /// The violations of the target's symptoms; none if the simulator found a broken invariant.
+  func violations(of target: ShrinkTarget) -> [Finding] {
+    let kind = target.signature.queueType
+    return result.run.queues.filter { kind == nil || $0.kind == kind }.flatMap(\.findings).filter {
+      $0.judgement == .violated && target.symptoms.contains($0.guarantee.rawValue)
+    }
+  }
+
+  func observation(of target: ShrinkTarget) -> ShrinkObservation {
+    let start = result.run.timeline.loadBegan
+    var steps: [ShrinkObservation.Step] = []
+    for (index, course) in result.run.faultCourses.enumerated() {
+      let began = result.run.timeline.faults.first {
+        $0.event.fault == course.step.id && $0.event.stage == .began
+      }
+      guard let began else { continue }
+      let nodes = began.event.nodes.isEmpty ? course.nodes : began.event.nodes
+      steps.append(ShrinkObservation.Step(index: index, began: began.at - start, nodes: nodes))
+    }
+    var observation = ShrinkObservation(steps: steps)
+    observation.failingKind = target.signature.queueType
+    let found = violations(of: target)
+    // The witness of a loss is its publish, which precedes the fault that loses it.
+    let ends = found.filter { $0.guarantee != .atLeastOnce }.flatMap(\.witnesses).map(\.to)
+    observation.violationTime = ends.min().map { $0 - start }
+    if !plan.groups.isEmpty {
+      let named = target.finding(in: TrialResult(result))?.queues ?? []
+      let queues = found.map(\.queue) + plan.queues.filter { named.contains($0.name) }.map(\.id)
+      observation.failingGroups = queues.map { plan.group(of: $0).id }
+    }
+    return observation
+  }
+}

@@ -1,0 +1,195 @@
+import Environment
+import Generation
+import Harness
+import Scenarios
+
+/// One search: repeats the original, reduces it in rounds of trials, and repeats the result.
+struct ShrinkSearch {
+  /// So many trials in a row that do not run to their end stop the search.
+  private static let errorLimit = 6
+  /// The seeds that are tried if the original seed does not fail in the simulator.
+  private static let seedLimit = 500
+
+  private let pool: TrialPool
+  private let isSimulated: Bool
+  private let budget: Duration
+  private let isInterrupted: @Sendable () -> Bool
+  private let observe: @Sendable (Shrinker.Event) -> Void
+  private let clock = MonotonicClock()
+  private let start: Instant
+
+  private var reducer: Reducer<ShrinkCase>
+  private var result: ShrinkResult
+  /// The trial whose run directory is the evidence.
+  private var kept: TrialResult?
+  private var errors: [String] = []
+  /// How long the last round took.
+  private var roundTime = Duration.zero
+
+  init(
+    _ failing: ShrinkCase, of run: FailingRun, target: ShrinkTarget, pool: TrialPool,
+    isSimulated: Bool, budget: Duration, isInterrupted: @escaping @Sendable () -> Bool,
+    observe: @escaping @Sendable (Shrinker.Event) -> Void
+  ) {
+    self.pool = pool
+    self.isSimulated = isSimulated
+    self.budget = budget
+    self.isInterrupted = isInterrupted
+    self.observe = observe
+    start = clock.now()
+    let seed = run.plan.seed
+    reducer = Reducer(failing, seed: seed, mode: isSimulated ? .deterministic : .intermittent)
+    result = ShrinkResult(
+      original: failing.draft, draft: failing.draft, seed: seed, target: target, evidence: run)
+  }
+
+  mutating func run() async -> ShrinkResult {
+    await repeatBest(min(pool.size, finalRuns), isOriginal: true)
+    if isSimulated, !result.isReproduced { await searchSeeds() }
+    if result.isReproduced || !isSimulated { await reduce() }
+    while result.repetitions < finalRuns, stopReason == nil, isSimulated || remaining > roundTime {
+      let count = min(pool.size, finalRuns - result.repetitions)
+      await repeatBest(count, isOriginal: false)
+    }
+    if isSimulated, result.isReproduced { await recordBest() }
+    result.ending = stopReason ?? result.ending
+    result.duration = clock.now() - start
+    return result
+  }
+
+  private var finalRuns: Int { isSimulated ? 3 : 5 }
+  private var remaining: Duration { budget - (clock.now() - start) }
+  private var best: TrialPool.Request { TrialPool.Request(draft: result.draft, seed: result.seed) }
+
+  private var stopReason: ShrinkResult.Ending? {
+    if isInterrupted() { return .interrupted }
+    guard errors.count >= Self.errorLimit, let last = errors.last else { return nil }
+    return .error(last)
+  }
+
+  /// Whether another round leaves time for the final runs, which get at most a third of the budget.
+  private var hasTimeForRound: Bool {
+    let finalRounds = (finalRuns + pool.size - 1) / pool.size
+    let reserve = roundTime * finalRounds + budget / 20
+    return remaining > roundTime + min(reserve, budget / 3)
+  }
+
+  private mutating func reduce() async {
+    while stopReason == nil {
+      let trials = reducer.propose(pool.size)
+      if trials.isEmpty { return }
+      guard hasTimeForRound else {
+        result.ending = .budget
+        return
+      }
+      let runs = await round(
+        trials.map { TrialPool.Request(draft: $0.candidate.draft, seed: $0.seed) })
+      let failed = report(runs)
+      let winner = reducer.record(zip(trials, failed).map { (trial: $0, failed: $1) })
+      for (index, run) in runs.enumerated() where index != winner { await pool.discard(run) }
+      if let winner { await accept(runs[winner]) }
+    }
+  }
+
+  /// Adopts the reducer's best case, which `run` has shown to fail.
+  private mutating func accept(_ run: TrialResult) async {
+    let draft = reducer.best.draft
+    let hasOtherFaults = draft.steps != result.draft.steps || reducer.seed != result.seed
+    result.draft = draft
+    result.seed = reducer.seed
+    result.isReproduced = true
+    result.repetitions = 0
+    result.failedRepetitions = 0
+    observe(.shrunk(draft, trials: result.trials))
+    if !isSimulated {
+      await keep(run)
+    } else if hasOtherFaults {
+      await recordBest()
+    }
+  }
+
+  private mutating func repeatBest(_ count: Int, isOriginal: Bool) async {
+    let runs = await round(Array(repeating: best, count: count))
+    if isOriginal {
+      for run in runs { result.target.learnSymptoms(from: run) }
+    }
+    for (run, failed) in zip(runs, report(runs)) {
+      if failed || run.error == nil {
+        result.repetitions += 1
+        if !isSimulated { reducer.recordRepetition(failed: failed) }
+      }
+      guard failed else {
+        await pool.discard(run)
+        continue
+      }
+      result.failedRepetitions += 1
+      result.isReproduced = true
+      await keep(run)
+    }
+  }
+
+  /// The run may be one of another version of Stoat, whose seeds take another course.
+  private mutating func searchSeeds() async {
+    var next: UInt64 = 1
+    while next <= Self.seedLimit, stopReason == nil, remaining > budget / 2 {
+      let requests = (0..<pool.size).map {
+        TrialPool.Request(draft: result.draft, seed: next + UInt64($0))
+      }
+      next += UInt64(requests.count)
+      let runs = await round(requests)
+      guard let index = report(runs).firstIndex(of: true) else { continue }
+      reducer = Reducer(reducer.best, seed: requests[index].seed, mode: .deterministic)
+      await accept(runs[index])
+      return
+    }
+  }
+
+  private mutating func round(_ requests: [TrialPool.Request]) async -> [TrialResult] {
+    let began = clock.now()
+    let runs = await pool.run(requests)
+    roundTime = clock.now() - began
+    result.trials += runs.count
+    for run in runs {
+      guard let error = run.error else {
+        errors = []
+        continue
+      }
+      errors.append(error)
+      if !isSimulated, !isInterrupted() { observe(.warning("a trial did not finish: \(error)")) }
+    }
+    return runs
+  }
+
+  /// Reports a round, and returns which of its runs showed the failure.
+  private func report(_ runs: [TrialResult]) -> [Bool] {
+    let failed = runs.map { result.target.isShown(by: $0) }
+    if !isInterrupted() { observe(.round(failed: failed.count { $0 }, of: runs.count)) }
+    return failed
+  }
+
+  private mutating func recordBest() async {
+    let run = await pool.record(best)
+    if result.target.isShown(by: run) {
+      await keep(run)
+    } else {
+      observe(.warning("seed \(result.seed) did not fail again: \(run.error ?? "no violation")"))
+      await pool.discard(run)
+    }
+  }
+
+  /// Makes a failing run of the best case the evidence, and tells the reducer what it shows.
+  private mutating func keep(_ run: TrialResult) async {
+    guard let directory = run.directory else { return }
+    do {
+      result.evidence = try FailingRun(in: directory)
+    } catch {
+      observe(.warning("cannot read the run \(directory): \(error)"))
+      return
+    }
+    if let kept { await pool.discard(kept) }
+    kept = run
+    var observed = reducer.best
+    observed.observe(result.evidence.observation(of: result.target))
+    reducer.refine(observed)
+  }
+}

@@ -1,0 +1,102 @@
+package import Campaign
+import Generation
+import Harness
+import Judging
+import Locks
+package import Scenarios
+import Workloads
+
+/// Shrinks the scenario of a failing run within a time budget.
+package final class Shrinker: Sendable {
+  /// What the shrinker reports while it works.
+  package enum Event: Sendable {
+    /// A round of trials has ended: so many showed the failure.
+    case round(failed: Int, of: Int)
+    /// A smaller scenario has shown the failure.
+    case shrunk(ScenarioDraft, trials: Int)
+    case warning(String)
+  }
+
+  private let system: SystemSpec
+  private let budget: Duration
+  private let pool: TrialPool
+  private let observe: @Sendable (Event) -> Void
+  private let interruption = Lock(false)
+
+  /// Only the run directory of the last trial that showed the failure stays in `runsDirectory`.
+  package init(
+    system: SystemSpec, budget: Duration, jobs: Int, runsDirectory: String,
+    observe: @escaping @Sendable (Event) -> Void
+  ) {
+    self.system = system
+    self.budget = budget
+    self.observe = observe
+    pool = TrialPool(system: system, jobs: jobs, runsDirectory: runsDirectory) {
+      observe(.warning($0))
+    }
+  }
+
+  /// Returns the smallest scenario that has failed, also after `interrupt`.
+  package func shrink(
+    _ original: FailingRun, preserving target: ShrinkTarget
+  ) async throws -> ShrinkResult {
+    var draft = ScenarioDraft(plan: original.plan)
+    draft.name = "shrunk"
+    draft.summary = "Reproduces the finding \(Readable.printable(target.signature.text))."
+    try Self.validate(draft)
+    let hasOperatorPolicy = original.plan.queues.contains { !$0.operatorPolicy.isEmpty }
+    if hasOperatorPolicy || !original.plan.cluster.configuration.advanced.isEmpty {
+      observe(.warning("trials run without the run's advanced.config and operator policies"))
+    }
+    let start = ShrinkCase(
+      draft, observation: original.observation(of: target), workloads: WorkloadCatalogue.all,
+      isValid: { (try? Shrinker.validate($0)) != nil })
+    var search = ShrinkSearch(
+      start, of: original, target: target, pool: pool, isSimulated: system.broker == .simulated,
+      budget: budget, isInterrupted: { self.interruption.withLock { $0 } }, observe: observe)
+    let result = await search.run()
+    for leftover in await pool.stop() { observe(.warning("left behind: \(leftover)")) }
+    return result
+  }
+
+  /// Makes `shrink` return soon.
+  package func interrupt() async {
+    interruption.withLock { $0 = true }
+    // Simulated trials are short, and the result still needs its run directory.
+    if system.broker != .simulated { _ = await pool.stop() }
+  }
+
+  /// Throws unless the scenario file of the draft can be read and run.
+  private static func validate(_ draft: ScenarioDraft) throws {
+    try ScenarioDraft(yaml: draft.yaml, file: "the scenario of the run").check()
+  }
+}
+
+/// What shrinking has achieved.
+package struct ShrinkResult: Sendable {
+  /// Why the search ended.
+  package enum Ending: Hashable, Sendable {
+    /// No edit is left that is likely to keep the failure.
+    case minimal
+    case budget
+    case interrupted
+    /// Trials could not be run, for this reason.
+    case error(String)
+  }
+
+  package var original: ScenarioDraft
+  package var draft: ScenarioDraft
+  package var seed: UInt64
+  package var target: ShrinkTarget
+  /// The last run that showed the failure; the original one unless `isReproduced`.
+  package var evidence: FailingRun
+  /// Whether any trial showed the failure.
+  package var isReproduced = false
+  /// The runs of the result, and how many of them failed. The trial that selected it is left out,
+  /// because it would bias the rate.
+  package var repetitions = 0
+  package var failedRepetitions = 0
+  package var trials = 0
+  package var duration = Duration.zero
+  package var ending = Ending.minimal
+}

@@ -1,0 +1,76 @@
+import ArgumentParser
+import Campaign
+import Judging
+import Store
+
+/// `stoat shrink`: reduces a failing run to a small scenario and a bug report.
+struct Shrink: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    abstract: "Reduce a failing run to a small scenario, and write a bug report.",
+    discussion: """
+      Removes faults, queues, clients, nodes and time, and resets settings, as long as the failure \
+      stays. The system defaults to that of the original run, as for stoat replay. Ctrl-C writes \
+      the best result so far. Exits with 2 if no trial shows the failure.
+
+      Example:
+        stoat shrink runs/latest --output bug.yaml
+      """)
+
+  @Argument(help: "A run directory or a bundle.", completion: .file())
+  var directory: String
+
+  @Option(
+    help: "The scenario file to write. The report gets the extension .md. (required, no default)",
+    completion: .file())
+  var output: String
+
+  @Flag(help: "Overwrite the scenario file and the report if they exist.")
+  var force = false
+
+  @Option(
+    help: """
+      The finding to preserve: its signature, such as 'quorum at-least-once', or a part of it. \
+      (default: the first one)
+      """)
+  var finding: String?
+
+  @Option(help: "Finish within about this time. (default: 2m in the simulator, otherwise 1h)")
+  var budget: TimeSpan?
+
+  @Option(
+    help: """
+      The number of trials to run side by side, 1 to 64. (default: one per core in the simulator, \
+      2 on this machine, otherwise 1)
+      """)
+  var jobs: Int?
+
+  @Option(help: "Where to store trials. Only the last one that showed the failure is kept.")
+  var runsDirectory = "runs"
+
+  @Flag(name: .shortAndLong, help: "Do not show progress.")
+  var quiet = false
+
+  @OptionGroup(title: "System") var system: SystemArguments
+
+  func validate() throws {
+    if let jobs, !(1...64).contains(jobs) { throw ValidationError("--jobs takes 1 to 64.") }
+    if let budget, budget.duration <= .zero { throw ValidationError("--budget must be positive.") }
+  }
+
+  func run() async throws {
+    let source = try RunSource(directory)
+    let spec = try source.namingErrors {
+      let run = try ReportAgain.read(source.directory).run
+      let stored = try RunSpec(in: RunDirectory(existing: source.directory))
+      return try Replay.makeSystem(of: run, stored: stored?.system, options: system)
+    }
+    var session = ShrinkSession(run: directory, output: output, system: spec)
+    session.finding = finding
+    session.budget = budget?.duration
+    session.jobs = jobs
+    session.overwrites = force
+    session.runsDirectory = runsDirectory
+    session.isQuiet = quiet
+    try await session.run()
+  }
+}

@@ -1,0 +1,59 @@
+import Campaign
+import Environment
+import Glibc
+
+/// The scenario file and the bug report of `stoat shrink`.
+struct ShrinkFiles {
+  let scenario: String
+  let report: String
+  private let overwrites: Bool
+
+  /// Throws if the files could not be written, so that no trial is wasted.
+  init(scenario: String, overwrites: Bool) throws {
+    guard !scenario.isEmpty, scenario != "-", !scenario.hasSuffix(".md") else {
+      throw CommandFailure(ExitStatus.usage, "--output takes a scenario file, such as bug.yaml")
+    }
+    let suffix = [".yaml", ".yml"].first { scenario.hasSuffix($0) } ?? ""
+    self.scenario = scenario
+    report = String(scenario.dropLast(suffix.count)) + ".md"
+    self.overwrites = overwrites
+    for path in [scenario, report] { try requireWritable(path) }
+  }
+
+  private func requireWritable(_ path: String) throws {
+    if Paths.isDirectory(path) {
+      throw CommandFailure(ExitStatus.usage, "\(path) is a directory; --output takes a file")
+    }
+    var status = stat()
+    let exists = lstat(path, &status) == 0
+    if exists, !overwrites {
+      throw CommandFailure(ExitStatus.usage, "\(path) exists; pass --force to overwrite it")
+    }
+    let parent = path.cut(atLast: "/").map { $0.before + "/" } ?? "."
+    guard access(exists ? path : parent, W_OK) == 0 else { throw Self.failure(writing: path) }
+  }
+
+  /// If the scenario cannot be written, it goes to standard output: it may have taken hours.
+  func write(scenario text: String, report bytes: [UInt8]) throws {
+    do {
+      try write(Array(text.utf8), to: scenario)
+    } catch {
+      Terminal.say(text)
+      throw error
+    }
+    try write(bytes, to: report)
+  }
+
+  private func write(_ bytes: [UInt8], to path: String) throws {
+    guard let file = fopen(path, overwrites ? "we" : "wxe") else {
+      throw Self.failure(writing: path)
+    }
+    let count = Int(fwrite(bytes, 1, bytes.count, file))
+    guard fclose(file) == 0, count == bytes.count else { throw Self.failure(writing: path) }
+  }
+
+  private static func failure(writing path: String) -> CommandFailure {
+    let reason = String(cString: strerror(errno))
+    return CommandFailure(ExitStatus.usage, "cannot write \(path): \(reason)")
+  }
+}

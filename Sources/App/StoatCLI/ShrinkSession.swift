@@ -1,0 +1,134 @@
+import Campaign
+import Clients
+import Exploration
+import Glibc
+import Judging
+import Nightly
+import Scenarios
+
+/// Shrinks one finding of a run, shows the progress, and writes the scenario and the bug report.
+struct ShrinkSession {
+  /// The signature to preserve, or a part of it; nil for the run's first finding.
+  var finding: String?
+  var budget: Duration?
+  var jobs: Int?
+  var overwrites = false
+  var runsDirectory = "runs"
+  var isQuiet = false
+
+  private let path: String
+  private let output: String
+  private let system: SystemSpec
+
+  init(run: String, output: String, system: SystemSpec) {
+    path = run
+    self.output = output
+    self.system = system
+  }
+
+  private var isSimulated: Bool { system.broker == .simulated }
+
+  /// Handles Ctrl-C itself: it writes the best result so far, and then throws.
+  func run() async throws {
+    let source = try RunSource(path)
+    let results = try source.results()
+    let original = try source.namingErrors { try FailingRun(results, in: source.directory) }
+    let target = try chooseTarget(in: TrialResult(results))
+    let files = try ShrinkFiles(scenario: output, overwrites: overwrites)
+    let shrinker = try makeShrinker()
+    let result = try await InterruptWatch.finish(
+      { try await shrinker.shrink(original, preserving: target) },
+      onInterrupt: { await shrinker.interrupt() })
+    if case .error(let reason) = result.ending, !result.isReproduced {
+      throw CommandFailure(ExitStatus.failure, "cannot run the scenario of \(path): \(reason)")
+    }
+    let command = self.command(seed: result.seed)
+    // A broker may log its credentials, for example in a crash report.
+    var report = Array(Passwords.hidden(in: BugReport(result, command: command).text).utf8)
+    SecretMask.apply(to: &report)
+    try files.write(scenario: result.draft.yaml, report: report)
+    var lines = [
+      result.summary, result.frequency, "", "Scenario:   \(files.scenario)",
+      "Bug report: \(files.report)",
+    ]
+    if result.evidence.directory != source.directory {
+      lines.append("Run:        \(result.evidence.directory)")
+    }
+    lines.append("Reproduce:  \(command)")
+    Terminal.say(Terminal.printable(lines.joined(separator: "\n")))
+    try requireSuccess(of: result)
+  }
+
+  private func requireSuccess(of result: ShrinkResult) throws {
+    switch result.ending {
+    case .interrupted:
+      throw CommandFailure(ExitStatus.interrupted, "interrupted; wrote the best result so far")
+    case .error(let reason):
+      throw CommandFailure(ExitStatus.failure, "trials could not be run: \(reason)")
+    case .minimal, .budget:
+      if result.isReproduced { return }
+      throw CommandFailure(
+        ExitStatus.unknown,
+        "the failure did not recur, so the scenario is unchanged; check the system options, or "
+          + "raise --budget")
+    }
+  }
+
+  private func chooseTarget(in run: TrialResult) throws -> ShrinkTarget {
+    let target = try ShrinkTarget(choosing: finding, in: run, isExact: isSimulated)
+    if isQuiet { return target }
+    Terminal.complain("shrinking the finding \"\(target.signature.text)\"")
+    let others = ShrinkTarget.choices(in: run).filter { $0 != target.signature }
+    if finding == nil, !others.isEmpty {
+      let names = others.map { "\"\($0.text)\"" }.joined(separator: ", ")
+      Terminal.complain("--finding selects another one: \(names)")
+    }
+    return target
+  }
+
+  private func makeShrinker() throws -> Shrinker {
+    // Parallel trials would share the cluster, or the addresses.
+    let isExclusive = system.broker == .attached || system.netOctet != nil
+    if isExclusive, (jobs ?? 1) > 1 {
+      throw CommandFailure(
+        ExitStatus.usage, "--jobs must be 1 with an attached cluster or with --net-octet")
+    }
+    let cores = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
+    let defaultJobs = isSimulated ? cores : (isExclusive || system.hosts != nil ? 1 : 2)
+    let (isQuiet, showsRounds) = (self.isQuiet, !isSimulated)
+    return Shrinker(
+      system: system, budget: budget ?? .seconds(isSimulated ? 120 : 3_600),
+      jobs: jobs ?? defaultJobs, runsDirectory: runsDirectory
+    ) { event in
+      switch event {
+      case .warning(let text): Terminal.complain("warning: \(text)")
+      case .round(let failed, let count):
+        if isQuiet || !showsRounds { return }
+        Terminal.tell("  \(failed) of \(Readable.counted(count, "trial")) showed the failure\n")
+      case .shrunk(let draft, let trials):
+        if !isQuiet { Terminal.tell("trial \(trials): \(draft.sizeText)\n") }
+      }
+    }
+  }
+
+  /// Placeholders stand for the files that hold addresses and credentials.
+  private func command(seed: UInt64) -> String {
+    var words = ["stoat", "compare", "--scenario", output, "--seed", String(seed), "--no-control"]
+    switch system.broker {
+    case .rabbitmq: break
+    case .embedded, .simulated: words += ["--system", system.broker.rawValue]
+    case .attached: words += ["--attach-file", "URI_FILE"]
+    }
+    for bug in system.plantedBugs { words += ["--plant-bug", bug] }
+    if system.broker == .rabbitmq {
+      if let version = system.version { words += ["--rabbitmq", version] }
+      if let home = system.home { words += ["--rabbitmq-home", home] }
+      if let next = system.upgradeTo { words += ["--upgrade-to", next] }
+      if system.usesKhepri { words.append("--khepri") }
+    }
+    if system.hosts != nil { words += ["--hosts", "HOSTS_FILE"] }
+    if system.cuts != .relay { words += ["--cuts", system.cuts.rawValue] }
+    if system.client != .stoat { words += ["--client", system.client.rawValue] }
+    return words.map { Reproduction.quoted($0) }.joined(separator: " ")
+  }
+}

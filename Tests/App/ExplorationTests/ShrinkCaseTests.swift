@@ -1,0 +1,81 @@
+import Generation
+import Harness
+import Operations
+import Scenarios
+import Testing
+import Workloads
+
+/// Edits of a scenario keep its steps consistent.
+@Suite struct ShrinkCaseTests {
+  private static let faults: [Fault] = [
+    .pause(.node(NodeID(2))), .resume(.sameAs(FaultID(0))),
+    .isolate(.random), .heal(FaultID(2)),
+    .kill(.sameAs(FaultID(2))), .start(.node(NodeID(3))),
+  ]
+
+  /// Step `i` began at `i + 1` seconds, unless it is `skipped`.
+  private func failingCase(skipped: [Int] = []) -> ShrinkCase {
+    var draft = ScenarioDraft(
+      name: "padded", summary: "Three faults.", groups: [QueueGroup(id: 0, kinds: [.quorum])],
+      load: .seconds(30))
+    var seen: [ShrinkObservation.Step] = []
+    for (index, fault) in Self.faults.enumerated() {
+      let time = Duration.seconds(index + 1)
+      draft.steps.append(FaultStep(id: FaultID(UInt32(index)), at: time, fault: fault))
+      if skipped.contains(index) { continue }
+      seen.append(
+        ShrinkObservation.Step(index: index, began: time, nodes: [NodeID(index < 2 ? 2 : 3)]))
+    }
+    return ShrinkCase(
+      draft, observation: ShrinkObservation(steps: seen), workloads: WorkloadCatalogue.all,
+      isValid: { _ in true })
+  }
+
+  private static let node = FaultTarget.node(NodeID(3))
+  private static let removals: [([UInt32], [Fault])] = [
+    ([0], [.isolate(node), .heal(FaultID(0)), .kill(.sameAs(FaultID(0))), .start(node)]),
+    ([0, 2], [.kill(node), .start(node)]),
+    ([0, 4], [.isolate(node), .heal(FaultID(0))]),
+    ([0, 2, 4], []),
+  ]
+
+  @Test(arguments: removals)
+  func aFaultGoesWithItsRecovery(removed: [UInt32], remaining: [Fault]) throws {
+    let edits = removed.map { ShrinkCase.Edit.removeStep(FaultID($0)) }
+    let steps = try #require(failingCase().applying(edits)).draft.steps
+    #expect(steps.map(\.fault) == remaining)
+    #expect(steps.map { Int($0.id.rawValue) } == Array(steps.indices))
+  }
+
+  @Test func editsKeepTheirMeaningAfterRenumbering() throws {
+    let first = try #require(failingCase().applying([.removeStep(FaultID(0))]))
+    let second = try #require(first.applying([.removeStep(FaultID(4))]))
+    #expect(second.draft.steps.map(\.fault.kind) == [.isolate, .heal])
+  }
+
+  @Test func skippedStepsGoFirst() throws {
+    var reducer = Reducer(failingCase(skipped: [0, 1]), seed: 1, mode: .deterministic)
+    let trials = reducer.propose(1)
+    let trial = try #require(trials.first)
+    #expect(trial.edits.first == .removeStep(FaultID(0)))
+  }
+
+  @Test func shorterGapsAndTailShortenTheLoad() throws {
+    let edits: [ShrinkCase.Edit] = [
+      .removeStep(FaultID(0)), .gap(FaultID(2), .seconds(1)), .tail(.seconds(3)),
+    ]
+    let draft = try #require(failingCase().applying(edits)).draft
+    let times: [Duration] = [.seconds(1), .seconds(2), .seconds(3), .seconds(4)]
+    #expect(draft.steps.map(\.trigger.latest) == times)
+    #expect(draft.load == .seconds(7))
+  }
+
+  @Test func theLastGroupStays() {
+    let result = failingCase().applying([.removeGroup(0)])
+    #expect(result?.draft == nil)
+  }
+}
+
+extension Fault {
+  fileprivate static func isolate(_ target: FaultTarget) -> Fault { .partition(.isolate(target)) }
+}
