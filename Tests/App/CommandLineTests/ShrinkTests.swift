@@ -32,8 +32,7 @@ import Testing
   }
 
   private func text(of name: String) throws -> String {
-    let bytes = try #require(LocalHost().read(scratch.file(name), from: 0, limit: 1 << 20))
-    return String(decoding: bytes, as: UTF8.self)
+    try #require(LocalHost().readText(scratch.file(name)))
   }
 
   private static let compare = "compare --system simulated --kinds quorum --scenario padded.yaml"

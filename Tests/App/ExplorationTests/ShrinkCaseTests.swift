@@ -26,8 +26,10 @@ import Workloads
       seen.append(
         ShrinkObservation.Step(index: index, began: time, nodes: [NodeID(index < 2 ? 2 : 3)]))
     }
+    let target = GenerationTarget(
+      profile: .simulator, kinds: [.quorum], workloads: WorkloadCatalogue.all)
     return ShrinkCase(
-      draft, observation: ShrinkObservation(steps: seen), workloads: WorkloadCatalogue.all,
+      draft, observation: ShrinkObservation(steps: seen), target: target,
       isValid: { _ in true })
   }
 

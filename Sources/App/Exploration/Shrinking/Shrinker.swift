@@ -43,14 +43,18 @@ package final class Shrinker: Sendable {
     var draft = ScenarioDraft(plan: original.plan)
     draft.name = "shrunk"
     draft.summary = "Reproduces the finding \(Readable.printable(target.signature.text))."
-    try Self.validate(draft)
+    try draft.check()
     let hasOperatorPolicy = original.plan.queues.contains { !$0.operatorPolicy.isEmpty }
     if hasOperatorPolicy || !original.plan.cluster.configuration.advanced.isEmpty {
       observe(.warning("trials run without the run's advanced.config and operator policies"))
     }
+    var cluster = GenerationTarget(
+      profile: system.broker == .simulated ? .simulator : .real, kinds: draft.kinds,
+      workloads: WorkloadCatalogue.all)
+    cluster.usesMnesia = system.broker == .rabbitmq && !system.usesKhepri
     let start = ShrinkCase(
-      draft, observation: original.observation(of: target), workloads: WorkloadCatalogue.all,
-      isValid: { (try? Shrinker.validate($0)) != nil })
+      draft, observation: original.observation(of: target), target: cluster,
+      isValid: { (try? $0.check()) != nil })
     var search = ShrinkSearch(
       start, of: original, target: target, pool: pool, isSimulated: system.broker == .simulated,
       budget: budget, isInterrupted: { self.interruption.withLock { $0 } }, observe: observe)
@@ -64,11 +68,6 @@ package final class Shrinker: Sendable {
     interruption.withLock { $0 = true }
     // Simulated trials are short, and the result still needs its run directory.
     if system.broker != .simulated { _ = await pool.stop() }
-  }
-
-  /// Throws unless the scenario file of the draft can be read and run.
-  private static func validate(_ draft: ScenarioDraft) throws {
-    try ScenarioDraft(yaml: draft.yaml, file: "the scenario of the run").check()
   }
 }
 

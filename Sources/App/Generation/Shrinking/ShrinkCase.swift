@@ -31,17 +31,17 @@ package struct ShrinkCase: Shrinkable {
 
   private var steps: StepList
   private var observation: ShrinkObservation
-  private let workloads: [any Workload.Type]
+  private let target: GenerationTarget
   private let isValid: @Sendable (ScenarioDraft) -> Bool
 
   /// `isValid` says whether a draft can be run at all.
   package init(
-    _ draft: ScenarioDraft, observation: ShrinkObservation, workloads: [any Workload.Type],
+    _ draft: ScenarioDraft, observation: ShrinkObservation, target: GenerationTarget,
     isValid: @escaping @Sendable (ScenarioDraft) -> Bool
   ) {
     self.draft = draft
     self.observation = observation
-    self.workloads = workloads
+    self.target = target
     self.isValid = isValid
     steps = StepList(draft.steps)
     observe(observation)
@@ -80,11 +80,13 @@ package struct ShrinkCase: Shrinkable {
     // A scenario that asks more of its queues than they promise would fail for another reason.
     guard result.draft != draft, !result.draft.groups.isEmpty,
       result.draft.groups.allSatisfy({ !$0.kinds.isEmpty }),
-      Survivability.violations(of: result.draft).count <= Survivability.violations(of: draft).count,
+      result.brokenRules <= brokenRules,
       isValid(result.draft)
     else { return nil }
     return result
   }
+
+  private var brokenRules: Int { Survivability.violations(of: draft, on: target).count }
 
   private mutating func apply(_ edit: Edit) {
     switch edit {
@@ -156,7 +158,7 @@ package struct ShrinkCase: Shrinkable {
         let risk = isSuspect ? 0.8 / Double(suspects.count) : 0.05
         found.append(Simplification(.removeGroup(group.id), gain: 15, risk: risk))
       }
-      let parameters = workloads.first { $0.name == group.workload }?.parameters ?? []
+      let parameters = target.workload(named: group.workload)?.parameters ?? []
       let changes = GroupEdit.simplifications(
         of: group, failing: observation.failingKind, parameters: parameters)
       // The settings of a group that will probably go matter little.
