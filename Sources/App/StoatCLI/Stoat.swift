@@ -25,11 +25,9 @@ struct Stoat: AsyncParsableCommand {
     version: Surroundings.version,
     subcommands: [
       Compare.self, Assess.self, NightlyCommand.self, Explore.self, Test.self, Replay.self,
-      Shrink.self,
-      Simulate.self,
-      Plan.self, ScenarioListing.self, Check.self, ReportAgain.self, Serve.self, Verify.self,
-      Bundle.self, Export.self, Heal.self, Doctor.self, RabbitMQCommand.self, Bench.self,
-      BrokerStart.self, Ctl.self,
+      Shrink.self, Simulate.self, Plan.self, ScenarioListing.self, Check.self, ReportAgain.self,
+      Serve.self, Verify.self, Bundle.self, Export.self, Heal.self, Doctor.self,
+      RabbitMQCommand.self, Bench.self, BrokerStart.self, Ctl.self,
     ])
 
   static func main() async {
