@@ -73,7 +73,9 @@ package struct Comparison: Sendable {
   ) async throws -> CompareResult {
     let clock = MonotonicClock()
     let standing = await shared.fitting(spec)
-    let hasControl = standing?.controlled.contains(plan.workload) == true
+    let hasControl = plan.allGroups.allSatisfy {
+      standing?.controlled.contains($0.workload) == true
+    }
     var (directory, stages) = try await prepare(
       withControl: !hasControl || shared.repeatsControl(for: expectation), tell: tell)
     var result: CompareResult

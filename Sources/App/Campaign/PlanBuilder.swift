@@ -40,11 +40,9 @@ package struct PlanOptions: Sendable {
   /// The length of the load phase; nil for that of the scenario.
   package var load: Duration?
   /// Deadlines.
-  package var deadlines = Deadlines(
-    open: .seconds(60), operation: .seconds(15), confirm: .seconds(20), recovery: .seconds(180),
-    drain: .seconds(120))
+  package var deadlines = Scenario.defaultDeadlines
   /// The longest span without a success that bounded unavailability allows.
-  package var unavailabilityBound = Duration.seconds(60)
+  package var unavailabilityBound = Scenario.defaultUnavailabilityBound
 
   /// What is asked of the queues otherwise than usual, in this order.
   package var requirementChanges: [RequirementChange] = []
@@ -60,6 +58,10 @@ package struct PlanOptions: Sendable {
   var configuredNetTick: Duration?
   /// Which of configuration, queue settings and traffic differ from the scenario's.
   var changes: [String] = []
+  /// The scenario's queue groups. Changes of the workload and the traffic are passed on to them.
+  var groups: [GroupOptions] = []
+  /// What precedes the queue type in the names of the queues.
+  var queueNamePrefix = ""
 
   /// What the scenario expects of those kinds of queue that there are, in the words of `--expect`;
   /// nil if that is nothing.
@@ -102,6 +104,11 @@ package struct PlanOptions: Sendable {
     if let mirroring = scenario.mirroring { self.mirroring = mirroring }
     if let groupSize = scenario.groupSize { self.groupSize = groupSize }
     if let queues = scenario.queues { queuesOfKind = queues }
+    if let deadlines = scenario.deadlines { self.deadlines = deadlines }
+    if let bound = scenario.unavailabilityBound { unavailabilityBound = bound }
+    claimsLiveness = scenario.claimsLiveness
+    kinds = scenario.groupKinds(among: kinds)
+    groups = try GroupOptions.all(of: scenario)
     if let found = try scenario.workload(among: WorkloadCatalogue.all) {
       workload = found.type
       parameters = found.settings
@@ -129,6 +136,7 @@ package struct PlanOptions: Sendable {
 
   /// Takes another workload; parameters of the one before are forgotten.
   package mutating func use(_ workload: any Workload.Type) {
+    for index in groups.indices { groups[index].options.use(workload) }
     if workload.name == self.workload.name { return }
     self.workload = workload
     parameters = []
@@ -136,6 +144,7 @@ package struct PlanOptions: Sendable {
 
   /// Sets a parameter of the workload, in place of an earlier value.
   package mutating func set(_ parameter: WorkloadSettings.Entry) {
+    setInGroups(parameter)
     parameters.removeAll { $0.name == parameter.name }
     parameters.append(parameter)
   }
@@ -145,7 +154,7 @@ package struct PlanOptions: Sendable {
     var resolved = plan(of: scenario, name: scenario.name, load: load)
     if load == nil { resolved.extendLoadForProgress() }
     guard claimsLiveness else { return resolved }
-    resolved.claimLiveness(except: requirementChanges)
+    resolved.claimLiveness(except: scenario.requirements + requirementChanges)
     // A user's scenario keeps its length unless it requires `progress`.
     let isFromLibrary = ScenarioLibrary.named(scenario.name)?.yaml == scenario.yaml
     if load == nil, isFromLibrary, !scenario.steps.isEmpty { resolved.extendLoadForProgress() }
@@ -155,6 +164,7 @@ package struct PlanOptions: Sendable {
   /// The plan of the control run: the same clients, no fault, a short load. Slow publishers get the
   /// time for half as much again as has to be confirmed, up to that of the run with faults.
   package func controlPlan() -> TestPlan {
+    if let grouped = groupedControlPlan() { return grouped }
     var control = plan(of: ScenarioLibrary.none, name: "control", load: nil)
     let interval = control.workload.settings.entries.first { $0.name == "publish-interval-ns" }
     let needed = Duration.nanoseconds(interval?.value ?? 0) * controlIntervals(of: control)
@@ -197,6 +207,7 @@ package struct PlanOptions: Sendable {
   }
 
   func plan(name: String, faults: FaultSchedule, load: Duration) -> TestPlan {
+    if let grouped = groupedPlan(name: name, faults: faults, load: load) { return grouped }
     let settings = WorkloadSettings(workload.parameters, choosing: parameters)
     // Policies match by name, and the control must get the settings of the faulted run.
     var queues = self.queues(named: scenario.name, settings: settings)
@@ -209,6 +220,7 @@ package struct PlanOptions: Sendable {
       workload: WorkloadPlan(name: workload.name, settings: settings), schedule: faults,
       load: load, deadlines: deadlines, criteria: criteria)
     plan.traffic = traffic
+    plan.simulator = scenario.simulator
     resolveTraffic(in: &plan)
     require(of: &plan, isFaulted: !faults.steps.isEmpty)
     return plan
@@ -222,7 +234,8 @@ package struct PlanOptions: Sendable {
         let suffix = index == 0 ? "" : "-\(index + 1)"
         chosen.append(
           QueuePlan(
-            id: QueueID(UInt32(chosen.count)), name: "stoat.\(name).\(kind.rawValue)\(suffix)",
+            id: QueueID(UInt32(chosen.count)),
+            name: "stoat.\(name).\(queueNamePrefix)\(kind.rawValue)\(suffix)",
             kind: kind, mirroring: policies[index / queuesOfKind], groupSize: groupSize,
             required: []))
       }

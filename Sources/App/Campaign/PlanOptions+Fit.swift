@@ -18,11 +18,17 @@ extension PlanOptions {
         "the scenario \(scenario.name) needs at least \(scenario.fewestNodes) nodes, "
           + "not \(cluster.nodes)")
     }
-    for kind in scenario.kinds where !kinds.contains(kind) {
+    for kind in scenario.kinds
+    where !kinds.contains(kind) && !scenario.groupKinds(among: [kind]).isEmpty {
       throw CommandFailure(
         ExitStatus.usage,
         "the scenario \(scenario.name) targets a \(kind.displayName) queue: "
           + "add \(kind.rawValue) to --kinds")
+    }
+    for kind in scenario.kinds where scenario.groupKinds(among: [kind]).isEmpty {
+      let problem = "a step targets a \(kind.displayName) queue, but no group has that type"
+      let error = DocumentError(key: "groups", of: scenario, problem: problem)
+      throw CommandFailure(ExitStatus.corrupt, error.description)
     }
     try checkLoad(of: plan)
     for change in requirementChanges { try check(change, of: plan) }
@@ -31,6 +37,7 @@ extension PlanOptions {
   /// Throws if the parameters of the workload contradict each other or exceed a limit together: as
   /// bad data if the scenario alone has that problem, and as bad usage if options caused it.
   package func checkWorkload() throws {
+    guard groups.isEmpty else { return try checkGroups() }
     try checkTraffic()
     guard let problem = WorkloadProblem.first(in: plan()) else { return }
     guard let unchanged = try? PlanOptions(scenario),

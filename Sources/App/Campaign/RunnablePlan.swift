@@ -18,6 +18,13 @@ extension TestPlan {
       throw PlanError(description: "\(file): \(error.description)")
     }
     if let problem = fitWorkload() { throw PlanError(description: "\(file): \(problem)") }
+    for (index, group) in groups.enumerated() {
+      var alone = narrowed(to: group)
+      if let problem = alone.fitWorkload() {
+        throw PlanError(description: "\(file): plan.groups[\(index)]\(problem.dropFirst(4))")
+      }
+      groups[index].workload = alone.workload
+    }
   }
 
   /// Gives the workload what it has got since the plan was made; says what is wrong with the rest.

@@ -26,8 +26,12 @@ package enum ScenarioFile {
         "scenario", name, among: ScenarioLibrary.all.map(\.name), ScenarioLibrary.named)
     }
     let text = try Paths.text(of: name, limit: YAMLDocument.byteLimit)
-    let file = TextInput.name(of: name)
-    return try readable { () throws(DocumentError) in try Scenario(yaml: text, file: file) }
+    return try read(text, file: TextInput.name(of: name))
+  }
+
+  /// The scenario in `text`; an error is bad data.
+  static func read(_ text: String, file: String) throws -> Scenario {
+    try readable { () throws(DocumentError) in try Scenario(yaml: text, file: file) }
   }
 
   private static func hasYAMLExtension(_ name: String) -> Bool {
@@ -39,6 +43,10 @@ package enum ScenarioFile {
   package static func defaultKinds(
     of scenario: Scenario, available: [QueueKind], optIn: [QueueKind]
   ) -> [QueueKind] {
+    if !scenario.groups.isEmpty {
+      let kinds = scenario.groupKinds(among: available)
+      return kinds.isEmpty ? available : kinds
+    }
     if optIn.isEmpty { return available }
     let standard = available.filter { !optIn.contains($0) }
     // A target such as `leader` refers to whichever queue the run has.
@@ -54,6 +62,11 @@ package enum ScenarioFile {
     try readable { () throws(DocumentError) in
       try PlanOptions(scenario.aimed(atOneOf: kinds))
     }
+  }
+
+  /// The options of a scenario whose steps all name their queue types.
+  static func options(ofExplicit scenario: Scenario) throws -> PlanOptions {
+    try readable { () throws(DocumentError) in try PlanOptions(scenario) }
   }
 
   private static func readable<Value>(_ body: () throws(DocumentError) -> Value) throws -> Value {

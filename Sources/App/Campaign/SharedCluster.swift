@@ -111,7 +111,7 @@ package actor SharedCluster {
       return ClusterLogs.link(of: directory, into: run)
     }
     cluster.runs += 1
-    if result.control != nil { cluster.controlled += plans.map(\.workload) }
+    if result.control != nil { cluster.controlled += plans.flatMap(\.allGroups).map(\.workload) }
     if standing != nil { standing = cluster }
   }
 

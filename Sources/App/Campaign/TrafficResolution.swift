@@ -12,6 +12,7 @@ extension PlanOptions {
   package mutating func apply(_ choice: TrafficChoice) throws {
     try Self.check("--producers", choice.producers, in: TrafficChoice.producerCounts)
     try Self.check("--consumers", choice.consumers, in: TrafficChoice.consumerCounts)
+    for index in groups.indices { try groups[index].options.apply(choice) }
     if let rate = choice.parameters.rate { trafficParameters.rate = rate }
     if let size = choice.parameters.size { trafficParameters.size = size }
     if let prefetch = choice.parameters.prefetch { trafficParameters.prefetch = prefetch }
@@ -31,6 +32,7 @@ extension PlanOptions {
 
   /// Forgets the traffic choices that these workload parameters replace.
   package mutating func dropTraffic(overriddenBy settings: [ParameterChoice]) {
+    for index in groups.indices { groups[index].options.dropTraffic(overriddenBy: settings) }
     for key in TrafficKey.allCases where key.parameter(among: settings) != nil {
       switch key {
       case .rate: trafficParameters.rate = nil

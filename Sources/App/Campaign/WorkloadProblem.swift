@@ -25,6 +25,7 @@ struct WorkloadProblem: Equatable {
   /// A minimum above its maximum. Pairs are found by name: `payload-min-bytes` belongs to
   /// `payload-max-bytes`.
   static func ofBounds(in plan: TestPlan) -> WorkloadProblem? {
+    guard plan.groups.isEmpty else { return ofGroups(in: plan) { ofBounds(in: $0) } }
     let entries = plan.workload.settings.entries
     for lower in entries {
       let words = lower.name.fields(separatedBy: "-")
@@ -44,18 +45,16 @@ struct WorkloadProblem: Equatable {
   /// Traffic that the workload does not support, more clients than the checkers accept, too many
   /// large messages, or a message rate above `maximumRate`.
   static func ofLoad(in plan: TestPlan) -> WorkloadProblem? {
+    guard plan.groups.isEmpty else {
+      if let problem = ofGroups(in: plan, { ofLoad(in: $0) }) { return problem }
+      return ofClientCount(plan.clients?.count ?? 0, entries: [])
+    }
     guard let type = WorkloadCatalogue.named(plan.workload.name) else { return nil }
     let layout = ClientLayout(of: plan, workload: type)
     if let problem = layout.problem { return WorkloadProblem(settings: [], description: problem) }
     let clients = layout.clients
     let entries = plan.workload.settings.entries
-    guard clients.count <= HistoryIndex.maximumIdentifiers else {
-      return WorkloadProblem(
-        settings: entries.filter { $0.name.hasSuffix("-per-node") },
-        description: "the plan has \(Readable.count(clients.count)) clients; the limit is "
-          + "\(Readable.count(HistoryIndex.maximumIdentifiers)). Use fewer queues or fewer clients "
-          + "per node")
-    }
+    if let problem = ofClientCount(clients.count, entries: entries) { return problem }
     let publishers = clients.filter { $0.description.role == .publisher }.count
     if let problem = ofLargeMessages(in: plan, publishers: publishers) { return problem }
     guard let interval = entries.first(where: { $0.name == intervalName }), interval.value > 0
@@ -71,6 +70,17 @@ struct WorkloadProblem: Equatable {
       description: "\(intervalName)=\(interval.value) (nanoseconds) with "
         + "\(Readable.counted(publishers, "publisher")) means \(rate) messages per second; the "
         + "limit is \(limit). Use an interval of \(advice)")
+  }
+
+  private static func ofClientCount(_ count: Int, entries: [WorkloadSettings.Entry])
+    -> WorkloadProblem?
+  {
+    guard count > HistoryIndex.maximumIdentifiers else { return nil }
+    return WorkloadProblem(
+      settings: entries.filter { $0.name.hasSuffix("-per-node") },
+      description: "the plan has \(Readable.count(count)) clients; the limit is "
+        + "\(Readable.count(HistoryIndex.maximumIdentifiers)). Use fewer queues or fewer clients "
+        + "per node")
   }
 
   /// A paced publisher keeps what it offers until the confirm deadline; an unpaced one its window.

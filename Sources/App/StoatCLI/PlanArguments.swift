@@ -273,10 +273,11 @@ struct PlanArguments: ParsableArguments {
     var arguments: [ConfigurationChoice.Entry] = []
     for choice in settings.flatMap(\.choices) {
       do throws(ParameterError) {
-        if let argument = try choice.queueArgument(of: options.workload) {
+        let type = options.workload(taking: choice)
+        if let argument = try choice.queueArgument(of: type) {
           arguments.append(ConfigurationChoice.Entry(argument))
         } else {
-          options.set(try choice.entry(of: options.workload))
+          options.set(try choice.entry(of: type))
         }
       } catch {
         throw CommandFailure(ExitStatus.usage, error.description)

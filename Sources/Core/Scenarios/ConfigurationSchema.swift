@@ -31,7 +31,7 @@ enum ConfigurationSchema {
     ]
   }
 
-  private static func map(_ description: String) -> JSONValue {
+  static func map(_ description: String) -> JSONValue {
     [
       "description": .string(description), "type": "object",
       "additionalProperties": ["type": ["string", "integer", "boolean", "array"]],

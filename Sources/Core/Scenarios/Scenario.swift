@@ -53,8 +53,18 @@ package struct Scenario: Hashable, Sendable {
   package var traffic: TrafficChoice?
   /// Whether it has mirrored queues by default on the embedded broker too.
   package var includesMirrored = false
-  /// The guarantees that it requires besides the default ones.
+  /// The guarantees that it requires, or does not require, unlike by default.
   package var requirements: [RequirementChange] = []
+  /// Whether violations of the liveness guarantees count although they are not required.
+  package var claimsLiveness = false
+  /// Differently configured queues, in place of `queues`, `workload` and `traffic`.
+  package var groups: [ScenarioGroup] = []
+  /// The deadlines of the run.
+  package var deadlines: Deadlines?
+  /// The longest outage that `bounded-unavailability` allows.
+  package var unavailabilityBound: Duration?
+  /// The environment of a simulated cluster.
+  package var simulator: SimulatorOptions?
 
   /// When the load of a run ends.
   package enum Ending: Hashable, Sendable {

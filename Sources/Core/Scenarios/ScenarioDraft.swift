@@ -27,12 +27,15 @@ package struct ScenarioDraft: Hashable, Sendable {
   package var loadExtension = Duration.zero
   /// The guarantees that are required, or not required, unlike by default.
   package var requirements: [RequirementChange] = []
+  /// Whether violations of `cluster-recovers`, `progress` and `single-active` count although they
+  /// are not required.
+  package var claimsLiveness = false
   /// Nil for the default deadlines.
   package var deadlines: Deadlines?
   /// The longest outage that `bounded-unavailability` allows; nil for the default.
   package var unavailabilityBound: Duration?
   /// The environment of a simulated cluster; other systems ignore it.
-  package var simulator = SimulatorSettings()
+  package var simulator: SimulatorOptions?
 
   /// The most steps and the most groups that a scenario file may have.
   package static let maximumSteps = ScenarioReader.stepLimit
@@ -80,7 +83,7 @@ package struct QueueGroup: Hashable, Sendable {
   package var minimumConfirmed: Int?
 
   /// The ids that a group may have.
-  package static let ids = 0...9_999
+  package static let ids = GroupPlan.ids
 
   package init(id: Int, kinds: [QueueKind]) {
     self.id = id

@@ -15,6 +15,8 @@ extension Scenario {
       let root = JSONReader(document.value, path: "scenario")
       var read = try ScenarioReader(root: root, aim: aim).scenario(yaml: yaml, file: file)
       read.configuration = try ConfigurationReader(root: root, document: document).read()
+      let nodes = read.nodes ?? Self.usualNodes
+      read.groups = try GroupReader(root: root, document: document, nodes: nodes).read()
       self = read
     } catch {
       throw DocumentError(error, in: document)
@@ -29,7 +31,9 @@ extension Scenario {
   /// step makes no sense for it.
   package func aimed(atOneOf kinds: [QueueKind]) throws(DocumentError) -> Scenario {
     let order: [QueueKind] = [.mirrored, .quorum, .plain]
-    guard let aim = order.first(where: kinds.contains), aim != .mirrored else { return self }
+    guard let aim = order.first(where: groupKinds(among: kinds).contains), aim != .mirrored else {
+      return self
+    }
     return try Scenario(yaml: yaml, file: file, aim: aim)
   }
 }
@@ -50,7 +54,8 @@ struct ScenarioReader {
     [
       "name", "summary", "nodes", "partition-handling", "net-tick", "mirroring", "group-size",
       "queues", "workload", "tail", "load", "extend-load", "steps", "expect", "traffic",
-      "include-mirrored", "require",
+      "include-mirrored", "require", "not-require", "claim-liveness", "groups", "deadlines",
+      "simulator",
     ] + ConfigurationReader.members
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
@@ -86,7 +91,15 @@ struct ScenarioReader {
     if let traffic = try root.optional("traffic") { scenario.traffic = try TrafficChoice(traffic) }
     scenario.includesMirrored = try root.optional("include-mirrored")?.bool() ?? false
     for entry in try root.optional("require")?.array() ?? [] {
-      scenario.requirements.append(try Self.requirement(entry))
+      scenario.requirements.append(try Self.requirement(entry, isRequired: true))
+    }
+    for entry in try root.optional("not-require")?.array() ?? [] {
+      scenario.requirements.append(try Self.requirement(entry, isRequired: false))
+    }
+    scenario.claimsLiveness = try root.optional("claim-liveness")?.bool() ?? false
+    if let given = try root.optional("deadlines") { try scenario.readDeadlines(given) }
+    if let given = try root.optional("simulator") {
+      scenario.simulator = try SimulatorOptions(given)
     }
     if let named = scenario.mirroring?.named, !named.isEmpty, !named.contains(NodeID(1)) {
       throw try root.object("mirroring").member("nodes").mismatch(
@@ -100,7 +113,9 @@ struct ScenarioReader {
   }
 
   /// `NAME` or `TYPE:NAME`, as for `--require`.
-  private static func requirement(_ entry: JSONReader) throws(JSONError) -> RequirementChange {
+  private static func requirement(_ entry: JSONReader, isRequired: Bool) throws(JSONError)
+    -> RequirementChange
+  {
     let text = try entry.string()
     let parts = text.cut(atFirst: ":")
     let kind = parts.flatMap { QueueKind(written: $0.before) }
@@ -110,7 +125,7 @@ struct ScenarioReader {
       throw entry.mismatch(
         expected: "a guarantee such as progress or quorum:progress (see docs/checkers.md)")
     }
-    return RequirementChange(kind: kind, guarantee: guarantee, isRequired: true)
+    return RequirementChange(kind: kind, guarantee: guarantee, isRequired: isRequired)
   }
 
   private func ending() throws(JSONError) -> Scenario.Ending {
@@ -123,7 +138,7 @@ struct ScenarioReader {
     return .tail(try tail.time())
   }
 
-  private func workload() throws(JSONError) -> WorkloadChoice? {
+  func workload() throws(JSONError) -> WorkloadChoice? {
     guard let workload = try root.optional("workload") else { return nil }
     if case .string = workload.value {
       return WorkloadChoice(name: try workload.kebabName(), settings: [])

@@ -17,7 +17,7 @@ package enum ScenarioSchema {
     "additionalProperties": false,
     "required": ["name", "summary", "steps"],
     "not": ["required": ["tail", "load"]],
-    "properties": .object(ownProperties + ConfigurationSchema.properties),
+    "properties": .object(ownProperties + ConfigurationSchema.properties + GroupSchema.properties),
     "$defs": [
       "time": duration(
         DrawnTime.pattern,
@@ -72,6 +72,7 @@ package enum ScenarioSchema {
     ],
     "expect": reference("sentence", "The expected result, in the syntax of --expect."),
     "traffic": TrafficChoice.schema,
+    "simulator": SimulatorOptions.schema,
     "include-mirrored": [
       "description": "Run mirrored queues by default on the embedded broker too (default: false).",
       "type": "boolean",
@@ -83,12 +84,12 @@ package enum ScenarioSchema {
     ],
   ]
 
-  private static var requirement: String {
+  static var requirement: String {
     let types = QueueKind.writtenNames.map { $0.name }.joined(separator: "|")
     return "^((\(types)):)?(\(Guarantee.allCases.map(\.rawValue).joined(separator: "|")))$"
   }
 
-  private static let workload: JSONValue = [
+  static let workload: JSONValue = [
     "type": ["string", "object"], "additionalProperties": false, "required": ["name"],
     "properties": [
       "name": reference("name", "The name of a workload."),
@@ -169,7 +170,7 @@ extension ScenarioSchema {
     ]
   }
 
-  private static func replicas(_ description: String) -> JSONValue {
+  static func replicas(_ description: String) -> JSONValue {
     [
       "description": .string(description), "type": ["integer", "string"], "minimum": 0,
       "maximum": 9, "pattern": "^all$",

@@ -56,7 +56,8 @@ package struct ParameterChoice: Hashable, Sendable {
   private static let sizeEnding = "-bytes"
 
   /// The one of `names` that is meant, with or without its unit.
-  func canonicalName(among names: [String]) -> String? {
+  package func canonicalName(among names: [String]) -> String? {
+    if names.contains(name) { return name }
     let spellings = [name, name + Self.timeEnding, name + Self.sizeEnding]
     return spellings.compactMap { WrittenName.find($0, among: names) }.first
   }

@@ -129,6 +129,7 @@ struct RunConfiguration: Hashable, Sendable {
       settings.append(Setting("group size", value: size == 0 ? "all" : "\(size)", .schedule))
     }
     settings += Self.settings(of: plan.queues) + Self.settings(of: plan.traffic)
+    settings += plan.groups.map { Setting("group \($0.id)", value: $0.summary, .detail) }
     let bound = Readable.setting(plan.criteria.unavailabilityBound)
     return settings + [
       Setting("generator version", value: "\(plan.generatorVersion)", .detail),
@@ -255,6 +256,7 @@ extension TestPlan {
     plan.load = .zero
     // At a low rate it follows the load.
     plan.criteria.minimumConfirmed = 0
+    for place in groups.indices { plan.groups[place].minimumConfirmed = 0 }
     for place in queues.indices { plan.queues[place].name = "" }
     for (place, step) in schedule.steps.enumerated() {
       switch step.trigger {

@@ -38,7 +38,7 @@ package struct ConfigurationFacts: Hashable, Sendable {
     let allowed = plan.allowances.enumerated().map { index, sentence in
       EnvironmentSetting("\(allowedPrefix)\(index + 1)", sentence)
     }
-    return clients(plan.traffic) + omitted + allowed
+    return (plan.groups.isEmpty ? clients(plan.traffic) : []) + omitted + allowed
   }
 
   private static func clients(_ traffic: Traffic) -> [EnvironmentSetting] {

@@ -203,6 +203,10 @@ package struct EnvironmentSetting: Hashable, Sendable {
       EnvironmentSetting("load phase, planned", Readable.setting(plan.load)),
       EnvironmentSetting("deadline of confirms", Readable.setting(plan.deadlines.confirm)),
     ]
+    if !plan.groups.isEmpty {
+      settings[0].value = Readable.counted(plan.groups.count, "queue group")
+      return settings + groups(of: plan) + ConfigurationFacts.settings(of: plan)
+    }
     if let mirrored = plan.queues.first(where: { $0.kind == .mirrored })?.mirroring {
       let replicas =
         if !mirrored.named.isEmpty {

@@ -110,6 +110,7 @@ package struct HistoryJudge: Sendable {
       run.warnings.append(RunWarning(.shortLoad, doubt))
     }
     if isPlanKnown { run.warnings += disagreements }
+    run.requireGroupMinimums(of: plan)
     run.require(traffic.conclude(), untouched: traffic.untouchedQueues)
     return Judged(
       run: run, plan: plan, isPlanKnown: isPlanKnown, header: header, imported: imported,

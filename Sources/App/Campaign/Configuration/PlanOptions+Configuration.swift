@@ -10,8 +10,12 @@ extension PlanOptions {
   /// settings. Call it after choosing the nodes and the workload, and before applying options that
   /// override the files.
   package mutating func configure(_ given: ConfigurationChoice = ConfigurationChoice()) throws {
+    try configure(ConfigurationTexts(given))
+  }
+
+  /// The same with the files of the command line already read.
+  mutating func configure(_ texts: ConfigurationTexts) throws {
     let own = try ConfigurationTexts(scenarioChoice(), scenarioFile: scenario.file)
-    let texts = try ConfigurationTexts(given)
     var unchanged = self
     do throws(DocumentError) {
       try adopt(own: own, given: texts)
@@ -19,7 +23,7 @@ extension PlanOptions {
       let isAboutOption = error.file.hasBytePrefix("--") || error.problem.hasBytePrefix("--like")
       throw CommandFailure(isAboutOption ? ExitStatus.usage : ExitStatus.corrupt, error.description)
     }
-    guard !given.isEmpty, scenario.expectation != nil else { return }
+    guard !texts.choice.isEmpty, scenario.expectation != nil else { return }
     // A scenario that needs the command line to be valid differs in any case.
     try? unchanged.adopt(own: own, given: ConfigurationTexts(ConfigurationChoice()))
     let (before, after) = (unchanged.plan(), plan())
@@ -32,7 +36,9 @@ extension PlanOptions {
     let before = plan()
     try body(&self)
     let after = plan()
-    if before.traffic != after.traffic || before.workload != after.workload {
+    if before.traffic != after.traffic || before.workload != after.workload
+      || before.groups != after.groups
+    {
       changes.append("traffic")
     }
   }

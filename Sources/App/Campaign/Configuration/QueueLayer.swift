@@ -7,6 +7,7 @@ struct QueueLayer: Sendable {
   var profile: QueueProfile
   /// What the same source states explicitly; it overrides the profile.
   var replication: ReplicationChoice
+  var isFromScenario = false
 
   /// Overrides the settings of `queues` key by key, and returns what is left out.
   func apply(

@@ -50,6 +50,7 @@ struct ResolvedConfiguration {
     ]
     let likeValue = [Origin(option: "--like", key: "like", entries: ownLike)]
     try add(lower, replication, from: ownValues + likeValue, in: scenario)
+    for index in layers.indices { layers[index].isFromScenario = true }
     try add(upper, ReplicationChoice(), from: likeValue, in: scenario)
   }
 

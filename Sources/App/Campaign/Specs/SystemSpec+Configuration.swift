@@ -100,12 +100,12 @@ extension SystemSpec {
       ("max_message_size", "payload-max-bytes"), ("channel_max", "channels-per-connection"),
     ]
     let configuration = plan.cluster.configuration
+    let entries = plan.allGroups.flatMap(\.workload.settings.entries)
     for (key, parameter) in limits {
       let advanced = configuration.advanced.first { $0.application == "rabbit" && $0.key == key }
       let given = advanced?.term ?? configuration.settings.first { $0.key == key }?.value
       guard let limit = given.flatMap({ Int64($0) }), limit > 0,
-        let entry = plan.workload.settings.entries.first(where: { $0.name == parameter }),
-        entry.value > limit
+        let entry = entries.first(where: { $0.name == parameter && $0.value > limit })
       else { continue }
       throw CommandFailure(
         ExitStatus.usage,
