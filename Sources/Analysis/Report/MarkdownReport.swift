@@ -126,7 +126,10 @@ package struct MarkdownReport {
       let examples = violation.finding.witnesses
         .prefix(violation.isRequired ? Self.exampleLimit : 1)
         .map { "\(offset($0.from)): \(MarkdownText.plain(Readable.shortened($0.text, to: 400)))" }
-      let parts = [title, MarkdownText.plain(violation.sentence), MarkdownText.list(examples)]
+      let group = MarkdownText.plain(violation.groupSentence(in: run) ?? "")
+      let parts = [
+        title, MarkdownText.plain(violation.sentence), group, MarkdownText.list(examples),
+      ]
       return parts.filter { !$0.isEmpty }.joined(separator: "\n\n")
     }.joined(separator: "\n\n")
   }

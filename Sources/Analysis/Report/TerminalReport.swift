@@ -81,6 +81,7 @@ package struct TerminalReport {
     let note = violation.isRequired ? "" : " (not required)"
     var lines = wrapped(name + note, first: "  ", rest: "  ").map { style.paint($0, tone) }
     lines += wrapped(violation.sentence, first: "    ")
+    if let group = violation.groupSentence(in: run) { lines += wrapped(group, first: "    ") }
     if let witness = violation.finding.witnesses.first {
       lines += wrapped("First: " + witness.text, first: "    ", rest: "      ")
     }

@@ -16,6 +16,12 @@ struct Violation {
     finding.guarantee == .cleanLogs && !isRequired ? "all nodes" : run.label(of: queue)
   }
 
+  /// The settings of the queue's group; nil without groups, and for what concerns all nodes.
+  func groupSentence(in run: RunResult) -> String? {
+    if finding.guarantee == .cleanLogs || finding.guarantee == .clusterRecovers { return nil }
+    return run.groupSettings(of: queue.description).map { "In \($0)" }
+  }
+
   /// What it means, in plain words.
   var sentence: String {
     if finding.guarantee == .exactlyOnceEffect, let text = queue.effectViolations { return text }

@@ -26,6 +26,7 @@ extension HTMLReport {
     var content =
       Markup.tag("h3", ["id": anchor], title)
       + paragraph("\(violation.sentence)", "strong \(tone)")
+    if let group = violation.groupSentence(in: run) { content += paragraph("\(group)", "note") }
     content += counterexample(of: violation, id: "\(anchor)-diagram")
     if let teller {
       content += Markup(

@@ -130,14 +130,30 @@ package struct TerminalSummary {
     }
     if !violation.isRequired { notes.append("not required") }
     let subject = violation.isAboutCluster ? "all nodes" : violation.kind.displayName
-    let title = layout.paragraph(
+    var title = layout.paragraph(
       "\(subject): \(violation.clause) (\(notes.joined(separator: ", ")))",
       limit: 2, tone: violation.isRequired ? .bad : .doubtful, rest: "    ")
+    if let group = groupLine(about: violation) {
+      title += layout.paragraph(group, limit: min(2, exampleLength), first: "  ", rest: "    ")
+    }
     guard let witness = violation.finding.witnesses.first else { return title }
     let timing = violation.timing(among: faults).map { " (\($0))" } ?? ""
     return title
       + layout.paragraph(
         "First\(timing): \(witness.text)", limit: exampleLength, first: "  ", rest: "    ")
+  }
+
+  /// The group of the queue that the counterexample comes from, and how many others are affected.
+  private func groupLine(about violation: DistinctViolation) -> String? {
+    let finding = violation.finding
+    let affected = run.queues(of: violation.kind).filter {
+      $0.finding(finding.guarantee)?.judgement == .violated
+    }
+    guard let queue = affected.first(where: { $0.description.id == finding.queue }),
+      let sentence = Violation(queue: queue, finding: finding).groupSentence(in: run)
+    else { return nil }
+    let count = Set(affected.map { GroupPlan.id(inQueueName: $0.description.name) }).count
+    return count > 1 ? "In \(count) groups. \(sentence)" : sentence
   }
 
   private func logLine(_ layout: SummaryLayout) -> [String] {
