@@ -3,8 +3,6 @@ import Environment
 package import Harness
 import Operations
 package import Scenarios
-import Simulator
-import Workloads
 
 extension ScenarioDraft {
   /// The draft that gives a stored plan's schedule, queues and clients for the plan's seed.
@@ -12,7 +10,7 @@ extension ScenarioDraft {
   /// It lacks the plan's advanced.config and operator policies, which a scenario cannot hold.
   package init(plan: TestPlan) {
     // The simulator takes a schedule with that name for one whose environment it has to draw.
-    let name = plan.name == FaultSchedule.drawnName ? "simulated" : plan.name
+    let name = plan.name == TestPlan.drawnScheduleName ? "simulated" : plan.name
     let latest = plan.schedule.steps.map(\.trigger.latest).max() ?? .zero
     let load = Duration.milliseconds(plan.load.nanoseconds / 1_000_000)
     self.init(
