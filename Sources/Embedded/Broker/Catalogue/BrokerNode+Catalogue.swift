@@ -103,7 +103,8 @@ extension BrokerNode {
 
   /// Takes a snapshot when the log has become much longer than the catalogue.
   private mutating func keepCatalogueShort() {
-    guard let member = metadata.council, member.committed - member.lastInSnapshot.index > 1_000
+    let limit = configuration.logs.entriesBeforeCatalogueSnapshot
+    guard let member = metadata.council, member.committed - member.lastInSnapshot.index > limit
     else { return }
     var writer = WireWriter()
     writer.catalogue(metadata.catalogue)

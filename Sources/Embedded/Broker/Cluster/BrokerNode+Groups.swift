@@ -8,6 +8,9 @@ extension BrokerNode {
     settings.entriesKeptBehindSnapshot = configuration.logs.entriesBehindSnapshot
     settings.maximumEntriesOfMessage = configuration.logs.entriesOfMessage
     settings.maximumBytesOfSnapshotPart = configuration.logs.bytesOfSnapshotPart
+    if let limit = configuration.logs.uncommittedEntries {
+      settings.maximumUncommittedEntries = limit
+    }
     settings.planted = configuration.planted.ofRaft
     return settings
   }

@@ -67,6 +67,11 @@ extension BrokerNode {
     return known.life != hello.life && known.replica == hello.replica && hello.end < known.end
   }
 
+  /// The position of another node's journal that this node has written to its own.
+  package func recordedJournalEnd(of name: String) -> FilePlace? {
+    place(of: name).flatMap { peers[$0].noted?.end }
+  }
+
   /// Writes down what is new.
   mutating func writeDisks() {
     for place in peers.indices {

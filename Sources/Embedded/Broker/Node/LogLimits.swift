@@ -11,6 +11,10 @@ package struct LogLimits: Hashable, Sendable {
   package var entriesOfMessage = 512
   /// How many bytes of a snapshot one message has at most.
   package var bytesOfSnapshotPart = 1 << 18
+  /// How many entries the metadata log has before a snapshot.
+  package var entriesBeforeCatalogueSnapshot = 1_000
+  /// How many uncommitted entries make a leader reject proposals; nil for Raft's default.
+  package var uncommittedEntries: Int?
 
   /// Those for clusters that do their work.
   package init() {}
