@@ -80,6 +80,7 @@ let targets: [Target] = [
   .target(name: "CLinux", path: "Sources/Base/C/CLinux"),
   .target(name: "CNode", path: "Sources/Base/C/CNode"),
   .target(name: "CScripts", path: "Sources/Base/C/CScripts"),
+  .target(name: "CTraps", path: "Sources/Base/C/CTraps"),
   .systemLibrary(
     name: "CArchive", path: "Sources/Base/C/CArchive", pkgConfig: "libarchive",
     providers: [.apt(["libarchive-dev"])]),
@@ -192,6 +193,7 @@ let targets: [Target] = [
     [
       "Environment", "Locks", "Digests", "Operations", "HistoryFormats", "Harness", "Running",
       "Workloads", "Sessions", "Mirroring", "Broker", "BrokerAdapter", "BrokerControl", deque, heap,
+      "AMQP", "CTraps",
     ]),
 
   // Analysis
