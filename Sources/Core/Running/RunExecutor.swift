@@ -19,6 +19,7 @@ package struct RunExecutor: Sendable {
   let clock: any RunClock
   let makePool: MakePool
   let machine: MachineWatch
+  let polling: PollIntervals
   let watch: @Sendable (RunSignal) -> Void
 
   /// Makes the pool of the run's clients; every event of the history has to go to `sink`.
@@ -34,6 +35,7 @@ package struct RunExecutor: Sendable {
   package init(
     plan: TestPlan, system: any System, clock: any RunClock, makePool: @escaping MakePool,
     machine: @escaping MachineWatch = { HarnessWatch() },
+    polling: PollIntervals = PollIntervals(),
     watch: @escaping @Sendable (RunSignal) -> Void
   ) {
     self.plan = plan
@@ -41,6 +43,7 @@ package struct RunExecutor: Sendable {
     self.clock = clock
     self.makePool = makePool
     self.machine = machine
+    self.polling = polling
     self.watch = watch
   }
 

@@ -181,7 +181,7 @@ struct RunPhases: Sendable {
     let deadline = Deadline(
       after: plan.deadlines.confirm + .seconds(1), from: clock.now())
     while try await pool.snapshot().unansweredPublishes > 0, !deadline.hasPassed(at: clock.now()) {
-      try await clock.sleep(for: .milliseconds(20))
+      try await clock.sleep(for: executor.polling.answers)
     }
   }
 
@@ -316,7 +316,7 @@ struct RunPhases: Sendable {
       system: inspected, queues: plan.queueDescriptions, states: states, lost: lost)
     while true {
       for event in await monitor.poll() { pool.observe(event) }
-      try await clock.sleep(for: RunExecutor.monitorInterval)
+      try await clock.sleep(for: executor.polling.monitor)
     }
   }
 
