@@ -74,14 +74,15 @@ extension SimulatedCluster {
     for (invariant, words) in invariants.takeBroken() { violate(words, against: invariant) }
   }
 
-  /// Looks at all nodes, and again a second later.
+  /// Looks at all nodes, and again a second later; four seconds in a sparse run without mirrors.
   func lookAtAll() {
     compareLogs()
     for node in ids { readLogs(of: host(node)) }
     checkHomes()
     tellBroken()
     compareMirrors()
-    executor.schedule(at: executor.now + .seconds(1)) { [self] in lookAtAll() }
+    let interval = Duration.seconds(settings.isSparse && mirrors == nil ? 4 : 1)
+    executor.schedule(at: executor.now + interval) { [self] in lookAtAll() }
   }
 
   private func compareLogs() {
@@ -127,8 +128,9 @@ extension SimulatedCluster {
       for node in ids {
         let host = host(node)
         if host.disk.logs.member ?? member == member { readLogs(of: host) }
-        if host.disk.logs.member == member {
-          return host.disk.logs.holds(index, term: term, of: group)
+        // A disk that was rolled back has the same member as the lost one.
+        if host.disk.logs.member == member, host.disk.logs.holds(index, term: term, of: group) {
+          return true
         }
       }
       return lostDisks.contains { $0.member == member && $0.holds(index, term: term, of: group) }

@@ -35,15 +35,17 @@ extension SimulatedCluster {
     configuration.netTick = settings.netTick
     configuration.segmentSize = settings.segmentSize
     configuration.logs = settings.logs
+    configuration.memoryLimit = settings.memoryLimit
     configuration.planted = settings.planted
     configuration.recordsSteps = settings.checksSteps
     configuration.partitionHandling = settings.partitionHandling
     addLogLine("\(host.name) is listening on a simulated port", level: .info, of: host.id)
+    setClock(of: host)
     var actions: [NodeAction] = []
     host.process = SimulatedProcess(
       BrokerNode(
         configuration, recovered: recovered, generator: SeededGenerator(seed: generator.next()),
-        at: executor.now, into: &actions))
+        at: host.clock.local(executor.now), into: &actions))
     if let mirrors {
       mirrors.failures.record(.booted, on: host.id, at: executor.now)
       host.process?.ask { $0.recordMirrorNotices() }
@@ -53,6 +55,16 @@ extension SimulatedCluster {
     beat(host, life: host.lives)
     lookAtMembers(of: host)
     inspectMirrors(of: host, after: nil)
+  }
+
+  /// A node keeps its drift through restarts.
+  private func setClock(of host: SimulatedNode) {
+    let faults = settings.environment
+    var draws = SeededGenerator(seed: settings.seed, stream: 0x636C_6F00 + UInt64(host.id.rawValue))
+    host.clock.drift = draws.draw(in: (-faults.clockDrift)...faults.clockDrift)
+    guard faults.resetsClocks else { return }
+    host.clock.origin = executor.now
+    if host.lives > 1 { reach.record(.clockReset) }
   }
 
   /// Ends a process at once; its system ends its connections behind what it had sent.
@@ -72,6 +84,7 @@ extension SimulatedCluster {
     host.disk.losePower(&generator)
     mirrors?.failures.record(.lostPower, on: node, at: executor.now)
     if node == settings.diskLoser { replaceDisk(of: host) }
+    rollback?.restore(host, in: self)
   }
 
   /// Kills the host, and drops its unsynced writes: all of them, or a part chosen by `tearSeed`.

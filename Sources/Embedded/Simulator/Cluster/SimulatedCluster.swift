@@ -39,7 +39,11 @@ final class SimulatedCluster {
   var reach = Situations()
   /// Nil without mirrored queues.
   let mirrors: MirrorWatch?
-  var phase = Phase.setup
+  let disorder: PeerDisorder?
+  let rollback: DiskRollback?
+  var phase = Phase.setup {
+    didSet { if phase == .load, oldValue != .load { beginLoad() } }
+  }
   /// The targets of `kill-forever`.
   var permanentTargets: [NodeID] = []
   /// Whether faults may happen now.
@@ -68,6 +72,15 @@ final class SimulatedCluster {
     resets = Array(repeating: 0, count: settings.nodes + 1)
     generator = SeededGenerator(seed: settings.seed, stream: Self.stream)
     mirrors = settings.mirroredQueues.isEmpty ? nil : MirrorWatch(settings, nodes: ids)
+    let faults = settings.environment
+    disorder = faults.disturbsPeerMessages ? PeerDisorder(faults, seed: settings.seed) : nil
+    rollback = faults.diskRollback.map { DiskRollback(of: $0) }
+  }
+
+  private func beginLoad() {
+    rollback?.takeBackup(in: self)
+    guard let interval = settings.environment.backgroundInterval else { return }
+    BackgroundClient(of: self, interval: interval).run()
   }
 
   func host(_ node: NodeID) -> SimulatedNode { hosts[Int(node.rawValue)] }
@@ -86,7 +99,10 @@ final class SimulatedCluster {
   /// then on, if they can go on at all, says nothing.
   func violate(_ words: String, against invariant: Invariant? = nil) {
     record(Violation(invariant: invariant, at: executor.now, words: words))
-    guard invariant != nil else { return }
+    if invariant != nil { halt() }
+  }
+
+  private func halt() {
     isHalted = true
     executor.stop()
   }
@@ -112,10 +128,19 @@ final class SimulatedCluster {
   func feed(_ input: NodeInput, to host: SimulatedNode) {
     guard !isHalted, let process = host.process else { return }
     let now = executor.now
-    trace.note(input, of: host.id, at: now)
+    if settings.computesDigest { trace.note(input, of: host.id, at: now) }
+    host.queueReports = nil
     var actions: [NodeAction] = []
     swap(&actions, &spareActions)
-    process.node.receive(input, at: now, into: &actions)
+    let reading = host.clock.local(now)
+    if !settings.catchesTraps {
+      process.node.receive(input, at: reading, into: &actions)
+    } else if !process.survives(input, at: reading, into: &actions) {
+      violate("\(host.id) trapped: a precondition, an overflow or an index check failed")
+      host.process = nil
+      host.end()
+      return halt()
+    }
     perform(actions, of: host)
     actions.removeAll(keepingCapacity: true)
     swap(&actions, &spareActions)
@@ -133,7 +158,12 @@ final class SimulatedCluster {
       case .resumeClient(let link): resumeReading(link, of: host)
       case .closeClient(let link): close(link, of: host)
       case .sendToPeer(let name, let message):
-        if let peer = node(named: name) { send(message, from: host, to: peer) }
+        guard let peer = node(named: name) else { continue }
+        if let disorder {
+          disorder.send(message, from: host, to: peer, in: self)
+        } else {
+          send(message, from: host, to: peer)
+        }
       case .closePeer(let name):
         if let peer = node(named: name) { drop(peer, of: host) }
       case .disk(let action): perform(action, of: host)
@@ -151,7 +181,8 @@ final class SimulatedCluster {
 
   /// Sees to it that the node is told when its next tick is due.
   func wake(_ host: SimulatedNode) {
-    guard let instant = host.process?.node.nextTick else { return }
+    guard let due = host.process?.node.nextTick else { return }
+    let instant = host.clock.time(of: due)
     if let tick = host.tick, tick.at <= instant { return }
     if let tick = host.tick { executor.cancel(tick.timer) }
     let life = host.lives

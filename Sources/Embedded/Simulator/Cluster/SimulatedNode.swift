@@ -21,6 +21,9 @@ final class SimulatedNode {
   /// How often a process was started.
   private(set) var lives = 0
   private(set) var isSuspended = false
+  var clock = NodeClock()
+  /// Its last answer about queues, until its next step; kept only in sparse runs.
+  var queueReports: (names: [String]?, reports: [QueueReport])?
   var disk = SimulatedDisk()
   var diskHealth = DiskHealth()
   /// Whether a write of the latest process has failed with ENOSPC since its last sync.
@@ -61,6 +64,7 @@ final class SimulatedNode {
     if let process { pastTransitions.merge(process.ask { $0.transitionCounts }) }
     isUp = false
     process = nil
+    queueReports = nil
     seenChanges = -1
     isSuspended = false
     arrivals = []

@@ -7,8 +7,6 @@ import Workloads
 
 /// What a simulated cluster is like.
 package struct SimulationSettings: Sendable {
-  private static let stream: UInt64 = 0x7369_7A65
-
   /// From where all chance comes.
   package var seed: UInt64
   /// How many nodes it has.
@@ -41,9 +39,21 @@ package struct SimulationSettings: Sendable {
   /// How the history numbers the messages of bound queues; nil without fan-out.
   let fanOut: FanOutCopies?
 
-  /// The cluster of a plan. If the plan's faults were drawn, so are the sizes of all that nodes
-  /// write and say, and how far apart they are.
+  let environment: EnvironmentFaults
+  /// In bytes.
+  var memoryLimit = Int.max
+  /// Whether polls and periodic checks are rarer, to save CPU time.
+  package let isSparse: Bool
+  /// Whether a trap in a node's step is a violation instead of the end of the program.
+  var catchesTraps: Bool { checksSteps || !planted.isEmpty }
+  /// Whether the outcome has a digest.
+  package var computesDigest = true
+
+  /// The cluster of a plan, with the plan's simulator settings.
   package init(_ plan: TestPlan) {
+    let options = plan.resolvedSimulator
+    environment = EnvironmentFaults(plan)
+    isSparse = options[.sparse] == 1
     seed = plan.seed
     checksSteps = plan.simulator?[.strict] == 1
     nodes = plan.cluster.nodes
@@ -58,31 +68,25 @@ package struct SimulationSettings: Sendable {
       partitionHandling =
         NodeConfiguration.PartitionHandling(plan.cluster.partitionHandling) ?? .ignore
     }
-    if plan.schedule.name == FaultSchedule.drawnName { vary() }
-    // Churned classic queues have their only copy on any node.
-    if plan.queueDescriptions.contains(where: { $0.isChurnTemplate && $0.kind == .plain }) {
-      diskLoser = nil
-    }
+    apply(options)
   }
 
-  /// Small sizes bring about in seconds what takes days otherwise: snapshots in the midst of
-  /// everything, members that are too far behind, entries that arrive one by one.
-  private mutating func vary() {
-    var draws = SeededGenerator(seed: seed, stream: Self.stream)
-    func power(_ range: ClosedRange<Int64>) -> Int { 1 << Int(draws.draw(in: range)) }
-    segmentSize = power(14...18)
-    logs.entriesBeforeSnapshot = power(5...11)
-    logs.bytesBeforeSnapshot = power(12...18)
-    logs.entriesBehindSnapshot = power(0...10)
-    logs.entriesOfMessage = power(0...9)
-    logs.bytesOfSnapshotPart = power(14...18)
-    // Mostly one room, sometimes one country.
-    latency = .milliseconds([1, 1, 1, 1, 5, 20, 80][draws.index(of: 7)])
-    // A term that ends before its first entry is anywhere else needs a fault at that very moment.
-    mutesElected = draws.draw(below: 4) == 0
-    // One node only, so that a majority keeps what it has; plain queues live on the first.
-    // A mirrored queue can have its only replica on any node.
-    guard mirroredQueues.isEmpty else { return }
-    if nodes >= 3, draws.draw(below: 2) == 0 { diskLoser = NodeID(UInt32(nodes)) }
+  private mutating func apply(_ options: SimulatorOptions) {
+    latency = .milliseconds(options[.latency])
+    segmentSize = options[.segmentBytes]
+    // Peers notice a rollback only once the journal has moved on to other files.
+    if environment.diskRollback != nil {
+      segmentSize = SimulatorSetting.segmentBytes.allowed.lowerBound
+    }
+    logs.entriesBeforeSnapshot = options[.snapshotEntries]
+    logs.bytesBeforeSnapshot = options[.snapshotBytes]
+    logs.entriesBehindSnapshot = options[.retainedEntries]
+    logs.entriesOfMessage = options[.appendEntries]
+    logs.bytesOfSnapshotPart = options[.snapshotChunkBytes]
+    logs.entriesBeforeCatalogueSnapshot = options[.catalogueSnapshotEntries]
+    if options[.proposalLimit] > 0 { logs.uncommittedEntries = options[.proposalLimit] }
+    if options[.memoryLimit] > 0 { memoryLimit = options[.memoryLimit] }
+    mutesElected = options[.muteLeaders] == 1
+    diskLoser = environment.diskLoser
   }
 }

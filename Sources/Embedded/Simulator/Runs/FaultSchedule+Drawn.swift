@@ -3,8 +3,6 @@ package import Harness
 package import Operations
 
 extension FaultSchedule {
-  /// The name of schedules that are drawn.
-  package static let drawnName = "drawn"
   private static let stream: UInt64 = 0x6472_6177
   /// How long each trouble of a storm lasts at most, and how long it is quiet between two.
   private static let longestOfStorm = Duration.seconds(2)
@@ -38,7 +36,7 @@ extension FaultSchedule {
         at = until + draws.time(from: .milliseconds(10), to: Self.longestOfStorm)
       }
     }
-    return FaultSchedule(name: drawnName, steps: steps(of: troubles))
+    return FaultSchedule(name: TestPlan.drawnScheduleName, steps: steps(of: troubles))
   }
 
   /// The steps in the order of their times, so that each ends an earlier one.

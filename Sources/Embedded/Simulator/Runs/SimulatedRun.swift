@@ -33,11 +33,14 @@ package struct SimulatedRun {
     package var violations: [Violation]
     /// Explains the losses of mirrored queues.
     package var attribution: LossAttribution
+    var logged: [LoggedLine]
     /// The lines that nodes logged, for people.
-    package var log: [String]
-    /// The SHA-256 of the history and of every step of every node, in hexadecimal digits.
+    package var log: [String] { logged.map(\.description) }
+    package var nodeLog: [NodeLogLine] { logged.map { NodeLogLine($0) } }
+    /// The SHA-256 of the history and of every step of every node, in hexadecimal digits; empty
+    /// unless the settings ask for it.
     package var digest: String
-    /// How many steps the nodes took.
+    /// How many steps the digest covers.
     package var steps: Int
     /// How much virtual time passed.
     package var duration: Duration
@@ -50,6 +53,18 @@ package struct SimulatedRun {
       all.merge(reach)
       return all
     }
+  }
+
+  private var polling: PollIntervals {
+    var intervals = PollIntervals()
+    guard settings.isSparse else { return intervals }
+    intervals.answers = .milliseconds(250)
+    // Triggers and the checkers of mirrored queues depend on what the monitor sees.
+    let hasTrigger = plan.schedule.steps.contains { step in
+      if case .on = step.trigger { step.trigger.milestone == nil } else { false }
+    }
+    if !hasTrigger, settings.mirroredQueues.isEmpty { intervals.monitor = .seconds(2) }
+    return intervals
   }
 
   /// Runs it, on the thread that calls.
@@ -69,6 +84,7 @@ package struct SimulatedRun {
             return system.session(to: node, settings: settings, report: report)
           }, sink: sink)
       },
+      polling: polling,
       watch: { signal in
         if case .event(let event) = signal, case .phase(let phase) = event.event {
           system.cluster.phase = phase
@@ -100,10 +116,13 @@ package struct SimulatedRun {
     let cluster = system.cluster
     defer { cluster.dismantle() }
     let attribution = cluster.concludeMirrors(with: history)
-    let digest = SHA256Digest.of(try history.encoded() + cluster.trace.digest.bytes)
+    var digest = ""
+    if settings.computesDigest {
+      digest = SHA256Digest.of(try history.encoded() + cluster.trace.digest.bytes).description
+    }
     return Outcome(
       history: history, ending: ending, violations: cluster.violations, attribution: attribution,
-      log: cluster.log.map(\.description), digest: digest.description,
+      logged: cluster.log, digest: digest,
       steps: cluster.trace.steps, duration: executor.now - .zero, reach: cluster.situations)
   }
 }

@@ -45,8 +45,17 @@ extension SimulatedSystem: QueueInspection {
   private func reports(
     _ names: [String]?, of node: NodeID
   ) async throws(SystemFailure) -> [QueueReport] {
+    // The monitor asks each node once for every node.
+    let wasServing = cluster.host(node).serves
+    if wasServing, let last = cluster.host(node).queueReports, last.names == names {
+      return last.reports
+    }
+    let asked = executor.now
     guard case .queues(let reports) = try await ask(.queues(names), of: node) else {
       throw SystemFailure(.failed, "\(node) does not say what its queues are at")
+    }
+    if settings.isSparse, executor.now == asked {
+      cluster.host(node).queueReports = (names: names, reports: reports)
     }
     return reports
   }

@@ -59,7 +59,7 @@ package final class SimulatedSystem: System {
         whole += view?.running.count == nodes.count ? 1 : 0
       }
       if whole == nodes.count { return }
-      await pause(.milliseconds(50))
+      await pause(.milliseconds(settings.isSparse ? 500 : 50))
     }
     throw SystemFailure(.timedOut, "the simulated nodes did not form a cluster")
   }
@@ -107,12 +107,14 @@ package final class SimulatedSystem: System {
     }
     let question = cluster.ask(node, request)
     let deadline = executor.now + patience
+    var interval = Duration.milliseconds(5)
     while true {
       if let answer = cluster.takeAnswer(question) { return answer }
       if executor.now >= deadline || Task.isCancelled {
         throw SystemFailure(.timedOut, "\(node) did not answer within \(patience)")
       }
-      await pause(.milliseconds(5))
+      await pause(interval)
+      if settings.isSparse { interval = min(interval * 2, .milliseconds(250)) }
     }
   }
 }

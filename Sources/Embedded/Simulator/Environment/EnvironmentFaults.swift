@@ -1,0 +1,65 @@
+import Environment
+import Harness
+import Operations
+
+/// The disturbances that a plan's `simulator` section adds to its fault steps, reduced to those
+/// that its queues promise to survive.
+struct EnvironmentFaults: Sendable {
+  /// In thousandths of the peer frames, or of the Raft messages.
+  let stalled: UInt64
+  let delayed: UInt64
+  let duplicated: UInt64
+  let resetsClocks: Bool
+  /// In thousandths.
+  let clockDrift: Int64
+  let diskLoser: NodeID?
+  let diskRollback: NodeID?
+  /// Nil without a background client.
+  let backgroundInterval: Duration?
+
+  init(_ plan: TestPlan) {
+    let options = plan.resolvedSimulator
+    stalled = UInt64(options[.stalledMessages])
+    delayed = UInt64(options[.delayedMessages])
+    duplicated = UInt64(options[.duplicatedMessages])
+    // Expiry times are stored and compared across nodes, so they need clocks that agree.
+    let expires = plan.queues.contains { queue in
+      queue.options.messageTTL > .zero || queue.options.expiry > .zero
+        || queue.dropPolicy.messageTTL != nil || queue.options.arguments["x-expires"] != nil
+    }
+    resetsClocks = !expires && options[.clockResets] == 1
+    clockDrift = expires ? 0 : Int64(options[.clockDrift])
+    let loser = Self.expendableNode(options[.diskLoser], in: plan)
+    diskLoser = loser
+    diskRollback = loser == nil ? Self.expendableNode(options[.diskRollback], in: plan) : nil
+    let interval = options[.backgroundInterval]
+    backgroundInterval = interval == 0 ? nil : .milliseconds(interval)
+  }
+
+  var disturbsPeerMessages: Bool { stalled + delayed + duplicated > 0 }
+
+  /// The node with this number, if no queue depends on its disk alone.
+  private static func expendableNode(_ number: Int, in plan: TestPlan) -> NodeID? {
+    guard number > 0, number <= plan.cluster.nodes else { return nil }
+    // Churned classic queues have their only copy on any node.
+    if plan.queueDescriptions.contains(where: { $0.isChurnTemplate && $0.kind == .plain }) {
+      return nil
+    }
+    let node = NodeID(UInt32(number))
+    // The seeds of `stoat simulate` keep their course.
+    if plan.simulator == nil { return node }
+    let destructive: [FaultKind] = [.wipe, .killForever, .replaceNode, .addMember, .removeMember]
+    if plan.cluster.nodes < 3 { return nil }
+    if plan.schedule.steps.contains(where: { destructive.contains($0.fault.kind) }) { return nil }
+    let survives = plan.queues.allSatisfy { (queue: QueuePlan) -> Bool in
+      switch queue.kind {
+      case .mirrored: return false
+      case .quorum: return queue.groupSize == 0 || queue.groupSize >= 3
+      case .plain:
+        return plan.group(of: queue.id).leader != node
+          && queue.options.arguments["x-queue-master-locator"] == nil
+      }
+    }
+    return survives ? node : nil
+  }
+}
