@@ -81,6 +81,9 @@ package struct LogPatterns: Checker {
     case .read: unread.removeAll { $0 == event.node }
     case .matched(let found):
       count(found.pattern)
+      if found.pattern == SimulatorViolation.pattern {
+        return add(Witness(from: read, to: read, text: "the simulator reports \(found.line)"))
+      }
       let log = event.node.map { "the log of \($0)" } ?? "a log"
       let written = index.header.instant(of: found, readAt: read)
       let doubt = written == nil ? " (timed when read; its timestamp is unknown)" : ""

@@ -1,4 +1,5 @@
 package import Environment
+import Harness
 package import Operations
 
 /// When what happened in a run: phases, faults and broker events, collected from its history.
@@ -31,7 +32,7 @@ package struct RunTimeline: Hashable, Sendable {
     // Whoever wants to know more of nodes than that they come and go reads the history; that a log
     // was read says nothing about it.
     case .broker(let broker) where broker.kind != .nodeState && broker.log != .read:
-      if brokerEvents.count < Self.brokerEventLimit {
+      if brokerEvents.count < Self.brokerEventLimit || SimulatorViolation(broker) != nil {
         brokerEvents.append(BrokerRecord(at: event.at, broker))
       } else {
         omittedBrokerEvents += 1

@@ -97,9 +97,17 @@ extension RunResult {
   /// The violations that decide the verdict, per queue type, in the words of the run's headline.
   fileprivate var signedViolations: [(signature: FindingSignature, detail: String)] {
     var found: [(signature: FindingSignature, detail: String)] = []
+    for record in timeline.brokerEvents {
+      guard let violation = SimulatorViolation(record.event) else { continue }
+      let signature = FindingSignature(queueType: nil, guarantee: violation.name)
+      if found.contains(where: { $0.signature == signature }) { continue }
+      found.append((signature: signature, detail: Readable.printable(violation.detail)))
+    }
+    // The simulator's violations count as violations of clean-logs, but have their own names.
+    let guarantees = Guarantee.allCases.filter { found.isEmpty || $0 != .cleanLogs }
     for type in queueTypes where type.verdict == .invalid {
       let site = crashSite(of: type.kind)
-      for guarantee in Guarantee.allCases {
+      for guarantee in guarantees {
         let isViolated = type.queues.contains {
           $0.decides(guarantee) && $0.finding(guarantee)?.judgement == .violated
         }

@@ -51,15 +51,16 @@ package final class JobRunner: Sendable {
 
   package var isStopped: Bool { state.withLock { $0.isStopped } }
 
-  /// Runs a job on real nodes. Throws `CancellationError` if `stop` is called before it is judged.
+  /// Runs a job on any system. Throws `CancellationError` if `stop` is called before it is judged.
   /// `onDirectory` gets the path of the run directory as soon as that exists.
   package func run(
     _ job: Job, onDirectory: @escaping @Sendable (String) -> Void = { _ in }
   ) async throws -> Job.Outcome {
     if isStopped { throw CancellationError() }
+    let job = try Self.adapted(job)
     let doubts = ScheduleDoubts(job.spec.plan).sentences
     for doubt in doubts { observe(.warning(doubt)) }
-    try Self.ensureDescriptors(for: job.spec.plans)
+    if job.spec.system.broker != .simulated { try Self.ensureDescriptors(for: job.spec.plans) }
     let hosts = try await job.spec.system.hosts?.reach()
     guard adopt({ $0.hosts = hosts }) else {
       await hosts?.close()
@@ -115,6 +116,7 @@ package final class JobRunner: Sendable {
     _ job: Job, on hosts: ReachedHosts?, onDirectory: @escaping @Sendable (String) -> Void
   ) async throws -> CompareResult {
     let spec = job.spec
+    if spec.system.broker == .simulated { return try await record(job, onDirectory: onDirectory) }
     try await spec.system.check(spec.plan, on: hosts)
     let factory = try await spec.system.factory(on: hosts, for: spec.plan)
     let cluster = shared?.serves(spec.system) == true ? shared : nil
@@ -137,6 +139,26 @@ package final class JobRunner: Sendable {
     return try await comparison.run(on: cluster, expecting: expectation, tell: tell)
   }
 
+  /// The job as its system runs it; throws if the simulator cannot.
+  private static func adapted(_ job: Job) throws -> Job {
+    guard job.spec.system.broker == .simulated else { return job }
+    try job.spec.system.checkSimulator(for: job.spec.plan)
+    var adapted = job
+    adapted.spec = job.spec.adaptedToSimulator
+    return adapted
+  }
+
+  private func record(
+    _ job: Job, onDirectory: @Sendable (String) -> Void
+  ) async throws -> CompareResult {
+    let directory = try SimulatedRunDirectory(job.spec, under: runsDirectory)
+    observe(.began(job.spec.plan))
+    defer { observe(.ended) }
+    onDirectory(directory.path)
+    observe(.progress(.directory(directory.path)))
+    return try await onOwnThread { try directory.run(reproduce: job.reproduce) }
+  }
+
   /// Records something that `stop` has to end; false if `stop` came first.
   private func adopt(_ record: (inout State) -> Void) -> Bool {
     state.withLock { state in
@@ -147,10 +169,9 @@ package final class JobRunner: Sendable {
 
   /// Runs a spec in the simulator, on a thread of its own. Any number may run at the same time.
   package static func simulate(_ spec: RunSpec) async throws -> SeedTrial {
-    var settings = SimulationSettings(spec.plan)
-    settings.planted = try PlantedBugs(names: spec.system.plantedBugs)
-    if let node = spec.system.diskLoser { settings.diskLoser = node }
-    return try await onOwnThread { [settings] in try SeedTrial(spec.plan, settings: settings) }
+    let adapted = spec.adaptedToSimulator
+    let settings = try adapted.simulationSettings()
+    return try await onOwnThread { try SeedTrial(adapted.plan, settings: settings) }
   }
 
   /// Raises the limit of open files for these plans. The relay needs two for each connection of a

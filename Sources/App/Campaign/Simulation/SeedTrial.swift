@@ -80,7 +80,7 @@ package struct SeedTrial: Sendable {
 
 extension Duration {
   /// How much time of a processor the calling thread has had.
-  fileprivate static var ofThread: Duration {
+  static var ofThread: Duration {
     var time = timespec()
     clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
     return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)

@@ -42,6 +42,7 @@ extension SystemSpec {
 
   /// Throws if the broker cannot carry out the plan or one of its faults. It contacts no host.
   package func checkSupport(of plan: TestPlan) throws {
+    if broker == .simulated { return try checkSimulator(for: plan) }
     try checkOptions(for: plan)
     if plan.schedule.disordersPackets, hosts == nil { throw Self.needsNetem }
     for step in plan.schedule.steps {
@@ -68,6 +69,7 @@ extension SystemSpec {
   /// Throws if the broker is not installed, or lacks the plan's queue types. It contacts no host,
   /// so the run checks a RabbitMQ on remote hosts.
   package func checkInstallation(for plan: TestPlan) async throws {
+    if broker == .simulated { return }
     var local = self
     if hosts != nil {
       local.cuts = .relay
@@ -88,6 +90,25 @@ extension SystemSpec {
       try await DiskMounts.checkUsable(
         on: host.host, program: host.nodeExecutable, directory: host.directory)
     }
+  }
+
+  /// Throws if the plan or an option does not apply to a simulated cluster.
+  func checkSimulator(for plan: TestPlan) throws {
+    let options = [
+      ("--hosts", hosts != nil), ("--rabbitmq", version != nil), ("--rabbitmq-home", home != nil),
+      ("--upgrade-to", upgradeTo != nil), ("--khepri", usesKhepri), ("--cuts", cuts != .relay),
+      ("--client", client != .stoat),
+    ]
+    if let given = options.first(where: { $0.1 }) {
+      throw CommandFailure(
+        ExitStatus.usage, "\(given.0) does not apply to --system simulated: remove it")
+    }
+    if let step = plan.schedule.steps.first(where: { $0.fault.kind == .upgrade }) {
+      throw CommandFailure(
+        ExitStatus.usage, "step \(step.id) upgrades nodes, which the simulated broker cannot do")
+    }
+    try checkConfiguration(of: plan)
+    try checkEmbeddedFaults(of: plan)
   }
 
   /// Throws if the plan has a fault that does not apply to the embedded broker, real or simulated.

@@ -21,7 +21,8 @@ extension SystemSpec {
     case .embedded: return try embedded(options(on: hosts, for: plan), on: hosts, for: plan)
     case .attached: return try attached(on: hosts)
     case .simulated:
-      throw CommandFailure(ExitStatus.usage, "a simulated cluster runs only in stoat simulate")
+      throw CommandFailure(
+        ExitStatus.usage, "this command needs real nodes: use --system rabbitmq or embedded")
     }
   }
 

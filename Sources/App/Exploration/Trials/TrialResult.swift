@@ -42,7 +42,7 @@ package struct TrialResult: Sendable {
     let found = RunFindings(CompareResult(run: run), isExpectationExplicit: false)
     let name = run.identity.systemName.lowercased()
     if name.contains("simulat") {
-      adopt(simulated: found.findings)
+      adopt(simulated: SimulatedTrial.expectingMirroredLosses(found.findings, of: run))
     } else {
       // The embedded broker's classic queues get no exemption.
       let lossy: [QueueKind?] = name.contains("embedded") ? [.mirrored] : [.mirrored, .plain]

@@ -1,0 +1,71 @@
+package import Harness
+package import Judging
+import Operations
+import Report
+import Simulator
+
+/// One plan run in virtual time and reduced to what a search needs. It writes no file.
+package struct SimulatedTrial: Sendable {
+  /// What mirrored queues violate by design once a fault loses messages or splits them.
+  private static let mirroredLosses: [Guarantee] = [
+    .atLeastOnce, .deadLetters, .exactlyOnceEffect, .queueLifecycle, .singleActive,
+    .linearizableFIFO, .linearizableBag,
+  ]
+
+  /// Invalid exactly if a finding is not expected.
+  package let verdict: Verdict
+  /// The same signatures as for the run's directory. The losses of mirrored queues are expected;
+  /// one without a known cause is a further finding.
+  package let findings: [RunFinding]
+  /// Why the run could not decide something that was required; nil if it could.
+  package let inconclusive: String?
+  package let situations: Situations
+  /// The CPU time of the run and the checkers.
+  package let processorTime: Duration
+  /// The virtual time.
+  package let duration: Duration
+
+  package init(_ plan: TestPlan, plantedBugs: [String] = []) throws {
+    var system = SystemSpec(.simulated)
+    system.plantedBugs = plantedBugs
+    try self.init(RunSpec(plan: plan, system: system))
+  }
+
+  /// Runs on the calling thread; any number of threads may do so at once. Throws if a planted bug
+  /// is unknown or the plan's queues and clients cannot be set up.
+  package init(_ spec: RunSpec) throws {
+    let start = Duration.ofThread
+    let plan = spec.plan
+    let run = try JudgedSimulation(spec.adaptedToSimulator)
+    let identity = RunIdentity(
+      name: plan.name, seed: plan.seed, systemName: "simulated", systemVersion: "1", directory: "",
+      planDigest: "", startedAtUnixNanoseconds: 0, duration: run.outcome.duration)
+    let result = RunResult(
+      identity: identity, cluster: plan.cluster, judgement: run.judged.run, reproduce: "")
+    let reduced = RunFindings(CompareResult(run: result), isExpectationExplicit: false)
+    let found = Self.expectingMirroredLosses(reduced.findings, of: result)
+    findings = found
+    if found.contains(where: { !$0.isExpected }) {
+      verdict = .invalid
+    } else {
+      verdict = reduced.inconclusive == nil ? .valid : .unknown
+    }
+    inconclusive = reduced.inconclusive
+    situations = run.outcome.situations
+    duration = run.outcome.duration
+    processorTime = Duration.ofThread - start
+  }
+
+  /// The findings of a simulated run, with the losses of mirrored queues marked as expected.
+  package static func expectingMirroredLosses(
+    _ findings: [RunFinding], of run: RunResult
+  ) -> [RunFinding] {
+    if run.schedule.steps.isEmpty { return findings }
+    var marked = findings
+    for (index, finding) in findings.enumerated() where finding.signature.queueType == .mirrored {
+      let name = finding.signature.guarantee
+      marked[index].isExpected = mirroredLosses.contains { $0.rawValue == name }
+    }
+    return marked
+  }
+}
