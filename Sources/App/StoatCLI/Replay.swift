@@ -76,7 +76,8 @@ struct Replay: AsyncParsableCommand {
       let name = run.setting(EnvironmentSetting.client)?.fields(separatedBy: " ").first
       chosen.client = stored?.client ?? name.flatMap { ClientKind(rawValue: $0) } ?? chosen.client
     }
-    if chosen.broker == .embedded, chosen.plantedBugs.isEmpty {
+    if chosen.broker == .simulated { chosen.diskLoser = stored?.diskLoser }
+    if chosen.broker == .embedded || chosen.broker == .simulated, chosen.plantedBugs.isEmpty {
       chosen.plantedBugs = stored?.plantedBugs ?? run.plantedBugs
       if !chosen.plantedBugs.isEmpty {
         let names = chosen.plantedBugs.joined(separator: ", ")

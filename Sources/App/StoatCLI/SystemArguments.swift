@@ -9,10 +9,13 @@ import Systems
 /// The options that choose and configure the system under test.
 struct SystemArguments: ParsableArguments {
   /// The systems that can be started.
-  static let systems = ["rabbitmq", "embedded"]
+  static let systems = ["rabbitmq", "embedded", "simulated"]
 
   @Option(
-    help: "The system under test: rabbitmq, or embedded (Stoat's own broker).",
+    help: """
+      The system under test: rabbitmq, embedded (Stoat's own broker), or simulated (that broker in \
+      virtual time).
+      """,
     completion: .list(Self.systems))
   var system = "rabbitmq"
 

@@ -8,13 +8,17 @@ struct SeedRunner: Sendable {
   let keepsPartitionHandling: Bool
   let jobs: Int?
 
+  func spec(of seed: UInt64) -> RunSpec {
+    let plan = options.simulatedPlan(
+      seed: seed, drawsFaults: drawsFaults, keepsPartitionHandling: keepsPartitionHandling)
+    return RunSpec(plan: plan, system: system)
+  }
+
   func run(_ seeds: [UInt64], take: (UInt64, Result<SeedTrial, any Error>) -> Void) async {
     await ParallelWork(seeds, jobs: jobs).forEach {
       seed -> (UInt64, Result<SeedTrial, any Error>) in
-      let plan = options.simulatedPlan(
-        seed: seed, drawsFaults: drawsFaults, keepsPartitionHandling: keepsPartitionHandling)
       do {
-        return (seed, .success(try await JobRunner.simulate(RunSpec(plan: plan, system: system))))
+        return (seed, .success(try await JobRunner.simulate(spec(of: seed))))
       } catch {
         return (seed, .failure(error))
       }

@@ -4,6 +4,7 @@ import BrokerServer
 import Campaign
 import Environment
 import Harness
+import Judging
 import Operations
 import Report
 import Scenarios
@@ -73,6 +74,10 @@ struct Simulate: AsyncParsableCommand {
   @Option(help: "With --compare, also write the result to this .html file. (default: none)")
   var output: String?
 
+  @Option(
+    help: "Where to store the runs of the first \(SimulationConsole.mostKeptSeeds) failing seeds.")
+  var runsDirectory = "runs"
+
   private static let bugNames = PlantedBugs.allNames.joined(separator: ", ")
   private static let mostSeeds = 10_000_000
   /// The seeds that --until-found tries for a mirroring bug unless --seeds is given.
@@ -92,11 +97,25 @@ struct Simulate: AsyncParsableCommand {
     var console = SimulationConsole(
       seeds: chosenSeeds.count, printsDigests: digest, compares: compare)
     await runner.run(chosenSeeds) { seed, result in console.add(result, of: seed) }
+    for seed in console.keptSeeds { await store(runner.spec(of: seed)) }
     if let report = console.finish(), let output {
       try SmallFile.replace(output, with: Array(report.html.utf8))
       Terminal.say("report: \(output)")
     }
     if console.failed > 0 { throw ExitCode(1) }
+  }
+
+  /// Runs a failing seed again, into a run directory. Its failure stands even if this fails.
+  private func store(_ spec: RunSpec) async {
+    let seed = spec.plan.seed
+    let job = Job(spec, reproduce: "stoat simulate \(SimulationConsole.reproduction(of: seed))")
+    do {
+      let outcome = try await JobRunner(runsDirectory: runsDirectory).run(job)
+      let directory = outcome.result.run.identity.directory
+      Terminal.say("run of seed \(seed): \(Terminal.printable(directory))")
+    } catch {
+      Terminal.complain("warning: seed \(seed) was not stored: \(CommandFailure(error).message)")
+    }
   }
 
   private func checkOptions() throws {

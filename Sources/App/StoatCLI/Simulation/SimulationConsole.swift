@@ -5,10 +5,14 @@ import Report
 
 /// Prints each failing seed as it finishes, and the totals at the end.
 struct SimulationConsole {
+  static let mostKeptSeeds = 10
+
   private let seeds: Int
   private let printsDigests: Bool
   private let compares: Bool
   private(set) var failed = 0
+  /// The first failing seeds, which get a run directory.
+  private(set) var keptSeeds: [UInt64] = []
   private var inconclusive = 0
   private var virtualTime = Duration.zero
   private var processorTime = Duration.zero
@@ -64,6 +68,7 @@ struct SimulationConsole {
 
   private mutating func fail(_ seed: UInt64, _ complaints: [String], story: [String]) {
     failed += 1
+    if keptSeeds.count < Self.mostKeptSeeds { keptSeeds.append(seed) }
     let others = complaints.count == 1 ? "" : " (and \(complaints.count - 1) more)"
     Terminal.say("seed \(seed): \(Terminal.printable(complaints[0]))\(others)")
     Terminal.say("  stoat simulate \(Self.reproduction(of: seed))")
@@ -73,7 +78,7 @@ struct SimulationConsole {
   }
 
   /// The options that run one seed alone.
-  private static func reproduction(of seed: UInt64) -> String {
+  static func reproduction(of seed: UInt64) -> String {
     let same = Reproduction(
       arguments: ProgramArguments.ofCommand, isPlan: true,
       without: ["--seed", "--seeds", "--jobs", "--output"])
