@@ -70,6 +70,7 @@ soak: test-build
 	scripts/soak/install
 	scripts/soak/broker
 	scripts/soak/simulator
+	scripts/soak/explore
 	scripts/soak/shrink
 	scripts/soak/nightly
 	scripts/soak/slurm
