@@ -1,5 +1,6 @@
 import Campaign
 import CanonicalJSON
+import Environment
 import Glibc
 import Hosts
 import Scenarios

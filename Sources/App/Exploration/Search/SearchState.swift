@@ -125,8 +125,8 @@ struct SearchState: Sendable {
     findings.append(
       ExploredFinding(
         first: found, draft: trial.draft, seed: seed,
- sharesRun: trial.result.findings.count > 1 || !trial.result.documented.isEmpty,
- firstRun: tally.runs, firstSeen: time))
+        sharesRun: trial.result.findings.count > 1 || !trial.result.documented.isEmpty,
+        firstRun: tally.runs, firstSeen: time))
     plannedReruns.append(0)
     corpus.remember(Corpus.Regression(signature: found.signature, draft: trial.draft, seed: seed))
   }

@@ -14,7 +14,7 @@ package struct SearchTally: Sendable {
   /// The number of runs, by queue type and guarantee.
   private(set) var documented: [String: Int] = [:]
   /// The number of runs that reached each situation.
-  private(set) var situations: [Situation: Int] = [:]
+  private(set) var situations: [SituationName: Int] = [:]
   /// For reasons that differ only in their numbers: the first one, and the number of runs.
   private var reasonCounts: [String: (example: String, runs: Int)] = [:]
 

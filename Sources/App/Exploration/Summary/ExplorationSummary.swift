@@ -1,5 +1,6 @@
 import Campaign
 import CanonicalJSON
+import Generation
 import Harness
 package import Judging
 import Operations
@@ -50,7 +51,7 @@ package struct ExplorationSummary: Sendable {
       }
     var reached = Situations()
     for situation in tally.situations.keys.sorted() { reached.record(situation) }
-    return SituationCatalogue.unreached(by: reached, on: target)
+    return SituationCatalogue.unreached(by: reached, on: target, kinds: settings.target.kinds)
   }
 
   /// The contents of explore.json.

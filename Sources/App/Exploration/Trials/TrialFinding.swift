@@ -43,11 +43,11 @@ package struct TrialFinding: Hashable, Sendable {
   }
 
   /// Makes one finding of the violations of each queue, and merges the queues with the same cause.
-  static func grouping(_ violations: [QueueViolation]) -> [TrialFinding] {
+  static func grouping(_ violations: [SignedViolation]) -> [TrialFinding] {
     var findings: [TrialFinding] = []
     var pending = violations.sorted { rank(of: $0.signature) < rank(of: $1.signature) }
     while let first = pending.first {
-      func isOfSameQueue(_ other: QueueViolation) -> Bool {
+      func isOfSameQueue(_ other: SignedViolation) -> Bool {
         other.queue == first.queue && other.signature.queueType == first.signature.queueType
       }
       let guarantees = pending.filter(isOfSameQueue).map(\.signature.guarantee)
@@ -61,7 +61,9 @@ package struct TrialFinding: Hashable, Sendable {
       if index == findings.count { findings.append(TrialFinding(signature, detail: first.detail)) }
       findings[index].add(guarantees, of: first.queue)
     }
-    return findings
+    // A violated invariant ends a simulated run, so that no queue recovers or drains.
+    guard findings.contains(where: { rank(of: $0.signature) == 0 }) else { return findings }
+    return findings.filter { !symptoms.contains($0.signature.guarantee) }
   }
 
   private mutating func add(_ guarantees: [String], of queue: String?) {

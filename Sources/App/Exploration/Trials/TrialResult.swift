@@ -3,6 +3,7 @@ package import Harness
 package import Judging
 import Operations
 import Report
+import Systems
 
 /// What one run of a draft showed.
 package struct TrialResult: Sendable {
@@ -25,9 +26,11 @@ package struct TrialResult: Sendable {
   package var processorTime = Duration.zero
 
   /// The guarantees that a lost message violates.
-  private static let losses = [
-    Guarantee.atLeastOnce, .deadLetters, .exactlyOnceEffect, .queueLifecycle,
-  ].map { $0.rawValue }
+  private static let losses: [Guarantee] = [
+    .atLeastOnce, .deadLetters, .exactlyOnceEffect, .queueLifecycle,
+  ]
+  /// Those that a mirrored queue also violates with a leader on each side of a partition.
+  private static let splits: [Guarantee] = [.singleActive, .linearizableFIFO, .linearizableBag]
 
   init() {}
 
@@ -40,25 +43,24 @@ package struct TrialResult: Sendable {
   package init(_ result: CompareResult) {
     let run = result.run
     let found = RunFindings(CompareResult(run: run), isExpectationExplicit: false)
-    let name = run.identity.systemName.lowercased()
-    if name.contains("simulat") {
-      adopt(simulated: SimulatedTrial.expectingMirroredLosses(found.findings, of: run))
-    } else {
-      // The embedded broker's classic queues get no exemption.
-      let lossy: [QueueKind?] = name.contains("embedded") ? [.mirrored] : [.mirrored, .plain]
-      let isFaulted = !run.timeline.faults.isEmpty
-      var violations: [QueueViolation] = []
-      for violation in QueueViolation.all(in: run) {
-        let signature = violation.signature
-        if isFaulted, lossy.contains(signature.queueType), Self.losses.contains(signature.guarantee)
-        {
-          if !documented.contains(signature) { documented.append(signature) }
-        } else {
-          violations.append(violation)
-        }
+    let name = run.identity.systemName
+    // The simulator's invariants belong to no single queue.
+    let violations: [SignedViolation] =
+      name == "simulated"
+      ? found.findings.map { SignedViolation($0.signature, queue: nil, detail: $0.detail) }
+      : SignedViolation.all(in: run)
+    let isOwnBroker = name == "simulated" || name == BrokerGreeting.embeddedProduct
+    let isFaulted = !run.timeline.faults.isEmpty
+    var undocumented: [SignedViolation] = []
+    for violation in violations {
+      let signature = violation.signature
+      if !isFaulted || !Self.isDocumented(signature, exemptsClassic: !isOwnBroker) {
+        undocumented.append(violation)
+      } else if !documented.contains(signature) {
+        documented.append(signature)
       }
-      findings = TrialFinding.grouping(violations)
     }
+    findings = TrialFinding.grouping(undocumented)
     if findings.isEmpty { inconclusive = found.inconclusive }
     directory = run.identity.directory
     system = run.identity.system
@@ -66,19 +68,20 @@ package struct TrialResult: Sendable {
   }
 
   init(_ trial: SimulatedTrial) {
-    adopt(simulated: trial.findings)
+    documented = trial.findings.filter(\.isExpected).map(\.signature)
+    let violations = trial.findings.filter { !$0.isExpected }
+    findings = TrialFinding.grouping(
+      violations.map { SignedViolation($0.signature, queue: nil, detail: $0.detail) })
     if findings.isEmpty { inconclusive = trial.inconclusive }
     situations = trial.situations
     system = "the simulated broker"
     processorTime = trial.processorTime
   }
 
-  /// The simulator knows the cause of each mirrored loss, and marks the documented ones.
-  private mutating func adopt(simulated found: [RunFinding]) {
-    documented = found.filter(\.isExpected).map(\.signature)
-    let violations = found.filter { !$0.isExpected }
-    findings = TrialFinding.grouping(
-      violations.map { QueueViolation($0.signature, queue: nil, detail: $0.detail) })
+  private static func isDocumented(_ signature: FindingSignature, exemptsClassic: Bool) -> Bool {
+    guard let guarantee = Guarantee(rawValue: signature.guarantee) else { return false }
+    if signature.queueType == .mirrored { return (losses + splits).contains(guarantee) }
+    return signature.queueType == .plain && exemptsClassic && losses.contains(guarantee)
   }
 
   /// Every violated guarantee, including the documented losses.

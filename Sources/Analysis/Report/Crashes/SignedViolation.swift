@@ -3,7 +3,7 @@ package import Judging
 import Operations
 
 /// A guarantee that one queue violated, with the crash site of that queue.
-package struct QueueViolation: Hashable, Sendable {
+package struct SignedViolation: Hashable, Sendable {
   package var signature: FindingSignature
   /// The name of the queue; nil if only its type is known.
   package var queue: String?
@@ -16,9 +16,9 @@ package struct QueueViolation: Hashable, Sendable {
   }
 
   /// The violations that decide the verdict of a run, queue by queue.
-  package static func all(in run: RunResult) -> [QueueViolation] {
+  package static func all(in run: RunResult) -> [SignedViolation] {
     let crashes = QueueCrashes(run)
-    var violations: [QueueViolation] = []
+    var violations: [SignedViolation] = []
     for queue in run.queues {
       for guarantee in queue.deciding {
         guard let finding = queue.finding(guarantee), finding.judgement == .violated else {
@@ -29,7 +29,7 @@ package struct QueueViolation: Hashable, Sendable {
         let signature = FindingSignature(
           queueType: queue.kind, guarantee: guarantee.rawValue, crashSite: crashes.site(of: queue))
         violations.append(
-          QueueViolation(
+          SignedViolation(
             signature, queue: queue.description.name, detail: Readable.printable(violation.clause)))
       }
     }

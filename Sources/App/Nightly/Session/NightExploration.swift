@@ -1,0 +1,126 @@
+import Campaign
+import Digests
+import Environment
+package import Exploration
+import Hosts
+import Judging
+import Locks
+import Report
+import Store
+
+/// The search of a night. It becomes a cell of the night's plan, with a record for each run that it
+/// keeps, so its findings are tracked like those of the matrix.
+package final class NightExploration: Sendable {
+  private struct State: Sendable {
+    var explorer: Explorer?
+    var isCancelled = false
+  }
+
+  package let cell: Cell
+  private let settings: SearchSettings
+  private let keepsSeed: Bool
+  private let observe: @Sendable (Explorer.Event) -> Void
+  private let state = Lock(State())
+
+  /// `options` are those of the file, without credentials.
+  package init(
+    _ settings: SearchSettings, options: [Cell.Setting],
+    observe: @escaping @Sendable (Explorer.Event) -> Void
+  ) {
+    let digest = SHA256Digest.of(Array("explore \(settings.configurationID)".utf8))
+    let label = options.isEmpty ? "explore" : "explore, " + CellLabels.label(of: options)
+    cell = Cell(
+      id: CellID(digest: digest.description), label: label,
+      settings: [Cell.explorationSetting] + options)
+    self.settings = settings
+    self.observe = observe
+    keepsSeed = options.contains { $0.name == "seed" }
+  }
+
+  /// Searches, unless the night has already done so. A cancelled search records nothing; the corpus
+  /// makes the next one retest its findings.
+  func run(_ id: NightID, in store: NightStore) async throws {
+    let night = try store.night(id)
+    if night.plan.cells.contains(where: \.isExploration) { return }
+    let directories = NightDirectories(path: store.runsDirectory(of: id))
+    let named = night.records.directoryNames
+    for name in Paths.readableEntries(of: directories.path) ?? [] where !named.contains(name) {
+      for left in await directories.discard(name) { observe(.warning("not cleaned up: \(left)")) }
+    }
+    var settings = self.settings
+    if !keepsSeed { settings.seed = FNV1a.hash64(id.description.utf8) }
+    settings.runsDirectory = directories.path
+    settings.summaryDirectory = store.directory(of: id) + "/explore"
+    settings.corpusDirectory = store.path + "/corpus"
+    settings.keepsCleanRuns = true
+    let explorer = Explorer(settings, observe: observe)
+    let isCancelled = state.withLock { state -> Bool in
+      state.explorer = explorer
+      return state.isCancelled
+    }
+    if isCancelled { return }
+    let started = Int(WallClock.unixNanoseconds() / 1_000_000_000)
+    let summary = try await explorer.run()
+    if summary.ending == .interrupted {
+      for run in summary.keptRuns { _ = await directories.discard(run.directory.lastPathName) }
+      return
+    }
+    let records = try records(of: summary, started: started)
+    var plan = night.plan
+    plan.cells.append(cell)
+    plan.runs += records.map(\.run)
+    try store.save(plan)
+    for record in records { try store.save(record, of: id) }
+  }
+
+  func cancel() {
+    let explorer = state.withLock { state -> Explorer? in
+      state.isCancelled = true
+      return state.explorer
+    }
+    explorer?.cancel()
+  }
+
+  /// A search that kept no run has one failed record, which makes the night incomplete.
+  private func records(of summary: ExplorationSummary, started: Int) throws -> [RunRecord] {
+    var records: [RunRecord] = []
+    for kept in summary.keptRuns {
+      guard !records.contains(where: { $0.run.seed == kept.seed }) else {
+        LocalHost().remove(kept.directory)
+        continue
+      }
+      let text = try Paths.text(of: RunDirectory(existing: kept.directory).results)
+      let result = try ResultsFile.read(text)
+      let run = PlannedRun(cell: cell.id, seed: kept.seed, purpose: .fresh)
+      var record = RunRecord(run: run, state: .finished, started: started)
+      record.duration = result.run.identity.duration
+      record.directory = kept.directory.lastPathName
+      record.outcome = RunOutcome(exploring: result, held: kept.cleared.map(\.withoutCrashSite))
+      records.append(record)
+    }
+    guard records.isEmpty else { return records }
+    var failed = RunRecord(
+      run: PlannedRun(cell: cell.id, seed: 0, purpose: .fresh), state: .failed, started: started)
+    failed.errors = [summary.tally.commonestReason ?? summary.headline]
+    return [failed]
+  }
+}
+
+extension Cell {
+  fileprivate static let explorationSetting = Setting("explore", "true")
+
+  /// Whether its runs come from a search, so that the night cannot plan or repeat them.
+  var isExploration: Bool { settings.contains(Self.explorationSetting) }
+}
+
+extension RunOutcome {
+  /// Has the findings as `stoat explore` groups them. Only a retest of its own scenario is evidence
+  /// that a finding is gone, so the caller says what `held`.
+  init(exploring result: CompareResult, held: [FindingSignature]) {
+    self.init(result, isExpectationExplicit: false)
+    let trial = TrialResult(result)
+    findings = trial.findings.map { RunFinding($0.signature, detail: $0.detail) }
+    inconclusive = trial.inconclusive
+    self.held = held
+  }
+}

@@ -1,0 +1,152 @@
+import ArgumentParser
+import Campaign
+import CanonicalJSON
+import Exploration
+import Glibc
+import Judging
+
+/// `stoat explore`: generated scenarios within a time budget.
+struct Explore: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    abstract: "Search for failures with generated workloads and faults.",
+    discussion: """
+      Generates scenarios, runs them, and mutates those that reached new situations. Findings are \
+      grouped by signature and run again to see how often they reproduce. Only the first run of \
+      each finding is kept. Documented losses of mirrored and classic queues are counted apart.
+
+      Exit codes: 0 no finding, 1 a finding, 2 no conclusive run, 75 the corpus is in use.
+
+      Example:
+        stoat explore --rabbitmq 3.13.7 --kinds quorum --budget 1h
+        stoat explore --system simulated --plant-bug M4 --until-found
+      """)
+
+  @Option(help: "Finish within this time. (default: 1h)")
+  var budget: TimeSpan?
+
+  @Option(help: "Stop after this many runs. (default: no limit)")
+  var runs: Int?
+
+  @Flag(help: "Stop at the first finding. The corpus starts empty unless --corpus is given.")
+  var untilFound = false
+
+  @Option(help: "The seed of the search: decimal, or hexadecimal with 0x.")
+  var seed = Seed(value: 1)
+
+  @Option(
+    help: """
+      The number of runs side by side. (default: one per core in the simulator, one more than half \
+      the cores for local clusters, otherwise 1)
+      """)
+  var jobs: Int?
+
+  @Option(
+    help: "guided mutates the scenarios that reached new situations; random only generates.",
+    completion: .list(SearchStrategy.allCases.map(\.rawValue)))
+  var strategy = SearchStrategy.guided.rawValue
+
+  @Option(
+    help: """
+      The directory of the corpus, from which a later search resumes. (default: explore/corpus in \
+      the runs directory; none with --until-found or --strategy random)
+      """,
+    completion: .directory)
+  var corpus: String?
+
+  @Flag(help: "After the search, run stoat shrink on each finding. This takes additional time.")
+  var shrink = false
+
+  @Option(help: "Where to store the runs of findings, and the summary.", completion: .directory)
+  var runsDirectory = "runs"
+
+  @Flag(help: "Print explore.json instead of the summary.")
+  var json = false
+
+  @Flag(name: .shortAndLong, help: "Do not show progress.")
+  var quiet = false
+
+  @OptionGroup(title: "Search space") var space: SearchSpaceArguments
+  @OptionGroup(title: "System") var system: SystemArguments
+
+  func run() async throws {
+    let settings = try await searchSettings()
+    let console = ExplorationConsole(isQuiet: quiet)
+    let explorer = Explorer(settings) { console.show($0) }
+    let summary = try await InterruptWatch.finish {
+      try await explorer.run()
+    } onInterrupt: {
+      Terminal.complain("interrupted: stopping all clusters")
+      explorer.cancel()
+    }
+    Terminal.say(json ? summary.json.text(pretty: true) : summary.terminalText)
+    if summary.ending == .interrupted { Glibc.exit(ExitStatus.interrupted) }
+    if shrink { try await shrinkFindings(of: summary, on: settings.system) }
+    if summary.exitCode != 0 { throw ExitCode(summary.exitCode) }
+  }
+
+  /// Checks the options and the system, without starting a node.
+  func searchSettings() async throws -> SearchSettings {
+    try checkOptions()
+    let spec = try system.spec()
+    var settings = try await space.searchSettings(on: spec)
+    settings.strategy = try known("strategy", strategy)
+    settings.seed = seed.value
+    settings.jobs = try workers(on: spec)
+    settings.budget = budget?.duration ?? settings.budget
+    settings.runLimit = runs
+    settings.stopsAtFirstFinding = untilFound
+    settings.runsDirectory = runsDirectory
+    let resumes = !untilFound && settings.strategy == .guided
+    settings.corpusDirectory = corpus ?? (resumes ? runsDirectory + "/explore/corpus" : nil)
+    return settings
+  }
+
+  private func checkOptions() throws {
+    if let budget, budget.duration <= .zero {
+      throw Self.usage("--budget takes a duration above zero")
+    }
+    if let runs, runs < 1 { throw Self.usage("--runs takes at least 1, not \(runs)") }
+    if let jobs, !(1...64).contains(jobs) { throw Self.usage("--jobs takes 1 to 64, not \(jobs)") }
+    if corpus == "" || runsDirectory.isEmpty {
+      throw Self.usage("--corpus and --runs-directory take a directory, not an empty name")
+    }
+    if json, shrink {
+      throw Self.usage("--json cannot be combined with --shrink; read explore.json instead")
+    }
+  }
+
+  private func workers(on spec: SystemSpec) throws -> Int {
+    let cores = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
+    if spec.broker == .simulated { return jobs ?? min(64, cores) }
+    let isExclusive = spec.broker == .attached || spec.hosts != nil || spec.netOctet != nil
+    guard isExclusive else { return jobs ?? min(8, cores / 2 + 1) }
+    guard jobs ?? 1 == 1 else {
+      throw Self.usage(
+        "an attached cluster, remote hosts and --net-octet serve one run at a time: remove --jobs")
+    }
+    return 1
+  }
+
+  /// A finding that cannot be shrunk does not keep the others from it.
+  private func shrinkFindings(of summary: ExplorationSummary, on spec: SystemSpec) async throws {
+    for finding in summary.findings {
+      guard let run = finding.directory, let output = finding.shrunkFile else { continue }
+      var session = ShrinkSession(run: run, output: output, system: spec)
+      session.finding = finding.signature.text
+      session.jobs = jobs
+      session.runsDirectory = runsDirectory
+      session.isQuiet = quiet
+      do {
+        try await session.run()
+      } catch {
+        let failure = CommandFailure(error)
+        if failure.status == ExitStatus.interrupted { throw failure }
+        Terminal.complain("cannot shrink \(finding.signature.text): \(failure.message)")
+      }
+    }
+  }
+
+  private static func usage(_ message: String) -> CommandFailure {
+    CommandFailure(ExitStatus.usage, message)
+  }
+}

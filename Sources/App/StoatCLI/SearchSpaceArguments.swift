@@ -1,0 +1,153 @@
+import ArgumentParser
+import Broker
+import Campaign
+import Clients
+import Exploration
+import Generation
+import Harness
+import Operations
+import Scenarios
+import Workloads
+
+/// The options that fix what `stoat explore` would otherwise vary.
+struct SearchSpaceArguments: ParsableArguments {
+  @Option(
+    help: """
+      Comma-separated queue types: classic, mirrored, quorum. (default: all that the system has, \
+      or those that a planted bug affects)
+      """)
+  var kinds: String?
+
+  @Option(help: "The number of nodes, 1 to 9. (default: varied; 3 with a rabbitmq.conf)")
+  var nodes: Int?
+
+  @Option(
+    help: "The partition handling strategy. (default: the configuration's, or varied)",
+    completion: .list(PartitionHandling.allCases.map(\.rawValue)))
+  var partitionHandling: String?
+
+  @Option(help: "The net tick time. (default: the configuration's, or the generator's choice)")
+  var netTick: TimeSpan?
+
+  @Option(help: "The initial number of members of a quorum queue, or all. (default: varied)")
+  var groupSize: ReplicaOption?
+
+  @Option(
+    help: "Use only this workload. (default: all workloads)",
+    completion: .list(WorkloadCatalogue.all.map { $0.name }))
+  var workload: String?
+
+  @Option(
+    help: "How long a node may take to boot before it is killed and started again. (default: 90s)")
+  var bootDeadline: TimeSpan?
+
+  @Option(help: "Additional guarantees that must hold: NAME or TYPE:NAME. (default: none)")
+  var require: [String] = []
+
+  @Option(help: "Guarantees whose violations are no findings: NAME or TYPE:NAME. (default: none)")
+  var notRequire: [String] = []
+
+  @OptionGroup(title: "Configuration") var brokerConfiguration: ConfigurationArguments
+
+  /// Throws if the system is missing, or cannot run with these options.
+  func searchSettings(on system: SystemSpec) async throws -> SearchSettings {
+    let choice = try brokerConfiguration.choice(scenario: nil)
+    try checkFilesAreRereadable()
+    let base = try await resolve(on: system)
+    let plan = base.plan()
+    _ = try PlantedBugs(names: system.plantedBugs)
+    try system.checkSupport(of: plan)
+    if system.broker != .simulated { try await system.checkInstallation(for: plan) }
+
+    var target = GenerationTarget(
+      profile: system.broker == .simulated ? .simulator : .real, kinds: base.kinds,
+      workloads: workload == nil ? WorkloadCatalogue.all : [base.workload])
+    await Self.restrict(&target, to: system)
+    let configuresNodes = !choice.conf.isEmpty || choice.advancedConfig != nil
+    target.tunesBroker = system.broker == .rabbitmq && !configuresNodes
+    if nodes != nil || configuresNodes || system.broker == .attached {
+      target.nodes = base.cluster.nodes
+    }
+    if groupSize != nil { target.groupSize = base.groupSize }
+    target.queueArguments.removeAll { name in
+      plan.queues.contains { $0.options.arguments["x-" + name] != nil || $0.policy[name] != nil }
+    }
+    // A setting that survives two different starting values comes from the user.
+    var probe = PlanOptions()
+    probe.cluster.nodes = base.cluster.nodes
+    probe.cluster.partitionHandling = .autoheal
+    probe.cluster.netTick += .seconds(1)
+    try probe.configure(choice)
+    let handling = base.cluster.partitionHandling
+    if partitionHandling != nil || probe.cluster.partitionHandling == handling {
+      target.partitionModes = [handling]
+    }
+    if netTick != nil || probe.cluster.netTick == base.cluster.netTick {
+      target.netTick = base.cluster.netTick
+    }
+
+    var settings = SearchSettings(system: system, target: target)
+    settings.overrides.configuration = choice
+    settings.overrides.partitionHandling = partitionHandling == nil ? nil : handling
+    settings.overrides.netTick = netTick?.duration
+    settings.overrides.bootDeadline = bootDeadline?.duration
+    settings.overrides.requirements = base.requirementChanges
+    return settings
+  }
+
+  /// The options as `stoat compare` reads them for a run without faults.
+  private func resolve(on system: SystemSpec) async throws -> PlanOptions {
+    var arguments = try PlanArguments.parse([])
+    arguments.schedule = ScenarioLibrary.none.name
+    arguments.kinds = kinds ?? Self.kinds(showing: system.plantedBugs)
+    arguments.nodes = nodes
+    arguments.partitionHandling = partitionHandling
+    arguments.netTick = netTick
+    arguments.groupSize = groupSize
+    arguments.workload = workload
+    arguments.bootDeadline = bootDeadline
+    arguments.require = require
+    arguments.notRequire = notRequire
+    arguments.brokerConfiguration = brokerConfiguration
+    let available = try await system.availableKinds()
+    return try arguments.options(attachedTo: system.addresses, available: available)
+  }
+
+  /// The queue types in which these planted bugs can show; nil for all.
+  private static func kinds(showing bugs: [String]) -> String? {
+    let finders = bugs.compactMap { Complaint.Finder(ofPlanted: $0) }
+    guard !bugs.isEmpty, finders.count == bugs.count else { return nil }
+    let mirroring = finders.count(where: { $0.needsMirroredQueue })
+    if mirroring == 0 { return "classic,quorum" }
+    return mirroring == bugs.count ? "mirrored" : nil
+  }
+
+  /// Removes the faults and client options that the system does not support.
+  private static func restrict(_ target: inout GenerationTarget, to system: SystemSpec) async {
+    if system.client != .stoat { target.fixedParameters["channels-per-connection"] = 1 }
+    if system.cuts == .nft { target.faults.removeAll { $0 == .oneWayStream } }
+    if system.usesKhepri { target.usesMnesia = false }
+    if system.broker == .rabbitmq, system.upgradeTo != nil { target.faults.append(.upgrade) }
+    switch system.broker {
+    case .simulated: break
+    case .attached:
+      target.faults = [.cutClients, .resetClients, .heal]
+      target.hasMilestones = false
+      target.partitionModes = [.ignore]
+    case .rabbitmq, .embedded:
+      if system.hosts == nil, (try? await HostsAtHand.checkFUSE()) != nil { return }
+      target.faults.removeAll { $0.needsFaultFileSystem }
+      Terminal.complain("disk faults are left out: they need local nodes and FUSE")
+    }
+  }
+
+  private func checkFilesAreRereadable() throws {
+    let files = brokerConfiguration
+    let single = [files.advancedConfig, files.definitions].compactMap { $0 }
+    for path in files.rabbitmqConf + files.plugin + single
+    where path == "-" || path == "/dev/stdin" || path.contains("/fd/") {
+      throw CommandFailure(
+        ExitStatus.usage, "explore reads its configuration for each run: name a file, not \(path)")
+    }
+  }
+}
