@@ -43,6 +43,10 @@ extension ScenarioDraft {
   package init(spec: RunSpec) {
     self.init(plan: spec.plan)
     if let text = spec.summary { summary = text }
+    guard let node = spec.system.diskLoser else { return }
+    var environment = spec.plan.resolvedSimulator
+    environment[.diskLoser] = Int(node.rawValue)
+    simulator = environment
   }
 
   /// Reads a scenario file; `yaml` of a draft gives that draft. Seed 1 resolves ranges of times.

@@ -28,6 +28,10 @@ extension RunSpec {
     var settings = SimulationSettings(plan)
     settings.planted = try PlantedBugs(names: system.plantedBugs)
     if let node = system.diskLoser { settings.diskLoser = node }
+    for name in system.plantedBugs {
+      guard case .invariant(let invariant)? = Complaint.Finder(ofPlanted: name) else { continue }
+      if invariant.isStepCheck { settings.checksSteps = true }
+    }
     return settings
   }
 }
