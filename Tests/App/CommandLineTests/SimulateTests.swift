@@ -81,9 +81,11 @@ import Testing
     let honest = try await StoatProgram.run(["simulate"] + plan, timeout: .seconds(120))
     #expect(honest.ending == .exited(0), "\(honest.output)\(honest.errors)")
     let mistaken = plan + ["--plant-bug", "M1"]
-    let simulated = try await StoatProgram.run(["simulate"] + mistaken, timeout: .seconds(120))
+    let simulated = try await StoatProgram.run(
+      ["simulate"] + mistaken, in: scratch.path, timeout: .seconds(120))
     #expect(simulated.ending == .exited(1) && simulated.output.contains("at-least-once violated"))
     #expect(simulated.output.contains("1 of 1 seeds failed"), "\(simulated.output)")
+    #expect(simulated.output.contains("run of seed 1: "), "\(simulated.output)")
     let real = try await StoatProgram.run(
       ["compare", "--system", "embedded", "--no-control", "--expect", "quorum:lost>0"] + mistaken,
       in: scratch.path, timeout: .seconds(300))
