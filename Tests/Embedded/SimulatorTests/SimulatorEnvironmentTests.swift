@@ -66,7 +66,8 @@ import Testing
     ])
     let trial = try SimulatedTrial(plan)
     #expect(trial.findings == [])
-    #expect(trial.situations != (try SimulatedTrial(Self.plan([]))).situations)
+    let undisturbed = try SimulatedTrial(Self.plan([]))
+    #expect(trial.situations != undisturbed.situations)
   }
 
   @Test(arguments: [-100, -1, 0, 7, 100] as [Int64])
