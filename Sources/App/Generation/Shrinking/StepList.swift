@@ -69,21 +69,7 @@ struct StepList: Sendable {
     func number(_ id: FaultID) -> FaultID {
       FaultID(UInt32(entries.firstIndex { $0.id == id } ?? 0))
     }
-    return entries.map { entry in
-      var step = entry.step
-      step.id = number(step.id)
-      if case .on(.proved(let id), let delay, let bound) = step.trigger {
-        step.trigger = .on(.proved(number(id)), delay: delay, bound: bound)
-      }
-      if case .step(let id)? = step.armedFrom { step.armedFrom = .step(number(id)) }
-      if case .heal(let id?) = step.fault { step.fault = .heal(number(id)) }
-      guard let target = step.fault.target else { return step }
-      let members = target.members.map { member -> FaultTarget in
-        if case .sameAs(let id) = member { .sameAs(number(id)) } else { member }
-      }
-      step.fault = step.fault.aimed(at: members.count == 1 ? members[0] : .list(members))
-      return step
-    }
+    return entries.map { $0.step.renumbered(by: number) }
   }
 
   /// For each entry, the earlier faults that it ends.

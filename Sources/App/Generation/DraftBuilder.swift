@@ -1,0 +1,105 @@
+import Harness
+import Operations
+import Scenarios
+
+/// A draft with its faults as episodes. It derives what follows from them: the order of the steps,
+/// the operator's restart and the length of the load.
+struct DraftBuilder {
+  /// The cluster and the queue groups.
+  var base: ScenarioDraft
+  var episodes: [FaultEpisode]
+  private let target: GenerationTarget
+
+  init(_ draft: ScenarioDraft, target: GenerationTarget) {
+    base = draft
+    let restart = OperatorRestart(for: draft, on: target)
+    episodes = FaultEpisode.episodes(of: restart.removed(from: draft.steps))
+    self.target = target
+  }
+
+  var draft: ScenarioDraft {
+    var draft = scheduled
+    unifyPromotion(in: &draft)
+    let lastStep = draft.steps.map(\.trigger.latest).max() ?? .zero
+    // The run repairs what is still broken one second after the last step.
+    draft.load = lastStep + .seconds(2)
+    guard target.hasMilestones else {
+      draft.load += .seconds(10)
+      return draft
+    }
+    // The load goes on until the cluster has been stable for long enough to test `progress`.
+    let cluster = ClusterPlan(
+      nodes: draft.nodes, partitionHandling: .ignore, netTick: draft.netTick, bootDeadline: .zero)
+    let quiet = LivenessPlan(cluster: cluster, queues: []).progressDeadline + LivenessPlan.margin
+    let boots = Duration.milliseconds(target.limits.bootTime * 2)
+    draft.claimsLiveness = true
+    draft.loadExtension = quiet * 2 + boots
+    return draft
+  }
+
+  /// Whether the schedule is affordable and survivable.
+  var hasValidSchedule: Bool {
+    let limits = target.limits
+    let length = limits.scheduleLength(netTick: base.netTick)
+    let isInTime = episodes.allSatisfy { episode in
+      episode.steps.allSatisfy { $0.trigger.latest.inMilliseconds <= length }
+    }
+    guard isInTime else { return false }
+    let draft = scheduled
+    let boots = draft.steps.reduce(0) { $0 + self.boots(after: $1.fault) }
+    let upgrades = draft.steps.filter { $0.fault.kind == .upgrade }.count
+    return draft.steps.count <= limits.steps && boots <= limits.boots && upgrades <= 1
+      && Survivability.violations(of: draft, on: target).isEmpty
+  }
+
+  /// Adds an episode unless it is empty or makes the schedule invalid.
+  @discardableResult
+  mutating func add(_ episode: FaultEpisode) -> Bool {
+    guard !episode.steps.isEmpty else { return false }
+    episodes.append(episode)
+    if hasValidSchedule { return true }
+    episodes.removeLast()
+    return false
+  }
+
+  /// Adds up to `count` episodes.
+  mutating func addEpisodes(_ count: Int, from generator: inout EpisodeGenerator) {
+    var missing = count
+    for _ in 0..<(10 + 4 * count) {
+      if missing == 0 { return }
+      let episode = generator.next(beside: episodes)
+      if add(episode) { missing -= 1 }
+    }
+  }
+
+  private var scheduled: ScenarioDraft {
+    var draft = base
+    draft.steps = OperatorRestart(for: base, on: target).appended(to: FaultEpisode.merge(episodes))
+    return draft
+  }
+
+  /// Nodes that start together boot in parallel, so a whole cluster counts as three.
+  private func boots(after fault: Fault) -> Int {
+    let restarting: [FaultKind] = [.restart, .upgrade, .replaceNode, .diskFull, .diskError]
+    guard fault.kind.endedBy == .start || restarting.contains(fault.kind) else { return 0 }
+    if fault.target == .all { return min(3, base.nodes) }
+    if fault.target == .minority { return (base.nodes - 1) / 2 }
+    return fault.target?.members.count ?? 0
+  }
+
+  /// `set-mirroring` applies to all mirrored queues, and checkers assume that a queue's promotion
+  /// rule does not change.
+  private func unifyPromotion(in draft: inout ScenarioDraft) {
+    guard draft.steps.contains(where: { $0.fault.kind == .setMirroring }),
+      let promotion = draft.groups.compactMap(\.mirroring).first?.promoteOnFailure
+    else { return }
+    for index in draft.groups.indices {
+      draft.groups[index].mirroring?.promoteOnFailure = promotion
+    }
+    for index in draft.steps.indices {
+      guard case .setMirroring(var policy) = draft.steps[index].fault else { continue }
+      policy.promoteOnFailure = promotion
+      draft.steps[index].fault = .setMirroring(policy)
+    }
+  }
+}

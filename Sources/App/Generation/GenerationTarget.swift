@@ -1,0 +1,97 @@
+import Environment
+package import Harness
+package import Operations
+
+/// The system that scenarios are generated for: what it supports, and what the user has fixed.
+package struct GenerationTarget: Sendable {
+  /// What is expensive on a system.
+  package enum Profile: Sendable, CaseIterable {
+    /// Messages cost CPU time, while faults and boots cost almost none.
+    case simulator
+    /// Boots and faults cost wall time, so many queues share each run.
+    case real
+  }
+
+  package var profile: Profile
+  /// At least one queue type.
+  package var kinds: [QueueKind]
+  /// At least one workload.
+  package var workloads: [any Workload.Type]
+  /// The faults that may be injected. Those that end them need not be listed.
+  package var faults = FaultKind.allCases.filter { $0 != .upgrade && $0 != .enableFeatureFlags }
+  /// Whether Stoat can observe leaders, elections and boots; false for an attached cluster.
+  package var hasMilestones = true
+  /// Whether links can lose packets.
+  package var hasNetem = false
+  /// Empty leaves the mode to the user's configuration.
+  package var partitionModes: [PartitionHandling] = [.ignore, .pauseMinority, .autoheal]
+  /// Whether a partition can outlast its heal, until an operator restarts one side.
+  package var usesMnesia: Bool
+  /// The queue arguments that may be drawn, without their `x-` prefix.
+  package var queueArguments = [
+    "max-length", "max-length-bytes", "overflow", "message-ttl", "delivery-limit",
+  ]
+  /// Whether Raft settings of rabbitmq.conf may be drawn.
+  package var tunesBroker = false
+  /// Drawn if nil.
+  package var nodes: Int?
+  /// Drawn if nil.
+  package var netTick: Duration?
+  /// The initial members of quorum queues, 0 for all nodes; drawn if nil.
+  package var groupSize: Int?
+  /// Values by full parameter name, for every workload that has the parameter.
+  package var fixedParameters: [String: Int64] = [:]
+
+  package init(profile: Profile, kinds: [QueueKind], workloads: [any Workload.Type]) {
+    self.profile = profile
+    self.kinds = kinds
+    self.workloads = workloads
+    usesMnesia = profile == .real
+  }
+
+  var isSimulated: Bool { profile == .simulator }
+  var limits: CostLimits { isSimulated ? .simulator : .real }
+
+  func workload(named name: String) -> (any Workload.Type)? {
+    workloads.first { $0.name == name }
+  }
+}
+
+/// What one run may cost. Times are in milliseconds.
+struct CostLimits: Sendable {
+  var groups: Int
+  /// Over all queues, outside bursts.
+  var messagesPerSecond: Int
+  var connections: Int
+  /// Over the bodies of one group's messages.
+  var bytesPerSecond: Int
+  var largestMessage: Int
+  var largestPrefetch: Int
+  var steps: Int
+  /// The node starts that the steps may cause.
+  var boots: Int
+  /// How long a node is expected to take for one.
+  var bootTime: Int
+  /// The faults end within this time plus four net ticks.
+  var baseScheduleLength: Int
+  /// The shortest time for which a fault can be verified.
+  var shortestFault: Int
+
+  static let simulator = CostLimits(
+    groups: 3, messagesPerSecond: 30, connections: 80, bytesPerSecond: 32_768,
+    largestMessage: 16_384, largestPrefetch: 32, steps: 60, boots: 200, bootTime: 50,
+    baseScheduleLength: 18_000, shortestFault: 2)
+
+  static let real = CostLimits(
+    groups: 16, messagesPerSecond: 400, connections: 300, bytesPerSecond: 500_000,
+    largestMessage: 131_072, largestPrefetch: 512, steps: 30, boots: 3, bootTime: 15_000,
+    baseScheduleLength: 16_000, shortestFault: 300)
+
+  func scheduleLength(netTick: Duration) -> Int {
+    baseScheduleLength + 4 * netTick.inMilliseconds
+  }
+}
+
+extension Duration {
+  var inMilliseconds: Int { Int(nanoseconds / 1_000_000) }
+}

@@ -1,0 +1,121 @@
+import Campaign
+import Generation
+import Harness
+import Operations
+import Scenarios
+import Testing
+import Workloads
+
+/// Generated, mutated and crossed drafts are valid, survivable, affordable and varied.
+@Suite struct GeneratorTests {
+  private static func target(_ profile: GenerationTarget.Profile) -> GenerationTarget {
+    var target = GenerationTarget(
+      profile: profile, kinds: QueueKind.allCases, workloads: WorkloadCatalogue.all)
+    target.tunesBroker = profile == .real
+    return target
+  }
+
+  private static let simulated = generate(for: target(.simulator), count: 500)
+  private static let real = generate(for: target(.real), count: 500)
+
+  private static func generate(for target: GenerationTarget, count: UInt64) -> [ScenarioDraft] {
+    let generator = ScenarioGenerator(target: target)
+    return (0..<count).map { generator.draft(seed: $0) }
+  }
+
+  private func drafts(_ profile: GenerationTarget.Profile) -> [ScenarioDraft] {
+    profile == .simulator ? Self.simulated : Self.real
+  }
+
+  private func expectValid(_ draft: ScenarioDraft, on target: GenerationTarget) {
+    let yaml = Comment(rawValue: draft.yaml)
+    #expect(throws: Never.self, yaml) { try draft.check() }
+    #expect(Survivability.violations(of: draft, on: target).isEmpty, yaml)
+    let isOptional = draft.steps.allSatisfy { $0.isOptional }
+    #expect(isOptional && !draft.steps.isEmpty, yaml)
+    let cost = target.cost(of: draft.groups, nodes: draft.nodes)
+    let isReal = target.profile == .real
+    #expect(cost.messagesPerSecond <= (isReal ? 480 : 40), yaml)
+    #expect(cost.connections <= (isReal ? 400 : 120), yaml)
+  }
+
+  @Test(arguments: GenerationTarget.Profile.allCases)
+  func everyDraftIsValid(profile: GenerationTarget.Profile) {
+    for draft in drafts(profile) { expectValid(draft, on: Self.target(profile)) }
+  }
+
+  @Test(arguments: GenerationTarget.Profile.allCases)
+  func aSeedDeterminesItsDraft(profile: GenerationTarget.Profile) {
+    let isRepeated = Self.generate(for: Self.target(profile), count: 500) == drafts(profile)
+    #expect(isRepeated)
+    #expect(Set(drafts(profile).map(\.steps)).count == 500)
+  }
+
+  @Test(arguments: GenerationTarget.Profile.allCases)
+  func everyFeatureAppears(profile: GenerationTarget.Profile) {
+    let all = drafts(profile)
+    let target = Self.target(profile)
+    let groups = all.flatMap(\.groups)
+    let steps = all.flatMap(\.steps)
+    // A ring needs five nodes, which real clusters rarely get.
+    let expected = target.faults.filter { profile == .simulator || $0 != .ring }
+    #expect(Set(expected).subtracting(steps.map(\.fault.kind)).isEmpty)
+    #expect(Set(steps.compactMap(\.trigger.milestone)) == Set(Milestone.allCases))
+    #expect(Set(groups.map(\.workload)) == Set(WorkloadCatalogue.all.map { $0.name }))
+    #expect(Set(groups.flatMap(\.kinds)) == Set(QueueKind.allCases))
+    let arguments = groups.flatMap(\.arguments.entries).map(\.key)
+    #expect(Set(arguments) == Set(target.queueArguments.map { "x-" + $0 }))
+    #expect(Set(all.compactMap(\.partitionHandling)) == Set(target.partitionModes))
+    let sizes: Set<Int> = profile == .real ? [3, 5] : [1, 2, 3, 4, 5]
+    #expect(Set(all.map(\.nodes)) == sizes)
+    let features: [(name: String, appears: Bool)] = [
+      ("trigger target", steps.contains { $0.fault.target == .trigger }),
+      (
+        "total power loss",
+        steps.contains { $0.fault.kind == .powerLoss && $0.fault.target == .all }
+      ),
+      ("bursts", groups.contains { $0.traffic.bursts != nil }),
+      ("auto-ack", groups.contains { $0.traffic.acknowledgesAutomatically }),
+      ("resends", groups.contains { $0.traffic.resendsUnconfirmed }),
+      ("small quorum groups", groups.contains { $0.groupSize > 0 }),
+      ("dozens of clients", groups.contains { target.cost(of: [$0], nodes: 3).connections > 36 }),
+      ("thresholds", all.contains { $0.simulator != nil || !$0.rabbitmqConf.isEmpty }),
+    ]
+    for feature in features { #expect(feature.appears, "\(feature.name)") }
+  }
+
+  @Test(arguments: GenerationTarget.Profile.allCases)
+  func offspringStayValid(profile: GenerationTarget.Profile) {
+    let target = Self.target(profile)
+    let generator = ScenarioGenerator(target: target)
+    for (index, other) in drafts(profile).prefix(30).enumerated() {
+      let seed = UInt64(index)
+      let parent = drafts(profile)[100 + index]
+      let mutated = generator.mutation(of: parent, seed: seed)
+      #expect(mutated != parent)
+      #expect(mutated == generator.mutation(of: parent, seed: seed))
+      expectValid(mutated, on: target)
+      expectValid(generator.crossover(mutated, other, seed: seed), on: target)
+    }
+  }
+
+  @Test func fixedOptionsAndMissingCapabilitiesAreRespected() {
+    var target = GenerationTarget(profile: .real, kinds: [.plain], workloads: [QueueWorkload.self])
+    target.faults = [.cutClients, .resetClients]
+    target.hasMilestones = false
+    target.queueArguments = []
+    target.nodes = 2
+    target.netTick = .seconds(60)
+    target.fixedParameters = ["prefetch": 7]
+    for draft in Self.generate(for: target, count: 20) {
+      expectValid(draft, on: target)
+      #expect(draft.nodes == 2 && draft.netTick == .seconds(60) && draft.kinds == [.plain])
+      #expect(Set(draft.steps.map(\.fault.kind)).isSubset(of: [.cutClients, .resetClients, .heal]))
+      #expect(draft.steps.compactMap(\.trigger.milestone).isEmpty)
+      for group in draft.groups {
+        #expect(group.arguments.isEmpty)
+        #expect(group.parameters.contains(WorkloadSettings.Entry("prefetch", 7)))
+      }
+    }
+  }
+}
