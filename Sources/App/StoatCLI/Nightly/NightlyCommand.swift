@@ -100,7 +100,7 @@ struct NightlyCommand: AsyncParsableCommand {
     let matrix = try await ResolvedMatrix(path: paths[0])
     var file = matrix.file
     file.budget = budget?.duration ?? file.budget
-    let exploration = try await exploration(of: file)
+    let exploration = try await resolveExploration(in: file)
     let workers = jobs ?? file.jobs ?? 1
     let planner = NightPlanner(file: file, cells: matrix.cells, canary: matrix.canary)
     var request: NightChoice.Request = startsNew ? .new : .automatic
@@ -151,7 +151,7 @@ struct NightlyCommand: AsyncParsableCommand {
       resumption: startsNew ? "the same command without --new" : "the same command")
   }
 
-  private func exploration(of file: NightlyFile) async throws -> NightExploration? {
+  private func resolveExploration(in file: NightlyFile) async throws -> NightExploration? {
     if file.explore != nil, shard != nil || cluster.isRequested {
       throw Self.usage("a search cannot be sharded: move explore to a nightly file of its own")
     }
