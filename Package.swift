@@ -228,6 +228,7 @@ let targets: [Target] = [
       "Broker", "BrokerServer", "EmbeddedCluster", "Simulator", "Store", "Linearizability",
       "Judging", "Report", nioCore, nioPosix,
     ]),
+  module(.pure, "Sources/App/Generation", ["Environment", "Operations", "Harness", "Scenarios"]),
   module(
     .shell, "Sources/App/Exploration",
     [
