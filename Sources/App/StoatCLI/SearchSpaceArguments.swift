@@ -87,7 +87,8 @@ struct SearchSpaceArguments: ParsableArguments {
     }
 
     var settings = SearchSettings(system: system, target: target)
-    settings.overrides.configuration = choice
+    settings.configuration = choice
+    if !choice.isEmpty { settings.overrides.configuration = try UserConfiguration(choice) }
     settings.overrides.partitionHandling = partitionHandling == nil ? nil : handling
     settings.overrides.netTick = netTick?.duration
     settings.overrides.bootDeadline = bootDeadline?.duration
@@ -147,7 +148,7 @@ struct SearchSpaceArguments: ParsableArguments {
     for path in files.rabbitmqConf + files.plugin + single
     where path == "-" || path == "/dev/stdin" || path.contains("/fd/") {
       throw CommandFailure(
-        ExitStatus.usage, "explore reads its configuration for each run: name a file, not \(path)")
+        ExitStatus.usage, "explore cannot read a pipe: name a file, not \(path)")
     }
   }
 }

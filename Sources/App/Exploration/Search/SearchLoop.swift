@@ -62,8 +62,8 @@ struct SearchLoop {
           idle.removeLast()
           group.addTask { (slot, await work()) }
         }
-        guard let (slot, trial) = await group.next() else { break }
-        guard let trial else {
+        guard let (slot, finished) = await group.next() else { break }
+        guard let trial = finished else {
           // Near the end of the budget, a shorter draft may still fit.
           misfits += 1
           if misfits < 20 { idle.append(slot) }
@@ -95,9 +95,12 @@ struct SearchLoop {
       let candidate = queue.take(from: &state)
     else { return nil }
     let (target, isSimulated) = (settings.target, settings.isSimulated)
+    // The simulator adds its own claims, and the nodes of an attached cluster cannot be polled.
+    let claimsLiveness = !isSimulated && settings.system.broker != .attached
     let overhead = self.overhead ?? Duration.zero
     return {
-      let draft = candidate.draft(from: ScenarioGenerator(target: target))
+      var draft = candidate.draft(from: ScenarioGenerator(target: target))
+      if claimsLiveness { draft.claimsLiveness = true }
       guard isSimulated || draft.load + overhead < remaining else { return nil }
       let timeout = min(remaining, draft.load + draft.loadExtension + TrialRunner.grace)
       let result = await worker.run(draft, seed: candidate.seed, timeout: timeout)

@@ -7,7 +7,7 @@ package import Generation
 import Harness
 import Operations
 import RemoteHosts
-import Scenarios
+package import Scenarios
 import Systems
 
 /// How a search chooses its drafts.
@@ -23,6 +23,8 @@ package struct SearchSettings: Sendable {
   package var system: SystemSpec
   package var target: GenerationTarget
   package var overrides = PlanOverrides()
+  /// The options from which `overrides` has its configuration; they identify the corpus.
+  package var configuration = ConfigurationChoice()
   package var seed: UInt64 = 1
   package var strategy = SearchStrategy.guided
   package var jobs = 1
@@ -47,8 +49,8 @@ package struct SearchSettings: Sendable {
 
   /// Identifies the system and all that restricts its drafts. Configuration files count by their
   /// names, so a corpus outlives an edit.
-  package var configurationID: String {
-    let choice = overrides.configuration
+  var configurationID: String {
+    let choice = configuration
     let conf = choice.conf.map { part -> String in
       switch part {
       case .path(let entry), .inline(let entry): entry.text.lastPathName
@@ -57,15 +59,20 @@ package struct SearchSettings: Sendable {
     let files = [choice.advancedConfig, choice.definitions, choice.like].map { $0?.text ?? "" }
     let values: [ConfigurationChoice.Entry] = choice.policy + choice.queueArguments + choice.plugins
     let hosts: [String] = system.hosts?.inventory.hosts.map { $0.name } ?? []
-    let parts: [[String]] = [
-      [system.broker.rawValue, system.client.rawValue, system.cuts.rawValue],
-      [system.version ?? "", system.home ?? "", system.upgradeTo ?? "", "\(system.usesKhepri)"],
-      system.plantedBugs.sorted(), system.addresses.map { $0.uri() }, hosts,
-      target.kinds.map { $0.rawValue }.sorted(), target.workloads.map { $0.name },
-      target.faults.map { $0.rawValue }, target.partitionModes.map { $0.rawValue },
-      ["\(target.nodes ?? 0)", "\(target.groupSize ?? -1)", "\(target.netTick?.nanoseconds ?? 0)"],
-      conf, files.map { $0.lastPathName }, values.map { $0.text },
-    ]
+    let versions: [String?] = [system.version, system.home, system.upgradeTo]
+    let sizes: [Int?] = [target.nodes, target.groupSize]
+    let netTick: Int64 = target.netTick?.nanoseconds ?? 0
+    var parts: [[String]] = [conf, hosts, system.plantedBugs.sorted()]
+    parts.append([system.client.rawValue, system.cuts.rawValue, "\(system.usesKhepri)"])
+    parts.append(versions.map { $0 ?? "" })
+    parts.append(system.addresses.map { $0.uri() })
+    parts.append(target.kinds.map { $0.rawValue }.sorted())
+    parts.append(target.workloads.map { $0.name })
+    parts.append(target.faults.map { $0.rawValue })
+    parts.append(target.partitionModes.map { $0.rawValue })
+    parts.append(sizes.map { "\($0 ?? -1)" } + ["\(netTick)"])
+    parts.append(files.map { $0.lastPathName })
+    parts.append(values.map { $0.text })
     let digest = SHA256Digest.of(JSONValue.array(parts.map(JSONValue.texts)).bytes())
     return "\(system.broker.rawValue)-\(digest.description.prefix(12))"
   }

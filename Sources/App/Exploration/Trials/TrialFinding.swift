@@ -17,7 +17,7 @@ package struct TrialFinding: Hashable, Sendable {
   private static let symptoms: [String] = [
     Guarantee.clusterRecovers.rawValue, Guarantee.eventualDrain.rawValue,
     Guarantee.progress.rawValue, Guarantee.boundedUnavailability.rawValue,
-    Guarantee.cleanLogs.rawValue, "run-completes",
+    Guarantee.cleanLogs.rawValue, SimulatorViolation.runCompletes,
   ]
 
   package init(_ signature: FindingSignature, detail: String) {

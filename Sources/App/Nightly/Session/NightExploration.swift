@@ -27,7 +27,9 @@ package final class NightExploration: Sendable {
     _ settings: SearchSettings, options: [Cell.Setting],
     observe: @escaping @Sendable (Explorer.Event) -> Void
   ) {
-    let digest = SHA256Digest.of(Array("explore \(settings.configurationID)".utf8))
+    let defining = options.filter { !["jobs", "runs", "seed"].contains($0.name) }
+    let lines: [String] = ["explore"] + defining.map { "\($0.name) \($0.value)" }.sorted()
+    let digest = SHA256Digest.of(Array(lines.joined(separator: "\n").utf8))
     let label = options.isEmpty ? "explore" : "explore, " + CellLabels.label(of: options)
     cell = Cell(
       id: CellID(digest: digest.description), label: label,
@@ -60,12 +62,22 @@ package final class NightExploration: Sendable {
     }
     if isCancelled { return }
     let started = Int(WallClock.unixNanoseconds() / 1_000_000_000)
-    let summary = try await explorer.run()
-    if summary.ending == .interrupted {
-      for run in summary.keptRuns { _ = await directories.discard(run.directory.lastPathName) }
-      return
+    var records: [RunRecord]
+    do {
+      let summary = try await explorer.run()
+      if summary.ending == .interrupted {
+        for run in summary.keptRuns { _ = await directories.discard(run.directory.lastPathName) }
+        return
+      }
+      records = try finishedRecords(of: summary, started: started)
+      if records.isEmpty {
+        records = [
+          failedRecord(summary.tally.commonestReason ?? summary.headline, started: started)
+        ]
+      }
+    } catch {
+      records = [failedRecord(CommandFailure(error).message, started: started)]
     }
-    let records = try records(of: summary, started: started)
     var plan = night.plan
     plan.cells.append(cell)
     plan.runs += records.map(\.run)
@@ -81,8 +93,15 @@ package final class NightExploration: Sendable {
     explorer?.cancel()
   }
 
-  /// A search that kept no run has one failed record, which makes the night incomplete.
-  private func records(of summary: ExplorationSummary, started: Int) throws -> [RunRecord] {
+  /// Stands for a search without a conclusive run. The night goes on, but is incomplete.
+  private func failedRecord(_ reason: String, started: Int) -> RunRecord {
+    let run = PlannedRun(cell: cell.id, seed: 0, purpose: .fresh)
+    var record = RunRecord(run: run, state: .failed, started: started)
+    record.errors = [reason]
+    return record
+  }
+
+  private func finishedRecords(of summary: ExplorationSummary, started: Int) throws -> [RunRecord] {
     var records: [RunRecord] = []
     for kept in summary.keptRuns {
       guard !records.contains(where: { $0.run.seed == kept.seed }) else {
@@ -98,11 +117,7 @@ package final class NightExploration: Sendable {
       record.outcome = RunOutcome(exploring: result, held: kept.cleared.map(\.withoutCrashSite))
       records.append(record)
     }
-    guard records.isEmpty else { return records }
-    var failed = RunRecord(
-      run: PlannedRun(cell: cell.id, seed: 0, purpose: .fresh), state: .failed, started: started)
-    failed.errors = [summary.tally.commonestReason ?? summary.headline]
-    return [failed]
+    return records
   }
 }
 
