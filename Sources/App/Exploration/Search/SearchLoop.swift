@@ -95,12 +95,12 @@ struct SearchLoop {
       let candidate = queue.take(from: &state)
     else { return nil }
     let (target, isSimulated) = (settings.target, settings.isSimulated)
-    // The simulator adds its own claims, and the nodes of an attached cluster cannot be polled.
-    let claimsLiveness = !isSimulated && settings.system.broker != .attached
+    let isAttached = settings.system.broker == .attached
     let overhead = self.overhead ?? Duration.zero
     return {
       var draft = candidate.draft(from: ScenarioGenerator(target: target))
-      if claimsLiveness { draft.claimsLiveness = true }
+      // The nodes of an attached cluster cannot be polled.
+      if isAttached { draft.claimsLiveness = false }
       guard isSimulated || draft.load + overhead < remaining else { return nil }
       let timeout = min(remaining, draft.load + draft.loadExtension + TrialRunner.grace)
       let result = await worker.run(draft, seed: candidate.seed, timeout: timeout)
