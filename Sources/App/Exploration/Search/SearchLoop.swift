@@ -95,12 +95,9 @@ struct SearchLoop {
       let candidate = queue.take(from: &state)
     else { return nil }
     let (target, isSimulated) = (settings.target, settings.isSimulated)
-    let isAttached = settings.system.broker == .attached
     let overhead = self.overhead ?? Duration.zero
     return {
-      var draft = candidate.draft(from: ScenarioGenerator(target: target))
-      // The nodes of an attached cluster cannot be polled.
-      if isAttached { draft.claimsLiveness = false }
+      let draft = candidate.draft(from: ScenarioGenerator(target: target))
       guard isSimulated || draft.load + overhead < remaining else { return nil }
       let timeout = min(remaining, draft.load + draft.loadExtension + TrialRunner.grace)
       let result = await worker.run(draft, seed: candidate.seed, timeout: timeout)
