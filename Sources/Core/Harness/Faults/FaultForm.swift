@@ -43,6 +43,12 @@ package enum FaultTrait: Hashable, Sendable {
   case needsFileSystem
   /// Nothing ends it.
   case permanent
+  /// The target's data is erased, or never available again.
+  case destroysData
+  /// The run undoes it before recovery if no step has.
+  case undoneAutomatically
+  /// The cluster cannot be reused for another run.
+  case irreversible
 }
 
 /// Whom a kind of fault can be aimed at.

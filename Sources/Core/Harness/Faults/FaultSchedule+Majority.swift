@@ -1,22 +1,5 @@
 package import Operations
 
-extension FaultKind {
-  /// Whether the run undoes the fault before recovery if no step has.
-  package var isUndoneAutomatically: Bool { Self.undoneAutomatically.contains(self) }
-
-  /// Whether the cluster may differ from a newly booted one even after the fault is undone.
-  package var changesClusterForGood: Bool { Self.irreversible.contains(self) }
-
-  private static let undoneAutomatically: [FaultKind] = [
-    .powerLoss, .slowDisk, .diskFull, .diskError, .wipe, .memoryAlarm, .diskAlarm, .cutLink,
-    .removeMember, .replaceNode, .drain,
-  ]
-
-  private static let irreversible: [FaultKind] = [
-    .upgrade, .wipe, .replaceNode, .killForever, .enableFeatureFlags,
-  ]
-}
-
 extension FaultSchedule {
   /// The first `kill-forever` step that is certain to leave no majority of `nodes`. Targets that
   /// depend on the run are checked when their step begins.

@@ -1,0 +1,244 @@
+import Operations
+
+/// The kinds of fault by name.
+public enum FaultKind: String, Hashable, Sendable, CaseIterable {
+  /// A set of nodes is cut off from the others.
+  case isolate
+  /// Two halves and a node that sees both.
+  case bridge
+  /// Overlapping majorities.
+  case ring
+  /// A cut in one direction, as real packets make it.
+  case oneWay = "one-way"
+  /// A cut of one direction of the streams only, which real packets cannot make.
+  case oneWayStream = "one-way-stream"
+  /// Clients are cut off from their node.
+  case cutClients = "cut-clients"
+  /// Delay, jitter, bandwidth, stalls.
+  case slowLinks = "slow-links"
+  /// Link faults, disk faults and alarms end.
+  case heal
+  /// Client connections are reset.
+  case resetClients = "reset-clients"
+  /// A process is killed.
+  case kill
+  /// A host is gone.
+  case killHost = "kill-host"
+  /// A node is stopped in order.
+  case stop
+  /// A node is started.
+  case start
+  /// A node is stopped in order and started.
+  case restart
+  /// Nodes get the next version of their program.
+  case upgrade
+  /// A process stands still.
+  case pause
+  /// A process goes on.
+  case resume
+  /// The mirroring policy is changed.
+  case setMirroring = "set-mirroring"
+  /// Mirrors are synchronised.
+  case synchronise
+  /// Leaders are moved.
+  case transferLeader = "transfer-leader"
+  /// A node loses power.
+  case powerLoss = "power-loss"
+  /// A disk is slow.
+  case slowDisk = "slow-disk"
+  /// A disk is full.
+  case diskFull = "disk-full"
+  /// A disk returns I/O errors.
+  case diskError = "disk-error"
+  /// A node has a memory alarm.
+  case memoryAlarm = "memory-alarm"
+  /// A node has a disk alarm.
+  case diskAlarm = "disk-alarm"
+  /// A node loses its data directory.
+  case wipe
+  /// Quorum queues gain a replica.
+  case addMember = "add-member"
+  /// Quorum queues lose a replica.
+  case removeMember = "remove-member"
+  /// A node is replaced.
+  case replaceNode = "replace-node"
+  /// A node enters maintenance mode.
+  case drain
+  /// A node leaves maintenance mode.
+  case revive
+  /// Feature flags are enabled.
+  case enableFeatureFlags = "enable-feature-flags"
+  /// A node never returns.
+  case killForever = "kill-forever"
+  /// Connections between nodes are reset.
+  case resetLinks = "reset-links"
+  /// One link is cut.
+  case cutLink = "cut-link"
+}
+
+extension FaultKind {
+  /// The table: how each kind of fault is written, what it may be aimed at, and what it means for a
+  /// schedule. Plans, scenarios, their schema and the reports read it.
+  package var form: FaultForm {
+    switch self {
+    case .isolate: .isolate
+    case .bridge: .bridge
+    case .ring: .ring
+    case .oneWay: .oneWay
+    case .oneWayStream: .oneWayStream
+    case .cutClients: .cutClients
+    case .slowLinks: .slowLinks
+    case .heal: .heal
+    case .resetClients: .resetClients
+    case .kill: .kill
+    case .killHost: .killHost
+    case .stop: .stop
+    case .start: .start
+    case .restart: .restart
+    case .upgrade: .upgrade
+    case .pause: .pause
+    case .resume: .resume
+    case .setMirroring: .setMirroring
+    case .synchronise: .synchronise
+    case .transferLeader: .transferLeader
+    case .powerLoss: .powerLoss
+    case .slowDisk: .slowDisk
+    case .diskFull: .diskFull
+    case .diskError: .diskError
+    case .memoryAlarm: .memoryAlarm
+    case .diskAlarm: .diskAlarm
+    case .wipe: .wipe
+    case .addMember: .addMember
+    case .removeMember: .removeMember
+    case .replaceNode: .replaceNode
+    case .drain: .drain
+    case .revive: .revive
+    case .enableFeatureFlags: .enableFeatureFlags
+    case .killForever: .killForever
+    case .resetLinks: .resetLinks
+    case .cutLink: .cutLink
+    }
+  }
+
+  /// Whether it is there to end another fault, rather than to do harm.
+  public var isRestoring: Bool { form.isRestoring }
+
+  /// Whether it stays in force: until another step ends it, or permanently.
+  public var lasts: Bool { endedBy != nil || isPermanent }
+
+  /// What ends it; nil if it is over at once or permanent.
+  public var endedBy: FaultKind? { form.endedBy }
+
+  /// Whether nothing ends it, not even the recovery phase.
+  package var isPermanent: Bool { form.traits.contains(.permanent) }
+
+  /// Whether it kills the target's process.
+  package var killsProcess: Bool { form.traits.contains(.killsProcess) }
+
+  /// Whether the data directories must be on the fault-injecting file system.
+  package var needsFaultFileSystem: Bool { form.traits.contains(.needsFileSystem) }
+
+  /// Whether the target's data is lost to the cluster.
+  package var destroysData: Bool { form.traits.contains(.destroysData) }
+
+  /// Whether the run undoes the fault before recovery if no step has.
+  package var isUndoneAutomatically: Bool { form.traits.contains(.undoneAutomatically) }
+
+  /// Whether the cluster may differ from a newly booted one even after the fault is undone.
+  package var changesClusterForGood: Bool { form.traits.contains(.irreversible) }
+
+  /// Whether the target's queue processes may end without a graceful shutdown of the node.
+  package var mayStopQueues: Bool {
+    !form.traits.isDisjoint(with: [.killsProcess, .mayCrashNode, .stopsReplicas])
+  }
+}
+
+extension FaultForm {
+  fileprivate static let isolate: Self =
+    .aimed(.part, nodes: 2, endedBy: .heal, tries: .partitions) { .partition(.isolate($0)) }
+  fileprivate static let bridge: Self =
+    .aimed(.part, nodes: 3, endedBy: .heal, tries: .partitions) { .partition(.bridge($0)) }
+  fileprivate static let ring: Self =
+    .whole(.partition(.ring), nodes: 4, endedBy: .heal, tries: .partitions)
+  fileprivate static let oneWay: Self =
+    .aimed(.part, nodes: 2, endedBy: .heal, tries: .partitions, .oneWayCuts) {
+      .partition(.oneWay($0, onlyStream: false))
+    }
+  fileprivate static let oneWayStream: Self =
+    .aimed(.part, nodes: 2, endedBy: .heal, tries: .partitions, .oneWayCuts) {
+      .partition(.oneWay($0, onlyStream: true))
+    }
+  fileprivate static let cutClients: Self =
+    .aimed(endedBy: .heal, tries: .lostClients) { .cutClients($0) }
+  fileprivate static let slowLinks: Self =
+    .aimed(.part, with: .conditions, nodes: 2, endedBy: .heal, tries: .slowLinks) {
+      .slowLinks($0, $1)
+    }
+  fileprivate static let heal: Self = .healing { .heal($0) }
+  fileprivate static let resetClients: Self = .aimed(tries: .lostClients) { .resetClients($0) }
+  fileprivate static let kill: Self = .aimed(endedBy: .start, tries: .kills) { .kill($0) }
+    .with(.killsProcess)
+  fileprivate static let killHost: Self =
+    .aimed(endedBy: .start, tries: .kills) { .killHost($0) }
+    .with(.killsProcess)
+  fileprivate static let stop: Self = .aimed(endedBy: .start) { .stop($0) }
+  fileprivate static let start: Self =
+    .aimed(isRestoring: true, tries: .restarts) { .start($0) }
+  fileprivate static let restart: Self = .aimed(tries: .restarts) { .restart($0) }
+  fileprivate static let upgrade: Self = .aimed(tries: .restarts, .upgrades) { .upgrade($0) }
+    .with(.irreversible)
+  fileprivate static let pause: Self = .aimed(endedBy: .resume, tries: .pauses) { .pause($0) }
+  fileprivate static let resume: Self = .aimed(isRestoring: true) { .resume($0) }
+  fileprivate static let setMirroring: Self =
+    .whole(with: .mirroring, queues: [.mirrored], tries: .changes) { .setMirroring($0) }
+  fileprivate static let synchronise: Self = .whole(.synchronise, queues: [.mirrored])
+  fileprivate static let transferLeader: Self =
+    .aimed(.one, with: .queues, tries: .changes) { .transferLeader($1, $0) }
+  fileprivate static let powerLoss: Self =
+    .configurable(endedBy: .start, tries: .kills, .powerLoss) { .powerLoss($0, $1) }
+    .option(.unsynced)
+    .with(.killsProcess, .needsFileSystem, .undoneAutomatically)
+  fileprivate static let slowDisk: Self =
+    .configurable(endedBy: .heal, tries: .diskFaults) { .slowDisk($0, $1) }
+    .option(.syncDelay).option(.writeDelay)
+    .with(.needsFileSystem, .undoneAutomatically)
+  fileprivate static let diskFull: Self =
+    .aimed(endedBy: .heal, tries: .diskFaults) { .diskFull($0) }
+    .with(.needsFileSystem, .mayCrashNode, .undoneAutomatically)
+  fileprivate static let diskError: Self =
+    .configurable(endedBy: .heal, tries: .diskFaults) { .diskError($0, $1) }
+    .option(.operations)
+    .with(.needsFileSystem, .mayCrashNode, .undoneAutomatically)
+  fileprivate static let memoryAlarm: Self =
+    .aimed(endedBy: .heal, tries: .alarms) { .memoryAlarm($0) }
+    .with(.undoneAutomatically)
+  fileprivate static let diskAlarm: Self =
+    .aimed(endedBy: .heal, tries: .alarms) { .diskAlarm($0) }
+    .with(.undoneAutomatically)
+  fileprivate static let wipe: Self =
+    .aimed(.part, nodes: 2, endedBy: .start, tries: .kills, .diskFaults) { .wipe($0) }
+    .with(.killsProcess, .destroysData, .undoneAutomatically, .irreversible)
+  fileprivate static let addMember: Self =
+    .aimed(.one, nodes: 2, queues: [.quorum], tries: .operatorActions) { .addMember($0) }
+  fileprivate static let removeMember: Self =
+    .aimed(.one, nodes: 2, queues: [.quorum], tries: .operatorActions) { .removeMember($0) }
+    .with(.stopsReplicas, .undoneAutomatically)
+  fileprivate static let replaceNode: Self =
+    .aimed(.one, nodes: 2, tries: .operatorActions) { .replaceNode($0) }
+    .with(.killsProcess, .destroysData, .undoneAutomatically, .irreversible)
+  fileprivate static let drain: Self =
+    .aimed(endedBy: .revive, tries: .operatorActions) { .drain($0) }
+    .with(.stopsReplicas, .undoneAutomatically)
+  fileprivate static let revive: Self = .aimed(isRestoring: true) { .revive($0) }
+  fileprivate static let enableFeatureFlags: Self =
+    .whole(.enableFeatureFlags, tries: .operatorActions)
+    .with(.irreversible)
+  fileprivate static let killForever: Self =
+    .aimed(.part, nodes: 2, tries: .kills) { .killForever($0) }
+    .with(.killsProcess, .permanent, .destroysData, .irreversible)
+  fileprivate static let resetLinks: Self =
+    .aimed(nodes: 2, tries: .partitions) { .resetLinks($0) }
+  fileprivate static let cutLink: Self =
+    .aimed(.pair, nodes: 2, endedBy: .heal, tries: .partitions) { .cutLink($0) }
+    .with(.undoneAutomatically)
+}
