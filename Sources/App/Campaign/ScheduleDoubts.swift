@@ -25,11 +25,6 @@ package struct ScheduleDoubts {
       if case .slowLinks(_, let conditions) = planned.fault, let limit = Self.exceeded(conditions) {
         sentences.append("\(Self.name(step)) will fail on a real cluster: \(limit)")
       }
-      if kind == .enableFeatureFlags,
-        !plan.schedule.steps.contains(where: { $0.fault.kind == .upgrade })
-      {
-        sentences.append("\(Self.name(step)) has nothing to enable: no step upgrades the nodes")
-      }
       if kind.isRestoring {
         let ended = targets.flatMap { Self.ended(by: step, kind, of: $0, among: lasting) }
         if ended.isEmpty {

@@ -50,18 +50,7 @@ extension SystemSpec {
         throw CommandFailure(
           ExitStatus.usage, "step \(step.id) upgrades nodes, which the embedded broker cannot do")
       }
-      if broker == .attached, let milestone = step.trigger.milestone {
-        throw CommandFailure(
-          ExitStatus.usage,
-          "step \(step.id) waits for '\(milestone.rawValue)', which Stoat cannot observe on an "
-            + "attached cluster: use at or after")
-      }
-      if broker == .attached, ![FaultKind.cutClients, .resetClients, .heal].contains(kind) {
-        throw CommandFailure(
-          ExitStatus.usage,
-          "step \(step.id) is \(kind.rawValue), but on an attached cluster Stoat can disturb only "
-            + "its own connections")
-      }
+      if broker == .attached { try Self.checkAttached(step, allowing: Self.clientFaults) }
     }
   }
 
@@ -132,6 +121,14 @@ extension SystemSpec {
         "step \(step.id) upgrades nodes: set the version with --upgrade-to; stoat doctor lists the "
           + "available versions")
     }
+    if !steps.contains(where: { $0.fault.kind == .upgrade }),
+      let step = steps.first(where: { $0.fault.kind == .enableFeatureFlags })
+    {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "step \(step.id) is enable-feature-flags, but a new cluster has all stable flags enabled: "
+          + "add an upgrade step before it")
+    }
     if cuts == .nft, let step = steps.first(where: { $0.fault.kind == .oneWayStream }) {
       throw CommandFailure(
         ExitStatus.usage,
@@ -140,14 +137,32 @@ extension SystemSpec {
     }
   }
 
-  private func checkAttached(_ plan: TestPlan) throws {
-    for step in plan.schedule.steps {
-      let kind = step.fault.kind
-      guard kind.needsFaultFileSystem || kind == .wipe else { continue }
+  private static let clientFaults: [FaultKind] = [.cutClients, .resetClients, .heal]
+
+  /// For compatibility, a single run accepts these, fails their steps and exits with 2.
+  private static let toleratedWhenAttached: [FaultKind] = [
+    .isolate, .bridge, .ring, .oneWay, .oneWayStream, .slowLinks, .kill, .killHost, .stop, .start,
+    .restart, .upgrade, .pause, .resume, .setMirroring, .synchronise, .transferLeader,
+  ]
+
+  private static func checkAttached(_ step: FaultStep, allowing kinds: [FaultKind]) throws {
+    if let milestone = step.trigger.milestone {
       throw CommandFailure(
         ExitStatus.usage,
-        "step \(step.id) is \(kind.rawValue), but Stoat cannot reach the disks of an attached "
-          + "cluster: remove --attach")
+        "step \(step.id) waits for '\(milestone.rawValue)', which Stoat cannot observe on an "
+          + "attached cluster: use at or after")
+    }
+    guard kinds.contains(step.fault.kind) else {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "step \(step.id) is \(step.fault.name), but on an attached cluster Stoat can disturb only "
+          + "its own connections")
+    }
+  }
+
+  private func checkAttached(_ plan: TestPlan) throws {
+    for step in plan.schedule.steps {
+      try Self.checkAttached(step, allowing: Self.clientFaults + Self.toleratedWhenAttached)
     }
     guard plan.cluster.nodes == addresses.count else {
       throw CommandFailure(
