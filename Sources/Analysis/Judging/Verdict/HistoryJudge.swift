@@ -21,6 +21,7 @@ package struct HistoryJudge: Sendable {
   private var suite: CheckerSuite
   private var timeline = RunTimeline()
   private var traffic: FaultTrafficTracker
+  private var destroyed: DestroyedQueues
   /// Nil for an imported history, whose times are not those of a publisher.
   private var latency: LatencyTracker?
   private let healedSteps: [FaultID: FaultID]
@@ -56,6 +57,7 @@ package struct HistoryJudge: Sendable {
     self.header = header
     self.imported = imported
     traffic = FaultTrafficTracker(header: header)
+    destroyed = DestroyedQueues(plan)
     if ImportedKnowledge(header) == nil { latency = LatencyTracker(header: header) }
     healedSteps = Dictionary(
       PlannedSchedule(plan.schedule).steps.compactMap { step in step.ends.map { (step.id, $0) } },
@@ -79,6 +81,7 @@ package struct HistoryJudge: Sendable {
     if events.isEmpty { return }
     suite.observe(events)
     timeline.observe(events)
+    destroyed.observe(events)
     latency?.observe(events)
     traffic.observe(events, ends: healedSteps)
     last = events[events.count - 1].at
@@ -91,7 +94,7 @@ package struct HistoryJudge: Sendable {
     timeline.dateLogLines(by: header)
     let answers = report.answers.map { answer in
       var answer = answer
-      answer.report = adapt(answer.report)
+      answer.report = adapt(destroyed.excusing(answer.report))
       return answer
     }
     let plan = demands
