@@ -1,3 +1,4 @@
+import Broker
 import Environment
 import Harness
 import Operations
@@ -42,6 +43,29 @@ import Testing
     let killed = faults(in: outcome.history, step: 0).first?.nodes
     #expect((killed == [node]) == (milestone == .boot))
     #expect(outcome.violations == [])
+  }
+
+  @Test(arguments: [Milestone.snapshotTaken, .snapshotInstalled])
+  func aSnapshotTriggersAStep(milestone: Milestone) throws {
+    let lagging = NodeID(3)
+    let plan = SimulationSamples.plan(
+      [
+        FaultStep(id: FaultID(0), at: .seconds(1), fault: .kill(.node(lagging))),
+        FaultStep(id: FaultID(1), at: .seconds(10), fault: .start(.node(lagging))),
+        FaultStep(
+          id: FaultID(2), trigger: .on(.milestone(milestone), delay: .zero, bound: .seconds(16)),
+          fault: .resetClients(.trigger)),
+      ], kinds: [.quorum], load: .seconds(18))
+    var settings = SimulationSettings(plan)
+    settings.logs.entriesBeforeSnapshot = 32
+    settings.logs.bytesBeforeSnapshot = 1
+    settings.logs.entriesBehindSnapshot = 1
+    let history = try SimulatedRun(plan, settings: settings).run().history
+    let first = try #require(milestones(in: history).first)
+    let node = try #require(first.node)
+    #expect(first.kind == milestone.eventKind)
+    #expect(faults(in: history, step: 2).first?.nodes == [node])
+    if milestone == .snapshotInstalled { #expect(node == lagging) }
   }
 
   @Test func linksAreResetAndCutWithoutRecordingMilestones() throws {

@@ -2,6 +2,7 @@ import Environment
 import Harness
 @testable import Hosts
 import Operations
+import Relays
 import TestSupport
 import Testing
 
@@ -79,6 +80,27 @@ import TestSupport
       #expect(await silent.value == nil)
       #expect(try await system.resetConnections(of: [n1]) == 1)
       #expect(try await system.resetConnections(of: [n2]) == 0)
+    }
+  }
+
+  @Test(arguments: [NodeID(1), NodeID(2)])
+  func aPeerConnectionIsResetWhicheverSideOpenedIt(target: NodeID) async throws {
+    try await with { system in
+      let way = LinkWay(from: .node(n1), to: .node(n2))
+      let links = try system.layout.topology(hasPortMapper: false).links
+      let listen = try #require(links.first { $0.direction == way.direction }).listen
+      let address = String(listen.description.prefix { $0 != ":" })
+      let silent = Task {
+        try? await system.host.exchange(
+          [1], with: .tcp(address, port: Int(listen.port)), until: .length(at: 0, more: 0),
+          timeout: .seconds(60))
+      }
+      #expect(try await eventually { try await system.probe([way]).connections > 0 })
+      #expect(try await system.peerResets(of: target) == 0)
+      try await system.resetPeers(of: [target])
+      #expect(await silent.value == nil)
+      #expect(try await system.peerResets(of: target) == 1)
+      #expect(try await system.resetConnections(of: [n1, n2]) == 0)
     }
   }
 
