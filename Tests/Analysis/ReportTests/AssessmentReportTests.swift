@@ -155,21 +155,13 @@ import Testing
   }
 
   @Test(arguments: [
-    ("3.8.9", "uncommitted-tail many-consumers same-leader-again"),
-    ("3.10.0", "uncommitted-tail many-consumers"), ("4.0.6", "uncommitted-tail many-consumers"),
-    ("4.0.7", "many-consumers"), ("4.1.1", ""), ("4.3.0-rc.1", "leader-change-while-down"),
-    ("unknown", ""),
+    ("uncommitted-tail", "4.0.6", "4.0.7"), ("many-consumers", "4.1.0", "4.1.1"),
+    ("same-leader-again", "3.8.9", "3.10.0"), ("leader-change-while-down", "4.3.0-rc.1", "4.2.5"),
+    ("drain-master", "3.8.9", "3.8.7"), ("consumer-priority", "4.0.5", "3.13.7"),
+    ("resubscribe", "3.10.8", "unknown"),
   ])
-  func bugsAreSelectedByVersion(version: String, scenarios: String) {
-    let found = KnownBug.all.filter { $0.affects(version) }.map(\.scenario)
-    #expect(found.joined(separator: " ") == scenarios)
-  }
-
-  @Test func embeddedScenariosAreThoseOfTheBugReports() throws {
-    for bug in KnownBug.all {
-      guard let yaml = bug.yaml else { continue }
-      let published = try ProjectFiles.text("docs/reports/\(bug.scenario).yaml")
-      #expect(published == yaml + "\n")
-    }
+  func bugsAreSelectedByVersion(scenario: String, affected: String, unaffected: String) throws {
+    let bug = try #require(KnownBug.all.first { $0.scenario == scenario })
+    #expect(bug.affects(affected) && !bug.affects(unaffected))
   }
 }

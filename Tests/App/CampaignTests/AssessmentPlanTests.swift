@@ -62,14 +62,20 @@ import Testing
     #expect(seeds == [nil, 3, 3, nil])
   }
 
-  @Test(arguments: ["3.8.9", "4.3.6"])
+  @Test(arguments: ["3.8.9", "3.10.8", "4.0.5", "4.3.6"])
   func everyKnownBugHasAPlan(version: String) throws {
-    let bugs = try plan(version: version).entries.map(\.scenario).filter { $0.bug != nil }
+    let assessed = try plan(version: version) { $0.cluster.partitionHandling = .pauseMinority }
+    let bugs = assessed.entries.map(\.scenario).filter { $0.bug != nil }
     #expect(!bugs.isEmpty)
     for scenario in bugs {
       let queues = try #require(scenario.plan).queues
-      #expect(queues.allSatisfy { $0.kind == .quorum })
+      #expect(queues.allSatisfy { $0.kind == scenario.bug?.queueType })
     }
+  }
+
+  @Test func aBugOfAnotherPartitionModeIsExcluded() throws {
+    let excluded = try plan().entries.map(\.scenario).filter { $0.exclusion != nil }
+    #expect(excluded.map(\.name) == ["reset-peers", "cut-while-resuming"])
   }
 
   @Test(

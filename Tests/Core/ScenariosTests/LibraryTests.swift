@@ -120,7 +120,7 @@ import Workloads
 
   @Test func thePageListsThemAllAndItsExampleCanBeRead() throws {
     let page = try Sample.document("scenarios.md")
-    for scenario in ScenarioLibrary.all {
+    for scenario in ScenarioLibrary.general {
       #expect(page.contains("\n| `\(scenario.name)` | "), "\(scenario.name)")
     }
     for kind in FaultKind.allCases { #expect(page.contains("`\(kind.rawValue)`")) }

@@ -1,8 +1,13 @@
 import Harness
+import Operations
 
 extension KnownBug {
   /// The most harmful first. An entry states only what runs or upstream sources show.
-  package static let all: [KnownBug] = [
+  package static let all = losses + stalls + partitions + crashes
+
+  private static let server = "https://github.com/rabbitmq/rabbitmq-server"
+
+  private static let losses = [
     KnownBug(
       scenario: "uncommitted-tail",
       title: "Quorum queues lose confirmed messages when a former leader returns",
@@ -17,8 +22,8 @@ extension KnownBug {
       scenario: "many-consumers",
       title: "Replicas of a quorum queue with many consumers diverge when a follower fails",
       links: [
-        "https://github.com/rabbitmq/rabbitmq-server/issues/14136",
-        "https://github.com/rabbitmq/rabbitmq-server/pull/13971",
+        "\(server)/issues/14136",
+        "\(server)/pull/13971",
       ],
       versions: "before 4.1.1; seen on 3.10.8 and 3.13.7", fixedIn: [4, 1, 1],
       isCauseConfirmed: false,
@@ -28,6 +33,49 @@ extension KnownBug {
         no broker with only the fix was run.
         """,
       symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery]),
+    KnownBug(
+      scenario: "drain-master", queueType: .mirrored,
+      title: "Maintenance mode loses the messages of mirrored queues with one mirror",
+      links: ["\(server)/issues/2749"], versions: "from 3.8.8; fixed in 3.8.12", since: [3, 8, 8],
+      fixedIn: [3, 8, 12], isCauseConfirmed: false,
+      cause: """
+        The master's transfer drops the synchronised mirror before the new one has the messages. \
+        The symptom and the versions match the upstream report.
+        """,
+      symptoms: [.atLeastOnce]),
+  ]
+
+  private static let stalls = [
+    KnownBug(
+      scenario: "consumer-priority",
+      title: "A quorum queue stops delivering when its single active consumer is preempted",
+      links: ["\(server)/issues/14141"], versions: "from 4.0.0; fixed in 4.1.2", since: [4],
+      fixedIn: [4, 1, 2], isCauseConfirmed: false,
+      cause: """
+        If the outgoing consumer requeues its last message, the consumer of higher priority is \
+        never activated. The symptom and the versions match the upstream report.
+        """,
+      symptoms: [.progress]),
+    KnownBug(
+      scenario: "slow-publisher",
+      title: "A slow publisher to a quorum queue gets no confirms after a partition",
+      links: ["\(server)/pull/14589"], versions: "seen on 4.0.5; fixed in 4.1.5 and 4.2.0",
+      fixedIn: [4, 1, 5], isCauseConfirmed: false,
+      cause: """
+        A channel resends publishes that the partition dropped only after 32 are pending. The \
+        length of the stall matches the source; no broker with only the fix was run.
+        """,
+      symptoms: [.progress]),
+    KnownBug(
+      scenario: "surviving-consumer",
+      title: "A quorum queue starves a consumer that survives a partition and a leader change",
+      links: [], versions: "from 4.3.0; seen on 4.3.6; no fix is known", since: [4, 3],
+      isCauseConfirmed: true,
+      cause: """
+        A consumer whose node is reported down twice stays suspected. This was shown with the \
+        queue's state machine alone; the fix was not run in a cluster.
+        """,
+      symptoms: [.progress]),
     KnownBug(
       scenario: "leader-change-while-down",
       title: "Quorum queues leave messages stuck unacked after a leader change",
@@ -41,13 +89,59 @@ extension KnownBug {
     KnownBug(
       scenario: "same-leader-again",
       title: "Quorum queue consumers stall when the same leader is re-elected",
-      links: ["https://github.com/rabbitmq/rabbitmq-server/commit/9433100ef6"],
+      links: ["\(server)/commit/9433100ef6"],
       versions: "seen on 3.8.9; the likely fix is in 3.10.0", fixedIn: [3, 10],
       isCauseConfirmed: false,
       cause: """
         A channel resends acks only when it learns of a different leader. This was read from the \
         source; no broker with only that fix was run.
         """,
-      symptoms: [.noOrphans], required: [.noOrphans]),
+      symptoms: [.noOrphans]),
+  ]
+
+  private static let partitions = [
+    KnownBug(
+      scenario: "reset-peers",
+      title: "A connection reset between nodes partitions Mnesia for good under pause_minority",
+      links: ["\(server)/issues/17319"], versions: "with Mnesia, the default before 4.2.0",
+      fixedIn: [4, 2], isCauseConfirmed: false,
+      cause: """
+        Mnesia drops a peer as soon as the connection breaks, but no node pauses for so short an \
+        outage. The symptom matches the upstream report.
+        """,
+      symptoms: [.clusterRecovers]),
+    KnownBug(
+      scenario: "cut-while-resuming",
+      title: "A second partition while a paused node resumes leaves the cluster partitioned",
+      links: ["\(server)/issues/2175"], versions: "with Mnesia, the default before 4.2.0",
+      fixedIn: [4, 2], isCauseConfirmed: false,
+      cause: """
+        A node that is still resuming does not pause again. The symptom matches the upstream report.
+        """,
+      symptoms: [.clusterRecovers]),
+  ]
+
+  private static let crashes = [
+    KnownBug(
+      scenario: "full-queue-failover", queueType: .mirrored,
+      title: "A mirror crashes when the master of a full queue fails",
+      links: ["\(server)/pull/7579"], versions: "seen on 3.10.8; fixed in 3.12.0",
+      fixedIn: [3, 12],
+      isCauseConfirmed: false,
+      cause: """
+        The new master does not tell its mirrors about the messages that it requeues. The crash \
+        and the versions match the upstream fix.
+        """,
+      symptoms: [.cleanLogs], crashSite: "update_delta"),
+    KnownBug(
+      scenario: "resubscribe",
+      title: "A channel crashes when it consumes from a quorum queue again under the same tag",
+      links: ["\(server)/issues/5927"], versions: "from 3.10.0; fixed in 3.10.9 and 3.11.1",
+      since: [3, 10], fixedIn: [3, 10, 9], isCauseConfirmed: false,
+      cause: """
+        The channel takes the new subscription's deliveries for out of sequence, and fetches \
+        messages in a form that it cannot deliver. The crash matches the upstream report.
+        """,
+      symptoms: [.cleanLogs], crashSite: "handle_deliver0"),
   ]
 }

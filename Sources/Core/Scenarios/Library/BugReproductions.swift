@@ -44,9 +44,9 @@ extension ScenarioLibrary {
     name: slow-publisher
     summary: Partition a follower whose publisher sends too little to trigger a resend.
     # A channel of an affected version resends only once 32 commands are pending.
-    workload: {name: queue, set: {publish-interval: 1500ms}}
+    workload: {name: queue, set: {publish-interval: 2s}}
     require: [quorum:progress]
-    tail: 45s
+    tail: 60s
     steps:
       - {at: 5s, fault: isolate, target: n3}
       - {after: 10s, fault: heal}
@@ -65,6 +65,7 @@ extension ScenarioLibrary {
         close-channel-per-mille: 0
         close-connection-per-mille: 0
         drop-connection-per-mille: 0
+    require: [quorum:clean-logs]
     load: 15s
     steps: []
     """,
