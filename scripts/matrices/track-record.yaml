@@ -8,6 +8,7 @@ matrix:
   include:
     - {scenario: uncommitted-tail, kinds: quorum, rabbitmq: [3.13.7, 4.2.5]}
     - {scenario: many-consumers, kinds: quorum, rabbitmq: [3.13.7, 4.2.5]}
+    - {scenario: remove-during-upgrade, kinds: quorum, rabbitmq: [3.13.7, 4.1.3], upgrade-to: 4.2.5}
     - {scenario: drain-master, kinds: mirrored, rabbitmq: [3.8.9, 3.8.12]}
     - {scenario: consumer-priority, kinds: quorum, rabbitmq: [4.0.5, 4.2.5]}
     - {scenario: slow-publisher, kinds: quorum, rabbitmq: 4.0.5, khepri: true}

@@ -73,9 +73,9 @@ import Testing
     }
   }
 
-  @Test func aBugOfAnotherPartitionModeIsExcluded() throws {
+  @Test func bugsOfUpgradesAndOtherPartitionModesAreExcluded() throws {
     let excluded = try plan().entries.map(\.scenario).filter { $0.exclusion != nil }
-    #expect(excluded.map(\.name) == ["reset-peers", "cut-while-resuming"])
+    #expect(excluded.map(\.name) == ["remove-during-upgrade", "reset-peers", "cut-while-resuming"])
   }
 
   @Test(
@@ -85,7 +85,7 @@ import Testing
     let standard = try plan(version: version) { $0.cluster.partitionHandling = mode }
     let budget = AssessmentBudget(AssessmentBudget.standard, on: system)
     var total = Duration.zero
-    for entry in standard.entries {
+    for entry in standard.entries where entry.scenario.exclusion == nil {
       let first = try #require(entry.scenario.plan)
       total += budget.estimate(first, isBug: entry.scenario.bug != nil)
     }

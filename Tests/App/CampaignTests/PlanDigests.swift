@@ -116,6 +116,21 @@ struct PlanDigests {
       0xcee06f86bea7901e, 0x621b372c680f35ec, 0x38990b1cc93428e0, 0xa290ff6339506289,
       0x9d26339da07911ad, 0x17626b2b6c17d4d7,
     ],
+    "consumer-churn": [
+      0x120e6b6d34d0d417, 0x1bfed19dbe1b169c, 0x8bb806e7438d166b, 0x42a0d84f1633cd80,
+      0x630b67035bce3502, 0xf0677ab0bfd9098c, 0xf6096dc91fedb748, 0xcc616e0de562477d,
+      0x9fd472b50be8c231, 0x1cc22129f5038dfb,
+    ],
+    "fan-out": [
+      0x0bf172263612af81, 0x5df8d83b7a673f62, 0x902ecca143207009, 0x6aa512e3000bb006,
+      0x527c3fa69246e148, 0x25f2407df75e9002, 0xa766cbaa689473aa, 0x90d7463a531a77bb,
+      0xc7515a80847bd137, 0x136c4c06c66e43e9,
+    ],
+    "queue-churn": [
+      0xdf84057b277bc22a, 0xaf38766cd22e93ab, 0x6e3009d764508b3e, 0xe3a247b50ee002c3,
+      0x6375db42140ff56b, 0xc2ac04153ca66057, 0x76c340ecc9ad4035, 0x33026b54adae7fba,
+      0xaf120c58252760c0, 0x6a55220dd140a9ea,
+    ],
   ]
 
   private static let scenariosOfTwo: [String: UInt64] = [
@@ -147,5 +162,27 @@ struct PlanDigests {
     "transfer-leader": 0x60aa4152e05ed805,
     "mirrors-under-load": 0xfb8afe5f2e783020,
     "named-mirrors": 0x85c68ebf567dc933,
+    "fan-out": 0xbf321ded52a42349,
+    "queue-churn": 0x6fabed25e87825b0,
+    "power-loss": 0xfb5310bc76fece19,
+    "power-loss-one": 0x50a1f5bae2432241,
+    "slow-disk": 0x981eebc7b6d1693d,
+    "disk-full": 0x7858420ca16e7252,
+    "maintenance": 0x521b5ff12932b097,
+    "membership": 0x56d1bbbdfb07d81e,
+    "alarms": 0x2949ccd8704b197f,
+    "replace-node": 0x82657100509a166c,
+    "node-lost": 0x5ff11f468b403bec,
+    "uncommitted-tail": 0xa88142e8948acb45,
+    "same-leader-again": 0x36b17f166262d05b,
+    "surviving-consumer": 0xa3eb327c48dd6c42,
+    "slow-publisher": 0xb1f6fb3f58834fd9,
+    "resubscribe": 0xb7820879960e3607,
+    "consumer-priority": 0x0e043d7f412c081f,
+    "full-queue-failover": 0x40d59f0561091903,
+    "drain-master": 0x94a52ca9331ddd4b,
+    "cut-while-resuming": 0x647d13718b373caa,
+    "reset-peers": 0x9a07a221ea6ab364,
+    "remove-during-upgrade": 0xd99b91c2c7f44973,
   ]
 }

@@ -27,6 +27,18 @@ import Testing
     #expect(try JSONValue(parsing: report.output)["verdict"] == .string(verdict))
   }
 
+  @Test(arguments: [("consumer-churn", 150), ("queue-churn", 269)])
+  func aHistoryWithLaterEventsOpens(workload: String, confirmed: Int64) async throws {
+    let history = fixtures + "history-2-additions/\(workload).stoat"
+    let checked = try await StoatProgram.run(["check", "--json", history])
+    #expect(checked.ending == .exited(0), "\(checked.errors)")
+    let ledger = try checked.output.split(separator: "\n").map {
+      try JSONValue(parsing: String($0))
+    }
+    .last { $0["checker"] == "ledger" }
+    #expect(ledger?["counts"]?["delivered"] == .integer(confirmed))
+  }
+
   @Test(arguments: ["4bac84a/rabbitmq-loss", "4bac84a/embedded"])
   func aRunVerifies(run: String) async throws {
     let verified = try await StoatProgram.run(["verify", fixtures + run])

@@ -110,6 +110,25 @@ import Testing
     for node in nodes { #expect(try await node.sees(["n1", "n2", "n3"]), "\(node.log)") }
   }
 
+  @Test func theDataOfFormat4OpensWhole() async throws {
+    let directory = try ScratchDirectory()
+    var nodes: [NodeProcess] = []
+    for settings in try NodeProcess.cluster(3, in: directory).prefix(2) {
+      try FileManager.default.copyItem(
+        atPath: ProjectFiles.root + "/Tests/Fixtures/broker-data-4/" + settings.name,
+        toPath: settings.directory)
+      nodes.append(try await NodeProcess(settings, in: directory))
+    }
+    for node in nodes { #expect(try await node.sees(["n1", "n2"]), "\(node.log)") }
+
+    let client = WireClient(nodes[0].settings.listen)
+    for (queue, voters) in [("snapshot.orders", ["n1", "n2"]), ("log.orders", ["n1"])] {
+      let bodies = try await drain(queue, with: client)
+      #expect(bodies == (1...3).map { "\(queue) \($0)" })
+      #expect(try await nodes[0].ask(.operate(.voters(queue: queue))) == .voters(voters))
+    }
+  }
+
   private func drain(_ queue: String, with client: WireClient) async throws -> [String] {
     var bodies: [String] = []
     while case .ok(.message(let message)) = try await client.perform(

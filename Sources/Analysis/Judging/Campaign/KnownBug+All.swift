@@ -34,6 +34,16 @@ extension KnownBug {
         """,
       symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery]),
     KnownBug(
+      scenario: "remove-during-upgrade",
+      title: "Removing a member during the upgrade to 4.x breaks a quorum queue for good",
+      links: ["\(server)/issues/17199"], versions: "upgrades from 3.13; seen with 4.2.5",
+      since: [3, 13], fixedIn: [4], isCauseConfirmed: false,
+      cause: """
+        The queue keeps the old version of its state machine, which crashes on the commands that \
+        channels send once the feature flags are enabled. The crash matches the upstream report.
+        """,
+      symptoms: [.cleanLogs], crashSite: "rabbit_fifo_v3"),
+    KnownBug(
       scenario: "drain-master", queueType: .mirrored,
       title: "Maintenance mode loses the messages of mirrored queues with one mirror",
       links: ["\(server)/issues/2749"], versions: "from 3.8.8; fixed in 3.8.12", since: [3, 8, 8],

@@ -145,6 +145,9 @@ package struct AssessmentPlan: Sendable {
       return Self.excluded(bug, because: "it needs \(type.displayName) queues")
     }
     let scenario = try ScenarioFile.find(bug.scenario)
+    if system.upgradeTo == nil, scenario.steps.contains(where: { $0.fault.kind == .upgrade }) {
+      return Self.excluded(bug, because: "it needs --upgrade-to")
+    }
     if let handling = scenario.partitionHandling, handling != base.cluster.partitionHandling {
       return Self.excluded(bug, because: "it occurs under \(handling.rawValue)")
     }

@@ -16,6 +16,21 @@ extension ScenarioLibrary {
       - {after: 1s, fault: start, target: step 0}
     """,
     """
+    name: remove-during-upgrade
+    summary: Remove an offline member during a rolling upgrade, then enable the feature flags.
+    # The last step makes the consumers subscribe again.
+    workload: {name: queue, set: {publish-interval: 100ms}}
+    require: [quorum:clean-logs]
+    tail: 5s
+    steps:
+      - {at: 5s, fault: upgrade, target: [n1, n2]}
+      - {when: step 0 proved, within: 90s, delay: 3s, fault: stop, target: n3}
+      - {when: step 1 proved, within: 100s, delay: 10s, fault: remove-member, target: n3}
+      - {when: step 2 proved, within: 115s, delay: 2s, fault: upgrade, target: n3}
+      - {when: step 3 proved, within: 150s, delay: 5s, fault: enable-feature-flags}
+      - {when: step 4 proved, within: 160s, delay: 2s, fault: reset-clients, target: all}
+    """,
+    """
     name: same-leader-again
     summary: While one node is down, the leader is killed, restarts and is elected again.
     queues: 5

@@ -3,6 +3,7 @@ import Harness
 @testable import Hosts
 import Operations
 import Relays
+import Sockets
 import TestSupport
 import Testing
 
