@@ -62,14 +62,20 @@ import Testing
     #expect(seeds == [nil, 3, 3, nil])
   }
 
-  @Test(arguments: ["3.8.9", "4.3.6"])
+  @Test(arguments: ["3.8.9", "3.10.8", "4.0.5", "4.3.6"])
   func everyKnownBugHasAPlan(version: String) throws {
-    let bugs = try plan(version: version).entries.map(\.scenario).filter { $0.bug != nil }
+    let assessed = try plan(version: version) { $0.cluster.partitionHandling = .pauseMinority }
+    let bugs = assessed.entries.map(\.scenario).filter { $0.bug != nil }
     #expect(!bugs.isEmpty)
     for scenario in bugs {
       let queues = try #require(scenario.plan).queues
-      #expect(queues.allSatisfy { $0.kind == .quorum })
+      #expect(queues.allSatisfy { $0.kind == scenario.bug?.queueType })
     }
+  }
+
+  @Test func bugsOfUpgradesAndOtherPartitionModesAreExcluded() throws {
+    let excluded = try plan().entries.map(\.scenario).filter { $0.exclusion != nil }
+    #expect(excluded.map(\.name) == ["remove-during-upgrade", "reset-peers", "cut-while-resuming"])
   }
 
   @Test(
@@ -79,7 +85,7 @@ import Testing
     let standard = try plan(version: version) { $0.cluster.partitionHandling = mode }
     let budget = AssessmentBudget(AssessmentBudget.standard, on: system)
     var total = Duration.zero
-    for entry in standard.entries {
+    for entry in standard.entries where entry.scenario.exclusion == nil {
       let first = try #require(entry.scenario.plan)
       total += budget.estimate(first, isBug: entry.scenario.bug != nil)
     }
