@@ -191,9 +191,9 @@ let targets: [Target] = [
   module(
     .procedure, "Sources/Embedded/Simulator",
     [
-      "Environment", "Locks", "Digests", "Operations", "HistoryFormats", "Harness", "Running",
-      "Workloads", "Sessions", "Mirroring", "Broker", "BrokerAdapter", "BrokerControl", deque, heap,
-      "AMQP", "CTraps",
+      "CTraps", "Environment", "Locks", "Digests", "Operations", "HistoryFormats", "Harness",
+      "Running", "Workloads", "AMQP", "Sessions", "Raft", "Mirroring", "Broker", "BrokerAdapter",
+      "BrokerControl", deque, heap,
     ]),
 
   // Analysis
@@ -233,8 +233,8 @@ let targets: [Target] = [
     .shell, "Sources/App/Exploration",
     [
       "Environment", "Locks", "Digests", "CanonicalJSON", "Operations", "Harness", "Scenarios",
-      "Hosts", "RemoteHosts", "Systems", "Clients", "Store", "Judging", "Report", "Campaign",
-      "Generation",
+      "Workloads", "Hosts", "RemoteHosts", "Systems", "Clients", "Store", "Judging", "Report",
+      "Campaign", "Generation",
     ], optimized: false),
   module(
     .shell, "Sources/App/Nightly",
@@ -372,7 +372,8 @@ let targets: [Target] = [
     "Tests/Embedded/SimulatorTests",
     [
       "Environment", "Locks", "Operations", "Harness", "Scenarios", "Running", "Workloads", "AMQP",
-      "Broker", "Simulator", "Judging", "Report", "Campaign", "TestSupport",
+      "Raft", "Broker", "BrokerAdapter", "Simulator", "Judging", "Report", "Campaign",
+      "TestSupport",
     ]),
   tests(
     "Tests/Analysis/StoreTests",
@@ -396,8 +397,8 @@ let targets: [Target] = [
   tests(
     "Tests/App/ExplorationTests",
     [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Workloads", "Store",
-      "Judging", "Report", "Campaign", "Generation", "Exploration", "TestSupport",
+      "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Judging", "Report",
+      "Campaign", "Generation", "Exploration", "TestSupport",
     ]),
   tests(
     "Tests/App/NightlyTests",
