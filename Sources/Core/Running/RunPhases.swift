@@ -141,6 +141,8 @@ struct RunPhases: Sendable {
     defer { executor.watch(.waiting(nil)) }
     while let reason = reasonToExtendLoad, !deadline.hasPassed(at: clock.now()) {
       tellWaiting(for: reason, until: deadline)
+      // A node can exit long after its disk fault was healed.
+      if traffic.isScheduleDone { await diskFaults.restartCrashedNodes(of: executor.system) }
       try await clock.sleep(for: RunExecutor.pollInterval)
     }
   }

@@ -74,6 +74,16 @@ import Workloads
     }
   }
 
+  /// After these faults `progress` is not checked for classic and mirrored queues.
+  @Test(arguments: ScenarioLibrary.all)
+  func progressIsRequiredOnlyWhereItCanBeTested(scenario: Scenario) {
+    let destructive: [FaultKind] = [.wipe, .replaceNode, .diskFull, .diskError]
+    guard scenario.steps.contains(where: { destructive.contains($0.fault.kind) }) else { return }
+    for change in scenario.requirements where change.guarantee == .progress && change.isRequired {
+      #expect(change.kind == .quorum)
+    }
+  }
+
   /// Nothing stays broken: the cluster has to be whole for the queues to be proved empty.
   @Test(arguments: ScenarioLibrary.all)
   func everyLastingFaultIsEnded(scenario: Scenario) {

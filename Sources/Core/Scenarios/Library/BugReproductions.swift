@@ -100,7 +100,8 @@ extension ScenarioLibrary {
     """
     name: full-queue-failover
     summary: Kill the master of a full mirrored queue while consumers hold messages.
-    workload: {name: queue, set: {prefetch: 50, hold: 2s, max-length: 100}}
+    workload: {name: queue, set: {prefetch: 50, hold: 2s}}
+    queue-args: {x-max-length: 100}
     require: [mirrored:clean-logs]
     steps:
       - {at: 10s, fault: kill, target: leader}

@@ -51,7 +51,7 @@ extension ScenarioLibrary {
     """
     name: disk-full
     summary: Fill the leader's disk for 15 s, and restart the node if it crashes.
-    require: [cluster-recovers, progress]
+    require: [cluster-recovers, quorum:progress]
     tail: 30s
     extend-load: 120s
     steps:

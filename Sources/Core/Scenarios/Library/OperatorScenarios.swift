@@ -68,7 +68,7 @@ extension ScenarioLibrary {
       - at: 8s..10s
         fault: replace-node
         target: n3
-    require: [cluster-recovers, progress]
+    require: [cluster-recovers, quorum:progress]
     expect: "quorum:valid"
     """,
     """
