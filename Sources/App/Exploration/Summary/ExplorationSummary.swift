@@ -1,5 +1,5 @@
 import Campaign
-import CanonicalJSON
+package import CanonicalJSON
 import Generation
 import Harness
 package import Judging
