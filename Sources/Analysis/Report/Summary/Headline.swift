@@ -18,13 +18,14 @@ struct Headline {
   var text: String {
     if types.isEmpty { return "No queue was checked." }
     let lossy = types.filter { Self.lost($0) > 0 }.sorted { Self.lost($0) > Self.lost($1) }
-    var clauses: [String] = []
+    let invariant = simulatorClause
+    var clauses = invariant.map { [$0] } ?? []
     if !lossy.isEmpty { clauses.append(losses(of: lossy)) }
     clauses += alwaysReported
     let isFirst = clauses.isEmpty
     let other = violations.first { violation in
       !violation.isAlwaysReported && (isFirst || violation.isRequired)
-        && (lossy.isEmpty || !violation.isLoss)
+        && (lossy.isEmpty || !violation.isLoss) && (invariant == nil || !violation.isAboutLogs)
     }
     if let other { clauses.append(clause(about: other, isFirst: isFirst)) }
     if let control = result.control, control.verdict != .valid {
@@ -35,6 +36,18 @@ struct Headline {
     }
     clauses += remainder(types.filter { Self.lost($0) == 0 }, isBrief: !lossy.isEmpty)
     return Readable.sentence(Readable.printable(clauses.joined(separator: "; "))) + "."
+  }
+
+  /// Names the first violation that the simulator reported, which counts against `clean-logs`.
+  private var simulatorClause: String? {
+    let reported = run.timeline.brokerEvents.compactMap { SimulatorViolation($0.event) }
+    guard let name = reported.first?.name else { return nil }
+    return switch name {
+    case SimulatorViolation.nodeCrash: "a node crashed"
+    case SimulatorViolation.runCompletes: "the simulated run did not complete"
+    case SimulatorViolation.unexplainedLoss: "a mirrored queue lost a message without a known cause"
+    default: "the invariant \"\(name)\" was violated"
+    }
   }
 
   private static func lost(_ type: QueueTypeResult) -> Int { type.count(.lost) ?? 0 }

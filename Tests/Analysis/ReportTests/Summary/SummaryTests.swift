@@ -81,6 +81,18 @@ import Testing
     #expect(RunSummary(result).headline.hasPrefix("Replicas diverged in quorum queues"))
   }
 
+  @Test(arguments: [
+    ("commit rule", "The invariant \"commit rule\" was violated; quorum queues lost none"),
+    (SimulatorViolation.nodeCrash, "A node crashed; quorum queues lost none"),
+  ])
+  func theHeadlineNamesASimulatorViolation(name: String, prefix: String) {
+    var result = Self.clean
+    Self.violate(.cleanLogs, in: &result.run.queues[0])
+    let event = SimulatorViolation(name: name, detail: "on n1").event
+    result.run.timeline.brokerEvents = [BrokerRecord(at: SampleResult.at(7), event)]
+    #expect(RunSummary(result).headline.hasPrefix(prefix))
+  }
+
   @Test func aFailedControlRunIsVisible() {
     var result = Self.clean
     result.control?.queues[2].findings[0].judgement = .violated
