@@ -71,6 +71,9 @@ extension BrokerNode {
   }
 
   mutating func sendFrames() {
+    // A peer that hears of the new replica forgets the old one's journal position, and would trust
+    // the rolled-back disk if it came back.
+    if storage.isRenewing { return }
     for place in peers.indices where !peers[place].outgoing.isEmpty {
       let parts = PeerFrame(end: storage.journal.durableEnd, messages: peers[place].outgoing).parts
       peers[place].outgoing.removeAll(keepingCapacity: true)
@@ -228,7 +231,7 @@ extension BrokerNode {
     hosted.removeReplicas()
     own.replica = generator.next() | 1
     own.isBlank = true
-    _ = writeIdentity()
+    storage.renewal = writeIdentity()
     metadata.reset()
     startCouncil(RaftState())
     for place in peers.indices where peers[place].isConnected {

@@ -21,6 +21,8 @@ struct NodeStorage: Sendable {
   var recovered: [RecoveredGroup]
   /// The first thing that could not be decoded. From then on the node does nothing.
   private(set) var damage: JournalDamage?
+  /// The record of the identity that replaced a rolled-back one in this life.
+  var renewal: JournalMark?
   private var waiting = Durable<Promise>()
   /// The promises to keep in this turn.
   private var released: [Promise] = []
@@ -28,6 +30,12 @@ struct NodeStorage: Sendable {
   init(journal: Journal, recovered: [RecoveredGroup]) {
     self.journal = journal
     self.recovered = recovered
+  }
+
+  /// Whether a power loss could still bring back a rolled-back identity.
+  var isRenewing: Bool {
+    guard let renewal else { return false }
+    return journal.durable.map { $0 < renewal } ?? true
   }
 
   var hasReleased: Bool { !released.isEmpty }
