@@ -74,7 +74,9 @@ package struct LinearizableQueueChecker: Checker {
     try index.validate()
     var report = CheckerReport(findings: [], measures: [])
     for place in queues.indices {
-      queues[place].finish(isOver: vacuity.isOver)
+      // A quorum queue requeues the messages of an unreachable node, whose sessions stay open.
+      let mayRequeue = index.header.queues[place].kind == .quorum && !disturbance.isNone
+      queues[place].finish(isOver: vacuity.isOver, mayRequeue: mayRequeue)
       conclude(queues[place], index.header.queues[place], into: &report)
     }
     return report

@@ -38,11 +38,15 @@ struct PolledQueue: Sendable {
   }
 
   /// Nothing more comes. Of a history that is cut off nobody knows which sessions were lost after
-  /// its end.
-  mutating func finish(isOver: Bool) {
+  /// its end. With `mayRequeue`, the queue may have requeued messages of sessions that stayed open.
+  mutating func finish(isOver: Bool, mayRequeue: Bool) {
     guard isRecorded else { return }
     let loans = isOver ? loans : []
-    repeats = recorder.finish { loan in Int(loan) < loans.count ? loans[Int(loan)] : .unknown }
+    repeats = recorder.finish { loan in
+      guard Int(loan) < loans.count else { return .unknown }
+      let end = loans[Int(loan)]
+      return mayRequeue && end == .kept ? .unknown : end
+    }
   }
 
   // MARK: - Publishes

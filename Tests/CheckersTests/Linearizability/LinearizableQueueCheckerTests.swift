@@ -125,6 +125,28 @@ import Testing
     #expect(again { story, _ in story.lose(session: 2) } == .held)
   }
 
+  @Test(arguments: [
+    (false, false, Judgement.violated), (true, false, .held), (true, true, .violated),
+  ])
+  func aDisturbedQuorumQueueMayRequeueButNotHide(
+    isFaulted: Bool, hasStaleGet: Bool, expected: Judgement
+  ) {
+    var story = Story()
+    let message = story.publish(4)
+    if isFaulted { story.fault(0, "isolate", .proved) }
+    if hasStaleGet {
+      let operation = story.begin(.get, client: 5, session: 5)
+      story.add(.completed(operation, .ok(.empty)))
+    }
+    story.get(message, client: 5)
+    story.settle(message, by: 5)
+    story.get(message, client: 5, redelivered: true)
+    let bag = check(story.history).findings.first {
+      $0.guarantee == .linearizableBag && $0.queue == QueueID(1)
+    }
+    #expect(bag?.judgement == expected)
+  }
+
   /// What excuses a message is what happened to it, and not to its session.
   @Test func anExcuseBelongsToTheMessage() {
     func again(_ between: (inout Story, _ kept: MessageID, _ other: MessageID) -> Void)

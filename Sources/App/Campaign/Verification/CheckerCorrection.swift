@@ -10,7 +10,7 @@ import Store
 /// the earlier one. A change to what a checker counts or decides needs a new case here.
 enum CheckerCorrection: Hashable, Sendable {
   // Made after the second release.
-  case addedLiveness, requeuePolicy, timeLimits
+  case addedLiveness, requeuePolicy, timeLimits, unreachableHolders
   // Made after the first release.
   case addedFigures, recoveryTimes, brokerEvents, shortLoad
   case exerciseRules, overtakingRules, sendOrder, possibleLosses, witnessChoice
@@ -21,11 +21,11 @@ enum CheckerCorrection: Hashable, Sendable {
   /// history decides, not a version that the results or the environment claim.
   static func made(since recorded: CompareResult, historyFormat: Int) -> [CheckerCorrection] {
     guard historyFormat == 1, recorded.run.identity.historyDigest.isEmpty else {
-      return [.addedLiveness, .requeuePolicy, .timeLimits]
+      return [.addedLiveness, .requeuePolicy, .timeLimits, .unreachableHolders]
     }
     return [
       .addedLiveness, .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad, .overtakingRules,
-      .sendOrder,
+      .sendOrder, .unreachableHolders,
       .possibleLosses, .exerciseRules, .witnessChoice,
     ]
   }
@@ -36,6 +36,7 @@ enum CheckerCorrection: Hashable, Sendable {
       "quorum queues requeue to the back only in RabbitMQ 3.10 to 3.13, without a delivery limit"
     case .addedLiveness: "cluster-recovers, progress and single-active were added"
     case .timeLimits: "a time limit in an expectation no longer depends on the plan's outage limit"
+    case .unreachableHolders: "under faults a quorum queue may requeue an open session's messages"
     case .addedFigures: "guarantees and measures were added"
     case .recoveryTimes: "a recovery has a duration only if publishers were interrupted"
     case .brokerEvents: "log lines have the time at which they were written"
@@ -55,7 +56,9 @@ enum CheckerCorrection: Hashable, Sendable {
     case .addedLiveness, .requeuePolicy, .timeLimits, .addedFigures, .recoveryTimes, .brokerEvents,
       .shortLoad:
       true
-    case .exerciseRules, .overtakingRules, .sendOrder, .possibleLosses, .witnessChoice: false
+    case .exerciseRules, .overtakingRules, .sendOrder, .possibleLosses, .witnessChoice,
+      .unreachableHolders:
+      false
     }
   }
 
@@ -74,6 +77,7 @@ enum CheckerCorrection: Hashable, Sendable {
     switch self {
     case .requeuePolicy: try Self.requeueToTheBack(in: &result, of: run)
     case .timeLimits: break
+    case .unreachableHolders: Self.acceptRepeats(in: &result, recorded: run.recorded)
     case .addedLiveness: result.removeLiveness(absentFrom: run.recorded, keepingViolations: false)
     case .addedFigures: first.removeAddedFigures(from: &result)
     case .recoveryTimes: first.restoreRecoveryTimes(in: &result)
@@ -84,6 +88,18 @@ enum CheckerCorrection: Hashable, Sendable {
     case .sendOrder: first.acceptUnflaggedRepeats(in: &result)
     case .possibleLosses: first.acceptPossibleLosses(in: &result)
     case .witnessChoice: first.acceptWitnesses(in: &result)
+    }
+  }
+
+  /// The releases counted it as a violation of linearizability when such a message came again.
+  private static func acceptRepeats(in result: inout RunResult, recorded: RunResult) {
+    if result.timeline.faults.isEmpty { return }
+    for (place, queue) in result.queues.enumerated() where queue.kind == .quorum {
+      guard (queue.count(.answeredDequeues) ?? 0) > 0,
+        let earlier = recorded.queues.first(where: { $0.description.id == queue.description.id }),
+        earlier.finding(.linearizableBag)?.judgement == .violated
+      else { continue }
+      result.queues[place].adopt([.linearizableFIFO, .linearizableBag], [], from: earlier)
     }
   }
 
