@@ -373,7 +373,7 @@ let targets: [Target] = [
     [
       "Environment", "Locks", "Operations", "Harness", "Scenarios", "Running", "Workloads", "AMQP",
       "Raft", "Broker", "BrokerAdapter", "Simulator", "Judging", "Report", "Campaign",
-      "TestSupport",
+      "CTraps", "TestSupport",
     ]),
   tests(
     "Tests/Analysis/StoreTests",
