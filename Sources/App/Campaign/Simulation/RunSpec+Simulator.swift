@@ -17,6 +17,12 @@ extension RunSpec {
       for index in plan.groups.indices {
         spec.plan.groups[index].minimumConfirmed = min(plan.groups[index].minimumConfirmed, 1)
       }
+      // Faults can exempt every churned mirrored queue from the audit.
+      for (index, queue) in spec.plan.queues.enumerated()
+      where queue.kind == .mirrored && queue.requirements.required.contains(.queueLifecycle) {
+        spec.plan.queues[index].requirements.set(.queueLifecycle, isRequired: false)
+        spec.plan.queues[index].claim([.queueLifecycle])
+      }
       // A queue that drains slowly over long links is not stuck; a stuck one ends the drain early.
       spec.plan.deadlines.drain = max(plan.deadlines.drain, .seconds(600))
     }
