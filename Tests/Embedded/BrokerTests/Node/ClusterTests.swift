@@ -295,6 +295,25 @@ import Testing
     #expect(cluster.report("q", 2)?.replica?.ready == 9)
   }
 
+  @Test func `a rollback is noticed again if the new identity was never synced`() throws {
+    var cluster = try NodeCluster()
+    let guest = cluster.addGuest(at: 0)
+    cluster.declare(Self.quorum, by: guest)
+    cluster.run(for: .seconds(1))
+    let old = cluster.seats[2].disk
+    for number in 0..<9 as Range<UInt8> { _ = cluster.perform(guest, publish(number, to: "q")) }
+    cluster.run(for: .seconds(1))
+    for (syncTime, life) in [(1_000, 200), (1, 15_000)] {
+      cluster.kill(2)
+      cluster.seats[2].disk = old
+      cluster.syncTime = .milliseconds(syncTime)
+      try cluster.start(2)
+      cluster.run(for: .milliseconds(life))
+    }
+    #expect(cluster.logs.count { $0.contains("this node rejoins") } == 2)
+    #expect(cluster.report("q", 2)?.replica?.ready == 9)
+  }
+
   @Test func `a node ends in order and hands over what it leads`() throws {
     var cluster = try NodeCluster()
     let guest = cluster.addGuest(at: 0)
