@@ -6,12 +6,6 @@ import Simulator
 
 /// One plan run in virtual time and reduced to what a search needs. It writes no file.
 package struct SimulatedTrial: Sendable {
-  /// What mirrored queues violate by design once a fault loses messages or splits them.
-  private static let mirroredLosses: [Guarantee] = [
-    .atLeastOnce, .deadLetters, .exactlyOnceEffect, .queueLifecycle, .singleActive,
-    .linearizableFIFO, .linearizableBag,
-  ]
-
   /// Invalid exactly if a finding is not expected.
   package let verdict: Verdict
   /// The same signatures as for the run's directory. The losses of mirrored queues are expected;
@@ -43,7 +37,11 @@ package struct SimulatedTrial: Sendable {
     let result = RunResult(
       identity: identity, cluster: plan.cluster, judgement: run.judged.run, reproduce: "")
     let reduced = RunFindings(CompareResult(run: result), isExpectationExplicit: false)
-    let found = Self.expectingMirroredLosses(reduced.findings, of: result)
+    let found = reduced.findings.map { finding in
+      let isExpected = DocumentedLosses.include(
+        finding.signature, of: result, exemptsClassic: false)
+      return RunFinding(finding.signature, detail: finding.detail, isExpected: isExpected)
+    }
     findings = found
     if found.contains(where: { !$0.isExpected }) {
       verdict = .invalid
@@ -54,18 +52,5 @@ package struct SimulatedTrial: Sendable {
     situations = run.outcome.situations
     duration = run.outcome.duration
     processorTime = Duration.ofThread - start
-  }
-
-  /// The findings of a simulated run, with the losses of mirrored queues marked as expected.
-  package static func expectingMirroredLosses(
-    _ findings: [RunFinding], of run: RunResult
-  ) -> [RunFinding] {
-    if run.schedule.steps.isEmpty { return findings }
-    var marked = findings
-    for (index, finding) in findings.enumerated() where finding.signature.queueType == .mirrored {
-      let name = finding.signature.guarantee
-      marked[index].isExpected = mirroredLosses.contains { $0.rawValue == name }
-    }
-    return marked
   }
 }

@@ -25,13 +25,6 @@ package struct TrialResult: Sendable {
   /// The CPU time of a simulated run; zero for other systems.
   package var processorTime = Duration.zero
 
-  /// The guarantees that a lost message violates.
-  private static let losses: [Guarantee] = [
-    .atLeastOnce, .deadLetters, .exactlyOnceEffect, .queueLifecycle,
-  ]
-  /// Those that a mirrored queue also violates with a leader on each side of a partition.
-  private static let splits: [Guarantee] = [.singleActive, .linearizableFIFO, .linearizableBag]
-
   init() {}
 
   init(error: String) {
@@ -50,18 +43,22 @@ package struct TrialResult: Sendable {
       ? found.findings.map { SignedViolation($0.signature, queue: nil, detail: $0.detail) }
       : SignedViolation.all(in: run)
     let isOwnBroker = name == "simulated" || name == BrokerGreeting.embeddedProduct
-    let isFaulted = !run.timeline.faults.isEmpty
+    let excuse = isOwnBroker ? nil : Self.reasonToStayBroken(run)
     var undocumented: [SignedViolation] = []
     for violation in violations {
       let signature = violation.signature
-      if !isFaulted || !Self.isDocumented(signature, exemptsClassic: !isOwnBroker) {
+      if excuse != nil, signature.guarantee == Guarantee.eventualDrain.rawValue { continue }
+      if !DocumentedLosses.include(signature, of: run, exemptsClassic: !isOwnBroker) {
         undocumented.append(violation)
       } else if !documented.contains(signature) {
         documented.append(signature)
       }
     }
     findings = TrialFinding.grouping(undocumented)
-    if findings.isEmpty { inconclusive = found.inconclusive }
+    for crash in SignedViolation.unexplainedCrashes(in: run) where !shows(crash.signature) {
+      findings += TrialFinding.grouping([crash])
+    }
+    if findings.isEmpty { inconclusive = excuse ?? found.inconclusive }
     directory = run.identity.directory
     system = run.identity.system
     duration = run.identity.duration
@@ -78,10 +75,13 @@ package struct TrialResult: Sendable {
     processorTime = trial.processorTime
   }
 
-  private static func isDocumented(_ signature: FindingSignature, exemptsClassic: Bool) -> Bool {
-    guard let guarantee = Guarantee(rawValue: signature.guarantee) else { return false }
-    if signature.queueType == .mirrored { return (losses + splits).contains(guarantee) }
-    return signature.queueType == .plain && exemptsClassic && losses.contains(guarantee)
+  /// Why a cluster that did not recover need not have; no queue can be confirmed empty in it.
+  private static func reasonToStayBroken(_ run: RunResult) -> String? {
+    guard let reason = run.queues.first?.finding(.clusterRecovers)?.judgement.reason else {
+      return nil
+    }
+    let excuses = ["does not promise to end this partition", "may need an operator"]
+    return excuses.contains { reason.hasSuffix($0) } ? reason : nil
   }
 
   /// Every violated guarantee, including the documented losses.
