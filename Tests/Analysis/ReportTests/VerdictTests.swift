@@ -146,5 +146,8 @@ struct RunTimelineTests {
     }
     #expect(timeline.brokerEvents.count == RunTimeline.brokerEventLimit)
     #expect(timeline.omittedBrokerEvents == 1_000 - RunTimeline.brokerEventLimit)
+    let line = BrokerEvent(kind: .logged, node: NodeID(1), detail: "crash-report: crasher:")
+    timeline.observe(TimedEvent(at: SampleResult.at(1_000), .broker(line)), keepsLogLines: true)
+    #expect(timeline.brokerEvents.last?.event.kind == .logged)
   }
 }

@@ -80,7 +80,8 @@ package struct HistoryJudge: Sendable {
   package mutating func observe(_ events: Span<TimedEvent>) {
     if events.isEmpty { return }
     suite.observe(events)
-    timeline.observe(events)
+    // Many queues fill the timeline before the logs are read. Other plans keep their results.
+    timeline.observe(events, keepsLogLines: !plan.groups.isEmpty)
     destroyed.observe(events)
     latency?.observe(events)
     traffic.observe(events, ends: healedSteps)

@@ -23,8 +23,9 @@ package struct RunTimeline: Hashable, Sendable {
   /// A timeline of nothing.
   package init() {}
 
-  /// Takes the next event of a history.
-  package mutating func observe(_ event: TimedEvent) {
+  /// Takes the next event of a history. `keepsLogLines` exempts log lines, which come last, from
+  /// `brokerEventLimit`.
+  package mutating func observe(_ event: TimedEvent, keepsLogLines: Bool = false) {
     switch event.event {
     case .phase(let phase): enter(phase, at: event.at)
     case .fault(let fault): faults.append(FaultRecord(at: event.at, fault))
@@ -32,7 +33,8 @@ package struct RunTimeline: Hashable, Sendable {
     // Whoever wants to know more of nodes than that they come and go reads the history; that a log
     // was read says nothing about it.
     case .broker(let broker) where broker.kind != .nodeState && broker.log != .read:
-      if brokerEvents.count < Self.brokerEventLimit || SimulatorViolation(broker) != nil {
+      let isExempt = keepsLogLines && broker.kind == .logged || SimulatorViolation(broker) != nil
+      if brokerEvents.count < Self.brokerEventLimit || isExempt {
         brokerEvents.append(BrokerRecord(at: event.at, broker))
       } else {
         omittedBrokerEvents += 1
@@ -44,10 +46,10 @@ package struct RunTimeline: Hashable, Sendable {
   }
 
   /// Takes the next events in their order.
-  package mutating func observe(_ events: Span<TimedEvent>) {
+  package mutating func observe(_ events: Span<TimedEvent>, keepsLogLines: Bool = false) {
     for place in events.indices {
       switch events[place].event {
-      case .phase, .fault, .broker, .watched: observe(events[place])
+      case .phase, .fault, .broker, .watched: observe(events[place], keepsLogLines: keepsLogLines)
       default: break
       }
     }
