@@ -154,11 +154,25 @@ package struct PlanOptions: Sendable {
     var resolved = plan(of: scenario, name: scenario.name, load: load)
     if load == nil { resolved.extendLoadForProgress() }
     guard claimsLiveness else { return resolved }
-    resolved.claimLiveness(except: scenario.requirements + requirementChanges)
+    let changes = scenario.requirements + requirementChanges
+    resolved.claimLiveness(except: changes)
+    if scenario.claimsLiveness { Self.claimQuorumState(in: &resolved, except: changes) }
     // A user's scenario keeps its length unless it requires `progress`.
     let isFromLibrary = ScenarioLibrary.named(scenario.name)?.yaml == scenario.yaml
     if load == nil, isFromLibrary, !scenario.steps.isEmpty { resolved.extendLoadForProgress() }
     return resolved
+  }
+
+  /// Makes diverged replicas and orphaned messages of quorum queues count.
+  private static func claimQuorumState(in plan: inout TestPlan, except changes: [RequirementChange])
+  {
+    let waived = changes.filter { !$0.isRequired && ($0.kind ?? .quorum) == .quorum }
+    let claims = [Guarantee.replicasAgree, .noOrphans].filter { guarantee in
+      !waived.contains { $0.guarantee == guarantee }
+    }
+    for (index, queue) in plan.queues.enumerated() where queue.kind == .quorum {
+      plan.queues[index].claimed += claims.filter { !queue.requirements.concern($0) }
+    }
   }
 
   /// The plan of the control run: the same clients, no fault, a short load. Slow publishers get the

@@ -37,6 +37,7 @@ import Testing
     let findings = TrialFinding.grouping([
       violation("a", "progress"), violation("a", "cluster-recovers"),
       violation("b", "cluster-recovers", .mirrored),
+      violation("c", "cluster-recovers", .plain, site: "m:f/1"),
     ])
     #expect(findings.map(\.signature.text) == ["cluster-recovers"])
   }

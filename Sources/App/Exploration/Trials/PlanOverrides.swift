@@ -1,5 +1,7 @@
 package import Campaign
 package import Harness
+import Judging
+import Operations
 import Scenarios
 
 /// The user's settings, which apply on top of every draft.
@@ -12,6 +14,15 @@ package struct PlanOverrides: Sendable {
   package var requirements: [RequirementChange] = []
 
   package init() {}
+
+  /// Whether `--not-require` excludes a crash, which is a finding whatever the plan requires.
+  func waives(_ signature: FindingSignature) -> Bool {
+    guard signature.guarantee == Guarantee.cleanLogs.rawValue else { return false }
+    return requirements.contains { change in
+      let applies = change.kind == nil || change.kind == signature.queueType
+      return change.guarantee == .cleanLogs && !change.isRequired && applies
+    }
+  }
 
   func spec(of draft: ScenarioDraft, seed: UInt64, on system: SystemSpec) throws -> RunSpec {
     var options = try PlanOptions(draft, configuration: configuration)

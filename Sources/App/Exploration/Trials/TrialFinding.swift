@@ -38,7 +38,8 @@ package struct TrialFinding: Hashable, Sendable {
 
   /// Whether a run with this finding reproduces `wanted`.
   func shows(_ wanted: FindingSignature) -> Bool {
-    if wanted.queueType == nil, others.contains(wanted.guarantee) { return true }
+    let isGeneral = wanted.queueType == nil && wanted.crashSite == nil
+    if isGeneral, others.contains(wanted.guarantee) { return true }
     return signatures.contains { $0.hasSameCause(as: wanted) }
   }
 
@@ -54,8 +55,9 @@ package struct TrialFinding: Hashable, Sendable {
       pending.removeAll(where: isOfSameQueue)
       var signature = first.signature
       // A cluster that does not recover fails the queues of every type.
-      if signature.guarantee == Guarantee.clusterRecovers.rawValue, signature.crashSite == nil {
+      if signature.guarantee == Guarantee.clusterRecovers.rawValue {
         signature.queueType = nil
+        signature.crashSite = nil
       }
       let index = findings.firstIndex { $0.signature.hasSameCause(as: signature) } ?? findings.count
       if index == findings.count { findings.append(TrialFinding(signature, detail: first.detail)) }

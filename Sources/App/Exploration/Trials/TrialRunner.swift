@@ -151,6 +151,7 @@ package final class TrialRunner: Sendable {
         return TrialResult(error: damage.text)
       }
       var result = TrialResult(outcome.result)
+      result.findings.removeAll { overrides.waives($0.signature) }
       let directory = RunDirectory(existing: outcome.result.run.identity.directory)
       do {
         result.situations = try await onOwnThread { try Situations(ofRun: directory) }
