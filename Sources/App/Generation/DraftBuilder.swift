@@ -20,6 +20,7 @@ struct DraftBuilder {
   var draft: ScenarioDraft {
     var draft = scheduled
     unifyPromotion(in: &draft)
+    liftDefaultDeliveryLimit(in: &draft)
     let lastStep = draft.steps.map(\.trigger.latest).max() ?? .zero
     // The run repairs what is still broken one second after the last step.
     draft.load = lastStep + .seconds(2)
@@ -85,6 +86,22 @@ struct DraftBuilder {
     if fault.target == .all { return min(3, base.nodes) }
     if fault.target == .minority { return (base.nodes - 1) / 2 }
     return fault.target?.members.count ?? 0
+  }
+
+  /// Checkers count a message that the broker's default limit drops as lost, so quorum queues whose
+  /// consumers give messages back get a limit that no run reaches.
+  private func liftDefaultDeliveryLimit(in draft: inout ScenarioDraft) {
+    guard target.hasDefaultDeliveryLimit, target.queueArguments.contains("delivery-limit") else {
+      return
+    }
+    for (index, group) in draft.groups.enumerated() where group.kinds == [.quorum] {
+      guard group.arguments["x-delivery-limit"] == nil,
+        let shape = target.shape(of: group, nodes: draft.nodes),
+        shape.needsManualAcks || group.parameters.contains(where: { $0.name.hasSuffix("-mille") }),
+        shape.queues.allSatisfy({ $0.options.deliveryLimit == 0 && $0.options.deadLetters == nil })
+      else { continue }
+      draft.groups[index].arguments["x-delivery-limit"] = .integer(1_000_000_000)
+    }
   }
 
   /// `set-mirroring` applies to all mirrored queues, and checkers assume that a queue's promotion

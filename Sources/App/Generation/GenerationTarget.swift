@@ -31,6 +31,8 @@ package struct GenerationTarget: Sendable {
   package var queueArguments = [
     "max-length", "max-length-bytes", "overflow", "message-ttl", "delivery-limit",
   ]
+  /// Whether a quorum queue without a delivery limit drops a message that is often requeued.
+  package var hasDefaultDeliveryLimit = false
   /// Whether Raft settings of rabbitmq.conf may be drawn.
   package var tunesBroker = false
   /// Drawn if nil.

@@ -127,7 +127,15 @@ struct SearchSpaceArguments: ParsableArguments {
   private static func restrict(_ target: inout GenerationTarget, to system: SystemSpec) async {
     if system.client != .stoat { target.fixedParameters["channels-per-connection"] = 1 }
     if system.cuts == .nft { target.faults.removeAll { $0 == .oneWayStream } }
-    if system.usesKhepri { target.usesMnesia = false }
+    if await system.startsWithKhepri() {
+      target.usesMnesia = false
+      // The mode has no effect, and varying it would prevent the reuse of clusters.
+      target.partitionModes = [.ignore]
+    }
+    // RabbitMQ 4.0 both removed mirrored queues and introduced the default limit.
+    if system.broker == .rabbitmq, let kinds = try? await system.availableKinds() {
+      target.hasDefaultDeliveryLimit = !kinds.contains(.mirrored)
+    }
     if system.broker == .rabbitmq, system.upgradeTo != nil { target.faults.append(.upgrade) }
     switch system.broker {
     case .simulated: break

@@ -99,6 +99,25 @@ import Workloads
     }
   }
 
+  @Test func quorumQueuesClaimAgreementAndNoOrphans() throws {
+    for queue in try Self.real[0].plan(seed: 1).queues {
+      for guarantee in [Guarantee.replicasAgree, .noOrphans] where queue.kind == .quorum {
+        #expect(queue.requirements.concern(guarantee))
+      }
+    }
+  }
+
+  @Test func requeuesNeverMeetTheDefaultDeliveryLimit() {
+    var target = GenerationTarget(
+      profile: .real, kinds: [.quorum], workloads: [RequeueWorkload.self])
+    target.hasDefaultDeliveryLimit = true
+    target.fixedParameters = ["rejected-per-mille": 300]
+    for draft in Self.generate(for: target, count: 5) {
+      expectValid(draft, on: target)
+      #expect(draft.groups.allSatisfy { $0.arguments["x-delivery-limit"] != nil })
+    }
+  }
+
   @Test func fixedOptionsAndMissingCapabilitiesAreRespected() {
     var target = GenerationTarget(profile: .real, kinds: [.plain], workloads: [QueueWorkload.self])
     target.faults = [.cutClients, .resetClients]

@@ -24,6 +24,13 @@ extension SystemSpec {
     return kinds.filter { next.kinds.contains($0) }
   }
 
+  /// Whether a new cluster keeps its metadata in Khepri, by option or by its version. A RabbitMQ
+  /// that is not installed on this machine is assumed to default to Mnesia.
+  package func startsWithKhepri() async -> Bool {
+    guard broker == .rabbitmq, !usesKhepri else { return usesKhepri }
+    return (try? await RabbitMQInstallation.local(home: resolvedHome()))?.defaultsToKhepri ?? false
+  }
+
   /// The available queue types that a run has only if the user or the scenario asks for them.
   package var optInKinds: [QueueKind] {
     broker == .embedded || broker == .simulated ? [.mirrored] : []

@@ -51,7 +51,8 @@ package final class Shrinker: Sendable {
     var cluster = GenerationTarget(
       profile: system.broker == .simulated ? .simulator : .real, kinds: draft.kinds,
       workloads: WorkloadCatalogue.all)
-    cluster.usesMnesia = system.broker == .rabbitmq && !system.usesKhepri
+    let usesKhepri = await system.startsWithKhepri()
+    cluster.usesMnesia = system.broker == .rabbitmq && !usesKhepri
     let start = ShrinkCase(
       draft, observation: original.observation(of: target), target: cluster,
       isValid: { (try? $0.check()) != nil })

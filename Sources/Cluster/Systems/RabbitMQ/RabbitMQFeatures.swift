@@ -98,3 +98,8 @@ extension RabbitMQInstallation {
   /// What this release has.
   package var features: RabbitMQFeatures { .row(of: release) }
 }
+
+extension RabbitMQInstallation {
+  /// Whether a new cluster keeps its metadata in Khepri.
+  package var defaultsToKhepri: Bool { RabbitMQFeatures.row(of: release).stores.first == .khepri }
+}
