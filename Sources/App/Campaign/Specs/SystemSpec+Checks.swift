@@ -68,12 +68,13 @@ extension SystemSpec {
   }
 
   /// Throws if the plan has disk faults and a host of its nodes cannot mount the file system.
+  @_optimize(none)  // Swift 6.3's optimiser crashes on this function.
   private func checkFUSE(for plan: TestPlan, on hosts: ReachedHosts?) async throws {
     guard plan.schedule.needsFaultFileSystem, broker == .rabbitmq || broker == .embedded else {
       return
     }
-    guard let hosts else { return try await HostsAtHand.checkFUSE() }
-    for host in hosts.hosts.prefix(plan.cluster.nodes) {
+    if hosts == nil { try await HostsAtHand.checkFUSE() }
+    for host in hosts?.hosts.prefix(plan.cluster.nodes) ?? [] {
       try await DiskMounts.checkUsable(
         on: host.host, program: host.nodeExecutable, directory: host.directory)
     }
