@@ -17,8 +17,8 @@ extension FaultInjector {
     }
     guard !undos.isEmpty else {
       let _: any LinkFaults = try capability("cutting links")
-      throw SystemFailure(
-        .failed, "there is nothing to heal: no link fault, disk fault or alarm is in force")
+      // The history records this text, so the released simulator digests depend on it.
+      throw SystemFailure(.failed, "there is nothing to heal: no link is cut or slowed")
     }
     var proofs: [Proof] = []
     var failure: SystemFailure?
