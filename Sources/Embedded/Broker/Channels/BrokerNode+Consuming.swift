@@ -196,7 +196,7 @@ extension BrokerNode {
         if let sequence { settle(sequence, isAccepted: true, of: session) }
       case .consume(let question, _): answer(question, .done)
       case .cancel(let question, let consumer): finishCancel(question, consumer, of: session)
-      case .get(let question, _, _): answer(question, .empty)
+      case .get(let question, _, let noAck): retryGet(question, noAck: noAck, session, link)
       case .purge(let question): answer(question, .count(0))
       }
     }
@@ -220,6 +220,21 @@ extension BrokerNode {
     guard let order, case .consume(let question, _) = order.purpose else { return nil }
     _ = sessions[session].links[link].finish(order.number...order.number)
     return question
+  }
+
+  mutating func orderGet(_ question: Question, noAck: Bool, _ session: Int, _ link: Int) {
+    let getter = sessions[session].links[link].nextConsumer()
+    let id = ConsumerID(session: sessions[session].id, number: getter)
+    order(.get(id), .get(question, getter: getter, noAck: noAck), session, link)
+  }
+
+  /// Handles a get that was applied but whose reply was lost. A quorum queue may since have
+  /// requeued the message, so the missing reply does not mean that the queue was empty.
+  private mutating func retryGet(_ question: Question, noAck: Bool, _ session: Int, _ link: Int) {
+    guard sessions[session].links[link].queueType == .quorum, !sessions[session].isClosed,
+      !sessions[session].isRefused
+    else { return answer(question, .empty) }
+    orderGet(question, noAck: noAck, session, link)
   }
 
   private mutating func takeGet(

@@ -74,9 +74,7 @@ extension BrokerNode {
       {
         return answer(question, .empty)
       }
-      let getter = sessions[session].links[link].nextConsumer()
-      let id = ConsumerID(session: sessions[session].id, number: getter)
-      order(.get(id), .get(question, getter: getter, noAck: noAck), session, link)
+      orderGet(question, noAck: noAck, session, link)
     case .consume(let subscription): try consume(subscription, question, of: session)
     case .cancel(let consumer): cancel(consumer, question, of: session)
     case .limitChannel(let prefetch):

@@ -39,6 +39,28 @@ import Testing
     #expect(lastIndex(cluster) - before < 5)
   }
 
+  @Test(arguments: [false, true])
+  func `a get whose reply was lost returns the requeued message`(noAck: Bool) throws {
+    var cluster = try NodeCluster()
+    let maker = cluster.addGuest(at: 0)
+    cluster.declare(Self.quorum, by: maker)
+    let guest = cluster.addGuest(at: 2)
+    cluster.publish(1, to: "q", by: guest)
+    cluster.stall(from: 0, to: 2)
+    _ = cluster.submit(guest, .get(queue: "q", noAck: noAck))
+    cluster.run(for: .milliseconds(100))
+    try #require(cluster.depth(of: "q", on: 0) == 0)
+    cluster.cut(0, 2)
+    cluster.cut(1, 2)
+    cluster.resume(from: 0, to: 2)
+    cluster.run(for: .milliseconds(500))
+    try #require(cluster.depth(of: "q", on: 0) == 1)
+    cluster.heal()
+    cluster.run(for: .seconds(3))
+    #expect(cluster.fetched(guest).count == 1)
+    #expect(cluster.depth(of: "q", on: 0) == 0)
+  }
+
   @Test func `an acknowledgement from before a plain queue's home came back settles nothing`()
     throws
   {
