@@ -1,4 +1,3 @@
-import Campaign
 import Environment
 import Harness
 import Judging
@@ -7,6 +6,7 @@ import Report
 import TestSupport
 import Testing
 
+@testable import Campaign
 @testable import Simulator
 
 /// The `simulator` section, the trial and the run directory.
@@ -85,6 +85,13 @@ import Testing
     plan.queues[1].groupSize = 2
     #expect(SimulationSettings(plan).diskLoser == nil)
     #expect(SimulationSettings(Self.plan([(.diskLoser, 1)])).diskLoser == nil)
+  }
+
+  @Test func aStrictRunDoesNotClaimPrefetchUnderFaults() throws {
+    let spec = RunSpec(plan: Self.plan([]), system: SystemSpec(.simulated)).adaptedToSimulator
+    let queue = try #require(spec.plan.queues.first { $0.kind == .quorum })
+    #expect(queue.claimed.contains(.noOrphans))
+    #expect(!queue.claimed.contains(.prefetch))
   }
 
   @Test func aStoredRunHasTheTrialsViolationAndVerifies() async throws {

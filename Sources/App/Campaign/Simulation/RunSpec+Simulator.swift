@@ -58,7 +58,7 @@ extension TestPlan {
       }
       if queue.kind == .mirrored { continue }
       var claims: [Guarantee] = [.deliveryProtocol, .noOrphans]
-      if queue.kind == .quorum { claims += [.prefetch, .replicasAgree] }
+      if queue.kind == .quorum { claims.append(.replicasAgree) }
       if queue.options.singleActiveConsumer { claims.append(.singleActive) }
       if !hasMirrors { claims.append(.clusterRecovers) }
       if !deadLetterQueues.contains(queue.id) {
