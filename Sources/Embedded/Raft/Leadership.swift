@@ -32,6 +32,13 @@ struct Leadership: Sendable {
     return lastNumber
   }
 
+  /// Skips to message numbers that no term before `term` has used; returns the last one skipped.
+  mutating func skipNumbers(before term: Term) -> Int {
+    let skipped = term.number << 40
+    lastNumber = max(lastNumber, skipped)
+    return skipped
+  }
+
   func place(of id: MemberID) -> Int? {
     members.firstIndex { $0.id == id }
   }

@@ -145,8 +145,16 @@ extension RaftNode {
       let place = leadership.place(of: message.from)
     else { return }
     let number = leadership.lastNumber
+    let before = leadership.members[place]
     if !leadership.members[place].take(answer, lastNumber: number, at: now) {
-      actions.append(.lostEntries(message.from))
+      if answer.number > leadership.skipNumbers(before: term) {
+        actions.append(.lostEntries(message.from))
+      } else {
+        // This may be the rejection of an earlier term's message with the same number. A member
+        // that lost entries is erased, so the leader asks again with an unambiguous number.
+        leadership.members[place] = before
+        leadership.members[place].retry()
+      }
     }
     // Entries of earlier terms are committed only by one of this term behind them (§5.4.2).
     let agreed = leadership.agreed(after: committed)

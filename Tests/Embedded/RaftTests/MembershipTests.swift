@@ -124,6 +124,28 @@ struct MembershipTests {
     #expect(group.terms(2) == [])
   }
 
+  @Test("The rejection of an earlier term's append is not a loss of entries", arguments: 1...40)
+  func lateRejection(number: Int) throws {
+    var group = Group(3)
+    group.elect(0)
+    let earlier = try #require(group.node(0)?.term)
+    group.crash(0)
+    group.start(0)
+    group.elect(0)
+    for _ in 0..<5 { group.beat(0) }
+    let leader = try #require(group.node(0))
+    try #require(leader.role == .leader && leader.term > earlier)
+    let append = RaftMessage<Int>.Append(
+      number: number, previous: EntryID(term: earlier, index: leader.last.index), entries: [],
+      committed: .zero, announcesRest: false)
+    group.network = [RaftMessage(from: id(1), to: id(3), term: earlier, body: .append(append))]
+    group.settle()
+    let entry = try group.propose(1, at: 0)
+    group.settle()
+    #expect(group.violation == nil)
+    #expect(group.node(0)?.progress.last?.index == entry?.index)
+  }
+
   @Test("Who is far behind gets a snapshot in parts, and a lost part again")
   func snapshots() throws {
     var settings = RaftSettings()
