@@ -131,6 +131,7 @@ extension BrokerNode {
       guard let queue = metadata.catalogue.queue(previous.id) else { continue }
       if queue.nodes != previous.nodes { host(queue) }
     }
+    hostDeferredQueues()
     applyChangedPolicies(since: old)
     reviewMirroring()
     if metadata.isReady { eraseDeletedQueues() }

@@ -12,12 +12,21 @@ struct Metadata: Sendable {
   var applied: UInt64 = 0
   /// By queue id, an index of the catalogue's log at which the queue exists.
   var declaredAt: [UInt32: UInt64] = [:]
+  /// The last index of the log that was recovered from the journal.
+  var recoveredEnd = LogIndex.zero
+  /// The quorum queues without local data whose replicas wait until `isReplaying` is false.
+  var deferredQueues: [UInt32] = []
   /// By id.
   var changes: [CatalogueChange] = []
   /// Whether the catalogue is up to date, so that clients can be served.
   private(set) var isReady = false
   /// Whether it was at any time since the node started.
   private(set) var hasBeenReady = false
+
+  /// Whether `catalogue` may be older than one that the node had applied before it restarted.
+  var isReplaying: Bool {
+    applied < UInt64(min(recoveredEnd, council?.last.index ?? .zero).number)
+  }
 
   mutating func add(_ change: CatalogueChange) {
     precondition(change.id > (changes.last?.id ?? 0), "changes are added in the order of their ids")
@@ -34,6 +43,8 @@ struct Metadata: Sendable {
   mutating func reset() {
     isReady = false
     applied = 0
+    recoveredEnd = .zero
+    deferredQueues = []
     catalogue = Catalogue()
   }
 }

@@ -210,6 +210,7 @@ extension BrokerNode {
     let group = storage.recovered.first { $0.group == Self.councilGroup }
     guard let state = raftState(from: group, of: "the cluster metadata") else { return }
     startCouncil(state)
+    metadata.recoveredEnd = state.last.index
     if group?.snapshot != nil { restoreCatalogue(state.snapshot) }
     storage.recovered.removeAll { $0.group == Self.councilGroup }
   }

@@ -24,10 +24,23 @@ extension BrokerNode {
       hosted.homes.add(PlainHome(id: queue.id, queue: plain))
     case .quorum:
       guard hosted.replicas.place(of: queue.id) == nil else { return }
+      // The rest of the log may delete the queue. Its replica was then erased, and must not come
+      // back under the same id without its votes and entries.
+      if found == nil, metadata.isReplaying { return metadata.deferredQueues.append(queue.id) }
       var settings = QuorumSettings()
       settings.hasSingleActiveConsumer = queue.hasSingleActiveConsumer
       let limits = QueueLimits(startOfQuorumLog: queue.declaration.arguments)
       add(queue, QuorumQueue(settings: settings, limits: limits), found)
+    }
+  }
+
+  /// Starts the deferred replicas of the queues that still exist after the replay.
+  mutating func hostDeferredQueues() {
+    guard !metadata.isReplaying else { return }
+    let ids = metadata.deferredQueues
+    metadata.deferredQueues = []
+    for id in ids {
+      if let queue = metadata.catalogue.queue(id) { host(queue) }
     }
   }
 

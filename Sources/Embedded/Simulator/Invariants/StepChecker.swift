@@ -72,10 +72,8 @@ struct StepChecker {
   private mutating func start(
     _ id: MemberID, at site: Site, from state: RaftState<[UInt8]>, losses: Int
   ) throws(Breach) {
-    // A node that replays the metadata log may briefly recreate a queue that it has erased.
-    let isBlank = state.term == .zero && state.last.index.number <= 1
     var promises = MemberPromises()
-    if let earlier = members[site], earlier.id == id, lostDisks[site] == losses, !isBlank {
+    if let earlier = members[site], earlier.id == id, lostDisks[site] == losses {
       promises = earlier.promises
     }
     lostDisks[site] = losses

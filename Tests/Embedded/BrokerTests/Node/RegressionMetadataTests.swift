@@ -48,6 +48,47 @@ import Testing
     #expect(cluster.guests[guest].session.isOpen)
   }
 
+  /// A cluster whose last metadata snapshot has the quorum queue "q", and a client of seat 0.
+  private func clusterWithSnapshot(nodes: Int) throws -> (NodeCluster, guest: Int) {
+    var cluster = try NodeCluster(nodes, configure: { $0.logs.entriesBeforeCatalogueSnapshot = 16 })
+    let guest = cluster.addGuest(at: 0)
+    cluster.declare("q", isQuorum: true, by: guest)
+    for number in 1...20 as ClosedRange<UInt64> {
+      setPolicy(number, in: &cluster)
+      cluster.run(for: .milliseconds(50))
+    }
+    for seat in cluster.seats {
+      let member = try #require(seat.node?.member(of: Self.metadataGroup))
+      try #require(member.snapshot > 0 && member.snapshot < member.last)
+    }
+    return (cluster, guest)
+  }
+
+  @Test func `a restart does not recreate the replica of a deleted quorum queue`() throws {
+    var (cluster, guest) = try clusterWithSnapshot(nodes: 3)
+    #expect(cluster.perform(guest, .delete(queue: "q")) == .ok(.deleted(messageCount: 0)))
+    cluster.run(for: .seconds(1))
+    for seat in 0..<3 { cluster.kill(seat, losesPower: false) }
+    for seat in 1..<3 { try cluster.start(seat) }
+    let isRecreated = cluster.run(for: .seconds(5)) { cluster in
+      cluster.seats.contains { ($0.node?.members.count ?? 0) > 1 }
+    }
+    #expect(!isRecreated)
+    guest = cluster.addGuest(at: 1)
+    #expect(cluster.guests[guest].session.isOpen)
+  }
+
+  @Test func `a quorum queue without local data gets its replica after the replay`() throws {
+    var (cluster, _) = try clusterWithSnapshot(nodes: 1)
+    let group = try #require(cluster.seats[0].node?.members.last?.group)
+    cluster.kill(0, losesPower: false)
+    try cluster.append(JournalRecord(group: group, .removal), toJournalOf: 0)
+    try cluster.restart(0)
+    let guest = cluster.addGuest(at: 0)
+    cluster.publish(1, to: "q", by: guest)
+    #expect(cluster.depth(of: "q", on: 0) == 1)
+  }
+
   /// Has `operation` applied through seat 2, which does not learn of it and submits it again. The
   /// duplicates reach the leader after `meanwhile`.
   private func duplicate(
