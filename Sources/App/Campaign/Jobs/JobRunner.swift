@@ -156,7 +156,8 @@ package final class JobRunner: Sendable {
     defer { observe(.ended) }
     onDirectory(directory.path)
     observe(.progress(.directory(directory.path)))
-    return try await onOwnThread { try directory.run(reproduce: job.reproduce) }
+    let reproduce = job.reproduceFromDirectory?(directory.path) ?? job.reproduce
+    return try await onOwnThread { try directory.run(reproduce: reproduce) }
   }
 
   /// Records something that `stop` has to end; false if `stop` came first.
