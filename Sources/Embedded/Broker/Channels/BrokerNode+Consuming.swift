@@ -50,13 +50,25 @@ extension BrokerNode {
   private mutating func finishCancel(_ question: Question, _ consumer: UInt32, of session: Int) {
     let rest = sessions[session].backlog.filter { $0.consumer == consumer }
     sessions[session].backlog.removeAll { $0.consumer == consumer }
-    for link in sessions[session].links.indices {
-      sessions[session].links[link].consumers.removeAll { $0.consumer == consumer }
-    }
     let handles = rest.map {
       DeliveryHandle(queue: $0.queue, consumer: $0.number, number: $0.message.number)
     }
     settle(handles, .requeue, of: session)
+    for link in sessions[session].links.indices {
+      guard
+        let place = sessions[session].links[link].consumers.firstIndex(where: {
+          $0.consumer == consumer
+        })
+      else { continue }
+      let ended = sessions[session].links[link].consumers.remove(at: place)
+      // No order may follow the close of a session, which requeues everything anyway.
+      guard sessions[session].links[link].queueType == .quorum, !sessions[session].isClosed else {
+        continue
+      }
+      // Deliveries that were lost or dropped after a gap can no longer be recalled.
+      let id = ConsumerID(session: sessions[session].id, number: ended.number)
+      order(.giveBack(id, (ended.last + 1)...UInt64.max), .nothing, session, link)
+    }
     answer(question, .done)
   }
 
