@@ -108,6 +108,7 @@ extension BrokerNode {
   private mutating func setAlarm(_ alarm: Shortage, isRaised: Bool) {
     guard alarms.forced.contains(alarm) != isRaised else { return }
     alarms.forced.formSymmetricDifference([alarm])
+    if isRaised, alarm == .memory { transitions.record(.memoryAlarm) }
     log(
       isRaised ? .warning : .info,
       "an operator has \(isRaised ? "raised" : "withdrawn") the alarm '\(alarm.words)'")

@@ -102,6 +102,7 @@ import Testing
     #expect(cluster.guests[client].events.contains(.blocked(reason: "low on memory")))
     #expect(operate(.setAlarm(.memory, isRaised: false), on: 2, in: &cluster) == .done)
     #expect(cluster.guests[client].events.contains(.unblocked))
+    #expect(cluster.seats[2].node?.transitionCounts[.memoryAlarm] == 1)
     cluster.publish(1, to: "q", by: client)
   }
 }
