@@ -99,6 +99,17 @@ import Workloads
     }
   }
 
+  @Test func someSimulatedAlarmsOutlastTheConfirmDeadline() {
+    var longest = Duration.zero
+    for draft in Self.simulated {
+      for alarm in draft.steps where [.memoryAlarm, .diskAlarm].contains(alarm.fault.kind) {
+        guard let end = draft.steps.first(where: { $0.fault == .heal(alarm.id) }) else { continue }
+        longest = max(longest, end.trigger.latest - alarm.trigger.latest)
+      }
+    }
+    #expect(longest > Scenario.defaultDeadlines.confirm)
+  }
+
   @Test func quorumQueuesClaimAgreementAndNoOrphans() throws {
     for queue in try Self.real[0].plan(seed: 1).queues {
       for guarantee in [Guarantee.replicasAgree, .noOrphans] where queue.kind == .quorum {

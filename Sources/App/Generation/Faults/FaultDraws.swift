@@ -17,9 +17,11 @@ struct FaultDraws {
   init(for draft: ScenarioDraft, on target: GenerationTarget, _ draws: inout Draws) {
     let restart = OperatorRestart(for: draft, on: target)
     let applicable = target.faults.filter { Self.applies($0, to: draft, restart: restart) }
-    let major = draws.subset(of: applicable.filter { Self.weight(of: $0) >= 4 }, percent: 55)
-    let minor = draws.subset(of: applicable.filter { Self.weight(of: $0) < 4 }, percent: 25)
-    enabled = (major + minor).map { ($0, Self.weight(of: $0)) }
+    let major = draws.subset(
+      of: applicable.filter { Self.weight(of: $0, on: target) >= 4 }, percent: 55)
+    let minor = draws.subset(
+      of: applicable.filter { Self.weight(of: $0, on: target) < 4 }, percent: 25)
+    enabled = (major + minor).map { ($0, Self.weight(of: $0, on: target)) }
     let anyNode = NodeID(UInt32(draws.uniform(1, draft.nodes)))
     splitNode = restart.node(after: draft.steps) ?? anyNode
     nodes = draft.nodes
@@ -30,13 +32,14 @@ struct FaultDraws {
   }
 
   /// Faults that cause elections and recoveries are drawn most often.
-  private static func weight(of kind: FaultKind) -> Int {
+  private static func weight(of kind: FaultKind, on target: GenerationTarget) -> Int {
     switch kind {
     case .isolate, .kill: 12
     case .killHost, .powerLoss: 7
     case .pause, .slowLinks, .oneWay: 4
     case .transferLeader, .slowDisk, .setMirroring, .removeMember, .upgrade: 3
-    case .diskFull, .diskError, .memoryAlarm, .diskAlarm, .enableFeatureFlags: 1
+    case .diskFull, .diskError, .memoryAlarm, .diskAlarm: target.isSimulated ? 3 : 1
+    case .enableFeatureFlags: 1
     default: 2
     }
   }
@@ -100,8 +103,12 @@ struct FaultDraws {
   }
 
   /// How long a fault lasts, in milliseconds: briefly, about an election timeout, or about the time
-  /// in which peers detect it.
+  /// in which peers detect it. A simulated alarm may block publishers until they time out.
   func duration(of fault: Fault, _ draws: inout Draws) -> Int {
+    let isAlarm = fault.kind == .memoryAlarm || fault.kind == .diskAlarm
+    if isAlarm, target.isSimulated, draws.percent(40) {
+      return Scenario.defaultDeadlines.confirm.inMilliseconds + draws.uniform(1_000, 3_000)
+    }
     var least = target.limits.shortestFault
     if case .slowLinks(_, let conditions) = fault {
       least = 500 + 4 * conditions.delay.inMilliseconds + 2 * conditions.stallEvery.inMilliseconds
