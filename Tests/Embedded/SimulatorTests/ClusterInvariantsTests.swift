@@ -115,6 +115,17 @@ import Testing
     #expect(invariants.takeBroken().map(\.invariant) == [.durability])
   }
 
+  @Test(arguments: [(0, 1), (1, 0)] as [(UInt32, Int)])
+  func onlyADeletedQueueMayLeaveTheDisks(deleted: UInt32, violations: Int) {
+    var invariants = ClusterInvariants()
+    invariants.look(at: member(1, term: 1, leads: true, log: [1, 1], committed: 2))
+    invariants.noteDeletions { $0 == deleted }
+    // A node that lags behind does not undo the deletion.
+    invariants.noteDeletions { _ in false }
+    invariants.checkDisks(1) { member, _, _ in member == 1 }
+    #expect(invariants.takeBroken().count == violations)
+  }
+
   @Test func replicasThatDifferAndSecondHomesAreSeen() {
     var invariants = ClusterInvariants()
     invariants.compare(ContentMark(queue: "q", applied: 1, digest: 5), on: NodeID(1))

@@ -108,10 +108,6 @@ extension BrokerNode {
 
   private var mayMirror: Bool { metadata.isReady && !isPaused && !shutdown.hasBegun }
 
-  private func isDeleted(_ id: UInt32) -> Bool {
-    id <= metadata.catalogue.lastQueue && metadata.catalogue.queue(id) == nil
-  }
-
   private mutating func addMirrorGroup(
     _ id: UInt32, recovered: MirrorStatus? = nil, messages: [MirroredMessage] = []
   ) -> Int {

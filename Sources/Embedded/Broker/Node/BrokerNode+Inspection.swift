@@ -20,6 +20,9 @@ package struct MemberReport: Hashable, Sendable {
   package var lastTerm: Int
   /// The index up to which a snapshot stands for its log.
   package var snapshot: Int
+
+  /// Whether the group is the one that replicates the cluster metadata.
+  package var isMetadata: Bool { group == BrokerNode.councilGroup }
 }
 
 /// What a replica of a queue holds at some index of its log.
@@ -93,6 +96,12 @@ extension BrokerNode {
     return ContentMark(
       queue: name(of: group), applied: snapshot.last.index.number,
       digest: QuorumQueue(state).digest())
+  }
+
+  /// Whether the group belongs to a queue whose deletion this node has applied.
+  package func isDeleted(_ group: UInt32) -> Bool {
+    group > Catalogue.firstQueue && group <= metadata.catalogue.lastQueue
+      && metadata.catalogue.queue(group) == nil
   }
 
   /// A group's name for reports.

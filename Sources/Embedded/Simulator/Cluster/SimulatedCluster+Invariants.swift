@@ -16,6 +16,9 @@ extension SimulatedCluster {
     for member in process.ask({ $0.members }) where invariants.isNews(member, of: host.id) {
       let sight = sight(of: member, on: host, withVoters: member.isLeader)
       let news = invariants.look(at: sight)
+      if member.isMetadata {
+        invariants.noteDeletions { group in process.ask { $0.isDeleted(group) } }
+      }
       if news.isCommit {
         checkDisks(of: member.group)
         invariants.lookForRivals(of: sight, among: others(than: host, in: member.group))

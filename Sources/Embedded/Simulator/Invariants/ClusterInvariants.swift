@@ -132,6 +132,8 @@ struct ClusterInvariants {
     var terms: [Int] = []
     /// Up to where those were found on the disks of a majority.
     var durable = 0
+    /// Whether some node has applied the deletion of the group's queue.
+    var isDeleted = false
     /// Whose majority counted when a leader committed last, and the time before: it may commit and
     /// change the members in one step.
     var voters: [UInt64] = []
@@ -304,11 +306,20 @@ struct ClusterInvariants {
 }
 
 extension ClusterInvariants {
+  /// Ends the durability check of deleted queues: their replicas erase their logs, while a leader
+  /// that has not applied the deletion yet may still commit on their earlier replies.
+  mutating func noteDeletions(where isDeleted: (_ group: UInt32) -> Bool) {
+    for group in agreements.indices where !agreements[group].isDeleted {
+      agreements[group].isDeleted = isDeleted(UInt32(group))
+    }
+  }
+
   /// Looks at what is on disks for good: `holds` says whether a member's has an entry.
   mutating func checkDisks(
     _ group: UInt32, holds: (_ member: UInt64, _ index: Int, _ term: Int) -> Bool
   ) {
     let agreement = agreements[Int(group)]
+    if agreement.isDeleted { return }
     for index in agreement.durable..<agreement.committed.count {
       guard let mark = agreement.committed[index] else { continue }
       let count = agreement.voters.count { holds($0, index + 1, mark.term) }
