@@ -59,6 +59,21 @@ import Testing
     #expect(trial.situations[situation] > 0)
   }
 
+  @Test(arguments: [
+    (QueueKind.mirrored, PartitionHandling.ignore, 1, false),
+    (QueueKind.mirrored, PartitionHandling.ignore, 0, true),
+    (QueueKind.mirrored, PartitionHandling.autoheal, 1, true),
+    (QueueKind.quorum, PartitionHandling.ignore, 1, true),
+  ])
+  func strictRunsMuteLeadersOnlyWherePartitionsEnd(
+    kind: QueueKind, handling: PartitionHandling, strict: Int, mutes: Bool
+  ) {
+    var plan = Self.plan([(.muteLeaders, 1), (.strict, strict)])
+    plan.cluster.partitionHandling = handling
+    for index in plan.queues.indices { plan.queues[index].kind = kind }
+    #expect(SimulationSettings(plan).mutesElected == mutes)
+  }
+
   @Test func smallLimitsAndTheBackgroundClientAreSurvived() throws {
     let plan = Self.plan([
       (.backgroundInterval, 50), (.catalogueSnapshotEntries, 4), (.proposalLimit, 8),

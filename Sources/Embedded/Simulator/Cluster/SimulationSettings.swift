@@ -86,7 +86,7 @@ package struct SimulationSettings: Sendable {
     logs.entriesBeforeCatalogueSnapshot = options[.catalogueSnapshotEntries]
     if options[.proposalLimit] > 0 { logs.uncommittedEntries = options[.proposalLimit] }
     if options[.memoryLimit] > 0 { memoryLimit = options[.memoryLimit] }
-    mutesElected = options[.muteLeaders] == 1
+    mutesElected = environment.mutesLeaders
     diskLoser = environment.diskLoser
   }
 }

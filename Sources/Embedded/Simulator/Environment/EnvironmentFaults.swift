@@ -9,6 +9,7 @@ struct EnvironmentFaults: Sendable {
   let stalled: UInt64
   let delayed: UInt64
   let duplicated: UInt64
+  let mutesLeaders: Bool
   let resetsClocks: Bool
   /// In thousandths.
   let clockDrift: Int64
@@ -22,6 +23,10 @@ struct EnvironmentFaults: Sendable {
     stalled = UInt64(options[.stalledMessages])
     delayed = UInt64(options[.delayedMessages])
     duplicated = UInt64(options[.duplicatedMessages])
+    // A muted leader can cause a partition that no step records, and so no repair ends.
+    let staysSplit =
+      plan.cluster.partitionHandling == .ignore && plan.queues.contains { $0.kind == .mirrored }
+    mutesLeaders = options[.muteLeaders] == 1 && !(staysSplit && options[.strict] == 1)
     // Expiry times are stored and compared across nodes, so they need clocks that agree.
     let expires = plan.queues.contains { queue in
       queue.options.messageTTL > .zero || queue.options.expiry > .zero
