@@ -180,7 +180,7 @@ struct PlanDigests {
     "surviving-consumer": 0xa3eb327c48dd6c42,
     "slow-publisher": 0x4abe5468a9202f9b,
     "resubscribe": 0x6e5574194bb65dfe,
-    "consumer-priority": 0x0e043d7f412c081f,
+    "consumer-priority": 0x9b8d6ec2b1a9ee3e,
     "full-queue-failover": 0x40d59f0561091903,
     "drain-master": 0x94a52ca9331ddd4b,
     "cut-while-resuming": 0x647d13718b373caa,

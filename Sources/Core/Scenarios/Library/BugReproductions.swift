@@ -89,9 +89,14 @@ extension ScenarioLibrary {
     summary: A consumer of higher priority arrives while the active one requeues its messages.
     workload:
       name: single-active-consumer
-      set: {prefetch: 1, nacked-per-mille: 500, priorities: 2, dropped-per-mille: 20}
+      set:
+        publish-interval: 150ms
+        prefetch: 1
+        nacked-per-mille: 500
+        priorities: 2
+        dropped-per-mille: 50
     require: [quorum:progress, quorum:single-active]
-    load: 40s
+    load: 50s
     steps: []
     """,
   ]
