@@ -123,7 +123,13 @@ import Testing
 
     let client = WireClient(nodes[0].settings.listen)
     for (queue, voters) in [("snapshot.orders", ["n1", "n2"]), ("log.orders", ["n1"])] {
-      let bodies = try await drain(queue, with: client)
+      // A quorum queue with a single active consumer refuses basic.get.
+      let request = ConsumeRequest(queue: queue, consumerTag: queue, noAck: true)
+      #expect(try await client.perform(.consume(request)) == .ok(.consuming(consumerTag: queue)))
+      try await client.run { $0.deliveries.count >= 3 }
+      // One more round trip lets any surplus message arrive.
+      _ = try await client.perform(.declare(QueueDeclaration(queue: queue, passive: true)))
+      let bodies = client.takeDeliveries().map { String(decoding: $0.body, as: UTF8.self) }
       #expect(bodies == (1...3).map { "\(queue) \($0)" })
       #expect(try await nodes[0].ask(.operate(.voters(queue: queue))) == .voters(voters))
     }

@@ -99,9 +99,14 @@ import Testing
   @Test func anAlarmBlocksThePublishersOfOtherNodes() throws {
     var (cluster, client) = try makeCluster()
     #expect(operate(.setAlarm(.memory, isRaised: true), on: 2, in: &cluster) == .done)
+    // Only a connection that publishes during the alarm is blocked.
+    #expect(!cluster.hasBlockedPublisher)
+    let token = cluster.submit(client, .publish(Publication(routingKey: "q", body: [1])))
+    cluster.run(for: .milliseconds(100))
     #expect(cluster.guests[client].events.contains(.blocked(reason: "low on memory")))
     #expect(operate(.setAlarm(.memory, isRaised: false), on: 2, in: &cluster) == .done)
     #expect(cluster.guests[client].events.contains(.unblocked))
+    #expect(cluster.guests[client].outcomes[token] == .ok(.confirmed))
     #expect(cluster.seats[2].node?.transitionCounts[.memoryAlarm] == 1)
     cluster.publish(1, to: "q", by: client)
   }
