@@ -63,7 +63,8 @@ import Testing
       "declared before a partition", [filled, partition, drained, absent], .invalid, audited: 1),
     Case("declared in a partition", [partition, filled, drained, absent], .unknown, audited: 0),
     Case(
-      "deleted in a partition", [filled, partition, deleted, drained, intact], .unknown, audited: 0),
+      "deleted in a partition", [filled, partition, deleted, drained, intact], .unknown,
+      audited: 0),
     Case("indeterminate delete", [filled, maybeDeleted, drained, absent], .unknown, audited: 0),
     Case("indeterminate declare", [maybeDeclared, drained, absent], .unknown, audited: 0),
     Case("transient", [transient, kill, drained, absent], .unknown, audited: 0),

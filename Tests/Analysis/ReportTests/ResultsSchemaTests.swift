@@ -18,6 +18,7 @@ import Testing
     var result = SampleResult.compare
     result.expectation = try Expectation(parsing: "mirrored:lost>0 quorum:valid")
     result.run.schedule.steps[0].occasion = "leader change of mirrored"
+    result.run.schedule.steps[0].isOptional = true
     result.run.queues[0].claimed = [.deliveryProtocol]
     result.run.queues[0].findings[0].exercises = [Exercise(.deliveries, 3)]
     result.run.queues[0].measures += [

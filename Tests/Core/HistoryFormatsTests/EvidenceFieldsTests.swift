@@ -109,7 +109,7 @@ import Testing
 
   private static let wrong: [(UInt8, FieldList, String)] = [
     (EventTag.broker, broker(nil), "a broker event's kind is missing"),
-    (EventTag.broker, broker(14), "unknown broker event kind 14"),
+    (EventTag.broker, broker(20), "unknown broker event kind 20"),
     (EventTag.broker, broker(1 << 40), "unknown broker event kind 1099511627776"),
     (EventTag.broker, broker(0) { $0.number(FieldKey.Broker.node, 1 << 32) }, "a number beyond 32"),
     (
