@@ -193,6 +193,7 @@ final class ScriptedCluster {
     }
   }
 
+  /// Consumers and unacked messages are replicated, so they survive an election.
   private func reconsiderQuorum(_ queue: ScriptedQueue) {
     guard let copy = queue.copies.first, let leader = copy.leader else { return }
     if state(leader).serves, majority(of: queue, around: leader) { return }
@@ -205,18 +206,14 @@ final class ScriptedCluster {
     copy.members.insert(next, at: 0)
     // What no majority has is forgotten, without an answer.
     copy.pending = []
-    lead(copy, keepsGets: true)
   }
 
-  /// A new leader knows of no consumer and requeues unacked messages. A quorum queue replicates
-  /// what basic.get took, so that stays with its session.
-  private func lead(_ copy: QueueCopy, keepsGets: Bool = false) {
-    for holder in copy.holders {
-      let isPushed = copy.consumers.contains { $0.session === holder.session }
-      if isPushed || !keepsGets { copy.requeue(holder.session) }
-    }
+  /// A promoted mirror cancels all consumers and requeues unacked messages.
+  private func lead(_ copy: QueueCopy) {
+    // Cancel first: requeueing removes the session's consumer.
     for consumer in copy.consumers { consumer.session.cancelConsumer(consumer.incarnation) }
     copy.consumers = []
+    for holder in copy.holders { copy.requeue(holder.session) }
   }
 
   /// Confirms what all replicas that count have.
