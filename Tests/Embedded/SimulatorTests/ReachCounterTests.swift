@@ -38,13 +38,10 @@ import Workloads
   @Test func aLeaderThatTruncatesItsLogIsFound() throws {
     let bug = try #require(PlantedBugs.named.first { $0.name == "leader-truncates" }?.bug)
     let finder = Complaint.Finder(ofPlanted: "leader-truncates")
-    var isFound = false
-    for seed in 1...20 as ClosedRange<UInt64> where !isFound {
-      let plan = failover(seed: seed)
-      var settings = SimulationSettings(plan)
-      settings.planted = bug
-      isFound = try SeedTrial(plan, settings: settings).complaints.contains { $0.finder == finder }
-    }
-    #expect(isFound)
+    let plan = failover(seed: 1)
+    var settings = SimulationSettings(plan)
+    settings.planted = bug
+    settings.checksSteps = true
+    #expect(try SeedTrial(plan, settings: settings).complaints.contains { $0.finder == finder })
   }
 }
