@@ -15,7 +15,7 @@ import Testing
   private func simulate(
     _ name: String, kinds: [QueueKind], set parameters: [WorkloadSettings.Entry] = []
   ) throws -> (plan: TestPlan, history: History) {
-    var options = try PlanOptions(try #require(ScenarioLibrary.named(name)))
+    var options = try ScenarioFile.options(of: ScenarioFile.find(name), aimedAtOneOf: kinds)
     options.kinds = kinds
     options.set(WorkloadSettings.Entry("publish-interval-ns", 300_000_000))
     for parameter in parameters { options.set(parameter) }
