@@ -36,7 +36,9 @@ import Testing
       })
     let names = all.map(\.name)
     #expect(names.first == "none" && names.contains(partition))
-    #expect(Array(names.suffix(2)) == ["uncommitted-tail", "many-consumers"])
+    let partitionBugs = handling == .pauseMinority ? ["reset-peers", "cut-while-resuming"] : []
+    let bugs = ["uncommitted-tail", "many-consumers", "slow-publisher"] + partitionBugs
+    #expect(Array(names.suffix(bugs.count)) == bugs)
     #expect(all.allSatisfy { $0.cluster.partitionHandling == handling })
   }
 
@@ -59,7 +61,8 @@ import Testing
     #expect(plans(chosen).map(\.name) == ["none", "autoheal", "uncommitted-tail"])
     #expect(chosen.entries.last?.scenario.exclusion != nil)
     let seeds: [UInt64?] = chosen.entries.map { chosen.spec(of: $0, round: 2)?.plan.seed }
-    #expect(seeds == [nil, 3, 3, nil])
+    #expect(Array(seeds.prefix(3)) == [nil, 3, 3])
+    #expect(seeds.dropFirst(3).allSatisfy { $0 == nil })
   }
 
   @Test(arguments: ["3.8.9", "3.10.8", "4.0.5", "4.3.6"])
