@@ -117,7 +117,9 @@ import VirtualWorld
   }
 
   @Test(arguments: cases) func whatASystemCannotDoFails(_ example: Case) throws {
-    let plan = RunSamples.plan([(.seconds(2), example.fault)], nodes: 5, load: .seconds(10))
+    // The only step cannot heal an earlier one.
+    let fault = example.fault.kind == .heal ? Fault.heal(nil) : example.fault
+    let plan = RunSamples.plan([(.seconds(2), fault)], nodes: 5, load: .seconds(10))
     let run = VirtualRun(plan)
     let outcome = try run.run(on: BareSystem(run.system))
     let last = try #require(outcome.history.changes(of: 0).last?.event)
