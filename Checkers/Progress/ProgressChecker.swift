@@ -44,10 +44,10 @@ package struct ProgressChecker: Checker {
           Finding(guarantee: .progress, queue: $0.id, judgement: judgement)
         }, measures: [])
     }
-    let stalls = Dictionary(grouping: monitor.stalls, by: \.queue)
+    let byQueue = Dictionary(grouping: monitor.stalls, by: \.queue)
     let findings = monitor.queues.enumerated().map { place, queue in
       finding(
-        of: queue, stalls[place] ?? [], isPolled: monitor.condition.isPolled, deadline: deadline)
+        of: queue, byQueue[place] ?? [], isPolled: monitor.condition.isPolled, deadline: deadline)
     }
     return CheckerReport(findings: findings, measures: [])
   }
