@@ -14,7 +14,7 @@ import Systems
 package enum SearchStrategy: String, CaseIterable, Sendable {
   /// Half of the drafts are mutations of those that reached new situations.
   case guided
-  /// Every draft is generated anew.
+  /// Every draft is new; none is mutated.
   case random
 }
 

@@ -13,7 +13,7 @@ extension NodeProcesses {
     var offset: Int?
     while !Task.isCancelled {
       if let size = (try? await program.host.size(of: program.log)) ?? nil {
-        // A log that has shrunk was started anew.
+        // A log that has shrunk was truncated or replaced.
         var start = offset.map { $0 <= size ? $0 : 0 } ?? size
         if start < size,
           let bytes =
