@@ -61,6 +61,8 @@ import Testing
 
   @Test func locksAgree() throws { try expectAgreement(Lock(), count: 9, clients: 5) }
 
+  @Test func ownerLocksAgree() throws { try expectAgreement(OwnerLock(), count: 9, clients: 5) }
+
   @Test func queuesAgree() throws { try expectAgreement(FIFO(), count: 8) }
 
   @Test func setsAgree() throws { try expectAgreement(NumberSet(), count: 9) }
