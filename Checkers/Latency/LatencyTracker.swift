@@ -19,6 +19,12 @@ package struct LatencyTracker: Sendable {
   private struct Publish: Sendable {
     var queue: Int32
     var at: Instant
+
+    /// Saturates at the range of `Int64`.
+    func nanoseconds(until end: Instant) -> Int64 {
+      let (time, overflow) = end.nanoseconds.subtractingReportingOverflow(at.nanoseconds)
+      return overflow ? (end < at ? .min : .max) : time
+    }
   }
 
   /// By the number of the queue.
@@ -67,7 +73,7 @@ package struct LatencyTracker: Sendable {
       return
     }
     switch outcome {
-    case .ok: queues[Int(publish.queue)].confirm.record(at.elapsed(since: publish.at))
+    case .ok: queues[Int(publish.queue)].confirm.record(nanoseconds: publish.nanoseconds(until: at))
     case .info(.nacked), .fail: break
     case .info: queues[Int(publish.queue)].unanswered += 1
     }
@@ -78,6 +84,6 @@ package struct LatencyTracker: Sendable {
     guard client < undelivered.count, undelivered[client][key] != nil,
       let publish = try? undelivered[client].close(key)
     else { return }
-    queues[Int(publish.queue)].endToEnd.record(at.elapsed(since: publish.at))
+    queues[Int(publish.queue)].endToEnd.record(nanoseconds: publish.nanoseconds(until: at))
   }
 }

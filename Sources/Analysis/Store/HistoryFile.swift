@@ -4,15 +4,16 @@ package import Operations
 /// History files of all formats.
 package enum HistoryFile {
   /// How much of a file is looked at to tell its format.
-  private static let lookedAtBytes = 4096
+  private static let lookedAtBytes = 1 << 16
 
   /// Opens the history at `path`, whichever format it is in, and reads its header; a Jepsen history
   /// is read to its end.
   ///
   /// Throws `StoreError.history` for a file that is no history, or one without a header.
   /// `acceptsStream` allows `-` and pipes, which are meant for paths that a user typed.
+  /// `functionNames` renames the `:f` of a Jepsen history's operations.
   package static func open(
-    _ path: String, acceptsStream: Bool = false
+    _ path: String, acceptsStream: Bool = false, functionNames: [String: String] = [:]
   ) throws(StoreError) -> HistoryReader {
     let file = try PlainFile.open(path, acceptsStream: acceptsStream)
     let start = try firstContent(of: file)
@@ -20,7 +21,8 @@ package enum HistoryFile {
       throw .history(path: file.path, .unreadable("the file is empty: nothing was recorded"))
     }
     do throws(HistoryError) {
-      return try reader(of: file, format: HistoryFileFormat(start: start))
+      return try reader(
+        of: file, format: HistoryFileFormat(start: start), functionNames: functionNames)
     } catch {
       let advised = advice(for: start).map { HistoryError.unreadable($0) }
       throw .history(path: file.path, advised ?? error)
@@ -28,7 +30,7 @@ package enum HistoryFile {
   }
 
   private static func reader(
-    of file: OpenFile, format: HistoryFileFormat
+    of file: OpenFile, format: HistoryFileFormat, functionNames: [String: String]
   ) throws(HistoryError) -> HistoryReader {
     switch format {
     case .binary:
@@ -46,7 +48,7 @@ package enum HistoryFile {
       }
       return HistoryReader(lines: input, header: header, path: file.path)
     case .jepsen:
-      return HistoryReader(try JepsenFile.read(file), path: file.path)
+      return HistoryReader(try JepsenFile.read(file, functionNames: functionNames), path: file.path)
     }
   }
 
@@ -67,7 +69,7 @@ package enum HistoryFile {
     if start.dropFirst(257).starts(with: "ustar".utf8) {
       return "it is a tar archive, not a history; pass a bundle by its path"
     }
-    let compact = start.filter { $0 > 0x20 }
+    let compact = start.prefix(4096).filter { $0 > 0x20 }
     let hasOwnKeys = ["\"stoat\":\"history\"", "\"event\":\""].contains { key in
       compact.indices.contains { compact[$0...].starts(with: key.utf8) }
     }
@@ -121,6 +123,10 @@ enum HistoryFileFormat {
 
   /// The format of a file that begins so; what looks like no text is binary.
   init(start: [UInt8]) {
+    if Self.isJepsen(start) {
+      self = .jepsen
+      return
+    }
     let space: [UInt8] = [0x20, 0x09, 0x0A, 0x0D, UInt8(ascii: ",")]
     let text = start.drop { space.contains($0) }
     switch text.first {
@@ -132,5 +138,18 @@ enum HistoryFileFormat {
       self = isEDN ? .jepsen : .lines
     default: self = .binary
     }
+  }
+
+  /// JSON needs a process and no header of Stoat's, so that damaged JSONL is reported as such.
+  private static func isJepsen(_ start: [UInt8]) -> Bool {
+    guard !start.starts(with: HistoryFormat.magic), let syntax = JepsenSyntax.detect(start) else {
+      return false
+    }
+    func has(_ key: String) -> Bool {
+      start.indices.contains {
+        start[$0] == UInt8(ascii: "\"") && start[$0...].starts(with: key.utf8)
+      }
+    }
+    return syntax != .json || has("\"process\"") && !has("\"stoat\"")
   }
 }

@@ -1,8 +1,8 @@
 package import HistoryFormats
 package import Operations
 
-/// Reads a history from a file of any format: binary and JSONL in bounded memory, Jepsen EDN, whose
-/// operations may be in any order, all at once.
+/// Reads a history from a file of any format: binary and JSONL in bounded memory, a Jepsen history,
+/// whose operations may be in any order, all at once.
 package struct HistoryReader {
   /// The path of the file.
   package let path: String
@@ -57,28 +57,42 @@ package struct HistoryReader {
     _ body: (Span<TimedEvent>) throws -> Void
   ) throws -> HistoryEnding {
     do {
-      switch content {
-      case .blocks(let decoder):
-        return try ReadAhead.forEachBatch(
-          { take in
-            var decoder = decoder
-            return try decoder.forEachBatch(take)
-          }, body)
-      case .lines(let input):
-        return try ReadAhead.forEachBatch(
-          { take in
-            var input = input
-            return try input.forEachBatch(take)
-          }, body)
-      case .imported(let imported):
-        return try ReadAhead.forEachBatch(
-          { take in
-            let events = try imported.forEachBatch(take)
-            return HistoryEnding(isComplete: true, lastWholeBlock: 0, events: events)
-          }, body)
-      }
+      return try ReadAhead.forEachBatch(reading, body)
     } catch let error as HistoryError {
       throw StoreError.history(path: path, error)
+    }
+  }
+
+  /// Like `forEachBatch(_:)`, and `observe` updates `state` with the same batches on another thread.
+  package func forEachBatch<State: Sendable>(
+    updating state: inout State,
+    by observe: @escaping @Sendable (inout State, Span<TimedEvent>) -> Void,
+    _ body: (Span<TimedEvent>) throws -> Void
+  ) throws -> HistoryEnding {
+    do {
+      return try ReadAhead.forEachBatch(reading, updating: &state, by: observe, body)
+    } catch let error as HistoryError {
+      throw StoreError.history(path: path, error)
+    }
+  }
+
+  private var reading: ReadAhead.Reading {
+    switch content {
+    case .blocks(let decoder):
+      return { take in
+        var decoder = decoder
+        return try decoder.forEachBatch(take)
+      }
+    case .lines(let input):
+      return { take in
+        var input = input
+        return try input.forEachBatch(take)
+      }
+    case .imported(let imported):
+      return { take in
+        let events = try imported.forEachBatch(take)
+        return HistoryEnding(isComplete: true, lastWholeBlock: 0, events: events)
+      }
     }
   }
 

@@ -9,9 +9,9 @@ enum JepsenFile {
   /// From which length on a file is read in two halves.
   private static let halvedBytes = 8 << 20
 
-  /// Reads a whole file.
+  /// Reads a whole file; `functionNames` renames the `:f` of its operations.
   static func read(
-    _ file: OpenFile, halvedFrom: Int = halvedBytes
+    _ file: OpenFile, functionNames: [String: String] = [:], halvedFrom: Int = halvedBytes
   ) throws(HistoryError) -> JepsenImport {
     let length = (try? file.length) ?? 0
     var parts = JepsenParts(fileBytes: length)
@@ -25,7 +25,7 @@ enum JepsenFile {
     }
     let name = file.path.lastPathName
     do throws(JepsenError) {
-      return try JepsenImport(try parts.finish(), name: name)
+      return try JepsenImport(try parts.finish(functionNames: functionNames), name: name)
     } catch {
       throw HistoryError(error)
     }
@@ -35,8 +35,8 @@ enum JepsenFile {
     _ chunks: FileChunks, _ parts: inout JepsenParts
   ) throws(HistoryError) {
     var chunks = chunks
-    while let chunk = try chunks.next() {
-      do throws(JepsenError) { try parts.receive(chunk) } catch { throw HistoryError(error) }
+    while try chunks.advance() {
+      do throws(JepsenError) { try parts.receive(chunks.bytes) } catch { throw HistoryError(error) }
     }
   }
 
@@ -50,15 +50,17 @@ enum JepsenFile {
   /// Where a line begins soon after a place; nil if none does.
   private static func lineStart(in file: OpenFile, from start: Int) throws(HistoryError) -> Int? {
     var chunks = FileChunks(file, from: start)
-    let chunk = try chunks.next()
-    return chunk?.firstIndex(of: UInt8(ascii: "\n")).map { start + $0 + 1 }
+    guard try chunks.advance() else { return nil }
+    return chunks.bytes.firstIndex(of: UInt8(ascii: "\n")).map { start + $0 + 1 }
   }
 }
 
-/// The bytes of a part of a file, a megabyte at a time.
+/// The bytes of a part of a file, in chunks that fit the processor's cache.
 private struct FileChunks {
-  private static let size = 1 << 20
+  private static let size = 1 << 18
 
+  /// The current chunk.
+  private(set) var bytes: [UInt8] = []
   private var source: HistoryFileSource
   private var offset: Int
   private let end: Int
@@ -69,12 +71,11 @@ private struct FileChunks {
     self.end = end
   }
 
-  /// The next bytes; nil at the end.
-  mutating func next() throws(HistoryError) -> [UInt8]? {
-    var chunk: [UInt8] = []
-    try source.read(at: offset, count: min(Self.size, end - offset), into: &chunk)
-    offset += chunk.count
-    return chunk.isEmpty ? nil : chunk
+  /// Reads the next chunk into the memory of the last one; false at the end.
+  mutating func advance() throws(HistoryError) -> Bool {
+    try source.read(at: offset, count: min(Self.size, end - offset), into: &bytes)
+    offset += bytes.count
+    return !bytes.isEmpty
   }
 }
 
@@ -102,7 +103,7 @@ private final class JepsenTailReading: Sendable {
     var chunks = chunks
     var parts = JepsenParts(tailBytes: bytes)
     do {
-      while let chunk = try chunks.next() { try parts.receive(chunk) }
+      while try chunks.advance() { try parts.receive(chunks.bytes) }
       return try parts.finishTail()
     } catch {
       return nil

@@ -17,13 +17,46 @@ enum ReadAhead {
   static func forEachBatch(
     _ reading: @escaping Reading, _ body: (Span<TimedEvent>) throws -> Void
   ) throws -> HistoryEnding {
+    try relay(reading, on: .global(qos: .userInitiated)) { batch in try body(batch.events.span) }
+  }
+
+  /// The same, and on a third thread each batch first goes to `observe`, which updates `state`.
+  /// `state` is unchanged if this throws.
+  static func forEachBatch<State: Sendable>(
+    _ reading: @escaping Reading, updating state: inout State,
+    by observe: @escaping @Sendable (inout State, Span<TimedEvent>) -> Void,
+    _ body: (Span<TimedEvent>) throws -> Void
+  ) throws -> HistoryEnding {
+    let shared = SharedState(state)
+    let observing: Reading = { take in
+      var current = shared.value.withLock { $0 }
+      let ending = try relay(reading, on: .global(qos: .userInitiated)) { batch in
+        observe(&current, batch.events.span)
+        try take(&batch)
+      }
+      let updated = current
+      shared.value.withLock { $0 = updated }
+      return ending
+    }
+    // A serial queue gets a thread at once. In the global pool, which has one thread per core, this
+    // stage could occupy the thread that the reading needs.
+    let queue = DispatchQueue(label: "stoat.observe")
+    let ending = try relay(observing, on: queue) { batch in try body(batch.events.span) }
+    state = shared.value.withLock { $0 }
+    return ending
+  }
+
+  private static func relay(
+    _ reading: @escaping Reading, on queue: DispatchQueue,
+    to body: (inout EventBatch) throws -> Void
+  ) throws -> HistoryEnding {
     let channel = BatchChannel(depth: depth)
-    DispatchQueue.global(qos: .userInitiated).async {
+    queue.async {
       channel.end(Result { try reading { batch in try channel.send(&batch) } })
     }
     do {
       while var batch = channel.receive() {
-        try body(batch.events.span)
+        try body(&batch)
         channel.giveBack(&batch)
       }
     } catch {
@@ -31,6 +64,15 @@ enum ReadAhead {
       throw error
     }
     return try channel.result()
+  }
+}
+
+/// A value that passes from one thread to another.
+private final class SharedState<Value: Sendable>: Sendable {
+  let value: Lock<Value>
+
+  init(_ initial: Value) {
+    value = Lock(initial)
   }
 }
 

@@ -30,8 +30,10 @@ package struct HistoryCheck {
   }
 
   /// A check of a history of any format, in a file, in a pipe or on standard input (`-`).
-  package init(ofHistory path: String) throws {
-    self.init(path: path, reader: try HistoryFile.open(path, acceptsStream: true), plan: nil)
+  /// `functionNames` renames the `:f` of a Jepsen history's operations.
+  package init(ofHistory path: String, functionNames: [String: String] = [:]) throws {
+    let reader = try HistoryFile.open(path, acceptsStream: true, functionNames: functionNames)
+    self.init(path: path, reader: reader, plan: nil)
   }
 
   /// A check of a history whose plan is `plan`; of one whose plan nobody knows if that is nil.
@@ -84,7 +86,17 @@ package struct HistoryCheck {
     var judge = try HistoryJudge(
       plan: plan, isPlanKnown: self.plan != nil, requirementsIfCalm: requirementsIfCalm,
       header: reader.header, imported: reader.imported, checkers: checkers)
-    let ending = try reader.forEachBatch { judge.observe($0) }
+    let ending = try feed(&judge)
     return judge.conclude(truncation: ending.isComplete ? nil : "\(reader.path): \(ending)")
+  }
+
+  /// Passes the history to `judge`, half of whose work is done on another thread.
+  private func feed(_ judge: inout HistoryJudge) throws -> HistoryEnding {
+    var second = judge.split()
+    let ending = try reader.forEachBatch(
+      updating: &second, by: { half, events in half.observe(events) },
+      { events in judge.observe(events) })
+    judge.join(second)
+    return ending
   }
 }

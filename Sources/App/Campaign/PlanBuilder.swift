@@ -206,9 +206,16 @@ package struct PlanOptions: Sendable {
     plan.queues = header.queues.map { queue in
       QueuePlan(
         id: queue.id, name: queue.name, kind: queue.kind, mirroring: mirroring,
-        groupSize: groupSize, options: QueueOptions(deadLetters: queue.deadLetters), required: [])
+        groupSize: groupSize,
+        options: QueueOptions(
+          deadLetters: queue.deadLetters, singleActiveConsumer: queue.singleActiveConsumer),
+        required: [])
     }
     require(of: &plan, isFaulted: isFaulted)
+    for (place, queue) in plan.queues.enumerated()
+    where queue.options.singleActiveConsumer && !queue.requirements.concern(.singleActive) {
+      plan.queues[place].claimed.append(.singleActive)
+    }
     return plan
   }
 

@@ -11,19 +11,25 @@ package struct LatencyHistogram: Hashable, Sendable {
   /// How many times were recorded.
   package private(set) var count = 0
   /// The longest time; zero if there is none.
-  package private(set) var longest = Duration.zero
+  package var longest: Duration { .nanoseconds(longestNanoseconds) }
+  private var longestNanoseconds: Int64 = 0
 
   /// A histogram of nothing.
   package init() {}
 
   /// Counts a time; a negative one counts as zero.
   package mutating func record(_ time: Duration) {
-    let nanoseconds = max(0, time.nanoseconds)
+    record(nanoseconds: time.nanoseconds)
+  }
+
+  /// The same without the 128-bit arithmetic of `Duration`.
+  package mutating func record(nanoseconds time: Int64) {
+    let nanoseconds = max(0, time)
     let bucket = Self.bucket(of: UInt64(nanoseconds))
-    grow(to: bucket + 1)
+    if bucket >= counts.count { grow(to: bucket + 1) }
     if counts[bucket] < .max { counts[bucket] += 1 }
     count += 1
-    if nanoseconds > longest.nanoseconds { longest = .nanoseconds(nanoseconds) }
+    longestNanoseconds = max(longestNanoseconds, nanoseconds)
   }
 
   /// Counts all that another one has counted.
@@ -34,7 +40,7 @@ package struct LatencyHistogram: Hashable, Sendable {
       counts[bucket] = overflow ? .max : sum
     }
     count += other.count
-    longest = max(longest, other.longest)
+    longestNanoseconds = max(longestNanoseconds, other.longestNanoseconds)
   }
 
   /// The time that so many thousandths of the recorded times do not exceed, by nearest rank; at

@@ -61,6 +61,8 @@ public struct QueueDescription: Hashable, Sendable {
   public var kind: QueueKind
   /// Where its messages go that expire or are discarded; nil if they are dropped.
   public var deadLetters: QueueID?
+  /// Whether it has a single active consumer. Only a JSONL header can say so; a run's plan does.
+  public var singleActiveConsumer = false
 
   /// A queue.
   public init(id: QueueID, name: String, kind: QueueKind, deadLetters: QueueID? = nil) {

@@ -36,6 +36,9 @@ import Testing
       ("({:f :x})", .jepsen), ("; x", .jepsen), ("#op{:f :x}", .jepsen), ("{#_ 1", .jepsen),
       ("{\"stoat\":\"history\"}", .lines), ("{ \"stoat\"", .lines), ("{}", .lines), ("{", .lines),
       ("", .binary), ("SQLite format 3", .binary), ("\u{89}STOAT", .binary),
+      ("{\"process\":0,\"type\":\"invoke\",\"f\":\"dequeue\"}\n", .jepsen),
+      ("0\t:invoke\t:dequeue\tnil\n", .jepsen),
+      ("{\"name\":\"process\",\"stoat\":\"history\"}", .lines),
     ]
     for (text, format) in formats {
       #expect(HistoryFileFormat(start: Array(text.utf8)) == format, "\(text)")

@@ -54,6 +54,41 @@ import Testing
     #expect(throws: Broken.self) { try ending.get() }
   }
 
+  @Test(arguments: [0, 1, 20 * EventBatch.size + 7])
+  func aSecondObserverSeesTheSameEvents(count: Int) throws {
+    var first: [TimedEvent] = []
+    var second: [TimedEvent] = []
+    let ending = try ReadAhead.forEachBatch(
+      Self.reading(count), updating: &second,
+      by: { seen, batch in
+        for place in batch.indices { seen.append(batch[place]) }
+      },
+      { batch in
+        for place in batch.indices { first.append(batch[place]) }
+      })
+    #expect(first == Numbered.events(count))
+    #expect(second == first)
+    #expect(ending.events == count)
+  }
+
+  @Test func errorsPassTheSecondObserver() {
+    let count = 40 * EventBatch.size
+    #expect(throws: Broken.self) {
+      try Self.countBatches(of: Self.reading(count, brokenAfter: count / 2), failing: false)
+    }
+    #expect(throws: Enough.self) { try Self.countBatches(of: Self.reading(count), failing: true) }
+  }
+
+  private static func countBatches(
+    of reading: @escaping ReadAhead.Reading, failing: Bool
+  ) throws -> Int {
+    var batches = 0
+    _ = try ReadAhead.forEachBatch(
+      reading, updating: &batches, by: { count, _ in count += 1 },
+      { _ in if failing { throw Enough() } })
+    return batches
+  }
+
   /// The reading thread is let go, whether it waits for room, is about to or has ended.
   @Test(arguments: [1, 2, 9, 10, 40]) func whoHasEnoughStopsTheReading(batches: Int) {
     for _ in 0..<20 {

@@ -138,15 +138,16 @@ import Testing
     #expect(!history.events.contains(Self.event(0, Self.written(0, 0))), "it certainly failed")
   }
 
-  @Test func valuesAreEnqueuedOnceUnlessTheyFailed() throws {
-    func line(_ type: String) -> String {
-      "{:process 0 :type :\(type) :f :enqueue :value :x}\n"
-    }
-    let twice = line("invoke") + line("ok") + line("invoke")
-    #expect(failure(twice) == JepsenError(line: 3, .enqueuedTwice(":x")))
-    #expect(
-      failure(line("invoke") + line("fail") + line("invoke") + line("fail") + line("invoke"))
-        == nil)
+  @Test(arguments: [
+    (["ok", "ok"], true), (["ok", "fail", "ok"], true), (["fail", "fail", "ok"], false),
+    (["ok", "fail"], false),
+  ])
+  func valuesRepeatUnlessTheirEnqueuesFailed(completions: [String], repeats: Bool) throws {
+    let types = completions.flatMap { ["invoke", $0] }
+    let text = types.map { "{:process 0 :type :\($0) :f :enqueue :value :x}\n" }.joined()
+    let imported = try imported(text)
+    #expect(imported.knowledge.gaps.contains(.uniqueValues) == repeats)
+    #expect(ImportedKnowledge(imported.header) == imported.knowledge)
   }
 
   @Test(

@@ -40,15 +40,34 @@ package struct CheckerSuite: Sendable {
 
   /// Takes the next events, except skipped steps; a checker that fails takes no more.
   package mutating func observe(_ events: Span<TimedEvent>) {
+    if running.isEmpty { return }
     var hasSkip = false
-    for place in events.indices where Self.isSkip(events[place]) { hasSkip = true }
+    for place in events.indices {
+      switch events[place].event {
+      case .fault(let fault): hasSkip = hasSkip || fault.stage == .skipped
+      default: break
+      }
+    }
     guard hasSkip else { return feed(events) }
     var kept: [TimedEvent] = []
     for place in events.indices where !Self.isSkip(events[place]) { kept.append(events[place]) }
     feed(kept.span)
   }
 
-  @inline(__always)
+  /// Moves the second half of the checkers to a suite of their own.
+  mutating func split() -> CheckerSuite {
+    var second = self
+    let kept = (running.count + 1) / 2
+    second.running.removeFirst(kept)
+    running.removeLast(running.count - kept)
+    return second
+  }
+
+  /// Takes back the checkers that `split` moved.
+  mutating func join(_ second: CheckerSuite) {
+    running += second.running
+  }
+
   private static func isSkip(_ timed: TimedEvent) -> Bool {
     if case .fault(let fault) = timed.event { fault.stage == .skipped } else { false }
   }

@@ -26,6 +26,8 @@ package struct HistoryJudge: Sendable {
   private var latency: LatencyTracker?
   private let healedSteps: [FaultID: FaultID]
   private var last = Instant.zero
+  /// Whether the other half of a `split` keeps the timeline, the traffic and the latencies.
+  private var isSplit = false
 
   /// A judge of a history with this header.
   ///
@@ -80,6 +82,7 @@ package struct HistoryJudge: Sendable {
   package mutating func observe(_ events: Span<TimedEvent>) {
     if events.isEmpty { return }
     suite.observe(events)
+    if isSplit { return }
     // Many queues fill the timeline before the logs are read. Other plans keep their results.
     timeline.observe(events, keepsLogLines: !plan.groups.isEmpty)
     destroyed.observe(events)
@@ -88,9 +91,27 @@ package struct HistoryJudge: Sendable {
     last = events[events.count - 1].at
   }
 
+  /// Moves about half of the work to a second judge, which can run on another thread. Both must
+  /// observe all events, and be joined before `conclude`.
+  package mutating func split() -> HistoryJudge {
+    var second = self
+    second.suite = suite.split()
+    isSplit = true
+    return second
+  }
+
+  /// Takes back the work that `split` moved.
+  package mutating func join(_ second: HistoryJudge) {
+    var checkers = suite
+    checkers.join(second.suite)
+    self = second
+    suite = checkers
+  }
+
   /// What came out; called once, after the last event. `truncation` says what is missing at the end
   /// of the history; nil if nothing is.
   package mutating func conclude(truncation: String? = nil) -> Judged {
+    precondition(!isSplit, "a split judge is joined before it concludes")
     let report = suite.conclude()
     timeline.dateLogLines(by: header)
     let answers = report.answers.map { answer in

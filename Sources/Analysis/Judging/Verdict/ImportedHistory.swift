@@ -43,7 +43,7 @@ extension ImportedKnowledge {
   package func adapt(_ report: CheckerReport) -> CheckerReport {
     var report = report
     report.findings = report.findings.compactMap { finding in
-      if judgeable.contains(finding.guarantee) { return finding }
+      if judgeable.contains(finding.guarantee) { return allowingOtherMatches(finding) }
       guard let reason = missing(for: finding.guarantee) else { return nil }
       return Finding(
         guarantee: finding.guarantee, queue: finding.queue, judgement: .unknown(reason))
@@ -54,6 +54,22 @@ extension ImportedKnowledge {
     }
     return report
   }
+
+  /// Where values repeat, a violation of an order may be due to how receipts were matched with
+  /// enqueues. A guarantee that held needs only one matching, so it stays.
+  private func allowingOtherMatches(_ finding: Finding) -> Finding {
+    guard gaps.contains(.uniqueValues), finding.judgement == .violated,
+      !Self.independentOfMatching.contains(finding.guarantee)
+    else { return finding }
+    let reason = "values repeat, so the history does not show which enqueue a dequeue returned"
+    return Finding(
+      guarantee: finding.guarantee, queue: finding.queue, judgement: .unknown(reason),
+      exercises: finding.exercises)
+  }
+
+  private static let independentOfMatching: [Guarantee] = [
+    .atLeastOnce, .integrity, .boundedUnavailability,
+  ]
 
   /// What a copy does not show of the history that it was made of, without which nobody can judge a
   /// guarantee; nil if that is not why.
@@ -79,6 +95,7 @@ extension ImportedKnowledge {
     if gaps.contains(.deadLetters), Self.measuresOfQueues.contains(name) {
       return "the exported history does not show dead letters"
     }
+    if gaps.contains(.uniqueValues), name == .outOfOrder { return "values repeat" }
     if Self.measuresOfAcks.contains(name) { return "the history does not show acks" }
     if !knowsFlags, Self.measuresOfFlags.contains(name) {
       return "the history does not show the redelivered flag"

@@ -33,7 +33,7 @@ struct ExportMark: Hashable {
 
   /// The mark of a history.
   init?(of history: JepsenHistory) {
-    for place in history.operations.indices where history.operations[place].process == .nemesis {
+    for place in history.outline.nemesis {
       guard let mark = Self(history.operations[place]) else { continue }
       self = mark
       return

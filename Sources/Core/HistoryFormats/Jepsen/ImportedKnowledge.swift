@@ -18,6 +18,8 @@ package struct ImportedKnowledge: Hashable, Sendable {
     case phases = "no-phases"
     /// Who finds the queue empty for good: only what says so itself is a proof.
     case observations = "own-proofs-only"
+    /// Which enqueue a receipt belongs to, because values repeat.
+    case uniqueValues = "no-unique-values"
   }
 
   /// What is left out.

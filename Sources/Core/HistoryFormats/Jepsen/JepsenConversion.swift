@@ -9,7 +9,7 @@ struct JepsenConversion: Sendable {
   /// times, also where those are rounded to microseconds.
   private static let step: Int64 = 1_000
 
-  let roster: JepsenRoster
+  private(set) var roster: JepsenRoster
   private(set) var messages: JepsenMessages
   private var batch = EventBatch()
   private var eventCount = 0
@@ -18,14 +18,14 @@ struct JepsenConversion: Sendable {
   private let emptiness: JepsenEmptiness?
   private var now = Instant.zero
   private var next: UInt32 = 0
-  /// By operation: the `:index` of its invocation, or its place where there is none.
-  private(set) var indices: [Int64] = []
+  /// By operation: the place of its invocation, which for the takes of a drain is the drain's.
+  private var places: [Int32] = []
   /// By the place of an invocation: its operation; for a drain those of its takes come behind it.
   private var numbers: [UInt32]
-  /// The messages of the enqueues, in the order of their invocations, and the places of those.
+  /// The messages of the enqueues, in the order of their invocations.
   private var published: [MessageID] = []
-  private var publishedPlaces: [Int32] = []
   private var refused: Set<MessageID> = []
+  private var repeated = RepeatedValues()
   private var nextPublished = 0
   /// By session: the last delivery tag.
   private var tags: [UInt64] = []
@@ -33,7 +33,7 @@ struct JepsenConversion: Sendable {
   /// Checks that the history is one of a queue, and gives each value its message.
   init(_ jepsen: JepsenHistory) throws(JepsenError) {
     self.jepsen = jepsen
-    roster = JepsenRoster(jepsen)
+    roster = JepsenRoster(for: jepsen)
     messages = JepsenMessages(operations: jepsen.operations.count)
     let mark = ExportMark(of: jepsen)
     let takes = JepsenTakes(jepsen, isExport: mark != nil)
@@ -43,67 +43,88 @@ struct JepsenConversion: Sendable {
       mark?.gaps.contains(.deadLetters) ?? false
       ? nil : JepsenEmptiness(of: jepsen, takes: takes, provers: mark?.provers)
     numbers = Array(repeating: 0, count: jepsen.operations.count)
-    indices.reserveCapacity(jepsen.operations.count / 2 + 16)
+    places.reserveCapacity(jepsen.operations.count / 2 + 16)
+    published.reserveCapacity(jepsen.operations.count / 2)
+    var unmatched: [JepsenKey] = []
     // By place, since copying each operation would take half of the time.
-    for place in jepsen.operations.indices where jepsen.operations[place].process != .nemesis {
+    for place in jepsen.operations.indices {
       do throws(JepsenPairing.Failure) {
-        try check(at: place)
+        try prepare(at: place, &unmatched)
       } catch {
         throw JepsenError(line: Int(jepsen.lines[place]), error.problem)
       }
-      if jepsen.operations[place].type == .invoke { try number(at: place) }
     }
     messages.leaveRest(to: ClientID(UInt32(roster.publishes.count)))
-    for place in jepsen.operations.indices {
-      takes.forEachValue(of: jepsen, at: place) { messages.receive($0) }
-    }
+    for key in unmatched { messages.receive(key) }
   }
 
-  /// Numbers an operation, and the takes of a drain or batch behind it.
-  private mutating func number(at place: Int) throws(JepsenError) {
-    let taken = extraTakes(at: place)
-    guard indices.count + taken + 1 < UInt32.max else {
-      throw JepsenError(line: Int(jepsen.lines[place]), .tooLong)
-    }
-    numbers[place] = UInt32(indices.count)
-    let index = jepsen.operations[place].index ?? Int64(jepsen.givenPlace(place))
-    for _ in 0...taken { indices.append(index) }
-  }
+  /// Whether two enqueues that did not fail have the same value.
+  var hasRepeatedValues: Bool { !repeated.isEmpty }
 
-  private mutating func check(at place: Int) throws(JepsenPairing.Failure) {
-    switch jepsen.operations[place].function {
+  /// Checks and numbers an operation. Returned values that have not been enqueued so far are added
+  /// to `unmatched`.
+  @inline(__always)
+  private mutating func prepare(
+    at place: Int, _ unmatched: inout [JepsenKey]
+  ) throws(JepsenPairing.Failure) {
+    guard case .client(let process) = jepsen.operations[place].process else { return }
+    let (type, function) = (jepsen.operations[place].type, jepsen.operations[place].function)
+    let client = roster.add(process, type, function, at: place)
+    switch function {
     case .enqueue:
-      guard jepsen.operations[place].type == .invoke,
-        let key = JepsenKey(jepsen.operations[place].value)
-      else { return }
-      if let earlier = messages.message(key), !refused.contains(earlier) {
-        throw JepsenPairing.Failure(problem: .enqueuedTwice(key.text))
+      if type == .invoke, let key = JepsenKey(of: jepsen.operations[place]) {
+        addMessage(key, by: client, fails: endType(of: place) == .fail)
       }
-      let message = messages.add(key, by: roster.members[place].client)
-      published.append(message)
-      publishedPlaces.append(Int32(place))
-      if endType(of: place) == .fail { refused.insert(message) }
-    case .dequeue: try checkReturnedValues(at: place)
-    case .drain:
-      try checkReturnedValues(at: place)
-      let operation = jepsen.operations[place]
-      guard operation.type == .ok || operation.type == .info, operation.value.drained == nil else {
-        return
-      }
-      throw JepsenPairing.Failure(problem: .drained(JepsenKey(operation.value)?.text ?? "nil"))
+    case .dequeue, .drain:
+      if type != .invoke { try checkReturnedValues(at: place, &unmatched) }
+      if function == .drain, type == .ok || type == .info { try checkDrain(at: place) }
     default:
       throw JepsenPairing.Failure(
         problem: .notOfQueue(function: jepsen.operations[place].functionName))
     }
+    if type == .invoke { try number(at: place) }
+  }
+
+  /// Numbers an operation, and the takes of a drain or batch behind it.
+  @inline(__always)
+  private mutating func number(at place: Int) throws(JepsenPairing.Failure) {
+    let taken = extraTakes(at: place)
+    guard places.count + taken + 1 < UInt32.max else {
+      throw JepsenPairing.Failure(problem: .tooLong)
+    }
+    numbers[place] = UInt32(places.count)
+    for _ in 0...taken { places.append(Int32(place)) }
+  }
+
+  /// A receipt counts for a failed enqueue only if all enqueues of its value failed.
+  private mutating func addMessage(_ key: JepsenKey, by client: ClientID, fails: Bool) {
+    var isReceivable = true
+    if let earlier = messages.message(key), !refused.contains(earlier) {
+      isReceivable = false
+      if !fails { repeated.declare(key, after: earlier) }
+    }
+    let message = messages.add(key, by: client, isReceivable: isReceivable)
+    published.append(message)
+    if fails { refused.insert(message) }
+  }
+
+  private func checkDrain(at place: Int) throws(JepsenPairing.Failure) {
+    let value = jepsen.operations[place].value
+    guard takes.listed(at: place) == nil, value.drained == nil else { return }
+    throw JepsenPairing.Failure(problem: .drained(JepsenKey(value)?.text ?? "nil"))
   }
 
   /// A collection was never enqueued. Calling it a phantom would blame the queue for the format.
-  private func checkReturnedValues(at place: Int) throws(JepsenPairing.Failure) {
-    var collection: JepsenKey?
+  private func checkReturnedValues(
+    at place: Int, _ unmatched: inout [JepsenKey]
+  ) throws(JepsenPairing.Failure) {
+    let known = unmatched.count
     takes.forEachValue(of: jepsen, at: place) { key in
-      if key.isCollection, collection == nil { collection = key }
+      if messages.message(key) == nil { unmatched.append(key) }
     }
-    guard let collection else { return }
+    guard unmatched.count > known,
+      let collection = unmatched[known...].first(where: { $0.isCollection })
+    else { return }
     throw JepsenPairing.Failure(
       problem: .returnedCollection(
         collection.text, function: jepsen.operations[place].functionName))
@@ -123,24 +144,30 @@ struct JepsenConversion: Sendable {
     return isUnbounded(at: place) ? count : max(0, count - 1)
   }
 
-  /// The place at which an operation was invoked; found by looking at all.
+  /// The place at which an operation was invoked.
   func place(of operation: OperationID) -> Int? {
-    guard operation.rawValue < indices.count else { return nil }
-    // The takes of a drain have no place of their own and come behind it.
-    return numbers.indices.last {
-      numbers[$0] <= operation.rawValue && jepsen.operations[$0].type == .invoke
-        && jepsen.operations[$0].process != .nemesis
-    }
+    operation.rawValue < places.count ? Int(places[Int(operation.rawValue)]) : nil
   }
 
   /// The place at which a message was published; found by looking at all.
   func place(ofPublishing message: MessageID) -> Int? {
-    published.firstIndex(of: message).map { Int(publishedPlaces[$0]) }
+    guard var earlier = published.firstIndex(of: message) else { return nil }
+    for place in places where jepsen.operations[Int(place)].function == .enqueue {
+      if earlier == 0 { return Int(place) }
+      earlier -= 1
+    }
+    return nil
   }
 
-  /// The process that does the operation at a place.
-  func process(at place: Int) -> Int64 {
-    roster.processes[Int(roster.members[place].session.rawValue)]
+  /// The `:index` of the operation at a place, or its place in the file if it has none.
+  func index(at place: Int) -> Int64 {
+    jepsen.operations[place].index ?? Int64(jepsen.givenPlace(place))
+  }
+
+  /// The process that does the operation at a place; nil for the nemesis.
+  func process(at place: Int) -> Int64? {
+    guard case .client(let process) = jepsen.operations[place].process else { return nil }
+    return process
   }
 
   /// How the operation that begins at a place ended; nil if it never did.
@@ -151,14 +178,15 @@ struct JepsenConversion: Sendable {
 
   /// Makes the events, and returns how many there were; called once.
   mutating func run(_ body: (inout EventBatch) throws -> Void) rethrows -> Int {
-    tags = Array(repeating: 0, count: roster.members.count { $0.isNew })
-    for (place, operation) in jepsen.operations.enumerated() {
-      advance(to: operation.time, isFirst: place == 0)
+    tags = Array(repeating: 0, count: roster.processes.count)
+    let operations = jepsen.operations
+    for place in operations.indices {
+      advance(to: operations[place].time, isFirst: place == 0)
       if place == 0 { add(.phase(.load)) }
-      if operation.process == .nemesis {
-        if let fault = FaultEvent(operation) { add(.fault(fault)) }
-      } else {
-        convert(operation, at: place)
+      if case .client(let process) = operations[place].process {
+        convert(operations[place], at: place, roster.member(process))
+      } else if let fault = FaultEvent(operations[place]) {
+        add(.fault(fault))
       }
       if let emptiness, place == emptiness.proof { add(.broker(proof(emptiness))) }
       if batch.isFull { try batch.hand(to: body) }
@@ -168,15 +196,16 @@ struct JepsenConversion: Sendable {
     return eventCount
   }
 
-  private mutating func convert(_ operation: JepsenOperation, at place: Int) {
-    let member = roster.members[place]
-    if member.isNew { open(member) }
+  private mutating func convert(
+    _ operation: JepsenOperation, at place: Int, _ member: JepsenRoster.Member
+  ) {
+    if member.first == place { open(member) }
     if operation.type == .invoke {
       invoke(operation, at: place, member)
     } else {
       complete(operation, at: place, member)
     }
-    if member.isRetiring { add(.sessionLost(member.session, reason: "its process is retired")) }
+    if member.last == place { add(.sessionLost(member.session, reason: "its process is retired")) }
   }
 
   private func proof(_ emptiness: JepsenEmptiness) -> BrokerEvent {
@@ -217,9 +246,12 @@ struct JepsenConversion: Sendable {
     next = numbers[place]
     switch operation.function {
     case .enqueue:
-      let isWritten = endType(of: place) != .fail
-      begin(.publish(published[nextPublished]), member, isWritten: isWritten)
+      let (message, end) = (published[nextPublished], endType(of: place))
       nextPublished += 1
+      begin(.publish(message), member, isWritten: end != .fail)
+      if !repeated.isEmpty, end != .fail, let key = JepsenKey(of: operation) {
+        repeated.enqueue(key, as: message, isConfirmed: end == .ok)
+      }
     default:
       begin(isUnbounded(at: place) ? .drain : .take, member)
       for _ in 0..<extraTakes(at: place) { begin(.take, member) }
@@ -278,10 +310,12 @@ struct JepsenConversion: Sendable {
   ) -> Outcome {
     let session = Int(member.session.rawValue)
     tags[session] += 1
+    let matched = repeated.isEmpty ? nil : repeated.receive(key)
+    let message = matched ?? messages.message(key) ?? MessageID.foreign
     return .ok(
       .message(
         Receipt(
-          session: member.session, tag: tags[session], message: messages.message(key) ?? .foreign,
+          session: member.session, tag: tags[session], message: message,
           redelivered: flagged ?? true)))
   }
 }

@@ -25,22 +25,25 @@ struct JepsenEmptiness: Sendable {
     var first: Int?
     // By place, since copying each operation would take most of the time.
     let operations = history.operations
-    for place in operations.indices where operations[place].process != .nemesis {
+    // Only what follows the last enqueue can be a proof or can rule one out.
+    for place in operations.indices.reversed() where operations[place].process != .nemesis {
       let partner = Int(history.partners[place])
       if operations[place].function == .enqueue {
         lastEnqueue = place
+        break
       } else if operations[place].type != .invoke {
         takes.forEachValue(of: history, at: place) { _ in
           lastTaking = max(lastTaking, partner)
-          lastReceipt = place
+          lastReceipt = max(lastReceipt, place)
         }
       } else if partner < 0 || operations[partner].type == .info {
-        lastDoubt = place
+        lastDoubt = max(lastDoubt, place)
       }
     }
     // The proof of a native history stays where it was, so that a later delivery still refutes it.
     let earliest = provers == nil ? max(lastDoubt + 1, lastReceipt) : lastDoubt + 1
-    for place in operations.indices where Int(history.partners[place]) > lastEnqueue {
+    for place in (lastEnqueue + 1)..<operations.count
+    where Int(history.partners[place]) > lastEnqueue {
       guard place > lastTaking, Self.isEmptiness(operations[place]),
         !takes.isInconclusive(at: place),
         provers == nil || Self.isProof(operations[place], by: provers ?? [])

@@ -14,8 +14,6 @@ package struct JepsenError: Error, Hashable, Sendable, CustomStringConvertible {
     case retired(process: Int64)
     /// What is put into a queue is nothing that can be told from the rest.
     case enqueuedValue(String)
-    /// The same value is put into a queue twice.
-    case enqueuedTwice(String)
     /// A drain ends with something else than a collection.
     case drained(String)
     /// A dequeue or drain returns a map, or a collection inside its collection.
@@ -62,15 +60,14 @@ extension JepsenError.Problem {
     case .retired(let process): "process \(process) continues after an :info, which retires it"
     case .enqueuedValue(let value):
       "\(value) is enqueued; a value must be an integer, a string or a keyword"
-    case .enqueuedTwice(let value):
-      "\(value) is enqueued a second time; values must be unique"
     case .drained(let value): "a :drain returns \(value), which is not a collection of values"
     case .returnedCollection(let value, let function):
       "a :\(function) returns \(value.prefix(80)) as a value; a value must be an integer, "
         + "a string or a keyword, and a batch a vector, list or set of values"
     case .notOfQueue(let function):
-      ":\(function) is not a queue operation; expected :enqueue, :dequeue or :drain (for other "
-        + "models use --checker general)"
+      ":\(function) is not a queue operation; expected :enqueue, :dequeue or :drain (rename it "
+        + "with an option such as --map publish=enqueue, or use --checker general for other "
+        + "models)"
     case .tooLong: "the history exceeds the limit of \(Int32.max - 1) operations"
     }
   }

@@ -12,6 +12,7 @@ package struct JepsenHistory: Sendable {
   package let partners: [Int32]
   /// For each operation its line in the file, or its place among those that were given.
   let lines: [Int32]
+  let outline: JepsenOutline
   /// By how much times go back at most, in nanoseconds.
   let setback: Int64
   /// Whether nothing numbers the operations and their times contradict their order: they are as
@@ -34,7 +35,9 @@ package struct JepsenHistory: Sendable {
     var lines = lines.isEmpty ? operations.indices.map { Int32($0 + 1) } : lines
     let isNumbered = try Self.order(&operations, &lines) || isJepsens
     var pairing = JepsenPairing(count: operations.count)
+    var outline = JepsenOutline()
     for place in operations.indices {
+      outline.add(operations[place], at: place)
       do throws(JepsenPairing.Failure) {
         try pairing.take(operations[place], at: place)
       } catch {
@@ -48,12 +51,14 @@ package struct JepsenHistory: Sendable {
       self.lines = lines
       partners = pairing.partners
       givenPlaces = []
+      self.outline = outline
       return
     }
     self.operations = widened.operations
     self.lines = widened.order.map { lines[$0] }
     partners = widened.partners
     givenPlaces = widened.order
+    self.outline = JepsenOutline(widened.operations)
   }
 
   /// The place of an operation among those that were given.
@@ -85,8 +90,8 @@ package struct JepsenHistory: Sendable {
   ) throws(JepsenError) -> Bool {
     var isOrdered = true
     var last = Int64.min
-    for operation in operations {
-      guard let index = operation.index else { return false }
+    for place in operations.indices {
+      guard let index = operations[place].index else { return false }
       if index <= last { isOrdered = false }
       last = index
     }

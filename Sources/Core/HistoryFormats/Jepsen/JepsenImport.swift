@@ -11,6 +11,7 @@ package import Operations
 /// - A `:dequeue` that returns a collection is a take for each value. In a history with such
 ///   batches, a dequeue that is `:info` or has no end is a `drain`: it may have taken any number.
 /// - `:drain` is a `drain` and a take for each of its values, within the time of the drain.
+/// - Each enqueue is a message of its own; `RepeatedValues` matches receipts of equal values.
 /// - Where `JepsenEmptiness` finds the queue empty for good, there is a proof of emptiness.
 /// - What the nemesis did is left out, since nothing tells whether it had an effect; only the
 ///   events that Stoat itself has written (with a `:stage`) are faults again.
@@ -31,8 +32,7 @@ package struct JepsenImport: Sendable {
 
   /// Converts a history; `name` becomes that of the history and of its queue.
   ///
-  /// Throws the first operation that is not done to a queue, or that enqueues a value that may be
-  /// in the queue already.
+  /// Throws the first operation that is not done to a queue.
   package init(_ jepsen: JepsenHistory, name: String) throws(JepsenError) {
     conversion = try JepsenConversion(jepsen)
     let clients = conversion.roster.publishes.enumerated().map { number, publishes in
@@ -40,19 +40,13 @@ package struct JepsenImport: Sendable {
         id: ClientID(UInt32(number)), role: publishes ? .publisher : .consumer, node: Self.node,
         queue: JepsenConversion.queue)
     }
-    var (someFlags, allTimes, allIndices) = (false, true, true)
-    for place in jepsen.operations.indices {
-      if jepsen.operations[place].redelivered != nil { someFlags = true }
-      if jepsen.operations[place].time == nil { allTimes = false }
-      let isClient = jepsen.operations[place].process != .nemesis
-      if isClient, jepsen.operations[place].index == nil { allIndices = false }
-    }
-    let mark = ExportMark(of: jepsen)
-    let others = mark.map { $0.gaps.union([.observations]) } ?? []
+    var others = ExportMark(of: jepsen).map { $0.gaps.union([.observations]) } ?? []
+    if conversion.hasRepeatedValues { others.insert(.uniqueValues) }
     // Jepsen takes times before it appends operations, so that they may go back a little.
-    if jepsen.setback > Self.largestSetback { allTimes = false }
-    knowledge = ImportedKnowledge(knowsFlags: someFlags, knowsTimes: allTimes, others: others)
-    knowsIndices = allIndices
+    let knowsTimes = jepsen.outline.hasAllTimes && jepsen.setback <= Self.largestSetback
+    knowledge = ImportedKnowledge(
+      knowsFlags: jepsen.outline.hasFlags, knowsTimes: knowsTimes, others: others)
+    knowsIndices = jepsen.outline.hasAllIndices
     header = HistoryHeader(
       name: name, seed: 0, system: knowledge.system, originUnixNanoseconds: 0, nodes: [Self.node],
       queues: [QueueDescription(id: JepsenConversion.queue, name: name, kind: .plain)],
@@ -83,8 +77,7 @@ package struct JepsenImport: Sendable {
   /// The `:index` of the operation that an operation of the history was made of, or its place in
   /// the Jepsen history where that has none.
   package func index(of operation: OperationID) -> Int64? {
-    operation.rawValue < conversion.indices.count
-      ? conversion.indices[Int(operation.rawValue)] : nil
+    conversion.place(of: operation).map { conversion.index(at: $0) }
   }
 
   /// The process that a session is; nil for a session that the history has not.
@@ -95,11 +88,11 @@ package struct JepsenImport: Sendable {
 
   /// The process that did an operation; nil for an operation that the history has not.
   package func process(of operation: OperationID) -> Int64? {
-    conversion.place(of: operation).map { conversion.process(at: $0) }
+    conversion.place(of: operation).flatMap { conversion.process(at: $0) }
   }
 
   /// The process that published a message; nil for a message that nobody published.
   package func process(publishing message: MessageID) -> Int64? {
-    conversion.place(ofPublishing: message).map { conversion.process(at: $0) }
+    conversion.place(ofPublishing: message).flatMap { conversion.process(at: $0) }
   }
 }

@@ -82,6 +82,12 @@ package struct JepsenOperation: Sendable {
     }
   }
 
+  /// Whether the value is neither `nil` nor an integer. It is much cheaper to ask than `value`.
+  var hasBoxedValue: Bool { content == .rare }
+
+  /// The value if it is an integer.
+  var integerValue: Int64? { content == .integer ? number : nil }
+
   /// For the end of a dequeue: whether the broker flagged the message; nil if that is not known.
   package var redelivered: Bool? {
     get { flag == .unknown ? nil : flag == .redelivered }

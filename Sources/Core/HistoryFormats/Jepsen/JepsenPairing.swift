@@ -18,8 +18,8 @@ struct JepsenPairing {
     var function = JepsenFunction.read
     /// Whether a dequeue inside the open drain brought something.
     var hasTaken = false
-    /// What an open enqueue puts in.
-    var enqueued = JepsenValue.none
+    /// What an open enqueue puts in, if that is an integer.
+    var enqueued: Int64?
     var isRetired = false
   }
 
@@ -38,6 +38,7 @@ struct JepsenPairing {
     partners = Array(repeating: JepsenHistory.noPartner, count: count)
   }
 
+  @inline(__always)
   mutating func take(_ operation: JepsenOperation, at place: Int) throws(Failure) {
     if let time = operation.time {
       if let lastTime, time < lastTime {
@@ -76,14 +77,16 @@ struct JepsenPairing {
   private static func begin(
     _ state: inout State, _ operation: JepsenOperation, _ process: Int64, _ place: Int32
   ) throws(Failure) {
-    if operation.function == .enqueue, let value = operation.value.unfitToEnqueue {
+    if operation.function == .enqueue, operation.integerValue == nil,
+      let value = operation.value.unfitToEnqueue
+    {
       throw Failure(problem: .enqueuedValue(value))
     }
     if state.open == JepsenHistory.noPartner {
       state.open = place
       state.hasTaken = false
       state.function = operation.function
-      if operation.function == .enqueue { state.enqueued = operation.value }
+      if operation.function == .enqueue { state.enqueued = operation.integerValue }
     } else if state.function == .drain, operation.function == .dequeue,
       state.inner == JepsenHistory.noPartner
     {
@@ -108,8 +111,9 @@ struct JepsenPairing {
         problem: .endWithoutInvoke(
           operation.type, function: operation.functionName, process: process))
     }
-    if state.function == .enqueue, case .integer(let value) = operation.value,
-      case .integer(let enqueued) = state.enqueued, value != enqueued
+    if state.function == .enqueue, let value = operation.integerValue,
+      let enqueued = state.enqueued,
+      value != enqueued
     {
       throw Failure(
         problem: .syntax("an :enqueue completes with a different :value than it was invoked with"))

@@ -45,9 +45,13 @@ package struct JepsenParts: ~Copyable {
     return true
   }
 
-  /// The history, once all bytes of the file have been received.
-  package mutating func finish() throws(JepsenError) -> JepsenHistory {
+  /// The history, once all bytes of the file have been received. `functionNames` renames the `:f`
+  /// of clients' operations; its names have no colon.
+  package mutating func finish(
+    functionNames: [String: String] = [:]
+  ) throws(JepsenError) -> JepsenHistory {
     try finishReading()
+    if !functionNames.isEmpty { found.rename(functionNames) }
     return try JepsenHistory(
       found.operations, lines: found.lines, isJepsens: found.isJepsens || reader.isJepsens)
   }
@@ -85,9 +89,15 @@ package struct JepsenTail: Sendable {
     lines.append(Int32(clamping: line))
   }
 
+  fileprivate mutating func rename(_ names: [String: String]) {
+    for place in operations.indices where operations[place].process != .nemesis {
+      if let name = names[operations[place].functionName] { operations[place].rename(name) }
+    }
+  }
+
   fileprivate mutating func append(_ tail: JepsenTail, behind: Int) {
     operations += tail.operations
     if tail.isJepsens { isJepsens = true }
-    for line in tail.lines { lines.append(Int32(clamping: Int(line) + behind)) }
+    lines.append(contentsOf: tail.lines.lazy.map { Int32(clamping: Int($0) + behind) })
   }
 }

@@ -12,13 +12,10 @@ struct JepsenTakes: Sendable {
   init(_ history: JepsenHistory, isExport: Bool) {
     var sets: [Int] = []
     var indeterminate: [Int] = []
-    // By position, since copying each operation would take most of the time.
     let operations = history.operations
-    for place in operations.indices where operations[place].process != .nemesis {
+    for place in history.outline.collections {
       let (function, type) = (operations[place].function, operations[place].type)
-      guard function == .dequeue || function == .drain,
-        let elements = operations[place].value.elements
-      else { continue }
+      guard let elements = operations[place].value.elements else { continue }
       if function == .dequeue { hasBatches = true }
       guard type == .ok || type == .info else { continue }
       if function == .dequeue, type == .info {
@@ -34,34 +31,38 @@ struct JepsenTakes: Sendable {
     let enqueued = Self.enqueuePositions(in: history)
     // A set has no order, so it gets the one that cannot violate FIFO.
     for place in sets { lists[place]?.sort { (enqueued[$0] ?? .max) < (enqueued[$1] ?? .max) } }
-    if !indeterminate.isEmpty { reduce(indeterminate, of: history, enqueued: enqueued) }
+    if !indeterminate.isEmpty { reduce(indeterminate, of: history) }
   }
 
   /// The values of the drain or batch that completes at `place`; nil if it returned no collection.
   func listed(at place: Int) -> [JepsenKey]? { lists[place] }
 
   /// The value that `operation` returned, if it completes a dequeue of a single value.
+  @inline(__always)
   func single(_ operation: JepsenOperation, at place: Int) -> JepsenKey? {
     guard operation.function == .dequeue, operation.type == .ok, operation.process != .nemesis,
       !hasBatches || lists[place] == nil
     else { return nil }
-    return JepsenKey(operation.value)
+    return JepsenKey(of: operation)
   }
 
   /// Calls `body` with each value that the operation at `place` returned.
+  @inline(__always)
   func forEachValue(of history: JepsenHistory, at place: Int, _ body: (JepsenKey) -> Void) {
     let function = history.operations[place].function
     guard function == .dequeue || function == .drain, history.operations[place].type != .invoke
     else { return }
     if let key = single(history.operations[place], at: place) {
       body(key)
-    } else {
+    } else if hasBatches || function == .drain {
       for key in listed(at: place) ?? [] { body(key) }
     }
   }
 
   /// Whether the drain that completes at `place` is no evidence that the queue was empty.
-  func isInconclusive(at place: Int) -> Bool { inconclusive.contains(place) }
+  func isInconclusive(at place: Int) -> Bool {
+    !inconclusive.isEmpty && inconclusive.contains(place)
+  }
 
   /// In RabbitMQ's Jepsen suite one thread drains, and the others return `[]` without asking the
   /// broker. So a drain that returns nothing while another is open, which then fails, proves
@@ -69,8 +70,7 @@ struct JepsenTakes: Sendable {
   private mutating func findInconclusiveDrains(in history: JepsenHistory) {
     let operations = history.operations
     var lastFailure = -1
-    for place in operations.indices
-    where operations[place].function == .drain && operations[place].process != .nemesis {
+    for place in history.outline.collections where operations[place].function == .drain {
       if operations[place].type == .invoke {
         guard history.end(of: place)?.type == .fail else { continue }
         lastFailure = max(lastFailure, Int(history.partners[place]))
@@ -84,21 +84,31 @@ struct JepsenTakes: Sendable {
 
   /// The broker may have requeued what an indeterminate batch lists, and the list may describe an
   /// error instead. Keeps the values that were enqueued and that no other operation returned.
-  private mutating func reduce(
-    _ batches: [Int], of history: JepsenHistory, enqueued: [JepsenKey: Int]
-  ) {
-    var unclaimed: Set<JepsenKey> = []
-    for place in batches {
-      for key in listed(at: place) ?? [] where enqueued[key] != nil { unclaimed.insert(key) }
-    }
+  private mutating func reduce(_ batches: [Int], of history: JepsenHistory) {
+    var unclaimed = Self.enqueueCounts(in: history)
     let skipped = Set(batches)
     for place in history.operations.indices where !skipped.contains(place) {
-      forEachValue(of: history, at: place) { _ = unclaimed.remove($0) }
+      forEachValue(of: history, at: place) { unclaimed[$0, default: 0] -= 1 }
     }
     for place in batches {
-      let kept = (listed(at: place) ?? []).filter { unclaimed.remove($0) != nil }
+      var kept: [JepsenKey] = []
+      for key in listed(at: place) ?? [] where unclaimed[key, default: 0] > 0 {
+        unclaimed[key, default: 0] -= 1
+        kept.append(key)
+      }
       lists[place] = kept
     }
+  }
+
+  /// How many enqueues of each value did not fail; 1 if all failed, so that a receipt is reported.
+  private static func enqueueCounts(in history: JepsenHistory) -> [JepsenKey: Int] {
+    var counts: [JepsenKey: Int] = [:]
+    for (place, operation) in history.operations.enumerated()
+    where operation.function == .enqueue && operation.type == .invoke {
+      guard let key = JepsenKey(of: operation) else { continue }
+      counts[key, default: 0] += history.end(of: place)?.type == .fail ? 0 : 1
+    }
+    return counts.mapValues { max(1, $0) }
   }
 
   /// The position of each value's last enqueue.

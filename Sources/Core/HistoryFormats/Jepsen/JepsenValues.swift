@@ -17,6 +17,18 @@ enum JepsenKey: Hashable, Sendable {
     }
   }
 
+  /// The value of `operation`; nil for `nil`.
+  @inline(__always)
+  init?(of operation: JepsenOperation) {
+    if let number = operation.integerValue {
+      self = .integer(number)
+    } else if operation.hasBoxedValue, let key = JepsenKey(operation.value) {
+      self = key
+    } else {
+      return nil
+    }
+  }
+
   /// The key of an element's EDN.
   init(element: String) {
     let digits = element.hasSuffix("N") ? element.dropLast() : element[...]
@@ -105,17 +117,22 @@ struct JepsenMessages: Sendable {
 
   private mutating func learn(_ number: Int64, _ message: MessageID) {
     guard number >= 0, number < denseLimit else { return numbers[number] = message }
-    let missing = Int(number) + 1 - dense.count
-    if missing > 0 { dense.append(contentsOf: repeatElement(Self.absent, count: missing)) }
+    if number >= dense.count {
+      // Values usually count up, so grow in steps and not once for each.
+      let count = Int(min(denseLimit, number + 4_096))
+      dense.append(contentsOf: repeatElement(Self.absent, count: count - dense.count))
+    }
     dense[Int(number)] = message.rawValue
   }
 
-  /// A new message of `client` for a value, also if the value had one before.
-  mutating func add(_ key: JepsenKey, by client: ClientID) -> MessageID {
+  /// A new message of `client` for a value, also if the value had one before. `isReceivable` makes
+  /// it the one that `message(_:)` returns.
+  mutating func add(_ key: JepsenKey, by client: ClientID, isReceivable: Bool = true) -> MessageID {
     let place = Int(client.rawValue)
     while names.count <= place { names.append([]) }
     let message = MessageID(client: client, sequence: UInt32(names[place].count))
     names[place].append(key)
+    guard isReceivable else { return message }
     switch key {
     case .integer(let number): learn(number, message)
     case .text(let text): texts[text] = message

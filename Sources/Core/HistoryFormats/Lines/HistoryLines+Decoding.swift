@@ -12,7 +12,9 @@ extension HistoryLines {
     for node in try line.array("nodes") { nodes.append(try node.node()) }
     var queues: [QueueDescription] = []
     for queue in try line.array("queues") {
-      try queue.rejectUnknownMembers(allowed: ["id", "name", "kind", "dead_letters"])
+      try queue.rejectUnknownMembers(allowed: [
+        "id", "name", "kind", "dead_letters", "single_active_consumer",
+      ])
       queues.append(
         QueueDescription(
           id: QueueID(try queue.integer("id")), name: try queue.string("name"),
@@ -20,6 +22,9 @@ extension HistoryLines {
           deadLetters: try queue.optional("dead_letters").map { (target) throws(JSONError) in
             QueueID(try target.integer())
           }))
+      if let flag = try queue.optional("single_active_consumer") {
+        queues[queues.count - 1].singleActiveConsumer = try flag.bool()
+      }
     }
     var clients: [ClientDescription] = []
     for client in try line.array("clients") {

@@ -64,6 +64,9 @@ package enum HistoryLines {
     if let target = queue.deadLetters {
       members.append(JSONMember("dead_letters", .integer(Int64(target.rawValue))))
     }
+    if queue.singleActiveConsumer {
+      members.append(JSONMember("single_active_consumer", .bool(true)))
+    }
     return .object(members)
   }
 }

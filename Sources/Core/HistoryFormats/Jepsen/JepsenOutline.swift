@@ -1,0 +1,31 @@
+/// What a history contains and where its rare operations are.
+///
+/// A long history is larger than the processor's caches, so each pass over it is expensive. The
+/// outline is filled in while operations are paired, and saves a pass for each of its questions.
+struct JepsenOutline: Sendable {
+  /// The positions of the nemesis's operations.
+  private(set) var nemesis: [Int] = []
+  /// The positions of all drains, and of the dequeues whose value is a collection.
+  private(set) var collections: [Int] = []
+  private(set) var hasFlags = false
+  private(set) var hasAllTimes = true
+  /// Whether every operation of a client has an `:index`.
+  private(set) var hasAllIndices = true
+
+  init() {}
+
+  init(_ operations: [JepsenOperation]) {
+    for place in operations.indices { add(operations[place], at: place) }
+  }
+
+  @inline(__always)
+  mutating func add(_ operation: JepsenOperation, at place: Int) {
+    if operation.redelivered != nil { hasFlags = true }
+    if operation.time == nil { hasAllTimes = false }
+    guard case .client = operation.process else { return nemesis.append(place) }
+    if operation.index == nil { hasAllIndices = false }
+    let isBatch =
+      operation.function == .dequeue && operation.hasBoxedValue && operation.value.isBatch
+    if isBatch || operation.function == .drain { collections.append(place) }
+  }
+}
