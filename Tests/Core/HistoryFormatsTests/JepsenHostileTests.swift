@@ -52,7 +52,8 @@ import Testing
     ("[)", 1, 2, "`)` is not allowed"), ("(]", 1, 2, "`]` is not allowed"),
     ("[[]]", 1, 2, "`[` is not allowed"), ("#tag", 1, 5, "the file ends inside a tagged"),
     ("#tag 5", 1, 6, "`5` is not allowed in a tagged operation"),
-    ("{\"at\": 1}", 1, 6, "this is JSON"),
+    ("{\"at\": 1}", 1, 1, "this JSON object is not a Jepsen operation: it has no \"process\""),
+    ("{:process 0 :type :ok :f :x}\n{\"at\": 1}", 2, 6, "this is JSON"),
   ]
 
   @Test(arguments: wrong.indices)

@@ -1,10 +1,7 @@
 extension EDNCursor {
   /// Skips one form of any kind and sees to it that it is EDN.
   mutating func skipForm() throws(EDNFault) {
-    guard depth < Self.maximumDepth else {
-      throw fault("forms are nested more than \(Self.maximumDepth) deep")
-    }
-    depth += 1
+    try descend()
     try skipSpace()
     switch byte {
     case UInt8(ascii: "{"): try skipCollection(to: UInt8(ascii: "}"), isMap: true)
@@ -16,6 +13,15 @@ extension EDNCursor {
     default: try skipAtom()
     }
     depth -= 1
+  }
+
+  /// Enters a nested form. The caller decrements `depth` on leaving it.
+  @inline(__always)
+  mutating func descend() throws(EDNFault) {
+    guard depth < Self.maximumDepth else {
+      throw fault("forms are nested more than \(Self.maximumDepth) deep")
+    }
+    depth += 1
   }
 
   private mutating func skipCollection(to closing: UInt8, isMap: Bool = false) throws(EDNFault) {
@@ -33,9 +39,9 @@ extension EDNCursor {
     place += 1
   }
 
-  private mutating func skipString() throws(EDNFault) {
+  mutating func skipString() throws(EDNFault) {
     let opening = line
-    place += 1
+    place = ByteWords.stringStop(from: place + 1)
     while byte != UInt8(ascii: "\"") {
       switch byte {
       case 0:
@@ -47,7 +53,7 @@ extension EDNCursor {
       case 0x0A: line += 1
       default: break
       }
-      place += 1
+      place = ByteWords.stringStop(from: place + 1)
     }
     place += 1
   }
@@ -110,10 +116,12 @@ extension EDNCursor {
   private static func canBegin(_ byte: UInt8) -> Bool {
     if isDelimiter(byte) || byte == 0x7F { return false }
     // Readers of Clojure give these a meaning that EDN does not have.
-    return ![
-      UInt8(ascii: "#"), UInt8(ascii: "'"), UInt8(ascii: "@"), UInt8(ascii: "^"),
-      UInt8(ascii: "`"), UInt8(ascii: "~"),
-    ].contains(byte)
+    switch byte {
+    case UInt8(ascii: "#"), UInt8(ascii: "'"), UInt8(ascii: "@"), UInt8(ascii: "^"),
+      UInt8(ascii: "`"), UInt8(ascii: "~"):
+      return false
+    default: return true
+    }
   }
 
   private static func isHexDigit(_ byte: UInt8) -> Bool {

@@ -60,6 +60,17 @@ struct EDNCursor {
     return true
   }
 
+  /// Skips these bytes if they come next, whatever follows them.
+  @inline(__always)
+  mutating func skipLiteral(_ literal: StaticString) -> Bool {
+    let count = literal.utf8CodeUnitCount
+    guard end - place >= count, ByteWords.areEqual(place, literal.utf8Start, count: count) else {
+      return false
+    }
+    place += count
+    return true
+  }
+
   /// Whether a byte ends a token.
   @inline(__always)
   static func isDelimiter(_ byte: UInt8) -> Bool {
@@ -117,7 +128,9 @@ struct EDNCursor {
     let isNegative = digits.pointee == UInt8(ascii: "-")
     if isNegative || digits.pointee == UInt8(ascii: "+") { digits += 1 }
     let first = digits
-    var value: UInt64 = 0
+    let leading = ByteWords.digits(at: first)
+    var value = leading.value
+    digits += leading.count
     var digit = digits.pointee &- 0x30
     while digit < 10 {
       value = value &* 10 &+ UInt64(digit)

@@ -41,25 +41,34 @@ enum EDNText {
     }
   }
 
-  /// The text of a string's EDN, without escapes other than those that `string` writes; nil if it
-  /// is no string.
+  /// The content of an EDN or JSON string, unescaped; nil if the text is not a string.
   static func content(ofString text: String) -> String? {
     let quote = UInt8(ascii: "\"")
     guard text.utf8.count >= 2, text.utf8.first == quote, text.utf8.last == quote else {
       return nil
     }
-    var content = String.UnicodeScalarView()
-    var isEscaped = false
-    for scalar in text.unicodeScalars.dropFirst().dropLast() {
-      if !isEscaped, scalar == "\\" {
-        isEscaped = true
+    // UTF-16, because `\u` escapes spell surrogate pairs.
+    var rest = Array(text.utf16).dropFirst().dropLast()
+    var content: [UInt16] = []
+    while let unit = rest.popFirst() {
+      guard unit == 0x5C, let escaped = rest.popFirst() else {
+        content.append(unit)
         continue
       }
-      let escapes: [Unicode.Scalar: Unicode.Scalar] = ["n": "\n", "t": "\t", "r": "\r"]
-      content.append(isEscaped ? escapes[scalar] ?? scalar : scalar)
-      isEscaped = false
+      switch UInt8(clamping: escaped) {
+      case UInt8(ascii: "n"): content.append(0x0A)
+      case UInt8(ascii: "t"): content.append(0x09)
+      case UInt8(ascii: "r"): content.append(0x0D)
+      case UInt8(ascii: "b"): content.append(0x08)
+      case UInt8(ascii: "f"): content.append(0x0C)
+      case UInt8(ascii: "u") where rest.count >= 4:
+        let code = UInt16(String(decoding: rest.prefix(4), as: UTF16.self), radix: 16)
+        content.append(code ?? escaped)
+        if code != nil { rest = rest.dropFirst(4) }
+      default: content.append(escaped)
+      }
     }
-    return String(content)
+    return String(decoding: content, as: UTF16.self)
   }
 }
 

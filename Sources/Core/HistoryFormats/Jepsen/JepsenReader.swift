@@ -1,91 +1,55 @@
-/// Reads the operations of a Jepsen history in EDN chunk by chunk, in memory of one operation and
-/// one chunk.
+/// Reads a Jepsen history chunk by chunk as self-contained operations, in constant memory.
 ///
-/// A history is operations one behind the other, or one vector or list of them. An operation is a
-/// map with the keys `:process`, `:type` and `:f`, and perhaps `:index`, `:time`, `:value`,
-/// `:redelivered` and `:error`; other keys are skipped. It may have a tag (`#jepsen.history.Op`).
+/// `JepsenEntryReader` does the parsing, so every `JepsenSyntax` is accepted.
 package struct JepsenReader: ~Copyable {
-  /// The longest operation, in bytes.
-  package static let maximumOperationBytes = 64 << 20
-  private static let firstCapacity = 1 << 20
-  private let maximumBytes: Int
+  /// How many bytes are parsed at a time, so that their entries stay in the cache.
+  private static let pieceBytes = 1 << 16
+  /// How many bytes of interned text are kept between pieces.
+  private static let keptTextBytes = 1 << 16
 
-  /// Where the reader is among the collections of the file.
-  private enum Surroundings {
-    /// Nothing but white space has been read.
-    case none
-    /// There are operations and no collection around them.
-    case bare
-    /// In the collection that this byte closes.
-    case collection(closing: UInt8)
-    /// Behind the collection.
-    case closed
+  private var reader: JepsenEntryReader
+  private var output = JepsenEntries()
 
-    /// Whether an operation may come next.
-    @inline(__always) var takesOperations: Bool {
-      if case .closed = self { false } else { true }
-    }
-  }
-
-  private var base: UnsafeMutablePointer<UInt8>
-  private var capacity: Int
-  private var count = 0
-  /// How many bytes must be there for another attempt to be worth while.
-  private var wanted = 1
-  private var line = 1
-  /// How many bytes of the current line were read and given up.
-  private var columns = 0
-  private var surroundings = Surroundings.none
-  /// Whether operations have the tag of Jepsen's own, so that Jepsen wrote the file in the order of
-  /// its history.
-  package private(set) var isJepsens = false
+  /// Whether operations have Jepsen's own tag, so that the file is in the order of the history.
+  package var isJepsens: Bool { reader.isJepsens }
 
   /// A reader at the start of a file.
   package init() {
-    self.init(maximumBytes: Self.maximumOperationBytes)
+    self.init(maximumBytes: JepsenEntryReader.maximumOperationBytes)
   }
 
-  /// A reader at the start of a line behind operations that no collection is around.
-  static func behindOperations() -> JepsenReader {
-    var reader = JepsenReader()
-    reader.surroundings = .bare
-    return reader
-  }
-
-  /// A reader with a bound of its own for the length of an operation.
+  /// A reader with its own limit for the length of an operation.
   init(maximumBytes: Int) {
-    self.maximumBytes = maximumBytes
-    capacity = min(maximumBytes, Self.firstCapacity)
-    base = .allocate(capacity: capacity + EDNCursor.padding)
+    reader = JepsenEntryReader(maximumBytes: maximumBytes)
   }
 
-  deinit {
-    base.deallocate()
+  /// A reader at the start of a line between EDN operations that are not in a collection.
+  static func behindOperations() -> JepsenReader {
+    var tail = JepsenReader()
+    tail.reader.startBetweenOperations()
+    return tail
   }
 
-  /// Reads the operations that `chunk` completes and hands each to `body` with its line.
+  /// Takes the next bytes of the file and passes complete operations to `body` with their lines.
+  @inline(__always)
   package mutating func receive(
     _ chunk: UnsafeRawBufferPointer,
     _ body: (consuming JepsenOperation, Int) throws(JepsenError) -> Void
   ) throws(JepsenError) {
-    var offset = 0
-    while let start = chunk.baseAddress, offset < chunk.count {
-      if count == capacity { try grow() }
-      let size = min(chunk.count - offset, capacity - count)
-      UnsafeMutableRawPointer(base + count).copyMemory(from: start + offset, byteCount: size)
-      count += size
-      offset += size
-      if count >= wanted { try read(isWhole: false, body) }
+    for start in stride(from: 0, to: chunk.count, by: Self.pieceBytes) {
+      let piece = chunk[start..<min(start + Self.pieceBytes, chunk.count)]
+      try reader.receive(UnsafeRawBufferPointer(rebasing: piece), into: &output)
+      try deliver(body)
     }
   }
 
-  /// Reads what can be read by now; the line to go on with if that is everything and no collection
-  /// is around it, otherwise nil.
+  /// Passes on every complete operation. Returns the next line if the bytes so far end between two
+  /// EDN operations that are not in a collection.
   mutating func readAll(
     _ body: (consuming JepsenOperation, Int) throws(JepsenError) -> Void
   ) throws(JepsenError) -> Int? {
-    try read(isWhole: false, body)
-    guard count == 0, case .bare = surroundings else { return nil }
+    let line = try reader.flush(into: &output)
+    try deliver(body)
     return line
   }
 
@@ -93,129 +57,44 @@ package struct JepsenReader: ~Copyable {
   package mutating func finish(
     _ body: (consuming JepsenOperation, Int) throws(JepsenError) -> Void
   ) throws(JepsenError) {
-    try read(isWhole: true, body)
-    if case .collection = surroundings {
-      throw JepsenError(
-        line: line, .syntax("the file ends inside the collection of its operations"))
-    }
+    try reader.finish(into: &output)
+    try deliver(body)
   }
 
-  private mutating func grow() throws(JepsenError) {
-    guard capacity < maximumBytes else {
-      throw JepsenError(
-        line: line, .syntax("an operation is longer than \(maximumBytes) bytes"))
-    }
-    let larger = UnsafeMutablePointer<UInt8>.allocate(capacity: capacity * 2 + EDNCursor.padding)
-    larger.update(from: base, count: count)
-    base.deallocate()
-    base = larger
-    capacity *= 2
-  }
-
-  private mutating func read(
-    isWhole: Bool, _ body: (consuming JepsenOperation, Int) throws(JepsenError) -> Void
-  ) throws(JepsenError) {
-    (base + count).update(repeating: 0, count: EDNCursor.padding)
-    var cursor = EDNCursor(
-      UnsafePointer(base), end: UnsafePointer(base + count), isWhole: isWhole, line: line)
-    var read = EDNPosition(cursor)
-    while true {
-      let operation: JepsenOperation
-      let line: Int
-      do throws(EDNFault) {
-        guard try advance(&cursor, &read) else { return forget(through: read) }
-        line = cursor.line
-        operation = try cursor.operation()
-      } catch {
-        guard error.isIncomplete else { throw self.error(error) }
-        return forget(through: read)
-      }
-      read = EDNPosition(cursor)
-      try body(operation, line)
-    }
-  }
-
-  /// Goes to the next operation, into and out of collections; false if there is no more here.
-  ///
-  /// `read` is where to begin again should the input end before the next operation does.
   @inline(__always)
-  private mutating func advance(
-    _ cursor: inout EDNCursor, _ read: inout EDNPosition
-  ) throws(EDNFault) -> Bool {
-    while true {
-      try cursor.skipSpace()
-      if cursor.byte == UInt8(ascii: "{"), surroundings.takesOperations {
-        if case .none = surroundings { surroundings = .bare }
-        return true
-      }
-      if cursor.isAtEnd {
-        read = EDNPosition(cursor)
-        return false
-      }
-      try advance(over: &cursor)
-      read = EDNPosition(cursor)
+  private mutating func deliver(
+    _ body: (consuming JepsenOperation, Int) throws(JepsenError) -> Void
+  ) throws(JepsenError) {
+    for entry in output.entries {
+      try body(JepsenOperation(entry, terms: output.terms), Int(entry.line))
     }
-  }
-
-  /// Takes what is between operations: brackets and tags.
-  private mutating func advance(over cursor: inout EDNCursor) throws(EDNFault) {
-    switch (surroundings, cursor.byte) {
-    case (.closed, _):
-      throw cursor.fault("there is data after the collection of operations")
-    case (.none, UInt8(ascii: "[")):
-      surroundings = .collection(closing: UInt8(ascii: "]"))
-      cursor.place += 1
-    case (.none, UInt8(ascii: "(")):
-      surroundings = .collection(closing: UInt8(ascii: ")"))
-      cursor.place += 1
-    case (.collection(let closing), let byte) where byte == closing:
-      surroundings = .closed
-      cursor.place += 1
-    case (_, UInt8(ascii: "#")):
-      cursor.place += 1
-      if cursor.goesOn(with: "jepsen.h", 8) { isJepsens = true }
-      try cursor.skipToken("the tag of an operation")
-      try cursor.skipSpace()
-      if cursor.byte != UInt8(ascii: "{") { throw cursor.unexpected(in: "a tagged operation") }
-    default:
-      throw cursor.unexpected(in: "a history; an operation is a map, `{:process 0, :type …}`")
-    }
-  }
-
-  /// Keeps only what follows a place.
-  private mutating func forget(through read: EDNPosition) {
-    let start = UnsafePointer(base)
-    let offset = read.place - start
-    columns = Self.columns(before: read.place, from: start, columns)
-    line = read.line
-    count -= offset
-    base.update(from: base + offset, count: count)
-    wanted = max(1, count * 2)
-  }
-
-  private func error(_ fault: EDNFault) -> JepsenError {
-    let start = UnsafePointer(base)
-    let column = Self.columns(before: start + fault.offset, from: start, columns) + 1
-    return JepsenError(line: fault.line, column: column, .syntax(fault.problem))
-  }
-
-  /// How many bytes of its line there are before a place, if so many were before `start`.
-  private static func columns(
-    before place: UnsafePointer<UInt8>, from start: UnsafePointer<UInt8>, _ earlier: Int
-  ) -> Int {
-    var first = place
-    while first > start, first[-1] != 0x0A { first -= 1 }
-    return place - first + (first == start ? earlier : 0)
+    output.entries.removeAll(keepingCapacity: true)
+    output.terms.truncateElements(to: 0)
+    if output.terms.textBytes > Self.keptTextBytes { output.terms = JepsenTerms() }
   }
 }
 
-/// A place to which a cursor can be put back.
-private struct EDNPosition {
-  var place: UnsafePointer<UInt8>
-  var line: Int
-
-  init(_ cursor: EDNCursor) {
-    place = cursor.place
-    line = cursor.line
+extension JepsenOperation {
+  /// An entry with its texts and elements copied out of `terms`.
+  @inline(__always)
+  fileprivate init(_ entry: JepsenEntry, terms: JepsenTerms) {
+    let known = entry.knownFunction
+    self.init(
+      index: entry.index, time: entry.time, process: entry.process, type: entry.type,
+      function: known, name: known == .other ? terms.text(entry.function) : nil,
+      redelivered: entry.redelivered)
+    if let id = entry.error { error = terms.text(id) }
+    switch entry.value {
+    case .none: break
+    case .integer(let number): value = .integer(number)
+    case .text, .sequence, .set:
+      if case .set = entry.value { hasSetValue = true }
+      let stored = terms.value(entry.value)
+      if known == .cas, case .list(let list) = stored, list.count == 2 {
+        value = .pair(list[0], list[1])
+      } else {
+        value = stored
+      }
+    }
   }
 }
