@@ -123,7 +123,10 @@ enum HistoryFileFormat {
 
   /// The format of a file that begins so; what looks like no text is binary.
   init(start: [UInt8]) {
-    if Self.isJepsen(start) {
+    // Anything that begins with a brace resembles EDN, so that syntax is decided below.
+    if !start.starts(with: HistoryFormat.magic), let syntax = JepsenSyntax.detect(start),
+      syntax != .edn
+    {
       self = .jepsen
       return
     }
@@ -138,18 +141,5 @@ enum HistoryFileFormat {
       self = isEDN ? .jepsen : .lines
     default: self = .binary
     }
-  }
-
-  /// JSON needs a process and no header of Stoat's, so that damaged JSONL is reported as such.
-  private static func isJepsen(_ start: [UInt8]) -> Bool {
-    guard !start.starts(with: HistoryFormat.magic), let syntax = JepsenSyntax.detect(start) else {
-      return false
-    }
-    func has(_ key: String) -> Bool {
-      start.indices.contains {
-        start[$0] == UInt8(ascii: "\"") && start[$0...].starts(with: key.utf8)
-      }
-    }
-    return syntax != .json || has("\"process\"") && !has("\"stoat\"")
   }
 }

@@ -63,7 +63,7 @@ package struct HistoryReader {
     }
   }
 
-  /// Like `forEachBatch(_:)`, and `observe` updates `state` with the same batches on another thread.
+  /// Like `forEachBatch(_:)`, while `observe` updates `state` with each batch on another thread.
   package func forEachBatch<State: Sendable>(
     updating state: inout State,
     by observe: @escaping @Sendable (inout State, Span<TimedEvent>) -> Void,

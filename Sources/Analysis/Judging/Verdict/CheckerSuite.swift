@@ -40,14 +40,8 @@ package struct CheckerSuite: Sendable {
 
   /// Takes the next events, except skipped steps; a checker that fails takes no more.
   package mutating func observe(_ events: Span<TimedEvent>) {
-    if running.isEmpty { return }
     var hasSkip = false
-    for place in events.indices {
-      switch events[place].event {
-      case .fault(let fault): hasSkip = hasSkip || fault.stage == .skipped
-      default: break
-      }
-    }
+    for place in events.indices where Self.isSkip(events[place]) { hasSkip = true }
     guard hasSkip else { return feed(events) }
     var kept: [TimedEvent] = []
     for place in events.indices where !Self.isSkip(events[place]) { kept.append(events[place]) }
@@ -68,11 +62,13 @@ package struct CheckerSuite: Sendable {
     running += second.running
   }
 
+  @inline(__always)
   private static func isSkip(_ timed: TimedEvent) -> Bool {
     if case .fault(let fault) = timed.event { fault.stage == .skipped } else { false }
   }
 
-  private mutating func feed(_ events: Span<TimedEvent>) {
+  /// Takes the next events, which include no skipped step.
+  mutating func feed(_ events: Span<TimedEvent>) {
     for place in running.indices where running[place].failure == nil {
       do throws(CheckerFailure) {
         try running[place].checker.observe(events)

@@ -81,14 +81,29 @@ package struct HistoryJudge: Sendable {
   /// Takes the next events of the history.
   package mutating func observe(_ events: Span<TimedEvent>) {
     if events.isEmpty { return }
-    suite.observe(events)
-    if isSplit { return }
-    // Many queues fill the timeline before the logs are read. Other plans keep their results.
-    timeline.observe(events, keepsLogLines: !plan.groups.isEmpty)
-    destroyed.observe(events)
+    if isSplit { return suite.observe(events) }
+    if Self.isOnlyTraffic(events) {
+      suite.feed(events)
+    } else {
+      suite.observe(events)
+      // Many queues fill the timeline before the logs are read. Other plans keep their results.
+      timeline.observe(events, keepsLogLines: !plan.groups.isEmpty)
+      destroyed.observe(events)
+    }
     latency?.observe(events)
     traffic.observe(events, ends: healedSteps)
     last = events[events.count - 1].at
+  }
+
+  /// Whether all events are those of clients, as in most batches. One pass then replaces three.
+  private static func isOnlyTraffic(_ events: Span<TimedEvent>) -> Bool {
+    for place in events.indices {
+      switch events[place].event {
+      case .phase, .fault, .broker, .watched: return false
+      default: break
+      }
+    }
+    return true
   }
 
   /// Moves about half of the work to a second judge, which can run on another thread. Both must
