@@ -36,7 +36,7 @@ package enum JepsenSyntax: String, Hashable, Sendable, CaseIterable {
     let rest = content.drop { isSpace($0) || $0 == UInt8(ascii: ",") }
     guard let first = rest.first else { return nil }
     if "{[(#;".utf8.contains(first) { return isJSON(rest) ? JepsenSyntax.json : JepsenSyntax.edn }
-    if rest.prefix(256).contains(0) { return nil }
+    if rest.prefix(32).contains(0) { return nil }
     for (number, line) in rest.split(separator: 0x0A).enumerated() {
       let words = line.prefix(256).split { isSpace($0) }.map { String(decoding: $0, as: UTF8.self) }
       guard words.count >= 2 else { continue }
