@@ -109,11 +109,6 @@ package struct JepsenOperation: Sendable {
     if function == .other { change { $0.functionName = name } }
   }
 
-  /// Makes it an operation of a function that is known.
-  mutating func be(_ known: JepsenFunction) {
-    function = known
-  }
-
   private mutating func change(_ body: (inout JepsenRarity.Parts) -> Void) {
     var parts = rare?.parts ?? JepsenRarity.Parts()
     body(&parts)
