@@ -84,9 +84,9 @@ private struct LockCall {
       let process = processes[client]
       guard var call = open[client] else {
         let isAcquire = (holder != process) != (draws.index(of: 4) == 0)
-        let call = LockCall(process: process, isAcquire: isAcquire, from: line)
-        open[client] = call
-        lines.append("\(process) invoke \(call.function)")
+        let invoked = LockCall(process: process, isAcquire: isAcquire, from: line)
+        open[client] = invoked
+        lines.append("\(process) invoke \(invoked.function)")
         continue
       }
       open[client] = nil
