@@ -34,11 +34,17 @@ struct Configuration {
   }
 }
 
-/// The configurations in which a search has been: exact, in about 40 bytes each.
+/// The configurations that a search has visited, stored exactly, in about 40 bytes each.
+///
+/// A configuration covers another if it has the same state and completed operations and a subset of
+/// its crashed operations: a crashed operation that is still unused can only add possibilities.
 struct ConfigurationTable: Sendable {
   /// The most words of one configuration.
   private static let maximumWindow = 1 << 12
   private static let maximumLow = 1 << 20
+  /// How many configurations that differ only in their crashed operations share a hash. Further
+  /// ones are hashed in full, which bounds the cost of a lookup.
+  private static let maximumCandidates = 32
 
   private var words = ChunkedArray<UInt64>()
   private var starts = ChunkedArray<UInt32>()
@@ -47,7 +53,7 @@ struct ConfigurationTable: Sendable {
   var count: Int { index.count }
   var bytes: Int { words.bytes + starts.bytes + index.bytes }
 
-  /// Adds a configuration; false if it is there already, nil if it is too large to be kept.
+  /// Adds a configuration; false if a stored one covers it, nil if it is too large to be kept.
   mutating func insert(_ configuration: Configuration, state: UInt32) -> Bool? {
     let window = configuration.high - configuration.low + 1
     guard window < Self.maximumWindow, configuration.low < Self.maximumLow,
@@ -57,12 +63,12 @@ struct ConfigurationTable: Sendable {
     var digest = StateDigest()
     digest.mix(head)
     for word in configuration.low...configuration.high { digest.mix(configuration.completed[word]) }
-    for word in configuration.crashed { digest.mix(word) }
-    let hash = UInt32(truncatingIfNeeded: digest.value >> 16)
-    var number = index.last(hash)
-    while number != HashIndex.none {
-      if isEqual(Int(number), head, configuration) { return false }
-      number = index.previous(number, hash)
+    var hash = UInt32(truncatingIfNeeded: digest.value >> 16)
+    guard let candidates = countUnlessCovered(hash, head, configuration) else { return false }
+    if candidates >= Self.maximumCandidates {
+      for word in configuration.crashed { digest.mix(word) }
+      hash = UInt32(truncatingIfNeeded: digest.value >> 16)
+      if countUnlessCovered(hash, head, configuration) == nil { return false }
     }
     starts.append(UInt32(words.count))
     words.append(head)
@@ -74,7 +80,21 @@ struct ConfigurationTable: Sendable {
     return true
   }
 
-  private func isEqual(_ number: Int, _ head: UInt64, _ configuration: Configuration) -> Bool {
+  /// The number of stored configurations with a hash; nil if one of them covers this one.
+  private func countUnlessCovered(
+    _ hash: UInt32, _ head: UInt64, _ configuration: Configuration
+  ) -> Int? {
+    var candidates = 0
+    var number = index.last(hash)
+    while number != HashIndex.none {
+      if covers(Int(number), head, configuration) { return nil }
+      candidates += 1
+      number = index.previous(number, hash)
+    }
+    return candidates
+  }
+
+  private func covers(_ number: Int, _ head: UInt64, _ configuration: Configuration) -> Bool {
     var place = Int(starts[number])
     if words[place] != head { return false }
     for word in configuration.low...configuration.high {
@@ -83,7 +103,7 @@ struct ConfigurationTable: Sendable {
     }
     for word in configuration.crashed {
       place += 1
-      if words[place] != word { return false }
+      if words[place] & ~word != 0 { return false }
     }
     return true
   }

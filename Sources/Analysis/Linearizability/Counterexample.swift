@@ -15,9 +15,9 @@ package struct Counterexample<M: Model>: Sendable {
 
   /// Whether an operation of the window, which had not returned by then, took effect before it.
   package enum EarlierEffect: Hashable, Sendable {
-    /// It did not.
+    /// No possible state needs it.
     case none
-    /// It did in some of the states that are possible.
+    /// Some of the possible states need it.
     case possible
     /// It did in all of them, so that it explains nothing in the window.
     case certain
@@ -35,7 +35,7 @@ package struct Counterexample<M: Model>: Sendable {
   /// Whether they took effect before the window, in the same order.
   package var effects: [EarlierEffect]
   /// The states in which the thing can have been when the window began, each once; none if there
-  /// was no time or no memory to find them.
+  /// was no time or no memory to find them, or if there are too many.
   package var states: [M.State]
   /// The states in which it can have been when the last operation returned, had that done nothing:
   /// in none of them it returns what it did. Some of them if there are very many; none if the last

@@ -57,7 +57,7 @@ struct CounterexampleFinder<M: Model> {
     example.effects = sweep.calm.effects(of: sweep.window)
     example.states = sweep.calm.states
     example.statesAtReturn = sweep.statesAtReturn
-    switch CounterexampleVerifier(whole, within: bounds).judge(example) {
+    switch CounterexampleVerifier(whole, within: bounds).judge(example, finished: sweep) {
     case .refuted: return nil
     case .undecided: return example
     case .holds:
@@ -73,15 +73,18 @@ struct CounterexampleFinder<M: Model> {
     // What never returns at all ends nothing.
     let ends = events.indices.filter { events[$0] & 1 == 1 && $0 >= furthest }
     var (low, high) = (0, ends.count - 1)
-    // Mostly it is the first.
+    // After a search it is usually the first or close to it, so the probes start there and their
+    // distance doubles.
     var middle = 0
+    var reach = furthest > 0 ? 1 : ends.count
     while low < high {
       let beginning = beginnings.beginning(through: ends[middle])
       guard let isBad = beginnings.haveNoOrder(beginning, within: bounds) else {
         return (ends[high], false)
       }
       if isBad { high = middle } else { low = middle + 1 }
-      middle = (low + high) / 2
+      middle = min(low + reach - 1, (low + high) / 2)
+      reach = min(reach * 2, ends.count)
     }
     return (ends[high], true)
   }

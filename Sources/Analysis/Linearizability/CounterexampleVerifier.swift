@@ -32,23 +32,27 @@ package struct CounterexampleVerifier<M: Model> {
     self.bounds = bounds
   }
 
-  func judge(_ example: Counterexample<M>) -> Judgement {
+  /// `finished` is the sweep of the prefix that the counterexample ends, if the caller has it.
+  func judge(_ example: Counterexample<M>, finished: ConfigurationSweep<M>? = nil) -> Judgement {
     let events = beginnings.events
     guard let place = beginnings.operations.firstIndex(of: example.last),
       let end = events.firstIndex(of: place << 1 | 1)
     else { return .refuted(.unknownOperation) }
     let beginning = beginnings.beginning(through: end)
-    let sweep = beginnings.sweep(beginning, within: bounds)
+    let sweep = finished ?? beginnings.sweep(beginning, within: bounds)
     switch sweep.outcome {
     case nil, .outOfMemory: return .undecided
     case .survives: return .refuted(.hasOrder)
     // It may fail at an earlier event: the last result can rule out what explained that one.
     case .fails: break
     }
-    switch beginnings.sweep(beginnings.beginning(through: end - 1), within: bounds).outcome {
-    case nil, .outOfMemory: return .undecided
-    case .fails: return .refuted(.isNotShortest)
-    case .survives: break
+    // A sweep that fails only at the last event has found an order of the shorter prefix.
+    if !sweep.failsAtLastEvent {
+      switch beginnings.sweep(beginnings.beginning(through: end - 1), within: bounds).outcome {
+      case nil, .outOfMemory: return .undecided
+      case .fails: return .refuted(.isNotShortest)
+      case .survives: break
+      }
     }
     if sweep.window.map({ beginning[$0] }) != example.window
       || sweep.calm.effects(of: sweep.window) != example.effects
@@ -67,8 +71,9 @@ package struct CounterexampleVerifier<M: Model> {
   private func judgeWindow(
     of sweep: ConfigurationSweep<M>, _ beginning: [ConcurrentOperation<M.Operation>]
   ) -> Judgement {
+    let window = sweep.window
     for possibility in sweep.calm.possibilities {
-      let left = sweep.window.filter { !possibility.effective.contains(Int32($0)) }
+      let left = window.filter { !sweep.isEffectiveCrash($0, in: possibility) }
       let rest = left.map { beginning[$0] }
       switch beginnings.haveNoOrder(rest, from: possibility.state, within: bounds) {
       case true?: continue

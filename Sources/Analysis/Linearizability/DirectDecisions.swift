@@ -85,7 +85,7 @@ extension FIFO {
 extension KeyValueStore {
   /// By what the longest text is made of, if nothing is put.
   package func hasOrder(_ operations: [ConcurrentOperation<Operation>]) -> Bool? {
-    StoreDecision(operations, initial: initial).hasOrder
+    StoreDecision.hasOrder(operations, initial: initial)
   }
 
   /// Without texts that no other one shows.

@@ -80,7 +80,11 @@ enum EventOrder {
   static func inOrder<Operation>(
     _ operations: [ConcurrentOperation<Operation>]
   ) -> [ConcurrentOperation<Operation>] {
-    TimeOrder.places(of: operations) { $0.from }.map { operations[Int($0)] }
+    let isOrdered = operations.indices.dropFirst().allSatisfy {
+      operations[$0 - 1].from <= operations[$0].from
+    }
+    if isOrdered { return operations }
+    return TimeOrder.places(of: operations) { $0.from }.map { operations[Int($0)] }
   }
 
   /// For each event the place of its operation, twice, and one more for its return; the operations

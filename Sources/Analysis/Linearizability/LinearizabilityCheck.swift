@@ -121,10 +121,11 @@ package struct LinearizabilityCheck<M: Model>: Sendable {
   func parts(of operations: [ConcurrentOperation<M.Operation>]) -> [Part] {
     var places: [String?: Int] = [:]
     var parts: [Part] = []
+    var place = 0
     for given in EventOrder.inOrder(operations) {
       guard let operation = given.to == nil ? model.unfinished(given) : given else { continue }
       let part = model.part(of: operation.operation)
-      let place = places[part] ?? parts.count
+      if parts.isEmpty || parts[place].part != part { place = places[part] ?? parts.count }
       if place == parts.count {
         places[part] = place
         parts.append((part, []))

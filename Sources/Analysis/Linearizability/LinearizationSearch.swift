@@ -1,10 +1,14 @@
-/// Looks for an order in which a thing can have done its operations one after another.
+/// Searches for a linearization: depth first (Wing and Gong, 1993), with a table of visited
+/// configurations (Lowe, 2017).
 ///
-/// The search of Wing and Gong (1993) with the memory of Lowe (2017): depth first, and never twice
-/// into the same configuration. It has no clock: it is advanced by steps, and it stops where its
-/// tables would need more memory than they may. What makes it faster and changes nothing: what only
-/// reads takes effect as soon as it can; what never returned does not where it leaves the state
-/// alone, is tried last, and of equal operations the one that was invoked first takes effect first.
+/// It has no clock: the caller advances it by steps, and it stops at its memory limit. These
+/// reductions preserve the verdict:
+/// - A read-only operation takes effect as soon as it can, and no alternative is tried.
+/// - Crashed operations are tried last, and equal ones in the order of their invocations.
+/// - A crashed operation is not used if it leaves the state unchanged, or if the next operation
+///   leads to the same state without it.
+/// - A configuration is skipped if a visited one covers it (see `ConfigurationTable`).
+/// - All dead states count as one, which is abandoned if a read must precede every reset.
 package struct LinearizationSearch<M: Model>: Sendable {
   enum Outcome: Hashable, Sendable {
     case linearizable
@@ -23,6 +27,16 @@ package struct LinearizationSearch<M: Model>: Sendable {
     var isForced: Bool
   }
 
+  private enum Role: Sendable {
+    case read
+    /// Leaves a dead state; see `DeadStates`.
+    case reset
+    case update
+  }
+
+  /// How many events are examined to find out whether a dead state can be left in time.
+  private static var lookahead: Int { 256 }
+
   private let model: M
   private let operations: [ConcurrentOperation<M.Operation>]
   private let maximumBytes: Int
@@ -32,6 +46,12 @@ package struct LinearizationSearch<M: Model>: Sendable {
   private var twins: [Int32] = []
   /// The operations that never returned.
   private var crashes: [Int] = []
+  private var roles: [Role] = []
+  private let deadStates: DeadStates<M.State, M.Operation>?
+  /// The number of the state that stands for all dead states, once one has been reached.
+  private var deadState: UInt32?
+  /// The event at which the first crashed reset is invoked.
+  private var firstCrashedReset = Int.max
   private var list: EventList
   private var states: StateTable<M>
   private var table = ConfigurationTable()
@@ -43,6 +63,8 @@ package struct LinearizationSearch<M: Model>: Sendable {
   private var crash = 0
   private var choice = 0
   private var furthest = 0
+  /// Whether the configuration has just been entered, so that its reads have not been tried.
+  private var isEntering = true
   private(set) var outcome: Outcome?
   /// What the states of a step cost, in steps.
   private var charge = 0
@@ -57,9 +79,16 @@ package struct LinearizationSearch<M: Model>: Sendable {
     self.model = model
     self.operations = operations
     self.maximumBytes = maximumBytes
+    let deadStates = model.deadStates(in: operations)
+    self.deadStates = deadStates
     var (completed, crashed) = (0, 0)
     var last: [M.Operation: Int32] = [:]
     for (place, operation) in operations.enumerated() {
+      if operation.to != nil, model.isReadOnly(operation.operation) {
+        roles.append(.read)
+      } else {
+        roles.append(deadStates?.isReset(operation.operation) == true ? .reset : .update)
+      }
       if operation.to != nil {
         bits.append(Int32(completed))
         twins.append(-1)
@@ -76,6 +105,9 @@ package struct LinearizationSearch<M: Model>: Sendable {
     configuration = Configuration(completed: completed, crashed: crashed)
     states = StateTable(model)
     state = states.number(of: initial ?? model.initial)
+    for place in crashes where roles[place] == .reset {
+      firstCrashedReset = min(firstCrashedReset, list.invocation(of: place))
+    }
   }
 
   /// The memory of the tables, the operations and their events.
@@ -99,14 +131,58 @@ package struct LinearizationSearch<M: Model>: Sendable {
   private mutating func step() {
     if list.returnCount == 0 {
       outcome = .linearizable
+    } else if isEntering {
+      isEntering = false
+      enter()
     } else if !list.isReturn(cursor) {
-      attempt(list.operation(cursor), isCrashed: false)
+      let place = list.operation(cursor)
+      if roles[place] == .read { moveOn() } else { attempt(place, isCrashed: false) }
     } else if crash < crashes.count, list.invocation(of: crashes[crash]) < cursor {
       attemptCrash(crashes[crash])
     } else {
       furthest = max(furthest, cursor - 1)
-      if !backtrack() { outcome = .notLinearizable(furthest: furthest) }
+      abandon()
     }
+  }
+
+  /// Applies a read if one is possible, and abandons a dead state that cannot be left in time.
+  private mutating func enter() {
+    if state == deadState {
+      if !canLeaveDeadState() { abandon() }
+      return
+    }
+    let current = states[state]
+    var event = list.first
+    var scanned = 0
+    while !list.isReturn(event) {
+      let place = list.operation(event)
+      if roles[place] == .read, model.step(current, operations[place].operation).isPossible {
+        if !apply(place, leadingTo: state, isCrashed: false) { abandon() }
+        break
+      }
+      event = list.event(after: event)
+      scanned += 1
+    }
+    charge += scanned >> 2
+  }
+
+  /// False if some read returns before any remaining reset is invoked.
+  private func canLeaveDeadState() -> Bool {
+    var event = list.first
+    for _ in 0..<Self.lookahead {
+      if event == EventList.end || event > firstCrashedReset { return true }
+      switch roles[list.operation(event)] {
+      case .reset: return true
+      case .read: if list.isReturn(event) { return false }
+      case .update: break
+      }
+      event = list.event(after: event)
+    }
+    return true
+  }
+
+  private mutating func abandon() {
+    if !backtrack() { outcome = .notLinearizable(furthest: furthest) }
   }
 
   private mutating func attemptCrash(_ place: Int) {
@@ -121,10 +197,15 @@ package struct LinearizationSearch<M: Model>: Sendable {
 
   /// Lets the operation that is looked at take effect, or goes on to the next.
   private mutating func attempt(_ place: Int, isCrashed: Bool) {
+    if state == deadState, roles[place] == .update {
+      if choice > 0 || !apply(place, leadingTo: state, isCrashed: isCrashed) { moveOn() }
+      return
+    }
     switch model.step(states[state], operations[place].operation) {
     case .none: moveOn()
     case .one(let next):
-      if choice > 0 || !apply(place, next, isCrashed: isCrashed) { moveOn() }
+      let isSkipped = choice > 0 || makesLastCrashRedundant(place, next)
+      if isSkipped || !apply(place, next, isCrashed: isCrashed) { moveOn() }
     case .several(let next):
       while choice < next.count {
         if apply(place, next[choice], isCrashed: isCrashed) { return }
@@ -132,6 +213,14 @@ package struct LinearizationSearch<M: Model>: Sendable {
       }
       moveOn()
     }
+  }
+
+  /// Whether the last operation crashed and this one leads to `next` without it, too.
+  private func makesLastCrashRedundant(_ place: Int, _ next: M.State) -> Bool {
+    guard let last = stack.last, operations[Int(last.operation)].to == nil,
+      case .one(let direct) = model.step(states[last.state], operations[place].operation)
+    else { return false }
+    return direct == next
   }
 
   private mutating func moveOn() {
@@ -142,7 +231,17 @@ package struct LinearizationSearch<M: Model>: Sendable {
   /// Lets an operation take effect if that leads to somewhere new.
   private mutating func apply(_ place: Int, _ next: M.State, isCrashed: Bool) -> Bool {
     charge += model.footprint(of: next) >> 10
+    guard deadStates?.contains(next) == true else {
+      let number = states.number(of: next)
+      return apply(place, leadingTo: number, isCrashed: isCrashed)
+    }
+    if let deadState { return apply(place, leadingTo: deadState, isCrashed: isCrashed) }
     let number = states.number(of: next)
+    deadState = number
+    return apply(place, leadingTo: number, isCrashed: isCrashed)
+  }
+
+  private mutating func apply(_ place: Int, leadingTo number: UInt32, isCrashed: Bool) -> Bool {
     if isCrashed, number == state { return false }
     mark(place, isCrashed: isCrashed)
     switch table.insert(configuration, state: number) {
@@ -157,12 +256,13 @@ package struct LinearizationSearch<M: Model>: Sendable {
     stack.append(
       Frame(
         operation: Int32(place), choice: Int32(choice), state: state,
-        isForced: !isCrashed && model.isReadOnly(operations[place].operation)))
+        isForced: roles[place] == .read))
     if !isCrashed { list.remove(place) }
     state = number
     cursor = list.first
     crash = 0
     choice = 0
+    isEntering = true
     if bytes > maximumBytes { outcome = .outOfMemory }
     return true
   }

@@ -35,6 +35,9 @@ package protocol Model: Sendable {
   /// and only if there is one without it.
   func isUnseen(_ operations: [ConcurrentOperation<Operation>]) -> [Bool]
 
+  /// The states that none of these operations can observe; nil if the model cannot tell.
+  func deadStates(in operations: [ConcurrentOperation<Operation>]) -> DeadStates<State, Operation>?
+
   /// A number that is the same for equal states and mostly differs otherwise.
   func digest(of state: State) -> UInt64
 
@@ -56,6 +59,11 @@ extension Model {
   package func isUnseen(_ operations: [ConcurrentOperation<Operation>]) -> [Bool] {
     operations.map { _ in false }
   }
+
+  /// Any state may be observed.
+  package func deadStates(
+    in operations: [ConcurrentOperation<Operation>]
+  ) -> DeadStates<State, Operation>? { nil }
 
   /// The operations that may matter.
   func seen(
@@ -87,6 +95,15 @@ package enum Successors<State: Sendable>: Sendable {
 }
 
 extension Successors {
+  /// Whether there is at least one state.
+  var isPossible: Bool {
+    switch self {
+    case .none: false
+    case .one: true
+    case .several(let states): !states.isEmpty
+    }
+  }
+
   /// One state where a condition holds, otherwise none.
   static func one(_ state: State, if condition: Bool) -> Successors {
     condition ? .one(state) : .none

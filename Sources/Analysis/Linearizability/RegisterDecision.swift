@@ -42,36 +42,79 @@ struct RegisterDecision {
     }
   }
 
+  /// The calls of each value, as linked lists in the order of the calls.
+  private struct CallLists {
+    private var firsts: [Int32]
+    private var nexts: [Int32]
+
+    /// `value` gives the list of a call, or `absent`.
+    init(values: Int, calls: Int, value: (Int) -> Int32) {
+      var firsts = [Int32](repeating: RegisterDecision.absent, count: values)
+      var nexts = [Int32](repeating: RegisterDecision.absent, count: calls)
+      for place in (0..<calls).reversed() {
+        let list = value(place)
+        guard list != RegisterDecision.absent else { continue }
+        nexts[place] = firsts[Int(list)]
+        firsts[Int(list)] = Int32(place)
+      }
+      self.firsts = firsts
+      self.nexts = nexts
+    }
+
+    func first(of value: Int32) -> Int? { Self.place(firsts[Int(value)]) }
+    func next(after place: Int) -> Int? { Self.place(nexts[place]) }
+
+    private static func place(_ stored: Int32) -> Int? { stored < 0 ? nil : Int(stored) }
+  }
+
+  /// No value, or no call.
+  private static var absent: Int32 { -1 }
+
   private let calls: [Call]
-  private let initial: Value
-  /// The call that writes each value, and when the first does.
-  private var writers: [Int64: Int] = [:]
-  private var firstBegins: [Int64: Int64] = [:]
-  private var areDistinct = true
-  private var hasMissed = false
+  /// Values are numbered by `DenseValues`.
+  private let initial: Int32
+  private let valueCount: Int
+  /// By call: the value that it found, and the value that it wrote.
+  private let seen: [Int32]
+  private let written: [Int32]
+  private let hasMissed: Bool
 
   init(_ calls: [Call], initial: Value) {
-    self.calls = calls
-    self.initial = initial
-    for (place, call) in calls.enumerated() {
-      switch call.access {
-      case .write(let value), .replace(_, let value):
-        if writers.updateValue(place, forKey: value) != nil || value == initial {
-          areDistinct = false
-        }
-        firstBegins[value] = min(firstBegins[value] ?? .max, call.from)
+    var values = DenseValues()
+    var seen = [Int32](repeating: Self.absent, count: calls.count)
+    var written = seen
+    var hasMissed = false
+    for place in calls.indices {
+      switch calls[place].access {
+      case .read(let value): seen[place] = values.number(of: value)
+      case .write(let value): written[place] = values.number(of: value)
+      case .replace(let old, let new):
+        seen[place] = values.number(of: old)
+        written[place] = values.number(of: new)
       case .missed: hasMissed = true
-      case .read: break
       }
     }
+    self.calls = calls
+    self.initial = values.number(of: initial)
+    self.valueCount = values.count
+    self.seen = seen
+    self.written = written
+    self.hasMissed = hasMissed
   }
 
   /// Whether there is an order; nil if that takes a search.
   var hasOrder: Bool? {
-    for call in calls {
-      guard let value = call.seen, let to = call.to, value != initial else { continue }
-      // Nobody had begun to write it.
-      guard let value, let begin = firstBegins[value], begin <= to else { return false }
+    var firstBegins = [Int64?](repeating: nil, count: valueCount)
+    var areDistinct = true
+    for place in calls.indices where written[place] != Self.absent {
+      let value = Int(written[place])
+      if firstBegins[value] != nil || written[place] == initial { areDistinct = false }
+      firstBegins[value] = min(firstBegins[value] ?? Int64.max, calls[place].from)
+    }
+    for place in calls.indices where seen[place] != Self.absent && seen[place] != initial {
+      guard let to = calls[place].to else { continue }
+      // No write of the value had been invoked.
+      guard let begin = firstBegins[Int(seen[place])], begin <= to else { return false }
     }
     guard areDistinct else { return nil }
     guard let zones else { return false }
@@ -87,67 +130,72 @@ struct RegisterDecision {
   }
 
   private var isUnseenByReads: [Bool] {
-    var writersInDoubt: [Int64: [Int]] = [:]
-    var wanted: [Int64] = []
-    for (place, call) in calls.enumerated() {
-      if call.to != nil {
-        if let seen = call.seen, let value = seen { wanted.append(value) }
-      } else if let value = call.written {
-        writersInDoubt[value, default: []].append(place)
+    var isUnseen = calls.map { $0.to == nil }
+    guard isUnseen.contains(true) else { return isUnseen }
+    let crashedWriters = CallLists(values: valueCount, calls: calls.count) {
+      calls[$0].to == nil ? written[$0] : Self.absent
+    }
+    var isObserved = [Bool](repeating: false, count: valueCount)
+    var observed: [Int32] = []
+    for place in calls.indices where calls[place].to != nil {
+      observed.append(seen[place])
+      while let value = observed.popLast() {
+        guard value != Self.absent, !isObserved[Int(value)] else { continue }
+        isObserved[Int(value)] = true
+        var next = crashedWriters.first(of: value)
+        while let writer = next {
+          isUnseen[writer] = false
+          observed.append(seen[writer])
+          next = crashedWriters.next(after: writer)
+        }
       }
     }
-    var isKept = calls.map { $0.to != nil }
-    while let value = wanted.popLast() {
-      // Each once: the list goes as it is used.
-      for place in writersInDoubt.removeValue(forKey: value) ?? [] {
-        isKept[place] = true
-        if let seen = calls[place].seen, let earlier = seen { wanted.append(earlier) }
-      }
-    }
-    return isKept.map { !$0 }
+    return isUnseen
   }
 
   /// The chains; nil if one contradicts itself.
   private var zones: [Zone]? {
     let isUnseen = isUnseenByReads
-    var readers: [Value: [Int]] = [:]
-    var followers: [Value: Int] = [:]
+    let readers = CallLists(values: valueCount, calls: calls.count) {
+      isUnseen[$0] || written[$0] != Self.absent ? Self.absent : seen[$0]
+    }
+    var followers = [Int32](repeating: Self.absent, count: valueCount)
     var replacements = 0
-    for (place, call) in calls.enumerated() where !isUnseen[place] {
-      switch call.access {
-      case .read(let value): readers[value, default: []].append(place)
-      case .replace(let value, _):
-        // What was replaced never comes again.
-        if followers.updateValue(place, forKey: value) != nil { return nil }
-        replacements += 1
-      case .write, .missed: break
-      }
+    for place in calls.indices where !isUnseen[place] {
+      guard case .replace = calls[place].access else { continue }
+      // A value that was replaced never comes back.
+      guard followers[Int(seen[place])] == Self.absent else { return nil }
+      followers[Int(seen[place])] = Int32(place)
+      replacements += 1
     }
     var zones: [Zone] = []
     var followed = 0
-    func follow(_ value: Value, _ zone: Zone) -> Bool {
+    func follow(_ value: Int32, _ zone: Zone) -> Bool {
       var (zone, value) = (zone, value)
       while true {
         let last = zone.reach
-        for place in readers[value] ?? [] {
+        var reader = readers.first(of: value)
+        while let place = reader {
           guard zone.take(calls[place], after: last) else { return false }
+          reader = readers.next(after: place)
         }
-        guard let next = followers[value] else { break }
+        let next = Int(followers[Int(value)])
+        guard next >= 0 else { break }
         guard zone.take(calls[next], after: zone.reach) else { return false }
         followed += 1
-        value = calls[next].written
+        value = written[next]
       }
       zones.append(zone)
       return true
     }
-    // The value at first was written before everything else.
+    // The initial value was written before everything else.
     guard follow(initial, Zone(firstReturn: .min)) else { return nil }
-    for (place, call) in calls.enumerated() where !isUnseen[place] {
-      guard case .write(let value) = call.access else { continue }
+    for place in calls.indices where !isUnseen[place] {
+      guard case .write = calls[place].access else { continue }
       var zone = Zone()
-      guard zone.take(call, after: .min), follow(value, zone) else { return nil }
+      guard zone.take(calls[place], after: .min), follow(written[place], zone) else { return nil }
     }
-    // The others wait for each other.
+    // Any other replacements form a cycle.
     return followed == replacements ? zones : nil
   }
 
@@ -161,22 +209,5 @@ struct RegisterDecision {
       if zone.lastBegin > latest?.lastBegin ?? .min { latest = zone }
     }
     return false
-  }
-}
-
-extension RegisterDecision.Call {
-  /// The value that it found; nil if it did not look.
-  fileprivate var seen: RegisterDecision.Value? {
-    switch access {
-    case .read(let value), .replace(let value, _): .some(value)
-    case .write, .missed: nil
-    }
-  }
-
-  fileprivate var written: Int64? {
-    switch access {
-    case .write(let value), .replace(_, let value): value
-    case .read, .missed: nil
-    }
   }
 }

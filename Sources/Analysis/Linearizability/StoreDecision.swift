@@ -17,7 +17,6 @@ struct StoreDecision {
   private static let searchedBytes = 1 << 26
 
   private let initial: [UInt8]
-  private let initialText: String
   private var appends: [Append] = []
   private var gets: [Get] = []
   private let operations: [ConcurrentOperation<KeyValueStore.Operation>]
@@ -27,7 +26,6 @@ struct StoreDecision {
   init(_ operations: [ConcurrentOperation<KeyValueStore.Operation>], initial: String) {
     self.operations = operations
     self.initial = Array(initial.utf8)
-    initialText = initial
     for operation in operations {
       let text: [UInt8]
       switch operation.operation {
@@ -46,9 +44,23 @@ struct StoreDecision {
     }
   }
 
-  /// Whether there is an order; nil if that takes a search.
-  var hasOrder: Bool? {
-    if let register { return register.hasOrder }
+  /// Whether operations have an order; nil if that takes a search.
+  static func hasOrder(
+    _ operations: [ConcurrentOperation<KeyValueStore.Operation>], initial: String
+  ) -> Bool? {
+    var (hasPut, hasAppend) = (false, false)
+    for call in operations {
+      switch call.operation {
+      case .put: hasPut = true
+      case .append: hasAppend = true
+      case .get: break
+      }
+    }
+    guard hasAppend else { return register(operations, initial: initial)?.hasOrder }
+    return hasPut ? nil : StoreDecision(operations, initial: initial).hasOrderOfAppends
+  }
+
+  private var hasOrderOfAppends: Bool? {
     guard isPlain else { return nil }
     let appends = appends.sorted { $0.text.lexicographicallyPrecedes($1.text) }
     // Only if no text begins as another does it is clear which ones a longer text is made of.
@@ -65,8 +77,10 @@ struct StoreDecision {
   }
 
   /// The texts as values of a register; nil if something was appended.
-  private var register: RegisterDecision? {
-    var values: [String: Int64] = [initialText: 0]
+  private static func register(
+    _ operations: [ConcurrentOperation<KeyValueStore.Operation>], initial: String
+  ) -> RegisterDecision? {
+    var values: [String: Int64] = [initial: 0]
     func value(_ text: String) -> Int64 {
       let value = values[text] ?? Int64(values.count)
       values[text] = value
