@@ -14,6 +14,8 @@ package struct NumberSet: Model {
 
   /// What is in it at first, in order.
   package let initial: [Int64]
+  /// Spells values in counterexamples.
+  var names = ValueNames()
 
   /// A set of some numbers; an empty one.
   package init(initial: [Int64] = []) {
@@ -73,6 +75,8 @@ package struct FIFO: Model {
 
   /// What is in it at first; the first number goes first.
   package let initial: [Int64]
+  /// Spells values in counterexamples.
+  var names = ValueNames()
 
   /// A queue of some numbers; an empty one.
   package init(initial: [Int64] = []) {

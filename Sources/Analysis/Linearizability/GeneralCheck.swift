@@ -1,121 +1,151 @@
-/// Judges histories of other programs by the models that have a name.
+/// Checks a history against a built-in model.
 package enum GeneralCheck {
-  /// Whether the operations of a history have an order in which the thing can have done them.
+  /// Whether the history is linearizable; with independent keys, whether each key is.
   ///
-  /// `isOver` says whether the time is over; it is asked every few milliseconds. The tables of the
-  /// search stay within `maximumBytes`, to which the file and its calls are not counted. Throws
-  /// where the history has something that is not done to such a thing.
+  /// `isOver` is polled every few milliseconds. The tables of the searches stay within
+  /// `maximumBytes`, which does not include the history. Throws if the history has functions or
+  /// values that the model lacks.
   package static func run(
-    model: ModelName, initial: InitialState? = nil, history: GeneralHistory, maximumBytes: Int,
-    isOver: () -> Bool
+    model: ModelName, initial: InitialState? = nil, options: GeneralOptions = GeneralOptions(),
+    history: GeneralHistory, maximumBytes: Int, executor: any KeyExecutor = SerialKeyExecutor(),
+    isOver: @escaping @Sendable () -> Bool
   ) throws(GeneralHistoryError) -> GeneralOutcome {
-    let initial = initial ?? InitialState()
-    return switch model {
-    case .register:
-      try run(Register(initial: initial.number), model, history, maximumBytes, isOver)
-    case .casRegister:
-      try run(CASRegister(initial: initial.number), model, history, maximumBytes, isOver)
-    case .mutex: try run(Lock(initial: initial.isHeld), model, history, maximumBytes, isOver)
-    case .set: try run(NumberSet(initial: initial.numbers), model, history, maximumBytes, isOver)
-    case .fifo: try run(FIFO(initial: initial.numbers), model, history, maximumBytes, isOver)
-    case .kv: try run(KeyValueStore(initial: initial.text), model, history, maximumBytes, isOver)
+    do throws(GeneralHistoryError) {
+      var run = GeneralRun(
+        name: model, history: history,
+        splitter: try KeySplitter(history, model: model, options: options),
+        maximumBytes: maximumBytes, executor: executor, isOver: isOver)
+      return try run.outcome(from: initial ?? InitialState())
+    } catch {
+      throw history.located(error)
     }
-  }
-
-  private static func run<M: RecordedModel>(
-    _ model: M, _ name: ModelName, _ history: GeneralHistory, _ maximumBytes: Int,
-    _ isOver: () -> Bool
-  ) throws(GeneralHistoryError) -> GeneralOutcome {
-    var operations: [ConcurrentOperation<M.Operation>] = []
-    for (number, call) in history.calls.enumerated() {
-      if let operation = try model.recorded(call, number: number, name: name) {
-        operations.append(operation)
-      }
-    }
-    let inDoubt = operations.count { $0.to == nil }
-    let check = LinearizabilityCheck(model, maximumBytes: maximumBytes)
-    let verdict: GeneralOutcome.Verdict =
-      switch check.verdict(on: operations, isOver: isOver) {
-      case .linearizable: valid(model, operations, of: history.calls.count)
-      case .notLinearizable(let example):
-        .notLinearizable(CounterexampleReport(example, of: model, history))
-      case .unknown(let reason): .unknown(reason)
-      }
-    return GeneralOutcome(
-      model: name, verdict: verdict, operations: operations.count, inDoubt: inDoubt,
-      functions: FunctionCount.counts(of: history.calls), isOrderInDoubt: history.isOrderInDoubt,
-      parts: check.parts(of: operations).count)
-  }
-
-  /// That there is an order says nothing where nothing returned, and little where only reads did.
-  private static func valid<M: RecordedModel>(
-    _ model: M, _ operations: [ConcurrentOperation<M.Operation>], of calls: Int
-  ) -> GeneralOutcome.Verdict {
-    guard operations.contains(where: { $0.to != nil }) else { return .unknown(.nothingReturned) }
-    guard calls > 1 else { return .unknown(.oneOperation) }
-    let isChanged = operations.contains { $0.to == nil || !model.isReadOnly($0.operation) }
-    return isChanged ? .linearizable : .unknown(.nothingChanged)
   }
 }
 
-extension CounterexampleReport {
-  /// Puts a counterexample of a history's calls into words.
-  fileprivate init<M: RecordedModel>(
-    _ example: Counterexample<M>, of model: M, _ history: GeneralHistory
-  ) {
+private struct GeneralRun {
+  let name: ModelName
+  let history: GeneralHistory
+  var splitter: KeySplitter
+  let maximumBytes: Int
+  let executor: any KeyExecutor
+  let isOver: @Sendable () -> Bool
+
+  mutating func outcome(from initial: InitialState) throws(GeneralHistoryError) -> GeneralOutcome {
+    var value: Int64? = splitter.coder.storesNil ? ValueNames.null : nil
+    if let number = initial.number { value = splitter.coder.code(ofInteger: number) }
+    if let spelling = initial.spelling { value = splitter.coder.code(ofSpelling: spelling) }
+    var numbers: [Int64] = []
+    for number in initial.numbers { numbers.append(splitter.coder.code(ofInteger: number)) }
+    switch name {
+    case .register: return try check(Register(initial: value))
+    case .casRegister: return try check(CASRegister(initial: value))
+    case .mutex: return try check(Lock(initial: initial.isHeld))
+    case .ownerMutex: return try check(OwnerLock())
+    case .set: return try check(NumberSet(initial: numbers))
+    case .fifo: return try check(FIFO(initial: numbers))
+    case .kv: return try check(KeyValueStore(initial: initial.text))
+    }
+  }
+
+  private mutating func check<M: RecordedModel>(
+    _ unnamed: M
+  ) throws(GeneralHistoryError) -> GeneralOutcome {
+    let keys = try splitter.split(for: unnamed).filter { !$0.operations.isEmpty }
+    let model = unnamed.naming(ValueNames(splitter.coder.terms))
+    let schedule = KeySchedule(model: model, keys: keys, maximumBytes: maximumBytes, isOver: isOver)
+    var outcome = GeneralOutcome(
+      model: name, verdict: validVerdict(model, keys),
+      operations: keys.reduce(0) { $0 + $1.operations.count },
+      inDoubt: keys.reduce(0) { sum, key in sum + key.operations.count { $0.to == nil } },
+      functions: FunctionCount.counts(of: history), isOrderInDoubt: history.isOrderInDoubt,
+      parts: keys.count, format: history.formatName, nemesisEntries: history.nemesisEntries)
+    // The counterexamples of a key-value store are expensive, so only the first is looked for.
+    let verdicts = schedule.verdicts(on: executor, stopsEarly: name == .kv)
+    var first: (key: KeyHistory<M.Operation>, example: Counterexample<M>)?
+    var undecided: UndecidedReason?
+    for (key, verdict) in zip(keys, verdicts) {
+      switch verdict {
+      case .linearizable: break
+      case .notLinearizable(let example):
+        if first == nil { first = (key, example) }
+        if let name = key.name { outcome.invalidKeys.append(name) }
+      case .unknown(let reason):
+        undecided = undecided ?? reason
+        if let name = key.name { outcome.undecidedKeys.append(name) }
+      }
+    }
+    if let first {
+      outcome.verdict = .notLinearizable(
+        CounterexampleReport(first.example, of: model, key: first.key, calls: history.calls))
+      if dependsOnReadsOfNil(first.example, first.key, schedule) {
+        outcome.notes.append(Self.noteOnNil(key: first.key.name))
+      }
+      if let note = noteOnInitialValue(first.example, first.key, schedule) {
+        outcome.notes.append(note)
+      }
+      if history.isOneLine {
+        outcome.notes.append("the file is a single line, so \"line N\" means its Nth entry")
+      }
+    } else if let undecided {
+      outcome.verdict = .unknown(undecided)
+    }
+    if let warning = warning(model, keys) { outcome.notes.append(warning) }
+    return outcome
+  }
+
+  /// A linearizable history proves nothing if no operation returned or none changed the state.
+  private func validVerdict<M: Model>(
+    _ model: M, _ keys: [KeyHistory<M.Operation>]
+  ) -> GeneralOutcome.Verdict {
+    let operations = keys.lazy.flatMap(\.operations)
+    guard operations.contains(where: { $0.to != nil }) else { return .unknown(.nothingReturned) }
+    guard history.calls.count > 1 else { return .unknown(.oneOperation) }
+    let isChanged = operations.contains { $0.to == nil || !model.isReadOnly($0.operation) }
+    return isChanged ? .linearizable : .unknown(.nothingChanged)
+  }
+
+  /// The model's warning about the first key that has one.
+  private func warning<M: RecordedModel>(_ model: M, _ keys: [KeyHistory<M.Operation>]) -> String? {
     let calls = history.calls
-    let last = calls[example.last.number]
-    let words = model.words(for: example.last.operation)
-    unplaced =
-      "Process \(last.invocation.process) invoked \(words.operation) on line "
-      + "\(last.invocation.line) and on line \(last.end?.line ?? 0) "
-      + "\(last.end?.stage == .foundOther ? "" : "got ")\(words.result), which no linearization of "
-      + "the preceding operations allows."
-    part = example.part
-    isVerified = example.certainty == .verified
-    isShortest = example.certainty != .notVerified
-    let shown = Self.shownPlaces(of: example)
-    rows = shown.map { place in
-      let operation = example.window[place]
-      let call = calls[operation.number]
-      let words = model.words(for: operation.operation)
-      let isOpen = operation.to == nil
-      let later = isOpen && call.isReturned ? call.end?.line : nil
-      return Row(
-        process: call.invocation.process, operation: words.operation,
-        invoked: call.invocation.line, returned: isOpen ? nil : call.end?.line,
-        returnsLater: later,
-        result: isOpen ? Self.unreturned(example.effects[place], later: later) : words.result,
-        isUnplaced: operation.number == example.last.number)
+    for key in keys {
+      guard let text = model.warning(about: key.operations, site: { calls[$0].site }) else {
+        continue
+      }
+      return key.name.map { "key \($0): \(text)" } ?? text
     }
-    omittedRows = example.window.count - rows.count
-    statesBefore = example.states.prefix(Self.maximumStates).map { model.words(for: $0) }
-    statesAtReturn = example.statesAtReturn.prefix(Self.maximumStates).map { model.words(for: $0) }
-    omittedStates =
-      example.states.count - statesBefore.count + example.statesAtReturn.count
-      - statesAtReturn.count
+    return nil
   }
 
-  /// The last of the window, among them the operation that cannot be placed.
-  private static func shownPlaces<M: Model>(of example: Counterexample<M>) -> [Int] {
-    let places = Array(example.window.indices)
-    guard places.count > maximumRows else { return places }
-    // It may have been invoked before many others.
-    let tail = places.suffix(maximumRows - 1)
-    let last = places.first { example.window[$0].number == example.last.number }
-    if let last, !tail.contains(last) { return [last] + tail }
-    return Array(places.suffix(maximumRows))
+  private func dependsOnReadsOfNil<M: RecordedModel>(
+    _ example: Counterexample<M>, _ key: KeyHistory<M.Operation>, _ schedule: KeySchedule<M>
+  ) -> Bool {
+    let model = schedule.model
+    guard example.window.contains(where: { model.isReadOfNil($0.operation) }) else { return false }
+    switch schedule.quickVerdict(on: key.operations.filter { !model.isReadOfNil($0.operation) }) {
+    case .linearizable: return true
+    case .notLinearizable: return false
+    case .unknown: return model.isReadOfNil(example.last.operation)
+    }
   }
 
-  /// What is to be said of an operation that had not returned by the end of the window.
-  private static func unreturned<M: Model>(
-    _ effect: Counterexample<M>.EarlierEffect, later: Int?
-  ) -> String {
-    let state = later.map { "returned later, on line \($0)" } ?? "unknown"
-    switch effect {
-    case .none: return state
-    case .possible: return "\(state); may have taken effect earlier"
-    case .certain: return "\(state); took effect earlier"
-    }
+  /// Many tests create their registers with a value, such as ZooKeeper's with 0.
+  private func noteOnInitialValue<M: RecordedModel>(
+    _ example: Counterexample<M>, _ key: KeyHistory<M.Operation>, _ schedule: KeySchedule<M>
+  ) -> String? {
+    guard example.states.isEmpty || example.states.contains(schedule.model.initial),
+      let other = schedule.model.startingWithValue(foundBy: example.last.operation)
+    else { return nil }
+    let retry = KeySchedule(model: other, keys: [key], maximumBytes: maximumBytes, isOver: isOver)
+    guard case .linearizable = retry.quickVerdict(on: key.operations) else { return nil }
+    let value: String = other.words(for: other.initial)
+    let subject = key.name.map { "key \($0)" } ?? "the history"
+    return
+      "\(subject) is linearizable if the register starts as \(value); if it does, set --initial"
+  }
+
+  private static func noteOnNil(key: String?) -> String {
+    let subject = key.map { "the verdict on key \($0)" } ?? "this verdict"
+    return "a read of nil decides \(subject); Knossos lets a read of nil match any value, and so "
+      + "does --nil-matches-any"
   }
 }

@@ -10,8 +10,8 @@ package struct GeneralOutcome: Hashable, Sendable {
     case unknown(UndecidedReason)
   }
 
-  /// What the operations were judged by.
-  package var model: ModelName
+  /// The model; nil if the time ran out before it could be inferred.
+  package var model: ModelName?
   /// Whether there is an order.
   package var verdict: Verdict
   /// How many operations were judged: those that returned, and those that may have changed
@@ -26,9 +26,21 @@ package struct GeneralOutcome: Hashable, Sendable {
   package var isOrderInDoubt = false
   /// How many independent parts were judged one by one; 1 if the thing is one whole.
   package var parts: Int
+  /// The syntax of the file; nil if it was not read to its end.
+  package var format: String?
+  /// How many entries of the nemesis were skipped.
+  package var nemesisEntries = 0
+  /// Whether the model was inferred from the history's functions.
+  package var isModelInferred = false
+  /// The keys that were found not to be linearizable; the counterexample is about the first.
+  package var invalidKeys: [String] = []
+  /// The keys without a verdict: a limit was reached, or a violation ended the check.
+  package var undecidedKeys: [String] = []
+  /// Warnings, and advice on reading the verdict.
+  package var notes: [String] = []
 
   /// What is to be said where the time was over before the file was read.
-  package static func unread(_ model: ModelName) -> GeneralOutcome {
+  package static func unread(_ model: ModelName?) -> GeneralOutcome {
     GeneralOutcome(
       model: model, verdict: .unknown(.outOfTime), operations: 0, inDoubt: 0, parts: 0)
   }
@@ -46,22 +58,13 @@ package struct FunctionCount: Hashable, Sendable {
   package var inDoubt = 0
 
   /// Counts the calls of a history by function.
-  static func counts(of calls: [RecordedCall]) -> [FunctionCount] {
-    var places: [String: Int] = [:]
-    var counts: [FunctionCount] = []
-    for call in calls {
-      let function = call.invocation.function
-      let place = places[function] ?? counts.count
-      if place == counts.count {
-        places[function] = place
-        counts.append(FunctionCount(function: function))
-      }
-      if call.isReturned {
-        counts[place].succeeded += 1
-      } else if call.end?.stage == .failed {
-        counts[place].failed += 1
-      } else {
-        counts[place].inDoubt += 1
+  static func counts(of history: GeneralHistory) -> [FunctionCount] {
+    var counts = history.functions.map { FunctionCount(function: $0.name) }
+    for call in history.calls {
+      switch call.outcome {
+      case .returned, .foundOther: counts[Int(call.function)].succeeded += 1
+      case .failed: counts[Int(call.function)].failed += 1
+      case .indeterminate: counts[Int(call.function)].inDoubt += 1
       }
     }
     return counts
@@ -146,6 +149,8 @@ package struct CounterexampleReport: Hashable, Sendable {
   package var omittedStates: Int
   /// The operation that cannot be placed, in a sentence.
   package var unplaced: String
+  /// Sentences that name its cause, such as the write that set the value.
+  package var causes: [String] = []
   /// Whether another algorithm has confirmed it: that there is no order up to here, that there is
   /// one up to the line before, and that these are the states. Without it only the first is
   /// certain.
@@ -155,7 +160,7 @@ package struct CounterexampleReport: Hashable, Sendable {
 
   /// All of it, a line of text each.
   package var lines: [String] {
-    var lines = [unplaced]
+    var lines = [unplaced] + causes
     if isVerified {
       lines.append("The history is linearizable up to the previous line (confirmed independently).")
     } else if isShortest {

@@ -2,6 +2,8 @@
 package struct InitialState: Hashable, Sendable {
   /// Of a register; nil for no value.
   var number: Int64?
+  /// Of a register whose value is not an integer, in EDN.
+  var spelling: String?
   /// Of a lock.
   var isHeld = false
   /// Of a set or a queue.
@@ -18,8 +20,16 @@ package struct InitialState: Hashable, Sendable {
     switch model {
     case .register, .casRegister:
       if text.lowercased() == "nil" { return }
-      guard let number = Int64(text) else { return nil }
-      self.number = number
+      number = Int64(text)
+      if number != nil { return }
+      let isString = text.utf8.count > 1 && text.utf8.first == 0x22 && text.utf8.last == 0x22
+      let isKeyword = text.count > 1 && text.first == ":" && !text.contains(where: \.isWhitespace)
+      let isDecimal = text.contains(where: { $0 == "." }) && Double(text) != nil
+      guard isString || isKeyword || isDecimal || text == "true" || text == "false" else {
+        return nil
+      }
+      spelling = text
+    case .ownerMutex: guard text.lowercased() == "free" else { return nil }
     case .mutex:
       guard ["held", "free"].contains(text.lowercased()) else { return nil }
       isHeld = text.lowercased() == "held"
@@ -38,8 +48,10 @@ package struct InitialState: Hashable, Sendable {
   /// What can be said of a model's thing, for people.
   package static func expected(of model: ModelName) -> String {
     switch model {
-    case .register, .casRegister: "an integer or nil"
+    case .register, .casRegister:
+      "an integer or nil, or another EDN scalar such as :a or '\"a\"'"
     case .mutex: "held or free"
+    case .ownerMutex: "only free"
     case .set, .fifo: "integers in brackets, such as [1 2 3]"
     case .kv: "a string, the initial value of every key"
     }

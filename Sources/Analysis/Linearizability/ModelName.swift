@@ -6,9 +6,11 @@ package enum ModelName: String, Hashable, Sendable, CaseIterable {
   case casRegister = "cas-register"
   /// A lock that one holder has at a time; free at first.
   case mutex
-  /// A set of whole numbers, to which some are added and which is read as a whole; empty at first.
+  /// A lock that only the process that acquired it can release; initially free.
+  case ownerMutex = "owner-mutex"
+  /// A set of values, to which some are added and which is read as a whole; empty at first.
   case set
-  /// A first-in-first-out queue of whole numbers, which need not differ; empty at first.
+  /// A first-in-first-out queue of values, which need not differ; empty at first.
   case fifo
   /// Texts by key; all are empty at first. Keys are judged one by one.
   case kv
@@ -18,7 +20,7 @@ package enum ModelName: String, Hashable, Sendable, CaseIterable {
     switch self {
     case .register: ["read", "write"]
     case .casRegister: ["read", "write", "cas"]
-    case .mutex: ["acquire", "release"]
+    case .mutex, .ownerMutex: ["acquire", "release"]
     case .set: ["add", "read"]
     case .fifo: ["enqueue", "dequeue"]
     case .kv: ["get", "put", "append"]

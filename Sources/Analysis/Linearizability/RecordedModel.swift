@@ -1,126 +1,103 @@
-import HistoryFormats
-import Operations
-
-/// A model whose operations can be read from histories and told to people.
+/// A model whose operations can be read from histories and described in counterexamples.
 protocol RecordedModel: Model {
-  /// The operation of a function with its value, as it was invoked or as it returned; nil if it
-  /// cannot have such a value.
-  ///
-  /// Before it returned, an operation is one whose result nobody knows.
+  /// The operation of a call; nil if its function cannot have that value.
   func operation(_ said: RecordedWords) -> Operation?
 
-  /// What was done and what came of it: `write 3`, `ok`.
+  /// The operation and its result: `write 3`, `ok`.
   func words(for operation: Operation) -> (operation: String, result: String)
 
-  /// What the thing is like: `7`, `held`.
+  /// The state: `7`, `held`.
   func words(for state: State) -> String
-}
 
-/// What a history says of a call at one of its ends.
-struct RecordedWords {
-  /// One of those of the model.
-  var function: String
-  var key: String?
-  var value: JepsenValue
-  var stage: HistoryEntry.Stage
+  /// Sentences that name the cause of a counterexample.
+  func causes(of evidence: CauseEvidence<Self>) -> [String]
 
-  /// Whether it says what came of it.
-  var isReturned: Bool { stage == .returned || stage == .foundOther }
+  /// The same model, spelling its values with `names`.
+  func naming(_ names: ValueNames) -> Self
+
+  /// Whether this is a register's read of nil, which Knossos accepts in every state.
+  func isReadOfNil(_ operation: Operation) -> Bool
+
+  /// An initially empty register, changed to start with the value that `operation` found.
+  func startingWithValue(foundBy operation: Operation) -> Self?
+
+  /// Something that the model allows but the user should know about.
+  func warning(
+    about operations: [ConcurrentOperation<Operation>], site: (Int) -> CallSite
+  ) -> String?
 }
 
 extension RecordedModel {
-  /// The operation of a call, its number being `number`; nil if it had no effect.
-  func recorded(
-    _ call: RecordedCall, number: Int, name: ModelName
-  ) throws(GeneralHistoryError) -> ConcurrentOperation<Operation>? {
-    let invoked = try operation(call.invocation, stage: .invoked, name)
-    guard let end = call.end, end.stage != .failed else {
-      return call.end == nil ? lost(invoked, number, call) : nil
-    }
-    // Also if it is indeterminate: the model would let it take only one value.
-    if end.function == "dequeue", end.value.isBatch {
-      throw GeneralHistoryError(line: end.line, .batchDequeue)
-    }
-    guard call.isReturned else { return lost(invoked, number, call) }
-    let returned: Operation
-    if end.value == .none, operation(words(of: end, end.stage)) == nil {
-      // Some write a value down only where they begin.
-      var told = call.invocation
-      told.line = end.line
-      returned = try operation(told, stage: end.stage, name)
-    } else {
-      returned = try operation(end, stage: end.stage, name)
-    }
-    guard unfinished(returned) == unfinished(invoked), part(of: returned) == part(of: invoked)
-    else {
-      throw GeneralHistoryError(
-        line: end.line, .otherArguments(process: end.process, function: end.function))
-    }
-    return ConcurrentOperation(number: number, returned, from: call.from, to: call.to)
-  }
+  func naming(_ names: ValueNames) -> Self { self }
 
-  private func lost(
-    _ invoked: Operation, _ number: Int, _ call: RecordedCall
-  ) -> ConcurrentOperation<Operation>? {
-    unfinished(invoked).map {
-      ConcurrentOperation(number: number, $0, from: call.from, to: nil)
-    }
-  }
+  func isReadOfNil(_ operation: Operation) -> Bool { false }
 
-  private func operation(
-    _ entry: HistoryEntry, stage: HistoryEntry.Stage, _ name: ModelName
-  ) throws(GeneralHistoryError) -> Operation {
-    guard name.functions.contains(entry.function) else {
-      throw GeneralHistoryError(
-        line: entry.line, .unknownFunction(entry.function, model: name))
-    }
-    guard let operation = operation(words(of: entry, stage)) else {
-      throw GeneralHistoryError(
-        line: entry.line, .unfitValue(entry.value.words, function: entry.function))
-    }
-    return operation
-  }
+  func startingWithValue(foundBy operation: Operation) -> Self? { nil }
 
-  private func words(of entry: HistoryEntry, _ stage: HistoryEntry.Stage) -> RecordedWords {
-    RecordedWords(function: entry.function, key: entry.key, value: entry.value, stage: stage)
-  }
+  func warning(
+    about operations: [ConcurrentOperation<Operation>], site: (Int) -> CallSite
+  ) -> String? { nil }
 }
 
-extension JepsenValue {
-  /// The value as EDN has it.
-  fileprivate var words: String {
-    switch self {
-    case .none: "nil"
-    case .integer(let number): String(number)
-    case .pair(let first, let second): "[\(first) \(second)]"
-    case .list(let list): "[" + list.map(String.init).joined(separator: " ") + "]"
-    case .text(let text): text
-    }
-  }
+/// The functions of all models.
+enum RecordedFunction: String, Hashable, Sendable {
+  case read, write, cas, acquire, release, add, enqueue, dequeue, get, put, append
 
-  /// A number, nothing, or neither.
-  fileprivate enum Scalar {
-    case integer(Int64)
-    case none
-    case other
-  }
+  /// Whether its value is a result, as opposed to an argument.
+  var hasResult: Bool { self == .read || self == .get || self == .dequeue }
 
-  fileprivate var scalar: Scalar {
-    switch self {
-    case .integer(let number): .integer(number)
-    case .none: .none
-    default: .other
-    }
-  }
+  var isLock: Bool { self == .acquire || self == .release }
+}
+
+/// An argument or result. Values other than integers appear as their codes; see `ValueNames`.
+enum CallValue: Hashable, Sendable {
+  case none
+  case scalar(Int64)
+  case pair(Int64, Int64)
+  case list([Int64])
+  case text(String)
+}
+
+/// What a history says about a call.
+struct RecordedWords {
+  var function: RecordedFunction
+  var process: Int64
+  var key: String?
+  /// The result if the function has one, otherwise the argument.
+  var value: CallValue
+  var outcome: CallOutcome
+
+  var isReturned: Bool { outcome.isReturned }
 }
 
 extension Register: RecordedModel {
+  func naming(_ names: ValueNames) -> Self {
+    var model = self
+    model.names = names
+    return model
+  }
+
+  func isReadOfNil(_ operation: Operation) -> Bool {
+    guard case .read(let value) = operation else { return false }
+    return value == nil || value == ValueNames.null
+  }
+
+  func startingWithValue(foundBy operation: Operation) -> Self? {
+    guard initial == nil || initial == ValueNames.null else { return nil }
+    var model = self
+    switch operation {
+    case .read(let value): model.initial = value
+    default: return nil
+    }
+    return model.initial == initial ? nil : model
+  }
+
   func operation(_ said: RecordedWords) -> Operation? {
-    switch (said.function, said.value.scalar) {
-    case ("read", _) where !said.isReturned: .read(nil)
-    case ("read", .integer(let value)): .read(value)
-    case ("read", .none): .read(nil)
-    case ("write", .integer(let value)): .write(value)
+    switch (said.function, said.value) {
+    case (.read, _) where !said.isReturned: .read(nil)
+    case (.read, .scalar(let value)): .read(value)
+    case (.read, .none): .read(nil)
+    case (.write, .scalar(let value)): .write(value)
     default: nil
     }
   }
@@ -128,18 +105,40 @@ extension Register: RecordedModel {
   func words(for operation: Operation) -> (operation: String, result: String) {
     switch operation {
     case .read(let value): ("read", words(for: value))
-    case .write(let value): ("write \(value)", "ok")
+    case .write(let value): ("write \(names.text(value))", "ok")
     }
   }
 
-  func words(for state: Int64?) -> String { state.map(String.init) ?? "nil" }
+  func words(for state: Int64?) -> String { state.map { names.text($0) } ?? "nil" }
 }
 
 extension CASRegister: RecordedModel {
+  func naming(_ names: ValueNames) -> Self {
+    var model = self
+    model.names = names
+    return model
+  }
+
+  func isReadOfNil(_ operation: Operation) -> Bool {
+    guard case .read(let value) = operation else { return false }
+    return value == nil || value == ValueNames.null
+  }
+
+  func startingWithValue(foundBy operation: Operation) -> Self? {
+    guard initial == nil || initial == ValueNames.null else { return nil }
+    var model = self
+    switch operation {
+    case .read(let value): model.initial = value
+    case .compareAndSet(let from, _, _): model.initial = from
+    default: return nil
+    }
+    return model.initial == initial ? nil : model
+  }
+
   func operation(_ said: RecordedWords) -> Operation? {
-    if said.function == "cas" {
+    if said.function == .cas {
       guard case .pair(let from, let to) = said.value else { return nil }
-      let succeeded = said.isReturned ? said.stage == .returned : nil
+      let succeeded: Bool? = said.isReturned ? said.outcome == .returned : nil
       return .compareAndSet(from: from, to: to, succeeded: succeeded)
     }
     return switch Register().operation(said) {
@@ -152,19 +151,28 @@ extension CASRegister: RecordedModel {
   func words(for operation: Operation) -> (operation: String, result: String) {
     switch operation {
     case .read(let value): ("read", words(for: value))
-    case .write(let value): ("write \(value)", "ok")
+    case .write(let value): ("write \(names.text(value))", "ok")
     case .compareAndSet(let from, let to, let succeeded):
-      ("cas \(from) \(to)", succeeded == false ? "found another value" : "ok")
+      (
+        "cas \(names.text(from)) \(names.text(to))",
+        succeeded == false ? "found another value" : "ok"
+      )
     }
   }
 
-  func words(for state: Int64?) -> String { state.map(String.init) ?? "nil" }
+  func words(for state: Int64?) -> String { state.map { names.text($0) } ?? "nil" }
 }
 
 extension Lock: RecordedModel {
+  func warning(
+    about operations: [ConcurrentOperation<Operation>], site: (Int) -> CallSite
+  ) -> String? {
+    UnheldReleases.warning(in: operations, isHeldInitially: initial, site: site)
+  }
+
   /// Values say at most who it was.
   func operation(_ said: RecordedWords) -> Operation? {
-    said.function == "acquire" ? .acquire : .release
+    said.function == .acquire ? .acquire : .release
   }
 
   func words(for operation: Operation) -> (operation: String, result: String) {
@@ -175,60 +183,73 @@ extension Lock: RecordedModel {
 }
 
 extension NumberSet: RecordedModel {
+  func naming(_ names: ValueNames) -> Self {
+    var model = self
+    model.names = names
+    return model
+  }
+
   /// A read that returns a number twice is right in no state.
   func operation(_ said: RecordedWords) -> Operation? {
     switch (said.function, said.value) {
-    case ("read", _) where !said.isReturned: .read([])
-    case ("read", .list(let numbers)): .read(numbers.sorted())
-    case ("add", .integer(let number)): .add(number)
+    case (.read, _) where !said.isReturned: .read([])
+    case (.read, .list(let numbers)): .read(numbers.sorted())
+    case (.add, .scalar(let number)): .add(number)
     default: nil
     }
   }
 
   func words(for operation: Operation) -> (operation: String, result: String) {
     switch operation {
-    case .add(let number): ("add \(number)", "ok")
-    case .remove(let number, let wasIn): ("remove \(number)", wasIn == false ? "was not in" : "ok")
-    case .contains(let number, let isIn): ("contains \(number)", "\(isIn)")
+    case .add(let number): ("add \(names.text(number))", "ok")
+    case .remove(let number, let wasIn):
+      ("remove \(names.text(number))", wasIn == false ? "was not in" : "ok")
+    case .contains(let number, let isIn): ("contains \(names.text(number))", "\(isIn)")
     case .read(let numbers): ("read", words(for: numbers))
     }
   }
 
-  func words(for state: [Int64]) -> String { "{" + state.words + "}" }
+  func words(for state: [Int64]) -> String { "{" + state.words(names) + "}" }
 }
 
 extension FIFO: RecordedModel {
+  func naming(_ names: ValueNames) -> Self {
+    var model = self
+    model.names = names
+    return model
+  }
+
   func operation(_ said: RecordedWords) -> Operation? {
-    switch (said.function, said.value.scalar) {
-    case ("dequeue", _) where !said.isReturned: .lostDequeue
-    case ("dequeue", .integer(let number)): .dequeue(number)
-    case ("dequeue", .none): .dequeue(nil)
-    case ("enqueue", .integer(let number)): .enqueue(number)
+    switch (said.function, said.value) {
+    case (.dequeue, _) where !said.isReturned: .lostDequeue
+    case (.dequeue, .scalar(let number)): .dequeue(number)
+    case (.dequeue, .none): .dequeue(nil)
+    case (.enqueue, .scalar(let number)): .enqueue(number)
     default: nil
     }
   }
 
   func words(for operation: Operation) -> (operation: String, result: String) {
     switch operation {
-    case .enqueue(let number): ("enqueue \(number)", "ok")
-    case .dequeue(let number): ("dequeue", number.map(String.init) ?? "empty")
+    case .enqueue(let number): ("enqueue \(names.text(number))", "ok")
+    case .dequeue(let number): ("dequeue", number.map { names.text($0) } ?? "empty")
     case .lostDequeue: ("dequeue", "unknown")
     }
   }
 
-  func words(for state: [Int64]) -> String { "[" + state.words + "]" }
+  func words(for state: [Int64]) -> String { "[" + state.words(names) + "]" }
 }
 
 extension KeyValueStore: RecordedModel {
   /// A get that returned nothing found the empty text.
   func operation(_ said: RecordedWords) -> Operation? {
-    guard let key = said.key else { return nil }
+    let key = said.key ?? ""
     switch (said.function, said.value) {
-    case ("get", _) where !said.isReturned: return .get(key: key, "")
-    case ("get", .none): return .get(key: key, "")
-    case ("get", .text(let text)): return .get(key: key, text)
-    case ("put", .text(let text)): return .put(key: key, text)
-    case ("append", .text(let text)): return .append(key: key, text)
+    case (.get, _) where !said.isReturned: return .get(key: key, "")
+    case (.get, .none): return .get(key: key, "")
+    case (.get, .text(let text)): return .get(key: key, text)
+    case (.put, .text(let text)): return .put(key: key, text)
+    case (.append, .text(let text)): return .append(key: key, text)
     default: return nil
     }
   }
@@ -250,8 +271,8 @@ extension KeyValueStore: RecordedModel {
 
 extension [Int64] {
   /// The numbers, or how many there are and some of them.
-  fileprivate var words: String {
-    let shown = prefix(20).map(String.init).joined(separator: " ")
+  fileprivate func words(_ names: ValueNames) -> String {
+    let shown = prefix(20).map { names.text($0) }.joined(separator: " ")
     return count > 20 ? "\(shown) … (\(count) numbers)" : shown
   }
 }

@@ -10,6 +10,8 @@ package struct Register: Model {
 
   /// The value at first; nil for none.
   package var initial: Int64?
+  /// Spells values in counterexamples.
+  var names = ValueNames()
 
   /// A register with a value.
   package init(initial: Int64? = nil) {
@@ -49,6 +51,8 @@ package struct CASRegister: Model {
 
   /// The value at first; nil for none.
   package var initial: Int64?
+  /// Spells values in counterexamples.
+  var names = ValueNames()
 
   /// A register with a value.
   package init(initial: Int64? = nil) {

@@ -12,7 +12,7 @@ package enum PlainFile {
 
   /// The file at a path, unpacked if it is packed, as UTF-8 without a byte order mark.
   /// `acceptsStream` allows `-` and pipes.
-  static func open(
+  package static func open(
     _ path: String, limit: Int = unpackedBytes, acceptsStream: Bool = false
   ) throws(StoreError) -> OpenFile {
     var file: OpenFile
@@ -56,17 +56,6 @@ package enum PlainFile {
       throw .history(path: file.path, .unreadable(error.description))
     }
     return try OpenFile.holding(Array(text.utf8), as: file.path)
-  }
-
-  /// The bytes of the file at `path`, unpacked if it is packed, and without the mark of UTF-8; nil
-  /// if there are more than `limit`. It may be a stream.
-  package static func readIfFits(_ path: String, limit: Int) throws(StoreError) -> [UInt8]? {
-    let file = try open(path, limit: limit, acceptsStream: true)
-    let length = try file.length
-    guard length <= limit else { return nil }
-    var bytes: [UInt8] = []
-    try file.read(at: 0, count: length, into: &bytes)
-    return bytes
   }
 
   private static func unpacked(_ file: OpenFile, limit: Int) throws(StoreError) -> OpenFile {

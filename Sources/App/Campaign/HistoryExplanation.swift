@@ -107,8 +107,7 @@ extension HistoryCheck {
 extension GeneralLine {
   /// Why the history is not linearizable; nil if it may be.
   package func explanation(style: TerminalStyle) -> HistoryExplanation? {
-    guard let counterexample else { return nil }
-    let model = outcome.model
+    guard let counterexample, let model = outcome.model else { return nil }
     let text = ExplanationText(counterexample, model: model, style: style)
     return HistoryExplanation(
       name: model.rawValue, lines: text.lines,

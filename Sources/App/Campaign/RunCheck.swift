@@ -71,8 +71,11 @@ package struct CheckedHistory {
 
   /// Judges a history without a plan, by the default demands, of queues with a policy for what is
   /// given back; nil for what their kinds declare.
-  package init(ofHistory path: String, requeuePolicy: RequeuePolicy? = nil) throws {
-    var check = try HistoryCheck(ofHistory: path)
+  package init(
+    ofHistory path: String, requeuePolicy: RequeuePolicy? = nil,
+    functionNames: [String: String] = [:]
+  ) throws {
+    var check = try HistoryCheck(ofHistory: path, functionNames: functionNames)
     check.requeuePolicy = requeuePolicy
     self.check = check
     judged = try check.judged()

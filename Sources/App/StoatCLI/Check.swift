@@ -37,10 +37,11 @@ struct Check: AsyncParsableCommand {
     abstract: "Check stored runs or history files.",
     discussion: """
       Run directories and bundles are checked against the requirements of their plan, history \
-      files against the default requirements. The format (binary, JSONL or Jepsen EDN) is detected \
-      from the content. Several inputs are checked in parallel and reported in the order given. \
-      --checker general checks the linearizability of any object that has a model; it reads Jepsen \
-      EDN, jepsen.util logs, or lines of maps with a :key.
+      files against the default requirements. The format (binary, JSONL, or Jepsen's EDN, JSON, \
+      history.txt or jepsen.log) is detected from the content. Several inputs are checked in \
+      parallel and reported in the order given. --checker general checks the linearizability of \
+      any object that has a model, key by key if values are [key value]. It is the default with \
+      --model, and for Jepsen history files that are not about a queue.
 
       Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 65 truncated or unrecognized \
       input, 70 write error. Unlike stoat compare, check exits with 1 even if the scenario expects \
@@ -48,11 +49,13 @@ struct Check: AsyncParsableCommand {
 
       Example:
         stoat check runs/latest --explain
+        stoat check store/latest
         stoat check --checker general --model cas-register history.edn
       """)
 
   @Argument(
-    help: "Run directories, bundles or history files; - is standard input.", completion: .file())
+    help: "Run directories, bundles, history files or Jepsen stores; - is standard input.",
+    completion: .file())
   var paths: [String]
 
   @Option(
@@ -62,6 +65,12 @@ struct Check: AsyncParsableCommand {
       except general)
       """)
   var checker: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      "Rename a function of a Jepsen history, e.g. publish=enqueue; may be repeated.",
+      valueName: "name=function"))
+  var map: [String] = []
 
   @OptionGroup(title: "Options of --checker general") var general: GeneralArguments
 
@@ -101,7 +110,7 @@ struct Check: AsyncParsableCommand {
   @Flag(help: "Print the full report instead of the summary.")
   var verbose = false
 
-  @Option(help: "The number of histories to check in parallel. (default: one per core)")
+  @Option(help: "The number of histories or keys to check in parallel. (default: one per core)")
   var jobs: Int?
 
   func run() async throws {
@@ -116,10 +125,12 @@ struct Check: AsyncParsableCommand {
       throw CommandFailure(ExitStatus.usage, "standard input can be read only once: give - once")
     }
     let files = ParallelWork(LatestLink.distinct(paths), jobs: jobs)
+    let names = try FunctionMap.names(from: map)
+    let model = try general.check(files: files.atATime, jobs: jobs, functionNames: names)
     let job = CheckJob(
-      task: try task(atATime: files.atATime), json: json, partial: partial, updates: update,
+      task: try task(model), json: json, partial: partial, updates: update,
       explains: explain, isOneOfMany: paths.count > 1, requeuePolicy: try policy(),
-      isVerbose: verbose)
+      isVerbose: verbose, functionNames: names, fallback: checker.isEmpty ? model : nil)
     var statuses: [Int32] = []
     await files.forEach(job.answer) { statuses.append($0.give()) }
     if let summary = BatchSummary(statuses) { Terminal.complain(summary.text) }
@@ -134,14 +145,15 @@ struct Check: AsyncParsableCommand {
     }
   }
 
-  private func task(atATime jobs: Int) throws -> CheckJob.Task {
+  private func task(_ model: GeneralHistoryCheck) throws -> CheckJob.Task {
     if checker.contains(where: { WrittenName.matches($0, CheckJob.general) }) {
       guard checker.count == 1 else {
         throw CommandFailure(
           ExitStatus.usage, "--checker general cannot be combined with other checkers")
       }
-      return .general(try general.check(atATime: jobs))
+      return .general(model)
     }
+    if checker.isEmpty, general.isGiven { return .general(model) }
     try general.requireAbsence()
     if checker.isEmpty { return json ? .answerAll : .report }
     do throws(UnknownChecker) {

@@ -35,6 +35,10 @@ struct CheckJob: Sendable {
   var requeuePolicy: RequeuePolicy?
   /// Whether the full report is printed instead of the summary.
   var isVerbose = false
+  /// The new names of a Jepsen history's functions.
+  var functionNames: [String: String] = [:]
+  /// Checks a history file that the queue checkers refuse because it is not about a queue.
+  var fallback: GeneralHistoryCheck?
 
   /// The answer about the history, run or bundle at `path`.
   func answer(_ path: String) -> CheckAnswer {
@@ -47,14 +51,7 @@ struct CheckJob: Sendable {
         throw CommandFailure(
           ExitStatus.usage, "--update cannot change the bundle \(path); unpack it first (tar xzf)")
       }
-      let verdict =
-        switch task {
-        case .report: try report(input, &answer)
-        case .answer(let choices): try self.answer(input, choices, &answer)
-        case .answerAll: try answerAll(input, &answer)
-        case .general(let check): try judge(input, check, &answer)
-        }
-      answer.status = verdict.exitCode
+      answer.status = try verdict(on: input, &answer).exitCode
     } catch {
       let failure = CommandFailure(error)
       answer.complaints.append(failure.message)
@@ -68,6 +65,22 @@ struct CheckJob: Sendable {
     return answer
   }
 
+  private func verdict(on input: HistoryArgument, _ answer: inout CheckAnswer) throws -> Verdict {
+    do {
+      switch task {
+      case .report: return try report(input, &answer)
+      case .answer(let choices): return try self.answer(input, choices, &answer)
+      case .answerAll: return try answerAll(input, &answer)
+      case .general(let check): return add(try check.line(about: input.name), input, &answer)
+      }
+    } catch let error as StoreError {
+      guard case .history = error, !input.isRun, !StreamSpool.isStream(input.name),
+        let line = try fallback?.lineUnlessQueue(about: input.name)
+      else { throw error }
+      return add(line, input, &answer)
+    }
+  }
+
   /// The report for people.
   private func report(_ input: HistoryArgument, _ answer: inout CheckAnswer) throws -> Verdict {
     let path = input.location
@@ -76,7 +89,8 @@ struct CheckJob: Sendable {
       ? CheckedHistory(
         ofDirectory: path, updating: updates ? ReportAgain.read(path) : nil,
         requeuePolicy: requeuePolicy)
-      : CheckedHistory(ofHistory: path, requeuePolicy: requeuePolicy)
+      : CheckedHistory(
+        ofHistory: path, requeuePolicy: requeuePolicy, functionNames: functionNames)
     var result = checked.result
     if input.isBundle {
       result.run.reproduce = "stoat check \(input.name)"
@@ -136,7 +150,8 @@ struct CheckJob: Sendable {
     let checked =
       try input.isRun
       ? CheckedHistory(ofDirectory: path, requeuePolicy: requeuePolicy)
-      : CheckedHistory(ofHistory: path, requeuePolicy: requeuePolicy)
+      : CheckedHistory(
+        ofHistory: path, requeuePolicy: requeuePolicy, functionNames: functionNames)
     try refuse(checked.judged.truncation ?? checked.control?.judged.truncation)
     for (path, judged) in [checked.control, (path, checked.judged)].compactMap(\.self) {
       let name = input.naming(path)
@@ -161,19 +176,21 @@ struct CheckJob: Sendable {
     }
   }
 
-  /// Whether it is linearizable.
-  private func judge(
-    _ input: HistoryArgument, _ check: GeneralHistoryCheck, _ answer: inout CheckAnswer
-  ) throws -> Verdict {
+  /// Adds the result of the general checker.
+  private func add(
+    _ line: GeneralLine, _ input: HistoryArgument, _ answer: inout CheckAnswer
+  ) -> Verdict {
     let path = input.name
-    let line = try check.line(about: path)
     answer.text.append(json ? line.json.text() : line.plainText)
     if explains {
       let explanations = line.explanation(style: Self.style).map { [$0] } ?? []
-      let refuted = line.verdict == .valid ? [check.model.rawValue] : []
+      let models: [String] = line.outcome.model.map { [$0.rawValue] } ?? []
+      let refuted = line.verdict == .valid ? models : []
       add(explanations, about: input, refuted: refuted, to: &answer)
     }
-    if json, let reason = line.reason { answer.complaints.append("\(path): general: \(reason)") }
+    if json, let reason = line.reason {
+      answer.complaints.append(Readable.printable("\(path): general: \(reason)"))
+    }
     return line.verdict
   }
 
@@ -182,7 +199,8 @@ struct CheckJob: Sendable {
   private func check(_ input: HistoryArgument) throws -> HistoryCheck {
     var check =
       try input.isRun
-      ? HistoryCheck(ofDirectory: input.location) : HistoryCheck(ofHistory: input.location)
+      ? HistoryCheck(ofDirectory: input.location)
+      : HistoryCheck(ofHistory: input.location, functionNames: functionNames)
     check.requeuePolicy = requeuePolicy
     return check
   }

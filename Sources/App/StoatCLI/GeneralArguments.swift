@@ -16,16 +16,26 @@ struct GeneralArguments: ParsableArguments {
   @Option(
     help: """
       The model to check against: \(ModelName.allCases.map(\.rawValue).joined(separator: ", ")). \
-      Required; there is no default.
+      (default: inferred from the history's functions)
       """)
   var model: String?
 
   @Option(
     help: """
-      The initial state: an integer or nil for registers, held or free for locks, [1 2 3] for sets \
+      The initial state: an EDN scalar or nil for registers, held or free for locks, [1 2 3] for sets \
       and queues, a string for the keys of kv. (default: nil, free or empty)
       """)
   var initial: String?
+
+  @Option(
+    help: """
+      Whether values are [key value] tuples whose keys are checked separately: \
+      \(KeyMode.allCases.map(\.rawValue).joined(separator: ", ")). (default: auto)
+      """)
+  var keys: String?
+
+  @Flag(help: "Let a register's read of nil match any value, as Knossos does.")
+  var nilMatchesAny = false
 
   @Option(
     help: """
@@ -41,41 +51,47 @@ struct GeneralArguments: ParsableArguments {
       """)
   var memoryLimit: ByteCount?
 
-  /// The check that was asked for, of which so many run at the same time.
-  func check(atATime jobs: Int) throws -> GeneralHistoryCheck {
-    let names = ModelName.allCases.map(\.rawValue)
-    guard let model else {
-      throw CommandFailure(
-        ExitStatus.usage,
-        "--checker general needs a --model: \(names.joined(separator: ", "))")
-    }
-    let known = try known("model", model, among: names) {
-      WrittenName.choice($0, of: ModelName.self)
-    }
-    return GeneralHistoryCheck(
-      model: known, initial: try initialState(of: known),
-      timeLimit: timeLimit?.duration ?? Self.defaultTime,
-      maximumBytes: memoryLimit?.bytes ?? Self.defaultMemory.bytes / max(1, jobs))
+  /// Whether any of these options was given.
+  var isGiven: Bool {
+    model != nil || initial != nil || keys != nil || nilMatchesAny || timeLimit != nil
+      || memoryLimit != nil
   }
 
-  private func initialState(of model: ModelName) throws -> InitialState {
-    guard let initial else { return InitialState() }
-    guard let state = InitialState(initial, of: model) else {
-      throw CommandFailure(
-        ExitStatus.usage,
-        "--initial of a \(model.rawValue) takes \(InitialState.expected(of: model)), not "
-          + "\"\(initial)\"")
+  /// The check for `files` histories at a time, which share `jobs` threads.
+  func check(
+    files: Int, jobs: Int?, functionNames: [String: String]
+  ) throws -> GeneralHistoryCheck {
+    var chosen: ModelName?
+    if let model {
+      let named: ModelName = try known("model", model, among: ModelName.allCases.map(\.rawValue)) {
+        WrittenName.choice($0, of: ModelName.self)
+      }
+      _ = try GeneralHistoryCheck.initialState(initial, of: named)
+      guard !nilMatchesAny || named == .register || named == .casRegister else {
+        throw CommandFailure(
+          ExitStatus.usage, "--nil-matches-any applies only to register and cas-register")
+      }
+      chosen = named
     }
-    return state
+    var options = GeneralOptions(nilMatchesAny: nilMatchesAny)
+    if let keys {
+      options.keys = try known("key mode", keys, among: KeyMode.allCases.map(\.rawValue)) {
+        WrittenName.choice($0, of: KeyMode.self)
+      }
+    }
+    return GeneralHistoryCheck(
+      model: chosen, initial: initial, options: options, functionNames: functionNames,
+      timeLimit: timeLimit?.duration ?? Self.defaultTime,
+      maximumBytes: memoryLimit?.bytes ?? Self.defaultMemory.bytes / max(1, files),
+      threads: max(1, (jobs ?? GeneralHistoryCheck.cores) / max(1, files)))
   }
 
   /// Refuses options that no other checker has.
   func requireAbsence() throws {
-    if model != nil || initial != nil || timeLimit != nil || memoryLimit != nil {
-      throw CommandFailure(
-        ExitStatus.usage,
-        "--model, --initial, --time-limit and --memory-limit apply only to --checker general; the "
-          + "other checkers need no model or limits")
-    }
+    guard isGiven else { return }
+    throw CommandFailure(
+      ExitStatus.usage,
+      "--model, --initial, --keys, --nil-matches-any, --time-limit and --memory-limit apply only "
+        + "to --checker general; the other checkers need no model or limits")
   }
 }

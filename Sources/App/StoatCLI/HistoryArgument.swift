@@ -2,9 +2,10 @@ import Campaign
 import Environment
 import Store
 
-/// What `check` and `export` were given: a run directory, a bundle, a history file or a stream.
+/// What `check` and `export` were given: a run directory, a bundle, a history file, a Jepsen
+/// store directory or a stream.
 struct HistoryArgument: Sendable {
-  /// The path as it was given, which is the one to print.
+  /// The path to print: as it was given, or that of the history in a Jepsen store directory.
   let name: String
   /// Where the run or history is. For a bundle this is a scratch directory.
   let location: String
@@ -12,7 +13,8 @@ struct HistoryArgument: Sendable {
   let isRun: Bool
 
   /// Unpacks a bundle. A stream is left unread, since it can be read only once.
-  init(_ path: String) throws {
+  init(_ given: String) throws {
+    let path = (Paths.isDirectory(given) ? JepsenStore.history(in: given) : nil) ?? given
     name = path
     if StreamSpool.isStream(path) {
       location = path

@@ -132,6 +132,10 @@ import Testing
       report.lines == [
         "Process 2 invoked read on line 8 and on line 10 got 3, which no linearization of the "
           + "preceding operations allows.",
+        "The history has no successful write of 3.",
+        "The register may have held 2, set by write 2 by process 1 on lines 3-4.",
+        "The register may have held 5, set by write 5 by process 0 on lines 9-12.",
+        "The register may have held 4, set by cas 2 4 by process 3 on lines 7-11.",
         "The history is linearizable up to the previous line (confirmed independently).",
         "State before these operations: 2.",
         "Possible states at that return: 2 or 5 or 4.",

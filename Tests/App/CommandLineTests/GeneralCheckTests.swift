@@ -65,10 +65,39 @@ import TestSupport
     let hurried = try await StoatProgram.run(arguments + ["--time-limit", "1ms"])
     #expect(hurried.ending == .exited(2), "\(hurried.output)\(hurried.errors)")
     #expect(hurried.output.contains("timed out"), "\(hurried.output)")
-    #expect(truncate(path, 300 << 20) == 0)
+    #expect(truncate(path, 9 << 30) == 0)
     let large = try await StoatProgram.run(arguments)
     #expect(large.ending == .exited(65), "\(large.output)")
-    #expect(large.errors.contains("larger than 256 MiB"), "\(large.errors)")
+    #expect(large.errors.contains("larger than 8 GiB"), "\(large.errors)")
+  }
+
+  /// The file is large enough for its keys to be checked on several threads.
+  @Test func aJepsenStoreNeedsNoOptions() async throws {
+    let lines = (0..<2000).flatMap { key -> [String] in
+      let found = key % 700 == 699 ? 2 : 1
+      return [
+        "{:process 0, :type :invoke, :f :write, :value [\(key) 1]}",
+        "{:process 0, :type :ok, :f :write, :value [\(key) 1]}",
+        "{:process 1, :type :invoke, :f :read, :value [\(key) nil]}",
+        "{:process 1, :type :ok, :f :read, :value [\(key) \(found)]}",
+      ]
+    }
+    #expect(mkdir(scratch.file("latest"), 0o777) == 0)
+    let path = try scratch.write("latest/history.edn", lines.joined(separator: "\n"))
+    let result = try await StoatProgram.run(["check", "--json", "--jobs", "3", scratch.path + "/"])
+    #expect(result.ending == .exited(1), "\(result.errors)")
+    let line = try JSONValue(parsing: String(result.output.prefix { $0 != "\n" }))
+    #expect(line["file"] == .string(path))
+    #expect(line["model"] == "register" && line["model-inferred"] == .bool(true))
+    #expect(line["invalid-keys"] == .array(["699", "1399"]))
+    #expect(line["witness"]?["key"] == "699")
+  }
+
+  @Test func aHistoryOfReadsNeedsAModel() async throws {
+    let path = try scratch.write("reads.edn", "{:process 0, :type :invoke, :f :read}")
+    let result = try await StoatProgram.run(["check", "--checker", "general", path])
+    #expect(result.ending == .exited(64), "\(result.errors)")
+    #expect(result.errors.contains("fits register and set"), "\(result.errors)")
   }
 
   @Test func explanationsAreDrawn() async throws {
@@ -131,11 +160,15 @@ import TestSupport
   }
 
   @Test(arguments: [
-    (["--checker", "general"], "needs a --model"),
+    (["--map", "publish"], "--map takes NAME=FUNCTION"),
+    (["--map", "publish=push"], "unknown function \"push\""),
+    (["--map", "a=read,a=write"], "both read and write"),
+    (["--keys", "some"], "unknown key mode"),
+    (["--model", "set", "--nil-matches-any"], "only to register and cas-register"),
     (["--checker", "general", "--model", "stack"], "unknown model \"stack\""),
     (["--checker", "general", "--checker", "ledger", "--model", "kv"], "cannot be combined"),
-    (["--model", "kv"], "apply only to --checker general"),
-    (["--initial", "0"], "apply only to --checker general"),
+    (["--checker", "ledger", "--model", "kv"], "apply only to --checker general"),
+    (["--checker", "ledger", "--initial", "0"], "apply only to --checker general"),
     (
       ["--checker", "general", "--model", "register", "--initial", "zero"],
       "takes an integer or nil"

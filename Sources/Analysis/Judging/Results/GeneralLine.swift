@@ -9,7 +9,8 @@ package import Linearizability
 ///      "counts":{"operations":170,"in-doubt":3,"parts":1},
 ///      "functions":[{"f":"read","succeeded":90,"failed":0,"in-doubt":0},…],
 ///      "witness":{"text":"…","key":null,"verified":true,"operations":[{"process":3,"text":"read",
-///      "invoked":12,"returned":20,"result":"4","unplaced":true},…]}}
+///      "invoked":12,"returned":20,"result":"4","unplaced":true},…],"causes":["…"]},
+///      "model-inferred":false,"invalid-keys":[],"undecided-keys":[],"notes":[]}
 ///
 /// Members come in this order; the operations are those of the smallest window, with the lines of
 /// the file on which they begin and end.
@@ -38,7 +39,8 @@ package struct GeneralLine: Hashable, Sendable {
   package var reason: String? {
     switch outcome.verdict {
     case .linearizable: nil
-    case .notLinearizable(let example): example.unplaced
+    case .notLinearizable(let example):
+      (example.part.map { "key \($0): " } ?? "") + example.unplaced
     case .unknown(let reason): reason.text
     }
   }
@@ -53,7 +55,7 @@ package struct GeneralLine: Hashable, Sendable {
     [
       "file": .string(file),
       "checker": "general",
-      "model": .string(outcome.model.rawValue),
+      "model": modelJSON,
       "verdict": .string(verdict.rawValue),
       "counts": [
         "operations": .integer(Int64(outcome.operations)),
@@ -70,7 +72,16 @@ package struct GeneralLine: Hashable, Sendable {
           ]
         }),
       "witness": counterexample.map(\.json) ?? .null,
+      "model-inferred": .bool(outcome.isModelInferred),
+      "invalid-keys": strings(outcome.invalidKeys),
+      "undecided-keys": strings(outcome.undecidedKeys),
+      "notes": strings(outcome.notes),
     ]
+  }
+
+  private var modelJSON: JSONValue {
+    guard let model = outcome.model else { return .null }
+    return .string(model.rawValue)
   }
 
   private static let doubtOfOrder =
@@ -81,16 +92,41 @@ package struct GeneralLine: Hashable, Sendable {
   package var plainText: String {
     let parts =
       outcome.parts > 1 ? ", \(Readable.count(outcome.parts)) keys checked separately" : ""
+    let model = outcome.model.map { ", \($0.rawValue)" } ?? ""
     var lines = [
-      Readable.printable("\(file): general, \(outcome.model.rawValue): \(verdict.rawValue)"),
+      "\(file): general\(model): \(verdict.rawValue)",
       "\(Readable.count(outcome.operations)) operations, \(Readable.count(outcome.inDoubt)) of "
         + "them indeterminate\(parts)",
     ]
-    if !outcome.functions.isEmpty { lines.append(Readable.printable(outcome.functions.text)) }
+    if !outcome.functions.isEmpty { lines.append(outcome.functions.text) }
+    if let format = outcome.format {
+      let skipped = Readable.counted(outcome.nemesisEntries, "nemesis entry", "nemesis entries")
+      lines.append("read as \(format)" + (outcome.nemesisEntries > 0 ? "; \(skipped) skipped" : ""))
+    }
+    if outcome.isModelInferred, let name = outcome.model {
+      let hint = name == .mutex ? "; --model owner-mutex also checks who releases" : ""
+      lines.append("model \(name.rawValue) inferred from the history's functions\(hint)")
+    }
     if outcome.isOrderInDoubt { lines.append(Self.doubtOfOrder) }
-    return (lines + (reason.map { [$0] } ?? [])).joined(separator: "\n  ")
+    if outcome.parts > 1 {
+      lines += Self.list(outcome.invalidKeys, "not linearizable")
+      lines += Self.list(outcome.undecidedKeys, "undecided")
+    }
+    if let reason { lines.append(reason) }
+    lines += counterexample?.causes ?? []
+    lines += outcome.notes
+    return lines.map { Readable.printable($0) }.joined(separator: "\n  ")
+  }
+
+  /// `2 keys not linearizable: 4, 7`, or no line if there are no keys.
+  private static func list(_ keys: [String], _ state: String) -> [String] {
+    if keys.isEmpty { return [] }
+    let shown = keys.prefix(10).joined(separator: ", ") + (keys.count > 10 ? ", …" : "")
+    return ["\(Readable.counted(keys.count, "key")) \(state): \(shown)"]
   }
 }
+
+private func strings(_ texts: [String]) -> JSONValue { .array(texts.map { .string($0) }) }
 
 extension CounterexampleReport {
   fileprivate var json: JSONValue {
@@ -109,6 +145,7 @@ extension CounterexampleReport {
             "unplaced": .bool(row.isUnplaced),
           ]
         }),
+      "causes": strings(causes),
     ]
   }
 }

@@ -16,7 +16,7 @@ extension IntervalDiagram {
     title = "not linearizable as a \(model.rawValue)\(part)"
     meaning =
       "Guarantee: each operation takes effect at one instant between invocation and return."
-    finding = "Found: \(example.unplaced)"
+    finding = (["Found: \(example.unplaced)"] + example.causes).joined(separator: " ")
     columns = lines.map { "line \($0)" }
     axis = "line"
     omittedRows = example.omittedRows + example.rows.count - shown.count
