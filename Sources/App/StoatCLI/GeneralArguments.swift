@@ -22,8 +22,8 @@ struct GeneralArguments: ParsableArguments {
 
   @Option(
     help: """
-      The initial state: an EDN scalar or nil for registers, held or free for locks, [1 2 3] for sets \
-      and queues, a string for the keys of kv. (default: nil, free or empty)
+      The initial state: an EDN scalar or nil for registers, held or free for locks, [1 2 3] for \
+      sets and queues, a string for the keys of kv. (default: nil, free or empty)
       """)
   var initial: String?
 
