@@ -10,6 +10,7 @@ import Report
 /// `stoat assess`: a standard set of scenarios within a time budget, and one page about them.
 struct Assess: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "assess",
     abstract: "Assess a RabbitMQ version and configuration, and write one page about it.",
     discussion: """
       Runs a baseline, a standard set of faults and the known bugs of the version, and writes \

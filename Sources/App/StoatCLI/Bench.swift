@@ -5,6 +5,7 @@ import Store
 /// `stoat bench`: the benchmarks, ratios measured side by side in one process.
 struct Bench: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "bench",
     abstract: "Run benchmarks of Stoat itself.",
     discussion: """
       Each benchmark measures a component and a baseline in the same process and reports their \

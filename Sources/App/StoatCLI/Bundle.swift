@@ -7,6 +7,7 @@ import Store
 /// `stoat bundle`: a run or a night in one file, optionally signed.
 struct Bundle: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "bundle",
     abstract: "Pack a run or a night into one file, optionally signed.",
     discussion: """
       A bundle is a .tar.gz file with the manifest and the files that it lists. With --sign, \

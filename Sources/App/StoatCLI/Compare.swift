@@ -10,6 +10,7 @@ import Scenarios
 /// `stoat compare`: the main job.
 struct Compare: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "compare",
     abstract: "Run each queue type under the same workload and faults.",
     discussion: """
       Starts a fresh cluster behind TCP proxies, without root. Runs a control without faults, then \
@@ -138,6 +139,7 @@ struct Compare: AsyncParsableCommand {
 /// `stoat test`: one plan on one system.
 struct Test: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "test",
     abstract: "Run a saved plan.",
     discussion: """
       Runs a plan that stoat plan printed or that an earlier run stored, without a control run, \
@@ -165,6 +167,7 @@ struct Test: AsyncParsableCommand {
 /// `stoat plan`: prints a plan without running it.
 struct Plan: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "plan",
     abstract: "Print a plan as JSON without running it.",
     discussion: """
       A plan fixes the cluster, queues, clients and fault times of a run. Run it with stoat test.

@@ -9,6 +9,7 @@ import Systems
 /// `stoat doctor`: what this machine and others support, and how to get the rest.
 struct Doctor: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "doctor",
     abstract: "Check that this machine or remote hosts can run tests.",
     discussion: """
       Lists the RabbitMQ installations and other prerequisites, and explains how to get what is \

@@ -8,6 +8,7 @@ import Judging
 /// `stoat explore`: generated scenarios within a time budget.
 struct Explore: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "explore",
     abstract: "Search for failures with generated workloads and faults.",
     discussion: """
       Generates scenarios, runs them, and mutates those that reached new situations. Findings are \

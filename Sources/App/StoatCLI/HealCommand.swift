@@ -12,6 +12,7 @@ import Store
 /// `stoat heal`: takes back what runs left on this machine.
 struct Heal: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "heal",
     abstract: "Clean up partitions and processes left by interrupted runs.",
     discussion: """
       Reads each run's undo journal and reverts whatever is still in effect. If a journal is \

@@ -13,6 +13,7 @@ import Store
 /// `stoat replay`: the plan of a run once more, and what came out then and now.
 struct Replay: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "replay",
     abstract: "Run the plan of an earlier run again and compare the results.",
     discussion: """
       Uses the plans stored with the run, so the scenario file is not needed. The broker, version, \

@@ -6,6 +6,7 @@ import Store
 /// `stoat shrink`: reduces a failing run to a small scenario and a bug report.
 struct Shrink: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "shrink",
     abstract: "Reduce a failing run to a small scenario, and write a bug report.",
     discussion: """
       Removes faults, queues, clients, nodes and time, and resets settings, as long as the failure \

@@ -8,6 +8,7 @@ import Store
 /// `stoat verify`: whether the files of a run are what they were, and say what its history says.
 struct Verify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "verify",
     abstract: "Verify the files, results and signature of a run or a night.",
     discussion: """
       Answers three questions: do the files match the digests in the manifest, do the recorded \

@@ -4,6 +4,7 @@ import Nightly
 /// `stoat serve`: the dashboard over HTTP, with live progress.
 struct Serve: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "serve",
     abstract: "Serve the dashboard of a nightly store or a runs directory.",
     discussion: """
       Prints the URL and serves until it is interrupted. The server listens on 127.0.0.1 only and \

@@ -13,6 +13,7 @@ import Store
 /// `stoat simulate`: many seeds in virtual time.
 struct Simulate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "simulate",
     abstract: "Run the embedded broker in a deterministic simulation.",
     discussion: """
       Nodes, clients and the harness run the same code as in real runs. The network, disks, \
