@@ -31,7 +31,10 @@ struct KeySchedule<M: Model>: Sendable {
     var isBudgetSpent: Bool
   }
 
+  /// Enough for most keys, so that the round that finds a violation leaves few undecided.
   private static var firstBudget: Int { 256 }
+  /// One slice of the search, so that the cheapest violation is found first.
+  private static var firstBudgetToStopEarly: Int { 2 }
   private static var growth: Int { 8 }
 
   let model: M
@@ -44,7 +47,7 @@ struct KeySchedule<M: Model>: Sendable {
     var attempts = Array(
       repeating: Attempt(verdict: .unknown(.outOfTime), isBudgetSpent: true), count: keys.count)
     var open = Array(keys.indices)
-    var budget = Self.firstBudget
+    var budget = stopsEarly ? Self.firstBudgetToStopEarly : Self.firstBudget
     var cramped: [Int] = []
     var invalid: Int?
     while !open.isEmpty, invalid == nil, !isOver() {
@@ -92,7 +95,7 @@ struct KeySchedule<M: Model>: Sendable {
   private func attempt(
     _ operations: [ConcurrentOperation<M.Operation>], _ budget: Int, _ bytes: Int
   ) -> Attempt {
-    var left = max(budget, operations.count / 16)
+    var left = max(budget, operations.count / 256)
     let verdict = LinearizabilityCheck(model, maximumBytes: bytes).verdict(on: operations) {
       left -= 1
       return left < 0 || isOver()

@@ -34,6 +34,7 @@ struct BatchSummary {
 /// `stoat check`: judges recorded or imported histories again.
 struct Check: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "check",
     abstract: "Check stored runs or history files.",
     discussion: """
       Run directories and bundles are checked against the requirements of their plan, history \
