@@ -81,6 +81,7 @@ bench: test-build
 	$(STOAT) bench history
 	$(STOAT) bench check
 	$(STOAT) bench check --crashed 20 --operations 1000000
+	scripts/bench/check --operations 1000000
 	$(STOAT) bench client
 	$(STOAT) bench nightly
 	scripts/bench/ssh

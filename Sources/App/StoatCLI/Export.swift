@@ -18,6 +18,7 @@ struct Export: ParsableCommand {
   private static let standardOutputs = ["/dev/stdout", "/dev/fd/1", "/proc/self/fd/1"]
 
   static let configuration = CommandConfiguration(
+    commandName: "export",
     abstract: "Convert a history to JSONL or Jepsen EDN.",
     discussion: """
       JSONL has one event per line and is lossless. Jepsen EDN has one operation per line and \
