@@ -17,4 +17,15 @@ import Testing
     let expected = "<0.1.0>   crasher: initial call: a:b/1 exception exit: boom"
     #expect(search.found.map(\.line) == [expected])
   }
+
+  @Test func aLongReasonDoesNotHideTheFunctionThatCrashed() {
+    var lines = ["<0.1.0>   crasher:", "<0.1.0>     exception error: {bad_return,"]
+    lines += Array(repeating: "<0.1.0>       state,", count: 200)
+    lines += ["<0.1.0>     in function  a:b/1", "<0.1.0>     in function  c:d/2"]
+    var search = LogSearch(LogPattern.rabbitMQ, limit: 5, characters: 83)
+    search.take(Array(lines.joined(separator: "\n").utf8), time: { _ in nil })
+    search.finish(time: { _ in nil })
+    let start = "<0.1.0>   crasher: exception error: {bad_return, state, state,"
+    #expect(search.found.map(\.line) == [start + " … in function  a:b/1"])
+  }
 }

@@ -8,10 +8,16 @@ package struct LogPattern: Hashable, Sendable {
   package let text: String
   /// For an entry of several lines: what the first line that is not kept contains.
   package let end: String?
+  /// The first line of the entry that contains this is kept even if the entry is cut short.
+  package let keyLine: String?
 
   /// A pattern.
-  package init(_ name: String, _ text: String, continuedUntil end: String? = nil) {
+  package init(
+    _ name: String, _ text: String, continuedUntil end: String? = nil,
+    keeping keyLine: String? = nil
+  ) {
     self.end = end
+    self.keyLine = keyLine
     self.name = name
     self.text = text
   }
@@ -21,20 +27,22 @@ package struct LogPattern: Hashable, Sendable {
 package struct LogSearch {
   /// The lines that match, in their order; at most so many of each name.
   package private(set) var found: [LogLine] = []
-  private let wanted: [(name: String, text: [UInt8], end: String?)]
+  private let wanted: [(name: String, text: [UInt8], end: String?, keyLine: String?)]
   private let limit: Int
   private let characters: Int
   /// The beginning of a line whose end has not come, as far as it is kept.
   private var open: [UInt8] = []
   /// Set while the last line found may continue. Every line of one entry has the same prefix: time,
   /// level and process.
-  private var entry: (prefix: [UInt8], end: String)?
+  private var entry: (prefix: [UInt8], end: [UInt8], keyLine: [UInt8]?)?
   /// The most bytes of a line that are looked at.
   private static let longestLine = 1 << 20
 
   /// A search for patterns, of each name at most `limit` lines with at most so many characters.
   package init(_ patterns: [LogPattern], limit: Int, characters: Int) {
-    wanted = patterns.map { (name: $0.name, text: Array($0.text.utf8), end: $0.end) }
+    wanted = patterns.map {
+      (name: $0.name, text: Array($0.text.utf8), end: $0.end, keyLine: $0.keyLine)
+    }
     self.limit = limit
     self.characters = characters
   }
@@ -77,22 +85,29 @@ package struct LogSearch {
         pattern: pattern.name, line: String(text.prefix(characters)),
         unixNanoseconds: time(text[...])))
     if let end = pattern.end, let start = line.firstRange(of: pattern.text)?.lowerBound {
-      entry = (prefix: Array(line[..<start]), end: end)
+      entry = (Array(line[..<start]), Array(end.utf8), pattern.keyLine.map { Array($0.utf8) })
     }
   }
 
   /// Appends a line to the last one found if both belong to one entry.
   private mutating func continueEntry(with line: ArraySlice<UInt8>) {
     guard let current = entry, let last = found.indices.last else { return }
-    guard line.starts(with: current.prefix), found[last].line.count < characters,
-      !Self.does(line, contain: Array(current.end.utf8))
-    else {
+    guard line.starts(with: current.prefix), !Self.does(line, contain: current.end) else {
       entry = nil
       return
     }
+    let isKeyLine = current.keyLine.map { Self.does(line, contain: $0) } ?? false
+    if isKeyLine { entry?.keyLine = nil }
+    let kept = found[last].line
+    guard isKeyLine || kept.count < characters else { return }
     let rest = line.dropFirst(current.prefix.count).drop { $0 == UInt8(ascii: " ") }
-    let joined = found[last].line + " " + String(decoding: rest, as: UTF8.self)
-    found[last].line = String(joined.prefix(characters))
+    let text = " " + String(decoding: rest, as: UTF8.self)
+    if isKeyLine, kept.count + text.count > characters {
+      let ending = (" …" + text).prefix(characters / 2)
+      found[last].line = String(kept.prefix(characters - ending.count) + ending)
+    } else {
+      found[last].line = String((kept + text).prefix(characters))
+    }
   }
 
   /// Logs are long and mostly uninteresting: bytes are compared, only hits become text.

@@ -15,7 +15,7 @@ extension LogPattern {
   static let rabbitMQ = [
     LogPattern("inconsistent-database", "inconsistent_database"),
     LogPattern("crash-report", "CRASH REPORT"),
-    LogPattern("crash-report", "crasher:", continuedUntil: "ancestors:"),
+    LogPattern("crash-report", "crasher:", continuedUntil: "ancestors:", keeping: "in function "),
     LogPattern("global-hang", "Global hang workaround"),
     LogPattern("partition", "Partial partition detected"),
   ]
