@@ -56,10 +56,14 @@ extension BrokerNode {
   }
 
   /// Gives a queue an order, now or when it can be reached.
+  ///
+  /// A closed session gives no further order: its close waits until all others are done, so one
+  /// behind it would block both. The close requeues whatever the session holds.
   mutating func order(
     _ command: QuorumCommand, _ purpose: QueueLink.Purpose, _ session: Int, _ link: Int,
     isExclusive: Bool = false
   ) {
+    if sessions[session].isClosed, sessions[session].links[link].isClosing { return }
     sessions[session].links[link].append(purpose, at: now) {
       QueueOrder.bytes(command, correlation: $0, isExclusive: isExclusive)
     }

@@ -91,6 +91,12 @@ struct QueueLink: Sendable {
   /// Whether nothing waits for the queue.
   var isIdle: Bool { orders.count == 0 }
 
+  /// Whether the last order is the close of the session, and is not done yet.
+  var isClosing: Bool {
+    guard let last = orders[lastNumber], case .close = last.purpose else { return false }
+    return true
+  }
+
   mutating func nextPublish() -> UInt64 {
     lastPublish += 1
     return lastPublish

@@ -61,6 +61,27 @@ import Testing
     #expect(cluster.depth(of: "q", on: 0) == 0)
   }
 
+  @Test(arguments: [false, true], [false, true])
+  func `a get that is answered after its client left requeues the message`(
+    isQuorum: Bool, noAck: Bool
+  ) throws {
+    var cluster = try NodeCluster()
+    let maker = cluster.addGuest(at: 0)
+    cluster.declare("q", isQuorum: isQuorum, by: maker)
+    cluster.publish(1, to: "q", by: maker)
+    let guest = cluster.addGuest(at: 2)
+    cluster.stall(from: 0, to: 2)
+    _ = cluster.submit(guest, .get(queue: "q", noAck: noAck))
+    cluster.run(for: .milliseconds(100))
+    try #require(cluster.report("q", 0)?.replica?.held == 1)
+    let link = try #require(cluster.guests[guest].link?.number)
+    cluster.give(2, .clientLost(ClientLink(link)))
+    cluster.resume(from: 0, to: 2)
+    cluster.run(for: .seconds(1))
+    #expect(cluster.report("q", 0)?.replica?.held == 0)
+    #expect(cluster.depth(of: "q", on: 0) == 1)
+  }
+
   @Test func `an acknowledgement from before a plain queue's home came back settles nothing`()
     throws
   {
