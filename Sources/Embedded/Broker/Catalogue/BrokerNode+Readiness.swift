@@ -3,10 +3,12 @@ import Raft
 
 /// When a node starts to serve clients, and what it removes of its previous run.
 extension BrokerNode {
-  /// Becomes ready once the catalogue has reached the leader's commit index and the transient
-  /// queues of the previous run are gone.
+  /// Becomes ready once the catalogue has reached the leader's commit index and the end of the
+  /// recovered log, and the transient queues of the previous run are gone.
   mutating func reviewReadiness() {
     guard !metadata.isReady, metadata.council?.isCaughtUp == true else { return }
+    // A delayed message can report a commit index from before the restart.
+    guard !metadata.isReplaying else { return }
     guard abandonedQueues.isEmpty else { return removeAbandonedQueues() }
     metadata.markReady()
     log(.info, "\(configuration.name) is ready")
