@@ -134,6 +134,8 @@ struct RunPhases: Sendable {
       try await pool.enter(.recovery)
       try await group.waitForAll()
     }
+    // Muted leaders cause partitions until the load ends, and the history does not record them.
+    if plan.resolvedSimulator[.muteLeaders] == 1 { recovery.noteUndo(at: clock.now()) }
     guard plan.schedule.steps.contains(where: { $0.fault.kind.isUndoneAutomatically }) else {
       return []
     }
