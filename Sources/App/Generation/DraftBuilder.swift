@@ -21,6 +21,10 @@ struct DraftBuilder {
     var draft = scheduled
     unifyPromotion(in: &draft)
     liftDefaultDeliveryLimit(in: &draft)
+    // Replacing a node needs a working cluster.
+    if draft.steps.contains(where: { $0.fault.kind == .replaceNode }) {
+      draft.simulator?[.muteLeaders] = 0
+    }
     let lastStep = draft.steps.map(\.trigger.latest).max() ?? .zero
     // The run repairs what is still broken one second after the last step.
     draft.load = lastStep + .seconds(2)

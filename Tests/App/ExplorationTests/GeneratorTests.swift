@@ -110,6 +110,21 @@ import Workloads
     #expect(longest > Scenario.defaultDeadlines.confirm)
   }
 
+  @Test func simulatedDraftsCanTestWhatTheyRequire() {
+    for draft in Self.simulated {
+      for group in draft.groups {
+        #expect(!group.parameters.contains(WorkloadSettings.Entry("queues-per-node", 1)))
+        guard group.workload == DeadLetterWorkload.name else { continue }
+        #expect(group.parameters.contains { $0.name == "discarded-per-mille" && $0.value >= 200 })
+      }
+      let warmUp: Duration = draft.simulator?.warmUp ?? .zero
+      #expect(draft.steps.allSatisfy { $0.trigger.latest >= warmUp })
+      if draft.steps.contains(where: { $0.fault.kind == .replaceNode }) {
+        #expect(draft.simulator?[.muteLeaders] == 0)
+      }
+    }
+  }
+
   @Test func quorumQueuesClaimAgreementAndNoOrphans() throws {
     for queue in try Self.real[0].plan(seed: 1).queues {
       for guarantee in [Guarantee.replicasAgree, .noOrphans] where queue.kind == .quorum {

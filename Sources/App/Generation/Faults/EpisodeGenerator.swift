@@ -31,6 +31,8 @@ struct EpisodeGenerator {
   private let faults: FaultDraws
   private let patterns: [(Pattern, Int)]
   private let occasions: [(Occasion, Int)]
+  /// The earliest start of an episode.
+  private let warmUp: Int
   /// The latest start of an episode. A short one makes episodes overlap.
   private let horizon: Int
   private var draws: Draws
@@ -55,6 +57,7 @@ struct EpisodeGenerator {
     horizon = target.isSimulated ? draws.logarithmic(length / 8, length / 2) : length * 2 / 3
     nodes = (1...draft.nodes).map { NodeID(UInt32($0)) }
     netTick = draft.netTick.inMilliseconds
+    warmUp = draft.simulator?.warmUp.inMilliseconds ?? 0
     self.target = target
     self.draws = draws
   }
@@ -74,7 +77,7 @@ struct EpisodeGenerator {
 
   /// A start time for an episode, after the clients have built up some state.
   mutating func startTime() -> Int {
-    draws.uniform(target.isSimulated ? 300 : 3_000, horizon)
+    max(warmUp, draws.uniform(target.isSimulated ? 300 : 3_000, horizon))
   }
 
   /// An episode to add to `others`; it has no steps if no fault applies.

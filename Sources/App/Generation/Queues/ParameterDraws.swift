@@ -16,6 +16,7 @@ struct ParameterDraws {
   static let consumerCounts = ["consumers-per-node", "getters-per-node", "contenders-per-node"]
   /// Pauses of loops that run whether or not there are messages.
   private static let loopPauses = ["get-pause-ns", "lifetime-ns", "churn-interval-ns"]
+  private static let discardShare = "discarded-per-mille"
   private static let closedLoop = ["window", "think-time-ns"]
   /// In milliseconds; well below the deadline of `progress`.
   private static let longestTime = 4_000
@@ -58,7 +59,7 @@ struct ParameterDraws {
     let others = [Self.publisherCount] + Self.consumerCounts + Self.closedLoop
     for parameter in declared where !others.contains(parameter.name) {
       if parameter.name.hasSuffix("-ns") || parameter.name.hasSuffix("-bytes") { continue }
-      if draws.percent(20) { continue }
+      if draws.percent(20), parameter.name != Self.discardShare { continue }
       let drawn = count(for: parameter, &draws)
       set(parameter.name, to: drawn)
     }
@@ -112,7 +113,11 @@ struct ParameterDraws {
     // Recent versions of RabbitMQ refuse transient queues that are not exclusive.
     if parameter.name == "durability", !target.isSimulated { return draws.pick([0, 2]) }
     // Even a run with few messages has to produce dead letters.
-    if parameter.name == "discarded-per-mille" { return draws.uniform(200, 600) }
+    if parameter.name == Self.discardShare { return draws.uniform(200, 600) }
+    // A client keeps half of its churned queues for the audit, rounded down.
+    if parameter.name == "queues-per-node" {
+      return max(2, draws.logarithmic(1, target.isSimulated ? usual : usual * 2))
+    }
     if parameter.name.hasSuffix("-per-mille") {
       if draws.percent(25) { return 0 }
       if usual >= 500 { return draws.uniform(0, 1_000) }

@@ -7,6 +7,9 @@ import Operations
 /// During the load it fills its slots with queues. Each round then publishes to a kept queue and
 /// replaces the oldest of the others. The audit probes every queue that was ever named, and empties
 /// and deletes those that exist.
+///
+/// Transient queues may vanish, so only their deletes can be judged. The first of them is deleted
+/// as soon as it is filled, which is usually before any fault.
 struct ChurnSchedule: Sendable {
   struct Request: Hashable, Sendable {
     var function: ChurnOperation.Function
@@ -81,13 +84,15 @@ struct ChurnSchedule: Sendable {
     if isAuditing { return audit(after: request, stage) }
     switch (request.function, stage) {
     case (.declare, .ok), (.declareTransient, .ok):
-      if kept.count < plan.queues / 2 {
+      let publish = Request(function: .publish, number: request.number)
+      planned.append(contentsOf: repeatElement(publish, count: plan.messages))
+      if plan.durability != .durable, request.number == 0 {
+        planned.append(Request(function: .delete, number: request.number))
+      } else if kept.count < plan.queues / 2 {
         kept.append(request.number)
       } else {
         rotating.append(request.number)
       }
-      let publish = Request(function: .publish, number: request.number)
-      planned.append(contentsOf: repeatElement(publish, count: plan.messages))
     case (.publish, .returned) where plan.durability != .durable:
       kept.removeAll { $0 == request.number }
     default: break

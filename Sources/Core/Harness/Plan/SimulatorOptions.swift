@@ -38,6 +38,10 @@ package struct SimulatorOptions: Hashable, Sendable {
     SimulatorSetting.allCases.filter { self[$0] != $0.defaultValue }
   }
 
+  /// How long a generated run leaves its clients undisturbed: enough round trips to declare a
+  /// queue, publish to it and delete it.
+  package var warmUp: Duration { .milliseconds(max(300, 24 * self[.latency])) }
+
   /// Draws one setting again; does nothing if the setting is never drawn.
   package mutating func redraw(
     _ setting: SimulatorSetting, nodes: Int, using generator: inout SeededGenerator

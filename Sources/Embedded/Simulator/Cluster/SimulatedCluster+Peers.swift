@@ -128,7 +128,7 @@ extension SimulatedCluster {
   /// Whoever was just elected may not be heard for a while, what it has just sent included: its
   /// term may end with an entry that nobody else has.
   func mute(_ host: SimulatedNode) {
-    guard settings.mutesElected, isUnderLoad, generator.draw(below: 2) == 0 else { return }
+    guard settings.mutesElected, mayHoldLinks, generator.draw(below: 2) == 0 else { return }
     let time = Duration.milliseconds(generator.draw(in: 50...5_000))
     for other in ids where other != host.id {
       network.way(from: host.id, to: other).hold(for: time)

@@ -48,6 +48,9 @@ final class SimulatedCluster {
   var permanentTargets: [NodeID] = []
   /// Whether faults may happen now.
   var isUnderLoad: Bool { phase == .load }
+  /// Whether leaders may be muted and links may stall now.
+  var mayHoldLinks: Bool { isUnderLoad && executor.now >= warmUpEnd }
+  private var warmUpEnd = Instant.zero
   /// Whether nodes take no more steps.
   private var isHalted = false
   /// The memory of the last step's actions, to be used again.
@@ -78,6 +81,7 @@ final class SimulatedCluster {
   }
 
   private func beginLoad() {
+    warmUpEnd = executor.now + settings.environment.warmUp
     rollback?.takeBackup(in: self)
     guard let interval = settings.environment.backgroundInterval else { return }
     BackgroundClient(of: self, interval: interval).run()

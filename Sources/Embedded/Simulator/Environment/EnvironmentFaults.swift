@@ -10,6 +10,8 @@ struct EnvironmentFaults: Sendable {
   let delayed: UInt64
   let duplicated: UInt64
   let mutesLeaders: Bool
+  /// The start of the load in which no leader is muted and no link stalls.
+  let warmUp: Duration
   let resetsClocks: Bool
   /// In thousandths.
   let clockDrift: Int64
@@ -27,6 +29,9 @@ struct EnvironmentFaults: Sendable {
     let staysSplit =
       plan.cluster.partitionHandling == .ignore && plan.queues.contains { $0.kind == .mirrored }
     mutesLeaders = options[.muteLeaders] == 1 && !(staysSplit && options[.strict] == 1)
+    // `queue-lifecycle` judges only the declares and deletes that precede the first partition.
+    let churns = plan.queueDescriptions.contains { $0.isChurnTemplate }
+    warmUp = churns && options[.sparse] == 1 ? options.warmUp : .zero
     // Expiry times are stored and compared across nodes, so they need clocks that agree.
     let expires = plan.queues.contains { queue in
       queue.options.messageTTL > .zero || queue.options.expiry > .zero

@@ -24,7 +24,7 @@ final class PeerDisorder {
     _ frame: [UInt8], from host: SimulatedNode, to peer: SimulatedNode, in cluster: SimulatedCluster
   ) {
     guard cluster.isUnderLoad else { return cluster.send(frame, from: host, to: peer) }
-    stallLink(from: host.id, to: peer.id, in: cluster)
+    if cluster.mayHoldLinks { stallLink(from: host.id, to: peer.id, in: cluster) }
     guard faults.delayed + faults.duplicated > 0,
       let frames = RaftFrames.split(frame, choose: { chooseTreatment(in: cluster) })
     else { return cluster.send(frame, from: host, to: peer) }
