@@ -16,12 +16,14 @@ final class RecoveryWatch: Sendable {
     var lastDelivery = Instant.zero
   }
 
-  /// How long a drain may stand still in a cluster that stays partitioned.
+  /// How long a drain may make no progress in a cluster that stays partitioned.
   private static let partitionedDrainLimit = Duration.seconds(10)
 
   private let plan: LivenessPlan
-  /// How long a drain may stand still in a healthy cluster; nil for as long as its deadline.
-  private let healthyDrainLimit: Duration?
+  /// How long a drain may make no progress in a healthy cluster.
+  private let healthyDrainLimit: Duration
+  /// The queues for which a drain waits until its deadline.
+  private let queuesWithSlowTimers: [QueueID]
   private let state: Lock<State>
 
   init(_ plan: TestPlan) {
@@ -30,25 +32,26 @@ final class RecoveryWatch: Sendable {
     let expiry: Duration = plan.queues.compactMap(\.dropPolicy.messageTTL).max() ?? .zero
     let holds = plan.allGroups.flatMap(\.workload.settings.entries).filter { $0.name == "hold-ns" }
     let holdTime = Duration.nanoseconds(holds.map(\.value).max() ?? 0)
-    let limit: Duration = liveness.progressDeadline + LivenessPlan.margin + expiry + holdTime
-    healthyDrainLimit = Self.hasSlowTimers(plan) ? nil : limit
+    healthyDrainLimit = liveness.progressDeadline + LivenessPlan.margin + expiry + holdTime
+    queuesWithSlowTimers = Self.queuesWithSlowTimers(in: plan)
     state = Lock(State(condition: ClusterCondition(liveness, nodes: plan.nodes)))
   }
 
-  /// Whether a timer of the broker may move messages after a long pause: a consumer timeout that
-  /// the user set, or the retry of at-least-once dead-lettering.
-  private static func hasSlowTimers(_ plan: TestPlan) -> Bool {
+  /// The queues in which a timer of the broker may move messages after a long pause: a consumer
+  /// timeout that the user set, or the retry of at-least-once dead-lettering.
+  private static func queuesWithSlowTimers(in plan: TestPlan) -> [QueueID] {
     let configuration = plan.cluster.configuration
-    var keys: [String] = configuration.settings.map(\.key)
-    keys += configuration.advanced.map(\.key)
-    for queue in plan.queues {
-      if queue.options.deadLettersSurely { return true }
+    let clusterKeys: [String] =
+      configuration.settings.map(\.key) + configuration.advanced.map(\.key)
+    return zip(plan.queues, plan.queueDescriptions).compactMap { queue, description in
+      var keys = clusterKeys
       for settings in [queue.options.arguments, queue.policy, queue.operatorPolicy] {
         keys += settings.entries.map(\.key)
       }
-    }
-    return keys.contains { key in
-      (key.hasPrefix("consumer") || key.hasPrefix("x-consumer")) && key.hasSuffix("timeout")
+      let hasTimeout = keys.contains { key in
+        (key.hasPrefix("consumer") || key.hasPrefix("x-consumer")) && key.hasSuffix("timeout")
+      }
+      return hasTimeout || queue.options.deadLettersSurely ? description.id : nil
     }
   }
 
@@ -93,15 +96,18 @@ final class RecoveryWatch: Sendable {
   }
 
   /// The diagnosis of a drain that is not going to finish; nil while it may. The nodes have given
-  /// the same counts since `unchangedSince`, and `isStuck` says that these show messages in a
-  /// healthy cluster.
-  func stalledDrain(unchangedSince: Instant, isStuck: Bool, at now: Instant) -> String? {
+  /// the counts in `found` since `unchangedSince`.
+  func stalledDrain(
+    _ found: Emptiness, isHealthy: Bool, unchangedSince: Instant, at now: Instant
+  ) -> String? {
     let current = state.withLock { $0 }
     let idle = now - max(unchangedSince, current.lastDelivery)
     if staysPartitioned(at: now) {
       return idle >= Self.partitionedDrainLimit ? Self.diagnosis(Self.partitionedDrainLimit) : nil
     }
-    guard isStuck, let limit = healthyDrainLimit else { return nil }
+    guard isHealthy, found.showsMessagesLeft, queuesWithSlowTimers.allSatisfy(found.isProved)
+    else { return nil }
+    let limit = healthyDrainLimit
     let lastLoss = max(current.lastSessionLoss, current.condition.lastChange, current.lastUndo)
     return idle >= limit && now - lastLoss >= plan.requeueDeadline ? Self.diagnosis(limit) : nil
   }
@@ -135,6 +141,6 @@ struct DrainStall {
     polls += 1
     guard polls >= Self.fewestPolls else { return nil }
     return watch.stalledDrain(
-      unchangedSince: unchangedSince, isStuck: health.isWell && found.showsMessagesLeft, at: now)
+      found, isHealthy: health.isWell, unchangedSince: unchangedSince, at: now)
   }
 }

@@ -74,6 +74,14 @@ import VirtualWorld
     #expect(drain >= .seconds(119), "\(drain)")
   }
 
+  @Test(arguments: [(0, false), (1, true)])
+  func onlyTheTimeoutOfTheStuckQueueGetsTheWholeDeadline(queue: Int, waits: Bool) throws {
+    var plan = RunSamples.plan(load: .seconds(10))
+    plan.queues[queue].policy["consumer-timeout"] = .integer(60_000)
+    let drain = try #require(try run(plan) { $0.stuck = ["mirrored"] }.history.length(of: .drain))
+    #expect((drain >= .seconds(119)) == waits, "\(drain)")
+  }
+
   /// While a run waits, it says what for and for how long at most; afterwards that it does not.
   @Test func whatIsWaitedForIsSaid() throws {
     let said = Lock<[Waiting?]>([])
