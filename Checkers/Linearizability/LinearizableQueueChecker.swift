@@ -6,8 +6,8 @@ package import Operations
 /// operation at one instant between its invocation and its return.
 ///
 /// What it takes for an operation of the queue, and when it does not judge, is in docs/checkers.md.
-/// It keeps about 20 bytes an operation while it reads, and 24 a message; nothing of queues that it
-/// does not judge.
+/// It keeps about 20 bytes an operation while it reads, 24 a message and 32 per get of a quorum
+/// queue; nothing of queues that it does not judge.
 package struct LinearizableQueueChecker: Checker {
   /// The name on the command line.
   package static let name = "linearizable-queue"
@@ -32,6 +32,7 @@ package struct LinearizableQueueChecker: Checker {
   /// By session.
   private var loans: [SessionLoans] = []
   private var disturbance = BrokerDisturbance()
+  private var periods = DisturbedPeriods()
   private var drops: PossibleDrops
 
   /// A checker for one history.
@@ -42,7 +43,9 @@ package struct LinearizableQueueChecker: Checker {
     vacuity = VacuityGuard(criteria: criteria)
     drops = PossibleDrops(criteria: criteria)
     queues = header.queues.map { queue in
-      PolledQueue(isJudged: queue.deadLetters == nil && !index.receivesDeadLetters(queue.id))
+      PolledQueue(
+        isJudged: queue.deadLetters == nil && !index.receivesDeadLetters(queue.id),
+        isQuorum: queue.kind == .quorum)
     }
     drains = Array(repeating: -1, count: index.clientBound)
     hasBatches = SystemLabel(header.system).isImported
@@ -53,6 +56,7 @@ package struct LinearizableQueueChecker: Checker {
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
     disturbance.observe(event)
+    periods.observe(event)
     drops.observe(event)
     switch event.event {
     case .invoked(let invocation): try invoke(invocation, at: event.at)
@@ -73,10 +77,13 @@ package struct LinearizableQueueChecker: Checker {
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
     try index.validate()
     var report = CheckerReport(findings: [], measures: [])
+    // An unplanned disturbance may have begun at any time.
+    let (periods, isUnplanned) = (self.periods, disturbance.cameUnplanned)
+    let isOver = vacuity.isOver
     for place in queues.indices {
-      // A quorum queue requeues the messages of an unreachable node, whose sessions stay open.
-      let mayRequeue = index.header.queues[place].kind == .quorum && !disturbance.isNone
-      queues[place].finish(isOver: vacuity.isOver, mayRequeue: mayRequeue)
+      queues[place].finish(isOver: isOver) { start in
+        isUnplanned ? start : periods.firstInstant(from: start)
+      }
       conclude(queues[place], index.header.queues[place], into: &report)
     }
     return report
@@ -189,9 +196,9 @@ package struct LinearizableQueueChecker: Checker {
       var loan = QueueOperations.final
       if case .ok(.message(let receipt)) = outcome {
         let place = try place(of: receipt.session)
-        loans[place].pass(askedAt: askedAt, of: queue)
+        loans[place].pass(askedAt: askedAt, of: queue) { queues[$0.queue].prove($0, at: at) }
         if !isTake, queues[queue].isRecorded {
-          loan = queues[queue].lend()
+          loan = queues[queue].lend(askedAt: askedAt, at: at)
           if !loans[place].lend(loan, of: queue, tag: receipt.tag, at: at) {
             queues[queue].end(Loan(queue: queue, number: loan))
           }

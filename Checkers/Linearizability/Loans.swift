@@ -62,10 +62,12 @@ struct SessionLoans: Sendable {
 
   /// A queue answered what went to it at an instant, on the same channel as earlier settlements:
   /// the session was alive at the broker after these. A proof of emptiness does not say that.
-  mutating func pass(askedAt: Instant, of queue: Int) {
+  /// Calls `body` with each of those messages once.
+  mutating func pass(askedAt: Instant, of queue: Int, _ body: (Loan) -> Void) {
     while passed < settled.count, settled[passed].loan.queue == queue,
       settled[passed].at < askedAt
     {
+      body(settled[passed].loan)
       passed += 1
     }
   }

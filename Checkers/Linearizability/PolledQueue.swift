@@ -5,6 +5,14 @@ import Operations
 /// What is kept about one queue from which clients get messages: everything in order, unless the
 /// queue is not judged.
 struct PolledQueue: Sendable {
+  /// The times of a get that returned a message.
+  private struct Hold: Sendable {
+    var askedAt: Instant
+    var receivedAt: Instant
+    /// When a later reply on its channel showed that the queue had its settlement.
+    var provenAt: Instant?
+  }
+
   /// Stands for the value of a publish that was not recorded.
   private static let unrecorded: Int32 = -1
 
@@ -18,12 +26,16 @@ struct PolledQueue: Sendable {
   private(set) var isRecorded: Bool
   /// What became of each message that a get brought.
   private var loans: [QueueOperations.LoanEnd] = []
+  /// By loan; kept only for a quorum queue.
+  private var holds: [Hold] = []
+  private let isQuorum: Bool
   /// Gets, takes and drains that found the queue empty.
   private(set) var empties = 0
   /// Messages that came again after they had gone back.
   private(set) var repeats = 0
 
-  init(isJudged: Bool) {
+  init(isJudged: Bool, isQuorum: Bool) {
+    self.isQuorum = isQuorum
     isRecorded = isJudged
   }
 
@@ -35,18 +47,28 @@ struct PolledQueue: Sendable {
     isRecorded = false
     recorder = QueueRecorder()
     loans = []
+    holds = []
   }
 
   /// Nothing more comes. Of a history that is cut off nobody knows which sessions were lost after
-  /// its end. With `mayRequeue`, the queue may have requeued messages of sessions that stayed open.
-  mutating func finish(isOver: Bool, mayRequeue: Bool) {
+  /// its end. `disturbedFrom` gives the first disturbed instant from a time on.
+  ///
+  /// A quorum queue may requeue a message of an open session at a disturbed instant between its get
+  /// and the proof of its ack. That explains only the deliveries received after that instant.
+  mutating func finish(isOver: Bool, disturbedFrom: (Instant) -> Instant?) {
     guard isRecorded else { return }
     let loans = isOver ? loans : []
-    repeats = recorder.finish { loan in
-      guard Int(loan) < loans.count else { return .unknown }
-      let end = loans[Int(loan)]
-      return mayRequeue && end == .kept ? .unknown : end
+    let holds = self.holds
+    func mayBeRequeued(_ loan: Int32, before other: Int32) -> Bool {
+      guard holds.indices.contains(Int(loan)) else { return false }
+      let hold = holds[Int(loan)]
+      guard let earliest = disturbedFrom(hold.askedAt), earliest <= (hold.provenAt ?? earliest)
+      else { return false }
+      return !holds.indices.contains(Int(other)) || earliest <= holds[Int(other)].receivedAt
     }
+    repeats = recorder.finish(
+      { loan in Int(loan) < loans.count ? loans[Int(loan)] : .unknown },
+      mayBeRequeued: { mayBeRequeued($0, before: $1) })
   }
 
   // MARK: - Publishes
@@ -96,9 +118,15 @@ struct PolledQueue: Sendable {
   }
 
   /// A get brought a message, which it may give back; the number of the loan.
-  mutating func lend() -> Int32 {
+  mutating func lend(askedAt: Instant, at: Instant) -> Int32 {
     loans.append(.kept)
+    if isQuorum { holds.append(Hold(askedAt: askedAt, receivedAt: at, provenAt: nil)) }
     return Int32(loans.count - 1)
+  }
+
+  /// The queue has shown that it had the settlement of a message.
+  mutating func prove(_ loan: Loan, at: Instant) {
+    if holds.indices.contains(Int(loan.number)) { holds[Int(loan.number)].provenAt = at }
   }
 
   /// A message that a get brought went back, or may have.

@@ -120,13 +120,19 @@ extension QueueOperations {
   ///
   /// Two returns of a value are wrong if it was kept by the first, unless the second may have been
   /// given out before and have gone back by then: what is given back after it was received has not.
-  mutating func excuseReturns(_ end: (Int32) -> LoanEnd) -> Int {
+  /// `mayBeRequeued` says whether the queue itself may have requeued one loan before another one
+  /// was received.
+  mutating func excuseReturns(
+    _ end: (Int32) -> LoanEnd, mayBeRequeued: (Int32, Int32) -> Bool = { _, _ in false }
+  ) -> Int {
     var excused = 0
     for stray in strays where stray.value != Self.noValue {
       let place = Int(stray.value)
       let holder = place < holders.count ? holders[place] : Self.final
-      let first = holder == Self.final ? LoanEnd.kept : end(holder)
-      let second = stray.loan == Self.final ? LoanEnd.kept : end(stray.loan)
+      var first = holder == Self.final ? LoanEnd.kept : end(holder)
+      var second = stray.loan == Self.final ? LoanEnd.kept : end(stray.loan)
+      if first == .kept, mayBeRequeued(holder, stray.loan) { first = .unknown }
+      if first == .kept, mayBeRequeued(stray.loan, holder) { second = .unknown }
       if first == .kept, second != .unknown { continue }
       if second == .kept { hold(stray.value, stray.loan) }
       withdrawDequeue(stray.rank)

@@ -100,9 +100,12 @@ struct QueueRecorder: Sendable {
 
   /// Nothing more comes; `end` says what became of a loan. How many messages came again after they
   /// had gone back.
-  mutating func finish(_ end: (Int32) -> QueueOperations.LoanEnd) -> Int {
+  mutating func finish(
+    _ end: (Int32) -> QueueOperations.LoanEnd,
+    mayBeRequeued: (Int32, Int32) -> Bool = { _, _ in false }
+  ) -> Int {
     flush()
-    return operations.excuseReturns(end)
+    return operations.excuseReturns(end, mayBeRequeued: mayBeRequeued)
   }
 
   private mutating func advance(to at: Instant) {

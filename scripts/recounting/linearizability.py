@@ -7,6 +7,8 @@ proves nothing. Messages that may have been requeued are left out.
 from bisect import bisect_right, insort
 from typing import Any
 
+from recounting.sending import disturbed_since
+
 FOREVER = float("inf")
 FIFO, BAG = "linearizable-fifo", "linearizable-bag"
 
@@ -26,7 +28,8 @@ def counterexamples(history: Any, queue: int) -> dict[str, str]:
     empty = [
         (o.invoked, o.ended, f"a get invoked at {o.invoked / 1e9:.3f} s found the queue empty")
         for o in history.operations if o.queue == queue and o.answer == "empty"]
-    of_bag = _impossible_delivery(history, messages, received) or backlog.first_ignored(empty)
+    of_bag = (_impossible_delivery(history, queue, messages, received)
+              or backlog.first_ignored(empty))
     if of_bag:
         return {FIFO: of_bag, BAG: of_bag}
     of_fifo = backlog.first_ignored([
@@ -36,8 +39,10 @@ def counterexamples(history: Any, queue: int) -> dict[str, str]:
     return {FIFO: of_fifo} if of_fifo else {}
 
 
-def _impossible_delivery(history: Any, messages: Messages, received: Received) -> str | None:
+def _impossible_delivery(
+        history: Any, queue: int, messages: Messages, received: Received) -> str | None:
     """A message that was never enqueued, or that two surviving sessions both acknowledged."""
+    disturbed = disturbed_since(history) if history.queues[queue]["kind"] == "quorum" else FOREVER
     for id, deliveries in received.items():
         message = messages.get(id)
         if (message is None or message.end in ("refused", "returned")
@@ -45,9 +50,21 @@ def _impossible_delivery(history: Any, messages: Messages, received: Received) -
             return f"message {id} was delivered without having been enqueued"
         final = [d for d in deliveries
                  if d.fate == "ack" and history.sessions[d.session].lost is None]
-        if history.is_whole and len(final) > 1:
+        if history.is_whole and len(final) > 1 and _is_repeat(history, final, disturbed):
             return f"message {id} was delivered {len(final)} times without being requeued"
     return None
+
+
+def _is_repeat(history: Any, acked: list[Any], disturbed: float) -> bool:
+    """Whether no requeue from `disturbed` on explains the second of these deliveries: it came
+    earlier, or its get began after the first one, whose ack a later get had proven by then.
+    """
+    first, second = acked[:2]
+    if second.at < disturbed:
+        return True
+    return second.get.invoked > first.at and any(
+        later.queue == first.queue and first.until < later.get.invoked and later.at < disturbed
+        for later in history.sessions[first.session].deliveries if later.get)
 
 
 class Backlog:

@@ -147,6 +147,34 @@ import Testing
     #expect(bag?.judgement == expected)
   }
 
+  /// Letters in order: get and ack the message, prove the ack by a later get on its channel, inject
+  /// a fault, heal it, wait a minute, and get the message again.
+  @Test(arguments: [
+    ("gfr", Judgement.held), ("gfpr", .held), ("fgpr", .held), ("fhgpr", .held),
+    ("fwgpr", .held), ("gfhwpr", .held), ("gpfr", .violated), ("grf", .violated),
+    ("fhwgr", .violated), ("fhwgpfr", .violated),
+  ])
+  func onlyAnUnprovenAckIsExcusedByAFault(steps: String, expected: Judgement) {
+    var story = Story()
+    let (message, other) = (story.publish(4), story.publish(4))
+    for (index, step) in steps.enumerated() {
+      switch step {
+      case "g":
+        story.get(message, client: 5)
+        story.settle(message, by: 5)
+      case "p": story.get(other, client: 5)
+      case "f": story.fault(UInt32(index), "isolate", .proved)
+      case "h": story.fault(UInt32(index), "heal", .proved)
+      case "w": story.wait(.seconds(60))
+      default: story.get(message, client: 5, redelivered: true)
+      }
+    }
+    let bag = check(story.history).findings.first {
+      $0.guarantee == .linearizableBag && $0.queue == QueueID(1)
+    }
+    #expect(bag?.judgement == expected)
+  }
+
   /// What excuses a message is what happened to it, and not to its session.
   @Test func anExcuseBelongsToTheMessage() {
     func again(_ between: (inout Story, _ kept: MessageID, _ other: MessageID) -> Void)
