@@ -167,4 +167,26 @@ import Testing
     #expect(run.queuesWithoutTraffic(of: FaultID(2)).count == 1)
     #expect(run.queuesWithoutTraffic(of: FaultID(1)).isEmpty)
   }
+
+  @Test(arguments: [
+    ("kill", FaultStage.proved, 1, true), ("kill", .proved, 0, false),
+    ("kill", .superseded, 1, false), ("kill", .skipped, 0, false),
+    ("cut-clients", .proved, 1, true), ("cut-clients", .proved, 0, false),
+  ])
+  func someOptionalFaultMustBeVerifiedAndMeetTraffic(
+    name: String, stage: FaultStage, publishes: Int, isValid: Bool
+  ) {
+    var step = PlannedStep(id: FaultID(0), at: .zero, name: name, target: "n1")
+    step.isOptional = true
+    var timeline = RunTimeline()
+    let event = FaultEvent(fault: step.id, name: name, stage: stage, nodes: [], detail: "")
+    timeline.faults = [FaultRecord(at: .zero, event)]
+    let held = SampleResult.finding(0, .integrity, .held)
+    var run = RunJudgement(
+      queues: [SampleResult.queue(0, .quorum, required: [.integrity], findings: [held], [])],
+      schedule: PlannedSchedule(name: "s", steps: [step]), timeline: timeline)
+    let met = QueueTraffic(queue: Self.queue, publishes: publishes, deliveries: 0)
+    run.require(stage == .skipped ? [] : [FaultTraffic(fault: step.id, name: name, queues: [met])])
+    #expect(run.verdict == (isValid ? .valid : .unknown))
+  }
 }

@@ -42,4 +42,24 @@ import Testing
     let blamed = zip(plan.queues, findings).filter { $0.1.judgement == .violated }
     #expect(blamed.map { $0.0.kind } == sample.blamed)
   }
+
+  @Test(arguments: [([4], 1), ([4, 6], 1), ([5], 0), ([6], 0)])
+  func aViolationBeforeTheDestructionStands(ends: [Int], remaining: Int) throws {
+    let plan = SimulationSamples.plan()
+    let wipe = FaultEvent(
+      fault: FaultID(0), name: "wipe", stage: .began, nodes: [NodeID(1)], detail: "")
+    let events = [TimedEvent(at: Instant.zero + .seconds(5), .fault(wipe))]
+    var destroyed = DestroyedQueues(plan)
+    destroyed.observe(events.span)
+    let witnesses = ends.map { end in
+      Witness(from: .zero, to: Instant.zero + .seconds(end), text: "an empty reply")
+    }
+    let found = Finding(
+      guarantee: .emptyWhileReady, queue: plan.queues[0].id, judgement: .violated,
+      violations: ends.count, witnesses: witnesses)
+    let report = destroyed.excusing(CheckerReport(findings: [found], measures: []))
+    let finding = try #require(report.findings.first)
+    #expect(finding.violations == remaining && finding.witnesses.count == remaining)
+    #expect((finding.judgement == .violated) == (remaining > 0))
+  }
 }

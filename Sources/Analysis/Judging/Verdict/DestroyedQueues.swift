@@ -1,8 +1,15 @@
+import Environment
 import Harness
 import Operations
 
 /// Finds the queues that faults have left with too few replicas for any broker to keep them.
 struct DestroyedQueues: Sendable {
+  /// When a queue was destroyed, and how.
+  private struct Destruction: Sendable {
+    var at: Instant
+    var reason: String
+  }
+
   /// The guarantees that such a queue cannot keep.
   private static let excused: [Guarantee] = [
     .atLeastOnce, .deadLetters, .exactlyOnceEffect, .linearizableFIFO, .linearizableBag,
@@ -19,7 +26,7 @@ struct DestroyedQueues: Sendable {
   private var erased: Set<NodeID> = []
   /// The nodes that `remove-member` has taken out of the quorum queues.
   private var removed: Set<NodeID> = []
-  private var reasons: [QueueID: String] = [:]
+  private var destructions: [QueueID: Destruction] = [:]
 
   init(_ plan: TestPlan) {
     queues = plan.queues
@@ -30,33 +37,42 @@ struct DestroyedQueues: Sendable {
   mutating func observe(_ events: Span<TimedEvent>) {
     for index in events.indices {
       switch events[index].event {
-      case .fault(let fault): observe(fault)
+      case .fault(let fault): observe(fault, at: events[index].at)
       case .broker(let event): observe(event)
       default: break
       }
     }
   }
 
-  /// The report with those violations made unknown that the loss of the replicas explains.
+  /// The report with those violations made unknown that the loss of the replicas explains. It does
+  /// not explain one that was certain before the destroying fault began.
   func excusing(_ report: CheckerReport) -> CheckerReport {
-    if reasons.isEmpty { return report }
+    if destructions.isEmpty { return report }
     var report = report
-    report.findings = report.findings.map { finding in
-      guard finding.judgement == .violated, let reason = excuse(for: finding) else {
+    report.findings = report.findings.map { finding -> Finding in
+      guard finding.judgement == .violated, let cause = destruction(affecting: finding) else {
         return finding
       }
+      let earlier = finding.witnesses.filter { $0.to < cause.at }
       return Finding(
-        guarantee: finding.guarantee, queue: finding.queue, judgement: .unknown(reason),
-        exercises: finding.exercises)
+        guarantee: finding.guarantee, queue: finding.queue,
+        judgement: earlier.isEmpty ? .unknown(cause.reason) : .violated,
+        violations: !earlier.isEmpty && earlier.count == finding.witnesses.count
+          ? finding.violations : earlier.count,
+        witnesses: earlier, exercises: finding.exercises)
     }
     return report
   }
 
-  private func excuse(for finding: Finding) -> String? {
+  private func destruction(affecting finding: Finding) -> Destruction? {
     guard Self.excused.contains(finding.guarantee) else { return nil }
-    if let reason = reasons[finding.queue] { return reason }
-    guard finding.guarantee == .deadLetters else { return nil }
-    return queues.first { $0.id == finding.queue }?.options.deadLetters.flatMap { reasons[$0] }
+    var affected = [finding.queue]
+    if finding.guarantee == .deadLetters,
+      let target = queues.first(where: { $0.id == finding.queue })?.options.deadLetters
+    {
+      affected.append(target)
+    }
+    return affected.compactMap { destructions[$0] }.min { $0.at < $1.at }
   }
 
   private mutating func observe(_ event: BrokerEvent) {
@@ -70,24 +86,25 @@ struct DestroyedQueues: Sendable {
     }
   }
 
-  private mutating func observe(_ fault: FaultEvent) {
+  private mutating func observe(_ fault: FaultEvent, at time: Instant) {
     guard let kind = FaultKind(rawValue: fault.name) else { return }
-    if fault.stage == .began, kind.destroysData { destroy(by: fault) }
+    if fault.stage == .began, kind.destroysData { destroy(by: fault, at: time) }
     guard fault.stage == .proved else { return }
     if kind == .removeMember { removed.formUnion(fault.nodes) }
     if kind == .addMember { removed.subtract(fault.nodes) }
     if kind == .addMember || kind == .replaceNode { erased.subtract(fault.nodes) }
   }
 
-  private mutating func destroy(by fault: FaultEvent) {
+  private mutating func destroy(by fault: FaultEvent, at time: Instant) {
     erased.formUnion(fault.nodes)
-    for queue in queues where reasons[queue.id] == nil {
+    for queue in queues where destructions[queue.id] == nil {
       copies[queue.id]?.subtract(fault.nodes)
       let isQuorum = queue.kind == .quorum
       guard isQuorum ? mayLackMajority(queue) : copies[queue.id]?.isEmpty == true else { continue }
-      reasons[queue.id] =
+      let reason =
         "after fault \(fault.fault) (\(fault.name)), \(queue.name) "
         + (isQuorum ? "may have had no majority of intact replicas" : "had no copy left")
+      destructions[queue.id] = Destruction(at: time, reason: reason)
     }
   }
 
