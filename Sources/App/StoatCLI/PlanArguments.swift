@@ -196,7 +196,7 @@ struct PlanArguments: ParsableArguments {
   }
 
   /// The changes that the values of an option ask for.
-  private static func changes(
+  static func changes(
     _ option: String, _ values: [String], isRequired: Bool
   ) throws -> [RequirementChange] {
     try values.flatMap { $0.fields(separatedBy: ",", omittingEmpty: false) }.map { word in

@@ -32,15 +32,36 @@ struct Replay: AsyncParsableCommand {
   @Flag(help: "Skip the control run, which has no faults.")
   var noControl = false
 
+  @Option(help: "Additional guarantees that must hold: NAME or TYPE:NAME. (default: none)")
+  var require: [String] = []
+
   func run() async throws {
+    let changes = try PlanArguments.changes("--require", require, isRequired: true)
     let source = try RunSource(directory)
     let before = try source.namingErrors { try ReportAgain.read(source.directory) }
-    let spec = try source.namingErrors { try makeSpec(of: before.run, in: source.directory) }
+    var spec = try source.namingErrors { try makeSpec(of: before.run, in: source.directory) }
+    for change in changes { try Self.apply(change, to: &spec) }
+    var reproduce = before.run.reproduce
+    if !changes.isEmpty {
+      let words = ["stoat", "replay", directory] + require.flatMap { ["--require", $0] }
+      reproduce = words.map { Reproduction.quoted($0) }.joined(separator: " ")
+    }
     let job = try output.job(
-      spec, reproduce: before.run.reproduce, scenario: ScenarioExpectation(recordedIn: before))
+      spec, reproduce: reproduce, scenario: ScenarioExpectation(recordedIn: before))
     let outcome = try await JobConsole(output).run(job, reserved: 4)
     tell(before, outcome.result)
     Glibc.exit(outcome.exitCode)
+  }
+
+  /// Throws if the requirement applies to no queue.
+  private static func apply(_ change: RequirementChange, to spec: inout RunSpec) throws {
+    spec.plan.queues.apply(change)
+    spec.seedlessDigest = nil
+    let queues = spec.plan.queues.filter { change.kind == nil || $0.kind == change.kind }
+    if queues.contains(where: { $0.required.contains(change.guarantee) }) { return }
+    throw CommandFailure(
+      ExitStatus.usage,
+      "--require \(change.guarantee.rawValue): no queue of the run can be checked for it")
   }
 
   private func makeSpec(of run: RunResult, in path: String) throws -> RunSpec {

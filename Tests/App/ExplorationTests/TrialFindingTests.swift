@@ -1,6 +1,9 @@
+import Campaign
+import Harness
 import Judging
 import Operations
 import Report
+import Scenarios
 import Testing
 
 @testable import Exploration
@@ -12,6 +15,25 @@ import Testing
   ) -> SignedViolation {
     let signature = FindingSignature(queueType: kind, guarantee: guarantee, crashSite: site)
     return SignedViolation(signature, queue: queue, detail: guarantee)
+  }
+
+  @Test(arguments: [Guarantee.cleanLogs, .replicasAgree, .noOrphans], [true, false])
+  func theScenarioOfAFindingCountsItsViolation(guarantee: Guarantee, isGenerated: Bool) throws {
+    var draft = ScenarioDraft(
+      name: "found", summary: "A finding.", groups: [QueueGroup(id: 0, kinds: [.quorum])],
+      load: .seconds(5))
+    draft.claimsLiveness = isGenerated
+    let signature = FindingSignature(queueType: .quorum, guarantee: guarantee.rawValue)
+    let failing = draft.failing(on: signature)
+    let written = try ScenarioDraft(yaml: failing.yaml, file: "finding-1.yaml")
+    let queue = try #require(try written.plan(seed: 1).queues.first)
+    #expect(queue.requirements.concern(guarantee))
+    #expect((failing == draft) == (isGenerated && guarantee != .cleanLogs))
+    let finding = ExploredFinding(
+      first: TrialFinding(signature, detail: ""), draft: draft, seed: 1, sharesRun: false,
+      firstRun: 1, firstSeen: SearchTime(), directory: "run")
+    let option = guarantee == .cleanLogs ? " --require clean-logs" : ""
+    #expect(finding.rerunCommand == "stoat replay run" + option)
   }
 
   @Test func oneQueueHasOneFinding() throws {

@@ -163,7 +163,10 @@ struct SearchLoop {
     }
     for index in effect.newFindings {
       var scenario: String?
-      attempt("write a scenario") { scenario = try directory.write(trial.draft, ofFinding: index) }
+      // The simulator counts every finding by itself.
+      let signature = state.findings[index].signature
+      let draft = settings.isSimulated ? trial.draft : trial.draft.failing(on: signature)
+      attempt("write a scenario") { scenario = try directory.write(draft, ofFinding: index) }
       state.setFiles(ofFinding: index, directory: path, scenario: scenario)
       observe(.found(state.findings[index]))
     }

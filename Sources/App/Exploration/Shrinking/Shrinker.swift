@@ -3,6 +3,7 @@ import Generation
 import Harness
 import Judging
 import Locks
+import Operations
 package import Scenarios
 import Workloads
 
@@ -59,7 +60,9 @@ package final class Shrinker: Sendable {
     var search = ShrinkSearch(
       start, of: original, target: target, pool: pool, isSimulated: system.broker == .simulated,
       budget: budget, isInterrupted: { self.interruption.withLock { $0 } }, observe: observe)
-    let result = await search.run()
+    var result = await search.run()
+    // The simulator counts every finding by itself.
+    if system.broker != .simulated { result.requireFinding() }
     for leftover in await pool.stop() { observe(.warning("left behind: \(leftover)")) }
     return result
   }
@@ -99,4 +102,16 @@ package struct ShrinkResult: Sendable {
   package var trials = 0
   package var duration = Duration.zero
   package var ending = Ending.minimal
+
+  /// Makes the scenario exit with 1 when the failure recurs. Trials run without this requirement,
+  /// since any line that `clean-logs` matches would be a finding of theirs.
+  mutating func requireFinding() {
+    var signature = target.signature
+    // The crash may be all that is left of the failure.
+    if signature.crashSite != nil, evidence.result.run.verdict != .invalid {
+      signature.guarantee = Guarantee.cleanLogs.rawValue
+    }
+    original = original.failing(on: signature)
+    draft = draft.failing(on: signature)
+  }
 }

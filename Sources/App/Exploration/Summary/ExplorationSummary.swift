@@ -84,7 +84,13 @@ extension ExploredFinding {
   /// The scenario file that `stoat shrink` is asked to write.
   package var shrunkFile: String? { scenarioFile.map { "\($0.dropLast(5))-shrunk.yaml" } }
 
-  var rerunCommand: String? { directory.map { "stoat replay " + ShellWord.quoted($0) } }
+  /// A crash is a finding although the stored plan does not require `clean-logs`.
+  var rerunCommand: String? {
+    guard let directory else { return nil }
+    let name = Guarantee.cleanLogs.rawValue
+    let requirement = signature.guarantee == name ? " --require \(name)" : ""
+    return "stoat replay " + ShellWord.quoted(directory) + requirement
+  }
 
   var shrinkCommand: String? {
     guard let directory, let shrunkFile else { return nil }
