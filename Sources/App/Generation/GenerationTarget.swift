@@ -1,6 +1,7 @@
 import Environment
 package import Harness
 package import Operations
+import Scenarios
 
 /// The system that scenarios are generated for: what it supports, and what the user has fixed.
 package struct GenerationTarget: Sendable {
@@ -33,6 +34,8 @@ package struct GenerationTarget: Sendable {
   ]
   /// Whether a quorum queue without a delivery limit drops a message that is often requeued.
   package var hasDefaultDeliveryLimit = false
+  /// The numbers of RabbitMQ's version; nil for another broker, or if it is unknown.
+  package var release: [Int]?
   /// Whether Raft settings of rabbitmq.conf may be drawn.
   package var tunesBroker = false
   /// Drawn if nil.
@@ -53,6 +56,26 @@ package struct GenerationTarget: Sendable {
 
   var isSimulated: Bool { profile == .simulator }
   var limits: CostLimits { isSimulated ? .simulator : .real }
+
+  /// Whether queues of this type accept `x-overflow`.
+  func hasOverflow(_ kind: QueueKind) -> Bool { kind != .quorum || isAtLeast([3, 8, 10]) }
+
+  /// Whether queues of this type accept `x-message-ttl`.
+  func hasMessageTTL(_ kind: QueueKind) -> Bool { kind != .quorum || isAtLeast([3, 10]) }
+
+  /// Whether queues of this type accept the arguments that the workload declares by default.
+  /// At-least-once dead-lettering came with the message TTL.
+  package func supports(_ workload: any Workload.Type, on kind: QueueKind) -> Bool {
+    if hasMessageTTL(kind) { return true }
+    let shape = WorkloadShape(of: QueueGroup(id: 0, kinds: [kind]), workload: workload, nodes: 1)
+    return shape.queues.allSatisfy { queue in
+      queue.options.messageTTL == .zero && !queue.options.deadLettersSurely
+    }
+  }
+
+  private func isAtLeast(_ version: [Int]) -> Bool {
+    release?.lexicographicallyPrecedes(version) != true
+  }
 
   func workload(named name: String) -> (any Workload.Type)? {
     workloads.first { $0.name == name }

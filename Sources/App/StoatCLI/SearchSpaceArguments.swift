@@ -63,6 +63,7 @@ struct SearchSpaceArguments: ParsableArguments {
       profile: system.broker == .simulated ? .simulator : .real, kinds: base.kinds,
       workloads: workload == nil ? WorkloadCatalogue.all : [base.workload])
     await Self.restrict(&target, to: system)
+    try Self.requireSupportedWorkload(in: target)
     let configuresNodes = !choice.conf.isEmpty || choice.advancedConfig != nil
     target.tunesBroker = system.broker == .rabbitmq && !configuresNodes
     if nodes != nil || configuresNodes || system.broker == .attached {
@@ -125,6 +126,7 @@ struct SearchSpaceArguments: ParsableArguments {
 
   /// Removes the faults and client options that the system does not support.
   private static func restrict(_ target: inout GenerationTarget, to system: SystemSpec) async {
+    target.release = await system.rabbitMQRelease()
     if system.client != .stoat { target.fixedParameters["channels-per-connection"] = 1 }
     if system.cuts == .nft { target.faults.removeAll { $0 == .oneWayStream } }
     if await system.startsWithKhepri() {
@@ -147,6 +149,16 @@ struct SearchSpaceArguments: ParsableArguments {
       if system.hosts == nil, (try? await HostsAtHand.checkFUSE()) != nil { return }
       target.faults.removeAll { $0.needsFaultFileSystem }
       Terminal.complain("disk faults are left out: they need local nodes and FUSE")
+    }
+  }
+
+  private static func requireSupportedWorkload(in target: GenerationTarget) throws {
+    for kind in target.kinds {
+      if target.workloads.contains(where: { target.supports($0, on: kind) }) { continue }
+      throw CommandFailure(
+        ExitStatus.usage,
+        "--workload needs queue arguments that \(kind.displayName) queues lack in this RabbitMQ: "
+          + "leave that type out of --kinds, or test 3.10 or later")
     }
   }
 

@@ -144,6 +144,26 @@ import Workloads
     }
   }
 
+  @Test(arguments: [
+    ([3, 8, 9], false, false), ([3, 8, 10], true, false), ([3, 10, 0], true, true),
+  ])
+  func quorumQueuesGetOnlyTheArgumentsOfTheirVersion(
+    release: [Int], hasOverflow: Bool, hasTTL: Bool
+  ) {
+    var target = GenerationTarget(
+      profile: .real, kinds: [.quorum], workloads: WorkloadCatalogue.all)
+    target.release = release
+    let groups = Self.generate(for: target, count: 40).flatMap(\.groups)
+    #expect(groups.contains { $0.arguments["x-overflow"] != nil } == hasOverflow)
+    #expect(groups.contains { $0.arguments["x-message-ttl"] != nil } == hasTTL)
+    #expect(groups.contains { $0.workload == DeadLetterWorkload.name } == hasTTL)
+  }
+
+  @Test func noQueueIsTransientAndSharedOnARealCluster() {
+    let parameters = Self.real.flatMap(\.groups).flatMap(\.parameters)
+    #expect(Set(parameters.filter { $0.name == "durability" }.map(\.value)) == [2])
+  }
+
   @Test func fixedOptionsAndMissingCapabilitiesAreRespected() {
     var target = GenerationTarget(profile: .real, kinds: [.plain], workloads: [QueueWorkload.self])
     target.faults = [.cutClients, .resetClients]

@@ -31,6 +31,13 @@ extension SystemSpec {
     return (try? await RabbitMQInstallation.local(home: resolvedHome()))?.defaultsToKhepri ?? false
   }
 
+  /// The numbers of the RabbitMQ version that the nodes start with; nil for another broker, or if
+  /// it is not installed on this machine.
+  package func rabbitMQRelease() async -> [Int]? {
+    guard broker == .rabbitmq else { return nil }
+    return (try? await RabbitMQInstallation.local(home: resolvedHome()))?.release
+  }
+
   /// The available queue types that a run has only if the user or the scenario asks for them.
   package var optInKinds: [QueueKind] {
     broker == .embedded || broker == .simulated ? [.mirrored] : []

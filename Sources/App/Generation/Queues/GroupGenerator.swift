@@ -76,7 +76,8 @@ struct GroupGenerator {
   mutating func group(id: Int, budget: Budget, like model: QueueGroup? = nil) -> QueueGroup {
     var kind = draws.weighted(kinds)
     if id == 0, !target.isSimulated, target.kinds.contains(.quorum) { kind = .quorum }
-    var type = draws.pick(workloads)
+    let candidates = supportedWorkloads(on: kind)
+    var type = draws.pick(candidates)
     if let model {
       kind = model.kinds.first ?? kind
       type = target.workload(named: model.workload) ?? type
@@ -98,6 +99,15 @@ struct GroupGenerator {
       group.traffic.isTransient = draws.percent(12)
     }
     return group
+  }
+
+  /// The enabled workloads that the queue type supports, or else those of the target.
+  private func supportedWorkloads(on kind: QueueKind) -> [any Workload.Type] {
+    for choice in [workloads, target.workloads] {
+      let supported = choice.filter { target.supports($0, on: kind) }
+      if !supported.isEmpty { return supported }
+    }
+    return workloads
   }
 
   private mutating func drawPlacement(of group: inout QueueGroup, kind: QueueKind) {
@@ -184,11 +194,13 @@ struct GroupGenerator {
       settings["x-max-length-bytes"] = .integer(Int64(length * 1_024))
     }
     let deadLettersSurely = options.contains { $0.deadLettersSurely }
-    if !settings.isEmpty, !deadLettersSurely, target.queueArguments.contains("overflow") {
+    let hasOverflow = target.queueArguments.contains("overflow") && target.hasOverflow(kind)
+    if !settings.isEmpty, !deadLettersSurely, hasOverflow {
       let modes = ["drop-head", "reject-publish"] + (kind == .quorum ? [] : ["reject-publish-dlx"])
       settings["x-overflow"] = .string(draws.pick(modes))
     }
-    if arguments.contains("message-ttl"), options.allSatisfy({ $0.messageTTL == .zero }) {
+    let hasTTL = arguments.contains("message-ttl") && target.hasMessageTTL(kind)
+    if hasTTL, options.allSatisfy({ $0.messageTTL == .zero }) {
       settings["x-message-ttl"] = .integer(Int64(draws.logarithmic(100, 10_000)))
     }
     let limitsDeliveries = options.contains { $0.deliveryLimit > 0 }

@@ -105,7 +105,7 @@ struct ParameterDraws {
   }
 
   private func count(for parameter: WorkloadParameter, _ draws: inout Draws) -> Int {
-    let usual = Int(min(max(0, parameter.defaultValue), 1 << 40))
+    let defaultValue = Int(min(max(0, parameter.defaultValue), 1 << 40))
     let (lowest, highest) = (Int(parameter.range.lowerBound), Int(parameter.range.upperBound))
     if parameter.name == TrafficParameters.prefetchName {
       return draws.percent(8) ? 0 : draws.logarithmic(1, target.limits.largestPrefetch)
@@ -116,31 +116,32 @@ struct ParameterDraws {
     if parameter.name == Self.discardShare { return draws.uniform(200, 600) }
     // A client keeps half of its churned queues for the audit, rounded down.
     if parameter.name == "queues-per-node" {
-      return max(2, draws.logarithmic(1, target.isSimulated ? usual : usual * 2))
+      return max(2, draws.logarithmic(1, target.isSimulated ? defaultValue : defaultValue * 2))
     }
     if parameter.name.hasSuffix("-per-mille") {
       if draws.percent(25) { return 0 }
-      if usual >= 500 { return draws.uniform(0, 1_000) }
+      if defaultValue >= 500 { return draws.uniform(0, 1_000) }
       // Several shares may add up, and must leave deliveries that are acknowledged.
-      let most = usual == 0 ? 400 : min(400, usual * 8)
+      let most = defaultValue == 0 ? 400 : min(400, defaultValue * 8)
       return draws.logarithmic(most / 16, most)
     }
     if lowest >= 0, highest <= 3 { return draws.uniform(lowest, highest) }
-    return draws.logarithmic(max(lowest, usual / 8), max(3, target.isSimulated ? usual : usual * 2))
+    return draws.logarithmic(
+      max(lowest, defaultValue / 8), max(3, target.isSimulated ? defaultValue : defaultValue * 2))
   }
 
   /// In milliseconds.
   private func time(for parameter: WorkloadParameter, load: Load, _ draws: inout Draws) -> Int {
     // With this pause, the consumers together act as often as messages arrive.
     let matching = max(1, 1_000 * load.consumers / load.rate)
-    let usual = min(Int(max(0, parameter.defaultValue)) / Self.millisecond, Self.longestTime)
+    let defaultValue = min(Int(max(0, parameter.defaultValue)) / Self.millisecond, Self.longestTime)
     if Self.loopPauses.contains(parameter.name) {
-      let least = min(max(matching / 2, usual / 8), Self.longestTime)
+      let least = min(max(matching / 2, defaultValue / 8), Self.longestTime)
       return draws.logarithmic(least, min(least * 16, Self.longestTime))
     }
     if parameter.name == "hold-ns" { return hold(matching: matching, load: load, &draws) }
-    if usual == 0, draws.percent(50) { return 0 }
-    var most = usual == 0 ? 1_000 : min(usual * 8, Self.longestTime)
+    if defaultValue == 0, draws.percent(50) { return 0 }
+    var most = defaultValue == 0 ? 1_000 : min(defaultValue * 8, Self.longestTime)
     // The last consumer must join during the load.
     if parameter.name == "join-interval-ns" { most = min(most, 10_000 / load.consumers) }
     return draws.logarithmic(most / 64, most)

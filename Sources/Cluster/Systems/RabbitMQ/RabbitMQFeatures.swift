@@ -93,7 +93,7 @@ package struct RabbitMQFeatures: Hashable, Sendable {
 
 extension RabbitMQInstallation {
   /// The numbers of the version.
-  var release: [Int] { version.split(separator: ".").map { Int($0) ?? 0 } }
+  package var release: [Int] { version.split(separator: ".").map { Int($0) ?? 0 } }
 
   /// What this release has.
   package var features: RabbitMQFeatures { .row(of: release) }
