@@ -84,6 +84,23 @@ struct QueuePictureTests {
     #expect(bar.all("desc").map(\.text) == ["quorum: 1 delivered (not lost) and 3 lost."])
   }
 
+  @Test func droppedMessagesAreNotDrawnLikeUnsentOnes() throws {
+    var witness = WitnessHistory()
+    _ = witness.publish()
+    witness.drained()
+    var run = SyntheticRun.judge(witness.history).0.run
+    let counts: [(MeasureName, Int)] = [
+      (.attempts, 29_480), (.delivered, 25_378), (.droppedByPolicy, 105), (.refused, 3_997),
+    ]
+    let id = run.queues[0].description.id
+    run.queues[0].measures = counts.map { Measure($0.0, queue: id, .count($0.1)) }
+    let bar = FateBar(run: run, layout: .wide)
+    let shares = try ParsedXML(bar.markup.source).all("rect")
+    #expect(shares.map { $0.attributes["class"] } == ["fate kept", "fate allowed", "fate unkept"])
+    #expect(shares.map { $0.attributes["width"] }.dropFirst().first == "2.8")
+    #expect(bar.caption.hasSuffix("105 dropped by policy and 3,997 not sent."))
+  }
+
   @Test(arguments: [true, false]) func missingDeadLettersAreMarked(arrives: Bool) {
     var witness = WitnessHistory()
     let message = witness.publish()

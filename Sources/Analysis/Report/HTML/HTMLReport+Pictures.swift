@@ -8,7 +8,9 @@ extension HTMLReport {
   /// that lost messages or broke a guarantee is unfolded.
   var pictures: Markup {
     guard let traces else { return Markup() }
-    let fates = FateBar(run: run, layout: .wide).markup + FateBar(run: run, layout: .narrow).markup
+    let bar = FateBar(run: run, layout: .wide)
+    var fates = bar.markup + FateBar(run: run, layout: .narrow).markup
+    if !bar.caption.isEmpty { fates += paragraph(Markup(bar.caption), "bar-caption") }
     let queues = run.queues.compactMap { QueuePicture(of: $0, in: run, traces) }
     let lossy = queues.filter { !$0.missing.isEmpty }
     var shownKinds: [QueueKind] = []

@@ -180,6 +180,9 @@ package enum ReportStyle {
       .chart .fate.kept { fill: var(--good-tint); stroke: var(--good); stroke-width: .5; }
       .chart .fate.more { fill: var(--raised); stroke: var(--good); stroke-width: .5; }
       .chart .fate.lost { fill: var(--bad); }
+      .chart .fate.allowed { fill: var(--doubtful); }
+      .chart .fate-name.allowed { fill: var(--ground); }
+      .bar-caption { font-size: .85rem; color: var(--muted); max-width: none; }
       .chart .fate.open { fill: var(--doubtful-tint); stroke: var(--doubtful); }
       .chart .fate-name.lost { fill: var(--ground); font-weight: 650; }
       .timeline canvas { display: block; width: 100%; touch-action: pan-y; cursor: grab;

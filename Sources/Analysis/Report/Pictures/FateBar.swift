@@ -12,22 +12,29 @@ struct FateBar {
   /// The fates in the order in which they are shown, each with its class in the style sheet.
   private static let fates: [(name: MeasureName, style: String)] = [
     (.delivered, "kept"), (.deadLettered, "kept"), (.recovered, "more"), (.lost, "lost"),
-    (.droppedByPolicy, "unkept"), (.lostByClientChoice, "unkept"),
+    (.droppedByPolicy, "allowed"), (.lostByClientChoice, "allowed"),
     (.undrained, "open"), (.vanished, "unkept"), (.returned, "unkept"), (.refused, "unkept"),
   ]
 
   let run: RunResult
   let layout: ChartLayout
 
+  private var rows: [QueueTypeResult] { run.queueTypes.filter { ($0.count(.attempts) ?? 0) > 0 } }
+
+  /// Every share from left to right, since a narrow one has no label. Empty without publishes.
+  var caption: String {
+    let sentences = rows.map { type -> String in
+      "\(type.kind.displayName): \(Readable.list(shares(of: type).map(\.label)))."
+    }
+    return sentences.joined(separator: " ")
+  }
+
   /// The bars; nothing if nobody published anything.
   var markup: Markup {
-    let rows = run.queueTypes.filter { ($0.count(.attempts) ?? 0) > 0 }
+    let rows = self.rows
     if rows.isEmpty { return Markup() }
     let id = "fates-\(layout.name)"
     let height = PathData.number(Self.rowHeight * Double(rows.count))
-    let words = rows.map { type in
-      "\(type.kind.displayName): \(Readable.list(shares(of: type).map(\.label)))"
-    }
     return .tag(
       "svg",
       [
@@ -37,7 +44,7 @@ struct FateBar {
         "font-size": PathData.number(layout.fontSize),
       ],
       .tag("title", ["id": "\(id)-title"], "Outcomes of publishes by queue type"),
-      .tag("desc", ["id": "\(id)-desc"], Markup(words.joined(separator: ". ") + ".")),
+      .tag("desc", ["id": "\(id)-desc"], Markup(caption)),
       Markup(
         joining: rows.enumerated().map { place, type in
           row(type, top: Self.rowHeight * Double(place))

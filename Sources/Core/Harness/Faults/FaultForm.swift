@@ -77,7 +77,7 @@ package enum Trouble: String, Hashable, Sendable, CaseIterable {
   case oneWayCuts = "one-way partitions"
   /// Links are bad.
   case slowLinks = "slow links"
-  /// A process stands still.
+  /// A process is paused.
   case pauses = "paused processes"
   /// Clients lose their connection.
   case lostClients = "lost client connections"

@@ -32,7 +32,7 @@ public enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case restart
   /// Nodes get the next version of their program.
   case upgrade
-  /// A process stands still.
+  /// A process is paused.
   case pause
   /// A process goes on.
   case resume
