@@ -82,7 +82,7 @@ import Testing
     }
   }
 
-  /// `replace-node` forgets the node first, and `wipe` does not.
+  /// `replace-node` forgets the node first; after `wipe` the launch does.
   @Test(arguments: [true, false])
   func aBlankNodeJoinsTheCluster(isForgotten: Bool) async throws {
     let system = try system
@@ -96,7 +96,7 @@ import Testing
     }
     try await system.reset(n3)
     try await system.launch(n3)
-    try await system.awaitBoot(n3) { print($0) }
+    try await system.awaitBoot(n3) { retry in #expect(!retry.hasSuffix("joining it again")) }
     #expect(try await system.clusterMembers(via: n3) == all)
     let hasGrown = await awaitMembers(all) { try await system.addMember(n3, to: names, via: n1) }
     #expect(hasGrown)

@@ -44,10 +44,15 @@ extension SilencedSystem {
   /// Starts a node that does not run, and ends its silence before.
   package func launch(_ node: NodeID) async throws(SystemFailure) {
     try await processes.launch(node) { () async throws(SystemFailure) in
-      guard silenced.remove(node) else { return }
-      try await relays.change(around: node.description) { (relay) async throws(RelayError) in
-        try await relay.revive(node.description)
-      }
+      try await endSilence(of: node)
+    }
+  }
+
+  /// Puts the node back on the network, if it was taken off.
+  func endSilence(of node: NodeID) async throws(SystemFailure) {
+    guard silenced.remove(node) else { return }
+    try await relays.change(around: node.description) { (relay) async throws(RelayError) in
+      try await relay.revive(node.description)
     }
   }
 }

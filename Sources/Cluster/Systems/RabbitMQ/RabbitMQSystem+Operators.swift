@@ -81,18 +81,39 @@ extension RabbitMQSystem: NodeReplacement {
     return members
   }
 
+  /// Starts a node that does not run. A peer first forgets a wiped one, which Mnesia would reject
+  /// until its peer discovery gives up.
+  package func launch(_ node: NodeID) async throws(SystemFailure) {
+    try await processes.launch(node) { () async throws(SystemFailure) in
+      try await endSilence(of: node)
+      await forgetIfWiped(node)
+    }
+  }
+
+  /// If no peer can forget the node, `rejoinIfAlone` joins it after its boot.
+  private func forgetIfWiped(_ node: NodeID) async {
+    guard disks.wasErased(node), !options.usesKhepri, !hosts[0].installation.defaultsToKhepri,
+      (try? await dataEntries(of: node)) == 0, let peer = await joinablePeer(of: node)
+    else { return }
+    try? await forget(node, via: peer)
+  }
+
+  /// The first other node that runs its metadata store and is not itself a blank cluster of one.
+  private func joinablePeer(of node: NodeID) async -> NodeID? {
+    for peer in nodes where peer != node {
+      guard (try? await clusterMembers(via: peer)) != nil else { continue }
+      if await !isBlankAndAlone(peer) { return peer }
+    }
+    return nil
+  }
+
   /// Joins an erased node that has booted as a cluster of its own. That happens if it reached no
   /// peer, or if the peers rejected it because they remember its previous data.
   func rejoinIfAlone(
     _ node: NodeID, onRetry: @Sendable (String) -> Void
   ) async throws(SystemFailure) {
     guard nodes.count > 1, await isBlankAndAlone(node) else { return }
-    var joinable: NodeID?
-    for peer in nodes where peer != node && joinable == nil {
-      guard (try? await clusterMembers(via: peer)) != nil else { continue }
-      if await !isBlankAndAlone(peer) { joinable = peer }
-    }
-    guard let peer = joinable else {
+    guard let peer = await joinablePeer(of: node) else {
       throw SystemFailure(.failed, "\(node) has no data, and no peer is running that it can join")
     }
     onRetry("\(node) booted as a cluster of its own; resetting it and joining it again")
