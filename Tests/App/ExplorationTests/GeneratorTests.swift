@@ -110,6 +110,21 @@ import Workloads
     #expect(longest > Scenario.defaultDeadlines.confirm)
   }
 
+  @Test func simulatedDraftsCanTestWhatTheyRequire() {
+    for draft in Self.simulated {
+      for group in draft.groups {
+        #expect(!group.parameters.contains(WorkloadSettings.Entry("queues-per-node", 1)))
+        guard group.workload == DeadLetterWorkload.name else { continue }
+        #expect(group.parameters.contains { $0.name == "discarded-per-mille" && $0.value >= 200 })
+      }
+      let warmUp: Duration = draft.simulator?.warmUp ?? .zero
+      #expect(draft.steps.allSatisfy { $0.trigger.latest >= warmUp })
+      if draft.steps.contains(where: { $0.fault.kind == .replaceNode }) {
+        #expect(draft.simulator?[.muteLeaders] == 0)
+      }
+    }
+  }
+
   @Test func quorumQueuesClaimAgreementAndNoOrphans() throws {
     for queue in try Self.real[0].plan(seed: 1).queues {
       for guarantee in [Guarantee.replicasAgree, .noOrphans] where queue.kind == .quorum {
@@ -127,6 +142,26 @@ import Workloads
       expectValid(draft, on: target)
       #expect(draft.groups.allSatisfy { $0.arguments["x-delivery-limit"] != nil })
     }
+  }
+
+  @Test(arguments: [
+    ([3, 8, 9], false, false), ([3, 8, 10], true, false), ([3, 10, 0], true, true),
+  ])
+  func quorumQueuesGetOnlyTheArgumentsOfTheirVersion(
+    release: [Int], hasOverflow: Bool, hasTTL: Bool
+  ) {
+    var target = GenerationTarget(
+      profile: .real, kinds: [.quorum], workloads: WorkloadCatalogue.all)
+    target.release = release
+    let groups = Self.generate(for: target, count: 40).flatMap(\.groups)
+    #expect(groups.contains { $0.arguments["x-overflow"] != nil } == hasOverflow)
+    #expect(groups.contains { $0.arguments["x-message-ttl"] != nil } == hasTTL)
+    #expect(groups.contains { $0.workload == DeadLetterWorkload.name } == hasTTL)
+  }
+
+  @Test func noQueueIsTransientAndSharedOnARealCluster() {
+    let parameters = Self.real.flatMap(\.groups).flatMap(\.parameters)
+    #expect(Set(parameters.filter { $0.name == "durability" }.map(\.value)) == [2])
   }
 
   @Test func fixedOptionsAndMissingCapabilitiesAreRespected() {
