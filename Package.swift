@@ -204,7 +204,7 @@ let targets: [Target] = [
       "Hosts",
     ]),
   module(
-    .pure, "Sources/Analysis/Linearizability", ["Environment", "Operations", "HistoryFormats"]),
+    .pure, "Sources/Analysis/Linearizability", ["Environment", "HistoryFormats"]),
   module(
     .pure, "Sources/Analysis/Judging",
     [
@@ -379,7 +379,8 @@ let targets: [Target] = [
     "Tests/Analysis/StoreTests",
     ["Environment", "Locks", "Operations", "HistoryFormats", "Hosts", "Store"]),
   tests(
-    "Tests/Analysis/LinearizabilityTests", ["Environment", "Linearizability"], optimized: true),
+    "Tests/Analysis/LinearizabilityTests", ["Environment", "HistoryFormats", "Linearizability"],
+    optimized: true),
   tests(
     "Tests/Analysis/ReportTests",
     [
