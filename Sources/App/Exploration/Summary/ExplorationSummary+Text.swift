@@ -8,6 +8,7 @@ extension ExplorationSummary {
   private static let detailedFindings = 3
   private static let listedFindings = 6
   private static let listedSituations = 8
+  private static let unmeasuredReason = "detected only when a step waits for them"
 
   /// The summary on one screen.
   package var terminalText: String {
@@ -33,8 +34,11 @@ extension ExplorationSummary {
     let shown = names.prefix(Self.listedSituations).joined(separator: ", ")
     lines.append(
       names.isEmpty
-        ? "Every situation of the catalogue was reached."
-        : "Never reached: \(shown)\(rest > 0 ? " and \(rest) more" : "").")
+        ? allReachedLine : "Never reached: \(shown)\(rest > 0 ? " and \(rest) more" : "").")
+    if !unmeasured.isEmpty {
+      let list = unmeasured.map(\.situation.name).joined(separator: ", ")
+      lines.append("Not measured: \(list) (\(Self.unmeasuredReason)).")
+    }
     lines.append("Report: \(directory)/explore.md")
     return lines.map { Readable.printable($0) }.joined(separator: "\n")
   }
@@ -55,9 +59,21 @@ extension ExplorationSummary {
     lines += ["", "## Inconclusive runs", "", inconclusiveLine, ""]
     lines += tally.reasons.map { "- \(Readable.counted($0.runs, "run")): \(Self.code($0.example))" }
     lines += ["", "## Never reached", ""]
-    let missing = unreached.map { "- `\($0.situation.name)`: \($0.summary)" }
-    lines += missing.isEmpty ? ["Every situation of the catalogue was reached."] : missing
+    lines += unreached.isEmpty ? [allReachedLine] : unreached.map { Self.listItem($0) }
+    if !unmeasured.isEmpty {
+      lines += ["", "## Not measured", ""]
+      lines += ["These may have occurred. They are \(Self.unmeasuredReason).", ""]
+      lines += unmeasured.map { Self.listItem($0) }
+    }
     return lines.map { Readable.printable($0) + "\n" }.joined()
+  }
+
+  private var allReachedLine: String {
+    "Every \(unmeasured.isEmpty ? "" : "measured ")situation of the catalogue was reached."
+  }
+
+  private static func listItem(_ entry: SituationCatalogue.Entry) -> String {
+    "- `\(entry.situation.name)`: \(entry.summary)"
   }
 
   private func section(about finding: ExploredFinding) -> [String] {

@@ -40,8 +40,27 @@ package struct ExplorationSummary: Sendable {
     return tally.conclusive == 0 ? ExitStatus.unknown : 0
   }
 
-  /// The situations of the catalogue that this system has and no run reached.
+  /// The situations that every run would have reported, and none did.
   var unreached: [SituationCatalogue.Entry] {
+    unreported.filter { !reportedOnlyByTriggers.contains($0.situation) }
+  }
+
+  /// The situations that no run reported, but that may have occurred unobserved.
+  var unmeasured: [SituationCatalogue.Entry] {
+    unreported.filter { reportedOnlyByTriggers.contains($0.situation) }
+  }
+
+  /// With default logging, a run reports these only if one of its steps waits for them.
+  private var reportedOnlyByTriggers: [SituationName] {
+    switch settings.system.broker {
+    case .rabbitmq: [.snapshotTaken, .snapshotInstalled]
+    case .embedded: [.election, .electionWon, .snapshotTaken, .snapshotInstalled]
+    case .simulated, .attached: []
+    }
+  }
+
+  /// The situations of the catalogue that this system has and no run reported.
+  private var unreported: [SituationCatalogue.Entry] {
     let target: SituationCatalogue.Target =
       switch settings.system.broker {
       case .rabbitmq: .rabbitMQ
@@ -75,6 +94,7 @@ package struct ExplorationSummary: Sendable {
       "errors": .count(tally.errors), "inconclusive_reasons": .array(reasons),
       "findings": .array(findings.map { $0.json }), "documented_losses": .array(documented),
       "situations": .array(situations), "never_reached": .texts(unreached.map(\.situation.name)),
+      "not_measured": .texts(unmeasured.map(\.situation.name)),
       "corpus": .optionalText(corpusFile), "corpus_entries": .count(corpusEntries),
     ]
   }
