@@ -140,7 +140,7 @@ struct RunPhases: Sendable {
       return []
     }
     defer { recovery.noteUndo(at: clock.now()) }
-    return await injector.restore(after: plan.schedule)
+    return await injector.restore(after: plan.schedule, catchUp: plan.deadlines.drain)
   }
 
   /// Keeps the clients running until the cluster is repaired and every queue with publishers has

@@ -86,12 +86,16 @@ extension FaultInjector {
   }
 
   /// Repeats the change until every queue shows it. Throws if one does not within `patience`.
+  /// A new member has to copy the queue's backlog first, so a change that the broker has accepted
+  /// gets up to `catchUp` instead, if that is longer.
   func setMembership(
-    of node: NodeID, in names: [String], isMember: Bool, _ broker: any MembershipChanges
+    of node: NodeID, in names: [String], isMember: Bool, catchUp: Duration = .zero,
+    _ broker: any MembershipChanges
   ) async throws(SystemFailure) {
-    let deadline = clock.now() + patience
+    let began = clock.now()
+    var deadline = began + patience
     var pending = names
-    var reason = "the request had no effect"
+    var reason = "no request was sent"
     var attempt = 0
     while !pending.isEmpty {
       let (peer, lists) = await members(of: pending, broker, skipping: attempt)
@@ -112,6 +116,8 @@ extension FaultInjector {
         } else {
           try await broker.removeMember(node, from: pending, via: peer)
         }
+        deadline = began + max(patience, catchUp)
+        reason = "the request was accepted, but the change was not committed in time"
       } catch {
         reason = error.description
       }

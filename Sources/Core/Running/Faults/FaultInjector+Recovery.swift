@@ -4,8 +4,9 @@ import Operations
 
 extension FaultInjector {
   /// Undoes the faults that are `isUndoneAutomatically` and still in force, once every step has
-  /// finished. Returns a warning for each that could not be undone.
-  func restore(after schedule: FaultSchedule) async -> [String] {
+  /// finished. Returns a warning for each that could not be undone. A member that is added back has
+  /// `catchUp` to copy its queue's backlog.
+  func restore(after schedule: FaultSchedule, catchUp: Duration) async -> [String] {
     var warnings: [String?] = []
     for step in schedule.steps where step.fault.kind == .cutLink {
       // This throws if the schedule has healed the link. One that stays cut shows in the recovery.
@@ -28,7 +29,8 @@ extension FaultInjector {
         try await bringBack(stopped)
       })
     warnings += await clearAlarms()
-    warnings += await restoreMembers(wiped: await targets(of: [.wipe], in: schedule))
+    let wiped = await targets(of: [.wipe], in: schedule)
+    warnings += await restoreMembers(wiped: wiped, catchUp: catchUp)
     return warnings.compactMap { $0 }
   }
 
@@ -99,7 +101,7 @@ extension FaultInjector {
   }
 
   /// Adds removed members back. A wiped node may have left its queues in order to rejoin.
-  private func restoreMembers(wiped: [NodeID]) async -> [String?] {
+  private func restoreMembers(wiped: [NodeID], catchUp: Duration) async -> [String?] {
     guard let broker = system as? any MembershipChanges else { return [] }
     let size = system.nodes.count
     let everywhere = queues.filter { $0.kind == .quorum && $0.replicas(among: size) == size }
@@ -111,7 +113,8 @@ extension FaultInjector {
       let action = "restore the members on \(removal.node)"
       warnings.append(
         await attempt(action) { () async throws(SystemFailure) in
-          try await setMembership(of: removal.node, in: removal.queues, isMember: true, broker)
+          try await setMembership(
+            of: removal.node, in: removal.queues, isMember: true, catchUp: catchUp, broker)
         })
     }
     return warnings
