@@ -53,6 +53,14 @@ extension GeneralHistory {
     return fitting[0]
   }
 
+  /// Whether it has no queue function and begins with a transaction or another model's function.
+  package var isClearlyNotQueue: Bool {
+    let queueFunctions: [String] = ModelName.fifo.functions + ["drain"]
+    guard let first = functions.first?.name else { return false }
+    if functions.contains(where: { queueFunctions.contains($0.name) }) { return false }
+    return first == "txn" || ModelName.allCases.contains { $0.functions.contains(first) }
+  }
+
   /// The name of its syntax.
   var formatName: String {
     switch syntax {

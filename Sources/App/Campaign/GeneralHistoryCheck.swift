@@ -69,12 +69,14 @@ package struct GeneralHistoryCheck: Sendable {
   }
 
   /// The result if the file is a history of a model other than a queue; otherwise nil.
+  ///
+  /// Throws if it is clearly not about a queue, but its model cannot be inferred.
   package func lineUnlessQueue(about path: String) throws -> GeneralLine? {
     let deadline = ContinuousClock.now + timeLimit
-    guard let (history, bytes) = try? read(path, until: deadline),
-      let chosen = try? history.inferredModel(), chosen != .fifo
+    guard let (history, bytes) = try? read(path, until: deadline), history.isClearlyNotQueue
     else { return nil }
     do {
+      let chosen = try history.inferredModel()
       return try check(history, bytes: bytes, at: path, against: chosen, until: deadline)
     } catch let error as GeneralHistoryError {
       throw failure(error, at: path)

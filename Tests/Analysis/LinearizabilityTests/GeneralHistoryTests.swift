@@ -58,7 +58,9 @@ import Testing
 
   @Test func stoatsOwnHistoriesAreRefused() {
     let history = Array("{\"stoat\":\"history\",\"version\":1}\n".utf8)
-    #expect(error(.register, history)?.line == 1)
+    let problem =
+      "column 9: this is a Stoat history in JSON; check it as JSONL without --checker general"
+    #expect(error(.register, history) == GeneralHistoryError(line: 1, .syntax(problem)))
   }
 
   @Test func emptyFilesAreRefused() {
@@ -142,19 +144,37 @@ import Testing
   }
 
   @Test(arguments: [
-    "{:process 0 :type :ok :f :get :key \"a\"}",
-    "{:type :invoke, :key \"a\"}",
-    "{:process 0, :type :invoke, :f :get, :key \"a\", :value \"b",
-    "{:process 0, :type :invoke, :f :get, :key \"a\", :value",
-    "{:process 0, :type :go, :f :get, :key \"a\", :value nil}",
-    "{:process x, :type :invoke, :f :get, :key \"a\", :value nil}",
-    "{:process 0, :process 0, :f :get, :key \"a\", :value nil}",
-    "{:process 0, :type :invoke, :f :get, :key \"a\", :value nil} 7",
-    "7 {:key 1}",
-  ]) func brokenStoresAreRefused(text: String) {
+    ("{:process 0 :type :ok :f :get :key \"a\"}", "process 0 completes :get without invoking it"),
+    ("{:type :invoke, :key \"a\"}", "an operation has no :process"),
+    (
+      "{:process 0, :type :invoke, :f :get, :key \"a\", :value \"b",
+      "the file ends inside a string"
+    ),
+    ("{:process 0, :type :invoke, :f :get, :key \"a\", :value", "the file ends inside a form"),
+    (
+      "{:process 0, :type :go, :f :get, :key \"a\", :value nil}",
+      ":type is not :invoke, :ok, :fail or :info"
+    ),
+    (
+      "{:process x, :type :invoke, :f :get, :key \"a\", :value nil}",
+      ":process is not an integer or :nemesis"
+    ),
+    (
+      "{:process 0, :process 0, :f :get, :key \"a\", :value nil}",
+      "an operation has :process twice"
+    ),
+    (
+      "{:process 0, :type :invoke, :f :get, :key \"a\", :value nil} 7",
+      "column 60: `7` is not allowed in a history"
+    ),
+    ("7 {:key 1}", "column 1: `7` is not allowed in a history"),
+  ]) func brokenStoresAreRefused(text: String, message: String) {
     for count in 0...1 {
       let before = count == 0 ? [] : RecordedText.store(["3 invoke get k nil"])
-      #expect(error(.kv, before + Array(text.utf8))?.line == count + 1)
+      let refusal = error(.kv, before + Array(text.utf8))
+      let description: String = refusal?.description ?? ""
+      #expect(refusal?.line == count + 1)
+      #expect(description.contains(message), "\(description)")
     }
   }
 

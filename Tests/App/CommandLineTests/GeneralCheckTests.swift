@@ -100,6 +100,23 @@ import TestSupport
     #expect(result.errors.contains("fits register and set"), "\(result.errors)")
   }
 
+  @Test(arguments: [
+    (["read"], 64 as Int32, "fits register and set"),
+    (["txn"], 65, "does not check transactions"),
+    (["write", "fetch"], 65, "use --map fetch=FUNCTION"),
+    (["enqueue", "read"], 65, ":read is not a queue operation"),
+  ]) func aRefusalWithoutOptionsNamesItsCause(
+    functions: [String], status: Int32, message: String
+  ) async throws {
+    let lines: [String] = functions.flatMap { function -> [String] in
+      ["invoke", "ok"].map { "{:process 0, :type :\($0), :f :\(function), :value 1}" }
+    }
+    let path = try scratch.write("refused.edn", lines.joined(separator: "\n"))
+    let result = try await StoatProgram.run(["check", path])
+    #expect(result.ending == .exited(status), "\(result.errors)")
+    #expect(result.errors.contains(message), "\(result.errors)")
+  }
+
   @Test func explanationsAreDrawn() async throws {
     let bad = try scratch.write("bad.edn", Self.stale)
     let result = try await StoatProgram.run(

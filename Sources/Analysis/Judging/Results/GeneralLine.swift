@@ -95,7 +95,7 @@ package struct GeneralLine: Hashable, Sendable {
     let model = outcome.model.map { ", \($0.rawValue)" } ?? ""
     var lines = [
       "\(file): general\(model): \(verdict.rawValue)",
-      "\(Readable.count(outcome.operations)) operations, \(Readable.count(outcome.inDoubt)) of "
+      "\(Readable.counted(outcome.operations, "operation")), \(Readable.count(outcome.inDoubt)) of "
         + "them indeterminate\(parts)",
     ]
     if !outcome.functions.isEmpty { lines.append(outcome.functions.text) }
