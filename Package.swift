@@ -398,8 +398,8 @@ let targets: [Target] = [
   tests(
     "Tests/App/ExplorationTests",
     [
-      "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Judging", "Report",
-      "Campaign", "Generation", "Exploration", "TestSupport",
+      "Environment", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Workloads", "Judging",
+      "Report", "Campaign", "Generation", "Exploration", "TestSupport",
     ]),
   tests(
     "Tests/App/NightlyTests",
