@@ -79,7 +79,7 @@ package struct GeneralHistoryCheck: Sendable {
       let chosen = try history.inferredModel()
       return try check(history, bytes: bytes, at: path, against: chosen, until: deadline)
     } catch let error as GeneralHistoryError {
-      throw failure(error, at: path)
+      throw GeneralHistoryFailure(path: path, error: error)
     }
   }
 

@@ -101,7 +101,7 @@ import TestSupport
   }
 
   @Test(arguments: [
-    (["read"], 64 as Int32, "fits register and set"),
+    (["read"], 65 as Int32, "fits register and set"),
     (["txn"], 65, "does not check transactions"),
     (["write", "fetch"], 65, "use --map fetch=FUNCTION"),
     (["enqueue", "read"], 65, ":read is not a queue operation"),
