@@ -12,6 +12,11 @@ extension NodeProcesses {
 
   /// Kills the node's process and returns once it is over.
   package func kill(_ node: NodeID) async throws(SystemFailure) {
+    state.withLock { _ = $0.takenDown.insert(node) }
+    try await killProcess(of: node)
+  }
+
+  private func killProcess(of node: NodeID) async throws(SystemFailure) {
     let (host, identity) = try started(node, "killed")
     try await host.signal(identity, SIGKILL)
     guard try await host.awaitExit(identity, timeout: Self.killTimeout) else {
@@ -25,6 +30,7 @@ extension NodeProcesses {
   /// Asks the node's process to end and returns once it is over.
   package func shutDown(_ node: NodeID) async throws(SystemFailure) {
     let (host, identity) = try started(node, "stopped")
+    state.withLock { _ = $0.takenDown.insert(node) }
     guard try await host.signal(identity, SIGTERM) else {
       throw SystemFailure(.failed, "\(node) cannot be stopped: it is not running")
     }
@@ -73,6 +79,7 @@ extension NodeProcesses {
 
   /// Waits until the node serves clients. A boot that ends or outlasts the deadline is begun once
   /// more, which `onRetry` hears of, unless `permanentFailure` finds that it would fail again.
+  /// A node that was killed or shut down stays down: only `launch` ends the fault that did it.
   package func awaitBoot(
     _ node: NodeID, onRetry: @Sendable (String) -> Void,
     permanentFailure: @Sendable () async -> SystemFailure? = { nil }
@@ -82,12 +89,25 @@ extension NodeProcesses {
     } catch {
       try checkGoingOn()
       if Task.isCancelled { throw error }
+      try checkNotTakenDown(node)
       if let failure = await permanentFailure() { throw failure }
       onRetry("\(error); killing and restarting it")
-      try await kill(node)
+      try await killProcess(of: node)
+      try checkNotTakenDown(node)
       try await start(node)
+      // A kill during the spawn has signalled the previous process.
+      if isTakenDown(node) { try await killProcess(of: node) }
       try await awaitService(of: node)
     }
+  }
+
+  private func isTakenDown(_ node: NodeID) -> Bool {
+    state.withLock { $0.takenDown.contains(node) }
+  }
+
+  private func checkNotTakenDown(_ node: NodeID) throws(SystemFailure) {
+    guard isTakenDown(node) else { return }
+    throw SystemFailure(.failed, "\(node) was killed or stopped during its boot")
   }
 
   /// Whether the node's process stands still; nil if it does not run, or if its host does not say.

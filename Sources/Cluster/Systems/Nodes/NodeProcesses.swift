@@ -28,6 +28,8 @@ package final class NodeProcesses: Sendable {
     /// What is being started at this moment.
     var starting: Set<String> = []
     var nodes: [NodeID: ProcessIdentity] = [:]
+    /// The nodes that were killed or shut down on request since their last start.
+    var takenDown: Set<NodeID> = []
     var auxiliaries: [Auxiliary] = []
     /// How long each node's log was when the logs were marked last, in bytes.
     var marks: [NodeID: Int] = [:]
@@ -93,6 +95,7 @@ package final class NodeProcesses: Sendable {
   /// Starts a node's process, which boots in the background.
   package func start(_ node: NodeID) async throws(SystemFailure) {
     let program = try program(of: node)
+    state.withLock { _ = $0.takenDown.remove(node) }
     try await start(program.daemon, as: "\(node)", on: program.host) { (state, identity) in
       state.nodes[node] = identity
     }

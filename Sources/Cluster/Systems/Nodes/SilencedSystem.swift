@@ -51,8 +51,14 @@ extension SilencedSystem {
   /// Puts the node back on the network, if it was taken off.
   func endSilence(of node: NodeID) async throws(SystemFailure) {
     guard silenced.remove(node) else { return }
-    try await relays.change(around: node.description) { (relay) async throws(RelayError) in
-      try await relay.revive(node.description)
+    do throws(SystemFailure) {
+      try await relays.change(around: node.description) { (relay) async throws(RelayError) in
+        try await relay.revive(node.description)
+      }
+    } catch {
+      // The next launch tries again.
+      silenced.insert(node)
+      throw error
     }
   }
 }

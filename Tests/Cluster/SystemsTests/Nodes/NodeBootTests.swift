@@ -84,6 +84,46 @@ import Testing
     #expect(fixture.seconds == 6)
   }
 
+  @Test(arguments: [true, false])
+  func aNodeTakenDownDuringItsBootStaysDownUntilLaunched(isKilled: Bool) async throws {
+    let fixture = NodeFixture { daemon, attempt in
+      attempt < 3
+        ? ScriptedProcess()
+        : ScriptedProcess(opensPort: (NodeFixture.port(in: daemon), .seconds(10)))
+    }
+    let (processes, notices) = (fixture.processes, Notices())
+    try await processes.start(n1)
+    if isKilled { try await processes.kill(n1) } else { try await processes.shutDown(n1) }
+    let failure = await #expect(throws: SystemFailure.self) {
+      try await processes.awaitBoot(n1) { notices.take($0) }
+    }
+    #expect(failure?.description == "n1 was killed or stopped during its boot")
+    #expect(notices.all == [])
+    #expect(fixture.host.running.count == 0)
+
+    // The boot after a launch is retried as usual.
+    try await processes.launch(n1)
+    try await processes.awaitBoot(n1) { notices.take($0) }
+    #expect(notices.all.count == 1)
+    #expect(await processes.acceptsClients(n1))
+  }
+
+  @Test func aKillJustBeforeTheRetryPreventsIt() async throws {
+    let fixture = NodeFixture { _, _ in ScriptedProcess() }
+    let (processes, node) = (fixture.processes, n1)
+    try await processes.start(node)
+    let failure = await #expect(throws: SystemFailure.self) {
+      try await processes.awaitBoot(
+        node, onRetry: { _ in },
+        permanentFailure: {
+          try? await processes.kill(node)
+          return nil
+        })
+    }
+    #expect(failure?.description == "n1 was killed or stopped during its boot")
+    #expect(fixture.host.running.count == 0)
+  }
+
   @Test func aCancelledBootIsNotBegunAgain() async throws {
     let fixture = NodeFixture { _, _ in ScriptedProcess() }
     let notices = Notices()
