@@ -43,7 +43,8 @@ import Testing
     ("", "is empty"), (" \r\n\t\n", "is empty"), ("\u{FEFF}\n", "is empty"),
     ("[{\"stoat\":\"history\"},{\"at\":0}]", "JSON Lines"),
     ("[\n  {\n    \"at\": 0,\n    \"event\": \"phase\"\n  }\n]", "JSON Lines"),
-    ("{\n  \"stoat\": \"history\"\n}\n", "JSON Lines"), ("[{\"type\":\"invoke\"}]", "EDN"),
+    ("{\n  \"stoat\": \"history\"\n}\n", "JSON Lines"),
+    ("[{\"type\":\"invoke\"}]", "it has no \"process\""),
   ])
   func refusalsSayWhatIsWrong(text: String, advice: String) {
     let error = #expect(throws: StoreError.self) { try history(Array(text.utf8)) }

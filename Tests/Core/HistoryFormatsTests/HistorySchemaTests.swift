@@ -22,7 +22,9 @@ import Testing
   @Test func whatIsWrittenIsDescribedAndTheReverse() throws {
     var sampler = EventSampler(seed: 61)
     var written: Set<String> = []
-    for value in try values(sampler.orderedHistory(events: 10_000).linesWithEnd) {
+    var history = sampler.orderedHistory(events: 10_000)
+    history.header.queues[0].singleActiveConsumer = true
+    for value in try values(history.linesWithEnd) {
       #expect(try validator.accepts(value), "\(value.text())")
       written.formUnion(try validator.properties(of: value))
     }
