@@ -69,7 +69,8 @@ struct Check: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Rename a function of a Jepsen history, e.g. publish=enqueue; may be repeated.",
+      "Rename a function of a Jepsen history, e.g. publish=enqueue; may be repeated. "
+        + "(default: none)",
       valueName: "name=function"))
   var map: [String] = []
 

@@ -10,9 +10,9 @@ struct Shrink: AsyncParsableCommand {
     abstract: "Reduce a failing run to a small scenario, and write a bug report.",
     discussion: """
       Removes faults, queues, clients, nodes and time, and resets settings, as long as the failure \
-      stays. The broker, version, client and planted bugs are those of the original run, unless \
-      you name others. Ctrl-C writes the best result so far. Exits with 2 if no trial shows the \
-      failure.
+      stays. The broker, version, client and planted bugs are those of the original run, not \
+      the defaults below, unless you name others. Ctrl-C writes the best result so far. Exits with \
+      2 if no trial shows the failure.
 
       Example:
         stoat shrink runs/latest --output bug.yaml

@@ -14,10 +14,10 @@ struct SystemArguments: ParsableArguments {
   @Option(
     help: """
       The system under test: rabbitmq, embedded (Stoat's own broker), or simulated (that broker in \
-      virtual time). (default: rabbitmq; in replay and shrink, that of the original run)
+      virtual time).
       """,
     completion: .list(Self.systems))
-  var system: String?
+  var system = "rabbitmq"
 
   @Option(help: "Plant a bug in the embedded broker; may be repeated. (default: none)")
   var plantBug: [String] = []
@@ -107,7 +107,7 @@ struct SystemArguments: ParsableArguments {
     let addresses = try AttachedBrokers.find(option: attach, file: attachFile)?.addresses() ?? []
     var spec = SystemSpec(.attached)
     if addresses.isEmpty {
-      spec.broker = try known("system", system?.lowercased() ?? "rabbitmq", among: Self.systems) {
+      spec.broker = try known("system", system.lowercased(), among: Self.systems) {
         Self.systems.contains($0) ? SystemSpec.Broker(rawValue: $0) : nil
       }
       spec.cuts = try known("partition method", cuts.lowercased())

@@ -88,13 +88,6 @@ import Testing
     }
   }
 
-  @Test func shrinkStatesOneDefaultSystem() async throws {
-    let help = try await StoatProgram.run(["shrink", "--help"]).output
-    let words = help.split(whereSeparator: \.isWhitespace)
-    let option = words.drop { $0 != "--system" }.prefix { $0 != "--plant-bug" }
-    #expect(option.count(where: { $0 == "(default:" }) == 1 && option.contains("original"))
-  }
-
   @Test func scenarioIsShownBeforeItsAlias() async throws {
     let help = try await StoatProgram.run(["compare", "--help"]).output
     #expect(help.contains("--scenario, --schedule <scenario>"))

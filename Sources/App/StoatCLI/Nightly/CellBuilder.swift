@@ -32,7 +32,7 @@ struct CellBuilder {
   mutating func cell(of combination: MatrixCombination) async throws -> RunnableCell {
     var command = try Compare.ofCell(combination.arguments)
     let system = try command.system.spec()
-    if system.broker == .attached, command.system.system?.lowercased() == "embedded" {
+    if system.broker == .attached, command.system.system.lowercased() == "embedded" {
       throw CommandFailure(
         ExitStatus.usage,
         "--system embedded conflicts with an attached cluster: remove attach and attach-file, and "
