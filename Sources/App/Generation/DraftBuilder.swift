@@ -6,14 +6,12 @@ import Scenarios
 /// the operator's restart and the length of the load.
 struct DraftBuilder {
   /// The cluster and the queue groups.
-  var base: ScenarioDraft
-  var episodes: [FaultEpisode]
+  private let base: ScenarioDraft
+  private var episodes: [FaultEpisode] = []
   private let target: GenerationTarget
 
-  init(_ draft: ScenarioDraft, target: GenerationTarget) {
-    base = draft
-    let restart = OperatorRestart(for: draft, on: target)
-    episodes = FaultEpisode.episodes(of: restart.removed(from: draft.steps))
+  init(_ base: ScenarioDraft, target: GenerationTarget) {
+    self.base = base
     self.target = target
   }
 

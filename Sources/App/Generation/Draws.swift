@@ -5,7 +5,7 @@ struct Draws {
   /// Independent streams, so that one part's draws do not shift another's.
   enum Stream: UInt64 {
     case cluster = 0x6765_6E01
-    case groups, faults, mutation
+    case groups, faults
   }
 
   var generator: SeededGenerator
@@ -13,8 +13,6 @@ struct Draws {
   init(seed: UInt64, stream: Stream) {
     generator = SeededGenerator(seed: seed, stream: stream.rawValue)
   }
-
-  mutating func seed() -> UInt64 { generator.next() }
 
   mutating func percent(_ chance: Int) -> Bool { generator.index(of: 100) < chance }
 

@@ -2,11 +2,11 @@ import Harness
 import Operations
 package import Scenarios
 
-/// Generates and mutates scenarios for simulated and real clusters.
+/// Generates scenarios for simulated and real clusters.
 ///
 /// It uses swarm testing (Groce et al., 2012): each seed enables a random subset of the features,
 /// since one feature often hides another's bugs. Every result is a function of the target and the
-/// arguments.
+/// seed.
 package struct ScenarioGenerator: Sendable {
   package let target: GenerationTarget
 
@@ -39,22 +39,6 @@ package struct ScenarioGenerator: Sendable {
     let count = target.isSimulated ? draws.uniform(2, 8) : draws.uniform(2, 5)
     builder.addEpisodes(count, from: &episodes)
     return builder.draft
-  }
-
-  /// A valid scenario that differs from `parent` in one to three ways, or a new one if none is
-  /// found.
-  package func mutation(of parent: ScenarioDraft, seed: UInt64) -> ScenarioDraft {
-    var mutator = DraftMutator(parent: parent, target: target, seed: seed)
-    return mutator.mutation() ?? draft(seed: seed)
-  }
-
-  /// A valid scenario with the cluster of `first`, and queue groups and faults of both; a mutation
-  /// of `first` if nothing of `second` fits.
-  package func crossover(
-    _ first: ScenarioDraft, _ second: ScenarioDraft, seed: UInt64
-  ) -> ScenarioDraft {
-    var mutator = DraftMutator(parent: first, target: target, seed: seed)
-    return mutator.crossover(with: second) ?? mutation(of: first, seed: seed)
   }
 
   /// A draft without queues and faults.

@@ -11,9 +11,9 @@ struct Explore: AsyncParsableCommand {
     commandName: "explore",
     abstract: "Search for failures with generated workloads and faults.",
     discussion: """
-      Generates scenarios, runs them, and mutates those that reached new situations. Findings are \
-      grouped by signature and run again to see how often they reproduce. Only the first run of \
-      each finding is kept. Documented losses of mirrored and classic queues are counted apart.
+      Generates random scenarios and runs them. Findings are grouped by signature and run again \
+      to see how often they reproduce. Only the first run of each finding is kept. Documented \
+      losses of mirrored and classic queues are counted apart.
 
       Exit codes: 0 no finding, 1 a finding, 2 no conclusive run, 75 the corpus is in use.
 
@@ -42,14 +42,9 @@ struct Explore: AsyncParsableCommand {
   var jobs: Int?
 
   @Option(
-    help: "guided mutates the scenarios that reached new situations; random only generates.",
-    completion: .list(SearchStrategy.allCases.map(\.rawValue)))
-  var strategy = SearchStrategy.guided.rawValue
-
-  @Option(
     help: """
       The directory of the corpus, from which a later search resumes. (default: explore/corpus in \
-      the runs directory; none with --until-found or --strategy random)
+      the runs directory; none with --until-found)
       """,
     completion: .directory)
   var corpus: String?
@@ -90,15 +85,13 @@ struct Explore: AsyncParsableCommand {
     try checkOptions()
     let spec = try system.spec()
     var settings = try await space.searchSettings(on: spec)
-    settings.strategy = try known("strategy", strategy)
     settings.seed = seed.value
     settings.jobs = try workers(on: spec)
     settings.budget = budget?.duration ?? settings.budget
     settings.runLimit = runs
     settings.stopsAtFirstFinding = untilFound
     settings.runsDirectory = runsDirectory
-    let resumes = !untilFound && settings.strategy == .guided
-    settings.corpusDirectory = corpus ?? (resumes ? runsDirectory + "/explore/corpus" : nil)
+    settings.corpusDirectory = corpus ?? (untilFound ? nil : runsDirectory + "/explore/corpus")
     return settings
   }
 

@@ -12,7 +12,7 @@ import Testing
   }
 
   @Test(arguments: [
-    "--runs 0", "--jobs 0", "--budget 0s", "--strategy best", "--plant-bug M0", "--nodes 10",
+    "--runs 0", "--jobs 0", "--budget 0s", "--plant-bug M0", "--nodes 10",
     "--json --shrink", "--rabbitmq-conf /dev/stdin",
   ])
   func badOptionsAreRefused(options: String) async throws {

@@ -23,7 +23,7 @@ import Workloads
     return ExplorationSummary(
       settings: SearchSettings(system: SystemSpec(broker), target: target), directory: "explore",
       ending: .runs, time: SearchTime(), tally: SearchTally(), findings: [], keptRuns: [],
-      corpusFile: nil, corpusEntries: 0)
+      corpusFile: nil)
   }
 
   @Test(arguments: cases)

@@ -1,5 +1,6 @@
 import Campaign
 import Generation
+import Harness
 import Judging
 import Operations
 import Scenarios
@@ -29,28 +30,35 @@ import Workloads
     return settings
   }
 
-  private func corpus(after settings: SearchSettings) async throws -> Corpus {
+  private func outcome(
+    of settings: SearchSettings
+  ) async throws -> (corpus: Corpus, situations: [SituationName: Int]) {
     let summary = try await Explorer(settings).run()
     #expect(summary.exitCode == 0 && summary.ending == .runs, "\(summary.terminalText)")
-    return try CorpusFile.read(try #require(summary.corpusFile))
+    let path = try #require(summary.corpusFile)
+    let corpus = try CorpusFile.read(path)
+    return (corpus, summary.tally.situations)
   }
 
-  /// Mutations begin after the first 64 runs.
+  /// There are more runs than the search plans ahead.
   @Test func theResultDoesNotDependOnTheNumberOfJobs() async throws {
     var parallel = settings("parallel", runs: 80)
     parallel.jobs = 3
-    let first = try await corpus(after: settings("serial", runs: 80))
-    #expect(first.entries.contains { $0.uses > 0 })
-    #expect(try await corpus(after: parallel) == first)
+    let first = try await outcome(of: settings("serial", runs: 80))
+    let second = try await outcome(of: parallel)
+    #expect(!first.situations.isEmpty)
+    #expect(second.situations == first.situations)
+    #expect(second.corpus == first.corpus)
     #expect(Paths.readableEntries(of: parallel.runsDirectory) == ["explore"])
   }
 
   @Test func aSearchResumesFromItsCorpus() async throws {
-    let first = try await corpus(after: settings("runs", runs: 3))
-    let second = try await corpus(after: settings("runs", runs: 3))
-    #expect([first.runs, second.runs] == [3, 6])
-    #expect(!first.entries.isEmpty && second.entries.starts(with: first.entries))
-    #expect(Set(second.entries.map(\.draft)).count == second.entries.count)
+    let first = try await outcome(of: settings("runs", runs: 3))
+    let second = try await outcome(of: settings("runs", runs: 3))
+    let whole = try await outcome(of: settings("whole", runs: 6))
+    #expect([first.corpus.runs, second.corpus.runs] == [3, 6])
+    let resumed = first.situations.merging(second.situations) { $0 + $1 }
+    #expect(resumed == whole.situations)
   }
 
   @Test func aPlantedBugIsFoundAndItsRunIsKept() async throws {

@@ -6,7 +6,7 @@ import Scenarios
 import Testing
 import Workloads
 
-/// Generated, mutated and crossed drafts are valid, survivable, affordable and varied.
+/// Generated drafts are valid, survivable, affordable and varied.
 @Suite struct GeneratorTests {
   private static func target(_ profile: GenerationTarget.Profile) -> GenerationTarget {
     var target = GenerationTarget(
@@ -82,21 +82,6 @@ import Workloads
       ("thresholds", all.contains { $0.simulator != nil || !$0.rabbitmqConf.isEmpty }),
     ]
     for feature in features { #expect(feature.appears, "\(feature.name)") }
-  }
-
-  @Test(arguments: GenerationTarget.Profile.allCases)
-  func offspringStayValid(profile: GenerationTarget.Profile) {
-    let target = Self.target(profile)
-    let generator = ScenarioGenerator(target: target)
-    for (index, other) in drafts(profile).prefix(30).enumerated() {
-      let seed = UInt64(index)
-      let parent = drafts(profile)[100 + index]
-      let mutated = generator.mutation(of: parent, seed: seed)
-      #expect(mutated != parent)
-      #expect(mutated == generator.mutation(of: parent, seed: seed))
-      expectValid(mutated, on: target)
-      expectValid(generator.crossover(mutated, other, seed: seed), on: target)
-    }
   }
 
   @Test func someSimulatedAlarmsOutlastTheConfirmDeadline() {

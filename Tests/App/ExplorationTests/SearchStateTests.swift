@@ -14,10 +14,10 @@ import Testing
   private let loss = FindingSignature(queueType: .quorum, guarantee: "at-least-once")
 
   private func search(
-    _ corpus: Corpus = Corpus(), strategy: SearchStrategy = .guided, runs: Int,
+    _ corpus: Corpus = Corpus(), runs: Int,
     outcome: (Int, inout TrialResult) -> Void
   ) -> (state: SearchState, candidates: [Candidate]) {
-    var state = SearchState(corpus: corpus, seed: 1, strategy: strategy, isSimulated: false)
+    var state = SearchState(corpus: corpus, seed: 1, isSimulated: false)
     var candidates: [Candidate] = []
     for index in 0..<runs {
       let candidate = state.next()
@@ -30,25 +30,24 @@ import Testing
     return (state, candidates)
   }
 
-  @Test(arguments: [(SearchStrategy.guided, 10), (SearchStrategy.random, 0)])
-  func onlyNewSituationsEnterTheCorpus(strategy: SearchStrategy, entries: Int) {
-    let (state, candidates) = search(strategy: strategy, runs: 60) { index, result in
-      result.situations.record(SituationName("situation-\(index % 10)"))
-    }
-    #expect(state.corpus.entries.map(\.id) == Array(0..<entries))
-    #expect(candidates.contains { $0.parent != nil } == (strategy == .guided))
+  @Test func aResumedSearchContinuesWithNewSeeds() {
+    let whole = search(runs: 20) { _, _ in }
+    let first = search(runs: 10) { _, _ in }
+    let second = search(first.state.corpus, runs: 10) { _, _ in }
+    let seeds: [UInt64] = (first.candidates + second.candidates).map { $0.seed }
+    let expected: [UInt64] = whole.candidates.map { $0.seed }
+    #expect(seeds == expected)
+    #expect(Set(seeds).count == 20)
   }
 
-  @Test func aFrequentFindingIsRerunFourTimesAndNeverMutated() throws {
+  @Test func aFrequentFindingIsRerunFourTimes() throws {
     let (state, candidates) = search(runs: 50) { index, result in
-      result.situations.record(SituationName("situation-\(index)"))
       if index != 10 { result.findings = [TrialFinding(loss, detail: "lost")] }
     }
     let finding = try #require(state.findings.first)
     #expect(state.findings.count == 1)
     #expect([finding.reproductions, finding.reruns, finding.sightings] == [3, 4, 46])
     #expect(candidates.filter { $0.seed == finding.seed }.map(\.number) == [0, 5, 10, 15, 20])
-    #expect(state.corpus.entries.isEmpty)
   }
 
   @Test func documentedLossesAndErrorsAreNoFindings() {
@@ -76,7 +75,10 @@ import Testing
 
   @Test func theCorpusIsBounded() {
     var corpus = Corpus()
-    for id in 0..<Corpus.entryLimit + 5 { corpus.add(draft, id: id, features: ["feature-\(id)"]) }
-    #expect(corpus.entries.count == Corpus.entryLimit)
+    for number in 0..<Corpus.regressionLimit + 5 {
+      let signature = FindingSignature(queueType: .quorum, guarantee: "guarantee-\(number)")
+      corpus.remember(Corpus.Regression(signature: signature, draft: draft, seed: 7))
+    }
+    #expect(corpus.regressions.count == Corpus.regressionLimit)
   }
 }

@@ -33,15 +33,6 @@ struct CorpusFile: Sendable {
 
   /// Replaces the file atomically.
   func save(_ corpus: Corpus) throws {
-    let coverage = corpus.coverage.sorted { $0.key < $1.key }.map { feature, runs -> JSONValue in
-      ["feature": .string(feature), "runs": .count(runs)]
-    }
-    let entries = corpus.entries.map { entry -> JSONValue in
-      [
-        "id": .count(entry.id), "uses": .count(entry.uses), "features": .texts(entry.features),
-        "scenario": .string(entry.draft.yaml),
-      ]
-    }
     let regressions = corpus.regressions.map { regression -> JSONValue in
       [
         "signature": regression.signature.json, "seed": .hex(regression.seed),
@@ -51,8 +42,7 @@ struct CorpusFile: Sendable {
     }
     let document: JSONValue = [
       "format": .string(Self.format), "version": .integer(Self.version),
-      "runs": .count(corpus.runs), "coverage": .array(coverage), "entries": .array(entries),
-      "regressions": .array(regressions),
+      "runs": .count(corpus.runs), "regressions": .array(regressions),
     ]
     try SmallFile.replace(path, with: document.bytes(pretty: true))
   }
@@ -86,17 +76,6 @@ struct CorpusFile: Sendable {
     }
     var corpus = Corpus()
     corpus.runs = try count("runs", in: root)
-    for item in try root.array("coverage") {
-      let feature = try item.string("feature")
-      corpus.coverage[feature] = try count("runs", in: item)
-    }
-    for item in try root.array("entries").suffix(Corpus.entryLimit) {
-      let features = try item.array("features").map { try $0.string() }
-      corpus.entries.append(
-        try Corpus.Entry(
-          id: count("id", in: item), draft: draft(in: item), features: features,
-          uses: count("uses", in: item)))
-    }
     for item in try root.array("regressions").suffix(Corpus.regressionLimit) {
       let stored = try item.object("signature")
       let signature = try FindingSignature(

@@ -6,8 +6,6 @@ struct Candidate: Sendable {
   /// Where the draft comes from.
   enum Origin: Sendable {
     case generated
-    case mutation(Corpus.Entry)
-    case crossover(Corpus.Entry, ScenarioDraft)
     /// The draft of a finding of this search, with the finding's index.
     case rerun(ScenarioDraft, finding: Int)
     /// The draft of a finding of an earlier search.
@@ -19,19 +17,9 @@ struct Candidate: Sendable {
   var seed: UInt64
   var origin: Origin
 
-  /// The ID of the corpus entry that it is derived from.
-  var parent: Int? {
-    switch origin {
-    case .mutation(let entry), .crossover(let entry, _): entry.id
-    case .generated, .rerun, .retest: nil
-    }
-  }
-
   func draft(from generator: ScenarioGenerator) -> ScenarioDraft {
     switch origin {
     case .generated: generator.draft(seed: seed)
-    case .mutation(let entry): generator.mutation(of: entry.draft, seed: seed)
-    case .crossover(let entry, let other): generator.crossover(entry.draft, other, seed: seed)
     case .rerun(let draft, _), .retest(let draft): draft
     }
   }

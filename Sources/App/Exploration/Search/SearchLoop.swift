@@ -40,9 +40,7 @@ struct SearchLoop {
     self.workers = workers
     self.recorder = recorder
     self.observe = observe
-    state = SearchState(
-      corpus: corpus, seed: settings.seed, strategy: settings.strategy,
-      isSimulated: settings.isSimulated)
+    state = SearchState(corpus: corpus, seed: settings.seed, isSimulated: settings.isSimulated)
     queue = TrialQueue(
       window: settings.isSimulated ? Self.window : nil, limit: settings.runLimit,
       firstNumber: corpus.runs)
@@ -83,8 +81,7 @@ struct SearchLoop {
   private var summary: ExplorationSummary {
     ExplorationSummary(
       settings: settings, directory: directory.path, ending: ending ?? .running, time: time,
-      tally: state.tally, findings: state.findings, keptRuns: kept, corpusFile: file?.path,
-      corpusEntries: state.corpus.entries.count)
+      tally: state.tally, findings: state.findings, keptRuns: kept, corpusFile: file?.path)
   }
 
   /// The work gives nil if its run was interrupted or did not fit into the budget.

@@ -10,14 +10,6 @@ import RemoteHosts
 package import Scenarios
 import Systems
 
-/// How a search chooses its drafts.
-package enum SearchStrategy: String, CaseIterable, Sendable {
-  /// Half of the drafts are mutations of those that reached new situations.
-  case guided
-  /// Every draft is new; none is mutated.
-  case random
-}
-
 /// What to search, and for how long.
 package struct SearchSettings: Sendable {
   package var system: SystemSpec
@@ -26,7 +18,6 @@ package struct SearchSettings: Sendable {
   /// The options from which `overrides` has its configuration; they identify the corpus.
   package var configuration = ConfigurationChoice()
   package var seed: UInt64 = 1
-  package var strategy = SearchStrategy.guided
   package var jobs = 1
   package var budget = Duration.seconds(3600)
   package var runLimit: Int?

@@ -16,8 +16,6 @@ struct SearchState: Sendable {
   static let findingLimit = 100
   /// At most one run in this many is a rerun or a retest.
   static let repetitionPeriod = 5
-  /// Mutation starts once the corpus has this many entries.
-  private static let initialEntries = 8
   /// Seeds are from 1 to this, so that they are easy to type.
   private static let largestSeed: UInt64 = 999_999_999
   private static let stream: UInt64 = 0x6578_706C
@@ -27,16 +25,14 @@ struct SearchState: Sendable {
   private(set) var findings: [ExploredFinding] = []
   private(set) var planned = 0
   private let seed: UInt64
-  private let strategy: SearchStrategy
   private let isSimulated: Bool
   private var retests: [Corpus.Regression] = []
   /// By finding.
   private var plannedReruns: [Int] = []
 
-  init(corpus: Corpus, seed: UInt64, strategy: SearchStrategy, isSimulated: Bool) {
+  init(corpus: Corpus, seed: UInt64, isSimulated: Bool) {
     self.corpus = corpus
     self.seed = seed
-    self.strategy = strategy
     self.isSimulated = isSimulated
     for regression in corpus.regressions
     where !retests.contains(where: { $0.seed == regression.seed }) {
@@ -54,33 +50,23 @@ struct SearchState: Sendable {
     let mayRepeat = planned % Self.repetitionPeriod == 0
     corpus.runs += 1
     planned += 1
-    if mayRepeat, planRepetition(&candidate) { return candidate }
-    guard strategy == .guided, corpus.entries.count >= Self.initialEntries,
-      random.draw(below: 2) == 0
-    else { return candidate }
-    let parent = corpus.pick(using: &random)
-    if random.draw(below: 6) == 0 {
-      candidate.origin = .crossover(parent, corpus.pick(using: &random).draft)
-    } else {
-      candidate.origin = .mutation(parent)
-    }
+    if mayRepeat { planRepetition(&candidate) }
     return candidate
   }
 
-  private mutating func planRepetition(_ candidate: inout Candidate) -> Bool {
+  private mutating func planRepetition(_ candidate: inout Candidate) {
     if let regression = retests.popLast() {
       candidate.seed = regression.seed
       candidate.origin = .retest(regression.draft)
-      return true
+      return
     }
     guard let fewest = plannedReruns.min(), fewest < rerunLimit,
       let index = plannedReruns.firstIndex(of: fewest)
-    else { return false }
+    else { return }
     plannedReruns[index] += 1
     // In the simulator the same seed always gives the same result.
     if !isSimulated { candidate.seed = findings[index].seed }
     candidate.origin = .rerun(findings[index].draft, finding: index)
-    return true
   }
 
   /// `time` is when the result arrived.
@@ -99,13 +85,7 @@ struct SearchState: Sendable {
       if result.inconclusive == nil {
         cleared = corpus.retested(seed: candidate.seed, result: result)
       }
-    case .generated, .mutation, .crossover:
-      // The mutations of a failing draft would mostly repeat its finding.
-      if !result.findings.isEmpty || result.inconclusive != nil {
-        if let parent = candidate.parent { corpus.penalize(parent) }
-      } else if strategy == .guided {
-        corpus.add(trial.draft, id: candidate.number, features: result.situations.features)
-      }
+    case .generated: break
     }
     for found in result.findings {
       // A rerun may show its finding behind another guarantee.

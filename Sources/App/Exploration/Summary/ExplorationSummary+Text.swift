@@ -46,11 +46,8 @@ extension ExplorationSummary {
   /// The contents of explore.md.
   var markdown: String {
     var lines = ["# Exploration", "", headline, ""]
-    lines.append("Seed \(settings.seed), \(settings.strategy.rawValue) search.")
-    if let corpusFile {
-      let entries = Readable.counted(corpusEntries, "scenario")
-      lines.append("The corpus \(Self.code(corpusFile)) has \(entries).")
-    }
+    lines.append("Seed \(settings.seed).")
+    if let corpusFile { lines.append("The corpus is \(Self.code(corpusFile)).") }
     for (index, finding) in findings.enumerated() {
       lines += ["", "## \(index + 1). \(Self.code(finding.signature.text))", ""]
       lines += section(about: finding)

@@ -32,7 +32,6 @@ package struct ExplorationSummary: Sendable {
   package var findings: [ExploredFinding]
   package var keptRuns: [KeptRun]
   var corpusFile: String?
-  var corpusEntries: Int
 
   /// 1 with a finding, 2 if no run was conclusive, and otherwise 0.
   package var exitCode: Int32 {
@@ -87,7 +86,7 @@ package struct ExplorationSummary: Sendable {
     return [
       "format": "stoat-explore", "version": 1, "broker": .string(settings.system.broker.rawValue),
       "system": .string(tally.system), "planted_bugs": .texts(settings.system.plantedBugs),
-      "seed": .hex(settings.seed), "strategy": .string(settings.strategy.rawValue),
+      "seed": .hex(settings.seed),
       "ending": .string(ending.rawValue), "exit_code": .integer(Int64(exitCode)),
       "elapsed_ns": .nanoseconds(time.elapsed), "cpu_ns": .nanoseconds(time.processor),
       "runs": .count(tally.runs), "inconclusive": .count(tally.inconclusive),
@@ -95,7 +94,7 @@ package struct ExplorationSummary: Sendable {
       "findings": .array(findings.map { $0.json }), "documented_losses": .array(documented),
       "situations": .array(situations), "never_reached": .texts(unreached.map(\.situation.name)),
       "not_measured": .texts(unmeasured.map(\.situation.name)),
-      "corpus": .optionalText(corpusFile), "corpus_entries": .count(corpusEntries),
+      "corpus": .optionalText(corpusFile),
     ]
   }
 }

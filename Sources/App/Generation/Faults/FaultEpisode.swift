@@ -22,8 +22,8 @@ struct StepTiming {
   }
 }
 
-/// Steps that refer only to each other, such as a fault and its heal: the unit that is generated,
-/// moved and removed. Step ids count from 0 within the episode.
+/// Steps that refer only to each other, such as a fault and its heal: the unit that is generated.
+/// Step ids count from 0 within the episode.
 struct FaultEpisode {
   private(set) var steps: [FaultStep] = []
 
@@ -52,23 +52,6 @@ struct FaultEpisode {
 
   /// The earliest time of its first step, in milliseconds.
   var start: Int { Self.earliestTimes(of: steps).min() ?? 0 }
-
-  /// The same episode with its first step at `milliseconds`.
-  func moved(to milliseconds: Int) -> FaultEpisode {
-    let offset = Duration.milliseconds(milliseconds - start)
-    var episode = self
-    for (index, step) in steps.enumerated() {
-      switch step.trigger {
-      case .at(let time): episode.steps[index].trigger = .at(time + offset)
-      case .on(let occasion, let delay, let bound):
-        episode.steps[index].trigger = .on(occasion, delay: delay, bound: bound + offset)
-      }
-      if case .time(let time)? = step.armedFrom {
-        episode.steps[index].armedFrom = .time(time + offset)
-      }
-    }
-    return episode
-  }
 
   /// Whether it is certain to have `node` down or booting at a time.
   func stops(_ node: NodeID, at milliseconds: Int, bootTime: Int) -> Bool {

@@ -49,9 +49,4 @@ struct OperatorRestart {
     return kill.fault == .kill(.node(node)) && start.fault == .start(.sameAs(kill.id))
       && steps.dropLast(2).allSatisfy { $0.trigger.latest < kill.trigger.latest }
   }
-
-  /// The steps without the restart.
-  func removed(from steps: [FaultStep]) -> [FaultStep] {
-    ends(steps) ? Array(steps.dropLast(2)) : steps
-  }
 }

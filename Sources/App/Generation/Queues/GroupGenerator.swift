@@ -72,16 +72,11 @@ struct GroupGenerator {
     return groups
   }
 
-  /// A group; `model` fixes its queue type and workload.
-  mutating func group(id: Int, budget: Budget, like model: QueueGroup? = nil) -> QueueGroup {
+  private mutating func group(id: Int, budget: Budget) -> QueueGroup {
     var kind = draws.weighted(kinds)
     if id == 0, !target.isSimulated, target.kinds.contains(.quorum) { kind = .quorum }
     let candidates = supportedWorkloads(on: kind)
-    var type = draws.pick(candidates)
-    if let model {
-      kind = model.kinds.first ?? kind
-      type = target.workload(named: model.workload) ?? type
-    }
+    let type = draws.pick(candidates)
     var group = QueueGroup(id: id, kinds: [kind])
     group.workload = type.name
     drawPlacement(of: &group, kind: kind)

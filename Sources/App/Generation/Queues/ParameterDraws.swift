@@ -39,11 +39,6 @@ struct ParameterDraws {
     }
   }
 
-  /// Whether a parameter can change without regard to the others and to the cost of its group.
-  static func isIndependent(_ name: String) -> Bool {
-    name.hasSuffix("-per-mille") || name == TrafficParameters.prefetchName
-  }
-
   /// Whether the workload has the parameter and the user has not fixed it.
   private func isFree(_ name: String) -> Bool {
     declared.contains { $0.name == name } && target.fixedParameters[name] == nil
