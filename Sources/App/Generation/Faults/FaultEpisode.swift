@@ -50,9 +50,6 @@ struct FaultEpisode {
     }
   }
 
-  /// The earliest time of its first step, in milliseconds.
-  var start: Int { Self.earliestTimes(of: steps).min() ?? 0 }
-
   /// Whether it is certain to have `node` down or booting at a time.
   func stops(_ node: NodeID, at milliseconds: Int, bootTime: Int) -> Bool {
     steps.contains { step in
