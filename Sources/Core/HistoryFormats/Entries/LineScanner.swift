@@ -34,7 +34,7 @@ struct LineScanner {
           throw JepsenError(line: line, .syntax("the file ends inside this line"))
         }
         do throws(EDNFault) {
-          try readLine(&cursor, syntax: syntax, into: &output)
+          try scanLine(&cursor, syntax: syntax, into: &output)
         } catch {
           throw Self.lineError(error)
         }
@@ -53,7 +53,7 @@ struct LineScanner {
     }
   }
 
-  private mutating func readLine(
+  private mutating func scanLine(
     _ cursor: inout EDNCursor, syntax: JepsenSyntax, into output: inout JepsenEntries
   ) throws(EDNFault) {
     if syntax == .text {
