@@ -4,6 +4,7 @@ what disturbed them, and when a queue was proved empty.
 
 from bisect import bisect_left
 from collections import deque
+from typing import Any
 
 from recounting.history import NEVER
 
@@ -29,7 +30,7 @@ def proofs(history):
     return found
 
 
-def disturbed_since(history):
+def disturbed_since(history: Any) -> float:
     """From when on the brokers were disturbed; NEVER (before everything) if nobody knows."""
     first_use = min((m.order for m in history.messages.values()), default=float("inf"))
     fault_at, fault_order = min(
