@@ -83,7 +83,7 @@ final class ScheduleRepair: Sendable {
     return await processes.isSuspended(node) == nil
   }
 
-  /// Under `ignore` a partition outlasts its heal until an operator restarts one side.
+  /// Under `ignore` a partition outlasts its heal until an operator restarts all sides but one.
   private func endSplitBrain() async {
     let mayPartition = schedule.steps.contains { step in
       let kind = step.fault.kind
@@ -94,12 +94,12 @@ final class ScheduleRepair: Sendable {
     else { return }
     try? await injector.clock.sleep(for: Self.partitionDetection)
     let running = await injector.runningNodes()
-    var losers: [NodeID] = []
+    var partitions: [NodeID: [NodeID]] = [:]
     for node in running {
       guard let view = try? await inspected.clusterView(of: node) else { continue }
-      let side = running.filter { view.partitioned.contains($0) }
-      if !side.isEmpty, losers.isEmpty || side.count < losers.count { losers = side }
+      partitions[node] = running.filter { view.partitioned.contains($0) }
     }
+    let losers = SplitBrain.losers(among: running, partitions: partitions)
     if losers.isEmpty { return }
     await perform(.kill, on: losers, isFinal: false)
     await startNodes(isFinal: true)
