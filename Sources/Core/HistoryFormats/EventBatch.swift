@@ -19,7 +19,8 @@ package struct EventBatch: Sendable {
   package var isFull: Bool { events.count >= Self.size }
 
   /// Adds an event.
-  package mutating func append(_ event: TimedEvent) {
+  @inline(always)
+  package mutating func append(_ event: consuming TimedEvent) {
     events.append(event)
   }
 

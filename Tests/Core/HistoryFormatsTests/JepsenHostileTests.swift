@@ -68,6 +68,28 @@ import Testing
     #expect(found.hasPrefix(problem), "\(text): \(error)")
   }
 
+  @Test func linesThatEndWithCarriageReturnsAloneAreRefused() {
+    let text = "0\t:invoke\t:enqueue\t1\r0\t:ok\t:enqueue\t1\r"
+    let error = #expect(throws: JepsenError.self) { try JepsenHistory(parsing: Array(text.utf8)) }
+    #expect(error?.text.contains("CR alone") == true)
+  }
+
+  /// The fast path for usual fields must read what the general parser reads.
+  @Test(arguments: [
+    "0", "7", "1234567", "12345678", "123456789", "999999999999999", "1000000000000000",
+    "9223372036854775807", "-5", "+5", "5N", "007", "5.5", "5x", "nil", "nile", "5]",
+  ]) func numbersDoNotDependOnSpacing(number: String) {
+    func read(_ gap: String) -> [JepsenEntry]? {
+      let fields = [":process", ":time", ":index", ":value"].map { $0 + gap + number }
+      let process = number == "nil" ? ":process 1" : fields[0]
+      let text =
+        "{\(process), :type\(gap):ok, :f\(gap):read, \(fields[1...].joined(separator: " "))}"
+      return try? JepsenEntries(parsing: Array(text.utf8)).entries
+    }
+    #expect(read(" ") == read("\t"))
+    if let value = Int64(number), number != "007" { #expect(read(" ")?.first?.time == value) }
+  }
+
   @Test func columnsCountFromTheLineNotTheChunk() throws {
     let long = String(repeating: "{:process :nemesis :type :info :f :x} ", count: 60_000)
     var parts = JepsenParts()
@@ -106,7 +128,7 @@ import Testing
     do throws(JepsenError) {
       for chunk in [start] + Array(repeating: chunk, count: 40) {
         try chunk.withUnsafeBytes { bytes in
-          Result { () throws(JepsenError) in try reader.receive(bytes) { _, _ in } }
+          Result { () throws(JepsenError) in try reader.receive(bytes) { _ in } }
         }.get()
       }
     } catch {

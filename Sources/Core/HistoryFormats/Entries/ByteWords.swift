@@ -3,24 +3,24 @@ enum ByteWords {
   private static var ones: UInt64 { 0x0101_0101_0101_0101 }
   private static var highBits: UInt64 { 0x8080_8080_8080_8080 }
 
-  @inline(__always)
+  @inline(always)
   static func load(_ place: UnsafePointer<UInt8>) -> UInt64 {
     UInt64(littleEndian: UnsafeRawPointer(place).loadUnaligned(as: UInt64.self))
   }
 
   /// Sets the high bit of the first byte below `limit`, and of no earlier byte.
-  @inline(__always)
+  @inline(always)
   private static func marks(_ word: UInt64, below limit: UInt8) -> UInt64 {
     (word &- ones &* UInt64(limit)) & ~word & highBits
   }
 
-  @inline(__always)
+  @inline(always)
   private static func marks(_ word: UInt64, equalTo byte: UInt8) -> UInt64 {
     marks(word ^ (ones &* UInt64(byte)), below: 1)
   }
 
   /// The next quote, backslash or control character. The text must end with eight zero bytes.
-  @inline(__always)
+  @inline(always)
   static func stringStop(from start: UnsafePointer<UInt8>) -> UnsafePointer<UInt8> {
     var place = start
     while true {
@@ -32,7 +32,7 @@ enum ByteWords {
   }
 
   /// The next line feed, or `end`, which must be followed by eight zero bytes.
-  @inline(__always)
+  @inline(always)
   static func lineEnd(
     from start: UnsafePointer<UInt8>, to end: UnsafePointer<UInt8>
   ) -> UnsafePointer<UInt8> {
@@ -46,7 +46,7 @@ enum ByteWords {
   }
 
   /// The number of leading decimal digits, at most eight, and their value.
-  @inline(__always)
+  @inline(always)
   static func digits(at place: UnsafePointer<UInt8>) -> (count: Int, value: UInt64) {
     var word = load(place) ^ (ones &* 0x30)
     let others = ((word &+ ones &* 0x76) | word) & highBits

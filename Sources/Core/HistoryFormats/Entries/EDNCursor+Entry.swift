@@ -7,7 +7,7 @@ extension EDNCursor {
     var seen = JepsenFields()
     var entry = JepsenEntry(line: line)
     while true {
-      readPlainFields(into: &entry, &seen)
+      place = PlainFields.read(from: place, into: &entry, &seen)
       try skipSpace()
       if byte == UInt8(ascii: "}") { break }
       guard let field = field() else {
@@ -26,25 +26,6 @@ extension EDNCursor {
     }
     place += 1
     return entry
-  }
-
-  /// Reads fields for as long as they have Jepsen's spacing and plain values.
-  ///
-  /// It works on a copy of the cursor and calls nothing that throws, so that the position can stay
-  /// in a register.
-  @inline(__always)
-  private mutating func readPlainFields(into entry: inout JepsenEntry, _ seen: inout JepsenFields) {
-    var cursor = self
-    while true {
-      if cursor.byte == UInt8(ascii: ",") { cursor.place += 1 }
-      if cursor.byte == UInt8(ascii: " ") { cursor.place += 1 }
-      guard let field = cursor.field(), cursor.byte == UInt8(ascii: " "), !seen.contains(field)
-      else { return }
-      cursor.place += 1
-      guard cursor.readPlain(field, into: &entry) else { return }
-      seen.insert(field)
-      place = cursor.place
-    }
   }
 
   /// Reads a value that needs no storage; false, with nothing read, for any other.

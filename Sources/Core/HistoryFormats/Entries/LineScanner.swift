@@ -24,6 +24,10 @@ struct LineScanner {
       }
       let isTerminated = end < all.end
       guard isTerminated || isWhole else { break }
+      if line == 1, !isTerminated, (start..<end).dropLast().contains(where: { $0.pointee == 0x0D })
+      {
+        throw JepsenError(line: 1, .syntax("its lines end with CR alone; convert them to LF"))
+      }
       var cursor = EDNCursor(start, end: end, isWhole: true, line: line)
       // A zero in place of the line feed stops the cursor at the end of the line.
       let terminator = buffer.base + (end - all.place)

@@ -45,8 +45,13 @@ struct JepsenConversion: Sendable {
     numbers = Array(repeating: 0, count: jepsen.operations.count)
     places.reserveCapacity(jepsen.operations.count / 2 + 16)
     published.reserveCapacity(jepsen.operations.count / 2)
+    try prepare()
+  }
+
+  /// Not inlined: in an initializer, each call of a method copies the whole value.
+  @inline(never)
+  private mutating func prepare() throws(JepsenError) {
     var unmatched: [JepsenKey] = []
-    // By place, since copying each operation would take half of the time.
     for place in jepsen.operations.indices {
       do throws(JepsenPairing.Failure) {
         try prepare(at: place, &unmatched)
@@ -63,20 +68,23 @@ struct JepsenConversion: Sendable {
 
   /// Checks and numbers an operation. Returned values that have not been enqueued so far are added
   /// to `unmatched`.
-  @inline(__always)
+  @inline(always)
   private mutating func prepare(
     at place: Int, _ unmatched: inout [JepsenKey]
   ) throws(JepsenPairing.Failure) {
-    guard case .client(let process) = jepsen.operations[place].process else { return }
-    let (type, function) = (jepsen.operations[place].type, jepsen.operations[place].function)
+    let operation = jepsen.operations[place].plain
+    guard case .client(let process) = operation.process else { return }
+    let (type, function) = (operation.type, operation.function)
     let client = roster.add(process, type, function, at: place)
     switch function {
     case .enqueue:
-      if type == .invoke, let key = JepsenKey(of: jepsen.operations[place]) {
+      if type == .invoke, let key = jepsen.key(of: operation, at: place) {
         addMessage(key, by: client, fails: endType(of: place) == .fail)
       }
     case .dequeue, .drain:
-      if type != .invoke { try checkReturnedValues(at: place, &unmatched) }
+      if type != .invoke, !returnsKnownValue(operation) {
+        try checkReturnedValues(at: place, &unmatched)
+      }
       if function == .drain, type == .ok || type == .info { try checkDrain(at: place) }
     default:
       throw JepsenPairing.Failure(
@@ -86,7 +94,7 @@ struct JepsenConversion: Sendable {
   }
 
   /// Numbers an operation, and the takes of a drain or batch behind it.
-  @inline(__always)
+  @inline(always)
   private mutating func number(at place: Int) throws(JepsenPairing.Failure) {
     let taken = extraTakes(at: place)
     guard places.count + taken + 1 < UInt32.max else {
@@ -106,6 +114,13 @@ struct JepsenConversion: Sendable {
     let message = messages.add(key, by: client, isReceivable: isReceivable)
     published.append(message)
     if fails { refused.insert(message) }
+  }
+
+  /// The usual case, which needs no further check.
+  @inline(always)
+  private func returnsKnownValue(_ operation: JepsenOperation.Plain) -> Bool {
+    guard operation.function == .dequeue, let value = operation.integerValue else { return false }
+    return messages.message(.integer(value)) != nil
   }
 
   private func checkDrain(at place: Int) throws(JepsenPairing.Failure) {
@@ -131,15 +146,19 @@ struct JepsenConversion: Sendable {
   }
 
   /// Whether the operation invoked at `place` becomes a `drain`, which takes any number of values.
+  @inline(always)
   private func isUnbounded(at place: Int) -> Bool {
-    let function = jepsen.operations[place].function
+    let function = jepsen.operations[place].plain.function
     if function == .drain { return true }
     return takes.hasBatches && function == .dequeue && (endType(of: place) ?? .info) == .info
   }
 
   /// How many takes follow the operation invoked at `place`. A batch is itself its first take.
+  @inline(always)
   private func extraTakes(at place: Int) -> Int {
-    guard takes.hasBatches || jepsen.operations[place].function == .drain else { return 0 }
+    guard takes.hasBatches || jepsen.operations[place].plain.function == .drain else {
+      return 0
+    }
     let count = takes.listed(at: Int(jepsen.partners[place]))?.count ?? 0
     return isUnbounded(at: place) ? count : max(0, count - 1)
   }
@@ -171,9 +190,10 @@ struct JepsenConversion: Sendable {
   }
 
   /// How the operation that begins at a place ended; nil if it never did.
+  @inline(always)
   private func endType(of place: Int) -> JepsenType? {
     let partner = Int(jepsen.partners[place])
-    return partner < 0 ? nil : jepsen.operations[partner].type
+    return partner < 0 ? nil : jepsen.outline.types[partner]
   }
 
   /// Makes the events, and returns how many there were; called once.
@@ -181,10 +201,11 @@ struct JepsenConversion: Sendable {
     tags = Array(repeating: 0, count: roster.processes.count)
     let operations = jepsen.operations
     for place in operations.indices {
-      advance(to: operations[place].time, isFirst: place == 0)
+      let operation = operations[place].plain
+      advance(to: operation.time, isFirst: place == 0)
       if place == 0 { add(.phase(.load)) }
-      if case .client(let process) = operations[place].process {
-        convert(operations[place], at: place, roster.member(process))
+      if case .client(let process) = operation.process {
+        convert(operation, at: place, roster.member(process))
       } else if let fault = FaultEvent(operations[place]) {
         add(.fault(fault))
       }
@@ -196,8 +217,9 @@ struct JepsenConversion: Sendable {
     return eventCount
   }
 
+  @inline(always)
   private mutating func convert(
-    _ operation: JepsenOperation, at place: Int, _ member: JepsenRoster.Member
+    _ operation: JepsenOperation.Plain, at place: Int, _ member: JepsenRoster.Member
   ) {
     if member.first == place { open(member) }
     if operation.type == .invoke {
@@ -217,6 +239,7 @@ struct JepsenConversion: Sendable {
         + "enqueued" + (isLater ? "; other dequeues or drains were open after that" : ""))
   }
 
+  @inline(always)
   private mutating func advance(to time: Int64?, isFirst: Bool) {
     if isFirst {
       now = Instant(nanoseconds: time ?? 0)
@@ -226,6 +249,7 @@ struct JepsenConversion: Sendable {
     }
   }
 
+  @inline(always)
   private mutating func add(_ event: Event) {
     batch.append(TimedEvent(at: now, event))
     eventCount += 1
@@ -240,8 +264,9 @@ struct JepsenConversion: Sendable {
 
   // MARK: - Invocations
 
+  @inline(always)
   private mutating func invoke(
-    _ operation: JepsenOperation, at place: Int, _ member: JepsenRoster.Member
+    _ operation: JepsenOperation.Plain, at place: Int, _ member: JepsenRoster.Member
   ) {
     next = numbers[place]
     switch operation.function {
@@ -249,7 +274,7 @@ struct JepsenConversion: Sendable {
       let (message, end) = (published[nextPublished], endType(of: place))
       nextPublished += 1
       begin(.publish(message), member, isWritten: end != .fail)
-      if !repeated.isEmpty, end != .fail, let key = JepsenKey(of: operation) {
+      if !repeated.isEmpty, end != .fail, let key = jepsen.key(of: operation, at: place) {
         repeated.enqueue(key, as: message, isConfirmed: end == .ok)
       }
     default:
@@ -258,6 +283,7 @@ struct JepsenConversion: Sendable {
     }
   }
 
+  @inline(always)
   private mutating func begin(
     _ action: Action, _ member: JepsenRoster.Member, isWritten: Bool = true
   ) {
@@ -274,8 +300,9 @@ struct JepsenConversion: Sendable {
 
   // MARK: - Ends
 
+  @inline(always)
   private mutating func complete(
-    _ operation: JepsenOperation, at place: Int, _ member: JepsenRoster.Member
+    _ operation: JepsenOperation.Plain, at place: Int, _ member: JepsenRoster.Member
   ) {
     let invocation = Int(jepsen.partners[place])
     let number = numbers[invocation]
@@ -291,12 +318,12 @@ struct JepsenConversion: Sendable {
     }
     let outcome: Outcome
     switch operation.type {
-    case .info: outcome = .info(Doubt(operation))
+    case .info: outcome = .info(Doubt(jepsen.operations[place]))
     case .fail: outcome = .fail(.notWritten)
     default:
       if operation.function == .enqueue {
         outcome = .ok(.confirmed)
-      } else if let key = takes.single(operation, at: place) {
+      } else if let key = takes.single(operation, at: place, of: jepsen) {
         outcome = receive(key, flagged: operation.redelivered, member)
       } else {
         outcome = takes.isInconclusive(at: place) ? .fail(.notWritten) : .ok(.empty)
@@ -305,6 +332,7 @@ struct JepsenConversion: Sendable {
     add(.completed(OperationID(number), outcome))
   }
 
+  @inline(always)
   private mutating func receive(
     _ key: JepsenKey, flagged: Bool?, _ member: JepsenRoster.Member
   ) -> Outcome {

@@ -34,12 +34,13 @@ package struct JepsenHistory: Sendable {
     var operations = operations
     var lines = lines.isEmpty ? operations.indices.map { Int32($0 + 1) } : lines
     let isNumbered = try Self.order(&operations, &lines) || isJepsens
-    var pairing = JepsenPairing(count: operations.count)
-    var outline = JepsenOutline()
+    var pairing = JepsenPairing(operations)
+    var outline = JepsenOutline(capacity: operations.count)
     for place in operations.indices {
-      outline.add(operations[place], at: place)
+      let operation = operations[place].plain
+      outline.add(operation, at: place, of: operations)
       do throws(JepsenPairing.Failure) {
-        try pairing.take(operations[place], at: place)
+        try pairing.take(operation, at: place)
       } catch {
         throw JepsenError(line: Int(lines[place]), error.problem)
       }
@@ -91,7 +92,7 @@ package struct JepsenHistory: Sendable {
     var isOrdered = true
     var last = Int64.min
     for place in operations.indices {
-      guard let index = operations[place].index else { return false }
+      guard let index = operations[place].plain.index else { return false }
       if index <= last { isOrdered = false }
       last = index
     }

@@ -26,6 +26,8 @@ package struct JepsenImport: Sendable {
   package let knowledge: ImportedKnowledge
   /// Whether all operations of clients have an `:index`.
   package let knowsIndices: Bool
+  /// Whether any operation of the nemesis becomes a fault.
+  package let hasFaults: Bool
   private let conversion: JepsenConversion
   /// By how much times may go back and still say how long something took.
   private static let largestSetback: Int64 = 1_000_000_000
@@ -47,6 +49,7 @@ package struct JepsenImport: Sendable {
     knowledge = ImportedKnowledge(
       knowsFlags: jepsen.outline.hasFlags, knowsTimes: knowsTimes, others: others)
     knowsIndices = jepsen.outline.hasAllIndices
+    hasFaults = jepsen.outline.nemesis.contains { FaultEvent(jepsen.operations[$0]) != nil }
     header = HistoryHeader(
       name: name, seed: 0, system: knowledge.system, originUnixNanoseconds: 0, nodes: [Self.node],
       queues: [QueueDescription(id: JepsenConversion.queue, name: name, kind: .plain)],

@@ -3,28 +3,24 @@
 /// It takes 48 bytes, and only what is rare in long histories (errors, lists, strings, functions
 /// that are not known here) lies elsewhere, so that millions of them can be read and copied fast.
 package struct JepsenOperation: Sendable {
-  /// What stands for no index, no time, and the nemesis.
-  fileprivate static let absent = Int64.min
-
-  private var rawIndex = absent
-  private var rawTime = absent
-  private var rawProcess: Int64
-  private var number: Int64 = 0
+  /// The fields that hold no reference. Passes over a history read only these, because copying a
+  /// whole operation takes longer than their work.
+  private(set) var plain: Plain
   private var rare: JepsenRarity?
-  /// Whether it began or how it ended.
-  package var type: JepsenType
-  /// What was done.
-  package private(set) var function: JepsenFunction
-  private var content = Content.none
-  private var flag = Flag.unknown
-  /// Whether the file writes the value as a set, whose order means nothing.
-  var hasSetValue = false
 
-  private enum Content: UInt8 {
-    case none, integer, rare
+  /// Whether it began or how it ended.
+  package var type: JepsenType {
+    get { plain.type }
+    set { plain.type = newValue }
   }
-  private enum Flag: UInt8 {
-    case unknown, plain, redelivered
+
+  /// What was done.
+  package var function: JepsenFunction { plain.function }
+
+  /// Whether the file writes the value as a set, whose order means nothing.
+  var hasSetValue: Bool {
+    get { plain.hasSetValue }
+    set { plain.hasSetValue = newValue }
   }
 
   /// An operation; `name` is that of another function than the known ones.
@@ -33,9 +29,8 @@ package struct JepsenOperation: Sendable {
     function: JepsenFunction, name: String? = nil, value: JepsenValue = .none,
     redelivered: Bool? = nil, error: String? = nil
   ) {
-    rawProcess = process.raw
-    self.type = type
-    self.function = function
+    plain = Plain(type: type, function: function)
+    self.process = process
     self.index = index
     self.time = time
     self.value = value
@@ -44,54 +39,53 @@ package struct JepsenOperation: Sendable {
     if function == .other { rename(name ?? "") }
   }
 
+  /// An operation without a name, an error or a boxed value.
+  init(_ plain: Plain) {
+    self.plain = plain
+  }
+
   /// Its place in the history; nil where the file does not number its operations.
   package var index: Int64? {
-    get { rawIndex == Self.absent ? nil : rawIndex }
-    set { rawIndex = newValue ?? Self.absent }
+    get { plain.index }
+    set { plain.index = newValue }
   }
 
   /// Nanoseconds since the origin of the test; nil where the file has no times.
   package var time: Int64? {
-    get { rawTime == Self.absent ? nil : rawTime }
-    set { rawTime = newValue ?? Self.absent }
+    get { plain.time }
+    set { plain.time = newValue }
   }
 
   /// Who did it.
   package var process: JepsenProcess {
-    get { rawProcess == Self.absent ? .nemesis : .client(rawProcess) }
-    set { rawProcess = newValue.raw }
+    get { plain.process }
+    set { plain.process = newValue }
   }
 
   /// What was done it with, or what came of it.
   package var value: JepsenValue {
     get {
-      switch content {
+      switch plain.content {
       case .none: .none
-      case .integer: .integer(number)
+      case .integer: .integer(plain.number)
       case .rare: rare?.value ?? .none
       }
     }
     set {
       switch newValue {
-      case .none: content = .none
-      case .integer(let value): (content, number) = (.integer, value)
+      case .none: plain.content = .none
+      case .integer(let value): (plain.content, plain.number) = (.integer, value)
       default:
-        content = .rare
+        plain.content = .rare
         change { $0.value = newValue }
       }
     }
   }
 
-  /// Whether the value is neither `nil` nor an integer. It is much cheaper to ask than `value`.
-  var hasBoxedValue: Bool { content == .rare }
-
-  /// The value if it is an integer.
-  var integerValue: Int64? { content == .integer ? number : nil }
-
   /// For the end of a dequeue: whether the broker flagged the message; nil if that is not known.
   package var redelivered: Bool? {
-    get { flag == .unknown ? nil : flag == .redelivered }
-    set { flag = newValue.map { $0 ? .redelivered : .plain } ?? .unknown }
+    get { plain.redelivered }
+    set { plain.redelivered = newValue }
   }
 
   /// The EDN of `:error`, for people; nil if there was none.
@@ -105,7 +99,7 @@ package struct JepsenOperation: Sendable {
 
   /// Makes it an operation of the function with this name.
   package mutating func rename(_ name: String) {
-    function = JepsenFunction.named.first { $0.name == name } ?? .other
+    plain.function = JepsenFunction.named.first { $0.name == name } ?? .other
     if function == .other { change { $0.functionName = name } }
   }
 
@@ -119,16 +113,16 @@ package struct JepsenOperation: Sendable {
 extension JepsenOperation: Hashable {
   /// Whether they are the same in all that a file says of them.
   package static func == (lhs: JepsenOperation, rhs: JepsenOperation) -> Bool {
-    lhs.rawIndex == rhs.rawIndex && lhs.rawTime == rhs.rawTime && lhs.rawProcess == rhs.rawProcess
+    lhs.index == rhs.index && lhs.time == rhs.time && lhs.process == rhs.process
       && lhs.type == rhs.type && lhs.functionName == rhs.functionName && lhs.value == rhs.value
-      && lhs.flag == rhs.flag && lhs.error == rhs.error
+      && lhs.redelivered == rhs.redelivered && lhs.error == rhs.error
   }
 
   /// By what tells operations of one history apart.
   package func hash(into hasher: inout Hasher) {
-    hasher.combine(rawIndex)
-    hasher.combine(rawTime)
-    hasher.combine(rawProcess)
+    hasher.combine(index)
+    hasher.combine(time)
+    hasher.combine(process)
     hasher.combine(type)
     hasher.combine(function)
   }
@@ -150,13 +144,4 @@ private final class JepsenRarity: Sendable {
   var functionName: String? { parts.functionName }
   var value: JepsenValue { parts.value }
   var error: String? { parts.error }
-}
-
-extension JepsenProcess {
-  fileprivate var raw: Int64 {
-    switch self {
-    case .client(let number): number
-    case .nemesis: JepsenOperation.absent
-    }
-  }
 }

@@ -7,25 +7,32 @@ struct JepsenOutline: Sendable {
   private(set) var nemesis: [Int] = []
   /// The positions of all drains, and of the dequeues whose value is a collection.
   private(set) var collections: [Int] = []
+  /// The type of each operation, for looking ahead to a completion.
+  private(set) var types: [JepsenType] = []
   private(set) var hasFlags = false
   private(set) var hasAllTimes = true
   /// Whether every operation of a client has an `:index`.
   private(set) var hasAllIndices = true
 
-  init() {}
-
-  init(_ operations: [JepsenOperation]) {
-    for place in operations.indices { add(operations[place], at: place) }
+  init(capacity: Int) {
+    types.reserveCapacity(capacity)
   }
 
-  @inline(__always)
-  mutating func add(_ operation: JepsenOperation, at place: Int) {
+  init(_ operations: [JepsenOperation]) {
+    for place in operations.indices { add(operations[place].plain, at: place, of: operations) }
+  }
+
+  @inline(always)
+  mutating func add(
+    _ operation: JepsenOperation.Plain, at place: Int, of operations: [JepsenOperation]
+  ) {
+    types.append(operation.type)
     if operation.redelivered != nil { hasFlags = true }
     if operation.time == nil { hasAllTimes = false }
     guard case .client = operation.process else { return nemesis.append(place) }
     if operation.index == nil { hasAllIndices = false }
     let isBatch =
-      operation.function == .dequeue && operation.hasBoxedValue && operation.value.isBatch
+      operation.function == .dequeue && operation.hasBoxedValue && operations[place].value.isBatch
     if isBatch || operation.function == .drain { collections.append(place) }
   }
 }

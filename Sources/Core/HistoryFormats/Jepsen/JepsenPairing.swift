@@ -26,6 +26,7 @@ struct JepsenPairing {
   /// Below this number a process is found without a dictionary.
   static let dense: Int64 = 1 << 16
 
+  private let operations: [JepsenOperation]
   private(set) var partners: [Int32]
   private var states: [State] = []
   /// Of processes whose numbers are negative or large.
@@ -34,12 +35,13 @@ struct JepsenPairing {
   /// By how much times go back at most.
   private(set) var setback: Int64 = 0
 
-  init(count: Int) {
-    partners = Array(repeating: JepsenHistory.noPartner, count: count)
+  init(_ operations: [JepsenOperation]) {
+    self.operations = operations
+    partners = Array(repeating: JepsenHistory.noPartner, count: operations.count)
   }
 
-  @inline(__always)
-  mutating func take(_ operation: JepsenOperation, at place: Int) throws(Failure) {
+  @inline(always)
+  mutating func take(_ operation: JepsenOperation.Plain, at place: Int) throws(Failure) {
     if let time = operation.time {
       if let lastTime, time < lastTime {
         let (difference, overflow) = lastTime.subtractingReportingOverflow(time)
@@ -51,65 +53,67 @@ struct JepsenPairing {
     guard case .client(let process) = operation.process else { return }
     if process >= 0, process < Self.dense {
       while states.count <= process { states.append(State()) }
-      try Self.step(&states[Int(process)], &partners, operation, process, place)
+      var state = states[Int(process)]
+      try step(&state, operation, process, place)
+      states[Int(process)] = state
     } else {
-      try Self.step(
-        &otherStates[process, default: State()], &partners, operation, process, place)
+      var state = otherStates[process] ?? State()
+      try step(&state, operation, process, place)
+      otherStates[process] = state
     }
   }
 
-  @inline(__always)
-  private static func step(
-    _ state: inout State, _ partners: inout [Int32], _ operation: JepsenOperation,
-    _ process: Int64, _ place: Int
+  @inline(always)
+  private mutating func step(
+    _ state: inout State, _ operation: JepsenOperation.Plain, _ process: Int64, _ place: Int
   ) throws(Failure) {
     if state.isRetired { throw Failure(problem: .retired(process: process)) }
     if operation.type == .invoke {
-      try begin(&state, operation, process, Int32(place))
+      try begin(&state, operation, process, place)
     } else {
-      let began = try end(&state, operation, process)
+      let began = try end(&state, operation, process, place)
       partners[place] = began
       partners[Int(began)] = Int32(place)
     }
   }
 
-  @inline(__always)
-  private static func begin(
-    _ state: inout State, _ operation: JepsenOperation, _ process: Int64, _ place: Int32
+  @inline(always)
+  private func begin(
+    _ state: inout State, _ operation: JepsenOperation.Plain, _ process: Int64, _ place: Int
   ) throws(Failure) {
     if operation.function == .enqueue, operation.integerValue == nil,
-      let value = operation.value.unfitToEnqueue
+      let value = operations[place].value.unfitToEnqueue
     {
       throw Failure(problem: .enqueuedValue(value))
     }
     if state.open == JepsenHistory.noPartner {
-      state.open = place
+      state.open = Int32(place)
       state.hasTaken = false
       state.function = operation.function
       if operation.function == .enqueue { state.enqueued = operation.integerValue }
     } else if state.function == .drain, operation.function == .dequeue,
       state.inner == JepsenHistory.noPartner
     {
-      state.inner = place
+      state.inner = Int32(place)
     } else {
       throw Failure(problem: .invokeWhileOpen(process: process))
     }
   }
 
   /// Ends what the process has open, and returns where it began.
-  @inline(__always)
-  private static func end(
-    _ state: inout State, _ operation: JepsenOperation, _ process: Int64
+  @inline(always)
+  private func end(
+    _ state: inout State, _ operation: JepsenOperation.Plain, _ process: Int64, _ place: Int
   ) throws(Failure) -> Int32 {
     if state.inner != JepsenHistory.noPartner, operation.function == .dequeue {
       defer { state.inner = JepsenHistory.noPartner }
-      if operation.type == .ok, !operation.value.isNilOrEmpty { state.hasTaken = true }
+      if operation.type == .ok, !operations[place].value.isNilOrEmpty { state.hasTaken = true }
       return state.inner
     }
     guard state.open != JepsenHistory.noPartner, state.function == operation.function else {
       throw Failure(
         problem: .endWithoutInvoke(
-          operation.type, function: operation.functionName, process: process))
+          operation.type, function: operations[place].functionName, process: process))
     }
     if state.function == .enqueue, let value = operation.integerValue,
       let enqueued = state.enqueued,
@@ -118,7 +122,7 @@ struct JepsenPairing {
       throw Failure(
         problem: .syntax("an :enqueue completes with a different :value than it was invoked with"))
     }
-    if state.hasTaken, let drained = operation.value.drained, !drained.isEmpty {
+    if state.hasTaken, let drained = operations[place].value.drained, !drained.isEmpty {
       throw Failure(
         problem: .syntax("a :drain returns values and also contains successful :dequeues"))
     }
@@ -133,7 +137,7 @@ struct JepsenPairing {
 extension JepsenValue {
   /// The value for people if it is none by which a message could be told from others; strings,
   /// keywords, symbols, characters and large whole numbers are as good as numbers.
-  @inline(__always)
+  @inline(always)
   fileprivate var unfitToEnqueue: String? {
     switch self {
     case .integer: nil

@@ -39,7 +39,7 @@ struct JepsenRoster: Sendable {
   }
 
   /// Adds the next operation and returns its client.
-  @inline(__always)
+  @inline(always)
   mutating func add(
     _ process: Int64, _ type: JepsenType, _ function: JepsenFunction, at place: Int
   ) -> ClientID {
@@ -55,7 +55,7 @@ struct JepsenRoster: Sendable {
   }
 
   /// The session and client of a process that was added.
-  @inline(__always)
+  @inline(always)
   func member(_ process: Int64) -> Member {
     guard let session = session(of: process) else {
       preconditionFailure("process \(process) is not in the roster")
@@ -63,7 +63,7 @@ struct JepsenRoster: Sendable {
     return members[session]
   }
 
-  @inline(__always)
+  @inline(always)
   private func session(of process: Int64) -> Int? {
     guard process >= 0, process < JepsenPairing.dense else {
       return others[process].map { Int($0) }

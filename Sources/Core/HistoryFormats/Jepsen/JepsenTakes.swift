@@ -38,21 +38,23 @@ struct JepsenTakes: Sendable {
   func listed(at place: Int) -> [JepsenKey]? { lists[place] }
 
   /// The value that `operation` returned, if it completes a dequeue of a single value.
-  @inline(__always)
-  func single(_ operation: JepsenOperation, at place: Int) -> JepsenKey? {
+  @inline(always)
+  func single(
+    _ operation: JepsenOperation.Plain, at place: Int, of history: JepsenHistory
+  ) -> JepsenKey? {
     guard operation.function == .dequeue, operation.type == .ok, operation.process != .nemesis,
       !hasBatches || lists[place] == nil
     else { return nil }
-    return JepsenKey(of: operation)
+    return history.key(of: operation, at: place)
   }
 
   /// Calls `body` with each value that the operation at `place` returned.
-  @inline(__always)
+  @inline(always)
   func forEachValue(of history: JepsenHistory, at place: Int, _ body: (JepsenKey) -> Void) {
     let function = history.operations[place].function
     guard function == .dequeue || function == .drain, history.operations[place].type != .invoke
     else { return }
-    if let key = single(history.operations[place], at: place) {
+    if let key = single(history.operations[place].plain, at: place, of: history) {
       body(key)
     } else if hasBatches || function == .drain {
       for key in listed(at: place) ?? [] { body(key) }
@@ -105,7 +107,7 @@ struct JepsenTakes: Sendable {
     var counts: [JepsenKey: Int] = [:]
     for (place, operation) in history.operations.enumerated()
     where operation.function == .enqueue && operation.type == .invoke {
-      guard let key = JepsenKey(of: operation) else { continue }
+      guard let key = JepsenKey(operation.value) else { continue }
       counts[key, default: 0] += history.end(of: place)?.type == .fail ? 0 : 1
     }
     return counts.mapValues { max(1, $0) }

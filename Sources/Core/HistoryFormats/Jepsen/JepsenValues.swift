@@ -17,18 +17,6 @@ enum JepsenKey: Hashable, Sendable {
     }
   }
 
-  /// The value of `operation`; nil for `nil`.
-  @inline(__always)
-  init?(of operation: JepsenOperation) {
-    if let number = operation.integerValue {
-      self = .integer(number)
-    } else if operation.hasBoxedValue, let key = JepsenKey(operation.value) {
-      self = key
-    } else {
-      return nil
-    }
-  }
-
   /// The key of an element's EDN.
   init(element: String) {
     let digits = element.hasSuffix("N") ? element.dropLast() : element[...]
@@ -47,6 +35,15 @@ enum JepsenKey: Hashable, Sendable {
   var isCollection: Bool {
     guard case .text(let text) = self else { return false }
     return text.hasBytePrefix("{") || JepsenValue.text(text).isBatch
+  }
+}
+
+extension JepsenHistory {
+  /// The value of `operation`, which is at `place`; nil for `nil`.
+  @inline(always)
+  func key(of operation: JepsenOperation.Plain, at place: Int) -> JepsenKey? {
+    if let number = operation.integerValue { return .integer(number) }
+    return operation.hasBoxedValue ? JepsenKey(operations[place].value) : nil
   }
 }
 

@@ -4,8 +4,8 @@ import Testing
 
 @testable import Store
 
-/// A file that is read in two halves must give what it gives when it is read in one go.
-@Suite struct JepsenHalvesTests {
+/// A file that is read in segments must give what it gives when it is read in one go.
+@Suite struct JepsenSegmentsTests {
   private static let lines = [
     "{:process 0 :type :invoke :f :enqueue :value \"a\n{:process 9}\n\" :time 1}",
     "{:process 0 :type :ok :f :enqueue :value \"a\n{:process 9}\n\" :time 2}", "; nothing\n",
@@ -15,7 +15,7 @@ import Testing
     "{:process 2 :type :invoke :f :drain :time 6} {:process 2 :type :ok :f :drain :time 7}",
   ]
 
-  /// Whole files, and files that are wrong in the first half, in the second, and in both.
+  /// Whole files, and files that are wrong at each line.
   private static let texts: [String] = {
     let good = lines.joined(separator: "\n")
     let again = good.replacing(":process ", with: ":process 1").replacing("a\n", with: "b")
@@ -30,32 +30,51 @@ import Testing
     return [good, "[\(good)\n]", "(\(good)"] + others + damaged
   }()
 
-  private func outcome(_ path: String, halvedFrom: Int) throws -> Result<History, HistoryError> {
+  private func outcome(_ path: String, segmentBytes: Int) throws -> Result<History, HistoryError> {
     let file = try OpenFile.reading(path)
     do throws(HistoryError) {
-      return .success(try JepsenFile.read(file, halvedFrom: halvedFrom).history)
+      return .success(try JepsenFile.read(file, segmentBytes: segmentBytes).history)
     } catch {
       return .failure(error)
     }
   }
 
-  @Test func halvesAreAsGoodAsTheWhole() throws {
+  @Test func segmentsGiveWhatTheWholeGives() throws {
     let scratch = try Scratch()
     let path = scratch.file("halves.edn")
     var histories = 0
     for text in Self.texts {
-      // Moves the middle through the text.
+      // Moves the boundaries through the text.
       for padding in stride(from: 0, to: text.utf8.count + 40, by: 17) {
         let padded = text + "\n;" + String(repeating: "x", count: padding) + "\n"
         for text in [padded, ";" + String(repeating: "x", count: padding) + "\n" + text] {
           try SmallFile.replace(path, with: Array(text.utf8))
-          let whole = try outcome(path, halvedFrom: .max)
-          let halved = try outcome(path, halvedFrom: 0)
-          #expect(halved == whole, "\(text)")
+          let whole = try outcome(path, segmentBytes: 1 << 20)
+          for size in [text.utf8.count / 2, text.utf8.count / 3, 1] {
+            #expect(try outcome(path, segmentBytes: size) == whole, "\(size): \(text)")
+          }
           if case .success = whole { histories += 1 }
         }
       }
     }
     #expect(histories > 100)
+  }
+
+  @Test func manySegmentsKeepTheirOrderAndLines() throws {
+    let scratch = try Scratch()
+    let path = scratch.file("long.edn")
+    let lines = (0..<3_000).flatMap { value in
+      ["invoke", "ok"].map { "{:process 0, :type :\($0), :f :enqueue, :value \(value)}\n" }
+    }
+    try SmallFile.replace(path, with: Array(lines.joined().utf8))
+    let file = try OpenFile.reading(path)
+    #expect(JepsenSegments(file, length: try file.length, segmentBytes: 500)?.read() != nil)
+    #expect(try outcome(path, segmentBytes: 500) == outcome(path, segmentBytes: 1 << 20))
+    try SmallFile.replace(path, with: Array((lines + lines.suffix(1)).joined().utf8))
+    guard case .failure(.line(let line, _)) = try outcome(path, segmentBytes: 500) else {
+      Issue.record("a completion without an invocation was accepted")
+      return
+    }
+    #expect(line == 6_001)
   }
 }
