@@ -18,6 +18,9 @@ struct PossibleDrops: Sendable {
     allowances = criteria.allowances.filter(\.canLose)
   }
 
+  /// Whether any queue may drop messages; if not, `observe` does nothing.
+  var isNeeded: Bool { !allowances.isEmpty }
+
   @inline(__always)
   mutating func observe(_ event: TimedEvent) {
     if !allowances.isEmpty, !isOver { record(event) }

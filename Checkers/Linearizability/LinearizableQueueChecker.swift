@@ -52,7 +52,6 @@ package struct LinearizableQueueChecker: Checker {
   }
 
   /// Takes the next event.
-  @inline(__always)
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
     disturbance.observe(event)
@@ -70,6 +69,27 @@ package struct LinearizableQueueChecker: Checker {
       let place = try place(of: session)
       loans[place].lose(isDisturbed: !disturbance.isNone) { queues[$0.queue].end($0) }
     default: break
+    }
+  }
+
+  /// Takes the next events. Those of operations skip the observers that ignore them.
+  package mutating func observe(_ events: Span<TimedEvent>) throws(CheckerFailure) {
+    let tracksDrops = drops.isNeeded
+    for place in events.indices {
+      if tracksDrops {
+        try observe(events[place])
+        continue
+      }
+      switch events[place].event {
+      case .invoked(let invocation):
+        disturbance.observe(invocation)
+        try invoke(invocation, at: events[place].at)
+      case .completed(let operation, let outcome):
+        disturbance.observe(outcome)
+        try complete(operation, outcome, at: events[place].at)
+      case .written: break
+      default: try observe(events[place])
+      }
     }
   }
 

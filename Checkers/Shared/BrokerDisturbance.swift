@@ -44,10 +44,9 @@ package struct BrokerDisturbance: Sendable {
   @inline(__always)
   package mutating func observe(_ event: TimedEvent) -> Bool {
     switch event.event {
-    case .invoked(let invocation):
-      if case .publish = invocation.action { isInUse = true }
+    case .invoked(let invocation): observe(invocation)
     case .delivered(let delivery): receive(through: delivery.receipt.session)
-    case .completed(_, .ok(.message(let receipt))): receive(through: receipt.session)
+    case .completed(_, let outcome): observe(outcome)
     case .sessionLost(let session, _):
       let place = Int(session.rawValue)
       if !isOver, place < receiving.count, receiving[place] { wasConsumerLost = true }
@@ -57,6 +56,16 @@ package struct BrokerDisturbance: Sendable {
     default: break
     }
     return false
+  }
+
+  @inline(always)
+  mutating func observe(_ invocation: Invocation) {
+    if case .publish = invocation.action { isInUse = true }
+  }
+
+  @inline(always)
+  mutating func observe(_ outcome: Outcome) {
+    if case .ok(.message(let receipt)) = outcome { receive(through: receipt.session) }
   }
 
   private mutating func begin(_ fault: FaultEvent, at instant: Int64) -> Bool {

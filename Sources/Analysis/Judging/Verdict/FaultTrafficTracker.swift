@@ -49,8 +49,11 @@ struct FaultTrafficTracker: Sendable {
   private var watched = FaultsInForce<[Counter]>()
   private var finished: [FaultTraffic] = []
   private var isOver = false
+  /// False if the history is known to have no fault, so that only `untouchedQueues` matters.
+  private let mayHaveFaults: Bool
 
-  init(header: HistoryHeader) {
+  init(header: HistoryHeader, mayHaveFaults: Bool = true) {
+    self.mayHaveFaults = mayHaveFaults
     queues = header.queues.map(\.id)
     nodes = header.nodes
     for (place, node) in nodes.enumerated() { nodePlaces[node] = place }
@@ -65,6 +68,7 @@ struct FaultTrafficTracker: Sendable {
 
   /// Takes the next events; `ends` says which earlier step a heal ends, where it is not all.
   mutating func observe(_ events: Span<TimedEvent>, ends: [FaultID: FaultID]) {
+    if !mayHaveFaults, untouchedQueues.isEmpty { return }
     for place in events.indices {
       let now = events[place].at
       if let end = watched.nextEnd, now > end { close(until: now) }

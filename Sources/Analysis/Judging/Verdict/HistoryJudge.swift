@@ -58,7 +58,7 @@ package struct HistoryJudge: Sendable {
     self.requirementsIfCalm = requirementsIfCalm
     self.header = header
     self.imported = imported
-    traffic = FaultTrafficTracker(header: header)
+    traffic = FaultTrafficTracker(header: header, mayHaveFaults: imported?.hasFaults ?? true)
     destroyed = DestroyedQueues(plan)
     if ImportedKnowledge(header) == nil { latency = LatencyTracker(header: header) }
     healedSteps = Dictionary(
