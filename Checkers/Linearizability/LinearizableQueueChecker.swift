@@ -166,6 +166,7 @@ package struct LinearizableQueueChecker: Checker {
 
   // MARK: - Events
 
+  @inline(always)
   private mutating func invoke(
     _ invocation: Invocation, at: Instant
   ) throws(CheckerFailure) {
@@ -202,6 +203,7 @@ package struct LinearizableQueueChecker: Checker {
     try operations.open(invocation.operation, open)
   }
 
+  @inline(always)
   private mutating func complete(
     _ operation: OperationID, _ outcome: Outcome, at: Instant
   ) throws(CheckerFailure) {

@@ -15,6 +15,7 @@ extension QueueOperations {
 
   private var nextRank: Int32 { Int32(events.count) }
 
+  @inline(always)
   private mutating func append(_ kind: QueueEvent.Kind, _ payload: Int32) {
     events.appendToLong(QueueEvent(kind, payload).rawValue)
   }

@@ -76,6 +76,7 @@ struct QueueRecorder: Sendable {
   // MARK: - Ends
 
   /// An operation returned.
+  @inline(always)
   mutating func add(_ end: Return, at: Instant) {
     advance(to: at)
     if returnCount < returns.count { returns[returnCount] = end } else { returns.append(end) }

@@ -15,6 +15,7 @@ struct RankTimes: Sendable {
   private var offsets: [UInt32] = []
 
   /// Notes the instant of the next event, which is not before the last one.
+  @inline(always)
   mutating func append(_ instant: Instant) {
     let time = instant.nanoseconds
     let offset = UInt64(bitPattern: time &- start)

@@ -1,4 +1,5 @@
 import Dispatch
+import Glibc
 import HistoryFormats
 import Locks
 
@@ -49,6 +50,7 @@ final class JepsenSegments: Sendable {
       while parseNext(using: &bytes) { changed.signal() }
     }
     var operations = JepsenOperations(fileBytes: bounds[bounds.count - 1])
+    operations.withReservedMemory(Self.useHugePages)
     var bytes: [UInt8] = []
     var next = 0
     while next < bounds.count - 1 {
@@ -64,6 +66,15 @@ final class JepsenSegments: Sendable {
       }
     }
     return operations
+  }
+
+  /// Page faults otherwise take as long as the parsing. The kernel may ignore the advice.
+  private static func useHugePages(for memory: UnsafeRawBufferPointer) {
+    let hugePage = 2 << 20
+    guard let start = memory.baseAddress, memory.count > 4 * hugePage else { return }
+    let skipped = hugePage - Int(bitPattern: start) % hugePage
+    let first = UnsafeMutableRawPointer(mutating: start + skipped)
+    _ = madvise(first, (memory.count - skipped) / hugePage * hugePage, MADV_HUGEPAGE)
   }
 
   /// Parses the first unclaimed segment; false if there is none.

@@ -1,13 +1,13 @@
 extension EDNCursor {
-  /// Reads the map of one operation; the cursor is at its brace.
-  @inline(__always)
-  mutating func entry(_ terms: inout JepsenTerms) throws(EDNFault) -> JepsenEntry {
+  /// Reads the map of one operation into a new entry; the cursor is at its brace.
+  @inline(always)
+  mutating func read(into entry: inout JepsenEntry, _ terms: inout JepsenTerms) throws(EDNFault) {
     let (start, startLine) = (place, line)
     place += 1
     var seen = JepsenFields()
-    var entry = JepsenEntry(line: line)
     while true {
       place = PlainFields.read(from: place, into: &entry, &seen)
+      if byte == UInt8(ascii: "}") { break }
       try skipSpace()
       if byte == UInt8(ascii: "}") { break }
       guard let field = field() else {
@@ -25,7 +25,6 @@ extension EDNCursor {
       throw fault("an operation has no :\(missing.name)")
     }
     place += 1
-    return entry
   }
 
   /// Reads a value that needs no storage; false, with nothing read, for any other.

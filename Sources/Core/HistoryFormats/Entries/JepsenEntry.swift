@@ -23,6 +23,7 @@ package struct JepsenEntry: Hashable, Sendable {
   /// Whether the broker flagged a dequeued message; nil if the history does not say.
   package var redelivered: Bool?
 
+  @inline(always)
   init(line: Int) {
     self.line = Int32(clamping: line)
   }

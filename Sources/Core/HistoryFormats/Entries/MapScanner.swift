@@ -23,6 +23,7 @@ struct MapScanner {
     var cursor = buffer.cursor(isWhole: isWhole)
     // Where to resume if the buffer ends inside the next operation.
     var (place, line, elements) = (cursor.place, cursor.line, output.terms.elementCount)
+    var entries = output.entries.count
     do throws(EDNFault) {
       while true {
         if cursor.byte == 0x0A {
@@ -33,13 +34,14 @@ struct MapScanner {
         (place, line) = (cursor.place, cursor.line)
         if cursor.byte == UInt8(ascii: "{"), surroundings != .closed {
           if surroundings == .start { surroundings = .bare }
-          let entry: JepsenEntry
           if isJSON {
-            entry = try cursor.jsonEntry(&output.terms)
+            output.entries.append(try cursor.jsonEntry(&output.terms))
           } else {
-            entry = try cursor.entry(&output.terms)
+            // In place: copying an entry whose fields were just written stalls the processor.
+            output.entries.append(JepsenEntry(line: cursor.line))
+            try cursor.read(into: &output.entries[entries], &output.terms)
           }
-          output.entries.append(entry)
+          entries += 1
           elements = output.terms.elementCount
         } else if cursor.isAtEnd {
           break
@@ -49,6 +51,7 @@ struct MapScanner {
         (place, line) = (cursor.place, cursor.line)
       }
     } catch {
+      output.entries.removeLast(output.entries.count - entries)
       output.terms.truncateElements(to: elements)
       // A token that the chunk cuts short can look like a different, wrong one.
       let isNearEnd = !isWhole && buffer.count - error.offset <= EDNCursor.maximumTokenBytes

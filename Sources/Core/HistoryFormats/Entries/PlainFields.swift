@@ -14,15 +14,17 @@ struct PlainFields {
     var fields = PlainFields(place: start)
     var known = seen
     var end = start
-    while true {
-      if fields.place.pointee == UInt8(ascii: ",") { fields.place += 1 }
-      if fields.place.pointee == UInt8(ascii: " ") { fields.place += 1 }
-      guard fields.readField(into: &entry, &known) else { break }
+    if start.pointee != UInt8(ascii: ":"), !fields.skipSeparator() { return start }
+    while fields.readField(into: &entry, &known) {
       end = fields.place
+      guard fields.skipSeparator() else { break }
     }
     seen = known
     return end
   }
+
+  @inline(always)
+  private mutating func skipSeparator() -> Bool { skip(",       ", 2) || skip("        ", 1) }
 
   /// Changes `entry` and `seen` only if it succeeds.
   @inline(always)

@@ -292,7 +292,8 @@ struct JepsenConversion: Sendable {
     add(
       .invoked(
         Invocation(
-          operation: operation, client: member.client, queue: Self.queue, action: action)))
+          operation: operation, client: member.client, queue: Self.queue, action: action,
+          lateMilliseconds: 0)))
     if isWritten {
       add(.written(Written(operation: operation, session: member.session, sequence: 0)))
     }
@@ -323,6 +324,8 @@ struct JepsenConversion: Sendable {
     default:
       if operation.function == .enqueue {
         outcome = .ok(.confirmed)
+      } else if let number = operation.integerValue, operation.function == .dequeue {
+        outcome = receive(.integer(number), flagged: operation.redelivered, member)
       } else if let key = takes.single(operation, at: place, of: jepsen) {
         outcome = receive(key, flagged: operation.redelivered, member)
       } else {

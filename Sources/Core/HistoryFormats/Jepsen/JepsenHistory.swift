@@ -34,17 +34,13 @@ package struct JepsenHistory: Sendable {
     var operations = operations
     var lines = lines.isEmpty ? operations.indices.map { Int32($0 + 1) } : lines
     let isNumbered = try Self.order(&operations, &lines) || isJepsens
-    var pairing = JepsenPairing(operations)
-    var outline = JepsenOutline(capacity: operations.count)
-    for place in operations.indices {
-      let operation = operations[place].plain
-      outline.add(operation, at: place, of: operations)
-      do throws(JepsenPairing.Failure) {
-        try pairing.take(operation, at: place)
-      } catch {
-        throw JepsenError(line: Int(lines[place]), error.problem)
-      }
-    }
+    var pairing = JepsenPairing(capacity: operations.count)
+    try pairing.extend(over: operations, lines: lines)
+    self.init(operations, lines: lines, pairing: pairing, isNumbered: isNumbered)
+  }
+
+  /// The history of operations that are in order and paired.
+  init(_ operations: [JepsenOperation], lines: [Int32], pairing: JepsenPairing, isNumbered: Bool) {
     setback = pairing.setback
     isOrderInDoubt = !isNumbered && setback > 0
     guard isOrderInDoubt, let widened = WidenedOrder(operations, pairing.partners) else {
@@ -52,14 +48,14 @@ package struct JepsenHistory: Sendable {
       self.lines = lines
       partners = pairing.partners
       givenPlaces = []
-      self.outline = outline
+      outline = pairing.outline
       return
     }
     self.operations = widened.operations
     self.lines = widened.order.map { lines[$0] }
     partners = widened.partners
     givenPlaces = widened.order
-    self.outline = JepsenOutline(widened.operations)
+    outline = JepsenOutline(widened.operations)
   }
 
   /// The place of an operation among those that were given.

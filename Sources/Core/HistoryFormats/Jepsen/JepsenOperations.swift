@@ -4,6 +4,8 @@ package struct JepsenOperations: Sendable {
 
   private var operations: [JepsenOperation] = []
   private var lines: [Int32] = []
+  /// Pairs operations while they are in the cache; nil once the file's order turns out to be wrong.
+  private var pairing: JepsenPairing?
   /// How many lines the appended segments have.
   private var lineCount = 0
   /// Whether Jepsen wrote them.
@@ -15,6 +17,13 @@ package struct JepsenOperations: Sendable {
     let expected = min(max(fileBytes, 0), Self.largestExpected) / 48
     operations.reserveCapacity(expected)
     lines.reserveCapacity(expected)
+    pairing = JepsenPairing(capacity: expected)
+  }
+
+  /// Passes the address range that is reserved for the operations to `body`.
+  package func withReservedMemory(_ body: (UnsafeRawBufferPointer) -> Void) {
+    let bytes = operations.capacity * MemoryLayout<JepsenOperation>.stride
+    operations.withUnsafeBytes { body(UnsafeRawBufferPointer(start: $0.baseAddress, count: bytes)) }
   }
 
   /// Appends the next segment of the file.
@@ -35,13 +44,23 @@ package struct JepsenOperations: Sendable {
         lines.append(Int32(clamping: Int(entries[index].line) + offset))
       }
     }
+    // An error is reported by `history`, if it remains after sorting and renaming.
+    guard operations.count < Int32.max,
+      (try? pairing?.extend(over: operations, lines: lines)) != nil
+    else { return pairing = nil }
   }
 
   /// Orders and pairs the operations. `functionNames` renames the `:f` of clients' operations.
   package mutating func history(
     functionNames: [String: String]
   ) throws(JepsenError) -> JepsenHistory {
-    if !functionNames.isEmpty { rename(functionNames) }
+    if !functionNames.isEmpty {
+      rename(functionNames)
+    } else if let pairing, pairing.outline.isAscending || !pairing.outline.isNumbered {
+      let isNumbered = pairing.outline.isNumbered && !operations.isEmpty
+      return JepsenHistory(
+        operations, lines: lines, pairing: pairing, isNumbered: isNumbered || isJepsens)
+    }
     return try JepsenHistory(operations, lines: lines, isJepsens: isJepsens)
   }
 

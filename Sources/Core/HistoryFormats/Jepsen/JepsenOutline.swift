@@ -13,6 +13,11 @@ struct JepsenOutline: Sendable {
   private(set) var hasAllTimes = true
   /// Whether every operation of a client has an `:index`.
   private(set) var hasAllIndices = true
+  /// Whether every operation has an `:index`, the nemesis's too.
+  private(set) var isNumbered = true
+  /// Whether each `:index` is larger than the one before it.
+  private(set) var isAscending = true
+  private var lastIndex = Int64.min
 
   init(capacity: Int) {
     types.reserveCapacity(capacity)
@@ -27,6 +32,12 @@ struct JepsenOutline: Sendable {
     _ operation: JepsenOperation.Plain, at place: Int, of operations: [JepsenOperation]
   ) {
     types.append(operation.type)
+    if let index = operation.index {
+      if index <= lastIndex { isAscending = false }
+      lastIndex = index
+    } else {
+      isNumbered = false
+    }
     if operation.redelivered != nil { hasFlags = true }
     if operation.time == nil { hasAllTimes = false }
     guard case .client = operation.process else { return nemesis.append(place) }

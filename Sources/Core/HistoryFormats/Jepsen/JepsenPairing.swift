@@ -5,7 +5,7 @@ import Operations
 /// A process does one thing after another, and nothing after an `:info`. There is one exception:
 /// clients that drain a queue may write each `:dequeue` of the `:drain` down as an operation of
 /// its own, while the drain is open.
-struct JepsenPairing {
+struct JepsenPairing: Sendable {
   struct Failure: Error {
     var problem: JepsenError.Problem
   }
@@ -26,8 +26,8 @@ struct JepsenPairing {
   /// Below this number a process is found without a dictionary.
   static let dense: Int64 = 1 << 16
 
-  private let operations: [JepsenOperation]
-  private(set) var partners: [Int32]
+  private(set) var partners: [Int32] = []
+  private(set) var outline: JepsenOutline
   private var states: [State] = []
   /// Of processes whose numbers are negative or large.
   private var otherStates: [Int64: State] = [:]
@@ -35,13 +35,33 @@ struct JepsenPairing {
   /// By how much times go back at most.
   private(set) var setback: Int64 = 0
 
-  init(_ operations: [JepsenOperation]) {
-    self.operations = operations
-    partners = Array(repeating: JepsenHistory.noPartner, count: operations.count)
+  /// No operations yet, with room for `capacity`.
+  init(capacity: Int) {
+    partners.reserveCapacity(capacity)
+    outline = JepsenOutline(capacity: capacity)
+  }
+
+  /// Takes those of `operations` that it has not seen yet; the earlier ones must be unchanged.
+  /// `lines` are those of the operations, for errors.
+  mutating func extend(over operations: [JepsenOperation], lines: [Int32]) throws(JepsenError) {
+    let first = partners.count
+    partners.append(
+      contentsOf: repeatElement(JepsenHistory.noPartner, count: operations.count - first))
+    for place in first..<operations.count {
+      let operation = operations[place].plain
+      outline.add(operation, at: place, of: operations)
+      do throws(Failure) {
+        try take(operation, at: place, of: operations)
+      } catch {
+        throw JepsenError(line: Int(lines[place]), error.problem)
+      }
+    }
   }
 
   @inline(always)
-  mutating func take(_ operation: JepsenOperation.Plain, at place: Int) throws(Failure) {
+  private mutating func take(
+    _ operation: JepsenOperation.Plain, at place: Int, of operations: [JepsenOperation]
+  ) throws(Failure) {
     if let time = operation.time {
       if let lastTime, time < lastTime {
         let (difference, overflow) = lastTime.subtractingReportingOverflow(time)
@@ -54,24 +74,25 @@ struct JepsenPairing {
     if process >= 0, process < Self.dense {
       while states.count <= process { states.append(State()) }
       var state = states[Int(process)]
-      try step(&state, operation, process, place)
+      try step(&state, operation, process, place, operations)
       states[Int(process)] = state
     } else {
       var state = otherStates[process] ?? State()
-      try step(&state, operation, process, place)
+      try step(&state, operation, process, place, operations)
       otherStates[process] = state
     }
   }
 
   @inline(always)
   private mutating func step(
-    _ state: inout State, _ operation: JepsenOperation.Plain, _ process: Int64, _ place: Int
+    _ state: inout State, _ operation: JepsenOperation.Plain, _ process: Int64, _ place: Int,
+    _ operations: [JepsenOperation]
   ) throws(Failure) {
     if state.isRetired { throw Failure(problem: .retired(process: process)) }
     if operation.type == .invoke {
-      try begin(&state, operation, process, place)
+      try begin(&state, operation, process, place, operations)
     } else {
-      let began = try end(&state, operation, process, place)
+      let began = try end(&state, operation, process, place, operations)
       partners[place] = began
       partners[Int(began)] = Int32(place)
     }
@@ -79,7 +100,8 @@ struct JepsenPairing {
 
   @inline(always)
   private func begin(
-    _ state: inout State, _ operation: JepsenOperation.Plain, _ process: Int64, _ place: Int
+    _ state: inout State, _ operation: JepsenOperation.Plain, _ process: Int64, _ place: Int,
+    _ operations: [JepsenOperation]
   ) throws(Failure) {
     if operation.function == .enqueue, operation.integerValue == nil,
       let value = operations[place].value.unfitToEnqueue
@@ -103,7 +125,8 @@ struct JepsenPairing {
   /// Ends what the process has open, and returns where it began.
   @inline(always)
   private func end(
-    _ state: inout State, _ operation: JepsenOperation.Plain, _ process: Int64, _ place: Int
+    _ state: inout State, _ operation: JepsenOperation.Plain, _ process: Int64, _ place: Int,
+    _ operations: [JepsenOperation]
   ) throws(Failure) -> Int32 {
     if state.inner != JepsenHistory.noPartner, operation.function == .dequeue {
       defer { state.inner = JepsenHistory.noPartner }

@@ -99,9 +99,11 @@ struct JepsenMessages: Sendable {
   /// No messages; most values of a history of so many operations are expected to be below that.
   init(operations: Int) {
     denseLimit = Int64(operations)
+    dense.reserveCapacity(operations)
   }
 
   /// The message of a value that is known.
+  @inline(always)
   func message(_ key: JepsenKey) -> MessageID? {
     switch key {
     case .integer(let number):
