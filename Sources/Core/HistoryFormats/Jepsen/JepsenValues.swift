@@ -89,8 +89,9 @@ struct JepsenMessages: Sendable {
   /// Of values that are negative or large.
   private var numbers: [Int64: MessageID] = [:]
   private var texts: [String: MessageID] = [:]
-  /// The values by client and sequence.
-  private var names: [[JepsenKey]] = []
+  /// The values by client and sequence; 0 for those that are in `textNames`.
+  private var names: [[Int64]] = []
+  private var textNames: [MessageID: String] = [:]
   /// The client of those that nobody enqueues.
   private var strangers: ClientID?
 
@@ -130,11 +131,14 @@ struct JepsenMessages: Sendable {
     let place = Int(client.rawValue)
     while names.count <= place { names.append([]) }
     let message = MessageID(client: client, sequence: UInt32(names[place].count))
-    names[place].append(key)
-    guard isReceivable else { return message }
     switch key {
-    case .integer(let number): learn(number, message)
-    case .text(let text): texts[text] = message
+    case .integer(let number):
+      names[place].append(number)
+      if isReceivable { learn(number, message) }
+    case .text(let text):
+      names[place].append(0)
+      textNames[message] = text
+      if isReceivable { texts[text] = message }
     }
     return message
   }
@@ -154,6 +158,7 @@ struct JepsenMessages: Sendable {
   func value(of message: MessageID) -> String? {
     guard message.client.rawValue < names.count else { return nil }
     let values = names[Int(message.client.rawValue)]
-    return message.sequence < values.count ? values[Int(message.sequence)].text : nil
+    guard message.sequence < values.count else { return nil }
+    return textNames[message] ?? String(values[Int(message.sequence)])
   }
 }
