@@ -5,7 +5,7 @@ SWIFT_FLAGS = -c release -Xswiftc -enable-testing -Xswiftc -gline-tables-only \
 BUILD_FLAGS =
 STOAT = .build/release/stoat
 SEED = 1
-SWIFT_CODE = Package.swift Sources Workloads Checkers Tests
+SWIFT_CODE = Package.swift Examples Plugins Sources Workloads Checkers Tests
 
 .PHONY: demo demo-rabbitmq build install check test test-build soak bench format lint clean \
   bootstrap bootstrap-embedded bootstrap-tests

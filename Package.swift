@@ -42,11 +42,11 @@ func settings(optimized: Bool) -> [SwiftSetting] {
 /// most of its build time.
 func module(
   _: Kind, _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [],
-  optimized: Bool = true
+  optimized: Bool = true, plugins: [Target.PluginUsage] = []
 ) -> Target {
   .target(
     name: name(of: path), dependencies: dependencies, path: path, exclude: exclude,
-    swiftSettings: settings(optimized: optimized))
+    swiftSettings: settings(optimized: optimized), plugins: plugins)
 }
 
 /// Test code compiles faster without optimisation. Targets that spend their time in their own loops
@@ -71,10 +71,12 @@ func selection(of all: [Target]) -> [Target] {
     let dependencies = all.first { $0.name == next }?.dependencies ?? []
     for case .byNameItem(let name, _) in dependencies { pending.append(name) }
   }
-  return all.filter { names.contains($0.name) }
+  return all.filter { names.contains($0.name) || $0.type == .plugin }
 }
 
 let targets: [Target] = [
+  .plugin(name: "GuaranteeMembers", capability: .buildTool(), path: "Plugins/GuaranteeMembers"),
+
   // Base
   .target(name: "CChecksum", path: "Sources/Base/C/CChecksum"),
   .target(name: "CLinux", path: "Sources/Base/C/CLinux"),
@@ -121,7 +123,8 @@ let targets: [Target] = [
     .pure, "Sources/Core/HistoryFormats",
     ["Environment", "Digests", "CanonicalJSON", "Operations"]),
   module(
-    .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
+    .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap],
+    plugins: ["GuaranteeMembers"]),
   module(
     .pure, "Sources/Core/Configurations",
     ["Environment", "Patterns", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
@@ -250,22 +253,25 @@ let targets: [Target] = [
       "Clients", "Store", "Judging", "Campaign", "Nightly", nioCore, nioPosix,
     ]),
   module(
+    .shell, "Sources/App/NodeCLI",
+    ["CNode", "Environment", "Sockets", "Relays", "FaultyDisk", "Agent", "Broker", "BrokerServer"]),
+  module(
     .shell, "Sources/App/StoatCLI",
     [
-      "CNode", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations",
-      "HistoryFormats", "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH",
-      "RemoteHosts", "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Store",
-      "Linearizability", "Judging", "Report", "Campaign", "Generation", "Exploration", "Nightly",
-      "Benchmarks", argumentParser,
+      "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats",
+      "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH", "RemoteHosts",
+      "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Store", "Linearizability",
+      "Judging", "Report", "Campaign", "Generation", "Exploration", "Nightly", "Benchmarks",
+      "NodeCLI", argumentParser,
     ]),
+  module(
+    .shell, "Sources/App/StoatKit",
+    ["Environment", "Operations", "Harness", "Workloads", "Checkers", "StoatCLI"]),
   .executableTarget(
-    name: "stoat", dependencies: ["StoatCLI"], path: "Sources/App/stoat", swiftSettings: strict),
+    name: "stoat", dependencies: ["StoatKit"], path: "Sources/App/stoat", swiftSettings: strict),
   .executableTarget(
     name: "stoat-node",
-    dependencies: [
-      "CNode", "Environment", "Sockets", "Relays", "FaultyDisk", "Agent", "Broker", "BrokerServer",
-    ],
-    path: "Sources/App/Node", swiftSettings: strict,
+    dependencies: ["NodeCLI"], path: "Sources/App/Node", swiftSettings: strict,
     // No test depends on it: the flag would link the tests like that.
     linkerSettings: isSanitized ? [] : [.unsafeFlags(["-static-executable"])]),
 
@@ -443,11 +449,15 @@ let targets: [Target] = [
 
 let selected = selection(of: targets)
 
+let products: [Product] = [
+  .executable(name: "stoat", targets: ["stoat"]),
+  .executable(name: "stoat-node", targets: ["stoat-node"]),
+  .library(name: "StoatKit", targets: ["StoatKit"]),
+]
+
 let package = Package(
   name: "stoat",
-  products: selected.filter { $0.type == .executable }.map {
-    .executable(name: $0.name, targets: [$0.name])
-  },
+  products: products.filter { product in selected.contains { $0.name == product.name } },
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
     .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),

@@ -3,8 +3,11 @@ public import Harness
 
 /// All workloads, by name.
 public enum WorkloadCatalogue {
-  /// The workloads in the order in which help lists them.
-  public static let all: [any Workload.Type] = [
+  /// The built-in workloads, then those that this program adds.
+  public static var all: [any Workload.Type] { builtIn + Extensions.installed.workloads }
+
+  /// In the order in which help lists them.
+  package static let builtIn: [any Workload.Type] = [
     QueueWorkload.self, RequeueWorkload.self, DeadLetterWorkload.self,
     SingleActiveConsumerWorkload.self, LockWorkload.self, TasksWorkload.self,
     LinearizableWorkload.self, PushPollWorkload.self,

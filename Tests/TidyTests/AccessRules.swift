@@ -55,7 +55,7 @@ extension Rule {
     ]
   ) { file in
     let modules: Set<String> = [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "Workloads", "Checkers",
+      "Environment", "CanonicalJSON", "Operations", "Harness", "Workloads", "Checkers", "StoatKit",
     ]
     guard file.isSource, !modules.contains(file.module) else { return [] }
     return file.tokens.indices.filter {

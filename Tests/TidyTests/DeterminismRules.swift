@@ -131,6 +131,8 @@ extension Rule {
     let digests = libraries[file.module]
     return file.imports.compactMap { line, name in
       if name == "Yams", file.module == "YAMLDocuments" { return nil }
+      // The list is set once, before a command runs.
+      if name == "Synchronization", file.path.hasSuffix("/Checking/Extensions.swift") { return nil }
       return allowed.contains(name) || name == digests ? nil : (line, "import \(name)")
     }
   }

@@ -86,6 +86,7 @@ struct Manifest: Sendable {
   private static func target(at open: Int, of source: SourceText, literals: [String]) -> Target? {
     let kinds: [String: Kind] = [
       "target": .c, "systemLibrary": .c, "executableTarget": .shell, "tests": .test,
+      "plugin": .shell,
     ]
     let function = source.token(open - 1)
     let kind = function == "module" ? Kind(rawValue: source.token(open + 2)) : kinds[function]

@@ -57,19 +57,31 @@ package enum Paths {
     return names.sorted()
   }
 
-  /// The path of stoat-node, which lies beside this program.
+  /// The program that runs proxies, disks and embedded nodes on this machine: the stoat-node next
+  /// to this program, or else this program itself.
   package static func nodeExecutable() throws -> String {
-    var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
-    let length = readlink("/proc/self/exe", &buffer, buffer.count - 1)
-    let own = String(
-      decoding: buffer.prefix(max(0, length)).map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    let directory = own.cut(atLast: "/")?.before ?? "."
-    let path = directory + "/stoat-node"
-    guard access(path, X_OK) == 0 else {
+    if let node = try? staticNodeExecutable() { return node }
+    guard let own = ownExecutable else {
       throw CommandFailure(
-        ExitStatus.unavailable,
-        "stoat-node is missing: expected it next to stoat, at \(path); make build builds both")
+        ExitStatus.unavailable, "cannot find this program's own file; is /proc mounted?")
     }
-    return path
+    return own
   }
+
+  /// The statically linked stoat-node next to this program, which remote hosts need.
+  package static func staticNodeExecutable() throws -> String {
+    let directory = ownExecutable?.cut(atLast: "/")?.before ?? "."
+    let path = directory + "/stoat-node"
+    if access(path, X_OK) == 0 { return path }
+    let isBuildProduct = isDirectory(directory + "/Modules")
+    let configuration = directory.hasSuffix("/release") ? " -c release" : ""
+    throw CommandFailure(
+      ExitStatus.unavailable,
+      "remote hosts need stoat-node, which is missing at \(path); "
+        + (isBuildProduct
+          ? "build it with: swift build\(configuration) --product stoat-node"
+          : "install it next to this program"))
+  }
+
+  private static var ownExecutable: String? { LocalHost().resolvedPath("/proc/self/exe") }
 }

@@ -6,9 +6,6 @@ import Store
 
 /// On which machine a run took place, and which Stoat made it.
 package struct Surroundings: Hashable, Sendable {
-  /// The version of this program.
-  package static let version = "0.1.0"
-
   /// What is known of the program.
   var program: [Setting]
   /// What is known of the machine.
@@ -30,7 +27,7 @@ package struct Surroundings: Hashable, Sendable {
   /// The version, the digest of the file that runs, and the commit that it was built from: only if
   /// the note that `make` or scripts/install leaves is about this very file.
   static func program(at path: String?, _ host: LocalHost) -> [Setting] {
-    var settings = [Setting("version", version)]
+    var settings = [Setting("version", stoatVersion)]
     guard let path, let digest = try? FileDigest.text(of: path) else { return settings }
     let folder = path.fields(separatedBy: "/").dropLast(2).map { "/\($0)" }.joined()
     let note =

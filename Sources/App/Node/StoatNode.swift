@@ -1,49 +1,6 @@
-import Agent
-import CNode
-import Glibc
+import NodeCLI
 
-/// The program that runs on the hosts of a cluster: relays, the agent of a controller, and nodes of
-/// our own broker.
+/// The statically linked program that runs relays, agents, disks and broker nodes on any host.
 @main struct StoatNode {
-  static func main() async {
-    // `CommandLine` reads them from /proc, which need not be there.
-    let arguments = (1..<max(1, stoat_argument_count())).compactMap { index in
-      stoat_argument(index).map { String(cString: $0) }
-    }
-    do throws(UsageError) {
-      exit(await perform(try Invocation(arguments)))
-    } catch {
-      report("\(error.message)\nTry 'stoat-node --help'.")
-      exit(ExitCode.usage)
-    }
-  }
-
-  private static func perform(_ invocation: Invocation) async -> Int32 {
-    switch invocation {
-    case .help(let text):
-      print(text)
-      return ExitCode.success
-    case .version:
-      print("stoat-node \(AgentProgram.version)")
-      return ExitCode.success
-    case .relay(let options): return runRelay(options)
-    case .agent(let options): return await runAgent(options)
-    case .disk(let options): return runDisk(options)
-    case .checkDisk(let directory): return checkDisk(directory)
-    case .broker(let settings): return runBroker(settings)
-    }
-  }
-}
-
-/// The exit codes of the program.
-enum ExitCode {
-  static let success: Int32 = 0
-  static let usage: Int32 = 64
-  static let failure: Int32 = 70
-}
-
-/// Writes a line for people to standard error.
-func report(_ text: String) {
-  let line = Array("\(text)\n".utf8)
-  _ = line.withUnsafeBytes { write(STDERR_FILENO, $0.baseAddress, $0.count) }
+  static func main() async { await runNodeCommandLine(processArguments()) }
 }

@@ -28,7 +28,7 @@ struct HostsReview {
 
   /// Visits all hosts at the same time, prints a table, and returns what is missing.
   func run() async throws -> [String] {
-    let program = try NodeProgramFile(path: Paths.nodeExecutable())
+    let program = try NodeProgramFile(path: Paths.staticNodeExecutable())
     let results = try await ReachedHosts.tried(
       spec.inventory, options: spec.options, program: program)
     let columns = await columns(Array(zip(spec.inventory.hosts, results)))

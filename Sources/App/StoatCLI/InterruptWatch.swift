@@ -18,15 +18,6 @@ enum InterruptWatch {
     signal(SIGXFSZ, SIG_IGN)
   }
 
-  /// Leaves all signals as a shell would, for a program that is to take the place of this one. The
-  /// thread may be one of a pool, and those hold signals back.
-  static func forgetAll() {
-    for number in [SIGPIPE, SIGXFSZ] { signal(number, SIG_DFL) }
-    var none = sigset_t()
-    sigemptyset(&none)
-    pthread_sigmask(SIG_SETMASK, &none, nil)
-  }
-
   /// The interrupts that arrive from now on; without a call of this, they end the program at once.
   static func interrupts() -> AsyncStream<Int32> {
     AsyncStream { continuation in

@@ -1,17 +1,11 @@
-import CNode
 import Campaign
 import Judging
+import NodeCLI
 
 /// The words behind the program's name on the command line.
 enum ProgramArguments {
-  /// All of them; Swift's runtime does not know them where there is no /proc.
-  static let all: [String] = {
-    let known = Swift.CommandLine.arguments
-    if !known.isEmpty { return Array(known.dropFirst()) }
-    return (1..<max(1, stoat_argument_count())).compactMap { place in
-      stoat_argument(place).map { String(cString: $0) }
-    }
-  }()
+  /// All of them.
+  static let all = processArguments()
 
   /// The program as it was called: what can be typed again.
   static var program: String {

@@ -1,10 +1,24 @@
 import ArgumentParser
 import Campaign
 import CanonicalJSON
+import Environment
 import Glibc
+package import Harness
+import NodeCLI
 
 /// Runs the command that the process was started with; an error ends the process.
-package func runCommandLine() async { await Stoat.main() }
+package func runCommandLine(adding extensions: Extensions) async {
+  // Without stoat-node, this program is started in its place; see `Paths.nodeExecutable`.
+  if ["relay", "disk"].contains(ProgramArguments.all.first) {
+    await runNodeCommandLine(ProgramArguments.all)
+  }
+  if let problem = extensions.problem {
+    Terminal.complain(problem)
+    exit(ExitStatus.failure)
+  }
+  extensions.install()
+  await Stoat.main()
+}
 
 /// The controller's command line.
 struct Stoat: AsyncParsableCommand {
@@ -22,7 +36,7 @@ struct Stoat: AsyncParsableCommand {
       Example:
         stoat compare --scenario split-brain --seed 1
       """,
-    version: Surroundings.version,
+    version: stoatVersion,
     subcommands: [
       Compare.self, Assess.self, NightlyCommand.self, Explore.self, Test.self, Replay.self,
       Shrink.self, Simulate.self, Plan.self, ScenarioListing.self, Check.self, ReportAgain.self,

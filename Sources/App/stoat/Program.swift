@@ -1,5 +1,5 @@
-import StoatCLI
+import StoatKit
 
 @main enum Program {
-  static func main() async { await runCommandLine() }
+  static func main() async { await Stoat.run() }
 }

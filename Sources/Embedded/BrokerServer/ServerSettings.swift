@@ -19,9 +19,6 @@ package struct ServerSettings: Hashable, Sendable {
     }
   }
 
-  /// The version of the broker, as reports tell it.
-  package static let version = "0.1.0"
-
   /// The node's name in its cluster.
   package var name = "n1"
   /// Where clients connect.

@@ -109,7 +109,7 @@ package final class EmbeddedSystem: MountedSystem, Sendable {
       settings.append(Setting("planted bugs", options.plantedBugs.joined(separator: ", ")))
     }
     return SystemDescription(
-      name: Self.name, version: ServerSettings.version, settings: settings)
+      name: Self.name, version: stoatVersion, settings: settings)
   }
 
   /// What results call our own broker.

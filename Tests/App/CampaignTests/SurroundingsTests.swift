@@ -1,3 +1,4 @@
+import Environment
 import Harness
 import Hosts
 import Store
@@ -22,7 +23,7 @@ import Judging
     // The digest of "abc" in FIPS 180-4.
     let digest = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
     let known = [
-      Setting("version", Surroundings.version), Setting("program", "sha256:\(digest)"),
+      Setting("version", stoatVersion), Setting("program", "sha256:\(digest)"),
     ]
     let host = LocalHost()
     #expect(Surroundings.program(at: program, host) == known)

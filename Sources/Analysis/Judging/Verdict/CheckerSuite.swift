@@ -10,8 +10,11 @@ package import Operations
 ///
 /// What that means for a run is said by `HistoryJudge`.
 package struct CheckerSuite: Sendable {
-  /// All checkers there are, in the order in which their findings are shown.
-  package static let all: [any Checker.Type] = [
+  /// The built-in checkers, then those that this program adds.
+  package static var all: [any Checker.Type] { builtIn + Extensions.installed.checkers }
+
+  /// In the order in which their findings are shown.
+  package static let builtIn: [any Checker.Type] = [
     Ledger.self, EventualDrain.self, LinearizableQueueChecker.self, ConfirmProtocol.self,
     DeliveryProtocol.self,
     Prefetch.self, Availability.self, LogPatterns.self,

@@ -35,7 +35,7 @@ package struct HostsSpec: Hashable, Sendable {
   /// are refused.
   package func reach(isAlone: Bool = true) async throws -> ReachedHosts {
     try await ReachedHosts(
-      inventory, options: options, program: NodeProgramFile(path: Paths.nodeExecutable()),
+      inventory, options: options, program: NodeProgramFile(path: Paths.staticNodeExecutable()),
       isAlone: isAlone)
   }
 }

@@ -64,7 +64,7 @@ package struct BugReport {
 
   private var settings: String {
     var rows = [
-      ["system", run.identity.system], ["Stoat", Surroundings.version],
+      ["system", run.identity.system], ["Stoat", stoatVersion],
       ["nodes", String(run.cluster.nodes)],
       ["partition handling", run.cluster.partitionHandling.rawValue],
       ["net tick time", Readable.setting(run.cluster.netTick)],

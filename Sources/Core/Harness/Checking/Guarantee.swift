@@ -1,8 +1,8 @@
-/// A property that a queue may promise and a checker can judge.
+/// The guarantees that every program has; docs/checkers.md defines them.
 ///
-/// Definitions are in docs/checkers.md; the names are those of the command line. What reports and
-/// excerpts need to know of it is in its row of `GuaranteeFacts`, below.
-public enum Guarantee: String, Hashable, Sendable, CaseIterable {
+/// The `GuaranteeMembers` plugin makes each case a public static member of `Guarantee`. Its text
+/// for reports is in its `GuaranteeFacts`, below.
+enum BuiltInGuarantee: String, Hashable, Sendable, CaseIterable {
   /// Every confirmed message is delivered by the end of a proved drain.
   case atLeastOnce = "at-least-once"
   /// Every confirmed message that left its queue by expiry or rejection is delivered from the
@@ -59,9 +59,9 @@ public enum Guarantee: String, Hashable, Sendable, CaseIterable {
   case queueLifecycle = "queue-lifecycle"
 }
 
-extension Guarantee {
+extension BuiltInGuarantee {
   /// What is known of it besides how it is judged.
-  package var facts: GuaranteeFacts {
+  var facts: GuaranteeFacts {
     switch self {
     case .atLeastOnce: .atLeastOnce
     case .deadLetters: .deadLetters

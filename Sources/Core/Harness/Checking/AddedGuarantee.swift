@@ -1,0 +1,42 @@
+/// The definition of a guarantee that a program adds. Runs store it, so that any program can name
+/// and describe the guarantee.
+package struct AddedGuarantee: Hashable, Sendable {
+  /// What a valid name looks like, for messages.
+  package static let nameRule =
+    "at most 64 lowercase letters, digits and hyphens, beginning with a letter"
+
+  /// The name on the command line and in files.
+  package var name: String
+  /// What it promises, as a clause.
+  package var promise: String
+  /// A sentence about one violation; `#` stands for the number.
+  package var violation: String
+  /// A sentence about several violations.
+  package var violations: String
+
+  /// A definition, which is not validated here.
+  package init(name: String, promise: String, violation: String, violations: String) {
+    self.name = name
+    self.promise = promise
+    self.violation = violation
+    self.violations = violations
+  }
+
+  /// Whether a guarantee, checker or workload may have this name. Names appear in file names,
+  /// patterns and expectations.
+  package static func isValidName(_ name: String) -> Bool {
+    let letters = UInt8(ascii: "a")...UInt8(ascii: "z")
+    let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
+    guard let first = name.utf8.first, letters.contains(first), name.utf8.count <= 64 else {
+      return false
+    }
+    return name.utf8.allSatisfy {
+      letters.contains($0) || digits.contains($0) || $0 == UInt8(ascii: "-")
+    }
+  }
+
+  var facts: GuaranteeFacts {
+    GuaranteeFacts(
+      promise: promise, violation: violation, violations, excerpt: ExcerptRules(.none))
+  }
+}
