@@ -78,21 +78,3 @@ struct ConsumerGroup {
   let perNode: Int64
   let consumption: Consumption
 }
-
-/// The clients of a plan as they are added one by one; their ids are dense from zero.
-struct ClientRoster {
-  private(set) var clients: [ClientPlan] = []
-
-  /// Adds `count` clients with the same task.
-  mutating func add(
-    _ count: Int64, _ role: ClientRole, on node: NodeID, of queue: QueueID,
-    _ behaviour: (ClientID) -> ClientBehaviour
-  ) {
-    for _ in 0..<count {
-      let id = ClientID(UInt32(clients.count))
-      clients.append(
-        ClientPlan(
-          ClientDescription(id: id, role: role, node: node, queue: queue), behaviour(id)))
-    }
-  }
-}

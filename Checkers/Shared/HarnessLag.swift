@@ -1,12 +1,12 @@
-import Environment
-import Operations
+public import Environment
+public import Operations
 
-/// When the harness itself may have been late, by what it recorded of itself.
+/// Tracks stalls of Stoat itself, so that a checker does not blame the broker for them.
 ///
-/// It records the worst lag so far, every few seconds. A stall that made the worst lag grow lies
-/// between the looks before and after it, or began before the first of them by no more than its
-/// length. Later ones that are no longer than the worst are not recorded.
-struct HarnessLag: Sendable {
+/// A history records the worst lag so far, every few seconds. A stall that raised it lies between
+/// two such samples, or began at most its own length before the first. Later stalls that are no
+/// longer than the worst one are not recorded.
+public struct HarnessLag: Sendable {
   /// By how much the harness may be late before anything about time is in doubt.
   static let bound = Duration.seconds(1)
   /// Of more stalls the last ones count as one.
@@ -22,8 +22,11 @@ struct HarnessLag: Sendable {
   private var lastLook: Instant?
   private var worst = Duration.zero
 
-  /// Takes the next look of the harness at itself.
-  mutating func observe(_ watch: HarnessWatch, at now: Instant) {
+  /// A tracker that has seen no stall.
+  public init() {}
+
+  /// Takes the sample of an `Event.watched`, with the time of that event.
+  public mutating func observe(_ watch: HarnessWatch, at now: Instant) {
     let lag = max(watch.loopLag ?? .zero, watch.relayLag ?? .zero)
     if lag > worst {
       worst = lag
@@ -42,11 +45,12 @@ struct HarnessLag: Sendable {
     stalls.append(Stall(from: min(last.from, stall.from), to: stall.to, lag: stall.lag))
   }
 
-  /// The longest stall that may have been in a stretch of time: one that is recorded there, or one
-  /// that would not be recorded because there had been a longer one; nil if there was none of more
-  /// than the bound, or if one of the latter kind explains less than `share` of the stretch.
-  /// Recorded stalls shorter than `tolerated` are ignored.
-  func doubt(
+  /// Why a delay in this interval may be Stoat's own; nil if no stall of over a second explains it.
+  ///
+  /// A recorded stall counts if it overlaps the interval and is not shorter than `tolerated`. An
+  /// earlier stall can hide later ones, so it counts if it is at least as long as `share`: pass the
+  /// amount by which the delay exceeds its limit.
+  public func doubt(
     from: Instant, to: Instant, unseen share: Duration, ignoring tolerated: Duration = .zero
   ) -> String? {
     let overlapping = stalls.filter { $0.from <= to && $0.to >= from }

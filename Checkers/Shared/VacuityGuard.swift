@@ -1,12 +1,11 @@
-package import Harness
-package import Operations
+public import Harness
+public import Operations
 
-/// Decides when a guarantee may be called held: the one place for all rules against vacuous passes.
+/// Prevents vacuous passes: it decides whether a guarantee without violations counts as held.
 ///
-/// A violation stands whatever the rest of the history says. Everything else needs faults that
-/// were proved, a history that reaches the end of the run, enough confirmed messages, and that what
-/// could have broken the guarantee did happen.
-package struct VacuityGuard: Sendable {
+/// A violation always counts. `held` needs verified faults, a history that reaches the end of the
+/// run, enough confirmed messages, and at least one event that could have violated the guarantee.
+public struct VacuityGuard: Sendable {
   private let minimumConfirmed: Int
   private var faults: [FaultEvent] = []
   /// By fault: its place in `faults`.
@@ -15,24 +14,28 @@ package struct VacuityGuard: Sendable {
   private(set) var isOver = false
 
   /// A guard with the plan's criteria.
-  package init(criteria: Criteria) {
+  public init(criteria: Criteria) {
     minimumConfirmed = criteria.minimumConfirmed
   }
 
   /// Whether any fault has begun so far.
   package var hasFaults: Bool { !faults.isEmpty }
 
-  /// Takes the next event of the history.
-  @inline(__always)
-  package mutating func observe(_ event: Event) {
+  /// Takes the next event; call it for every event of the history.
+  @inlinable @inline(__always)
+  public mutating func observe(_ event: Event) {
     switch event {
     case .fault(let fault): note(fault)
-    case .phase(.done): isOver = true
+    case .phase(.done): noteEnd()
     default: break
     }
   }
 
-  private mutating func note(_ fault: FaultEvent) {
+  @usableFromInline mutating func noteEnd() {
+    isOver = true
+  }
+
+  @usableFromInline mutating func note(_ fault: FaultEvent) {
     if let place = places[fault.fault] {
       faults[place] = fault
     } else {
@@ -66,8 +69,19 @@ package struct VacuityGuard: Sendable {
     return .held
   }
 
-  /// A finding with its judgement, by the same rules.
-  func finding(
+  /// The finding for one guarantee and queue.
+  ///
+  /// - Parameters:
+  ///   - guarantee: The guarantee that was checked.
+  ///   - queue: The queue that it was checked for.
+  ///   - log: The violations in that queue.
+  ///   - confirmed: The number of its confirmed messages.
+  ///   - exercises: Counts of what could have violated the guarantee. It is not exercised if the
+  ///     first count is zero.
+  ///   - untested: Another reason why the run did not exercise the guarantee, if there is one.
+  ///   - doubt: Why the checker cannot decide, if it cannot; the result is then unknown.
+  /// - Returns: A finding that is violated, not exercised, unknown or held.
+  public func finding(
     _ guarantee: Guarantee, of queue: QueueID, _ log: ViolationLog, confirmed: Int,
     exercises: [Exercise], untested: String? = nil, doubt: String? = nil
   ) -> Finding {

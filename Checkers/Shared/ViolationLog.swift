@@ -1,13 +1,15 @@
-import Environment
-import Harness
+public import Environment
+public import Harness
 
-/// How many violations of one guarantee there were, and the first of them.
-struct ViolationLog: Sendable {
-  private(set) var count = 0
+/// Counts the violations of one guarantee, and keeps witnesses for the first few.
+public struct ViolationLog: Sendable {
+  /// The number of violations, including those without a witness.
+  public private(set) var count = 0
   private(set) var witnesses: [Witness] = []
   private let limit: Int
 
-  init(limit: Int) {
+  /// An empty log that keeps at most `limit` witnesses, usually `Criteria.witnessLimit`.
+  public init(limit: Int) {
     self.limit = max(0, limit)
   }
 
@@ -15,7 +17,7 @@ struct ViolationLog: Sendable {
   var hasRoom: Bool { witnesses.count < limit }
 
   /// Counts a violation and keeps its witness while there is room.
-  mutating func add(_ witness: Witness?) {
+  public mutating func add(_ witness: Witness?) {
     count += 1
     if let witness, hasRoom { witnesses.append(witness) }
   }
@@ -29,7 +31,7 @@ struct ViolationLog: Sendable {
 
 extension Instant {
   /// Seconds since the run's origin to the microsecond, for witnesses: `12.345678 s`.
-  package var text: String {
+  public var text: String {
     let microseconds = nanoseconds.magnitude / 1000
     let fraction = String(microseconds % 1_000_000)
     let zeros = String(repeating: "0", count: 6 - fraction.count)

@@ -50,7 +50,8 @@ public struct Requirements: Hashable, Sendable {
     claimed.removeAll { $0 == guarantee }
     required.removeAll { $0 == guarantee }
     if isRequired {
-      required = Guarantee.allCases.filter { $0 == guarantee || required.contains($0) }
+      let wanted = required + [guarantee]
+      required = Guarantee.all(including: wanted).filter { wanted.contains($0) }
     }
   }
 }
