@@ -60,6 +60,28 @@ func tests(
     swiftSettings: settings(optimized: optimized))
 }
 
+enum ExamplePart { case library, program, tests }
+
+/// A target of a package in Examples. Declared here too, it shares the build of this package, and
+/// without `packageAccess` it sees only what a user's package sees.
+func example(_ part: ExamplePart, _ path: String, _ dependencies: [Target.Dependency]) -> Target {
+  let swiftSettings: [SwiftSetting] = [.treatAllWarnings(as: .error)]
+  switch part {
+  case .library:
+    return .target(
+      name: name(of: path), dependencies: dependencies, path: path, packageAccess: false,
+      swiftSettings: swiftSettings)
+  case .program:
+    return .executableTarget(
+      name: name(of: path), dependencies: dependencies, path: path, packageAccess: false,
+      swiftSettings: swiftSettings)
+  case .tests:
+    return .testTarget(
+      name: name(of: path), dependencies: dependencies, path: path, packageAccess: false,
+      swiftSettings: swiftSettings)
+  }
+}
+
 /// The targets that STOAT_TARGETS names, with their dependencies; all if it is not set. This is how
 /// `make build` and `make check` compile only what they need, in the same build folder.
 func selection(of all: [Target]) -> [Target] {
@@ -275,6 +297,14 @@ let targets: [Target] = [
     // No test depends on it: the flag would link the tests like that.
     linkerSettings: isSanitized ? [] : [.unsafeFlags(["-static-executable"])]),
 
+  // Examples
+  example(.library, "Examples/PromptDelivery/Sources/PromptDeliveryKit", ["StoatKit"]),
+  example(
+    .program, "Examples/PromptDelivery/Sources/prompt-stoat", ["PromptDeliveryKit", "StoatKit"]),
+  example(
+    .tests, "Examples/PromptDelivery/Tests/PromptDeliveryKitTests",
+    ["PromptDeliveryKit", "StoatKit"]),
+
   // Test support
   module(
     .shell, "Tests/Support/TestSupport",
@@ -443,7 +473,7 @@ let targets: [Target] = [
     [
       "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Checkers", "Judging",
       "Campaign", "Stories", "VirtualWorld",
-    ]),
+    ], exclude: ["fork.patch"]),
   tests("Tests/TidyTests", optimized: true),
 ]
 

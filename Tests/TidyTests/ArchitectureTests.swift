@@ -17,7 +17,7 @@ struct ArchitectureTests {
       var imported = Set(imports(of: target)).intersection(names)
       // Tests of processes start the programs that the build has made.
       if target.kind == .test {
-        imported.formUnion(target.dependencies.filter { $0.hasPrefix("stoat") })
+        imported.formUnion(target.dependencies.filter { $0.contains("stoat") })
       }
       #expect(imported.sorted() == target.dependencies.sorted(), "\(target.name)")
     }
@@ -36,7 +36,7 @@ struct ArchitectureTests {
   @Test("Every Swift file belongs to a target, so that no rule and no test run skips it")
   func noForgottenFiles() {
     let strays = Checkout.texts.filter { $0.isSwift && $0.target == nil }.map(\.path)
-    #expect(strays == ["Package.swift"])
+    #expect(strays == ["Examples/PromptDelivery/Package.swift", "Package.swift"])
   }
 
   /// That it runs where there is nothing else is tested in HostsTests.
@@ -60,6 +60,18 @@ struct ArchitectureTests {
       #expect(target.map { Set($0.dependencies).isSubset(of: allowed) } == true, "\(name)")
       #expect(target?.path == name, "\(name) lies at the top of the package")
     }
+  }
+
+  @Test("The examples see only StoatKit and their own library")
+  func examplesUseThePublicAPI() {
+    let examples = manifest.targets.filter { $0.path.hasPrefix("Examples/") }
+    let allowed = Set(examples.map(\.name) + ["StoatKit", "Testing"])
+    #expect(examples.count == 3)
+    for target in examples {
+      #expect(Set(imports(of: target)).subtracting(allowed).sorted() == [], "\(target.name)")
+    }
+    let files = Checkout.texts.filter { $0.isSwift && $0.path.hasPrefix("Examples/") }
+    #expect(files.filter { $0.text.contains("@testable") }.map(\.path) == [])
   }
 
   private func imports(of target: Manifest.Target) -> [String] {

@@ -36,7 +36,8 @@ enum Checkout {
 
   /// What git ignores, and git itself.
   private static func isSkipped(_ path: String) -> Bool {
-    path.hasPrefix(".build") || path.hasSuffix(".o")
-      || [".git", ".swiftpm", ".vscode", "runs", "Package.resolved"].contains(path)
+    let name = String(path.split(separator: "/").last ?? "")
+    return name.hasPrefix(".build") || name.hasSuffix(".o")
+      || [".git", ".swiftpm", ".vscode", "runs", "Package.resolved"].contains(name)
   }
 }

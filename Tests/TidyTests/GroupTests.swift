@@ -3,8 +3,8 @@ import Testing
 extension Manifest {
   /// The folders of the product, lowest first. A module imports only from its own and lower ones.
   static let groups = [
-    "Sources/Base", "Sources/Core", "Workloads", "Checkers", "Sources/Protocol", "Sources/Cluster",
-    "Sources/Embedded", "Sources/Analysis", "Sources/App", "Tests",
+    "Plugins", "Sources/Base", "Sources/Core", "Workloads", "Checkers", "Sources/Protocol",
+    "Sources/Cluster", "Sources/Embedded", "Sources/Analysis", "Sources/App", "Examples", "Tests",
   ]
 
   /// The dependencies that point to a higher group, and the targets that are in none.
@@ -43,6 +43,7 @@ struct GroupTests {
   func testsMirrorSources() {
     // These test several modules together, or the checkout itself.
     let others = [
+      "Examples/PromptDelivery/Tests/PromptDeliveryKitTests",
       "Tests/App/ClusterTests", "Tests/App/CommandLineTests", "Tests/App/LiarTests",
       "Tests/TidyTests", "Tests/TutorialTests",
     ]

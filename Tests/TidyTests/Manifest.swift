@@ -89,7 +89,13 @@ struct Manifest: Sendable {
       "plugin": .shell,
     ]
     let function = source.token(open - 1)
-    let kind = function == "module" ? Kind(rawValue: source.token(open + 2)) : kinds[function]
+    let first = source.token(open + 2)
+    let kind: Kind? =
+      switch function {
+      case "module": Kind(rawValue: first)
+      case "example": first == "tests" ? Kind.test : Kind.shell
+      default: kinds[function]
+      }
     var name: String?
     var path: String?
     var dependencies: [String] = []

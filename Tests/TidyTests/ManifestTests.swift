@@ -14,6 +14,8 @@ struct ManifestTests {
         name: "a",
         dependencies: ["B", "C"], path: "Sources/App/A", swiftSettings: strict),
       tests("Tests/CTests", ["C"], exclude: ["Cases"]),
+      example(.library, "Examples/E/Sources/E", ["B"]),
+      example(.tests, "Examples/E/Tests/ETests", ["E"]),
       .plugin(name: "P"),
       .target(name: "WithoutFolder"),
     ]
@@ -29,6 +31,8 @@ struct ManifestTests {
       .init(name: "C", kind: .procedure, path: "C", dependencies: ["B"], products: ["deque"]),
       .init(name: "a", kind: .shell, path: "Sources/App/A", dependencies: ["B", "C"]),
       .init(name: "CTests", kind: .test, path: "Tests/CTests", dependencies: ["C"]),
+      .init(name: "E", kind: .shell, path: "Examples/E/Sources/E", dependencies: ["B"]),
+      .init(name: "ETests", kind: .test, path: "Examples/E/Tests/ETests", dependencies: ["E"]),
     ]
     #expect(manifest.targets == expected)
     #expect(manifest.closure(of: "a").map(\.name).sorted() == ["B", "C", "CB", "a"])

@@ -28,7 +28,9 @@ struct SourceText: Sendable {
   }
 
   var isSwift: Bool { path.hasSuffix(".swift") }
-  var isTest: Bool { path.hasPrefix("Tests/") }
+  var isTest: Bool {
+    path.hasPrefix("Tests/") || (path.hasPrefix("Examples/") && path.contains("/Tests/"))
+  }
   /// Whether it belongs to a program or a library, so neither to a test nor to the manifest.
   var isSource: Bool {
     isSwift && ["Sources/", "Workloads/", "Checkers/"].contains { path.hasPrefix($0) }
