@@ -7,8 +7,8 @@ STOAT = .build/release/stoat
 SEED = 1
 SWIFT_CODE = Package.swift Examples Plugins Sources Workloads Checkers Tests
 
-.PHONY: demo demo-rabbitmq build install check test test-build soak bench format lint clean \
-  bootstrap bootstrap-embedded bootstrap-tests
+.PHONY: demo demo-rabbitmq build install package check test test-build soak bench format lint \
+  clean bootstrap bootstrap-embedded bootstrap-tests
 .DEFAULT_GOAL := demo
 
 define BUILD_PROGRAMS
@@ -36,6 +36,11 @@ build: bootstrap
 PREFIX = /usr/local
 install: build
 	scripts/install $(abspath $(PREFIX))
+
+# A .deb, a .tar.gz and SHA256SUMS in dist/.
+package: bootstrap-embedded
+	$(BUILD_PROGRAMS)
+	scripts/package
 
 # Tests that start processes run one at a time within a lane, because exit tests cannot stand other
 # children in their process. There are two lanes: with more, RabbitMQ boots time out on two cores.
@@ -67,6 +72,7 @@ soak: test-build
 	scripts/soak/disks
 	scripts/soak/heal
 	scripts/soak/hosts
+	scripts/soak/conda-forge
 	scripts/soak/install
 	scripts/soak/broker
 	scripts/soak/simulator
@@ -96,7 +102,7 @@ lint:
 
 # Runs are evidence: they stay until you remove them.
 clean:
-	rm -rf .build
+	rm -rf .build dist
 
 bootstrap:
 	@scripts/bootstrap
