@@ -38,6 +38,6 @@ enum Checkout {
   private static func isSkipped(_ path: String) -> Bool {
     let name = String(path.split(separator: "/").last ?? "")
     return name.hasPrefix(".build") || name.hasSuffix(".o")
-      || [".git", ".swiftpm", ".vscode", "runs", "Package.resolved"].contains(name)
+      || [".git", ".swiftpm", ".vscode", "dist", "runs", "Package.resolved"].contains(name)
   }
 }

@@ -59,7 +59,7 @@ struct Rule: Sendable, CustomTestStringConvertible {
     fileLength, functionLength, columns, names, moduleNames, determinism, imports, procedures,
     iteration,
     traps, forceUnwraps, uncheckedSendable, unsafe, ownedTasks, publicModules, documentation,
-    assertions, nothingSkipped, machinePaths, unfinished, links,
+    assertions, nothingSkipped, machinePaths, unfinished, links, installedMessages,
   ]
 
   /// Violations as a table for a failure message: `path:line: what`, one a line.

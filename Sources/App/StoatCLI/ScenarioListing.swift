@@ -9,7 +9,8 @@ struct ScenarioListing: ParsableCommand {
     abstract: "List the built-in scenarios, or print one.",
     discussion: """
       Given a name or a file, validates the scenario and the files that it names, and prints its \
-      YAML. An invalid file gives exit code 65. See docs/scenarios.md for the format.
+      YAML. An invalid file gives exit code 65. For the format, see scenarios.md in Stoat's \
+      documentation.
 
       Example:
         stoat scenarios

@@ -27,7 +27,8 @@ struct Stoat: AsyncParsableCommand {
     abstract: "Test RabbitMQ queues for message loss, duplicates and ordering under faults.",
     discussion: """
       Start with stoat compare, which runs classic, mirrored and quorum queues under the same \
-      faults and checks what the clients observed.
+      faults and checks what the clients observed. The documentation is installed in \
+      share/doc/stoat/docs, under /usr for the Debian package.
 
       Exit codes: 0 valid or as expected, 1 invalid, 2 unknown, 64 usage error, 65 corrupt data, \
       69 a dependency is missing or access was denied, 70 internal or write error, 75 a nightly \

@@ -123,7 +123,8 @@ struct ScenarioReader {
       let guarantee = WrittenName.choice(parts?.after ?? text, of: Guarantee.self)
     else {
       throw entry.mismatch(
-        expected: "a guarantee such as progress or quorum:progress (see docs/checkers.md)")
+        expected: "a guarantee such as progress or quorum:progress "
+          + "(see checkers.md in Stoat's documentation)")
     }
     return RequirementChange(kind: kind, guarantee: guarantee, isRequired: isRequired)
   }

@@ -89,8 +89,8 @@ package struct HostRelay: Sendable {
     } catch  where error.kind == .unavailable {
       throw SystemFailure(
         .unavailable,
-        "cannot start the TCP proxy \(program)\(host.onName): build it with 'swift build --product "
-          + "stoat-node' (\(error))")
+        "cannot start the TCP proxy \(program)\(host.onName): check that the file exists and is "
+          + "executable, or reinstall Stoat (\(error))")
     }
   }
 }
