@@ -24,6 +24,17 @@ struct InstallTests {
       timeout: .seconds(seconds))
   }
 
+  /// Through a symbolic link, the recount finds its modules and the stoat that it came with.
+  private func expectRecount(of stored: String, installedIn prefix: String) async throws {
+    let link = scratch.file("link")
+    try #require(symlink(prefix + "/bin/stoat-recount", link) == 0)
+    let result = try await LocalHost().run(
+      Command(link, [stored], environment: ["PATH": "/usr/local/bin:/usr/bin:/bin"]),
+      timeout: .seconds(60))
+    #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
+    #expect(!FileManager.default.fileExists(atPath: prefix + "/share/stoat/recounting/__pycache__"))
+  }
+
   @Test func itRunsWithNothingButTheLibrariesThatItNames() async throws {
     let prefix = scratch.file("usr")
     let installed = try await run(root + "/scripts/install", [prefix], 600)
@@ -32,11 +43,13 @@ struct InstallTests {
     for file in ["man/man1/stoat.compare.1", "bash-completion/completions/stoat"] {
       #expect(LocalHost().readText("\(prefix)/share/\(file)")?.contains("--scenario") == true)
     }
+    #expect(LocalHost().readText(prefix + "/share/stoat/schemas/hosts.schema.json") != nil)
 
     // Another root, with the program, what it loads, and a run in one file.
     let jail = scratch.file("jail")
     let loaded = try await run("/usr/bin/ldd", [program])
     #expect(!loaded.output.contains("swift") && !loaded.output.contains("rabbitmq"))
+    #expect(!loaded.output.contains("fuse") && !loaded.output.contains("sqlite"))
     for word in loaded.output.split(whereSeparator: \.isWhitespace) where word.hasPrefix("/") {
       let target = jail + word
       try RunDirectory.makeDirectories((target as NSString).deletingLastPathComponent)
@@ -49,6 +62,7 @@ struct InstallTests {
     try FileManager.default.copyItem(
       atPath: root + "/Tests/App/CommandLineTests/Runs/lost-unproved", toPath: stored)
     _ = try await StoatProgram.run(["check", "--update", stored])
+    try await expectRecount(of: stored, installedIn: prefix)
     let packed = try await StoatProgram.run(["bundle", stored, jail + "/run.tar.gz"])
     #expect(packed.ending == .exited(0), "\(packed.errors)")
     // libdispatch traps if it finds no /proc while its workers are busy.
