@@ -9,7 +9,7 @@ enum ProgramArguments {
 
   /// The program as it was called: what can be typed again.
   static var program: String {
-    Swift.CommandLine.arguments.first.map(Readable.printable) ?? "stoat"
+    ShellWord.quoted(Readable.printable(Swift.CommandLine.arguments.first ?? "stoat"))
   }
 
   /// Those behind the name of the command, without the secrets of queue settings.

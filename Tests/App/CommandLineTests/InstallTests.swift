@@ -63,6 +63,10 @@ struct InstallTests {
       atPath: root + "/Tests/App/CommandLineTests/Runs/lost-unproved", toPath: stored)
     _ = try await StoatProgram.run(["check", "--update", stored])
     try await expectRecount(of: stored, installedIn: prefix)
+    let spaced = scratch.file("my stoat")
+    try #require(symlink(program, spaced) == 0)
+    let checked = try await run(spaced, ["check", stored])
+    #expect(checked.output.contains("Next: '\(spaced)' check --explain"), "\(checked.output)")
     let packed = try await StoatProgram.run(["bundle", stored, jail + "/run.tar.gz"])
     #expect(packed.ending == .exited(0), "\(packed.errors)")
     // libdispatch traps if it finds no /proc while its workers are busy.
