@@ -139,7 +139,7 @@ struct FigureTable {
 
   /// The guarantees that are required or were judged for any queue.
   var guarantees: [Guarantee] {
-    Guarantee.allCases.filter { guarantee in
+    run.guarantees.filter { guarantee in
       run.queues.contains { $0.concerns(guarantee) || $0.finding(guarantee) != nil }
     }
   }

@@ -8,7 +8,8 @@ import Operations
 /// A run is a test suite, its control run one of its own. Each guarantee that the plan requires of
 /// a queue is a test case, and so is the run as a whole. A violation is a `failure`. What is
 /// unknown or was not exercised is an `error`, not `skipped`: the verdict is not valid then, and a
-/// skipped test does not keep a build from passing.
+/// skipped test does not keep a build from passing. An added guarantee is a test case even if the
+/// verdict does not depend on it; it is then `skipped` unless it held.
 ///
 /// Where somebody said beforehand what was to be expected, each term of that is a test case of a
 /// suite of its own. If all were met, what did not hold is `skipped` with its message: the outcome
@@ -89,8 +90,12 @@ private struct Suite {
     self.run = run
     self.name = name
     duration = run.identity.duration
-    let judged = run.queues.flatMap { queue in
-      queue.deciding.map { JUnitCase($0, of: queue, in: run, suite: name) }
+    let added = run.addedGuarantees
+    let judged = run.queues.flatMap { queue -> [JUnitCase] in
+      let deciding = queue.deciding.map { JUnitCase($0, of: queue, in: run, suite: name) }
+      let others = added.filter { queue.finding($0) != nil && !queue.decides($0) }
+      return deciding
+        + others.map { JUnitCase($0, of: queue, in: run, suite: name).skipping("not required") }
     }
     let cases = judged + [JUnitCase(wholeOf: run, suite: name)]
     self.cases = isExpected ? cases.map(\.expected) : cases
@@ -232,14 +237,17 @@ package struct JUnitCase {
   }
 
   /// The same of a run that came out as expected.
-  var expected: JUnitCase {
-    var expected = self
+  var expected: JUnitCase { skipping("in a run that came out as expected") }
+
+  /// The same with a failure or an error turned into a skip.
+  func skipping(_ excuse: String) -> JUnitCase {
+    var excused = self
     switch state {
     case .passed, .skipped: break
     case .failed(let kind, let message, _), .open(let kind, let message, _):
-      expected.state = .skipped(message: "\(kind), in a run that came out as expected: \(message)")
+      excused.state = .skipped(message: "\(kind), \(excuse): \(message)")
     }
-    return expected
+    return excused
   }
 
   var isSkipped: Bool {

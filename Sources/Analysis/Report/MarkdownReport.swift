@@ -104,7 +104,8 @@ package struct MarkdownReport {
     if run.queues.isEmpty { return "" }
     let types = run.queueTypes
     let rows = FigureTable(run).guarantees.map { guarantee -> [String] in
-      [guarantee.rawValue, guarantee.facts.promise] + types.map { cell(guarantee, of: $0) }
+      [guarantee.rawValue, MarkdownText.plain(guarantee.facts.promise)]
+        + types.map { cell(guarantee, of: $0) }
     }
     let headings = ["guarantee", "meaning"] + run.kinds.map(\.displayName)
     return MarkdownText.table(headings, rows)

@@ -56,7 +56,7 @@ package struct TerminalReport {
 
   /// What required guarantees were held over: `held` alone does not say how much it proves.
   private var heldLines: [String] {
-    let lines = Guarantee.allCases.compactMap { guarantee -> String? in
+    let lines = run.guarantees.compactMap { guarantee -> String? in
       let parts = run.queues.compactMap { queue -> String? in
         guard queue.required.contains(guarantee), let finding = queue.finding(guarantee),
           finding.judgement == .held, !finding.exerciseWords.isEmpty

@@ -74,8 +74,9 @@ extension RunResult {
   /// What was violated: required things first, then by queue and guarantee.
   var violations: [Violation] {
     var hasLogs = false
+    let guarantees = self.guarantees
     let all = queues.flatMap { queue in
-      Guarantee.allCases.compactMap { queue.finding($0) }
+      guarantees.compactMap { queue.finding($0) }
         .filter { $0.judgement == .violated }
         .filter { finding in
           // All queues are told of the same logs.
@@ -91,7 +92,7 @@ extension RunResult {
   /// What was not judged: required things first, then by guarantee; equal ones together.
   var openFindings: [OpenFinding] {
     var open: [OpenFinding] = []
-    for guarantee in Guarantee.allCases {
+    for guarantee in guarantees {
       for queue in queues {
         guard var finding = queue.openFinding(guarantee) else { continue }
         let equal = open.firstIndex { known in

@@ -107,7 +107,7 @@ package struct CheckedHistory {
   }
 
   private static func result(_ judged: Judged, _ path: String) -> RunResult {
-    RunResult(judged, in: path, reproduce: "stoat check \(path)")
+    RunResult(judged, in: path, reproduce: "\(ProgramName.quoted) check \(path)")
   }
 }
 

@@ -1,6 +1,7 @@
 import CanonicalJSON
 import Environment
 package import Harness
+import Judging
 import Workloads
 
 extension TestPlan {
@@ -17,6 +18,14 @@ extension TestPlan {
       }
       throw PlanError(description: "\(file): \(error.description)")
     }
+    let missing = missingExtensions
+    guard missing.isEmpty else {
+      throw PlanError(
+        description: "\(file): this program lacks \(Readable.list(missing)); "
+          + ForeignGuarantees.advice, lacksExtensions: true)
+    }
+    // The new run declares what this program adds.
+    storedExtensions = nil
     if let problem = fitWorkload() { throw PlanError(description: "\(file): \(problem)") }
     for (index, group) in groups.enumerated() {
       var alone = narrowed(to: group)
@@ -25,6 +34,17 @@ extension TestPlan {
       }
       groups[index].workload = alone.workload
     }
+  }
+
+  /// The declared workloads and guarantees that the plan uses and this program does not have.
+  private var missingExtensions: [String] {
+    let used = allGroups.map(\.workload.name)
+    let workloads = extensions.workloads.filter {
+      used.contains($0) && WorkloadCatalogue.named($0) == nil
+    }
+    let guarantees = addedGuarantees.filter(\.isForeign)
+    return workloads.map { "the workload \($0)" }
+      + guarantees.map { "the checker of \($0.rawValue)" }
   }
 
   /// Gives the workload what it has got since the plan was made; says what is wrong with the rest.

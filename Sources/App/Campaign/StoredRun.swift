@@ -61,4 +61,6 @@ package struct NoRunError: Error, CustomStringConvertible {
 package struct PlanError: Error, CustomStringConvertible {
   /// For people, the file included.
   package var description: String
+  /// Whether the plan is intact, but needs a workload or a checker that this program lacks.
+  var lacksExtensions = false
 }

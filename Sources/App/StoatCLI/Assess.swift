@@ -54,7 +54,8 @@ struct Assess: AsyncParsableCommand {
     let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
     let series = try AssessmentSeries(
       assessment, budget: budget?.duration ?? AssessmentBudget.standard, addsSeeds: budget != nil,
-      command: prefix + "stoat assess " + words, runsDirectory: output.runsDirectory,
+      command: "\(prefix)\(ProgramName.quoted) assess \(words)",
+      runsDirectory: output.runsDirectory,
       makeJob: { try makeJob($0, for: $1, prefix: prefix) })
     let isLocal = spec.broker == .rabbitmq && spec.hosts == nil
     let shared = isLocal ? try SharedCluster(for: series.jobs.map(\.spec.plan)) : nil
@@ -88,7 +89,9 @@ struct Assess: AsyncParsableCommand {
       ).expectation
     }
     // No command of compare gives every plan of an assessment.
-    job.reproduceFromDirectory = { prefix + "stoat replay " + Reproduction.quoted($0) }
+    job.reproduceFromDirectory = {
+      "\(prefix)\(ProgramName.quoted) replay " + Reproduction.quoted($0)
+    }
     return job
   }
 }

@@ -92,9 +92,18 @@ struct CheckJob: Sendable {
       : CheckedHistory(
         ofHistory: path, requeuePolicy: requeuePolicy, functionNames: functionNames)
     var result = checked.result
+    let foreign = checked.check.foreignGuarantees
+    if !foreign.isEmpty {
+      let note = ForeignGuarantees.note(about: foreign)
+      if updates {
+        throw CommandFailure(
+          ExitStatus.unavailable, "\(input.name): --update would discard findings: \(note)")
+      }
+      result.run.warnings.insert(RunWarning(.other, note), at: 0)
+    }
     if input.isBundle {
-      result.run.reproduce = "stoat check \(input.name)"
-      result.control?.reproduce = "stoat check \(input.name)"
+      result.run.reproduce = "\(ProgramName.quoted) check \(input.name)"
+      result.control?.reproduce = "\(ProgramName.quoted) check \(input.name)"
     }
     let warnings = [result.control, result.run].compactMap(\.self).flatMap(\.warnings)
     try refuse(warnings.first { $0.kind == .truncated }?.text)
@@ -153,9 +162,11 @@ struct CheckJob: Sendable {
       : CheckedHistory(
         ofHistory: path, requeuePolicy: requeuePolicy, functionNames: functionNames)
     try refuse(checked.judged.truncation ?? checked.control?.judged.truncation)
+    let foreign = checked.check.foreignGuarantees.map { CheckerChoice(foreign: $0) }
+    let choices = CheckerSuite.choices + foreign
     for (path, judged) in [checked.control, (path, checked.judged)].compactMap(\.self) {
       let name = input.naming(path)
-      add(CheckerSuite.choices.map { judged.line(about: name, of: $0) }, about: name, to: &answer)
+      add(choices.map { judged.line(about: name, of: $0) }, about: name, to: &answer)
     }
     noteUnknownSystem(of: checked.check, checked.result.verdict, &answer)
     return checked.result.verdict

@@ -96,7 +96,7 @@ struct Compare: AsyncParsableCommand {
     let templates = try schedules.map {
       try JobTemplate(self, scenario: $0, seed: seeds[0], on: spec, available: kinds)
     }
-    let command = system.reproductionPrefix(for: spec) + "stoat compare "
+    let command = system.reproductionPrefix(for: spec) + "\(ProgramName.quoted) compare "
     var all: [Job] = []
     for seed in seeds {
       var round: [Job] = []
@@ -159,7 +159,9 @@ struct Test: AsyncParsableCommand {
     let spec = try RunSpec(plan: PlanFile.read(planFile), system: system.spec())
     let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
     let job = try output.job(
-      spec, reproduce: system.reproductionPrefix(for: spec.system) + "stoat test " + words)
+      spec,
+      reproduce: system.reproductionPrefix(for: spec.system) + "\(ProgramName.quoted) test \(words)"
+    )
     Glibc.exit(try await JobConsole(output).run(job).exitCode)
   }
 }

@@ -18,7 +18,21 @@ extension Extensions {
       taken: WorkloadCatalogue.builtIn.map { $0.name })
       ?? Self.problem(with: checkers.map { $0.name }, of: "checker", taken: builtIn)
       ?? Self.problem(with: guarantees.map(\.rawValue), of: "guarantee", taken: builtIn + measures)
-      ?? checkers.lazy.compactMap(problem(ofChecker:)).first
+      ?? checkers.lazy.compactMap(problem(ofChecker:)).first ?? storageProblem
+  }
+
+  /// Why a run could not declare them.
+  private var storageProblem: String? {
+    if max(guarantees.count, workloads.count) > RunExtensions.maximumCount {
+      return "a program may add at most \(RunExtensions.maximumCount) guarantees or workloads"
+    }
+    let limit = AddedGuarantee.maximumTextBytes
+    for added in guarantees.compactMap(\.added) {
+      let texts = [added.promise, added.violation, added.violations]
+      guard texts.contains(where: { $0.utf8.count > limit }) else { continue }
+      return "the added guarantee \(added.name) has a text of more than \(limit) bytes"
+    }
+    return nil
   }
 
   private func problem(ofChecker checker: any Checker.Type) -> String? {

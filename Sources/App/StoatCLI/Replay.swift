@@ -44,7 +44,8 @@ struct Replay: AsyncParsableCommand {
     for change in changes { try Self.apply(change, to: &spec) }
     var reproduce = before.run.reproduce
     if !changes.isEmpty {
-      let words = ["stoat", "replay", directory] + require.flatMap { ["--require", $0] }
+      let words =
+        [ProgramName.current, "replay", directory] + require.flatMap { ["--require", $0] }
       reproduce = words.map { Reproduction.quoted($0) }.joined(separator: " ")
     }
     let job = try output.job(

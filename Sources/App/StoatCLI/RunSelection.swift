@@ -56,6 +56,8 @@ struct RunSelection {
   func complain() {
     for reason in skipped.prefix(10) { Terminal.complain("left out: \(reason)") }
     if skipped.count > 10 { Terminal.complain("and \(skipped.count - 10) more") }
+    let foreign = Guarantee.sortedAdded(among: runs.flatMap(\.result.foreignGuarantees))
+    if !foreign.isEmpty { Terminal.complain(ForeignGuarantees.note(about: foreign)) }
     if !ofSeries.isEmpty {
       Terminal.complain("incomplete series: \(Readable.counted(ofSeries.count, "run")) unfinished")
     }
@@ -110,7 +112,7 @@ struct RunSelection {
 
   private static func run(at path: String) throws -> Run {
     let source = try RunSource(path)
-    return Run(source: source, result: try source.results())
+    return Run(source: source, result: try source.results().discountingForeignFindings())
   }
 }
 

@@ -113,7 +113,9 @@ struct ShrinkSession {
 
   /// Placeholders stand for the files that hold addresses and credentials.
   private func command(seed: UInt64) -> String {
-    var words = ["stoat", "compare", "--scenario", output, "--seed", String(seed), "--no-control"]
+    var words = [
+      ProgramName.current, "compare", "--scenario", output, "--seed", String(seed), "--no-control",
+    ]
     switch system.broker {
     case .rabbitmq: break
     case .embedded, .simulated: words += ["--system", system.broker.rawValue]

@@ -90,7 +90,9 @@ struct RunConfiguration: Hashable, Sendable {
     let steps = run.schedule.steps.map { $0.target.isEmpty ? $0.name : "\($0.name) \($0.target)" }
     let required = kinds.flatMap { kind -> [Setting] in
       let queues = run.queues(of: kind)
-      return Guarantee.allCases.map { guarantee -> Setting in
+      // An added guarantee that is not required is no difference from a run without it.
+      let added = Guarantee.sortedAdded(among: queues.flatMap(\.required))
+      return (Guarantee.builtIn + added).map { guarantee -> Setting in
         let isRequired = queues.contains { $0.required.contains(guarantee) }
         return Setting(
           "\(kind.rawValue):\(guarantee.rawValue)",
@@ -253,6 +255,7 @@ extension TestPlan {
     plan.name = ""
     plan.schedule.name = ""
     plan.seed = 0
+    plan.storedExtensions = nil
     plan.load = .zero
     // At a low rate it follows the load.
     plan.criteria.minimumConfirmed = 0

@@ -1,6 +1,6 @@
 import CanonicalJSON
 import Environment
-import Harness
+package import Harness
 import Operations
 
 /// Why an expectation cannot be read; the text says which term, what is wrong and what is possible.
@@ -10,10 +10,13 @@ package struct ExpectationError: Error, Hashable, Sendable, CustomStringConverti
 }
 
 extension Expectation {
-  /// The expectation that `text` writes.
-  package init(parsing text: String) throws(ExpectationError) {
+  /// The expectation that `text` writes. It may also name the guarantees that a stored run has
+  /// `declared`.
+  package init(parsing text: String, declared: [Guarantee] = []) throws(ExpectationError) {
     terms = []
-    for term in Self.termTexts(in: text) { terms.append(try ExpectationTerm(parsing: term)) }
+    for term in Self.termTexts(in: text) {
+      terms.append(try ExpectationTerm(parsing: term, declared: declared))
+    }
     if terms.isEmpty {
       throw ExpectationError(
         description: "the expectation is empty; write for example \"mirrored:lost>0 quorum:valid\"")
@@ -57,7 +60,7 @@ extension ExpectationTerm {
   private static let verdicts = Verdict.allCases.map(\.rawValue)
 
   /// The term that `text` writes.
-  init(parsing text: String) throws(ExpectationError) {
+  init(parsing text: String, declared: [Guarantee] = []) throws(ExpectationError) {
     guard let parts = text.lowercased().cut(atFirst: ":") else {
       throw Self.error(
         text, "a term needs a ':', as in \"mirrored:lost>0\" or \"quorum:valid\"")
@@ -69,11 +72,11 @@ extension ExpectationTerm {
     }
     self.text = text
     self.subject = subject
-    demand = try Self.demand(parts.after, of: subject, in: text)
+    demand = try Self.demand(parts.after, of: subject, in: text, declared: declared)
   }
 
   private static func demand(
-    _ claim: String, of subject: Subject, in text: String
+    _ claim: String, of subject: Subject, in text: String, declared: [Guarantee]
   ) throws(ExpectationError) -> Demand {
     if let verdict = Verdict(rawValue: claim) { return .verdict(verdict) }
     guard case .kind = subject else {
@@ -95,7 +98,9 @@ extension ExpectationTerm {
     if let figure = LatencyFigure.named.first(where: { $0.name == name })?.figure {
       return try .latency(figure, relation(symbol, in: text), duration(value, in: text))
     }
-    if let guarantee = Guarantee(rawValue: name) {
+    // A declared name does not hide a measure of the same name.
+    let stored = judgements.contains(value) ? declared.first(where: { $0.rawValue == name }) : nil
+    if let guarantee = Guarantee(rawValue: name) ?? stored {
       if symbol == Relation.equal.rawValue, judgements.contains(value) {
         return .judgement(guarantee, value)
       }

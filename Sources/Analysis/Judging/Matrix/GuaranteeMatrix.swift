@@ -31,6 +31,8 @@ package struct GuaranteeMatrix: Hashable, Sendable {
 
   /// The classes of fault, in the order in which they came first.
   package private(set) var columns: [String] = []
+  /// The guarantees that can have a row, in order.
+  package private(set) var guarantees = Guarantee.allCases
   private var cells: [Place: MatrixCell] = [:]
 
   /// A matrix without runs.
@@ -41,7 +43,8 @@ package struct GuaranteeMatrix: Hashable, Sendable {
     let label = entry.column ?? entry.fault ?? Self.noFault
     let column = columns.firstIndex(of: label) ?? columns.count
     if column == columns.count { columns.append(label) }
-    for guarantee in Guarantee.allCases {
+    guarantees = Guarantee.all(including: guarantees + entry.findings.map(\.guarantee))
+    for guarantee in guarantees {
       guard let verdict = entry.verdict(of: guarantee) else { continue }
       let place = Place(kind: entry.kind, guarantee: guarantee, column: column)
       cells[place, default: MatrixCell()].add(verdict, of: guarantee, in: entry)
@@ -59,7 +62,7 @@ package struct GuaranteeMatrix: Hashable, Sendable {
   /// their order.
   package var rows: [Row] {
     QueueKind.allCases.flatMap { kind in
-      Guarantee.allCases.compactMap { row(kind, $0) }
+      guarantees.compactMap { row(kind, $0) }
     }
   }
 

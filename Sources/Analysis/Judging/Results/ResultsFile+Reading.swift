@@ -19,13 +19,14 @@ extension ResultsFile {
     guard try version.integer(in: Int.min...Int.max) == self.version else {
       throw version.mismatch(expected: "\(self.version), the only version that this program reads")
     }
+    let declared = try RunExtensions(declaredIn: reader)
     let control = try reader.optional("control")
     var result = CompareResult(
-      control: try control.map { (control) throws(JSONError) in try RunResult(control) },
-      run: try RunResult(reader.object("run")))
+      control: try control.map { (control) throws(JSONError) in try RunResult(control, declared) },
+      run: try RunResult(reader.object("run"), declared))
     try reader.check(result.verdict)
     if let expectation = try reader.optional("expectation") {
-      result.expectation = try read(expectation, of: result)
+      result.expectation = try read(expectation, of: result, declared)
     }
     return result
   }
@@ -33,13 +34,14 @@ extension ResultsFile {
 
 extension ResultsFile {
   private static func read(
-    _ reader: JSONReader, of result: CompareResult
+    _ reader: JSONReader, of result: CompareResult, _ declared: RunExtensions
   ) throws(JSONError) -> Expectation {
     var terms: [String] = []
     for term in try reader.array("terms") { terms.append(try term.string("term")) }
     var expectation: Expectation
     do throws(ExpectationError) {
-      expectation = try Expectation(parsing: terms.joined(separator: " "))
+      expectation = try Expectation(
+        parsing: terms.joined(separator: " "), declared: declared.guarantees)
     } catch {
       throw try reader.member("terms").mismatch(expected: "an expectation, but \(error)")
     }
@@ -109,22 +111,24 @@ extension JSONReader {
 }
 
 extension RunResult {
-  fileprivate init(_ reader: JSONReader) throws(JSONError) {
+  fileprivate init(_ reader: JSONReader, _ declared: RunExtensions) throws(JSONError) {
     self.init(
       identity: try RunIdentity(reader), cluster: try ClusterPlan(reader.object("cluster")),
       environment: try reader.list("environment") { (setting) throws(JSONError) in
         EnvironmentSetting(try setting.string("name"), try setting.string("value"))
       },
-      judgement: try RunJudgement(reader), reproduce: try reader.string("reproduce"))
+      judgement: try RunJudgement(reader, declared), reproduce: try reader.string("reproduce"))
     try reader.check(verdict)
   }
 }
 
 extension RunJudgement {
-  fileprivate init(_ reader: JSONReader) throws(JSONError) {
+  fileprivate init(_ reader: JSONReader, _ declared: RunExtensions) throws(JSONError) {
     let schedule = try reader.object("schedule")
     self.init(
-      queues: try reader.list("queues") { (queue) throws(JSONError) in try QueueResult(queue) },
+      queues: try reader.list("queues") { (queue) throws(JSONError) in
+        try QueueResult(queue, declared)
+      },
       schedule: PlannedSchedule(
         name: try schedule.string("name"),
         steps: try schedule.list("steps") { (step) throws(JSONError) in try PlannedStep(step) }),
@@ -174,22 +178,24 @@ extension PlannedStep {
 }
 
 extension QueueResult {
-  fileprivate init(_ reader: JSONReader) throws(JSONError) {
+  fileprivate init(_ reader: JSONReader, _ declared: RunExtensions) throws(JSONError) {
     let id = QueueID(try reader.integer("id"))
     self.init(
       description: QueueDescription(
         id: id, name: try reader.string("name"), kind: try reader.choice("kind")),
       required: try reader.list("required") { (required) throws(JSONError) in
-        try required.choice()
+        try declared.guarantee(required)
       },
       findings: try reader.list("findings") { (finding) throws(JSONError) in
-        try Finding(finding, queue: id)
+        try Finding(finding, queue: id, declared)
       },
       measures: try reader.list("measures") { (measure) throws(JSONError) in
         try Measure(measure, queue: id)
       })
     if try reader.optional("claimed") != nil {
-      claimed = try reader.list("claimed") { (claimed) throws(JSONError) in try claimed.choice() }
+      claimed = try reader.list("claimed") { (claimed) throws(JSONError) in
+        try declared.guarantee(claimed)
+      }
     }
     if let given = try reader.optional("latency") { latency = try QueueLatency(given) }
     try reader.check(verdict)
@@ -197,9 +203,11 @@ extension QueueResult {
 }
 
 extension Finding {
-  fileprivate init(_ reader: JSONReader, queue: QueueID) throws(JSONError) {
+  fileprivate init(_ reader: JSONReader, queue: QueueID, _ declared: RunExtensions)
+    throws(JSONError)
+  {
     self.init(
-      guarantee: try reader.choice("guarantee"), queue: queue,
+      guarantee: try declared.guarantee(reader.member("guarantee")), queue: queue,
       judgement: try Judgement(reader),
       violations: try reader.integer("violations", in: 0...Int.max),
       witnesses: try reader.list("witnesses") { (witness) throws(JSONError) in

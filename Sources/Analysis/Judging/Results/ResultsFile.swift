@@ -11,7 +11,9 @@ import Operations
 ///     format "stoat-results", version 1, verdict,
 ///     expectation (what was expected beforehand, or null; may be missing): met,
 ///       terms [{term, met, actual}]
-///     control (a run or null), run
+///     control (a run or null), run,
+///     extensions (only with added guarantees): version 1,
+///       guarantees [{name, promise, violation, violations}]
 ///     a run: name, seed (16 hex digits), system {name, version}, directory, plan_digest,
 ///       started_at_unix_ns, duration_ns, verdict, reproduce,
 ///       cluster {nodes, partition_handling, net_tick_ns, boot_deadline_ns},
@@ -53,14 +55,15 @@ package enum ResultsFile {
 
   /// The JSON document for a result.
   package static func value(_ result: CompareResult) -> JSONValue {
-    [
-      "format": .string(format),
-      "version": .integer(Int64(version)),
-      "verdict": .string(result.verdict.rawValue),
-      "expectation": result.expectationJSON,
-      "control": result.control.map(\.json) ?? .null,
-      "run": result.run.json,
+    let members = [
+      JSONMember("format", .string(format)),
+      JSONMember("version", .integer(Int64(version))),
+      JSONMember("verdict", .string(result.verdict.rawValue)),
+      JSONMember("expectation", result.expectationJSON),
+      JSONMember("control", result.control?.json ?? JSONValue.null),
+      JSONMember("run", result.run.json),
     ]
+    return .object(members + RunExtensions(guarantees: result.addedGuarantees).members)
   }
 }
 

@@ -11,6 +11,13 @@ package struct CheckerChoice: Sendable {
   package var guarantees: [Guarantee]
 }
 
+extension CheckerChoice {
+  /// A guarantee for which this program has no checker, so that its line is unknown.
+  package init(foreign guarantee: Guarantee) {
+    self.init(name: guarantee.rawValue, checkers: [], guarantees: [guarantee])
+  }
+}
+
 extension CheckerSuite {
   /// Every checker, by its own name.
   package static var choices: [CheckerChoice] {

@@ -31,6 +31,7 @@ package struct CheckerSuite: Sendable {
   }
 
   private let header: HistoryHeader
+  private let witnessLimit: Int
   private var running: [Running]
 
   /// A suite of all checkers, or of these.
@@ -38,6 +39,7 @@ package struct CheckerSuite: Sendable {
     header: HistoryHeader, criteria: Criteria, checkers: [any Checker.Type] = CheckerSuite.all
   ) {
     self.header = header
+    witnessLimit = criteria.witnessLimit
     running = checkers.map { Running(checker: $0.init(header: header, criteria: criteria)) }
   }
 
@@ -100,7 +102,11 @@ package struct CheckerSuite: Sendable {
   private func conclude(_ running: inout Running, into report: inout SuiteReport) {
     do throws(CheckerFailure) {
       if let failure = running.failure { throw failure }
-      let found = try running.checker.conclude()
+      var found = try running.checker.conclude()
+      let own = type(of: running.checker).guarantees
+      if own.contains(where: { $0.added != nil }) {
+        found = try found.confined(to: own, queues: header.queues, witnessLimit: witnessLimit)
+      }
       report.answers.append(
         SuiteReport.Answer(checker: type(of: running.checker).name, report: found))
     } catch {

@@ -64,6 +64,11 @@ package struct QueueResult: Hashable, Sendable {
       if totals == nil { totals = report.totals.first { $0.queue == plan.id } }
       availability += report.availability.filter { $0.queue == plan.id }
     }
+    for guarantee in required + claimed where guarantee.isForeign && finding(guarantee) == nil {
+      findings.append(
+        Finding(guarantee: guarantee, queue: plan.id, judgement: .unknown(ForeignGuarantees.reason))
+      )
+    }
   }
 
   private mutating func add(_ finding: Finding) {

@@ -130,7 +130,7 @@ extension QueueResult {
   /// The guarantees on which the verdict depends: those that are required, and of those that are
   /// claimed the violated ones.
   package var deciding: [Guarantee] {
-    Guarantee.allCases.filter(decides)
+    Guarantee.all(including: required + claimed).filter(decides)
   }
 
   /// Whether the verdict depends on a guarantee, as it came out.

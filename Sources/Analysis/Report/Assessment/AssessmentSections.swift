@@ -17,7 +17,7 @@ struct AssessmentSections {
   let links: RunReportLinks
 
   var blocks: [AssessmentBlock] {
-    var all = results + violations
+    var all = results + violations + addedGuarantees
     if assessment.isRabbitMQ { all += migration + bugs }
     return all + settings + untested
   }
@@ -87,6 +87,12 @@ struct AssessmentSections {
     let lines = found.map { Line([.text($0.text + ": ")]) + links.line($0.runs) }
     let none = AssessmentBlock.paragraph([.text("None was found in these runs.")])
     return [.heading("Other violated guarantees"), lines.isEmpty ? none : .list(lines)]
+  }
+
+  private var addedGuarantees: [AssessmentBlock] {
+    let sentences = AddedGuaranteeTally(runs: assessment.results.map(\.run)).sentences
+    let lines: [Line] = sentences.map { [.text($0)] }
+    return lines.isEmpty ? [] : [.heading("Added guarantees"), .list(lines)]
   }
 
   private static func words(_ violation: DistinctViolation) -> String {

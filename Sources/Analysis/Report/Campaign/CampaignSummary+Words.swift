@@ -81,7 +81,7 @@ extension CampaignSummary {
   /// What was violated though no verdict depends on it.
   func unasked(in cohort: Cohort) -> String {
     let clauses = kinds.flatMap { kind in
-      Guarantee.allCases.compactMap { guarantee -> String? in
+      matrix.guarantees.compactMap { guarantee -> String? in
         let count = cohort.results.count { result in
           result.run.queues(of: kind).contains {
             $0.finding(guarantee)?.judgement == .violated && !$0.decides(guarantee)

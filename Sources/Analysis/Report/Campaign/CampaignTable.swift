@@ -77,7 +77,8 @@ package struct CampaignTable {
   var totals: [String] {
     var lines: [String] = []
     for cohort in summary.cohorts {
-      let own: [String] = cohort.kinds.map { total($0, in: cohort) } + [summary.unasked(in: cohort)]
+      var own: [String] = cohort.kinds.map { total($0, in: cohort) } + [summary.unasked(in: cohort)]
+      own += AddedGuaranteeTally(runs: cohort.results.map(\.run)).sentences
       lines += own.filter { !$0.isEmpty }.map { MarkdownText.plain(cohort.prefix) + $0 }
     }
     return lines + [verdicts, Self.legend]

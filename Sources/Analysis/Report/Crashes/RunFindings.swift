@@ -19,8 +19,9 @@ package struct RunFindings: Hashable, Sendable {
     let unmet = Array(zip(terms, result.outcomes ?? [])).filter { !$0.1.isMet }
     let isAsExpected = result.expectation != nil && unmet.isEmpty
 
+    let guarantees = result.run.guarantees
     for (signature, detail) in result.run.signedViolations {
-      let isExpected = isAsExpected || terms.contains { $0.allows(signature) }
+      let isExpected = isAsExpected || terms.contains { $0.allows(signature, among: guarantees) }
       add(RunFinding(signature, detail: detail, isExpected: isExpected))
     }
     for (signature, detail) in result.control?.signedViolations ?? [] {
@@ -73,8 +74,9 @@ extension ExpectationTerm {
   }
 
   /// Whether the term predicts a violation in the run with faults.
-  fileprivate func allows(_ signature: FindingSignature) -> Bool {
-    guard let kind = signature.queueType, let guarantee = Guarantee(rawValue: signature.guarantee)
+  fileprivate func allows(_ signature: FindingSignature, among guarantees: [Guarantee]) -> Bool {
+    guard let kind = signature.queueType,
+      let guarantee = guarantees.first(where: { $0.rawValue == signature.guarantee })
     else { return false }
     return expects(guarantee, .violated, of: kind)
   }
@@ -104,7 +106,7 @@ extension RunResult {
       found.append((signature: signature, detail: Readable.printable(violation.detail)))
     }
     // The simulator's violations count as violations of clean-logs, but have their own names.
-    let guarantees = Guarantee.allCases.filter { found.isEmpty || $0 != .cleanLogs }
+    let guarantees = self.guarantees.filter { found.isEmpty || $0 != .cleanLogs }
     for type in queueTypes where type.verdict == .invalid {
       let site = crashSite(of: type.kind)
       for guarantee in guarantees {
@@ -129,8 +131,9 @@ extension RunResult {
   /// The required and claimed guarantees that held for a queue of a type and are in doubt for none.
   fileprivate var heldSignatures: [FindingSignature] {
     var found: [FindingSignature] = []
+    let guarantees = self.guarantees
     for type in queueTypes {
-      for guarantee in Guarantee.allCases {
+      for guarantee in guarantees {
         var isHeld = false
         var isInDoubt = false
         for queue in type.queues where queue.concerns(guarantee) {

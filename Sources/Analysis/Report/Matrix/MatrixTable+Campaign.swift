@@ -22,7 +22,7 @@ extension MatrixTable {
 
   private init(_ summary: CampaignSummary, faults: [String?]) {
     let matrix = summary.matrix
-    let guarantees = Guarantee.allCases.filter { guarantee in
+    let guarantees = matrix.guarantees.filter { guarantee in
       matrix.rows.contains { $0.guarantee == guarantee }
     }
     self.init(

@@ -13,9 +13,8 @@ extension MatrixTable {
   /// The matrix of several runs, a group each; the cells of one of them can point to its
   /// violations on the page.
   init(runs: [RunResult], linked: Int? = nil) {
-    let guarantees = Guarantee.allCases.filter { guarantee in
-      runs.contains { FigureTable($0).guarantees.contains(guarantee) }
-    }
+    let shown = runs.flatMap { FigureTable($0).guarantees }
+    let guarantees = Guarantee.all(including: shown).filter { shown.contains($0) }
     self.init(
       groups: runs.map { Group($0) },
       rows: guarantees.map { guarantee in

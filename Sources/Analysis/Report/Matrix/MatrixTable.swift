@@ -93,7 +93,7 @@ package struct MatrixTable: Hashable, Sendable {
 
   /// The columns.
   package var groups: [Group]
-  /// The rows, in the order of `Guarantee.allCases`.
+  /// The rows, in the order of `Guarantee.all(including:)`.
   package var rows: [Row]
   /// Whether a cell stands for several runs.
   package var isOfManyRuns: Bool

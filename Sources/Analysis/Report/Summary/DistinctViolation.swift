@@ -24,7 +24,7 @@ struct DistinctViolation {
   /// The violations of a run: required ones first, then by seriousness. The broker logs, which all
   /// queues share, appear once.
   static func all(in run: RunResult) -> [DistinctViolation] {
-    let unranked = Guarantee.allCases.filter { !ranking.contains($0) && $0 != .cleanLogs }
+    let unranked = run.guarantees.filter { !ranking.contains($0) && $0 != .cleanLogs }
     let order: [Guarantee] = ranking + unranked + [.cleanLogs]
     let types = run.queueTypes
     var found: [DistinctViolation] = []

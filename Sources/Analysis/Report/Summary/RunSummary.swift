@@ -15,7 +15,7 @@ package struct RunSummary {
     let types = result.run.queueTypes
     headline = Headline(result).text
     table = SummaryTable(run: result.run, types: types).table
-    untested = Guarantee.allCases.filter { guarantee in
+    untested = result.run.guarantees.filter { guarantee in
       let judgements = types.compactMap { $0.judgement(of: guarantee) }
       return !judgements.isEmpty && judgements.allSatisfy(\.isUntested)
     }

@@ -4,6 +4,9 @@ import Operations
 
 /// The table of a summary: loss, duplicates, order, linearizability and outage per queue type.
 struct SummaryTable {
+  /// The most rows for added guarantees; the last one then stands for all that remain.
+  private static let mostAddedRows = 3
+
   let run: RunResult
   let types: [QueueTypeResult]
 
@@ -28,8 +31,33 @@ struct SummaryTable {
     if types.contains(where: { $0.latency?.confirm != nil }) {
       rows.append(row("confirm latency, p99", Self.latency))
     }
+    rows += addedRows
     rows.append(row("verdict", tone: .strong) { run.verdictCell(of: $0) })
     return TextTable(headings: types.map(\.kind.displayName), rows: rows)
+  }
+
+  private var addedRows: [TextTable.Row] {
+    let added = run.addedGuarantees
+    let single = added.count > Self.mostAddedRows ? Self.mostAddedRows - 1 : added.count
+    var rows = added.prefix(single).map { guarantee -> TextTable.Row in
+      row(guarantee.rawValue) { worst(of: [guarantee], in: $0) }
+    }
+    let rest = Array(added.dropFirst(single))
+    if !rest.isEmpty {
+      rows.append(row("\(rest.count) more added guarantees") { worst(of: rest, in: $0) })
+    }
+    return rows
+  }
+
+  private func worst(of guarantees: [Guarantee], in type: QueueTypeResult) -> TextTable.Cell {
+    let marks = guarantees.map { MatrixTable.Cell($0, of: type, in: run, isLinked: false).mark }
+    let order: [(mark: MatrixTable.Mark, tone: Tone)] = [
+      (.violated, .bad), (.unknown, .doubtful), (.notExercised, .faint), (.held, .good),
+    ]
+    guard let found = order.first(where: { marks.contains($0.mark) }) else {
+      return TextTable.Cell(text: MatrixTable.Mark.notJudged.word, tone: .faint)
+    }
+    return TextTable.Cell(text: found.mark.word, tone: found.tone)
   }
 
   private func row(

@@ -186,7 +186,7 @@ package struct TerminalSummary {
   private static func unknowns(in run: RunResult) -> [String] {
     var reasons = run.doubts
     let types = run.queueTypes
-    for guarantee in Guarantee.allCases {
+    for guarantee in run.guarantees {
       for type in types {
         let open = type.queues.lazy.compactMap { $0.openFinding(guarantee) }.first { $0.isRequired }
         guard let open else { continue }

@@ -39,6 +39,7 @@ package struct CommandFailure: Error {
     switch error {
     case let failure as ComparisonFailure: status(of: failure.cause)
     case is NoRunError, is RunTooLong: ExitStatus.usage
+    case let failure as PlanError where failure.lacksExtensions: ExitStatus.unavailable
     case is PlanError, is JSONError, is GeneralHistoryFailure, is TarArchive.Fault:
       ExitStatus.corrupt
     case let failure as StoreError: status(of: failure)

@@ -58,8 +58,14 @@ package struct ScenarioExpectation: Sendable {
 
   /// For a replay; nil if the run recorded no expectation.
   package init?(recordedIn result: CompareResult) throws {
-    guard let text = result.expectation?.text else { return nil }
-    expectation = try Expectation(parsing: text)
+    guard let recorded = result.expectation else { return nil }
+    let foreign = Guarantee.sortedAdded(among: recorded.guarantees).filter(\.isForeign)
+    guard foreign.isEmpty else {
+      throw CommandFailure(
+        ExitStatus.unavailable,
+        "the run expects \(recorded.text), but \(ForeignGuarantees.note(about: foreign))")
+    }
+    expectation = try Expectation(parsing: recorded.text)
     source = "the original run"
     original = result.run
   }

@@ -31,7 +31,10 @@ package struct RunSpec: Hashable, Sendable {
     seedless.seed = 0
     // Nightly cells are identified by this digest, and keep their history across releases.
     seedless.claimsLiveness = false
-    seedlessDigest = seedless.plan().digest
+    var identifying = seedless.plan()
+    // The same goes for a reworded guarantee.
+    identifying.storedExtensions = RunExtensions()
+    seedlessDigest = identifying.digest
     summary = options.scenario.summary
   }
 

@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Harness
 import Judging
 import Operations
 import Store
@@ -17,6 +18,7 @@ struct ResultRecheck {
   let today: CompareResult
   let run: RecheckedRun
   let control: RecheckedRun?
+  let added: AddedFindings
   private let recordedFacts: ResultFacts
 
   /// Judges the run and its control again. Throws `JSONError` if results.json is malformed or
@@ -39,8 +41,9 @@ struct ResultRecheck {
     today.control = control?.today ?? checked.result.control
     // Parsing the terms again gives them today's rules.
     if let terms = recorded.expectation?.text {
-      today.expectation = try Expectation(parsing: terms)
+      today.expectation = try Expectation(parsing: terms, declared: recorded.addedGuarantees)
     }
+    added = AddedFindings(recorded: recorded, today: &today)
     self.recorded = recorded
     self.today = today
     self.run = run

@@ -1,6 +1,7 @@
 import CanonicalJSON
 import Environment
 import Glibc
+import Harness
 import HistoryFormats
 import Judging
 import Operations
@@ -99,16 +100,43 @@ package struct RunVerification: Sendable {
       list(outcome.unexplained, as: .failed, prefix: "results.json: ") { recorded, computed in
         "is \(recorded), but the plan and the history give \(computed)"
       }
-      return
+      return describeAddedGuarantees(of: recheck)
     }
     var text = "results.json: the counts and verdicts follow from the plan and the history"
     if !outcome.corrected.isEmpty { text += ", under the rules of the release that wrote it" }
-    if outcome.corrected.contains(where: { !$0.correction.isReproduced }) {
+    if !recheck.added.areConfirmed {
+      text += ", except for those marked below"
+    } else if outcome.corrected.contains(where: { !$0.correction.isReproduced }) {
       text += ", except for those marked ?"
     }
     add(.results, .passed, text)
     for (correction, changes) in outcome.corrected { describe(correction, changes) }
+    describeAddedGuarantees(of: recheck)
     verifyReports(of: recheck)
+  }
+
+  /// Names the added guarantees whose recorded findings are not confirmed.
+  private mutating func describeAddedGuarantees(of recheck: ResultRecheck) {
+    for guarantee in recheck.added.foreign {
+      add(
+        .results, .unknown,
+        "\(guarantee.rawValue): not checked again, because \(ForeignGuarantees.reason)"
+          + recheck.recorded.dependence(on: guarantee))
+    }
+    for (guarantee, changes) in recheck.added.changed {
+      let isOwn = isWrittenByThisProgram(recheck.recorded)
+      let cause =
+        isOwn
+        ? "results.json was changed, or the checker is not deterministic"
+        : "the checker may have changed since"
+      add(
+        .results, isOwn ? .failed : .unknown,
+        "\(guarantee.rawValue): the added checker gives another result than the recorded one; "
+          + cause + recheck.recorded.dependence(on: guarantee))
+      list(changes, as: .note, prefix: "  ") { recorded, computed in
+        "was recorded as \(recorded) and is now \(computed)"
+      }
+    }
   }
 
   /// Whether the history reaches its end, or was already truncated when the run was judged.

@@ -64,6 +64,9 @@ package struct SearchSettings: Sendable {
     parts.append(sizes.map { "\($0 ?? -1)" } + ["\(netTick)"])
     parts.append(files.map { $0.lastPathName })
     parts.append(values.map { $0.text })
+    // A program without these checkers could not read or retest the corpus.
+    let added = Extensions.installed.guarantees.map { $0.rawValue }
+    if !added.isEmpty { parts.append(added.sorted()) }
     let digest = SHA256Digest.of(JSONValue.array(parts.map(JSONValue.texts)).bytes())
     return "\(system.broker.rawValue)-\(digest.description.prefix(12))"
   }

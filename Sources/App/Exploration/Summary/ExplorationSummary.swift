@@ -108,13 +108,13 @@ extension ExploredFinding {
     guard let directory else { return nil }
     let name = Guarantee.cleanLogs.rawValue
     let requirement = signature.guarantee == name ? " --require \(name)" : ""
-    return "stoat replay " + ShellWord.quoted(directory) + requirement
+    return "\(ProgramName.quoted) replay " + ShellWord.quoted(directory) + requirement
   }
 
   var shrinkCommand: String? {
     guard let directory, let shrunkFile else { return nil }
     let choice = sharesRun ? " --finding " + ShellWord.quoted(signature.text) : ""
-    return "stoat shrink \(ShellWord.quoted(directory))\(choice) --output "
+    return "\(ProgramName.quoted) shrink \(ShellWord.quoted(directory))\(choice) --output "
       + ShellWord.quoted(shrunkFile)
   }
 

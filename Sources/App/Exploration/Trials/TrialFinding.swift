@@ -44,14 +44,19 @@ package struct TrialFinding: Hashable, Sendable {
   }
 
   /// Makes one finding of the violations of each queue, and merges the queues with the same cause.
-  static func grouping(_ violations: [SignedViolation]) -> [TrialFinding] {
+  /// `guarantees` are those of the run, in order; any other name is an invariant of the simulator.
+  static func grouping(
+    _ violations: [SignedViolation],
+    among guarantees: [Guarantee] = Guarantee.all(including: [Guarantee]())
+  ) -> [TrialFinding] {
+    func rank(of signature: FindingSignature) -> Int { position(of: signature, among: guarantees) }
     var findings: [TrialFinding] = []
     var pending = violations.sorted { rank(of: $0.signature) < rank(of: $1.signature) }
     while let first = pending.first {
       func isOfSameQueue(_ other: SignedViolation) -> Bool {
         other.queue == first.queue && other.signature.queueType == first.signature.queueType
       }
-      let guarantees = pending.filter(isOfSameQueue).map(\.signature.guarantee)
+      let names = pending.filter(isOfSameQueue).map(\.signature.guarantee)
       pending.removeAll(where: isOfSameQueue)
       var signature = first.signature
       // A cluster that does not recover fails the queues of every type.
@@ -61,7 +66,7 @@ package struct TrialFinding: Hashable, Sendable {
       }
       let index = findings.firstIndex { $0.signature.hasSameCause(as: signature) } ?? findings.count
       if index == findings.count { findings.append(TrialFinding(signature, detail: first.detail)) }
-      findings[index].add(guarantees, of: first.queue)
+      findings[index].add(names, of: first.queue)
     }
     // A violated invariant ends a simulated run, so that no queue recovers or drains.
     guard findings.contains(where: { rank(of: $0.signature) == 0 }) else { return findings }
@@ -77,8 +82,7 @@ package struct TrialFinding: Hashable, Sendable {
   }
 
   /// The simulator's invariants come first, then diverged replicas, safety and liveness.
-  private static func rank(of signature: FindingSignature) -> Int {
-    let all = Guarantee.allCases
+  private static func position(of signature: FindingSignature, among all: [Guarantee]) -> Int {
     if let index = symptoms.firstIndex(of: signature.guarantee) { return 2 + all.count + index }
     guard let index = all.firstIndex(where: { $0.rawValue == signature.guarantee }) else {
       return 0

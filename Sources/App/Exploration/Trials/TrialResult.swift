@@ -54,7 +54,7 @@ package struct TrialResult: Sendable {
         documented.append(signature)
       }
     }
-    findings = TrialFinding.grouping(undocumented)
+    findings = TrialFinding.grouping(undocumented, among: run.guarantees)
     for crash in SignedViolation.unexplainedCrashes(in: run) where !shows(crash.signature) {
       findings += TrialFinding.grouping([crash])
     }

@@ -141,7 +141,7 @@ package final class TrialRunner: Sendable {
 
   private func result(of spec: RunSpec, on runner: JobRunner) async -> TrialResult {
     var job = Job(spec, reproduce: "")
-    job.reproduceFromDirectory = { "stoat replay " + ShellWord.quoted($0) }
+    job.reproduceFromDirectory = { "\(ProgramName.quoted) replay " + ShellWord.quoted($0) }
     do {
       let outcome = try await runner.run(job) { path in
         self.directories.mark(path)

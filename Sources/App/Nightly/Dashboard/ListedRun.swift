@@ -78,6 +78,7 @@ struct ListedRun: Sendable {
     do {
       let bytes = try SmallFile.read(stamp.path)
       result = try ResultsFile.read(String(decoding: bytes, as: UTF8.self))
+        .discountingForeignFindings()
     } catch {
       let reason = "results.json cannot be read; run stoat verify on the directory for details."
       return withoutResults(path, stamp: stamp, reason: reason)

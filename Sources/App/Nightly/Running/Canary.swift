@@ -44,7 +44,7 @@ package enum Canary {
       var system = SystemSpec(.embedded)
       system.plantedBugs = [bug]
       var job = Job(RunSpec(options, withControl: false, system: system), reproduce: "")
-      job.reproduceFromDirectory = { "stoat replay \($0.lastPathName)" }
+      job.reproduceFromDirectory = { "\(ProgramName.quoted) replay \($0.lastPathName)" }
       return job
     }
   }

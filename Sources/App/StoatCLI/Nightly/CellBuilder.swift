@@ -45,7 +45,7 @@ struct CellBuilder {
     let template = try JobTemplate(
       command, scenario: command.plan.schedule, seed: seeds[0], on: system, available: available)
     let words = QueueOptionSecrets.hidden(in: combination.arguments) + flags
-    let prefix = command.system.reproductionPrefix(for: system) + "stoat compare "
+    let prefix = command.system.reproductionPrefix(for: system) + "\(ProgramName.quoted) compare "
     let makeJob: @Sendable (UInt64) throws -> Job = { seed in
       var again = Reproduction(arguments: words, isPlan: true)
       again.add("--seed", "\(seed)")

@@ -109,7 +109,8 @@ struct Simulate: AsyncParsableCommand {
   /// Runs a failing seed again, into a run directory. Its failure stands even if this fails.
   private func store(_ spec: RunSpec) async {
     let seed = spec.plan.seed
-    let job = Job(spec, reproduce: "stoat simulate \(SimulationConsole.reproduction(of: seed))")
+    let job = Job(
+      spec, reproduce: "\(ProgramName.quoted) simulate \(SimulationConsole.reproduction(of: seed))")
     do {
       let outcome = try await JobRunner(runsDirectory: runsDirectory).run(job)
       let directory = outcome.result.run.identity.directory

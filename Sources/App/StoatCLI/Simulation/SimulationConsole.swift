@@ -71,7 +71,7 @@ struct SimulationConsole {
     if keptSeeds.count < Self.mostKeptSeeds { keptSeeds.append(seed) }
     let others = complaints.count == 1 ? "" : " (and \(complaints.count - 1) more)"
     Terminal.say("seed \(seed): \(Terminal.printable(complaints[0]))\(others)")
-    Terminal.say("  stoat simulate \(Self.reproduction(of: seed))")
+    Terminal.say("  \(ProgramName.quoted) simulate \(Self.reproduction(of: seed))")
     guard seeds == 1 else { return }
     for complaint in complaints.dropFirst() { Terminal.say("  \(complaint)") }
     for line in story { Terminal.say("  " + Terminal.printable(line)) }

@@ -5,6 +5,9 @@ package struct AddedGuarantee: Hashable, Sendable {
   package static let nameRule =
     "at most 64 lowercase letters, digits and hyphens, beginning with a letter"
 
+  /// The longest promise or violation sentence.
+  package static let maximumTextBytes = 500
+
   /// The name on the command line and in files.
   package var name: String
   /// What it promises, as a clause.
@@ -36,7 +39,19 @@ package struct AddedGuarantee: Hashable, Sendable {
   }
 
   var facts: GuaranteeFacts {
-    GuaranteeFacts(
-      promise: promise, violation: violation, violations, excerpt: ExcerptRules(.none))
+    // A checker that finds a violation in an excerpt may only be missing what would excuse it.
+    let reason = "an added checker may depend on any event"
+    return GuaranteeFacts(
+      promise: Self.oneLine(promise), violation: Self.oneLine(violation), Self.oneLine(violations),
+      excerpt: ExcerptRules(.none, reducing: .nothing(reason)))
+  }
+
+  /// The text may come from a stored run, and goes to terminals.
+  private static func oneLine(_ text: String) -> String {
+    let scalars = text.unicodeScalars.map { scalar -> Unicode.Scalar in
+      let category = scalar.properties.generalCategory
+      return category == .control || category == .format ? " " : scalar
+    }
+    return String(String.UnicodeScalarView(scalars))
   }
 }

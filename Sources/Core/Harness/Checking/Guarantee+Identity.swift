@@ -53,12 +53,20 @@ extension Guarantee: RawRepresentable, CaseIterable {
   /// The guarantees that this program can check: the built-in ones, then those that it adds.
   public static var allCases: [Guarantee] { builtIn + Extensions.installed.guarantees }
 
-  /// `allCases`, then the other guarantees among `others`, each once and sorted by name. Use it to
-  /// list those of a stored run, which may be foreign.
+  /// `allCases` and the foreign guarantees among `others`. The added ones come last, by name, so
+  /// that every program lists the guarantees of a stored run in the same order.
   package static func all(including others: some Sequence<Guarantee>) -> [Guarantee] {
-    var foreign: [Guarantee] = []
-    for other in others where other.isForeign && !foreign.contains(other) { foreign.append(other) }
-    return allCases + foreign.sorted { $0.rawValue < $1.rawValue }
+    let added = sortedAdded(among: Extensions.installed.guarantees + sortedAdded(among: others))
+    return added.isEmpty ? builtIn : builtIn + added
+  }
+
+  /// Those that are not built in, each once and sorted by name.
+  package static func sortedAdded(among guarantees: some Sequence<Guarantee>) -> [Guarantee] {
+    var found: [Guarantee] = []
+    for guarantee in guarantees where guarantee.added != nil && !found.contains(guarantee) {
+      found.append(guarantee)
+    }
+    return found.sorted { $0.rawValue < $1.rawValue }
   }
 
   /// The guarantee of `allCases` with this name.

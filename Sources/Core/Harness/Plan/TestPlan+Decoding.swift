@@ -12,19 +12,20 @@ extension TestPlan {
       "format_version", "generator_version", "name", "seed", "groups", "cluster", "leader",
       "queues",
       "workload", "schedule", "load_ns", "load_extension_ns", "traffic", "deadlines", "criteria",
-      "simulator",
+      "simulator", RunExtensions.key,
     ])
     let version = try plan.member("format_version")
     guard try version.integer(in: 1...Int.max) == Self.formatVersion else {
       throw version.mismatch(expected: "\(Self.formatVersion), the only supported format version")
     }
+    let declared = try RunExtensions(declaredIn: plan)
     let cluster = try ClusterPlan(plan.object("cluster"))
     try self.init(
       name: plan.string("name"), seed: plan.hex("seed"),
       generatorVersion: plan.integer("generator_version", in: 1...Int.max),
       cluster: cluster,
       leader: NodeID(plan.integer("leader", in: 1...UInt32(cluster.nodes))),
-      queues: Self.queues(plan.array("queues")),
+      queues: Self.queues(plan.array("queues"), declared: declared),
       workload: WorkloadPlan(plan.object("workload")),
       schedule: FaultSchedule(plan.object("schedule"), nodes: cluster.nodes),
       load: plan.duration("load_ns"),
@@ -36,12 +37,15 @@ extension TestPlan {
     if let given = try plan.optional("traffic") { traffic = try Traffic(given) }
     if let given = try plan.optional("groups") { groups = try GroupPlan.all(given, of: self) }
     if let given = try plan.optional("simulator") { simulator = try SimulatorOptions(given) }
+    if declared != usedExtensions { storedExtensions = declared }
   }
 
-  private static func queues(_ readers: [JSONReader]) throws(JSONError) -> [QueuePlan] {
+  private static func queues(_ readers: [JSONReader], declared: RunExtensions) throws(JSONError)
+    -> [QueuePlan]
+  {
     var queues: [QueuePlan] = []
     for (index, reader) in readers.enumerated() {
-      try queues.append(QueuePlan(reader, id: UInt32(index), of: readers.count))
+      try queues.append(QueuePlan(reader, id: UInt32(index), of: readers.count, declared: declared))
     }
     return queues
   }
@@ -64,17 +68,22 @@ extension ClusterPlan {
 }
 
 extension QueuePlan {
-  init(_ reader: JSONReader, id: UInt32, of queues: Int) throws(JSONError) {
+  init(_ reader: JSONReader, id: UInt32, of queues: Int, declared: RunExtensions) throws(JSONError)
+  {
     try reader.rejectUnknownMembers(allowed: [
       "id", "name", "kind", "mirroring", "group_size", "options", "required",
       "claimed", "policy", "operator_policy",
     ])
     let given: UInt32 = try reader.integer("id", in: id...id)
     var required: [Guarantee] = []
-    for guarantee in try reader.array("required") { try required.append(guarantee.choice()) }
+    for guarantee in try reader.array("required") {
+      try required.append(declared.guarantee(guarantee))
+    }
     var claimed: [Guarantee] = []
     if try reader.optional("claimed") != nil {
-      for guarantee in try reader.array("claimed") { try claimed.append(guarantee.choice()) }
+      for guarantee in try reader.array("claimed") {
+        try claimed.append(declared.guarantee(guarantee))
+      }
     }
     try self.init(
       id: QueueID(given), name: reader.string("name"), kind: reader.choice("kind"),

@@ -24,7 +24,7 @@ extension TestPlan {
     if let simulator { members.append(JSONMember("simulator", simulator.json)) }
     if !groups.isEmpty { members.append(JSONMember("groups", .array(groups.map(\.json)))) }
     members += [JSONMember("deadlines", deadlines.json), JSONMember("criteria", criteria.json)]
-    return .object(members)
+    return .object(members + extensions.members)
   }
 
   /// The bytes of `plan.json`.

@@ -40,6 +40,9 @@ public struct TestPlan: Hashable, Sendable {
   public var criteria: Criteria
   /// The environment on the simulated system; nil if the scenario has no `simulator` section.
   package var simulator: SimulatorOptions?
+  /// What the file that it was read from declares, if this program would declare something else.
+  /// It is written back unchanged, so that the plan has the same digest in every program.
+  package var storedExtensions: RunExtensions?
 
   /// A plan.
   public init(

@@ -1,0 +1,32 @@
+import Harness
+import Operations
+
+extension CheckerReport {
+  /// What counts of an added checker's report: its findings, without its measures, which could
+  /// take the place of built-in ones. Throws if a finding is not the checker's to make, or could
+  /// not be read back from results.json.
+  func confined(
+    to guarantees: [Guarantee], queues: [QueueDescription], witnessLimit: Int
+  ) throws(CheckerFailure) -> CheckerReport {
+    let known = Set(queues.map(\.id))
+    var kept: [Finding] = []
+    for var finding in findings {
+      let name = finding.guarantee.rawValue
+      guard guarantees.contains(finding.guarantee) else {
+        throw CheckerFailure("it reported on \(name), which is not among its guarantees")
+      }
+      guard known.contains(finding.queue) else {
+        throw CheckerFailure("it reported on queue \(finding.queue), which is not in the history")
+      }
+      guard finding.violations >= 0, finding.exercises.allSatisfy({ $0.count >= 0 }) else {
+        throw CheckerFailure("it reported a negative count for \(name)")
+      }
+      guard finding.judgement != .held || finding.violations == 0 else {
+        throw CheckerFailure("it reported that \(name) held, but counted violations")
+      }
+      finding.witnesses = Array(finding.witnesses.prefix(witnessLimit))
+      kept.append(finding)
+    }
+    return CheckerReport(findings: kept, measures: [])
+  }
+}
