@@ -460,7 +460,7 @@ let targets: [Target] = [
     "Tests/App/CommandLineTests",
     [
       "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Hosts", "Sockets",
-      "Systems", "Store", "Judging", "Campaign", "Nightly", "TestSupport", "stoat",
+      "Systems", "Store", "Judging", "Campaign", "Nightly", "TestSupport", "stoat", "prompt-stoat",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
     "Tests/App/StoatCLITests",

@@ -19,7 +19,9 @@ import Testing
     result.expectation = try Expectation(parsing: "mirrored:lost>0 quorum:valid")
     result.run.schedule.steps[0].occasion = "leader change of mirrored"
     result.run.schedule.steps[0].isOptional = true
-    result.run.queues[0].claimed = [.deliveryProtocol]
+    result.run.queues[0].claimed = [
+      .deliveryProtocol, Guarantee("soon", promise: "a", violation: "b", violations: "c"),
+    ]
     result.run.queues[0].findings[0].exercises = [Exercise(.deliveries, 3)]
     result.run.queues[0].measures += [
       Measure(.recovery(.heal, FaultID(1), node: NodeID(2)), queue: QueueID(0), .uninterrupted),
@@ -73,7 +75,7 @@ import Testing
   private static let run = "$defs/run/properties"
   private static let words: [(place: String, words: [String])] = [
     ("$defs/verdict", Verdict.allCases.map(\.rawValue)),
-    ("$defs/guarantee", Guarantee.allCases.map(\.rawValue)),
+    ("$defs/builtInGuarantee", Guarantee.allCases.map(\.rawValue)),
     ("$defs/measureName", MeasureName.allCases.map(\.rawValue)),
     (
       "$defs/finding/properties/judgement",
