@@ -465,8 +465,8 @@ let targets: [Target] = [
   tests(
     "Tests/App/StoatCLITests",
     [
-      "CanonicalJSON", "YAMLDocuments", "Harness", "Hosts", "Campaign", "Nightly", "StoatCLI",
-      "TestSupport", argumentParser,
+      "CanonicalJSON", "YAMLDocuments", "Operations", "Harness", "Hosts", "Campaign", "Nightly",
+      "StoatCLI", "TestSupport", argumentParser,
     ]),
   tests(
     "Tests/TutorialTests",

@@ -3,7 +3,7 @@ import Hosts
 import TestSupport
 import Testing
 
-/// `stoat broker` becomes `stoat-node broker`.
+/// `stoat broker` runs a node in its own process, as `stoat-node broker` does.
 @Suite struct BrokerStartTests {
   @Test func `signals and exit codes are those of the node`() async throws {
     let scratch = try ScratchDirectory()
@@ -16,7 +16,7 @@ import Testing
     defer { host.signal(process, SIGKILL) }
     #expect(await eventually { host.directoryEntries(scratch.path).contains("control") })
     let program = host.resolvedPath("/proc/\(process.pid)/exe")
-    #expect(program == host.resolvedPath(StoatProgram.path("stoat-node")))
+    #expect(program == host.resolvedPath(StoatProgram.path("stoat")))
     host.signal(process, SIGTERM)
     #expect(await host.awaitExit(of: [process], timeout: .seconds(30)).isEmpty)
     let log = host.readText(scratch.file("log")) ?? ""
