@@ -74,6 +74,7 @@ soak: test-build
 	scripts/soak/hosts
 	scripts/soak/conda-forge
 	scripts/soak/install
+	scripts/soak/kit
 	scripts/soak/broker
 	scripts/soak/simulator
 	scripts/soak/explore
@@ -88,6 +89,7 @@ bench: test-build
 	$(STOAT) bench check
 	$(STOAT) bench check --crashed 20 --operations 1000000
 	scripts/bench/check --operations 1000000
+	scripts/bench/extension
 	$(STOAT) bench client
 	$(STOAT) bench nightly
 	scripts/bench/ssh
