@@ -49,7 +49,7 @@ import Testing
 
     let count = #/(?s)("guarantee": *"prompt-delivery".*?"violations": *)0/#
     let altered = results.replacing(count, maxReplacements: 1) { String($0.output.1) + "7" }
-    try LocalHost().write(altered, to: path + "/results.json", mode: 0o644)
+    try scratch.write("runs/latest/results.json", altered)
     let differing = try await extended("verify", path)
     #expect(differing.output.contains("prompt-delivery: the added checker gives another result"))
     #expect(differing.output.contains("was recorded as 7 and is now 0"), "\(differing.output)")
