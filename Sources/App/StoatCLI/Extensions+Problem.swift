@@ -1,5 +1,5 @@
 import Environment
-import Harness
+package import Harness
 import Judging
 import Workloads
 
@@ -8,7 +8,7 @@ extension Extensions {
   private static let reservedNames = ["general", "expectation", "verdict", "all"]
 
   /// Why they cannot be installed; nil if they can.
-  var problem: String? {
+  package var problem: String? {
     let builtIn =
       Guarantee.builtIn.map(\.rawValue) + CheckerSuite.builtIn.map { $0.name }
       + Self.reservedNames

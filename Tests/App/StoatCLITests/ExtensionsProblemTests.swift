@@ -1,8 +1,7 @@
 import Harness
 import Operations
+import StoatCLI
 import Testing
-
-@testable import StoatCLI
 
 /// Workloads and checkers have static names, so each name in a table is a type.
 private protocol Naming: Sendable {
