@@ -95,7 +95,10 @@ struct Doctor: AsyncParsableCommand {
 
   private func nodeProgram() -> Finding {
     do {
-      return Finding(isGood: true, text: "stoat-node at \(try Paths.nodeExecutable())")
+      let path = try Paths.nodeExecutable()
+      let hasNode = (try? Paths.staticNodeExecutable()) != nil
+      let alone = "no stoat-node next to \(path); only remote hosts need it"
+      return Finding(isGood: true, text: hasNode ? "stoat-node at \(path)" : alone)
     } catch {
       return Finding(isGood: false, text: CommandFailure(error).message)
     }
