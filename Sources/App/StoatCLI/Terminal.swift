@@ -18,9 +18,10 @@ enum Terminal {
 
   /// The width in columns; 100 where it is unknown.
   static var width: Int {
-    var size = winsize()
-    guard ioctl(STDERR_FILENO, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 else { return 100 }
-    return Int(size.ws_col)
+    // The layout of `winsize`, whose declaration is not visible through every order of imports.
+    var size = (rows: UInt16(0), columns: UInt16(0), width: UInt16(0), height: UInt16(0))
+    guard ioctl(STDERR_FILENO, UInt(TIOCGWINSZ), &size) == 0, size.columns > 0 else { return 100 }
+    return Int(size.columns)
   }
 
   /// Why something that was said could not be written; 0 if nothing failed.
