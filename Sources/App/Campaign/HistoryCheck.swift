@@ -63,10 +63,10 @@ package struct HistoryCheck {
     let checkers = CheckerSuite.all.filter { checker in
       choices.contains { $0.checkers.contains { $0 == checker } }
     }
-    if let plan { return try judged(by: plan, checkers: checkers) }
+    if let plan { return try judged(by: plan, checkers: checkers, measuresLatency: false) }
     var plan = PlanOptions.demands(on: reader.header)
     plan.criteria = ImportedKnowledge.criteria
-    return try judged(by: plan, checkers: checkers)
+    return try judged(by: plan, checkers: checkers, measuresLatency: false)
   }
 
   /// What is asked of the queues of a history without faults whose plan nobody knows.
@@ -76,7 +76,7 @@ package struct HistoryCheck {
   }
 
   private func judged(
-    by plan: TestPlan, checkers: [any Checker.Type]
+    by plan: TestPlan, checkers: [any Checker.Type], measuresLatency: Bool = true
   ) throws -> Judged {
     var plan = plan
     if let requeuePolicy { plan.criteria.requeuePolicy = requeuePolicy }
@@ -86,6 +86,7 @@ package struct HistoryCheck {
     var judge = try HistoryJudge(
       plan: plan, isPlanKnown: self.plan != nil, requirementsIfCalm: requirementsIfCalm,
       header: reader.header, imported: reader.imported, checkers: checkers)
+    if !measuresLatency { judge.omitLatency() }
     let ending = try feed(&judge)
     return judge.conclude(truncation: ending.isComplete ? nil : "\(reader.path): \(ending)")
   }

@@ -89,6 +89,7 @@ package struct HistoryValidator: Sendable {
     }
   }
 
+  @inline(always)
   private mutating func problem(with invocation: Invocation) -> String? {
     let number = UInt64(invocation.operation.rawValue)
     guard number >= nextOperation else {
@@ -109,6 +110,7 @@ package struct HistoryValidator: Sendable {
     return problem(with: invocation.queue) ?? problem(with: invocation.client)
   }
 
+  @inline(always)
   private mutating func problem(with operation: OperationID, _ outcome: Outcome) -> String? {
     // A history with a problem is not read on, so that it does not matter what is noted of it.
     let (isNew, isInvoked) = operations.insert(odd: 2 * UInt64(operation.rawValue) + 1)
@@ -118,14 +120,17 @@ package struct HistoryValidator: Sendable {
     return problem(with: receipt.session)
   }
 
+  @inline(always)
   private mutating func problem(with queue: QueueID) -> String? {
     queues.contains(UInt64(queue.rawValue)) ? nil : "queue \(queue) is not listed in the header"
   }
 
+  @inline(always)
   private mutating func problem(with client: ClientID) -> String? {
     clients.contains(UInt64(client.rawValue)) ? nil : "client \(client) is not listed in the header"
   }
 
+  @inline(always)
   private mutating func problem(with session: SessionID) -> String? {
     opened.contains(UInt64(session.rawValue)) ? nil : "session \(session) was never opened"
   }

@@ -106,6 +106,11 @@ package struct HistoryJudge: Sendable {
     return true
   }
 
+  /// Saves the time for latencies, if only findings are wanted.
+  package mutating func omitLatency() {
+    latency = nil
+  }
+
   /// Moves about half of the work to a second judge, which can run on another thread. Both must
   /// observe all events, and be joined before `conclude`.
   package mutating func split() -> HistoryJudge {

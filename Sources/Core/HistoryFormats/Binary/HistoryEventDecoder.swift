@@ -91,6 +91,7 @@ package struct HistoryEventDecoder {
     }
   }
 
+  @inline(always)
   private mutating func invocation(_ tag: UInt8) throws(MalformedPayload) -> Invocation {
     let operation = try operation()
     let client = ClientID(try input.number())
@@ -136,11 +137,13 @@ package struct HistoryEventDecoder {
     }
   }
 
+  @inline(always)
   private mutating func operation() throws(MalformedPayload) -> OperationID {
     context.operation = try input.number(after: context.operation)
     return OperationID(context.operation)
   }
 
+  @inline(always)
   private mutating func receipt(_ redelivered: Bool) throws(MalformedPayload) -> Receipt {
     let session = SessionID(try input.number())
     context.tag &+= UInt64(bitPattern: unzigzag(try input.varint()))
@@ -202,6 +205,7 @@ package struct HistoryEventDecoder {
 
 extension HistoryEventDecoder {
   /// The event behind a tag of the short form; nil if there is no such tag.
+  @inline(always)
   private mutating func short(_ tag: UInt8) throws(MalformedPayload) -> Event? {
     switch tag {
     case EventTag.publish:
@@ -254,10 +258,12 @@ extension HistoryEventDecoder {
         session: session, tag: context.tag, message: message, redelivered: tag & 1 == 1))
   }
 
+  @inline(always)
   private mutating func change(from previous: UInt64) throws(MalformedPayload) -> UInt64 {
     previous &+ UInt64(try input.fixed16()) &- ShortForm.bias
   }
 
+  @inline(always)
   private mutating func change(from previous: UInt32) throws(MalformedPayload) -> UInt32 {
     let start = input.offset
     let sum = UInt64(previous) + UInt64(try input.fixed16()) &- ShortForm.bias

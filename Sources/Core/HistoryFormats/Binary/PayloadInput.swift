@@ -12,14 +12,14 @@ struct PayloadInput {
 
   var isAtEnd: Bool { offset >= end }
 
-  @inline(__always)
+  @inline(always)
   mutating func byte() throws(MalformedPayload) -> UInt8 {
     guard offset < end else { throw short() }
     defer { offset += 1 }
     return bytes[offset]
   }
 
-  @inline(__always)
+  @inline(always)
   mutating func varint() throws(MalformedPayload) -> UInt64 {
     let first = try byte()
     return first < 0x80 ? UInt64(first) : try longVarint(after: first)
@@ -38,7 +38,7 @@ struct PayloadInput {
   }
 
   /// A varint of at most 32 bits.
-  @inline(__always)
+  @inline(always)
   mutating func number() throws(MalformedPayload) -> UInt32 {
     let start = offset
     let value = try varint()
@@ -56,7 +56,7 @@ struct PayloadInput {
   }
 
   /// A number of 32 bits, written as its signed difference from `previous`.
-  @inline(__always)
+  @inline(always)
   mutating func number(after previous: UInt32) throws(MalformedPayload) -> UInt32 {
     let start = offset
     let (sum, overflow) = Int64(previous).addingReportingOverflow(unzigzag(try varint()))

@@ -54,10 +54,19 @@ struct PlainFields {
       guard !seen.contains(.index), let number = number() else { return false }
       entry.rawIndex = number
       seen.insert(.index)
-    } else if skip(":process", 8), skip("        ", 1) {
-      guard !seen.contains(.process), let number = number() else { return false }
+    } else if skip(":process", 8) {
+      guard skip("        ", 1), !seen.contains(.process), let number = number() else {
+        return false
+      }
       entry.rawProcess = number
       seen.insert(.process)
+    } else if skip(":redeliv", 8), skip("ered    ", 5) {
+      let isSet = skip("true    ", 4)
+      guard !seen.contains(.redelivered), isSet || skip("false   ", 5), isAtEndOfValue else {
+        return false
+      }
+      entry.redelivered = isSet
+      seen.insert(.redelivered)
     } else {
       return false
     }

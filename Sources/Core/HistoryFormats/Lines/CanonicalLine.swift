@@ -131,7 +131,7 @@ struct CanonicalLine {
 
   // MARK: - Pieces
 
-  @inline(__always)
+  @inline(always)
   private mutating func skip(_ text: StaticString) -> Bool {
     let count = text.utf8CodeUnitCount
     guard end - place >= count else { return false }
@@ -141,10 +141,15 @@ struct CanonicalLine {
   }
 
   /// Up to eighteen digits without a leading zero.
-  @inline(__always)
+  @inline(always)
   private mutating func large() -> UInt64? {
     let start = place
     var value: UInt64 = 0
+    if end - place >= 8 {
+      let leading = ByteWords.digits(at: place)
+      value = leading.value
+      place += leading.count
+    }
     while place < end, place.pointee &- 0x30 < 10, place - start < 19 {
       value = value * 10 + UInt64(place.pointee &- 0x30)
       place += 1
@@ -154,21 +159,25 @@ struct CanonicalLine {
     return value
   }
 
+  @inline(always)
   private mutating func number() -> UInt32? {
     large().flatMap { UInt32(exactly: $0) }
   }
 
+  @inline(always)
   private mutating func signed() -> Int64? {
     let negative = skip("-")
     guard let value = large(), !negative || value > 0 else { return nil }
     return negative ? -Int64(value) : Int64(value)
   }
 
+  @inline(always)
   private mutating func message() -> MessageID? {
     guard let client = number(), skip("."), let sequence = number() else { return nil }
     return MessageID(client: ClientID(client), sequence: sequence)
   }
 
+  @inline(always)
   private mutating func flag() -> Bool? {
     if skip("true") { return true }
     return skip("false") ? false : nil
