@@ -21,6 +21,8 @@ package struct RunExecutor: Sendable {
   let machine: MachineWatch
   let polling: PollIntervals
   let watch: @Sendable (RunSignal) -> Void
+  /// Whether an operator outside the plan restarts the losing side of a split brain after the load.
+  package var hasOperator = false
 
   /// Makes the pool of the run's clients; every event of the history has to go to `sink`.
   package typealias MakePool =

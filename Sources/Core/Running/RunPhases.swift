@@ -136,11 +136,22 @@ struct RunPhases: Sendable {
     }
     // Muted leaders cause partitions until the load ends, and the history does not record them.
     if plan.resolvedSimulator[.muteLeaders] == 1 { recovery.noteUndo(at: clock.now()) }
+    if leavesSplitBrainToOperator { recovery.noteUndo(at: clock.now()) }
     guard plan.schedule.steps.contains(where: { $0.fault.kind.isUndoneAutomatically }) else {
       return []
     }
     defer { recovery.noteUndo(at: clock.now()) }
     return await injector.restore(after: plan.schedule, catchUp: plan.deadlines.drain)
+  }
+
+  /// Whether a split brain can outlast the load because neither the broker nor `ScheduleRepair`
+  /// has to end it. Its deadline then starts when the operator may act.
+  private var leavesSplitBrainToOperator: Bool {
+    guard executor.hasOperator else { return false }
+    let mode = plan.cluster.partitionHandling
+    if mode == .ignore { return !plan.schedule.hasOptionalSteps }
+    // A suspended node cannot notice that it was in a minority.
+    return mode == .pauseMinority && plan.schedule.steps.contains { $0.fault.kind == .pause }
   }
 
   /// Keeps the clients running until the cluster is repaired and every queue with publishers has

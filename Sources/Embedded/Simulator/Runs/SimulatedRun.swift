@@ -72,7 +72,7 @@ package struct SimulatedRun {
     let executor = VirtualExecutor()
     let system = SimulatedSystem(settings, on: executor)
     let memory = MemorySink()
-    let runner = RunExecutor(
+    var runner = RunExecutor(
       plan: plan, system: system, clock: VirtualClock(executor),
       makePool: { [plan] clients, queues, sink in
         VirtualClientPool(
@@ -95,10 +95,11 @@ package struct SimulatedRun {
           system.cluster.permanentTargets += fault.nodes
         }
       })
+    runner.hasOperator = system.hasMirroredQueues
     let clients = try plan.requireClients()
     let header = runner.header(origin: 0, clients: clients, system: "simulated 1")
     let recorder = RunRecorder(memory)
-    let ending = Result {
+    let ending = Result { [runner] in
       try executor.run {
         try await system.start()
         guard system.hasMirroredQueues else {
