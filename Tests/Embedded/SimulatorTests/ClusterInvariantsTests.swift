@@ -128,12 +128,14 @@ import Testing
 
   @Test func replicasThatDifferAndSecondHomesAreSeen() {
     var invariants = ClusterInvariants()
-    invariants.compare(ContentMark(queue: "q", applied: 1, digest: 5), on: NodeID(1))
-    invariants.compare(ContentMark(queue: "q", applied: 2, digest: 6), on: NodeID(2))
-    invariants.compare(ContentMark(queue: "q", applied: 1, digest: 5), on: NodeID(2))
+    invariants.compare(ContentMark(group: 1, queue: "q", applied: 1, digest: 5), on: NodeID(1))
+    invariants.compare(ContentMark(group: 1, queue: "q", applied: 2, digest: 6), on: NodeID(2))
+    invariants.compare(ContentMark(group: 1, queue: "q", applied: 1, digest: 5), on: NodeID(2))
+    // The same name, declared again after a deletion.
+    invariants.compare(ContentMark(group: 2, queue: "q", applied: 1, digest: 7), on: NodeID(1))
     invariants.checkHomes(of: "p", [NodeID(1)])
     #expect(invariants.takeBroken().isEmpty)
-    invariants.compare(ContentMark(queue: "q", applied: 2, digest: 5), on: NodeID(1))
+    invariants.compare(ContentMark(group: 1, queue: "q", applied: 2, digest: 5), on: NodeID(1))
     invariants.checkHomes(of: "p", [NodeID(1), NodeID(3)])
     #expect(invariants.takeBroken().map(\.invariant) == [.equalReplicas, .oneHome])
   }

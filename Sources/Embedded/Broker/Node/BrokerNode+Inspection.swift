@@ -27,6 +27,8 @@ package struct MemberReport: Hashable, Sendable {
 
 /// What a replica of a queue holds at some index of its log.
 package struct ContentMark: Hashable, Sendable {
+  /// The queue's Raft group. A queue that is deleted and declared again gets a new one.
+  package var group: UInt32
   /// The queue's name.
   package var queue: String
   /// The index up to which the log is applied.
@@ -35,7 +37,8 @@ package struct ContentMark: Hashable, Sendable {
   package var digest: UInt64
 
   /// What the replica of `queue` holds at `applied`.
-  package init(queue: String, applied: Int, digest: UInt64) {
+  package init(group: UInt32, queue: String, applied: Int, digest: UInt64) {
+    self.group = group
     self.queue = queue
     self.applied = applied
     self.digest = digest
@@ -83,7 +86,7 @@ extension BrokerNode {
   package func contents(of group: UInt32) -> ContentMark? {
     hosted.replicas.place(of: group).map { place in
       ContentMark(
-        queue: name(of: group), applied: hosted.replicas[place].applied.number,
+        group: group, queue: name(of: group), applied: hosted.replicas[place].applied.number,
         digest: hosted.replicas[place].queue.digest())
     }
   }
@@ -94,7 +97,7 @@ extension BrokerNode {
     let snapshot = hosted.replicas[place].raft.snapshot
     guard let state = QuorumSnapshot(snapshot.state) else { return nil }
     return ContentMark(
-      queue: name(of: group), applied: snapshot.last.index.number,
+      group: group, queue: name(of: group), applied: snapshot.last.index.number,
       digest: QuorumQueue(state).digest())
   }
 
@@ -109,9 +112,9 @@ extension BrokerNode {
     group == Self.councilGroup ? "the metadata group" : "queue \(name(of: group))"
   }
 
-  /// The unmirrored classic queues that have their home here, by name.
-  package var plainQueues: [String] {
-    hosted.homes.filter { !$0.queue.isMirrored }.map { name(of: $0.id) }
+  /// The unmirrored classic queues that have their home here.
+  package var plainQueues: [(id: UInt32, name: String)] {
+    hosted.homes.filter { !$0.queue.isMirrored }.map { (id: $0.id, name: name(of: $0.id)) }
   }
 }
 

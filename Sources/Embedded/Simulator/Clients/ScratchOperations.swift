@@ -62,7 +62,7 @@ struct ScratchOperations {
     switch generator.draw(below: 16) {
     case 0, 1: return pipelined + [.queue(.purge(queue: name))]
     case 2:
-      // A name is never reused, so that two nodes never hold different queues of one name.
+      // The old name can still return, if a declaration that timed out takes effect later.
       queues[index] = Queue(name: "scratch-\(lastName)")
       lastName += 1
       return pipelined + [.queue(.delete(queue: name))]

@@ -100,17 +100,18 @@ extension SimulatedCluster {
   }
 
   private func checkHomes() {
-    var homes: [(name: String, nodes: [NodeID])] = []
+    var homes: [(id: UInt32, name: String, nodes: [NodeID])] = []
     for node in ids {
-      for name in host(node).process?.ask({ $0.plainQueues }) ?? [] {
-        if let place = homes.firstIndex(where: { $0.name == name }) {
+      for queue in host(node).process?.ask({ $0.plainQueues }) ?? [] {
+        if let place = homes.firstIndex(where: { $0.id == queue.id }) {
           homes[place].nodes.append(node)
         } else {
-          homes.append((name, [node]))
+          homes.append((id: queue.id, name: queue.name, nodes: [node]))
         }
       }
     }
-    for (name, nodes) in homes where !settings.mirroredQueues.contains(where: { $0.name == name }) {
+    for (_, name, nodes) in homes {
+      if settings.mirroredQueues.contains(where: { $0.name == name }) { continue }
       invariants.checkHomes(of: name, nodes)
     }
   }

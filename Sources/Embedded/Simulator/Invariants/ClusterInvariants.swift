@@ -158,8 +158,8 @@ struct ClusterInvariants {
 
   /// By the numbers of groups, which are small.
   private var agreements: [Agreement] = []
-  /// What replicas of queues held at an index, by the name and the index.
-  private var contents: [String: [Int: UInt64]] = [:]
+  /// What replicas of queues held at an index, by the group and the index.
+  private var contents: [UInt32: [Int: UInt64]] = [:]
   /// What did not hold, since it was asked for last.
   private(set) var broken: [(invariant: Invariant, words: String)] = []
 
@@ -344,7 +344,7 @@ extension ClusterInvariants {
 
   /// Compares what a replica of a queue holds with what others held at the same index.
   mutating func compare(_ mark: ContentMark, on node: NodeID) {
-    let other = contents[mark.queue, default: [:]].updateValue(mark.digest, forKey: mark.applied)
+    let other = contents[mark.group, default: [:]].updateValue(mark.digest, forKey: mark.applied)
     if let other, other != mark.digest {
       fail(
         .equalReplicas,
