@@ -186,7 +186,7 @@ extension BrokerNode {
     tellLeadership(to: UInt32(place))
     if let shortage = alarms.announced { post(.short(shortage), to: UInt32(place)) }
     if isDrained { post(.drained(true), to: UInt32(place)) }
-    tendSessions()
+    tendSessions(afterConnecting: UInt32(place))
     if isNew { monitorPeerConnected(UInt32(place), life: hello.life) }
   }
 

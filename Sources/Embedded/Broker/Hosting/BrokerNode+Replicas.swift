@@ -156,8 +156,8 @@ extension BrokerNode {
   /// The quorum queues that are led here.
   var led: [UInt32] { hosted.replicas.filter { $0.office != nil }.map(\.id) }
 
-  mutating func tendSessions() {
-    for id in led { tendSessions(of: id) }
+  mutating func tendSessions(afterConnecting node: UInt32) {
+    for id in led { tendSessions(of: id, connected: node) }
   }
 
   /// Makes up for rejected commands. They are derived from the present state again: a stored
@@ -174,10 +174,16 @@ extension BrokerNode {
 
   /// Tells a queue which of its sessions' nodes are there, and ends those of earlier lives. Of a
   /// node that cannot be reached nobody knows here whether it has started again meanwhile.
-  private mutating func tendSessions(of queue: UInt32) {
+  ///
+  /// A new connection affects only the pending sessions of the `connected` node.
+  private mutating func tendSessions(of queue: UInt32, connected: UInt32? = nil) {
     guard let place = hosted.replicas.place(of: queue) else { return }
+    let pending = hosted.replicas[place].pendingSessions.filter { session in
+      connected == nil || session.node == connected
+    }
+    let known: [SessionID] = hosted.replicas[place].queue.openSessions + pending
     var seen: UInt32?
-    for session in hosted.replicas[place].queue.openSessions where session.node < peers.count {
+    for session in known.sorted() where session.node < peers.count {
       let life = session.node == number ? own.life : peers[Int(session.node)].hello?.life
       if let life, session.number >> 28 != life {
         propose(.close(session), to: queue)
@@ -194,7 +200,9 @@ extension BrokerNode {
   mutating func loseNode(_ node: UInt32) {
     for id in led {
       guard let place = hosted.replicas.place(of: id) else { continue }
-      let isKnown = hosted.replicas[place].queue.sessions.contains { $0.id.node == node }
+      let isKnown: Bool =
+        hosted.replicas[place].queue.sessions.contains { $0.id.node == node }
+        || hosted.replicas[place].pendingSessions.contains { $0.node == node }
       if isKnown { propose(.nodeDown(node), to: id) }
     }
     for id in hosted.homes.map(\.id) { closeConsumers(on: node, of: id) }

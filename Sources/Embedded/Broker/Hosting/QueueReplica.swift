@@ -52,6 +52,21 @@ struct QueueReplica: HostedQueue {
   /// The queue's time at an instant of the node.
   func time(at now: Instant) -> Instant { now + clockOffset }
 
+  /// The new sessions whose `open` is in the log but not applied yet. A command that is proposed
+  /// now takes effect after them. It decodes every unapplied entry.
+  var pendingSessions: [SessionID] {
+    var found: [SessionID] = []
+    var index = applied
+    while index < raft.last.index {
+      index = index + 1
+      guard let entry = raft.entry(at: index), case .command(let bytes) = entry.content,
+        let order = try? QueueOrder(bytes), case .open(let session) = order.command
+      else { continue }
+      if !queue.search(session).isFound, !found.contains(session) { found.append(session) }
+    }
+    return found
+  }
+
   /// Whether `timeout` may be proposed. It must not overtake a rejected renewal of the lease.
   var mayAskTimeout: Bool { office != nil && !isTimeoutAsked && !hasRejectedCommand }
 

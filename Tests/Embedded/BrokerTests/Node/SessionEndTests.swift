@@ -82,6 +82,28 @@ import Testing
     #expect(cluster.depth(of: "q", on: 0) == 1)
   }
 
+  @Test(arguments: [false, true])
+  func `a consumer that is committed after its node was lost gets nothing`(restarts: Bool) throws {
+    var cluster = try NodeCluster()
+    let maker = cluster.addGuest(at: 0)
+    cluster.declare("q", isQuorum: true, by: maker)
+    cluster.publish(1, to: "q", by: maker)
+    let guest = cluster.addGuest(at: 2)
+    cluster.run(for: .milliseconds(100))
+    cluster.stall(from: 0, to: 1)
+    cluster.stall(from: 0, to: 2)
+    _ = cluster.submit(guest, .consume(ConsumeRequest(queue: "q", consumerTag: "c")))
+    cluster.run(for: .milliseconds(50))
+    cluster.kill(2, losesPower: false)
+    if restarts { try cluster.start(2) }
+    cluster.run(for: .milliseconds(50))
+    cluster.resume(from: 0, to: 1)
+    cluster.resume(from: 0, to: 2)
+    cluster.run(for: .seconds(1))
+    #expect(cluster.report("q", 0)?.replica?.held == 0)
+    #expect(cluster.depth(of: "q", on: 0) == 1)
+  }
+
   @Test func `an acknowledgement from before a plain queue's home came back settles nothing`()
     throws
   {
