@@ -31,7 +31,8 @@ import Testing
       UnknownChecker(name: "leger").description
         == "unknown checker or guarantee `leger`; checkers: "
         + CheckerSuite.names.joined(separator: ", ") + "; guarantees: "
-        + Guarantee.allCases.map(\.rawValue).joined(separator: ", "))
+        + Guarantee.allCases.map(\.rawValue).joined(separator: ", ")
+        + ". A checker added with StoatKit needs its own program")
   }
 
   @Test(arguments: Guarantee.allCases) func guaranteesChooseTheirChecker(guarantee: Guarantee)

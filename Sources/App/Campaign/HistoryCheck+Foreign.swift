@@ -7,14 +7,20 @@ extension HistoryCheck {
   /// names those that were not required; a check does not depend on it being readable.
   package var foreignGuarantees: [Guarantee] {
     guard let plan else { return [] }
-    let recorded: [Guarantee] = (try? recordedExtensions())?.guarantees ?? []
+    let results = RunDirectory(existing: path).results
+    let recorded: [Guarantee] = (try? RunExtensions(declaredInFile: results))?.guarantees ?? []
     return Guarantee.sortedAdded(among: plan.addedGuarantees + recorded).filter(\.isForeign)
   }
+}
 
-  private func recordedExtensions() throws -> RunExtensions {
-    let file = RunDirectory(existing: path).results
-    guard Paths.isFile(file) else { return RunExtensions() }
+extension RunExtensions {
+  /// What a plan.json or results.json declares; nothing if there is no such file.
+  package init(declaredInFile file: String) throws {
+    guard Paths.isFile(file) else {
+      self.init()
+      return
+    }
     let text = String(decoding: try SmallFile.read(file), as: UTF8.self)
-    return try RunExtensions(declaredIn: JSONReader(JSONValue(parsing: text), path: "results"))
+    try self.init(declaredIn: JSONReader(JSONValue(parsing: text), path: "file"))
   }
 }

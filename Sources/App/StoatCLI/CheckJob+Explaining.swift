@@ -14,11 +14,14 @@ extension CheckJob {
   ) throws {
     let found = try check.explanations(of: choices, in: judged, style: Self.style)
     add(found.explanations, about: input, refuted: found.refuted, to: &answer)
+    let foreign = check.foreignGuarantees
     if found.explanations.isEmpty {
-      answer.text.append("\nNo guarantee is violated, so there is nothing to explain.")
+      let subject = foreign.isEmpty ? "guarantee" : "guarantee that this program checks"
+      answer.text.append("\nNo \(subject) is violated, so there is nothing to explain.")
     } else if input.isRun {
       addPictures(try check.pictures(of: judged), about: input, to: &answer)
     }
+    if !foreign.isEmpty { answer.text.append("Note: \(ForeignGuarantees.note(about: foreign)).") }
     let hidden = isVerbose ? 0 : max(0, found.explanations.count - 1)
     if hidden + found.omitted > 0 {
       let advice =

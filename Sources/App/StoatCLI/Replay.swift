@@ -142,6 +142,9 @@ struct Replay: AsyncParsableCommand {
       Terminal.complain(
         "warning: the replay differs from the original run: \(changes.joined(separator: "; "))")
     }
+    if !before.foreignGuarantees.isEmpty {
+      Terminal.complain("warning: " + ForeignGuarantees.note(about: before.foreignGuarantees))
+    }
     Terminal.say("Originally \(before.verdict.rawValue), now \(after.verdict.rawValue).")
     let (earlier, later) = (LostMessages(of: before.run), LostMessages(of: after.run))
     for kind in after.run.kinds {

@@ -59,6 +59,25 @@ import Testing
     try await expectStockProgramOpens(fixtures + "extensions-1/run")
   }
 
+  @Test func explanationsAndStoresNameTheUncheckedGuarantee() async throws {
+    let copy = scratch.file("run")
+    _ = try await run("/bin/cp", ["-r", fixtures + "extensions-1/run", copy])
+    let explained = try await stock("check", "--explain", copy)
+    #expect(explained.output.contains("No guarantee that this program checks is violated"))
+    #expect(explained.output.contains("cannot check prompt-delivery"), "\(explained.output)")
+    let headline = try await stock("report", copy).output
+    #expect(headline.contains("inconclusive, and this program cannot check prompt-delivery"))
+
+    let store = scratch.file("store")
+    _ = try await run("/bin/cp", ["-r", fixtures + "nightly-store-1", store])
+    #expect(try await !stock("nightly", "--store", store, "--rebuild").errors.contains("cannot"))
+    let night = try #require(LocalHost().resolvedPath(store + "/latest"))
+    _ = try await run("/bin/mkdir", ["-p", night + "/runs"])
+    _ = try await run("/bin/mv", [copy, night + "/runs/"])
+    let rebuilt = try await stock("nightly", "--store", store, "--rebuild")
+    #expect(rebuilt.errors.contains("cannot check prompt-delivery"), "\(rebuilt.errors)")
+  }
+
   @Test func theExtendedProgramOpensAStockRun() async throws {
     let path = fixtures + "4bac84a/embedded"
     let verified = try await extended("verify", path)

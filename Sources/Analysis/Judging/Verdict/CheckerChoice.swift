@@ -65,5 +65,6 @@ package struct UnknownChecker: Error, Hashable, Sendable, CustomStringConvertibl
     "unknown checker or guarantee `\(name)`; checkers: "
       + CheckerSuite.names.joined(separator: ", ") + "; guarantees: "
       + Guarantee.allCases.map(\.rawValue).joined(separator: ", ")
+      + ". A checker added with StoatKit needs its own program"
   }
 }

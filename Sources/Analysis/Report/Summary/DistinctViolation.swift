@@ -93,8 +93,18 @@ struct DistinctViolation {
     case .progress: LivenessSymptom.clause(of: finding) ?? "clients made no progress"
     case .singleActive: "two consumers were active at once"
     case .cleanLogs: "the broker logged a crash or an inconsistency"
-    default: "\(finding.guarantee.rawValue) was violated"
+    default: addedClause ?? "\(finding.guarantee.rawValue) was violated"
     }
+  }
+
+  /// An added guarantee's own sentence, without its full stop.
+  private var addedClause: String? {
+    guard finding.guarantee.added != nil else { return nil }
+    let count = max(1, finding.violations)
+    let sentence = Readable.printable(
+      finding.guarantee.violationSentence(count, undelivered: false))
+    if sentence.isEmpty { return nil }
+    return sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence
   }
 
   /// How the first counterexample relates to the verified faults, such as `during fault "kill n1"`;

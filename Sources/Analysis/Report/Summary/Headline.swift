@@ -32,7 +32,11 @@ struct Headline {
       clauses.append("the control run without faults was \(control.verdict.rawValue)")
     }
     if clauses.isEmpty, result.verdict != .valid {
-      clauses.append("no violation was found, but the run is inconclusive")
+      let foreign = Readable.list(result.foreignGuarantees.map(\.rawValue))
+      clauses.append(
+        result.foreignGuarantees.isEmpty
+          ? "no violation was found, but the run is inconclusive"
+          : "the run is inconclusive, and this program cannot check \(foreign)")
     }
     clauses += remainder(types.filter { Self.lost($0) == 0 }, isBrief: !lossy.isEmpty)
     return Readable.sentence(Readable.printable(clauses.joined(separator: "; "))) + "."

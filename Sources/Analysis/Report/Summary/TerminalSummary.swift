@@ -125,7 +125,8 @@ package struct TerminalSummary {
     about violation: DistinctViolation, _ layout: SummaryLayout, exampleLength: Int
   ) -> [String] {
     var notes = violation.guarantees.map(\.rawValue)
-    if !violation.isLoss, violation.finding.violations > 1 {
+    if !violation.isLoss, violation.finding.guarantee.added == nil, violation.finding.violations > 1
+    {
       notes.append(Readable.counted(violation.finding.violations, "time"))
     }
     if !violation.isRequired { notes.append("not required") }

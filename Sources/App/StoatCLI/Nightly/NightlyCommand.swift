@@ -196,6 +196,7 @@ struct NightlyCommand: AsyncParsableCommand {
       console.show(summary)
       codes.append(summary.exitCode)
     }
+    ForeignNights.warn(aboutStore: store)
     return codes.contains(1) ? 1 : (codes.max() ?? 0)
   }
 
@@ -207,6 +208,7 @@ struct NightlyCommand: AsyncParsableCommand {
       return Terminal.say(Terminal.printable("\(store) has no nights."))
     }
     console.show(summary)
+    ForeignNights.warn(aboutStore: store)
   }
 
   // MARK: - Options

@@ -30,6 +30,7 @@ struct Serve: AsyncParsableCommand {
   func run() async throws {
     let server = try await SiteServer(directory: directory, port: port)
     Terminal.say(server.url)
+    ForeignNights.warn(aboutStore: directory)
     try await InterruptWatch.run({ try await server.run() }, end: {})
   }
 }
