@@ -3,7 +3,7 @@ import PackagePlugin
 
 /// Gives `Guarantee` a static member for each case of `BuiltInGuarantee`, with its documentation,
 /// so that a built-in guarantee is declared in one place.
-@main struct GuaranteeMembers: BuildToolPlugin {
+@main struct GuaranteeMembersPlugin: BuildToolPlugin {
   private static let script = #"""
     {
       echo 'extension Guarantee {'

@@ -2,7 +2,7 @@ import CNode
 import Environment
 import Glibc
 
-/// The arguments after the program's name. `CommandLine` reads them from /proc, which may be absent.
+/// The arguments after the program's name. Unlike `CommandLine`, this does not need /proc.
 package func processArguments() -> [String] {
   (1..<max(1, stoat_argument_count())).compactMap { index in
     stoat_argument(index).map { String(cString: $0) }
