@@ -1,8 +1,7 @@
 import ArgumentParser
-import NodeCLI
 
-/// `stoat broker`: a node of the embedded broker.
-struct BrokerStart: AsyncParsableCommand {
+/// The help entry of `stoat broker`. `runCommandLine` runs the node without the argument parser.
+struct BrokerStart: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "broker",
     abstract: "Run a node of the embedded broker.",
@@ -16,8 +15,4 @@ struct BrokerStart: AsyncParsableCommand {
 
   @Argument(parsing: .captureForPassthrough, help: "The options of stoat-node broker.")
   var options: [String] = []
-
-  func run() async {
-    await runNodeCommandLine(["broker"] + options)
-  }
 }

@@ -9,7 +9,8 @@ import NodeCLI
 /// Runs the command that the process was started with; an error ends the process.
 package func runCommandLine(adding extensions: Extensions) async {
   // Without stoat-node, this program is started in its place; see `Paths.nodeExecutable`.
-  if ["relay", "disk"].contains(ProgramArguments.all.first) {
+  // Nothing may suspend before this: a node blocks signals only for its own thread.
+  if ["relay", "disk", "broker"].contains(ProgramArguments.all.first) {
     await runNodeCommandLine(ProgramArguments.all)
   }
   if let problem = extensions.problem {

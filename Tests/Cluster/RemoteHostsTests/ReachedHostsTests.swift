@@ -30,7 +30,8 @@ struct ReachedHostsTests {
     some.servers[1].stop()
     let failure = await #expect(throws: SystemFailure.self) { try await some.reached() }
     #expect("\(try #require(failure))".hasPrefix("host b: "))
-    #expect(some.servers[0].connections().isEmpty && some.servers[2].connections().isEmpty)
+    // A server's process ends a moment after its connection is closed.
+    #expect(await eventually { [0, 2].allSatisfy { some.servers[$0].connections().isEmpty } })
   }
 
   @Test func oneRunAtATimeUsesADirectory() async throws {

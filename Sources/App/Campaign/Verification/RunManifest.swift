@@ -206,11 +206,17 @@ extension RunManifest {
       machine.directoryEntries("\(directory.path)/\(prefix)").flatMap { name -> [String] in
         let path = prefix + name
         guard depth < deepest, machine.isDirectory("\(directory.path)/\(path)") else {
-          return [path]
+          return isSocket("\(directory.path)/\(path)") ? [] : [path]
         }
         return list(path + "/", depth + 1)
       }
     }
     return list("", 0)
+  }
+
+  /// A killed node leaves its control socket behind, which has no content.
+  private static func isSocket(_ path: String) -> Bool {
+    var status = stat()
+    return lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFSOCK
   }
 }
