@@ -3,15 +3,15 @@ import Systems
 import Testing
 
 @Suite struct LogSituationsTests {
-  private func features(_ lines: [String]) -> [String] {
+  private func tally(_ lines: [String]) -> [String] {
     var logs = RabbitMQLogSituations()
     let text = lines.map { "2026-12-01 13:27:18.123456+00:00 \($0)\n" }.joined()
     logs.read(Array(text.utf8))
-    return logs.situations.features
+    return logs.situations.counts.map { "\($0.situation.name)#\($0.count)" }
   }
 
   @Test func linesThatDifferInNamesAndNumbersShareATemplate() {
-    let found = features([
+    let found = tally([
       "[notice] <0.1.0> queue 'a' in vhost '/': candidate -> leader in term: 2",
       "[notice] <0.2.0> queue 'b c' in vhost '/': candidate -> leader in term: 17",
       "[warning] <0.3.0> closing <0.9.0> (127.0.0.1:5 -> r1@n1): {a,[b]} missed heartbeats.",
@@ -25,7 +25,7 @@ import Testing
   }
 
   @Test func aCrashReportContributesItsFirstLineAndItsException() {
-    let found = features([
+    let found = tally([
       "[error] <0.1.0>   crasher:", "[error] <0.1.0>     registered_name: some_name",
       "[error] <0.1.0>     exception error: no function clause matching",
     ])
@@ -38,6 +38,6 @@ import Testing
     for first in letters {
       for second in letters { lines.append("[error] <0.\(lines.count).0> \(first)\(second)") }
     }
-    #expect(features(lines).count == 200)
+    #expect(tally(lines).count == 200)
   }
 }

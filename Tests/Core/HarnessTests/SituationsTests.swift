@@ -32,9 +32,8 @@ import Testing
         fault: FaultID(id), name: kind.rawValue, stage: stage, nodes: [NodeID(node)], detail: ""))
   }
 
-  @Test(arguments: [(0, 0), (1, 1), (2, 2), (3, 2), (4, 3), (15, 3), (16, 4), (1_000_000, 8)])
-  func countsAreBucketed(count: Int, bucket: Int) {
-    #expect(Situations.bucket(of: count) == bucket)
+  private func tally(_ situations: Situations) -> [String] {
+    situations.counts.map { "\($0.situation.name) \($0.count)" }
   }
 
   @Test func mergingAddsCountsAndKeepsTheOrder() {
@@ -45,7 +44,7 @@ import Testing
     second.record(.nodeDown, count: 3)
     second.record(.election)
     first.merge(second)
-    #expect(first.features == ["election#1", "node-down#3"])
+    #expect(tally(first) == ["election 1", "node-down 4"])
     #expect(first[.nodeDown] == 4)
   }
 
@@ -74,7 +73,7 @@ import Testing
       events += [.invoked(invocation), .completed(operation, outcome)]
     }
     events.append(.broker(BrokerEvent(kind: .drained, queue: Self.queue)))
-    #expect(situations(events).features == ["quorum:drop#1", "quorum:nack#2", "quorum:timeout#1"])
+    #expect(tally(situations(events)) == ["quorum:drop 1", "quorum:nack 2", "quorum:timeout 1"])
   }
 
   @Test func theCatalogueListsOnlyWhatARunCanReach() {

@@ -17,29 +17,14 @@ package struct Situations: Hashable, Sendable {
   package struct Count: Hashable, Sendable {
     package var situation: SituationName
     package var count: Int
-
-    package var bucket: Int { Situations.bucket(of: count) }
   }
-
-  private static let lastBucket = 8
 
   /// Sorted by name.
   package private(set) var counts: [Count] = []
 
   package init() {}
 
-  /// The bucket of a count: 0, 1, 2–3, 4–15, 16–63 and so on, up to 4,096 and more. Runs that
-  /// differ only within buckets count as having reached the same.
-  package static func bucket(of count: Int) -> Int {
-    guard count > 1 else { return max(count, 0) }
-    let exponent = Int.bitWidth - 1 - count.leadingZeroBitCount
-    return min(2 + exponent / 2, lastBucket)
-  }
-
   package var reached: [SituationName] { counts.map(\.situation) }
-
-  /// One key per situation that includes its bucket: `election#3`.
-  package var features: [String] { counts.map { "\($0.situation)#\($0.bucket)" } }
 
   package subscript(situation: SituationName) -> Int {
     let index = insertionIndex(of: situation)
