@@ -64,8 +64,11 @@ enum ExamplePart { case library, program, tests }
 
 /// A target of a package in Examples. Declared here too, it shares the build of this package, and
 /// without `packageAccess` it sees only what a user's package sees.
-func example(_ part: ExamplePart, _ path: String, _ dependencies: [Target.Dependency]) -> Target {
-  let swiftSettings: [SwiftSetting] = [.treatAllWarnings(as: .error)]
+func example(
+  _ part: ExamplePart, _ path: String, _ dependencies: [Target.Dependency], optimized: Bool = true
+) -> Target {
+  let swiftSettings: [SwiftSetting] =
+    [.treatAllWarnings(as: .error)] + (optimized ? [] : [.unsafeFlags(["-Onone"])])
   switch part {
   case .library:
     return .target(
@@ -304,6 +307,8 @@ let targets: [Target] = [
   example(
     .tests, "Examples/PromptDelivery/Tests/PromptDeliveryKitTests",
     ["PromptDeliveryKit", "StoatKit"]),
+  example(.library, "Tests/Fixtures/135d704f/KitClient", ["StoatKit"], optimized: false),
+  example(.tests, "Tests/App/StoatKitTests", ["KitClient", "StoatKit"], optimized: false),
 
   // Test support
   module(

@@ -26,7 +26,8 @@ import Testing
       + subcommands.flatMap { try lines(of: $0, under: path) }
   }
 
-  @Test func noCommandFlagOrDefaultOf4bac84aIsGone() async throws {
+  @Test(arguments: ["4bac84a", "135d704f"])
+  func noCommandFlagOrDefaultIsGone(release: String) async throws {
     let dump = try await StoatProgram.run(["--experimental-dump-help"]).output
     var current = try lines(
       of: JSONReader(JSONValue(parsing: dump), path: "help").object("command"))
@@ -34,7 +35,7 @@ import Testing
     let help = try await StoatProgram.run(["broker", "--help"]).output
     current += help.matches(of: /\n +(--[a-z-]+) [A-Z]/).map { "stoat broker \($0.1) option" }
 
-    let released = try ProjectFiles.text("Tests/Fixtures/4bac84a/commands.txt")
+    let released = try ProjectFiles.text("Tests/Fixtures/\(release)/commands.txt")
       .split(separator: "\n").map(String.init)
     #expect(released.contains("stoat compare --seed option default=1"))
     #expect(Set(released).subtracting(current).sorted() == [])

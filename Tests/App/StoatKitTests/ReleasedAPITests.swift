@@ -1,0 +1,41 @@
+import KitClient
+import StoatKit
+import Testing
+
+/// KitClient uses the whole API of release 135d704f, so building these tests checks that API.
+@Suite struct ReleasedAPITests {
+  private let queue = QueueDescription(id: QueueID(0), name: "jobs", kind: .quorum)
+
+  @Test(arguments: [
+    (Outcome.ok(.confirmed), Verdict.valid, 0), (.info(.nacked), .invalid, 3),
+    (.info(.timeout), .unknown, 0),
+  ])
+  func aReleasedWorkloadAndCheckerStillWork(
+    outcome: Outcome, verdict: Verdict, violations: Int
+  ) throws {
+    let settings = WorkloadSettings(defaultsOf: CountedWorkload.parameters)
+    let clients = CountedWorkload(seed: 1, parameters: settings)
+      .clients(nodes: [NodeID(1)], queues: [queue]).map(\.description)
+    let publisher = try #require(clients.first)
+
+    let events = (0..<UInt32(settings["messages"])).flatMap { number -> [TimedEvent] in
+      let invocation = Invocation(
+        operation: OperationID(number), client: publisher.id, queue: queue.id,
+        action: .publish(MessageID(client: publisher.id, sequence: number)))
+      let at = Instant(nanoseconds: Int64(number))
+      return [
+        TimedEvent(at: at, .invoked(invocation)),
+        TimedEvent(at: at, .completed(invocation.operation, outcome)),
+      ]
+    }
+    let end = TimedEvent(at: Instant(nanoseconds: 10), .phase(.done))
+    let header = HistoryHeader(
+      name: "test", seed: 1, system: "test", originUnixNanoseconds: 0, nodes: [NodeID(1)],
+      queues: [queue], clients: clients)
+    let report = try NackChecker.check(
+      History(header: header, events: events + [end]),
+      criteria: Criteria(minimumConfirmed: 1, unavailabilityBound: .seconds(60)))
+    #expect(report.findings.map(\.judgement.verdict) == [verdict])
+    #expect(report.findings.map(\.violations) == [violations])
+  }
+}
