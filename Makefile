@@ -1,29 +1,40 @@
 # Every target first installs what is missing (scripts/bootstrap says nothing when nothing is).
-# One build configuration everywhere: demo, tests and CI share one cold build.
-SWIFT_FLAGS = -c release -Xswiftc -enable-testing -Xswiftc -gline-tables-only \
-  --explicit-target-dependency-import-check error
+
+# SwiftPM starts modules in the order of their names. With more jobs than cores, no long chain of
+# modules is left for the end. Both builds skip debug information and the compiler's self-checks.
+COMMON_FLAGS = -c release --jobs $(shell echo $$((2 * $$(nproc)))) -debug-info-format none \
+  -Xswiftc -no-emit-module-separately-wmo -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify
+# The optimised build, which programs, packages and tests share. Without the last flag, the program
+# looks up more types by name when it starts.
+SWIFT_FLAGS = $(COMMON_FLAGS) -Xswiftc -enable-testing --explicit-target-dependency-import-check error \
+  -Xswiftc -Xfrontend -Xswiftc -disable-concrete-type-metadata-mangled-name-accessors
+# The quick build, for the demo: nothing is optimised.
+QUICK_FLAGS = $(COMMON_FLAGS) --scratch-path .build/quick -Xswiftc -Onone -Xswiftc -DQUICK_BUILD
 BUILD_FLAGS =
+BUILD = STOAT_STATIC_RUNTIME=1 swift build $(SWIFT_FLAGS) $(BUILD_FLAGS)
 STOAT = .build/release/stoat
+QUICK_STOAT = .build/quick/release/stoat
 SEED = 1
-SWIFT_CODE = Package.swift Examples Plugins Sources Workloads Checkers Tests
+SWIFT_CODE = Package.swift Examples Sources Workloads Checkers Tests
 
 .PHONY: demo demo-rabbitmq build install package check test test-build soak bench format lint \
   clean bootstrap bootstrap-embedded bootstrap-tests
 .DEFAULT_GOAL := demo
 
 define BUILD_PROGRAMS
-STOAT_TARGETS='stoat stoat-node' swift build $(SWIFT_FLAGS) $(BUILD_FLAGS)
+STOAT_TARGETS='stoat stoat-node' $(BUILD)
 @scripts/build/note-commit $(STOAT)
 endef
 
 # Classic, mirrored and quorum queues under the same faults, on the embedded broker. The last fault
 # begins by 32 s; the shorter load leaves the 60 s outage limit untested.
 demo: bootstrap-embedded
-	$(BUILD_PROGRAMS)
-	$(STOAT) compare --system embedded --scenario split-brain --seed $(SEED) --no-control --load 36s --expect scenario
+	STOAT_TARGETS='stoat stoat-node' swift build $(QUICK_FLAGS) $(BUILD_FLAGS)
+	@scripts/build/note-commit $(QUICK_STOAT)
+	$(QUICK_STOAT) compare --system embedded --scenario split-brain --seed $(SEED) --no-control --load 36s --expect scenario
 	@echo
 	@echo "This ran on Stoat's embedded broker, a model of RabbitMQ; it is not evidence about RabbitMQ."
-	@echo "To install RabbitMQ and run the same faults on it: make demo-rabbitmq"
+	@echo "To build the optimised program, install RabbitMQ and run the same faults on it: make demo-rabbitmq"
 
 # The same on RabbitMQ, with a control run and the full load: about four minutes.
 demo-rabbitmq: build
@@ -53,10 +64,10 @@ test: test-build
 # The checkers' randomised tests run a tenth of their seeds, unless QUICK=0.
 QUICK = 1
 check: bootstrap-tests
-	@STOAT_QUICK=$(QUICK) scripts/test/one '$(T)' '$(F)' '$(PROCESS_TESTS)' $(SWIFT_FLAGS) $(BUILD_FLAGS)
+	@STOAT_QUICK=$(QUICK) scripts/test/one '$(T)' '$(F)' '$(PROCESS_TESTS)' $(BUILD_FLAGS)
 
 test-build: bootstrap-tests
-	swift build $(SWIFT_FLAGS) $(BUILD_FLAGS) --build-tests
+	$(BUILD) --build-tests
 
 # The tables of docs/results.md, and the controller killed in the middle of each fault, our own
 # broker through 20,000 seeds: some hours.

@@ -11,6 +11,11 @@ let strict: [SwiftSetting] = [
 
 /// A program that is linked statically cannot have a sanitizer; see scripts/soak/sanitizers.
 let isSanitized = Context.environment["STOAT_SANITIZED"] != nil
+/// Set by the Makefile: the program starts faster with the Swift runtime linked in.
+let hasStaticRuntime = Context.environment["STOAT_STATIC_RUNTIME"] != nil
+/// Set by `make check`: a debug build, because only that recompiles single files, but with the same
+/// modules optimised as in a release build, because tests depend on their speed.
+let isIncremental = Context.environment["STOAT_INCREMENTAL"] != nil
 
 let argumentParser = Target.Dependency.product(
   name: "ArgumentParser", package: "swift-argument-parser")
@@ -19,7 +24,6 @@ let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collect
 let nioCore = Target.Dependency.product(name: "NIOCore", package: "swift-nio")
 let nioHTTP1 = Target.Dependency.product(name: "NIOHTTP1", package: "swift-nio")
 let nioPosix = Target.Dependency.product(name: "NIOPosix", package: "swift-nio")
-let yams = Target.Dependency.product(name: "Yams", package: "Yams")
 
 /// What a module may do. TidyTests reads it from this file and enforces it.
 enum Kind {
@@ -34,31 +38,39 @@ enum Kind {
 /// A target is named after its folder.
 func name(of path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
-func settings(optimized: Bool) -> [SwiftSetting] {
-  strict + (optimized ? [] : [.unsafeFlags(["-Onone"])])
+func optimization(_ optimized: Bool) -> [SwiftSetting] {
+  if !optimized { return [.unsafeFlags(["-Onone"])] }
+  return isIncremental ? [.unsafeFlags(["-O"])] : []
 }
 
-/// A module that only waits for runs, files or other modules need not be `optimized`, which takes
-/// most of its build time.
+/// Optimisation takes four fifths of a module's build time. A module that only waits, reads small
+/// files or formats text is not `optimized`; keep loops over events or bytes out of it.
 func module(
   _: Kind, _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [],
-  optimized: Bool = true, plugins: [Target.PluginUsage] = []
+  optimized: Bool = true
 ) -> Target {
   .target(
     name: name(of: path), dependencies: dependencies, path: path, exclude: exclude,
-    swiftSettings: settings(optimized: optimized), plugins: plugins)
+    swiftSettings: strict + optimization(optimized))
 }
 
 /// Test code compiles faster without optimisation. Targets that spend their time in their own loops
-/// (random and brute-force tests) are `optimized`.
+/// (random and brute-force tests) are `optimized`, for size, which compiles faster than for speed.
 func tests(
   _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [],
   optimized: Bool = false
 ) -> Target {
   .testTarget(
     name: name(of: path), dependencies: dependencies, path: path, exclude: exclude,
-    swiftSettings: settings(optimized: optimized))
+    swiftSettings: strict + [.unsafeFlags([optimized ? "-Osize" : "-Onone"])])
 }
+
+/// ArgumentParser imports FoundationEssentials, whose archive needs the two libraries. Exported
+/// symbols would keep unused code in the program, and are searched at each start.
+let staticRuntime = [
+  "-static-stdlib", "-l_FoundationCShims", "-l_FoundationCollections", "-Xlinker",
+  "--no-export-dynamic",
+]
 
 enum ExamplePart { case library, program, tests }
 
@@ -67,8 +79,7 @@ enum ExamplePart { case library, program, tests }
 func example(
   _ part: ExamplePart, _ path: String, _ dependencies: [Target.Dependency], optimized: Bool = true
 ) -> Target {
-  let swiftSettings: [SwiftSetting] =
-    [.treatAllWarnings(as: .error)] + (optimized ? [] : [.unsafeFlags(["-Onone"])])
+  let swiftSettings: [SwiftSetting] = [.treatAllWarnings(as: .error)] + optimization(optimized)
   switch part {
   case .library:
     return .target(
@@ -96,12 +107,10 @@ func selection(of all: [Target]) -> [Target] {
     let dependencies = all.first { $0.name == next }?.dependencies ?? []
     for case .byNameItem(let name, _) in dependencies { pending.append(name) }
   }
-  return all.filter { names.contains($0.name) || $0.type == .plugin }
+  return all.filter { names.contains($0.name) }
 }
 
 let targets: [Target] = [
-  .plugin(name: "GuaranteeMembers", capability: .buildTool(), path: "Plugins/GuaranteeMembers"),
-
   // Base
   .target(name: "CChecksum", path: "Sources/Base/C/CChecksum"),
   .target(name: "CLinux", path: "Sources/Base/C/CLinux"),
@@ -133,6 +142,9 @@ let targets: [Target] = [
     name: "CSQLite", path: "Sources/Base/C/CSQLite", pkgConfig: "sqlite3",
     providers: [.apt(["libsqlite3-dev"])]),
   .systemLibrary(
+    name: "CYAML", path: "Sources/Base/C/CYAML", pkgConfig: "yaml-0.1",
+    providers: [.apt(["libyaml-dev"])]),
+  .systemLibrary(
     name: "CZlib", path: "Sources/Base/C/CZlib", pkgConfig: "zlib",
     providers: [.apt(["zlib1g-dev"])]),
   module(.pure, "Sources/Base/Environment", ["CChecksum"]),
@@ -140,7 +152,9 @@ let targets: [Target] = [
   module(.pure, "Sources/Base/Digests", ["CCrypto"]),
   module(.pure, "Sources/Base/Patterns", ["CPCRE"]),
   module(.pure, "Sources/Base/CanonicalJSON", ["Environment"]),
-  module(.pure, "Sources/Base/YAMLDocuments", ["Environment", "CanonicalJSON", yams]),
+  module(
+    .pure, "Sources/Base/YAMLDocuments", ["CYAML", "Environment", "CanonicalJSON"],
+    optimized: false),
 
   // Core
   module(.pure, "Sources/Core/Operations", ["Environment"]),
@@ -148,14 +162,14 @@ let targets: [Target] = [
     .pure, "Sources/Core/HistoryFormats",
     ["Environment", "Digests", "CanonicalJSON", "Operations"]),
   module(
-    .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap],
-    plugins: ["GuaranteeMembers"]),
+    .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
   module(
     .pure, "Sources/Core/Configurations",
-    ["Environment", "Patterns", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
+    ["Environment", "Patterns", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"],
+    optimized: false),
   module(
     .pure, "Sources/Core/Scenarios",
-    ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"]),
+    ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"], optimized: false),
   module(.procedure, "Sources/Core/Running", ["Environment", "Locks", "Operations", "Harness"]),
 
   // The extension points
@@ -171,23 +185,25 @@ let targets: [Target] = [
   module(.shell, "Sources/Cluster/Hosts", ["CLinux", "Environment", "Locks"]),
   module(.shell, "Sources/Cluster/Sockets", ["CLinux", "Environment", "Hosts"]),
   module(.shell, "Sources/Cluster/Relays", ["CLinux", "Environment", "Hosts", "Sockets"]),
+  module(.pure, "Sources/Cluster/LogScans", ["Operations", "Harness"]),
   module(.pure, "Sources/Cluster/DiskControl"),
   module(
     .shell, "Sources/Cluster/FaultyDisk",
     ["CFuse", "CLinux", "Environment", "Locks", "Hosts", "Sockets", "DiskControl"]),
-  module(.shell, "Sources/Cluster/Agent", ["Environment", "Locks", "Hosts"]),
+  module(.shell, "Sources/Cluster/Agent", ["Environment", "Locks", "Hosts"], optimized: false),
   module(
     .shell, "Sources/Cluster/SSH",
-    ["CCrypto", "CLibSSH", "Environment", "Locks", "Digests", "Hosts"]),
+    ["CCrypto", "CLibSSH", "Environment", "Locks", "Digests", "Hosts"], optimized: false),
   module(
     .shell, "Sources/Cluster/RemoteHosts",
-    ["Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments", "Hosts", "Agent", "SSH"]),
+    ["Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments", "Hosts", "Agent", "SSH"],
+    optimized: false),
   module(
     .shell, "Sources/Cluster/Systems",
     [
       "CLibSSL", "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Configurations",
-      "AMQP", "Hosts", "Sockets", "Relays", "DiskControl",
-    ]),
+      "AMQP", "Hosts", "LogScans", "Sockets", "Relays", "DiskControl",
+    ], optimized: false),
   module(
     .shell, "Sources/Cluster/Clients",
     [
@@ -213,9 +229,9 @@ let targets: [Target] = [
   module(
     .shell, "Sources/Embedded/EmbeddedCluster",
     [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "Hosts", "Sockets", "Systems",
-      "Broker", "BrokerAdapter", "BrokerControl", "BrokerServer",
-    ]),
+      "Environment", "CanonicalJSON", "Operations", "Harness", "Hosts", "LogScans", "Sockets",
+      "Systems", "Broker", "BrokerAdapter", "BrokerControl", "BrokerServer",
+    ], optimized: false),
   module(
     .procedure, "Sources/Embedded/Simulator",
     [
@@ -233,18 +249,20 @@ let targets: [Target] = [
     ]),
   module(
     .pure, "Sources/Analysis/Linearizability", ["Environment", "HistoryFormats"]),
+  module(.pure, "Sources/Analysis/Statistics", ["Environment"]),
+  module(.pure, "Sources/Analysis/Scans", ["Environment", "Operations", "Harness", "Checkers"]),
   module(
     .pure, "Sources/Analysis/Judging",
     [
       "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Checkers",
-      "Linearizability",
-    ]),
+      "Linearizability", "Statistics", "Scans",
+    ], optimized: false),
   module(
     .shell, "Sources/Analysis/Report",
     [
       "CZlib", "Environment", "CanonicalJSON", "Operations", "Harness", "Checkers",
       "Linearizability", "Judging",
-    ]),
+    ], optimized: false),
 
   // App
   module(
@@ -252,11 +270,13 @@ let targets: [Target] = [
     [
       "CScripts", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations",
       "HistoryFormats", "Harness", "Configurations", "Scenarios", "Running", "Workloads",
-      "Checkers", "Sessions", "Hosts", "Relays", "SSH", "RemoteHosts", "Systems", "Clients",
-      "Broker", "BrokerServer", "EmbeddedCluster", "Simulator", "Store", "Linearizability",
-      "Judging", "Report", nioCore, nioPosix,
-    ]),
-  module(.pure, "Sources/App/Generation", ["Environment", "Operations", "Harness", "Scenarios"]),
+      "Checkers", "Sessions", "Hosts", "LogScans", "Relays", "SSH", "RemoteHosts", "Systems",
+      "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Simulator", "Store",
+      "Linearizability", "Judging", "Report", nioCore, nioPosix,
+    ], optimized: false),
+  module(
+    .pure, "Sources/App/Generation", ["Environment", "Operations", "Harness", "Scenarios"],
+    optimized: false),
   module(
     .shell, "Sources/App/Exploration",
     [
@@ -288,16 +308,17 @@ let targets: [Target] = [
       "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Store", "Linearizability",
       "Judging", "Report", "Campaign", "Generation", "Exploration", "Nightly", "Benchmarks",
       "NodeCLI", argumentParser,
-    ]),
+    ], optimized: false),
   module(
     .shell, "Sources/App/StoatKit",
     ["Environment", "Operations", "Harness", "Workloads", "Checkers", "StoatCLI"]),
   .executableTarget(
-    name: "stoat", dependencies: ["StoatKit"], path: "Sources/App/stoat", swiftSettings: strict),
+    name: "stoat", dependencies: ["StoatKit"], path: "Sources/App/stoat", swiftSettings: strict,
+    // No test depends on either program: these flags would link the tests like that.
+    linkerSettings: hasStaticRuntime ? [.unsafeFlags(staticRuntime)] : []),
   .executableTarget(
     name: "stoat-node",
     dependencies: ["NodeCLI"], path: "Sources/App/Node", swiftSettings: strict,
-    // No test depends on it: the flag would link the tests like that.
     linkerSettings: isSanitized ? [] : [.unsafeFlags(["-static-executable"])]),
 
   // Examples
@@ -354,7 +375,7 @@ let targets: [Target] = [
     "Tests/CheckersTests",
     [
       "Environment", "Operations", "HistoryFormats", "Harness", "Running", "Checkers",
-      "Linearizability", "Judging", "Stories", "Mutations",
+      "Linearizability", "Scans", "Judging", "Stories", "Mutations",
     ], exclude: ["Cases", "Truth"], optimized: true),
   tests("Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP"], optimized: true),
   tests("Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"], optimized: true),
@@ -384,8 +405,8 @@ let targets: [Target] = [
   tests(
     "Tests/Cluster/SystemsTests",
     [
-      "Environment", "Locks", "Operations", "Harness", "Configurations", "Hosts", "Sockets",
-      "Relays", "Systems", "TestSupport",
+      "Environment", "Locks", "Operations", "Harness", "Configurations", "Hosts", "LogScans",
+      "Sockets", "Relays", "Systems", "TestSupport",
     ]),
   tests(
     "Tests/Cluster/ClientsTests",
@@ -426,7 +447,7 @@ let targets: [Target] = [
     "Tests/Analysis/ReportTests",
     [
       "CZlib", "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
-      "Checkers", "Linearizability", "Judging", "Report", "TestSupport", "Stories",
+      "Checkers", "Linearizability", "Scans", "Judging", "Report", "TestSupport", "Stories",
     ]),
   tests(
     "Tests/App/CampaignTests",
@@ -465,7 +486,7 @@ let targets: [Target] = [
     "Tests/App/CommandLineTests",
     [
       "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Hosts", "Sockets",
-      "Systems", "Store", "Judging", "Campaign", "Nightly", "TestSupport", "stoat", "prompt-stoat",
+      "Systems", "Store", "Judging", "Campaign", "Nightly", "TestSupport", "prompt-stoat",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
     "Tests/App/StoatCLITests",
@@ -478,7 +499,7 @@ let targets: [Target] = [
     [
       "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Checkers", "Judging",
       "Campaign", "Stories", "VirtualWorld",
-    ], exclude: ["fork.patch"]),
+    ]),
   tests("Tests/TidyTests", optimized: true),
 ]
 
@@ -497,7 +518,6 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
     .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-    .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
   ],
   targets: selected,
   swiftLanguageModes: [.v6]

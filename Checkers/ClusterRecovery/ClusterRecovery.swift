@@ -5,7 +5,10 @@ package import Operations
 /// Checks that the cluster is whole at the end of a run, where its partition mode promises that.
 ///
 /// It needs the plan and the polls of the nodes. A late recovery is no violation. All queues get
-/// the same finding. O(n); definitions are in docs/checkers.md.
+/// the same finding. O(n); definitions are in docs/guarantees.md.
+///
+/// A node that is down also gets the boot deadline. A recovery that needed a restart by Stoat gives
+/// unknown. Khepri is assumed with `--khepri` and from RabbitMQ 4.2 on.
 package struct ClusterRecovery: Checker {
   /// The name on the command line.
   package static let name = "cluster-recovery"

@@ -37,7 +37,31 @@ private struct FirstReceipts: Sendable {
 
 /// The rules by which one queue may have lost a message, each O(log n) per message.
 ///
-/// docs/checkers.md explains why each rule is sound. The length limit is in `Backlog`.
+/// The length limit is in `Backlog`.
+///
+/// A message that no client received is *passed over* when one published after its confirm is
+/// received, or the queue is confirmed empty. While a mirrored queue may have two masters, only
+/// later messages of the same publisher count. A passed-over message had left the queue, unless
+/// `UnseenDeliveries` allows that it was in flight. A missing message is explained by:
+///
+/// - a TTL, if that fits between its publish and being passed over, or else the confirmation of
+///   emptiness; the tolerance is 1% plus 2 ms, or 1 s under faults.
+/// - a byte limit, as by a length limit, with every body counted at the plan's largest size (plus
+///   256 bytes in quorum queues).
+/// - a delivery limit, if it was not passed over and its deliveries plus the possibly unseen ones
+///   exceed the limit: one per lost consumer or unanswered get, and one per consumer and failure.
+/// - automatic acks, if a consumer that had received no later message lost its session, and the
+///   publish was at most two net ticks after that (at least 30 s with `cut-clients`). Outside
+///   quorum queues, a node or link failure counts like a lost session. An unanswered get explains
+///   one message.
+/// - being transient, if it was not passed over before the first fault, and after its publish a
+///   node stopped or there was a partition under a handling other than `ignore`. For a classic
+///   queue only its own node counts.
+///
+/// Each limit is the lowest of argument, policy and operator policy. Of a dead-letter chain only
+/// the last queue drops by policy; one that receives at-most-once dead letters is judged as with
+/// `drop-head`. Requeued messages and those of a chain are never passed over. A message that a
+/// second master dropped after its publisher had moved on counts as lost.
 struct QueueDrops: Sendable {
   /// A broker needs up to three heartbeat intervals to give up a silent client.
   static let heartbeatTimeout = Duration.seconds(30)

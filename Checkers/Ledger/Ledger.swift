@@ -4,8 +4,23 @@ package import Operations
 
 /// Follows every message from its publish to its last delivery and gives it one fate.
 ///
-/// Definitions are in docs/checkers.md. It keeps 32 bytes a message, as many for each queue from
+/// Definitions are in docs/guarantees.md. It keeps 32 bytes a message, as many for each queue from
 /// which it came as a dead letter, and nothing else that grows with their number.
+///
+/// - A take is a dequeue without an ack. With M messages missing and K indeterminate takes, M - K
+///   are lost; after an indeterminate drain, none is. An indeterminate get explains no loss,
+///   because its message is requeued, unless a multiple ack may have covered it.
+/// - If all nodes are healthy and none knows the queue, its messages count as gone. A later
+///   delivery of an outstanding message refutes a confirmation of emptiness.
+/// - Dead-letter queues form a chain, which must be confirmed empty in order; cycles are not
+///   checked. A dead letter may be moved twice, so duplicates are violations only in undisturbed
+///   runs.
+/// - A duplicate without the `redelivered` flag is a violation if an earlier delivery also lacked
+///   it, or if it was definitely sent after the first receipt; otherwise it is undecided. A first
+///   delivery with the flag is one only in an undisturbed run without a lost session, cancel or
+///   unanswered get.
+/// - Two holds definitely overlap if both sessions were alive after the later receipt. Other
+///   overlaps, and messages with over 64 holders, give unknown.
 package struct Ledger: Checker {
   /// The name on the command line.
   package static let name = "ledger"

@@ -3,7 +3,12 @@
 ///
 /// One pass over the events, O(n). A publish that never returned takes effect at any instant after
 /// its invocation, or never; a dequeue that never returned takes the head at any instant after its
-/// invocation, or nothing. Why pairs of values and two counters suffice: docs/checkers.md.
+/// invocation, or nothing.
+///
+/// Value x precedes y if its publish or dequeue ended before y's began. Both relations are interval
+/// orders, so any cycle in their union contains a cycle of two values, and checking pairs suffices.
+/// Later messages have later removal deadlines, so by Hall's theorem two counters decide whether
+/// the indeterminate dequeues suffice.
 package enum LinearizableFIFO {
   /// What the pass keeps for each value besides the operations, in bytes.
   package static let bytesPerValue = 2 * MemoryLayout<Int32>.stride

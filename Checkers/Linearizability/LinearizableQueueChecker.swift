@@ -5,9 +5,14 @@ package import Operations
 /// Checks that what publishers and consumers saw of a queue can have happened to one queue, each
 /// operation at one instant between its invocation and its return.
 ///
-/// What it takes for an operation of the queue, and when it does not judge, is in docs/checkers.md.
-/// It keeps about 20 bytes an operation while it reads, 24 a message and 32 per get of a quorum
-/// queue; nothing of queues that it does not judge.
+/// What it takes for an operation of the queue, and when it does not judge, is in
+/// docs/guarantees.md. It keeps about 20 bytes an operation while it reads, 24 a message and 32 per
+/// get of a quorum queue; nothing of queues that it does not judge.
+///
+/// A message may come again if it was nacked, or unsettled when its session was lost. So may an
+/// acked one, unless the channel got a later reply before any disturbance. A quorum queue may also
+/// repeat a message if one of the `DisturbedPeriods` falls between its get and the proof of its
+/// ack, which is a later get on that channel that returns a message.
 package struct LinearizableQueueChecker: Checker {
   /// The name on the command line.
   package static let name = "linearizable-queue"

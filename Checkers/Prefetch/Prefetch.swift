@@ -5,8 +5,12 @@ package import Operations
 /// Checks that no consumer holds more unsettled messages than its prefetch allows.
 ///
 /// The harness records a settlement when it hands it to the connection and a delivery when it
-/// arrives, so that what it counts as held is never more than what the broker had sent and not
-/// seen settled. Definitions are in docs/checkers.md.
+/// arrives, so that what it counts as held is never more than what the broker had sent and not seen
+/// settled. Definitions are in docs/guarantees.md.
+///
+/// The limits of consumers on one session add up, and gets do not count. Each further subscription
+/// on a channel adds its prefetch, because brokers differ in whether a reused tag counts the older
+/// messages; so the limit is strict only for the first.
 package struct Prefetch: Checker {
   /// The name on the command line.
   package static let name = "prefetch"

@@ -6,7 +6,27 @@ package import Operations
 /// fault and while a minority of the nodes is down.
 ///
 /// It needs the plan and the polls of the nodes. O(n), plus one pass over the clients per second of
-/// the history. Definitions are in docs/checkers.md.
+/// the history. Definitions are in docs/guarantees.md.
+///
+/// The symptoms, each for a whole deadline:
+///
+/// - No confirms: a publisher failed at least three times and got no confirm in any of its
+///   sessions. Nacks count as progress under `reject-publish`.
+/// - A quorum queue answered later publishes on the same open channel, but not this one.
+/// - A starved consumer holds nothing despite a backlog, while others got at least 100 messages and
+///   10 per consumer.
+/// - No deliveries: nobody gets any of 10 newly confirmed messages, or of those counted as ready.
+///   Only this applies with a single active consumer, while all nodes are healthy and nobody holds
+///   a message.
+///
+/// A quorum queue has to work even if Mnesia stays partitioned, but with a node down only if every
+/// node is a member. A classic or mirrored queue needs a healthy leader, no partition among the
+/// healthy nodes and no automatic sync; it is not checked after `wipe`, `replace-node`, `disk-full`
+/// or `disk-error`.
+///
+/// Histories do not record alarms that the load raises, so a stall of all publishers gives unknown
+/// before the first fault, with a backlog of 10,000 messages, or with the user's own memory or disk
+/// limit. So does a harness lag of a quarter of the deadline.
 package struct ProgressChecker: Checker {
   /// The name on the command line.
   package static let name = "progress"

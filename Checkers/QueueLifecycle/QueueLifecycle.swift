@@ -8,6 +8,17 @@ package import Operations
 /// It judges by the audit that follows the drain, and only if the cluster was healthy then, because
 /// a correct broker hides the queues of a node that is down. Time and memory are linear in the
 /// number of operations on churned queues.
+///
+/// These are not checked, besides `MetadataHazards`:
+///
+/// - a queue whose declare or delete is indeterminate, or that was declared through a node that
+///   never returns;
+/// - whether a transient or exclusive queue still exists;
+/// - whether a queue exists in a run with `wipe`, `replace-node` or `kill-forever`, except a quorum
+///   queue declared before the first fault;
+/// - missing messages, if a policy or client choice allows losses or a get of the audit was
+///   indeterminate;
+/// - on an attached cluster, whether a queue older than ten minutes exists, as it may have expired.
 package struct QueueLifecycle: Checker {
   /// The name on the command line.
   package static let name = "queue-lifecycle"

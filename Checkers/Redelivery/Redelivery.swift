@@ -3,7 +3,7 @@ package import Operations
 
 /// Judges what happened to messages that were given back, lost with a session or asked for in vain.
 ///
-/// Definitions are in docs/checkers.md. It keeps about 40 bytes a message and 48 a delivery, and
+/// Definitions are in docs/guarantees.md. It keeps about 40 bytes a message and 48 a delivery, and
 /// judges them at the end in O(n log n).
 package struct Redelivery: Checker {
   /// The name on the command line.

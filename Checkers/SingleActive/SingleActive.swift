@@ -7,7 +7,12 @@ package import Operations
 /// AMQP 0-9-1 does not tell a consumer whether it is active, and the previous consumer may still
 /// receive and hold what was sent to it before a handover. So the only evidence is deliveries that
 /// alternate between two consumers, each sent after the previous one arrived. The checker takes
-/// linear time, and keeps an entry for each message of such a queue. See docs/checkers.md.
+/// linear time, and keeps an entry for each message of such a queue. See docs/guarantees.md.
+///
+/// The count of switches restarts whenever a consumer subscribes, a fault begins or a failure is
+/// observed. Fewer than 3 are allowed in an undisturbed run, because a consumer of higher priority
+/// displaces the active one, which may return. Fewer than 12 within 5 s are allowed otherwise,
+/// because an unreachable consumer is replaced and may return, and not every failure is observed.
 package struct SingleActive: Checker {
   /// The name on the command line.
   package static let name = "single-active"

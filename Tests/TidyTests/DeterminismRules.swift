@@ -110,27 +110,36 @@ extension Rule {
 
   /// What a deterministic module may see; Workloads and Checkers see only the extension points.
   static let imports = Rule(
-    "Deterministic modules import only each other and plain containers",
+    "Deterministic modules import only each other and containers, and no module imports Foundation",
     samples: [
       .bad("Sources/Core/Harness/B.swift", "import Harness\npublic import Foundation", line: 2),
       .bad("Checkers/B.swift", "@preconcurrency import Glibc"),
       .bad("Workloads/B.swift", "import struct NIOCore.ByteBuffer"),
       .bad("Workloads/B.swift", "import Store"),
-      .bad("Sources/Core/Harness/B.swift", "import Yams"),
-      .good("Sources/Base/YAMLDocuments/B.swift", "import Yams"),
+      .bad("Sources/Core/Harness/B.swift", "import CYAML"),
+      .good("Sources/Base/YAMLDocuments/B.swift", "import CYAML"),
       .good("Sources/Protocol/AMQP/B.swift", "package import Environment\nimport DequeModule"),
-      .good("Sources/Analysis/Store/B.swift", "import Foundation"),
+      .good("Sources/Analysis/Store/B.swift", "import Glibc"),
+      .bad("Sources/Analysis/Store/B.swift", "import Foundation"),
       .good("Checkers/B.swift", "public import Operations\n// import Foundation"),
     ]
   ) { file in
-    guard file.isDeterministic else { return [] }
+    guard file.isDeterministic else {
+      // Foundation links ICU, which slows every start.
+      guard file.isSwift, file.path.hasPrefix("Sources/") else { return [] }
+      return file.imports.filter { $0.module == "Foundation" }.map {
+        ($0.line, "import Foundation")
+      }
+    }
     let pure = Manifest.own.targets.filter { $0.kind == .pure }.map(\.name)
     let allowed = Set(pure).union(["DequeModule", "HeapModule", "OrderedCollections"])
-    // Digests, checksums and matches are a function of their bytes, whoever computes them.
-    let libraries = ["Digests": "CCrypto", "Environment": "CChecksum", "Patterns": "CPCRE"]
+    // The results of these libraries depend only on their input.
+    let libraries = [
+      "Digests": "CCrypto", "Environment": "CChecksum", "Patterns": "CPCRE",
+      "YAMLDocuments": "CYAML",
+    ]
     let digests = libraries[file.module]
     return file.imports.compactMap { line, name in
-      if name == "Yams", file.module == "YAMLDocuments" { return nil }
       // The list is set once, before a command runs.
       if name == "Synchronization", file.path.hasSuffix("/Checking/Extensions.swift") { return nil }
       return allowed.contains(name) || name == digests ? nil : (line, "import \(name)")

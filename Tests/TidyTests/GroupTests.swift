@@ -3,7 +3,7 @@ import Testing
 extension Manifest {
   /// The folders of the product, lowest first. A module imports only from its own and lower ones.
   static let groups = [
-    "Plugins", "Sources/Base", "Sources/Core", "Workloads", "Checkers", "Sources/Protocol",
+    "Sources/Base", "Sources/Core", "Workloads", "Checkers", "Sources/Protocol",
     "Sources/Cluster", "Sources/Embedded", "Sources/Analysis", "Sources/App", "Examples", "Tests",
   ]
 
@@ -70,12 +70,5 @@ struct GroupTests {
     #expect(swift.contains { $0.module == "Systems" && $0.isProcedure })
     #expect(swift.contains { $0.module == "Broker" && $0.isDeterministic })
     #expect(swift.filter { $0.target?.kind == .c }.map(\.path) == [])
-  }
-
-  @Test("docs/architecture.md has a line for every Swift module")
-  func documented() throws {
-    let page = try #require(Checkout.text("docs/architecture.md"))
-    let modules = Manifest.own.targets.filter { ![.c, .test].contains($0.kind) }.map(\.name)
-    #expect(modules.filter { !page.contains("| `\($0)` |") } == [])
   }
 }

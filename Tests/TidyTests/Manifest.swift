@@ -86,7 +86,6 @@ struct Manifest: Sendable {
   private static func target(at open: Int, of source: SourceText, literals: [String]) -> Target? {
     let kinds: [String: Kind] = [
       "target": .c, "systemLibrary": .c, "executableTarget": .shell, "tests": .test,
-      "plugin": .shell,
     ]
     let function = source.token(open - 1)
     let first = source.token(open + 2)

@@ -10,6 +10,9 @@ extension Rule {
       .bad("Sources/App/Nightly/Assets/a.js", "show('.build/release/stoat');"),
       .bad("scripts/rabbitmq", "# one\nsay \"scripts/bootstrap installs it\"", line: 2),
       .bad("scripts/recount", "    scripts/recount RUN"),
+      .bad("Sources/A/B.swift", "#if QUICK_BUILD\n#else\na(\"make build\")\n#endif", line: 3),
+      .bad("Sources/A/B.swift", "#if QUICK_BUILD\n#endif\na(\"make build\")", line: 3),
+      .good("Sources/A/B.swift", "#if QUICK_BUILD\na(\"run make build\")\n#endif"),
       .good("Sources/A/B.swift", "let a = make(b)  // as in `make demo` and scripts/install"),
       .good("Sources/A/B.swift", "let a = \"make it writable, or make tests shorter\""),
       .good("Sources/A/B.swift", "let a = \"https://example.com/docs/a\""),
@@ -56,8 +59,14 @@ extension SourceText {
   /// Line by line, the text that an installed program may show; empty for other files.
   fileprivate var shippedText: [String] {
     if isSource {
+      // The quick build is never installed.
+      var isQuickBuildOnly = false
       return zip(lines, zip(code, comments)).map { line, other in
-        Self.literals(of: line, code: other.0, comment: other.1)
+        let statement = other.0.drop { $0 == " " }
+        if ["#if", "#else", "#endif"].contains(where: statement.hasPrefix) {
+          isQuickBuildOnly = statement == "#if QUICK_BUILD"
+        }
+        return isQuickBuildOnly ? "" : Self.literals(of: line, code: other.0, comment: other.1)
       }
     }
     let isShipped = ["scripts/rabbitmq", "scripts/recount"].contains(path)

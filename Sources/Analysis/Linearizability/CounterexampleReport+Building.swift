@@ -1,5 +1,8 @@
 extension CounterexampleReport {
   /// Describes a counterexample on `key`, whose operations are numbered by `calls`.
+  ///
+  /// It runs once per history, so it is not specialised for each model.
+  @_semantics("optimize.sil.specialize.generic.never")
   init<M: RecordedModel>(
     _ example: Counterexample<M>, of model: M, key: KeyHistory<M.Operation>, calls: [RecordedCall]
   ) {

@@ -53,9 +53,7 @@ extension HistoryCheck {
       var selectors = ExcerptSelector.selectors(
         header: reader.header, findings: Array(shown.dropFirst(start).prefix(Self.batch)))
       _ = try reader.forEachBatch { events in
-        for number in selectors.indices {
-          for place in events.indices { selectors[number].observe(events[place]) }
-        }
+        for number in selectors.indices { selectors[number].observe(events) }
       }
       explanations += selectors.map { explanation($0.finish(), judged.plan.criteria, style) }
     }

@@ -1,7 +1,7 @@
 import Harness
 package import Judging
 import Operations
-package import Report
+import Report
 package import Store
 
 /// Reads the history of a judged run once more, for what reports draw from it beside the findings.
@@ -36,8 +36,8 @@ package struct RunTracing: Sendable {
     if findings.isEmpty { return [] }
     let stored = try StoredRun(directory)
     var selectors = ExcerptSelector.selectors(header: stored.reader.header, findings: findings)
-    _ = try stored.reader.forEach { event in
-      for number in selectors.indices { selectors[number].observe(event) }
+    _ = try stored.reader.forEachBatch { events in
+      for number in selectors.indices { selectors[number].observe(events) }
     }
     return selectors.map { $0.finish().minimalWitness(criteria: stored.plan.criteria) }
   }

@@ -1,5 +1,6 @@
 package import Harness
 import Hosts
+import LogScans
 import Operations
 package import Store
 import Systems

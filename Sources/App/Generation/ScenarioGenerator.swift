@@ -7,6 +7,9 @@ package import Scenarios
 /// It uses swarm testing (Groce et al., 2012): each seed enables a random subset of the features,
 /// since one feature often hides another's bugs. Every result is a function of the target and the
 /// seed.
+///
+/// Scenarios are independent of earlier results. Mutating those that reached new situations found
+/// the planted bugs no sooner, although rarer bugs may differ.
 package struct ScenarioGenerator: Sendable {
   package let target: GenerationTarget
 

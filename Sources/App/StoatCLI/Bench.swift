@@ -39,6 +39,7 @@ struct BenchHistory: ParsableCommand {
   var directory = "."
 
   func run() throws {
+    QuickBuild.warn(about: "bench")
     guard (1_000...100_000_000).contains(events), (1...99).contains(rounds) else {
       throw CommandFailure(
         ExitStatus.usage, "--events takes 1000 to 100000000 and --rounds 1 to 99")

@@ -34,6 +34,7 @@ struct BenchCheck: ParsableCommand {
   var directory = "."
 
   func run() throws {
+    QuickBuild.warn(about: "bench")
     guard operations.allSatisfy({ (100...50_000_000).contains($0) }), (1...99).contains(rounds)
     else {
       throw CommandFailure(

@@ -38,6 +38,7 @@ struct BenchClient: AsyncParsableCommand {
   @OptionGroup(title: "System") var system: SystemArguments
 
   func run() async throws {
+    QuickBuild.warn(about: "bench")
     guard (100...10_000_000).contains(messages), (24...1_048_576).contains(bytes.bytes),
       (1...10_000).contains(window), (1...99).contains(rounds)
     else {

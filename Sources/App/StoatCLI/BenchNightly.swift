@@ -23,6 +23,7 @@ struct BenchNightly: ParsableCommand {
   var directory = "."
 
   func run() throws {
+    QuickBuild.warn(about: "bench")
     let bench = NightlyBench(directory: directory)
     var baseline: NightlyBench.Measurement?
     for size in try sizes() {

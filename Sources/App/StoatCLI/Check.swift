@@ -35,6 +35,8 @@ struct BatchSummary {
 struct Check: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check",
+    // When it is parsed on its own, this spares the search for the root's completion options.
+    _superCommandName: "stoat",
     abstract: "Check stored runs or history files.",
     discussion: """
       Run directories and bundles are checked against the requirements of their plan, history \

@@ -66,6 +66,7 @@ struct Explore: AsyncParsableCommand {
 
   func run() async throws {
     let settings = try await searchSettings()
+    QuickBuild.warn(about: "explore")
     let console = ExplorationConsole(isQuiet: quiet)
     let explorer = Explorer(settings) { console.show($0) }
     let summary = try await InterruptWatch.finish {

@@ -9,6 +9,7 @@ extension Extensions {
 
   /// Why they cannot be installed; nil if they can.
   package var problem: String? {
+    if workloads.isEmpty, checkers.isEmpty { return nil }
     let builtIn =
       Guarantee.builtIn.map(\.rawValue) + CheckerSuite.builtIn.map { $0.name }
       + Self.reservedNames

@@ -66,6 +66,7 @@ struct Shrink: AsyncParsableCommand {
       let stored = try RunSpec(in: RunDirectory(existing: source.directory))
       return try Replay.makeSystem(of: run, stored: stored?.system, options: system)
     }
+    QuickBuild.warn(about: "shrink")
     var session = ShrinkSession(run: directory, output: output, system: spec)
     session.finding = finding
     session.budget = budget?.duration

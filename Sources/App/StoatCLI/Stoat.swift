@@ -49,12 +49,8 @@ struct Stoat: AsyncParsableCommand {
   static func main() async {
     let arguments = ProgramArguments.all
     InterruptWatch.ignoreWriteSignals()
-    if let hint = unknownCommand(arguments) {
-      Terminal.complain(hint)
-      Glibc.exit(ExitStatus.usage)
-    }
     do {
-      var command = try parseAsRoot(arguments)
+      var command = try command(from: arguments)
       if var asynchronous = command as? any AsyncParsableCommand {
         try await asynchronous.run()
       } else {
@@ -67,7 +63,7 @@ struct Stoat: AsyncParsableCommand {
         Terminal.complain(failure.message)
         Glibc.exit(failure.status)
       }
-      exit(withError: code)
+      Glibc.exit(code.rawValue)
     } catch  where exitCode(for: error) == .failure {
       // None of the argument parser's own.
       let failure = CommandFailure(error)
@@ -77,6 +73,16 @@ struct Stoat: AsyncParsableCommand {
       complainOfArguments(error)
       exit(withError: error)
     }
+  }
+
+  private static func command(from arguments: [String]) throws -> any ParsableCommand {
+    // Scripts start `check` once per file, and preparing all commands takes longer than checking a
+    // small history. Help and errors still come from the whole tree.
+    if arguments.first == "check", let check = try? Check.parse(Array(arguments.dropFirst())) {
+      return check
+    }
+    if let hint = unknownCommand(arguments) { throw CommandFailure(ExitStatus.usage, hint) }
+    return try parseAsRoot(arguments)
   }
 
   /// Ends the program for an error that the parser's own message does not suit: it may quote an

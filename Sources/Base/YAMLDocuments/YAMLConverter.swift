@@ -1,6 +1,5 @@
 import CanonicalJSON
 import Environment
-import Yams
 
 /// Turns the nodes of a YAML text into JSON values, and notes the line of each by its path.
 struct YAMLConverter {
@@ -23,22 +22,21 @@ struct YAMLConverter {
 
   /// The value of `node`, which stands at `path`.
   mutating func value(
-    of node: Node, path: String, depth: Int
+    of node: YAMLNode, path: String, depth: Int
   ) throws(DocumentError) -> JSONValue {
-    if lines[path] == nil { lines[path] = node.mark?.line }
-    guard node.anchor == nil else {
+    if lines[path] == nil { lines[path] = node.line }
+    guard !node.hasAnchor else {
       throw refusal(node, path, found: "an anchor (&)", expected: "none: aliases are not supported")
     }
     guard depth < Self.depthLimit else {
-      throw DocumentError(file: file, line: node.mark?.line, path: path, problem: Self.tooDeep)
+      throw DocumentError(file: file, line: node.line, path: path, problem: Self.tooDeep)
     }
-    switch node {
-    case .scalar(let scalar): return try self.scalar(scalar, node, path)
-    case .mapping(let mapping):
-      try refuseTag(of: node, besides: "tag:yaml.org,2002:map", path)
-      return try self.mapping(mapping, path, depth)
+    try refuseTag(of: node, path)
+    switch node.content {
+    case .scalar(let text, let isPlain):
+      return isPlain ? try plainScalar(text, node, path) : .string(text)
+    case .mapping(let mapping): return try self.mapping(mapping, path, depth)
     case .sequence(let sequence):
-      try refuseTag(of: node, besides: "tag:yaml.org,2002:seq", path)
       var elements: [JSONValue] = []
       for element in sequence {
         try elements.append(
@@ -50,14 +48,14 @@ struct YAMLConverter {
   }
 
   private mutating func mapping(
-    _ mapping: Node.Mapping, _ path: String, _ depth: Int
+    _ mapping: [(key: YAMLNode, value: YAMLNode)], _ path: String, _ depth: Int
   ) throws(DocumentError) -> JSONValue {
     var members: [JSONMember] = []
     var names: Set<String> = []
     for (key, member) in mapping {
       let name = try name(key, path)
       let inner = "\(path).\(name)"
-      lines[inner] = key.mark?.line
+      lines[inner] = key.line
       guard names.insert(name).inserted else {
         throw refusal(key, inner, found: "a second one", expected: "each key once")
       }
@@ -66,12 +64,11 @@ struct YAMLConverter {
     return .object(members)
   }
 
-  private func name(_ key: Node, _ path: String) throws(DocumentError) -> String {
-    guard case .scalar(let scalar) = key, key.anchor == nil else {
+  private func name(_ key: YAMLNode, _ path: String) throws(DocumentError) -> String {
+    guard case .scalar(let name, _) = key.content, !key.hasAnchor else {
       throw refusal(key, path, found: "a key that is not a string", expected: "a string")
     }
-    try refuseTag(of: key, besides: "tag:yaml.org,2002:str", path)
-    let name = scalar.string
+    try refuseTag(of: key, path)
     guard (1...Self.nameLimit).contains(name.utf8.count),
       !name.unicodeScalars.contains(where: { $0.properties.generalCategory == .control })
     else {
@@ -82,13 +79,9 @@ struct YAMLConverter {
     return name.lowercased().fields(separatedBy: "_", omittingEmpty: false).joined(separator: "-")
   }
 
-  private func scalar(
-    _ scalar: Node.Scalar, _ node: Node, _ path: String
+  private func plainScalar(
+    _ text: String, _ node: YAMLNode, _ path: String
   ) throws(DocumentError) -> JSONValue {
-    let isPlain = scalar.style == .plain && scalar.tag == .implicit
-    try refuseTag(of: node, besides: "tag:yaml.org,2002:str", path)
-    let text = scalar.string
-    guard isPlain else { return .string(text) }
     switch text {
     case "", "~", "null", "Null", "NULL":
       if allowsNull { return .null }
@@ -109,19 +102,17 @@ struct YAMLConverter {
     return Int64(text)
   }
 
-  private func refuseTag(
-    of node: Node, besides usual: String, _ path: String
-  ) throws(DocumentError) {
-    guard node.tag.description == usual else {
+  private func refuseTag(of node: YAMLNode, _ path: String) throws(DocumentError) {
+    guard !node.hasCustomTag else {
       throw refusal(node, path, found: "a tag (!)", expected: "a value without one")
     }
   }
 
   private func refusal(
-    _ node: Node, _ path: String, found: String, expected: String
+    _ node: YAMLNode, _ path: String, found: String, expected: String
   ) -> DocumentError {
     DocumentError(
-      file: file, line: node.mark?.line, path: path,
+      file: file, line: node.line, path: path,
       problem: "found \(found), expected \(expected)")
   }
 }

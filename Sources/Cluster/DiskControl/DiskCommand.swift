@@ -1,6 +1,14 @@
 /// A command for the file system of `stoat-node disk`, sent as one line.
 ///
 /// The answer is one line: a `DiskStatus` taken after the command, or `error` and a message.
+///
+/// To try it by hand:
+///
+///     stoat-node disk --directory data --control disk.sock &
+///     echo power-loss | socat - UNIX-CONNECT:disk.sock
+///
+/// Freeze several nodes before killing any, so that they lose power together. After SIGKILL,
+/// `fusermount3 -u -z data` removes the stale mount.
 package enum DiskCommand: Hashable, Sendable {
   /// The requests that fail with EIO.
   package struct ErrorScope: OptionSet, Hashable, Sendable {

@@ -6,6 +6,11 @@ import Locks
 ///
 /// A change passes the faults and takes effect under one lock, so none follows a freeze. Requests
 /// wait outside the lock.
+///
+/// Durability belongs to the inode, whatever the descriptors, links and renames. Files bypass the
+/// page cache, so that dropped data cannot come back from it. In a torn file, an unsynced
+/// truncation either survives or is lost with all other unsynced changes. The kernel locks a file
+/// during a write or sync, so a delayed one also delays other writes to it.
 final class Disk: Sendable {
   struct State {
     var inodes: InodeTable

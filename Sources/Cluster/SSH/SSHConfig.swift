@@ -3,6 +3,9 @@ import Hosts
 
 /// Where the SSH configuration comes from: `ssh -G` if OpenSSH's client is on the PATH, and the
 /// built-in reader otherwise.
+///
+/// The built-in reader handles `Host`, `Include` and `Match`. It does not canonicalize names, and
+/// refuses the login if a supported setting depends on a criterion such as `Match exec`.
 package struct SSHConfig: Sendable {
   /// The file to read instead of ~/.ssh/config and /etc/ssh/ssh_config, as with `ssh -F`.
   let file: String?

@@ -6,8 +6,10 @@ import Operations
 /// passive declaration of every queue, through every node, counts nothing and their own hands are
 /// empty, twice in a row, and until each consumer was answered on its own channel behind everything
 /// that had been delivered to it. Without that last step it is told as `emptied`, which is less
-/// than
-/// `drained`: a message may be on its way.
+/// than `drained`: a message may be on its way.
+///
+/// The consumer count must match too, because a quorum queue without a reachable leader reports no
+/// messages and no consumers.
 struct PassiveDrain {
   let plan: TestPlan
   let pool: any ClientPool

@@ -118,6 +118,12 @@ final class RecoveryWatch: Sendable {
 }
 
 /// Compares the polls of a drain, to find out whether it has stopped.
+///
+/// A drain ends early once nothing was delivered and no count changed for 4 net ticks + 18 s (plus
+/// any TTL and processing time), and no session was lost and the cluster did not change for 4 net
+/// ticks + 60 s. In a cluster that stays partitioned it ends after 10 s without change. A healthy
+/// cluster waits for the deadline if a queue has at-least-once dead-lettering or the user's own
+/// consumer timeout.
 struct DrainStall {
   /// A harness that was itself suspended has waited long, but has not polled often.
   private static let fewestPolls = 5

@@ -124,7 +124,7 @@ struct ScenarioReader {
     else {
       throw entry.mismatch(
         expected: "a guarantee such as progress or quorum:progress "
-          + "(see checkers.md in Stoat's documentation; an added guarantee needs its own program)")
+          + "(see guarantees.md in Stoat's documentation; an added one needs its own program)")
     }
     return RequirementChange(kind: kind, guarantee: guarantee, isRequired: isRequired)
   }

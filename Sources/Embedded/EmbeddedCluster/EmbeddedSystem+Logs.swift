@@ -1,4 +1,5 @@
 package import Harness
+import LogScans
 package import Operations
 import Systems
 

@@ -5,6 +5,33 @@ import DequeModule
 /// Every node has a group, also without a replica, because its channels need the `route`. The node
 /// itself runs the master's queue, and reports that queue's effects to `record`. After any call it
 /// calls `flush`, at the latest before its turn ends, and carries out `takeActions()`.
+///
+/// The algorithm is RabbitMQ 3's:
+///
+/// - A channel sends each publish to the master and every mirror. The master enqueues and
+///   multicasts it; a mirror buffers the channel's copy until then. The channel waits for all
+///   reachable replicas, acks if one confirmed, and nacks if none did or the master rejected it.
+/// - Only the master delivers, and it multicasts acks, drops and purges.
+/// - A new or restarted mirror starts empty. It is synchronised once the messages that it missed
+///   have left, or by a sync, which purges it and blocks the queue.
+/// - When the master is lost, the mirrors exchange its last multicasts and the oldest is promoted,
+///   if the policy allows. It requeues unacked messages, enqueues its buffered publishes, and flags
+///   all as redelivered. Without a promotion the queue is down until its master returns.
+/// - Consumers move to the new master silently, or are cancelled if they set
+///   `x-cancel-on-ha-failover`.
+/// - Each master decides its membership, so each side of a partition promotes its own. A restarted
+///   replica that finds a master discards its messages. If none runs, the last master recovers from
+///   its journal after the nodes of its last mirrors have started.
+///
+/// Unlike in RabbitMQ:
+///
+/// - `exactly` takes the next nodes in cluster order, and the master moves only to a synchronised
+///   mirror.
+/// - A mirror that loses the master while other mirrors keep it discards its messages instead of
+///   taking over.
+/// - If a restarted node connects two masters, the earlier one and its mirrors discard theirs.
+/// - A node that reaches mirrors but no master for 13 s nacks publishes and cancels consumers.
+/// - A non-durable queue comes back empty after all its replicas have stopped.
 package struct MirrorGroup: Sendable {
   /// This node.
   package let node: UInt32

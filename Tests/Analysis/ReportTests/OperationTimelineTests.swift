@@ -8,6 +8,7 @@ import Operations
 import Testing
 
 @testable import Report
+@testable import Scans
 
 /// The operations in a page are those of the history.
 struct OperationTimelineTests {

@@ -4,6 +4,7 @@ import Operations
 import Testing
 
 @testable import Report
+@testable import Scans
 
 struct RunSeriesTests {
   /// Counts a queue's bin from the whole list of events, in the simplest way.

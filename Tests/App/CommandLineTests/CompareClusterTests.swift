@@ -99,7 +99,8 @@ import Testing
     let result = try await StoatProgram.run(demo, in: scratch.path, timeout: .seconds(500))
     #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
     #expect(result.output.contains("As expected: mirrored:lost>0 quorum:valid"))
-    #expect(result.output.contains("Reproduce: stoat \(demo.joined(separator: " "))"))
+    let command = ([StoatProgram.path("stoat")] + demo).joined(separator: " ")
+    #expect(result.output.contains("Reproduce: \(command)"))
     let run = try run()
     let known = "control:valid mirrored:lost>0 mirrored:invalid quorum:valid quorum:lost=0"
     let results = try await StoatProgram.run(["report", run.path, "--expect", known])

@@ -79,7 +79,7 @@ import Testing
   }
 
   @Test func `the command offered without RabbitMQ is the demo`() throws {
-    let makefile = try ProjectFiles.text("Makefile").replacing("$(STOAT)", with: "stoat")
+    let makefile = try ProjectFiles.text("Makefile").replacing("$(QUICK_STOAT)", with: "stoat")
     let lines = makefile.replacing("$(SEED)", with: "1").split(separator: "\n").map { String($0) }
     #expect(lines.contains("\t" + RabbitMQInstallation.embeddedDemo))
   }

@@ -23,6 +23,17 @@ import Testing
     #expect(count >= 20)
   }
 
+  @Test func theCommandsOfTheExampleWorkflowParse() async throws {
+    let text = try ProjectFiles.text("docs/examples/github-actions.yml")
+    let commands = ShellCommands.find(inShell: text)
+    #expect(commands.count == 2)
+    for words in commands {
+      let problem = try await usageError(in: words)
+      let line = words.joined(separator: " ")
+      #expect(problem == nil, "\(line)")
+    }
+  }
+
   @Test(arguments: [
     "stoat compare --sead 1", "stoat compare --seed SEED", "stoat kompare", "stoat export run",
     "stoat broker --lisen 127.0.0.1:5673", "stoat-node relay --socket a",

@@ -6,6 +6,7 @@ import Testing
 
 @testable import Checkers
 @testable import Judging
+@testable import Scans
 @testable import Stories
 
 /// Whatever messages, empty dequeues, consumers and proofs are left out of a legal history as the

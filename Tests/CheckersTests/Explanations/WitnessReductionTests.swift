@@ -3,6 +3,7 @@ import Environment
 import Foundation
 import Harness
 @testable import Judging
+@testable import Scans
 @testable import Stories
 import HistoryFormats
 import Mutations

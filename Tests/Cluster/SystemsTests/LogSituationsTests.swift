@@ -1,4 +1,5 @@
 import Harness
+import LogScans
 import Systems
 import Testing
 

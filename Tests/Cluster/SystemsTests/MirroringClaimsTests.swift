@@ -8,7 +8,7 @@ import Testing
 @testable import Systems
 
 extension LiveClusterTests {
-  /// What textbooks say of clusters and mirrored queues, asked of a real one: see docs/claims.md.
+  /// What textbooks say of clusters and mirrored queues, asked of a real one: see docs/results.md.
   /// The tests run in source order; the last one kills a node and restarts it.
   @Suite(.serialized) struct MirroringClaimsTests {
     private let n1 = NodeID(1)

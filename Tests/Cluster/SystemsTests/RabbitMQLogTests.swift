@@ -1,3 +1,4 @@
+import LogScans
 import Operations
 import Testing
 

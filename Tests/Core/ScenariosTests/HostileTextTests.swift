@@ -1,3 +1,4 @@
+import CanonicalJSON
 import Environment
 import Testing
 import YAMLDocuments
@@ -48,7 +49,7 @@ import YAMLDocuments
       let aliases = Array(repeating: "*a\(level - 1)", count: 10).joined(separator: ", ")
       text += "\(prefix)a\(level): &a\(level) [\(aliases)]\n"
     }
-    #expect(complaint(text)?.contains("* precedes a word 90 times") == true)
+    #expect(complaint(text)?.contains("x:1: scenario.a0: found an anchor (&)") == true)
   }
 
   @Test func fewAliasesAreRefusedWithTheirPlace() {
@@ -57,7 +58,23 @@ import YAMLDocuments
       complaint(text)
         == "x:1: scenario.a: found an anchor (&), expected none: aliases are not supported")
     #expect(complaint("? {? {? x : 1} : 1} : 1\n*x : 3\n") != nil)
-    #expect(complaint(String(repeating: "? ", count: 9))?.contains("complex YAML keys") == true)
+    #expect(complaint(String(repeating: "? ", count: 9))?.contains("not a string") == true)
+  }
+
+  @Test func starsAndQuestionMarksInTextAreNotSyntax() throws {
+    let words = String(repeating: "*why* ? ", count: 20)
+    let document = try YAMLDocument("# \(words)\na: '\(words)'\n", file: "x", root: "scenario")
+    #expect(document.value == .object([JSONMember("a", .string(words))]))
+  }
+
+  @Test(arguments: [
+    ("1", JSONValue.integer(1)), ("'1'", .string("1")), ("! 1", .string("1")),
+    ("!!str true", .string("true")), ("!!seq [true]", .array([.bool(true)])),
+    ("! {}", .object([])), ("\"a\\0b\"", .string("a\0b")), ("|\n  é\n", .string("é\n")),
+  ])
+  func onlyPlainScalarsAreInterpreted(text: String, value: JSONValue) throws {
+    let document = try YAMLDocument("\u{FEFF}a: \(text)", file: "x", root: "scenario")
+    #expect(document.value == .object([JSONMember("a", value)]))
   }
 
   /// Changes of the library's texts: one byte, one line, one cut.

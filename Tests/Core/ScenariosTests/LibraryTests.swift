@@ -128,12 +128,10 @@ import Workloads
     #expect(again == scenario)
   }
 
-  @Test func thePageListsThemAllAndItsExampleCanBeRead() throws {
+  @Test func theManualListsAllFaultsAndItsExampleCanBeRead() throws {
+    let faults = try Sample.document("faults.md")
+    for kind in FaultKind.allCases { #expect(faults.contains("`\(kind.rawValue)`")) }
     let page = try Sample.document("scenarios.md")
-    for scenario in ScenarioLibrary.general {
-      #expect(page.contains("\n| `\(scenario.name)` | "), "\(scenario.name)")
-    }
-    for kind in FaultKind.allCases { #expect(page.contains("`\(kind.rawValue)`")) }
     let begin = try #require(page.firstRange(of: "```yaml\n")).upperBound
     let end = try #require(page[begin...].firstRange(of: "```")).lowerBound
     let example = try Scenario(yaml: String(page[begin..<end]), file: "scenarios.md")

@@ -93,6 +93,8 @@ import Testing
       return reports.first?.replica?.ready == 64
     }
     #expect(isThere)
+    // A confirm shows that the journal has written those messages, and needs no more buffers.
+    try await work(client)
     let before = node.memory
     let reader = RawClient(settings.listen)
     try reader.open()

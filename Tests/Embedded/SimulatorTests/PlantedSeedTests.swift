@@ -7,7 +7,7 @@ import Testing
 
 /// Seeds in which planted mistakes were found, with the mistake and without it.
 @Suite struct PlantedSeedTests {
-  /// docs/planted-bugs.md has the same seeds.
+  /// A seed that finds each bug. `scripts/soak/simulator` measures how many seeds that takes.
   static let finds: [(bug: String, seed: UInt64)] = [
     ("M1", 1), ("M2", 1), ("M3", 1), ("M4", 5), ("M5", 1), ("M6", 3), ("M7", 3), ("M8", 1),
     ("no-match", 25), ("any-home", 1), ("early-answer", 1),

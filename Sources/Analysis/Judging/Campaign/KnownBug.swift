@@ -1,7 +1,7 @@
 package import Harness
 package import Operations
 
-/// A RabbitMQ bug that a library scenario reproduces; a row of docs/track-record.md.
+/// A RabbitMQ bug that a library scenario reproduces; a row of docs/results.md.
 package struct KnownBug: Hashable, Sendable {
   /// The name of the scenario.
   package var scenario: String

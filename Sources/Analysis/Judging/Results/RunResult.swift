@@ -1,4 +1,4 @@
-import Environment
+package import Environment
 package import Harness
 import HistoryFormats
 import Operations
@@ -6,17 +6,17 @@ import Operations
 /// Everything that people are told about one run, as plain values.
 package struct RunResult: Hashable, Sendable {
   /// Which run it is.
-  package var identity: RunIdentity
+  @Boxed package var identity: RunIdentity
   /// What the plan fixes about the cluster.
-  package var cluster: ClusterPlan
+  @Boxed package var cluster: ClusterPlan
   /// Versions, machine and configuration digests, in the order in which they are to be shown.
   package var environment: [EnvironmentSetting]
   /// What was found in it, and what it is called for that.
-  package var judgement: RunJudgement
+  @Boxed package var judgement: RunJudgement
   /// The command that does the same again.
   package var reproduce: String
   /// Nil if it is not known; results.json does not store it.
-  package var origin: RunOrigin?
+  @Boxed package var origin: RunOrigin?
 
   /// A run's result.
   package init(

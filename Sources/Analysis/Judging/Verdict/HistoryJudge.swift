@@ -82,7 +82,7 @@ package struct HistoryJudge: Sendable {
   package mutating func observe(_ events: Span<TimedEvent>) {
     if events.isEmpty { return }
     if isSplit { return suite.observe(events) }
-    if Self.isOnlyTraffic(events) {
+    if CheckerSuite.isOnlyTraffic(events) {
       suite.feed(events)
     } else {
       suite.observe(events)
@@ -93,17 +93,6 @@ package struct HistoryJudge: Sendable {
     latency?.observe(events)
     traffic.observe(events, ends: healedSteps)
     last = events[events.count - 1].at
-  }
-
-  /// Whether all events are those of clients, as in most batches. One pass then replaces three.
-  private static func isOnlyTraffic(_ events: Span<TimedEvent>) -> Bool {
-    for place in events.indices {
-      switch events[place].event {
-      case .phase, .fault, .broker, .watched: return false
-      default: break
-      }
-    }
-    return true
   }
 
   /// Saves the time for latencies, if only findings are wanted.

@@ -1,5 +1,5 @@
 import Checkers
-import Environment
+package import Environment
 package import Harness
 import HistoryFormats
 package import Operations
@@ -7,19 +7,19 @@ package import Operations
 /// What came of one history: the findings about each queue, the verdict, what each checker said.
 package struct Judged: Sendable {
   /// Queues, timeline, warnings, doubts, verdict; all that results.json keeps.
-  package let run: RunJudgement
+  @Boxed package private(set) var run: RunJudgement
   /// By which plan it was judged.
-  package let plan: TestPlan
+  @Boxed package private(set) var plan: TestPlan
   /// Whether the run had that plan.
   package let isPlanKnown: Bool
   /// The history's header.
-  package let header: HistoryHeader
+  @Boxed package private(set) var header: HistoryHeader
   /// How long the history is.
   package let length: Duration
   /// What each checker said, in the words of whoever recorded the history.
   package let answers: [SuiteReport.Answer]
   /// What an imported history was imported from.
-  private let imported: JepsenImport?
+  @Boxed private var imported: JepsenImport?
   /// What the checkers found, with the numbers of the history.
   private let ownFindings: [Finding]
 

@@ -145,13 +145,6 @@ extension QueueResult {
   }
 }
 
-extension Finding {
-  /// Of two findings about the same guarantee and queue the worse; of equally bad ones the first.
-  func joined(with other: Finding) -> Finding {
-    other.judgement.verdict > judgement.verdict ? other : self
-  }
-}
-
 extension FaultCourse {
   /// Which fault was not proved, and why.
   fileprivate var doubt: String { "fault \(step.id) (\(step.name)) \(shortcoming)" }

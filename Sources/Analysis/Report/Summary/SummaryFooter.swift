@@ -31,8 +31,18 @@ package struct SummaryFooter: Sendable {
     let next = nextStep(after: result)
     lines += layout.verbatim("Next", next.command, fallback: next.fallback)
     if result.run.reproduce.isEmpty { return lines }
+    let forms = [runnable(result.run.reproduce), result.run.reproduce]
     return lines
-      + layout.verbatim("Reproduce", result.run.reproduce, fallback: "see report.md or --verbose")
+      + layout.verbatim("Reproduce", firstOf: forms, fallback: "see report.md or --verbose")
+  }
+
+  /// A stored command with `program` in place of `stoat`, which may not be on the user's PATH.
+  private func runnable(_ command: String) -> String {
+    var words = command.split(separator: " ", omittingEmptySubsequences: false)
+    guard let index = words.firstIndex(where: { !$0.contains("=") }), words[index] == "stoat"
+    else { return command }
+    words[index] = program[...]
+    return words.joined(separator: " ")
   }
 
   private func outcome(of result: CompareResult) -> String {
@@ -51,8 +61,8 @@ package struct SummaryFooter: Sendable {
       queue.findings.contains { $0.judgement == .violated }
     }
     if !isViolated, result.verdict == .valid {
-      let advice = "--verbose shows what was checked; stoat scenarios lists other faults"
-      return (advice, advice)
+      let advice = "--verbose shows what was checked"
+      return ("\(advice); \(program) scenarios lists other faults", advice)
     }
     let option = isViolated ? "--explain" : "--verbose"
     let advice = "run stoat check with \(option)"

@@ -42,9 +42,14 @@ struct SummaryLayout {
   /// A path or command, which is never broken or cut, so that it can be copied. `fallback` replaces
   /// one that would fill too many rows.
   func verbatim(_ title: String, _ text: String, fallback: String) -> [String] {
-    let line = Readable.printable("\(title): \(text)")
+    verbatim(title, firstOf: [text], fallback: fallback)
+  }
+
+  /// The first of several forms that fits.
+  func verbatim(_ title: String, firstOf texts: [String], fallback: String) -> [String] {
+    let lines = texts.map { Readable.printable("\(title): \($0)") }
     let rows = isCompact ? 2 : 4
-    return [line.count <= rows * max(80, style.width) ? line : "\(title): \(fallback)"]
+    return [lines.first { $0.count <= rows * max(80, style.width) } ?? "\(title): \(fallback)"]
   }
 
   /// The table in one piece: labels give way where the columns would not fit side by side.

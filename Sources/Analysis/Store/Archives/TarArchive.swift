@@ -4,6 +4,11 @@ import Glibc
 ///
 /// The reader accepts an archive only if GNU tar would extract the same files from it. Reading and
 /// writing stream, so memory does not depend on the size of a member.
+///
+/// It rejects sparse files, duplicate members, unsafe or non-UTF-8 names, global pax headers, pax
+/// attributes other than path, times, owner and comment, a wrong CRC and trailing data. Names have
+/// at most 1,024 bytes (255 per component), and extended headers or padding at most 4 MiB.
+/// Permissions, owners, times and empty directories are not verified.
 package enum TarArchive {
   /// Bounds on an archive, which limit the disk space and memory that reading it takes.
   package struct Limits: Hashable, Sendable {

@@ -44,7 +44,12 @@ extension RunSpec {
 
 extension TestPlan {
   /// Claims what the embedded broker promises under faults, beyond what RabbitMQ does.
-  /// docs/simulator.md gives the reasons.
+  ///
+  /// A classic queue has one copy and marks recovered messages as redelivered, replicas of a quorum
+  /// queue apply one log, one node decides for each queue, and Raft groups need only a majority.
+  /// exclusive-hold, prefetch and FIFO linearizability are not promised: a queue requeues the
+  /// messages of an unreachable node while its consumers still hold them, and gives those consumers
+  /// full credit when the node returns.
   fileprivate mutating func claimEmbeddedGuarantees(_ options: SimulatorOptions) {
     let deadLetterQueues = queues.compactMap(\.options.deadLetters)
     let hasMirrors = queues.contains { $0.kind == .mirrored }

@@ -1,4 +1,5 @@
 package import CanonicalJSON
+package import Environment
 package import Harness
 import Scenarios
 package import Store
@@ -8,10 +9,10 @@ package struct RunSpec: Hashable, Sendable {
   private static let format = "stoat-spec"
   private static let version: Int64 = 1
 
-  package var plan: TestPlan
+  @Boxed package var plan: TestPlan
   /// The plan of the control run without faults that comes first; nil for none.
-  package var control: TestPlan?
-  package var system: SystemSpec
+  @Boxed package var control: TestPlan?
+  @Boxed package var system: SystemSpec
   /// The digest of the plan that the same options give for seed 0. It tells an edited scenario from
   /// another seed; nil if the plan was not made from options.
   package var seedlessDigest: String?

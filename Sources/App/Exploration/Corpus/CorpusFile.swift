@@ -6,6 +6,10 @@ import Scenarios
 import Store
 
 /// The stored corpus of one configuration, locked for as long as this value lives.
+///
+/// `SYSTEM-DIGEST.json` has the format `stoat-corpus`, the number of `runs` planned so far, and up
+/// to 50 `regressions` with `signature`, `scenario`, `seed` and `clean_retests`. Other keys are
+/// dropped when it is saved. A corrupt file, or one of a later version, is never overwritten.
 struct CorpusFile: Sendable {
   private static let format = "stoat-corpus"
   private static let version: Int64 = 1

@@ -4,6 +4,10 @@ import Operations
 import Report
 
 /// One cause of failure in a run, with all the guarantees that it broke.
+///
+/// If one queue violates several guarantees, the signature names the one closest to the cause: an
+/// invariant of the simulator, then diverged replicas, then safety, then liveness. Violations with
+/// the same crash site are one finding.
 package struct TrialFinding: Hashable, Sendable {
   /// Names the guarantee or invariant that is closest to the cause.
   package var signature: FindingSignature

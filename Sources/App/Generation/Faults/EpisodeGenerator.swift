@@ -3,6 +3,11 @@ import Operations
 import Scenarios
 
 /// Draws fault episodes from a random subset of patterns, faults and triggers.
+///
+/// The patterns are a single fault; an escalation from slowness, partition or pause to a crash;
+/// flapping; a cascade at the elections, snapshots or boots that follow a fault; a succession of
+/// faults on each new leader; an ambush at one such event; and an outage of all nodes. A fault is
+/// brief, or lasts about an election timeout or a net tick.
 struct EpisodeGenerator {
   private enum Pattern {
     /// One fault and its end.

@@ -6,6 +6,11 @@ import NIOHTTP1
 import NIOPosix
 
 /// Serves a store or a runs directory over HTTP on 127.0.0.1, one request per connection.
+///
+/// It answers only GET and HEAD with a loopback `Host` header, and never writes. It serves only
+/// regular files that are inside the directory after links are resolved: pages, summaries, reports,
+/// results, plans and logs. Node configuration, data, crash dumps, histories and manifests give
+/// 404.
 package struct SiteServer: Sendable {
   private typealias Connection = NIOAsyncChannel<HTTPServerRequestPart, HTTPServerResponsePart>
 

@@ -7,7 +7,20 @@ import Store
 /// The directory that holds nights: their plans, run records and run directories.
 ///
 /// Each file is replaced atomically, so readers need no lock and a killed writer leaves a readable
-/// store. Writers hold `lock()`. The layout is described in docs/formats.md.
+/// store. Writers hold `lock()`. The layout is described in docs/reference.md.
+///
+/// The keys of its JSON files, besides `format` and `version`:
+///
+/// - night.json (`stoat-night`): `id`, `started`, `digest`, `budget_ns`, `open_ended`,
+///   `keep_nights`, `accepted`, `cells`, `runs`.
+/// - status.json and shards/I.json (`stoat-night-status`): `phase`, `reason`, `elapsed_ns`,
+///   `remaining_ns`, `updated`, `shard`.
+/// - records/CELL-SEED.json (`stoat-run-record`): `run`, `state`, `started`, `duration_ns`,
+///   `directory`, `cluster_directory`, `errors`, `outcome`.
+/// - An outcome: `verdict`, `system`, `reproduce`, `has_control`, `inconclusive`, `findings`,
+///   `held`, `figures`.
+///
+/// A running night reserves 4 MiB in `.reserve`, so that it can write its summary on a full disk.
 package struct NightStore: Sendable {
   /// Absolute, without a trailing slash.
   package let path: String

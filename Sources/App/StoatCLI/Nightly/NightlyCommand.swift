@@ -98,6 +98,7 @@ struct NightlyCommand: AsyncParsableCommand {
     let id = try nightID()
     let part = try shard.map { try Shard(parsing: $0) }
     let matrix = try await ResolvedMatrix(path: paths[0])
+    QuickBuild.warn(about: "nightly")
     var file = matrix.file
     file.budget = budget?.duration ?? file.budget
     let exploration = try await resolveExploration(in: file)

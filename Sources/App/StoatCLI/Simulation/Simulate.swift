@@ -94,6 +94,7 @@ struct Simulate: AsyncParsableCommand {
     let searches = untilFound && hasMirroringBug && !ProgramArguments.has("--seeds")
     let chosenSeeds = try readSeeds(searches ? String(Self.searchedSeeds) : seeds)
     let runner = try makeRunner(bugs: bugs, hasMirroringBug: hasMirroringBug)
+    QuickBuild.warn(about: "simulate")
     if untilFound { return try await search(chosenSeeds, for: bugs, with: runner) }
     var console = SimulationConsole(
       seeds: chosenSeeds.count, printsDigests: digest, compares: compare)

@@ -7,6 +7,11 @@ import Locks
 /// The connection is made when it is needed, and made again when it was lost; then the answers that
 /// are missing are asked for. What must not be done twice is not done twice: if nobody can tell
 /// whether it was done, the call throws and says so.
+///
+/// The agent exits when its connection closes or is silent for 30 s, and kills its running
+/// commands; nodes and proxies continue. A call waits at most 20 s beyond its own timeout, or 120 s
+/// per megabyte of a file. The agent's journal and lock are removed on disconnect, or a day after a
+/// crash.
 package final class AgentHost: Host {
   /// Bounds of the waits.
   package struct Patience: Sendable {

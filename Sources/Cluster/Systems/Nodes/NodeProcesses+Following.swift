@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Hosts
+import LogScans
 package import Operations
 
 extension NodeProcesses {
@@ -20,12 +21,7 @@ extension NodeProcesses {
             (try? await program.host.read(program.log, from: start, limit: Self.followLimit)) ?? nil
         {
           // An incomplete last line is read again, unless it alone fills the limit.
-          let skipped = bytes.count == Self.followLimit ? bytes.count : 0
-          let end = bytes.lastIndex(of: 0x0A).map { $0 + 1 } ?? skipped
-          for line in bytes[..<end].split(separator: 0x0A) {
-            onLine(String(decoding: line, as: UTF8.self))
-          }
-          start += end
+          start += LogLines.split(bytes, isFull: bytes.count == Self.followLimit, onLine: onLine)
         }
         offset = start
       }

@@ -1,5 +1,6 @@
 package import Harness
 import Hosts
+package import LogScans
 package import Operations
 import Locks
 

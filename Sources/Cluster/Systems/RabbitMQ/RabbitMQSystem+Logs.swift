@@ -1,4 +1,5 @@
 package import Harness
+import LogScans
 package import Operations
 
 extension RabbitMQSystem: LogFiles {

@@ -2,7 +2,21 @@ package import Operations
 
 /// What may be left out of a history so that what is left still proves what the whole one does.
 ///
-/// Why, for each guarantee, is in docs/checkers.md.
+/// Reduction is sound if every excerpt of a legal history is legal. So a message is removed with
+/// all its events, and everything that could excuse the broker stays. Removing messages is sound
+/// because:
+///
+/// - at-least-once, dead-letters: fewer are missing, while the indeterminate takes stay. This fails
+///   with a length limit, a delivery limit, automatic acks or transient messages.
+/// - channel-order, delivery-protocol: gaps are allowed.
+/// - prefetch, single-active: fewer messages are held, and fewer deliveries have fewer switches.
+/// - linearizability: a valid order remains valid without some values.
+/// - empty-while-ready, requeue-position: fewer messages are definitely ready.
+/// - eventual-drain, clean-logs, queue-lifecycle, oldest-promoted: no single message matters.
+///
+/// It is unsound for bounded-unavailability, replicas-agree, no-orphans, cluster-recovers and
+/// progress, where removal could create an outage, an idle queue or a stuck message. The other
+/// guarantees check each message by itself.
 package enum Reducibility: Hashable, Sendable {
   /// Whole messages: a legal history without them is legal.
   case messages

@@ -2,7 +2,7 @@
 /// expectations and in the lines of `stoat check`.
 ///
 /// The order is that in which reports show them; what each means is said by `MeasureCatalogue` and
-/// defined in docs/checkers.md.
+/// defined in docs/results.schema.json.
 public enum MeasureName: String, Hashable, Sendable, CaseIterable {
   /// Messages that publishers tried to publish.
   case attempts

@@ -1,6 +1,18 @@
 import Operations
 
 /// The kinds of fault by name.
+///
+/// A new kind's row drives the plan codec, the scenario reader and the schema. Its action reports
+/// the figures `before`, `after`, `expected` and `affected`, and calls `board.registerUndo` if
+/// `heal` ends it. It may also need:
+///
+/// - for a new capability, a protocol in `Harness/Systems`, and each system or `Systems/Nodes`;
+/// - for an option type, `FaultOptions`, the coding of `FaultSchedule`, and
+///   FaultOption+Scenario.swift;
+/// - for a trigger, `Milestone`, `StepPhrase`, `BrokerEventKind`, `MilestoneQuery` and
+///   ReachedMilestone+Log.swift;
+/// - for a category, `Trouble`; for a client-only fault, `isOfClients` in `FaultTrafficTracker`;
+/// - for a recovery step, `Restoration` and `MeasureCatalogue`.
 public enum FaultKind: String, Hashable, Sendable, CaseIterable {
   /// A set of nodes is cut off from the others.
   case isolate

@@ -27,6 +27,7 @@ struct EvidenceField<Root>: Sendable {
 }
 
 extension EvidenceField {
+  @_semantics("optimize.sil.specialize.generic.never")
   static func required<Value>(
     _ key: UInt64, _ name: String, _ path: FieldPath<Root, Value>, _ codec: ValueCodec<Value>
   ) -> EvidenceField<Root> {
@@ -43,6 +44,7 @@ extension EvidenceField {
   }
 
   /// A field that is left out if nil. JSON `null` counts as absent.
+  @_semantics("optimize.sil.specialize.generic.never")
   static func optional<Value>(
     _ key: UInt64, _ name: String, _ path: FieldPath<Root, Value?>, _ codec: ValueCodec<Value>
   ) -> EvidenceField<Root> {
@@ -76,6 +78,7 @@ extension EvidenceField {
   }
 
   /// A list whose items are stored as another type. A row for which `toItem` is nil is skipped.
+  @_semantics("optimize.sil.specialize.generic.never")
   static func mappedList<Item, Row>(
     _ key: UInt64, _ name: String, _ path: FieldPath<Root, [Item]>, _ codec: ValueCodec<Row>,
     atMost limit: Int, style: JSONListStyle = .omittedIfEmpty,
@@ -111,6 +114,7 @@ extension EvidenceField {
   }
 
   /// A list of nodes for which nil differs from empty, so the binary format nests it.
+  @_semantics("optimize.sil.specialize.generic.never")
   static func optionalNodes(
     _ key: UInt64, _ name: String, _ path: FieldPath<Root, [NodeID]?>
   ) -> EvidenceField<Root> {

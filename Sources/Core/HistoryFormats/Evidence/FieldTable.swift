@@ -3,6 +3,9 @@ import CanonicalJSON
 /// The fields of one evidence type, in the order in which both formats write them.
 ///
 /// Both readers skip unknown fields. In binary, the last of repeated scalar fields wins.
+///
+/// Evidence is rare in a history, so this code and that of `EvidenceField` is compiled once instead
+/// of being specialised for each of the tables.
 struct FieldTable<Root: Sendable>: Sendable {
   /// The value that reading starts from.
   let blank: Root
@@ -11,12 +14,14 @@ struct FieldTable<Root: Sendable>: Sendable {
   var missing: String? = nil
   let fields: [EvidenceField<Root>]
 
+  @_semantics("optimize.sil.specialize.generic.never")
   func encode(_ root: Root) -> FieldList {
     var list = FieldList()
     for field in fields { field.encode(root, &list) }
     return list
   }
 
+  @_semantics("optimize.sil.specialize.generic.never")
   func decode(_ input: inout PayloadInput) throws(MalformedPayload) -> Root {
     let start = input.offset
     var root = blank
@@ -32,6 +37,7 @@ struct FieldTable<Root: Sendable>: Sendable {
     return root
   }
 
+  @_semantics("optimize.sil.specialize.generic.never")
   func members(_ root: Root) -> [JSONMember] {
     fields.compactMap { field in field.json(root) }
   }
@@ -41,6 +47,7 @@ struct FieldTable<Root: Sendable>: Sendable {
   }
 
   /// Lists of records are parsed last, so an error in the object itself is reported first.
+  @_semantics("optimize.sil.specialize.generic.never")
   func parse(_ object: JSONReader) throws(JSONError) -> Root {
     var root = blank
     for field in fields where !field.holdsRecords { try field.parse(&root, object) }
@@ -49,6 +56,7 @@ struct FieldTable<Root: Sendable>: Sendable {
   }
 
   /// The table as the codec of a field of another table.
+  @_semantics("optimize.sil.specialize.generic.never")
   var codec: ValueCodec<Root> {
     ValueCodec<Root>(
       isRecord: true,

@@ -3,6 +3,12 @@ package import Operations
 /// How much a history says that another program has recorded, or that is a copy of one of our own.
 ///
 /// It goes with every copy of the history: it is what the header calls the system.
+///
+/// In an imported queue history, `:dequeue` is a take, nil means empty, and a collection is a batch
+/// that keeps its order unless it is a set. A missing `:redelivered` is assumed to be set, so
+/// flagged-redelivery and channel-order need that key; bounded-unavailability needs `:time`.
+/// Concurrent drains count together, and an empty result is no evidence if the drain that does the
+/// work fails.
 package struct ImportedKnowledge: Hashable, Sendable {
   /// What such a history may leave out.
   package enum Gap: String, Hashable, Sendable, CaseIterable {

@@ -3,6 +3,12 @@ import Operations
 
 /// Decides whether a fault applies to a cluster in a given state. Each `obstacle` is the reason
 /// why it does not, or nil.
+///
+/// An optional step is skipped if a step that it refers to was skipped, its target is not resolved
+/// within a second, another step is operating on the node (a booting one can be killed or paused),
+/// it would change nothing, or it conflicts with a partition in force. `wipe`, `replace-node`,
+/// `remove-member` and `kill-forever` also need the other nodes to be healthy and able to carry
+/// every queue.
 struct Applicability: Sendable {
   /// What is known of one node.
   struct Node: Sendable {

@@ -9,6 +9,19 @@ package import Operations
 /// A fault that the system cannot do, or that fails, is reported as `failed`; one whose probe does
 /// not show the effect as `unproved`. Neither stops the run: what it was to exercise is then not
 /// exercised. An optional step that does not apply is reported as `skipped`.
+///
+/// The evidence, with the figures `before`, `after` and `affected` where they apply:
+///
+/// - Partitions: each link passes no bytes and holds some back. `slow-links`: nothing arrives
+///   before the delay, some data is half the jitter later, the rate is limited, a stall occurs.
+/// - Resets: the count of reset connections grew for each target (`affected`).
+/// - Processes: gone with the client port closed, new with it open, or stopped according to /proc.
+/// - Membership: the number of queues whose Raft leader lists the node, before and after.
+/// - Policies, leaders, alarms, maintenance mode and feature flags: what the nodes report.
+/// - `power-loss`: each disk's count of power losses, before and after, and the bytes dropped
+///   (`affected`). `wipe`: the directory's entries, before and after.
+/// - Other disk faults: the disk reports the fault (`after`) and has delayed or failed operations
+///   since (`affected`). Stoat uses a small file of its own, so that this works on an idle node.
 package struct FaultInjector: Sendable {
   /// How often a probe is repeated.
   static let probeInterval = Duration.milliseconds(100)

@@ -5,6 +5,10 @@ import Operations
 
 /// Ends whatever a schedule with optional steps has left broken, so that any subset of its steps
 /// ends in a healthy cluster. Each repair is recorded as a step, numbered after the schedule's.
+///
+/// It starts one second after the latest time at which a step can start. Under `ignore` it kills
+/// and starts all sides but one of a remaining partition. The load continues until it is over and
+/// each queue has its minimum of confirms, for at most the boot deadline plus 4 net ticks + 15 s.
 final class ScheduleRepair: Sendable {
   /// The time between the latest start of a step and the repair.
   static let delay = Duration.seconds(1)

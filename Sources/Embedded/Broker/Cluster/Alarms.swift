@@ -1,4 +1,12 @@
 /// A node's memory and disk alarms, and what peers and clients were last told about them.
+///
+/// The memory limit counts messages, Raft logs, snapshots and unconfirmed dead letters, but not
+/// connection or journal buffers. The alarm clears at 80%. Alarms that an operator raised end with
+/// a restart.
+///
+/// Replicas that take over three times the size of their messages are compacted when together they
+/// reach a quarter of the limit (at most 256 MiB), or the node passes 80%. A queue above 2 GiB
+/// keeps its whole log until it shrinks.
 struct Alarms: Sendable {
   /// The memory limit in bytes.
   let limit: Int

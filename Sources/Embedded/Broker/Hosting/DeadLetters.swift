@@ -9,6 +9,10 @@ struct PendingLetter: Sendable {
 }
 
 /// The dead letters that a node is publishing.
+///
+/// An at-least-once dead letter stays in its quorum queue until every target confirms it. An
+/// at-most-once one waits in memory for a leaderless quorum target, and is dropped if its own node
+/// or a classic target's is down. Cycles without a rejection are dropped.
 struct DeadLetters: Sendable {
   /// At-least-once dead letters, each of them once.
   private(set) var pending: [PendingLetter] = []

@@ -16,6 +16,23 @@ import Raft
 ///
 /// Expiry times are stored as instants, so a node's clock must go on across restarts: servers pass
 /// Unix time.
+///
+/// What clients can observe:
+///
+/// - Metadata changes apply once. A declaration that fails with 541 (no majority) never takes
+///   effect later, and a delete never hits a later queue of the same name.
+/// - Pending publishes are dropped if their channel closes while the queue has no leader.
+/// - `if-empty` and `if-unused` are checked on a classic queue's node. Quorum queues reject both
+///   with 540 and ignore exclusive consumers, as in RabbitMQ 3.10.8.
+/// - A quorum queue is first led by the declaring node. The locators `balanced`, `random` and
+///   `least-leaders` all choose the node that leads the fewest queues instead.
+/// - A channel that deletes a queue it consumes from gets `queue.delete-ok` before `basic.cancel`.
+/// - `tx.commit` fails with 406 if a queue rejected a message; the other messages stay.
+/// - Exclusive and non-durable queues end when their node exits or the metadata leader loses it.
+/// - Messages held back by a global prefetch wait at the channel, unavailable to other channels.
+/// - A connection gets an error beyond 128 MiB per message, 256 MiB of incomplete or uncommitted
+///   bodies, or 4,096 consumers. Deliveries pause at 2^20 unacked messages, and reading at 2^18
+///   unconfirmed publishes or 16 MB of pending ones.
 package struct BrokerNode: Sendable {
   let configuration: NodeConfiguration
   var generator: SeededGenerator

@@ -3,6 +3,12 @@ import Mirroring
 import Raft
 
 /// Mistakes that a node makes on purpose; each is asked for at exactly one place.
+///
+/// Random faults rarely reach some of them. M6 needs the sequence in figure 8 of the Raft paper,
+/// which is why the simulator sometimes isolates new leaders. `scripts/soak/simulator` has the
+/// scenarios for no-rejoin, M10, stays-suspended and two-active. M11 needs automatic acks, M16
+/// `strict`, M18 `consumer-churn`, and M19 polling clients on a node that is cut off.
+/// `PlantedRaftBugs` has M3 to M7.
 package struct PlantedBugs: OptionSet, Hashable, Sendable {
   /// The set as a number: the lowest 16 bits are the bugs of Raft members.
   package let rawValue: UInt64

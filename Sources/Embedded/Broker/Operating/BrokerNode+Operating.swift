@@ -2,6 +2,11 @@ import AMQPServer
 import Raft
 
 /// Handles the requests of operators.
+///
+/// An added member joins as a non-voter and votes once it has caught up. A removal waits while the
+/// rest would have no reachable majority. A wiped node replaces its old member in every group,
+/// which needs a majority without it. A drained node hands over its quorum queues, but stays the
+/// master of mirrored ones.
 extension BrokerNode {
   mutating func handleOperatorRequest(_ request: OperatorRequest, _ control: ControlNumber) {
     let reply: ControlAnswer?

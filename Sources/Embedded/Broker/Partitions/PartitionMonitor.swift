@@ -6,6 +6,10 @@ package import Environment
 /// which is Mnesia's rule for `inconsistent_database`. They stay so until one of them restarts its
 /// replicas: with its process, after a pause, or as the loser of an autoheal. Raft groups are not
 /// affected. Under `ignore`, a cluster without mirrored queues exchanges no message here.
+///
+/// Under `autoheal`, the side with the most client connections wins, then the larger one, then the
+/// first name. A node that boots into a minority does not pause, and a partial partition in which
+/// no node paused stays as under `ignore`.
 package struct PartitionMonitor: Sendable {
   private struct Link: Sendable {
     /// The peer's incarnation; nil while it is not connected.

@@ -7,6 +7,15 @@ struct AppliedPolicy: Hashable, Sendable {
 }
 
 /// The policies of the cluster, and the choice among them.
+///
+/// The matching policy with the highest priority applies, and among equals the first by name. As in
+/// RabbitMQ, a policy is skipped for a queue whose type does not support one of its keys. If a
+/// queue also has the argument, the smaller limit or TTL wins. The policy wins for
+/// `queue-leader-locator` and a quorum queue's `overflow`, and the argument otherwise. A new length
+/// limit applies to the messages already queued, and a new TTL only to later ones. A restarted
+/// node's policies may be out of date until its metadata is current. Messages that other nodes
+/// publish to its classic queues in that time never get the policy's TTL, and `drop-head` trims
+/// the queue once the node is ready.
 struct PolicySet: Sendable {
   /// A valid policy, parsed.
   struct Rule: Sendable {

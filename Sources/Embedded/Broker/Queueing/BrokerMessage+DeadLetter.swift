@@ -5,6 +5,10 @@ import Environment
 extension BrokerMessage {
   /// The message that is published to `target` when `queue` drops this one.
   ///
+  /// It is routed by its original keys, including `CC` and `BCC`. Its `x-death` entries have
+  /// `count`, `time`, `exchange` and `routing-keys`, and its `expiration` moves to
+  /// `original-expiration` there.
+  ///
   /// - Parameter key: The queue's dead-letter routing key, which replaces all original keys.
   func deadLetter(
     from queue: String, reason: DropReason, to target: String, key: String?, at now: Instant

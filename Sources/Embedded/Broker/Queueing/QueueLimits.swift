@@ -1,6 +1,11 @@
 package import Environment
 
 /// What arguments and policies ask of a queue; it may change while the queue lives.
+///
+/// Length limits count ready messages and their bodies. Under `reject-publish`, a quorum queue
+/// nacks once it is over the limit and until it is back at 80%; it treats `reject-publish-dlx` as
+/// `drop-head`, as RabbitMQ does. Expiry uses Unix time, so downtime counts towards a TTL and clock
+/// skew shifts it.
 package struct QueueLimits: Hashable, Sendable {
   /// What happens to a queue that is too long.
   package enum Overflow: UInt8, Hashable, Sendable, CaseIterable {

@@ -4,6 +4,16 @@ import Operations
 
 /// The disturbances that a plan's `simulator` section adds to its fault steps, reduced to those
 /// that its queues promise to survive.
+///
+/// - A strict run with mirrored queues under `ignore` mutes no leaders, because the resulting
+///   partition would not end.
+/// - Only Raft messages are reordered and duplicated; other peer messages rely on their
+///   connection's order.
+/// - Clock settings are ignored if a queue has a TTL or an expiry, which need clocks that agree.
+/// - Disk settings are ignored with fewer than three nodes or quorum members, mirrored queues, a
+///   classic queue on that node, or steps that wipe nodes, remove them or change membership.
+/// - A disk is rolled back once, and only when every other node has recorded a later position of
+///   its journal, because Raft does not survive an unnoticed rollback.
 struct EnvironmentFaults: Sendable {
   /// In thousandths of the peer frames, or of the Raft messages.
   let stalled: UInt64

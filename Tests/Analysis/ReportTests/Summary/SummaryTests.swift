@@ -180,6 +180,21 @@ import Testing
     return result
   }
 
+  @Test(arguments: [
+    ("stoat compare --set a=stoat", "./bin/stoat compare --set a=stoat"),
+    ("A=amqp://h stoat test  'a b'", "A=amqp://h ./bin/stoat test  'a b'"),
+    ("prompt-stoat replay stoat", "prompt-stoat replay stoat"),
+  ])
+  func printedCommandsNameTheProgramAsItWasCalled(stored: String, printed: String) {
+    var result = Self.clean
+    result.run.reproduce = stored
+    var footer = SummaryFooter()
+    footer.program = "./bin/stoat"
+    let text = footer.text(of: result, style: TerminalStyle(colour: false, width: 100))
+    #expect(text.hasSuffix("\nReproduce: \(printed)"), "\(text)")
+    #expect(text.contains("./bin/stoat scenarios"), "\(text)")
+  }
+
   @Test(arguments: [(80, 10, 0), (80, 140, 4), (80, 300, 0), (100, 2_000, 4), (200, 180, 0)])
   func anyRunFitsOneScreen(width: Int, nameLength: Int, reserved: Int) throws {
     let long = String(repeating: "long name ", count: nameLength / 10)

@@ -1,5 +1,6 @@
 import Harness
 import Hosts
+import LogScans
 import Operations
 import TestSupport
 import Testing

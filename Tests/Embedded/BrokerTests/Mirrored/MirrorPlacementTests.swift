@@ -3,7 +3,7 @@ import Broker
 import Environment
 import Testing
 
-/// Where policies put masters and mirrors. The statements are listed in docs/mirroring.md.
+/// Where policies put masters and mirrors.
 @Suite struct MirrorPlacementTests {
   @Test("S7: the matching policy with the highest priority sets the mirrors")
   func policiesSetMirrors() throws {

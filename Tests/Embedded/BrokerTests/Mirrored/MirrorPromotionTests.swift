@@ -3,7 +3,7 @@ import Broker
 import Environment
 import Testing
 
-/// What happens when a master stops. The statements are listed in docs/mirroring.md.
+/// What happens when a master stops.
 @Suite struct MirrorPromotionTests {
   @Test("S4: a consumer continues on the new master, with everything flagged as redelivered")
   func consumerSurvivesMaster() throws {

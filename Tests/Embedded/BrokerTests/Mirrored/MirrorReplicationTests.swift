@@ -3,8 +3,7 @@ import Broker
 import Environment
 import Testing
 
-/// How publishes, deliveries and acks reach the replicas. The statements are listed in
-/// docs/mirroring.md.
+/// How publishes, deliveries and acks reach the replicas.
 @Suite struct MirrorReplicationTests {
   @Test("S5: every replica stores a message before it is confirmed")
   func confirmWaitsForEveryMirror() throws {

@@ -3,8 +3,7 @@ import Broker
 import Environment
 import Testing
 
-/// How new mirrors catch up, and what is lost if they do not. The statements are listed in
-/// docs/mirroring.md.
+/// How new mirrors catch up, and what is lost if they do not.
 @Suite struct MirrorSynchronisationTests {
   private static let smallBatches = #"{"ha-mode":"all","ha-sync-batch-size":1}"#
 

@@ -3,7 +3,7 @@ import Broker
 import Environment
 import Testing
 
-/// The same faults on each type of queue. The statements are listed in docs/mirroring.md.
+/// The same faults on each type of queue.
 @Suite struct QueueTypeComparisonTests {
   enum Kind: CaseIterable, Sendable {
     case classic, mirrored, quorum

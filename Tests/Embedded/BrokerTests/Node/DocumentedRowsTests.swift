@@ -3,7 +3,7 @@ import Broker
 import Environment
 import Testing
 
-/// What is said of RabbitMQ's queues (docs/claims.md), asked of this broker.
+/// What is said of RabbitMQ's queues (docs/results.md), asked of this broker.
 @Suite struct DocumentedRowsTests {
   private func publication(_ key: String, _ body: [UInt8]) -> Publication {
     Publication(routingKey: key, mandatory: false, body: body)

@@ -1,0 +1,56 @@
+import Harness
+package import Operations
+
+extension RunJudgement {
+  /// Makes what held of a queue not exercised if a fault met no traffic of it, or if there never
+  /// was any: nothing can have been broken then. Violations stand.
+  ///
+  /// An optional fault need not happen, so it need not meet traffic. But of the verified ones that
+  /// can reach every queue, at least one must. And a run with optional faults tests nothing unless
+  /// some verified fault met traffic: all others may have been skipped or superseded.
+  mutating func require(_ traffic: [FaultTraffic], untouched: [QueueID] = []) {
+    self.traffic = traffic
+    let untouched = Set(untouched)
+    let optional = faultCourses.filter(\.step.isOptional)
+    let mandatory = traffic.filter { fault in !optional.contains { $0.step.id == fault.fault } }
+    let clientFaults = [FaultKind.cutClients.rawValue, FaultKind.resetClients.rawValue]
+    let verified = traffic.filter { fault in
+      !clientFaults.contains(fault.name)
+        && optional.contains { $0.step.id == fault.fault && $0.isProved }
+    }
+    let untested = reasonNoFaultWasTested
+    for place in queues.indices {
+      let id = queues[place].description.id
+      let idle =
+        untouched.contains(id)
+        ? "nothing was published to the queue and nothing was delivered from it" : nil
+      let isMet = verified.contains { $0.shortcoming(for: id) == nil }
+      let needed = isMet ? mandatory : mandatory + verified
+      let unmet: String? = needed.lazy.compactMap({ $0.shortcoming(for: id) }).first
+      guard let reason = idle ?? unmet ?? untested else { continue }
+      for index in queues[place].findings.indices
+      where queues[place].findings[index].judgement == .held {
+        queues[place].findings[index].judgement = .notExercised(reason)
+      }
+    }
+  }
+
+  /// Nil if the schedule has no optional fault, or if a verified fault met traffic of some queue.
+  private var reasonNoFaultWasTested: String? {
+    let hasOptionalFault = schedule.steps.contains { step in
+      step.isOptional && FaultKind(rawValue: step.name)?.isRestoring != true
+    }
+    guard hasOptionalFault else { return nil }
+    let verified = faultCourses.filter(\.isProved).map(\.step.id)
+    let isTested = traffic.contains { fault in
+      verified.contains(fault.fault) && fault.queues.contains { $0.publishes + $0.deliveries > 0 }
+    }
+    return isTested ? nil : "no fault of the schedule was verified and met traffic"
+  }
+
+  /// The queues of which a fault met no traffic.
+  package func queuesWithoutTraffic(of fault: FaultID) -> [QueueResult] {
+    guard let traffic = traffic.first(where: { $0.fault == fault }) else { return [] }
+    return queues.filter { traffic.shortcoming(for: $0.description.id) != nil }
+  }
+}

@@ -1,0 +1,127 @@
+import Checkers
+package import Harness
+package import Operations
+
+/// Feeds one stream of events to several checkers and merges what they find.
+///
+///     var suite = CheckerSuite(header: header, criteria: criteria)
+///     _ = try reader.forEachBatch { suite.observe($0) }
+///     let report = suite.conclude()
+///
+/// What that means for a run is said by `HistoryJudge`.
+package struct CheckerSuite: Sendable {
+  /// The built-in checkers, then those that this program adds.
+  package static var all: [any Checker.Type] { builtIn + Extensions.installed.checkers }
+
+  /// In the order in which their findings are shown.
+  package static let builtIn: [any Checker.Type] = [
+    Ledger.self, EventualDrain.self, LinearizableQueueChecker.self, ConfirmProtocol.self,
+    DeliveryProtocol.self,
+    Prefetch.self, Availability.self, LogPatterns.self,
+    Redelivery.self, ReplicaAgreement.self, Promotion.self, Orphans.self, SingleActive.self,
+    QueueLifecycle.self, ClusterRecovery.self, ProgressChecker.self,
+  ]
+
+  /// The names of all checkers, as on the command line.
+  package static var names: [String] { all.map { $0.name } }
+
+  private struct Running: Sendable {
+    var checker: any Checker
+    var failure: CheckerFailure?
+  }
+
+  private let header: HistoryHeader
+  private let witnessLimit: Int
+  private var running: [Running]
+
+  /// A suite of all checkers, or of these.
+  package init(
+    header: HistoryHeader, criteria: Criteria, checkers: [any Checker.Type] = CheckerSuite.all
+  ) {
+    self.header = header
+    witnessLimit = criteria.witnessLimit
+    running = checkers.map { Running(checker: $0.init(header: header, criteria: criteria)) }
+  }
+
+  /// Takes the next events, except skipped steps; a checker that fails takes no more.
+  package mutating func observe(_ events: Span<TimedEvent>) {
+    var hasSkip = false
+    for place in events.indices where Self.isSkip(events[place]) { hasSkip = true }
+    guard hasSkip else { return feed(events) }
+    var kept: [TimedEvent] = []
+    for place in events.indices where !Self.isSkip(events[place]) { kept.append(events[place]) }
+    feed(kept.span)
+  }
+
+  /// Whether all events are those of clients, as in most batches. One pass then replaces three.
+  package static func isOnlyTraffic(_ events: Span<TimedEvent>) -> Bool {
+    for place in events.indices {
+      switch events[place].event {
+      case .phase, .fault, .broker, .watched: return false
+      default: break
+      }
+    }
+    return true
+  }
+
+  /// Moves the second half of the checkers to a suite of their own.
+  package mutating func split() -> CheckerSuite {
+    var second = self
+    let kept = (running.count + 1) / 2
+    second.running.removeFirst(kept)
+    running.removeLast(running.count - kept)
+    return second
+  }
+
+  /// Takes back the checkers that `split` moved.
+  package mutating func join(_ second: CheckerSuite) {
+    running += second.running
+  }
+
+  @inline(__always)
+  private static func isSkip(_ timed: TimedEvent) -> Bool {
+    if case .fault(let fault) = timed.event { fault.stage == .skipped } else { false }
+  }
+
+  /// Takes the next events, which include no skipped step.
+  package mutating func feed(_ events: Span<TimedEvent>) {
+    for place in running.indices where running[place].failure == nil {
+      do throws(CheckerFailure) {
+        try running[place].checker.observe(events)
+      } catch {
+        running[place].failure = error
+      }
+    }
+  }
+
+  /// What was found; called once, after the last event.
+  package mutating func conclude() -> SuiteReport {
+    var report = SuiteReport(header: header)
+    for place in running.indices { conclude(&running[place], into: &report) }
+    return report
+  }
+
+  /// Judges a whole history.
+  package static func check(
+    _ history: History, criteria: Criteria, checkers: [any Checker.Type] = CheckerSuite.all
+  ) -> SuiteReport {
+    var suite = CheckerSuite(header: history.header, criteria: criteria, checkers: checkers)
+    suite.observe(history.events.span)
+    return suite.conclude()
+  }
+
+  private func conclude(_ running: inout Running, into report: inout SuiteReport) {
+    do throws(CheckerFailure) {
+      if let failure = running.failure { throw failure }
+      var found = try running.checker.conclude()
+      let own = type(of: running.checker).guarantees
+      if own.contains(where: { $0.added != nil }) {
+        found = try found.confined(to: own, queues: header.queues, witnessLimit: witnessLimit)
+      }
+      report.answers.append(
+        SuiteReport.Answer(checker: type(of: running.checker).name, report: found))
+    } catch {
+      report.fail(type(of: running.checker), error)
+    }
+  }
+}
