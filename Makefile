@@ -56,7 +56,7 @@ package: bootstrap-embedded
 # Tests that start processes run one at a time within a lane, because exit tests cannot stand other
 # children in their process. There are two lanes: with more, RabbitMQ boots time out on two cores.
 PROCESS_TESTS = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Systems|Relays|FaultyDisk|Cluster|Clients|CommandLine|Liar|StoatCLI)Tests\.
-SECOND_LANE = ^(CommandLine|Hosts|Relays)Tests\.
+SECOND_LANE = ^CommandLineTests\.
 test: test-build
 	@scripts/test/all '$(PROCESS_TESTS)' '$(SECOND_LANE)'
 
