@@ -89,6 +89,7 @@ soak: test-build
 	scripts/soak/broker
 	scripts/soak/simulator
 	scripts/soak/explore
+	scripts/soak/matrix
 	scripts/soak/shrink
 	scripts/soak/nightly
 	scripts/soak/slurm

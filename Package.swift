@@ -487,6 +487,7 @@ let targets: [Target] = [
     [
       "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Hosts", "Sockets",
       "Systems", "Store", "Judging", "Campaign", "Nightly", "TestSupport", "prompt-stoat",
+      "Locks", "Scenarios", "AMQPServer", "Raft", "Broker", "Simulator",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
     "Tests/App/StoatCLITests",

@@ -26,6 +26,8 @@ package struct ClusterRecovery: Checker {
     case held
     case violated(Witness)
     case untested(String)
+    /// The cluster is broken, and need not recover without an operator.
+    case excused(String)
     case unknown(String)
   }
 
@@ -76,16 +78,21 @@ package struct ClusterRecovery: Checker {
     var log = ViolationLog(limit: criteria.witnessLimit)
     var untested: String?
     var doubt: String?
+    var exemptions: [ExemptionCount] = []
     switch conclusion {
     case .held: break
     case .violated(let witness): log.add(witness)
     case .untested(let reason): untested = reason
+    case .excused(let reason):
+      untested = reason
+      exemptions.add(.manualRecovery, hasEvidence: false)
     case .unknown(let reason): doubt = reason
     }
     let findings = header.queues.map { queue in
       vacuity.finding(
         .clusterRecovers, of: queue.id, log, confirmed: 0,
-        exercises: [Exercise(.drainAttempts, drainAttempts)], untested: untested, doubt: doubt)
+        exercises: [Exercise(.drainAttempts, drainAttempts)], untested: untested, doubt: doubt
+      ).exempting(exemptions, under: criteria.rules)
     }
     return CheckerReport(findings: findings, measures: [])
   }
@@ -106,7 +113,10 @@ package struct ClusterRecovery: Checker {
       guard let restarted else { return .held }
       return .unknown("the cluster was whole only after Stoat had restarted \(restarted)")
     }
-    if let excuse = excuse(for: condition, plan.cluster) { return .untested(excuse) }
+    if !condition.faults.gone.isEmpty {
+      return .untested("recovery may need a node that was killed forever")
+    }
+    if let excuse = excuse(for: condition, plan.cluster) { return .excused(excuse) }
     let isPartition = condition.partitionStart != nil
     let start = condition.partitionStart ?? outageStart
     let deadline = isPartition ? plan.partitionDeadline : plan.rejoinDeadline
@@ -135,7 +145,6 @@ package struct ClusterRecovery: Checker {
   /// Why the cluster need not recover by itself; nil if it must.
   private func excuse(for condition: ClusterCondition, _ cluster: ClusterPlan) -> String? {
     let faults = condition.faults
-    if !faults.gone.isEmpty { return "recovery may need a node that was killed forever" }
     if faults.includes(anyOf: [.diskFull, .diskError, .wipe]) {
       return "a node whose disk failed or was erased may need an operator"
     }

@@ -4,11 +4,12 @@ import Operations
 
 /// Decides which missing messages a policy or a client choice explains, in O(n log n).
 struct DropAnalysis: Sendable {
-  /// For each missing message the outcome that explains it; nil if it is lost.
-  private(set) var fates: [Fate?]
-
+  /// For each missing message what can explain it; nil if it is lost.
+  private(set) var exemptions: [Exemption?]
+  /// The numbers of the messages whose exemption has evidence.
+  private(set) var proven: Set<Int> = []
   /// What explains a message only if it was delivered unseen, by the message's number.
-  private var fatesIfUnseen: [Int: Fate] = [:]
+  private var exemptionsIfUnseen: [Int: Exemption] = [:]
   /// The passed-over messages that can have been delivered unseen.
   private var possiblyUnseen: Set<Int> = []
   private let missing: [MissingMessage]
@@ -24,7 +25,7 @@ struct DropAnalysis: Sendable {
     self.log = log
     self.index = index
     self.routes = routes
-    fates = Array(repeating: nil, count: missing.count)
+    exemptions = Array(repeating: nil, count: missing.count)
     var numbers = Array(repeating: [Int](), count: index.queueCount)
     for number in missing.indices {
       for place in missing[number].path { numbers[place].append(number) }
@@ -32,14 +33,31 @@ struct DropAnalysis: Sendable {
     var allowing: [(place: Int, drops: QueueDrops)] = []
     for (place, queue) in index.header.queues.enumerated() where !numbers[place].isEmpty {
       guard let allowance = criteria.allowance(of: queue.id) else { continue }
-      let drops = QueueDrops(allowance, of: place, kind: queue.kind, in: log)
+      let drops = QueueDrops(allowance, of: place, kind: queue.kind, in: log, rules: criteria.rules)
       explainSingly(numbers[place], drops)
       allowing.append((place, drops))
     }
     // These depend on which messages the other rules explain.
     for (place, drops) in allowing {
       if drops.allowance.policy.dropsHead { explainByLength(numbers[place], drops, of: place) }
+      let direct = Set(numbers[place].filter { exemptions[$0] != nil })
       explainByUnseenDeliveries(numbers[place], drops)
+      for number in numbers[place] {
+        guard let exemption = exemptions[number],
+          drops.hasEvidence(
+            for: missing[number], wasFull: exemption == .lengthLimit && direct.contains(number))
+        else { continue }
+        proven.insert(number)
+      }
+      // Links may fail and return between two polls, each time with an unseen delivery. The witness
+      // shows the drop, but nothing shows that the limit was reached.
+      guard drops.allowance.policy.deliveryLimit != nil, !log.nodeDisturbance.isNone else {
+        continue
+      }
+      for number in numbers[place]
+      where exemptions[number] == nil && log.witnessed.contains(missing[number].message) {
+        exemptions[number] = .deliveryLimit
+      }
     }
     for (place, queue) in index.header.queues.enumerated()
     where criteria.allowance(of: queue.id)?.acknowledgesAutomatically == true {
@@ -60,29 +78,31 @@ struct DropAnalysis: Sendable {
   private mutating func explainSingly(_ numbers: [Int], _ drops: QueueDrops) {
     let possible = drops.unseen.possible(among: candidates(numbers, drops))
     possiblyUnseen.formUnion(possible)
-    for number in numbers where fates[number] != .droppedByPolicy {
+    for number in numbers where exemptions[number]?.fate != .droppedByPolicy {
       let message = missing[number]
-      if let fate = drops.fate(of: message, leftAt: drops.passedOver(message)) {
-        fates[number] = fate
+      if let exemption = drops.exemption(for: message, leftAt: drops.passedOver(message)) {
+        exemptions[number] = exemption
       } else if possible.contains(number) {
-        fatesIfUnseen[number] = drops.fate(of: message, leftAt: nil)
+        exemptionsIfUnseen[number] = drops.exemption(for: message, leftAt: nil)
       }
     }
   }
 
   /// Explains no more passed-over messages than can have been in flight.
   private mutating func explainByUnseenDeliveries(_ numbers: [Int], _ drops: QueueDrops) {
-    let open = numbers.filter { fates[$0] == nil && fatesIfUnseen[$0] != nil }
+    let open = numbers.filter { exemptions[$0] == nil && exemptionsIfUnseen[$0] != nil }
     let matched = drops.unseen.most(among: candidates(open, drops))
-    for number in open where matched.contains(number) { fates[number] = fatesIfUnseen[number] }
+    for number in open where matched.contains(number) {
+      exemptions[number] = exemptionsIfUnseen[number]
+    }
   }
 
   /// With automatic acks, each get without an answer may have removed one message.
   private mutating func explainByUnansweredGets(_ numbers: [Int], of place: Int) {
     let dequeues = log.queues[place].unansweredDequeues
     guard let first = dequeues.first else { return }
-    let open = numbers.filter { fates[$0] == nil && missing[$0].goneAt >= first.at }
-    for number in open.prefix(dequeues.count) { fates[number] = .lostByClientChoice }
+    let open = numbers.filter { exemptions[$0] == nil && missing[$0].goneAt >= first.at }
+    for number in open.prefix(dequeues.count) { exemptions[number] = .automaticAcks }
   }
 
   private mutating func explainByLength(_ numbers: [Int], _ drops: QueueDrops, of place: Int) {
@@ -98,11 +118,11 @@ struct DropAnalysis: Sendable {
       let leftAt = isObserved ? drops.passedOver(missing[number]) : nil
       let publishedAt = missing[number].invokedAt
       if backlog.canDrop(publishedAt: publishedAt, leftAt: leftAt) {
-        fates[number] = .droppedByPolicy
+        exemptions[number] = .lengthLimit
       } else if possiblyUnseen.contains(number),
         backlog.canDrop(publishedAt: publishedAt, leftAt: nil)
       {
-        fatesIfUnseen[number] = .droppedByPolicy
+        exemptionsIfUnseen[number] = .lengthLimit
       }
     }
   }
@@ -110,7 +130,7 @@ struct DropAnalysis: Sendable {
   /// The messages that left the queue in another way than by its length limit, or can have.
   private func survivors(_ numbers: [Int], _ drops: QueueDrops, of place: Int) -> [Backlog.Stay] {
     var stays: [Backlog.Stay] = []
-    for number in numbers where fates[number] != nil || fatesIfUnseen[number] != nil {
+    for number in numbers where exemptions[number] != nil || exemptionsIfUnseen[number] != nil {
       let message = missing[number]
       let leftAt = possiblyUnseen.contains(number) ? nil : drops.passedOver(message)
       stays.append(Backlog.Stay(from: message.invokedAt, until: leftAt ?? message.goneAt))
@@ -166,5 +186,12 @@ struct DropAnalysis: Sendable {
       stays.append(Backlog.Stay(from: trace.invokedAt, until: until))
     }
     return stays
+  }
+}
+
+extension Exemption {
+  /// The outcome of a missing message that it explains.
+  var fate: Fate {
+    self == .automaticAcks || self == .transientMessages ? .lostByClientChoice : .droppedByPolicy
   }
 }

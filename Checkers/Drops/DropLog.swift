@@ -58,6 +58,8 @@ struct QueueExposure: Sendable {
   var unansweredDequeues: [Dequeue] = []
   /// The nodes that were seen to lead the queue.
   var leaders: [NodeID] = []
+  /// Whether a dead-letter queue witnessed its drops.
+  var hasWitness = false
 
   mutating func add(_ trace: Trace, for message: MessageID) -> Int {
     places[message] = traces.count
@@ -126,6 +128,9 @@ struct DropLog: Sendable {
   private(set) var queues: [QueueExposure]
   private(set) var stops: [Stop] = []
   private(set) var disturbance = BrokerDisturbance()
+  private(set) var nodeDisturbance = BrokerDisturbance(ignoresClientFaults: true)
+  /// The messages that reached a dead-letter witness.
+  private(set) var witnessed: Set<MessageID> = []
   /// The latest fault or observed failure.
   private(set) var lastDisturbedAt = Int64.min
   /// When the cluster was last seen to recover; nil unless that was after `lastDisturbedAt`.
@@ -149,6 +154,7 @@ struct DropLog: Sendable {
   mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     let at = event.at.nanoseconds
     disturbance.observe(event)
+    nodeDisturbance.observe(event)
     switch event.event {
     case .invoked(let invocation): try invoke(invocation, at: at)
     case .written(let written):
@@ -263,6 +269,13 @@ struct DropLog: Sendable {
   private mutating func note(_ seen: BrokerEvent, at: Int64) throws(CheckerFailure) {
     let nodes = seen.node.map { [$0] } ?? []
     switch seen.kind {
+    case .queueOperation:
+      if case .dropped(let message)? = seen.dropReport { witnessed.insert(message) }
+      if seen.dropReport == .bound, let id = seen.queue {
+        let queue = try index.place(of: id)
+        queues[queue].hasWitness = true
+      }
+      return
     case .leader:
       guard let id = seen.queue else { return }
       let queue = try index.place(of: id)

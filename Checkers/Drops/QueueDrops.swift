@@ -49,7 +49,8 @@ private struct FirstReceipts: Sendable {
 /// - a byte limit, as by a length limit, with every body counted at the plan's largest size (plus
 ///   256 bytes in quorum queues).
 /// - a delivery limit, if it was not passed over and its deliveries plus the possibly unseen ones
-///   exceed the limit: one per lost consumer or unanswered get, and one per consumer and failure.
+///   exceed the limit: one per lost consumer, unanswered get, fault or observed failure. For a
+///   witnessed drop, a failure counts once per consumer.
 /// - automatic acks, if a consumer that had received no later message lost its session, and the
 ///   publish was at most two net ticks after that (at least 30 s with `cut-clients`). Outside
 ///   quorum queues, a node or link failure counts like a lost session. An unanswered get explains
@@ -81,6 +82,12 @@ struct QueueDrops: Sendable {
   private let receiptsByPublisher: [ClientID: FirstReceipts]
   /// The times of all interruptions, in order.
   private let interruptions: [Int64]
+  /// The same, but with a failure that interrupts several consumers only once.
+  private let failures: [Int64]
+  private let witnessed: Set<MessageID>
+  private let nodesDisturbedFrom: Int64
+  /// When the only node of a classic queue was stopped, or seen down; in order.
+  private let ownStops: [Int64]
   /// The horizons of interruptions that lose unacked messages, in order, and the latest such
   /// interruption up to each.
   private let horizons: [Int64]
@@ -88,7 +95,10 @@ struct QueueDrops: Sendable {
   /// The last instant at which a message can have entered a node that then stopped.
   private let lastStop: Int64?
 
-  init(_ allowance: QueueAllowance, of place: Int, kind: QueueKind, in log: DropLog) {
+  init(
+    _ allowance: QueueAllowance, of place: Int, kind: QueueKind, in log: DropLog,
+    rules: RulesVersion
+  ) {
     let exposure = log.queues[place]
     let detection = allowance.detectionTime.nanoseconds
     self.allowance = allowance
@@ -113,6 +123,11 @@ struct QueueDrops: Sendable {
     receipts = all
     receiptsByPublisher = byPublisher
     interruptions = exposure.interruptions.map(\.at).sorted()
+    let shared = Set(exposure.interruptions.filter { !$0.endsSession }.map(\.at)).sorted()
+    let distinct = exposure.interruptions.filter(\.endsSession).map(\.at) + shared
+    failures = rules >= .evidence ? distinct.sorted() : interruptions
+    witnessed = log.witnessed
+    nodesDisturbedFrom = log.nodeDisturbance.from
 
     // A quorum queue settles an automatic ack only once the consumer's channel has the message.
     let losing = exposure.interruptions.filter { $0.endsSession || kind != .quorum }
@@ -126,6 +141,7 @@ struct QueueDrops: Sendable {
       if stop.isPartition { return allowance.partitionsStopNodes }
       return holders.isEmpty || stop.nodes.isEmpty || stop.nodes.contains { holders.contains($0) }
     }
+    ownStops = stops.filter { $0.nodes.contains(where: holders.contains) }.map(\.at)
     lastStop = stops.map { $0.at + ($0.isPartition ? detection : 0) }.max()
   }
 
@@ -147,21 +163,45 @@ struct QueueDrops: Sendable {
 
   /// What other than the length limit explains a message. With `leftAt`, it was never delivered
   /// and had left the queue by then.
-  func fate(of missing: MissingMessage, leftAt: Int64?) -> Fate? {
+  func exemption(for missing: MissingMessage, leftAt: Int64?) -> Exemption? {
+    if leftAt == nil, isOverDeliveryLimit(missing) { return .deliveryLimit }
     let until = leftAt ?? missing.goneAt
     let isDisturbed = until >= disturbedFrom
     let stay = Duration.nanoseconds(until - missing.invokedAt)
-    if allowance.canExpire(within: stay, isDisturbed: isDisturbed) { return .droppedByPolicy }
-    if leftAt == nil, canExceedDeliveryLimit(missing) { return .droppedByPolicy }
+    if allowance.canExpire(within: stay, isDisturbed: isDisturbed) { return .messageTTL }
+    if leftAt == nil, canExceedDeliveryLimit(missing) { return .deliveryLimit }
     if allowance.isTransient, isDisturbed, let lastStop, missing.invokedAt <= lastStop {
-      return .lostByClientChoice
+      return .transientMessages
     }
-    return leftAt == nil && automaticAckCanLose(missing) ? Fate.lostByClientChoice : nil
+    return leftAt == nil && automaticAckCanLose(missing) ? Exemption.automaticAcks : nil
+  }
+
+  /// Whether the history shows that a message was dropped, or that no correct queue could keep it.
+  ///
+  /// Without a witness, timing is evidence only while no node has failed, since a failure that
+  /// loses messages also delays the others.
+  func hasEvidence(for missing: MissingMessage, wasFull: Bool) -> Bool {
+    if witnessed.contains(missing.message) || isOverDeliveryLimit(missing) { return true }
+    let leftAt = passedOver(missing)
+    let stop = lowerBound(ownStops, missing.invokedAt)
+    if allowance.isTransient, stop < ownStops.count,
+      ownStops[stop] <= (leftAt ?? missing.goneAt) + grace
+    {
+      return true
+    }
+    guard !exposure.hasWitness, let leftAt, leftAt < nodesDisturbedFrom else { return false }
+    return wasFull
+      || allowance.canExpire(within: .nanoseconds(leftAt - missing.invokedAt), isDisturbed: false)
+  }
+
+  private func isOverDeliveryLimit(_ missing: MissingMessage) -> Bool {
+    deliveries(of: missing) > (allowance.policy.deliveryLimit ?? .max)
   }
 
   private func canExceedDeliveryLimit(_ missing: MissingMessage) -> Bool {
     guard let limit = allowance.policy.deliveryLimit else { return false }
-    let cutOff = interruptions.count - lowerBound(interruptions, missing.invokedAt - grace)
+    let causes = witnessed.contains(missing.message) ? interruptions : failures
+    let cutOff = causes.count - lowerBound(causes, missing.invokedAt - grace)
     return deliveries(of: missing) + cutOff + exposure.unansweredDequeues.count > limit
   }
 

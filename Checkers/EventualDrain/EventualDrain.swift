@@ -33,6 +33,9 @@ package struct EventualDrain: Checker {
     var publishedSince: Set<MessageID> = []
     /// How many others were received since.
     var refutations = 0
+    /// The acks and discards since the drain began, and the last that can have shrunk the backlog.
+    var removals = 0
+    var lastRemoval: Instant?
   }
 
   private let index: HistoryIndex
@@ -43,11 +46,19 @@ package struct EventualDrain: Checker {
   private var lag = HarnessLag()
   /// When the queues began to be emptied.
   private var begin = Instant.zero
+  /// The queue from which each session last received; nil before the drain.
+  private var sources: [SessionID: Int]?
+  private let followsProgress: Bool
+  private let processingTime: Duration
+  /// The publishes to all queues before the drain.
+  private var published = 0
 
   /// A checker for one history.
   package init(header: HistoryHeader, criteria: Criteria) {
     index = HistoryIndex(header: header)
     witnessLimit = criteria.witnessLimit
+    followsProgress = criteria.rules >= .evidence
+    processingTime = criteria.liveness?.processingTime ?? .zero
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { _ in QueueState() }
   }
@@ -69,12 +80,16 @@ package struct EventualDrain: Checker {
     case .completed(let operation, let outcome):
       let queue = Int(try operations.close(operation))
       if outcome.isConfirmed { queues[queue].confirmed += 1 }
-      if case .ok(.message(let receipt)) = outcome { queues[queue].receive(receipt.message) }
+      if case .ok(.message(let receipt)) = outcome { receive(receipt, from: queue) }
     case .delivered(let delivery):
-      queues[try index.place(of: delivery.queue)].receive(delivery.receipt.message)
+      receive(delivery.receipt, from: try index.place(of: delivery.queue))
+    case .settled(let settlement): if sources != nil { settle(settlement, at: event.at) }
     case .broker(let learnt): try learn(learnt, at: event.at)
     case .watched(let watch): lag.observe(watch, at: event.at)
-    case .phase(.drain): begin = event.at
+    case .phase(.drain):
+      begin = event.at
+      published = queues.reduce(0) { $0 + $1.published }
+      if followsProgress { sources = [:] }
     default: break
     }
   }
@@ -84,6 +99,26 @@ package struct EventualDrain: Checker {
     try index.validate()
     return CheckerReport(
       findings: zip(index.header.queues, queues).map { finding($0, $1) }, measures: [])
+  }
+
+  @inline(__always)
+  private mutating func receive(_ receipt: Receipt, from queue: Int) {
+    queues[queue].receive(receipt.message)
+    sources?[receipt.session] = queue
+  }
+
+  /// More removals than messages are no progress: the queue delivers acked messages again.
+  private mutating func settle(_ settlement: Settlement, at now: Instant) {
+    guard settlement.kind.isFinal, let queue = sources?[settlement.session] else { return }
+    queues[queue].removals += 1
+    let most = queues[queue].published > 0 ? queues[queue].published : published
+    queues[queue].lastRemoval = queues[queue].removals <= most ? now : nil
+  }
+
+  private func wasShrinking(_ queue: QueueState, at end: Instant) -> Bool {
+    // A shorter drain has too few polls to show a trend.
+    guard let last = queue.lastRemoval, end - begin >= .seconds(1) else { return false }
+    return end - last <= LivenessPlan.drainPause(after: end - begin) + processingTime
   }
 
   private mutating func learn(_ event: BrokerEvent, at: Instant) throws(CheckerFailure) {
@@ -131,6 +166,10 @@ package struct EventualDrain: Checker {
     case .failed(_, isOpen: true, let detail): doubt = detail
     case .failed(_, isOpen: nil, _):
       doubt = "the queue was not confirmed empty, and the polled nodes were not recorded"
+    case .failed(let at, isOpen: false, _) where wasShrinking(queue, at: at):
+      doubt =
+        "the backlog was still shrinking when the drain ended after \((at - begin).roundedText); "
+        + "lower the rate, add consumers or raise the drain deadline"
     case .failed(let at, isOpen: false, let detail):
       if let late = lag.doubt(from: begin, to: at, unseen: (at - begin) / 2) {
         untested = nil

@@ -17,14 +17,15 @@ extension Ledger {
       subjects.map { missingMessage($0) }, log: log, index: index, routes: routes,
       criteria: criteria)
     var allowed: Set<MessageID> = []
-    for (subject, fate) in zip(subjects, analysis.fates) {
-      guard let fate else { continue }
+    for (number, subject) in subjects.enumerated() {
+      guard let exemption = analysis.exemptions[number] else { continue }
       allowed.insert(subject.message)
       let passage = self.passage(of: subject.message, at: subject.slot)
       let place = Int(passage.published.queue)
       let before = Self.fate(of: passage, in: self)
       queues[place].totals[before] -= 1
-      queues[place].totals[fate] += 1
+      queues[place].totals[exemption.fate] += 1
+      queues[place].drops.add(exemption, hasEvidence: analysis.proven.contains(number))
       if passage.isSeen { queues[place].totals.droppedAfterDelivery += 1 }
     }
     for place in tallies.indices {

@@ -137,8 +137,11 @@ extension Ledger {
     let (proof, emptied) = emptiness(of: place)
     for subject in tally.lost.sorted(by: { $0.operation < $1.operation }) {
       report(\.lost, of: place) {
-        $0.witness(
-          subject, to: proof, "was never delivered; \(emptied)\(tally.lossDoubt)")
+        let date = $0.lossDates?.date(
+          confirmedAt: $0.messages[subject.slot].endedAt ?? proof, in: $0.queues[place].description)
+        let passed = date.map { "later messages had overtaken it by \($0.text); " } ?? ""
+        return $0.witness(
+          subject, to: date ?? proof, "was never delivered; \(passed)\(emptied)\(tally.lossDoubt)")
       }
     }
     for subject in tally.dropped.sorted(by: { $0.operation < $1.operation }) {

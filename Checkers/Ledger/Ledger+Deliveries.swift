@@ -175,6 +175,8 @@ extension Ledger {
   private mutating func noteFlaggedFirst(_ arrival: Arrival) {
     queues[arrival.queue].totals.flaggedFirstDeliveries += 1
     if isLetter(arrival.slot) { return }
+    let publishedAt = messages[arrival.slot].invokedAt
+    if queues[arrival.queue].cancels.explain(publishedAt: publishedAt) { return }
     report(\.flaggedFirst, of: arrival.queue) {
       $0.witness(
         arrival, from: nil,

@@ -12,7 +12,8 @@ extension Ledger {
     return [
       finding(
         .atLeastOnce, of: queue, sum(queue.lost, queue.dropped), doubt: undrainedDoubt(of: queue),
-        exercises: [Exercise(.confirmedMessages, totals.confirmed)]),
+        exercises: [Exercise(.confirmedMessages, totals.confirmed)]
+      ).exempting(queue.drops, under: criteria.rules),
       deadLetters(of: queue),
       finding(
         .integrity, of: queue, queue.integrity, confirmed: received,
@@ -44,7 +45,10 @@ extension Ledger {
       untested: repeats.count + returns.count > 0
         ? nil : "no message was redelivered, requeued or held by a lost session",
       doubt: flagDoubt(of: queue),
-      exercises: repeats.count > 0 ? [repeats, returns] : [returns, repeats])
+      exercises: repeats.count > 0 ? [repeats, returns] : [returns, repeats]
+    ).exempting(
+      [ExemptionCount(.cancelledConsumer, count: queue.cancels.explained, hasEvidence: true)],
+      under: criteria.rules)
   }
 
   /// First deliveries that were flagged although nobody can have got the message before: nothing

@@ -63,14 +63,18 @@ extension Ledger {
       // The broker may have ended an earlier consumer; nobody read what was on its way to that one.
       if sessions[place].hasConsumed { queues[other.queue].mayHideDeliveries = true }
       sessions[place].hasConsumed = true
+      let allowance = criteria.allowance(of: queues[other.queue].description.id)
+      queues[other.queue].cancels.subscribe(
+        prefetch: allowance?.acknowledgesAutomatically == true ? 0 : Int(prefetch))
       sessions[place].sending.consume(
         prefetch: prefetch, invokedAt: other.at.nanoseconds, recounts: disturbance.recounts)
     case .get:
       sessions[place].unseen.append(
         UnseenGet(operation: operation, queue: other.queue, epoch: other.epoch))
     case .cancel:
-      // A quorum queue requeues the deliveries that reach the channel after the cancel.
-      queues[other.queue].mayHideDeliveries = true
+      queues[other.queue].cancels.cancel()
+      sessions[place].hasConsumed = false
+      if criteria.rules < .evidence { queues[other.queue].mayHideDeliveries = true }
     case .take, .drain, .publish: break
     }
   }
@@ -112,6 +116,7 @@ extension Ledger {
     if case .info = outcome { return }
     queues[other.queue].doubt.end(other.action, epoch: other.epoch)
     guard case .ok(let answer) = outcome else { return }
+    if case .cancel = other.action { queues[other.queue].cancels.answer(at: at.nanoseconds) }
     if case .message(let receipt) = answer {
       try receive(receipt, from: other.queue, at: at, asked: other.at)
       // The broker forgets what is taken: as good as an ack that cannot be lost.

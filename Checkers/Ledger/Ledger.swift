@@ -17,8 +17,8 @@ package import Operations
 ///   runs.
 /// - A duplicate without the `redelivered` flag is a violation if an earlier delivery also lacked
 ///   it, or if it was definitely sent after the first receipt; otherwise it is undecided. A first
-///   delivery with the flag is one only in an undisturbed run without a lost session, cancel or
-///   unanswered get.
+///   delivery with the flag is one only in an undisturbed run without a lost session or unanswered
+///   get, unless `CancelledDeliveries` explains it.
 /// - Two holds definitely overlap if both sessions were alive after the later receipt. Other
 ///   overlaps, and messages with over 64 holders, give unknown.
 package struct Ledger: Checker {
@@ -65,6 +65,8 @@ package struct Ledger: Checker {
   private(set) var drops: DropLog?
   /// Nil unless publishers resend.
   private(set) var resends: Resends?
+  /// Nil unless the plan has faults.
+  private(set) var lossDates: LossDates?
   /// Gets that ended in doubt before they were written.
   var unwrittenGets: [OperationID: UnseenGet] = [:]
   /// What was received at the present instant of messages that nobody has published yet, and what
@@ -89,6 +91,7 @@ package struct Ledger: Checker {
     messages = MessageStore(clientBound: index.clientBound, hops: routes.hops)
     if criteria.allowances.contains(where: \.canLose) { drops = DropLog(index) }
     if criteria.allowances.contains(where: \.resendsUnconfirmed) { resends = Resends() }
+    if criteria.datesLosses { lossDates = LossDates(queues: header.queues.count) }
   }
 
   /// Takes the next event.
@@ -158,6 +161,7 @@ package struct Ledger: Checker {
     let at = event.at
     try drops?.observe(event)
     resends?.observe(event.event)
+    lossDates?.observe(event)
     switch event.event {
     case .invoked(let invocation): try invoke(invocation, at: at)
     case .written(let written): try write(written)

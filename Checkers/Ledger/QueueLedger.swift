@@ -30,6 +30,9 @@ struct QueueLedger: Sendable {
   /// Whether something may have been sent to somebody who did not note it: by a client that takes,
   /// or because a first delivery and the next one came at the same instant.
   var mayHideDeliveries = false
+  var cancels = CancelledDeliveries()
+  /// The missing messages that a policy or client choice explains.
+  var drops: [ExemptionCount] = []
   /// What put the guarantees to the test.
   var exercise = LedgerExercise()
 

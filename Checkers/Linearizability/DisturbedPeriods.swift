@@ -16,13 +16,23 @@ struct DisturbedPeriods: Sendable {
   private var downNodes: [NodeID] = []
   private var isPartitioned = false
   private var leaders: [QueueID: NodeID] = [:]
+  private let ignoresClientFaults: Bool
+  /// Whether a fault other than a client fault may be in force.
+  private var hasNodeFault = false
+
+  init(ignoresClientFaults: Bool) {
+    self.ignoresClientFaults = ignoresClientFaults
+  }
 
   @inline(__always)
   mutating func observe(_ event: TimedEvent) {
     switch event.event {
     case .fault(let fault) where fault.stage != .skipped:
       track(fault)
-      extend(at: event.at)
+      if !ignoresClientFaults || !fault.sparesNodes { hasNodeFault = true }
+      if hasNodeFault { extend(at: event.at) }
+      // A heal does not name its fault, so a node fault may last as long as any other.
+      if faults.isEmpty { hasNodeFault = false }
     case .broker(let seen):
       if track(seen) { extend(at: event.at) }
     default: break
@@ -35,7 +45,7 @@ struct DisturbedPeriods: Sendable {
   }
 
   private mutating func extend(at now: Instant) {
-    let lasts = !faults.isEmpty || !downNodes.isEmpty || isPartitioned
+    let lasts = (hasNodeFault && !faults.isEmpty) || !downNodes.isEmpty || isPartitioned
     let end: Instant? = lasts ? nil : now + Self.settlingTime
     if let last = periods.last, now <= (last.to ?? now) {
       periods[periods.count - 1].to = end

@@ -37,7 +37,8 @@ package struct LinearizableQueueChecker: Checker {
   /// By session.
   private var loans: [SessionLoans] = []
   private var disturbance = BrokerDisturbance()
-  private var periods = DisturbedPeriods()
+  private let rules: RulesVersion
+  private var periods: DisturbedPeriods
   private var drops: PossibleDrops
 
   /// A checker for one history.
@@ -47,6 +48,8 @@ package struct LinearizableQueueChecker: Checker {
     witnessLimit = max(1, criteria.witnessLimit)
     vacuity = VacuityGuard(criteria: criteria)
     drops = PossibleDrops(criteria: criteria)
+    rules = criteria.rules
+    periods = DisturbedPeriods(ignoresClientFaults: criteria.rules >= .evidence)
     queues = header.queues.map { queue in
       PolledQueue(
         isJudged: queue.deadLetters == nil && !index.receivesDeadLetters(queue.id),
@@ -136,10 +139,21 @@ package struct LinearizableQueueChecker: Checker {
       let dropped =
         violation?.witness.isExplainedByDrops == true ? drops.reason(for: description.id) : nil
       if let violation, dropped == nil { log.add(queue.witness(of: violation)) }
+      // A drop explains nothing about a message that was delivered, unless a classic queue
+      // recovered it after the drop.
+      if dropped != nil, rules >= .evidence, description.kind == .quorum || disturbance.isNone {
+        let check =
+          guarantee == .linearizableFIFO
+          ? LinearizableFIFO.firstViolation : LinearizableBag.firstViolation
+        if let other = check(operations.withoutUndelivered) { log.add(queue.witness(of: other)) }
+      }
       report.findings.append(
         vacuity.finding(
           guarantee, of: description.id, log, confirmed: queue.confirmed,
-          exercises: exercises(of: queue), untested: dropped))
+          exercises: exercises(of: queue), untested: dropped
+        ).exempting(
+          [ExemptionCount(.requeuedMessages, count: queue.repeats, hasEvidence: true)], under: rules
+        ))
     }
     report.measures += [
       Measure(.answeredDequeues, queue: description.id, .count(queue.answered)),

@@ -49,6 +49,17 @@ extension QueueOperations {
     values[Int(value)].published = Self.never
   }
 
+  /// The operations as if no publish of a value that was never dequeued had returned.
+  var withoutUndelivered: QueueOperations {
+    var rest = self
+    for (place, value) in values.enumerated()
+    where value.taken == Self.never && value.confirmed != Self.never {
+      rest.events[Int(value.confirmed)] = QueueEvent(.nothing, 0).rawValue
+      rest.values[place].confirmed = Self.never
+    }
+    return rest
+  }
+
   // MARK: - Dequeues
 
   /// A dequeue was invoked, of the kind that it is as long as it does not return; its rank.

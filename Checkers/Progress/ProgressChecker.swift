@@ -11,7 +11,7 @@ package import Operations
 /// The symptoms, each for a whole deadline:
 ///
 /// - No confirms: a publisher failed at least three times and got no confirm in any of its
-///   sessions. Nacks count as progress under `reject-publish`.
+///   sessions. Nacks count as progress if its own queue has `reject-publish`.
 /// - A quorum queue answered later publishes on the same open channel, but not this one.
 /// - A starved consumer holds nothing despite a backlog, while others got at least 100 messages and
 ///   10 per consumer.
@@ -44,7 +44,9 @@ package struct ProgressChecker: Checker {
     self.header = header
     self.criteria = criteria
     vacuity = VacuityGuard(criteria: criteria)
-    monitor = criteria.liveness.flatMap { ProgressMonitor($0, header: header) }
+    monitor = criteria.liveness.flatMap {
+      ProgressMonitor($0, header: header, rules: criteria.rules)
+    }
   }
 
   /// Takes the next event.
@@ -67,7 +69,11 @@ package struct ProgressChecker: Checker {
     let byQueue = Dictionary(grouping: monitor.stalls, by: \.queue)
     let findings = monitor.queues.enumerated().map { place, queue in
       finding(
-        of: queue, byQueue[place] ?? [], isPolled: monitor.condition.isPolled, deadline: deadline)
+        of: queue, byQueue[place] ?? [], isPolled: monitor.condition.isPolled, deadline: deadline
+      ).exempting(
+        [
+          ExemptionCount(.rejectedPublishes, count: monitor.acceptedNacks[place], hasEvidence: true)
+        ], under: criteria.rules)
     }
     return CheckerReport(findings: findings, measures: [])
   }

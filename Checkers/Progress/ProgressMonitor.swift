@@ -36,8 +36,11 @@ struct ProgressMonitor: Sendable {
 
   private let index: HistoryIndex
   private let deadline: Duration
-  /// Whether a nack is a proper answer, because some queue rejects publishes when it is full.
-  private let expectsNacks: Bool
+  /// By queue: whether a nack is a proper answer, because it or a queue with the same binding
+  /// rejects publishes when it is full.
+  private var expectsNacks: [Bool] = []
+  /// By queue: the nacks that counted as progress.
+  private(set) var acceptedNacks: [Int]
   private let hasOwnAlarmLimits: Bool
   private(set) var condition: ClusterCondition
   private(set) var queues: [QueueProgress] = []
@@ -53,11 +56,13 @@ struct ProgressMonitor: Sendable {
   private var lastConfirm = Instant.zero
 
   /// Nil if the plan does not have the queues of the header.
-  init?(_ plan: LivenessPlan, header: HistoryHeader) {
+  init?(_ plan: LivenessPlan, header: HistoryHeader, rules: RulesVersion) {
     let index = HistoryIndex(header: header)
     self.index = index
     deadline = plan.progressDeadline
-    expectsNacks = plan.queues.contains { $0.dropPolicy.rejectsPublishes }
+    let rejecting = Set(
+      plan.queues.filter(\.dropPolicy.rejectsPublishes).map { $0.options.fanOut ?? $0.id })
+    acceptedNacks = Array(repeating: 0, count: header.queues.count)
     hasOwnAlarmLimits = plan.cluster.configuration.settings.contains {
       $0.key.hasPrefix("vm_memory_high_watermark") || $0.key.hasPrefix("disk_free_limit")
     }
@@ -67,6 +72,9 @@ struct ProgressMonitor: Sendable {
     for queue in header.queues {
       guard let found = planned[queue.id] else { return nil }
       queues.append(QueueProgress(found))
+      expectsNacks.append(
+        rules >= .evidence
+          ? rejecting.contains(found.options.fanOut ?? found.id) : !rejecting.isEmpty)
     }
     for client in header.clients where index.lists(client.id) {
       guard let queue = try? index.place(of: client.queue) else { return nil }
@@ -198,8 +206,9 @@ struct ProgressMonitor: Sendable {
   private mutating func receive(_ answer: ConfirmAnswer, at now: Instant) {
     guard let place = place(of: answer.session) else { return }
     clients[place].publisher.receive(answer)
-    if answer.positive || expectsNacks { clients[place].publisher.succeed() }
-    if answer.positive { lastConfirm = now }
+    guard answer.positive || expectsNacks[clients[place].queue] else { return }
+    clients[place].publisher.succeed()
+    if answer.positive { lastConfirm = now } else { acceptedNacks[clients[place].queue] += 1 }
   }
 
   // MARK: - Samples

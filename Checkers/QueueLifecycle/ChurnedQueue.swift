@@ -34,6 +34,8 @@ struct ChurnedQueue: Sendable {
   private(set) var mayHideMessages = false
   /// How many messages from before the audit it received.
   private(set) var leftovers = 0
+  /// When each publish or probe that may have reached the queue was invoked.
+  private(set) var published: [Int: Instant] = [:]
   private var probes: Set<Int> = []
   private var received: Set<Int> = []
   private var isProbeReceived = false
@@ -47,7 +49,12 @@ struct ChurnedQueue: Sendable {
   /// The confirmed messages that the audit did not receive.
   var missing: [Int] { confirmed.filter { !received.contains($0) } }
 
+  /// How many messages can have joined the queue behind this one.
+  func successors(of message: Int) -> Int { published.count { $0.key > message } }
+
   mutating func observe(_ operation: ChurnOperation, at now: Instant) {
+    if operation.stage == .invoke, let message = operation.message { published[message] = now }
+    if operation.stage == .fail, let message = operation.message { published[message] = nil }
     switch (operation.function, operation.stage) {
     case (.declare, .ok), (.declareTransient, .ok):
       isDurable = operation.function == .declare

@@ -20,6 +20,8 @@ struct MetadataHazards: Sendable {
   private var firstFault: Instant?
   private var firstSplit: Instant?
   private var isDataDestroyed = false
+  /// Whether nodes were stopped or separated.
+  private(set) var hadNodeFailure = false
   /// The nodes that never return, so that their clients cannot audit.
   private(set) var goneNodes: Set<NodeID> = []
 
@@ -28,12 +30,15 @@ struct MetadataHazards: Sendable {
     case .fault(let fault):
       let kind = FaultKind(rawValue: fault.name)
       firstFault = firstFault ?? event.at
+      if kind?.stopsOrSeparatesNodes != false { hadNodeFailure = true }
       if kind == .killForever { goneNodes.formUnion(fault.nodes) }
       if Self.destroying.contains(where: { $0 == kind }) { isDataDestroyed = true }
       if !Self.neverSplitting.contains(where: { $0 == kind }) {
         firstSplit = firstSplit ?? event.at
       }
+    case .broker(let broker) where broker.kind == .nodeDown: hadNodeFailure = true
     case .broker(let broker) where broker.kind == .partitioned:
+      hadNodeFailure = true
       // A partition is reported only after it has ended, so an unplanned one has no known start.
       firstSplit = firstSplit ?? firstFault ?? Instant(nanoseconds: .min)
     default: break

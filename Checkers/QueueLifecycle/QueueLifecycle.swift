@@ -9,15 +9,14 @@ package import Operations
 /// a correct broker hides the queues of a node that is down. Time and memory are linear in the
 /// number of operations on churned queues.
 ///
-/// These are not checked, besides `MetadataHazards`:
+/// A declare or delete that `MetadataHazards` may have undone gives unknown. These are not checked:
 ///
 /// - a queue whose declare or delete is indeterminate, or that was declared through a node that
 ///   never returns;
 /// - whether a transient or exclusive queue still exists;
 /// - whether a queue exists in a run with `wipe`, `replace-node` or `kill-forever`, except a quorum
 ///   queue declared before the first fault;
-/// - missing messages, if a policy or client choice allows losses or a get of the audit was
-///   indeterminate;
+/// - missing messages, if a get of the audit was indeterminate;
 /// - on an attached cluster, whether a queue older than ten minutes exists, as it may have expired.
 package struct QueueLifecycle: Checker {
   /// The name on the command line.
@@ -45,6 +44,7 @@ package struct QueueLifecycle: Checker {
     var violations: ViolationLog
     var audited = 0
     var unaudited = 0
+    var exemptions: [ExemptionCount] = []
   }
 
   private let index: HistoryIndex
@@ -81,7 +81,7 @@ package struct QueueLifecycle: Checker {
       let place = try index.place(of: queue)
       templates[place].isHealthy = event.kind != .undrained || event.emptiness?.isWell == true
       templates[place].isAttached = event.passive != nil
-    case .queueOperation:
+    case .queueOperation where event.dropReport == nil:
       guard case .churn(let operation)? = event.evidence, let node = event.node,
         let queue = event.queue
       else { throw CheckerFailure("a queue operation at \(now.text) lacks its queue or node") }
@@ -112,9 +112,21 @@ package struct QueueLifecycle: Checker {
     var tally = Tally(violations: ViolationLog(limit: criteria.witnessLimit))
     for queue in template.queues where !hazards.goneNodes.contains(queue.node) {
       if let deleted = queue.deleted {
-        if hazards.isBinding(deleted) { judgeDeleted(queue, of: description, template, &tally) }
-      } else if mustExist(queue, of: description, template) {
-        judgeDeclared(queue, of: description, template, &tally)
+        if hazards.isBinding(deleted) {
+          judgeDeleted(queue, of: description, template, &tally)
+        } else if template.isHealthy, queue.leftovers > 0 {
+          tally.exemptions.add(.metadataPartition, hasEvidence: false)
+        }
+      } else if let declared = queue.declared, mustExist(queue, of: description, template) {
+        // A partition can undo a declare, but takes no messages from a queue that still exists.
+        let exists =
+          criteria.rules >= .evidence && template.isHealthy && queue.audit == .emptied
+          && !queue.mayHideMessages
+        if hazards.isBinding(declared) || exists {
+          judgeDeclared(queue, of: description, template, &tally)
+        } else if template.isHealthy, queue.audit == .absent {
+          tally.exemptions.add(.metadataPartition, hasEvidence: false)
+        }
       }
     }
     var doubt: String?
@@ -129,7 +141,8 @@ package struct QueueLifecycle: Checker {
     return Finding(
       guarantee: .queueLifecycle, queue: description.id, judgement: judgement,
       violations: tally.violations.count, witnesses: tally.violations.witnesses,
-      exercises: [Exercise(.auditedQueues, tally.audited)])
+      exercises: [Exercise(.auditedQueues, tally.audited)]
+    ).exempting(tally.exemptions, under: criteria.rules)
   }
 
   private func mustExist(
@@ -137,8 +150,7 @@ package struct QueueLifecycle: Checker {
   ) -> Bool {
     guard let declared = queue.declared, queue.isDurable, !queue.mayBeDeleted else { return false }
     if template.isAttached, queue.audited - queue.began >= Self.attachedExpiry { return false }
-    return hazards.isBinding(declared)
-      && !hazards.mayHaveDestroyed(description.kind, declared: declared)
+    return !hazards.mayHaveDestroyed(description.kind, declared: declared)
   }
 
   private func judgeDeleted(
@@ -157,8 +169,17 @@ package struct QueueLifecycle: Checker {
     _ queue: ChurnedQueue, of description: QueueDescription, _ template: Template,
     _ tally: inout Tally
   ) {
-    let mayDrop = criteria.allowance(of: description.id)?.canLose ?? false
-    let missing = mayDrop ? [] : queue.missing
+    var missing: [Int] = []
+    let allowance = criteria.allowance(of: description.id)
+    for message in queue.missing where criteria.rules >= .evidence || allowance?.canLose != true {
+      guard let exemption = allowance.flatMap({ exemption(for: message, in: queue, $0) }) else {
+        missing.append(message)
+        continue
+      }
+      // Nobody consumes before the audit, so a correct queue must drop it, unless a mirror kept it.
+      let isCertain = exemption != .transientMessages || description.kind == .plain
+      if queue.audit == .emptied { tally.exemptions.add(exemption, hasEvidence: isCertain) }
+    }
     let isKnown = missing.isEmpty || (queue.audit == .emptied && !queue.mayHideMessages)
     guard template.isHealthy, queue.audit != .pending, queue.audit == .absent || isKnown else {
       return tally.unaudited += 1
@@ -171,8 +192,24 @@ package struct QueueLifecycle: Checker {
       let problem =
         "lost \(missing.count) of \(queue.confirmed.count) confirmed messages; "
         + "the first is number \(first)"
-      tally.violations.add(witness(queue, of: description, problem))
+      var loss = witness(queue, of: description, problem)
+      // It is about a message, although not one that the history's clients published.
+      if criteria.rules >= .evidence { loss.message = .foreign }
+      tally.violations.add(loss)
     }
+  }
+
+  private func exemption(for message: Int, in queue: ChurnedQueue, _ allowance: QueueAllowance)
+    -> Exemption?
+  {
+    let age = queue.audited - (queue.published[message] ?? queue.began)
+    if allowance.canExpire(within: age, isDisturbed: hazards.hadNodeFailure) {
+      return .messageTTL
+    }
+    if allowance.policy.dropsHead, queue.successors(of: message) >= (allowance.capacity ?? .max) {
+      return .lengthLimit
+    }
+    return allowance.isTransient && hazards.hadNodeFailure ? .transientMessages : nil
   }
 
   private func witness(

@@ -157,6 +157,8 @@ package struct Redelivery: Checker {
 
   private func policy(of place: Int) -> RequeuePolicy {
     let header = log.index.header
+    let isUnlimited = criteria.unlimitedQueues.contains(header.queues[place].id)
+    if isUnlimited, criteria.requeuePolicy == nil { return .back }
     return criteria.requeuePolicy
       ?? .declared(
         by: header.queues[place].kind, of: header.system,

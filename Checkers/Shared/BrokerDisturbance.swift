@@ -1,3 +1,4 @@
+import Harness
 import Environment
 package import Operations
 
@@ -27,8 +28,12 @@ package struct BrokerDisturbance: Sendable {
   /// By session: whether it received something.
   private var receiving: [Bool] = []
 
-  /// Nothing has happened yet.
-  package init() {}
+  private let ignoresClientFaults: Bool
+
+  /// With `ignoresClientFaults`, it tells only since when the nodes themselves may have failed.
+  package init(ignoresClientFaults: Bool = false) {
+    self.ignoresClientFaults = ignoresClientFaults
+  }
 
   /// Whether nothing disturbed the brokers, as far as the history goes.
   package var isNone: Bool { from == .max }
@@ -71,6 +76,7 @@ package struct BrokerDisturbance: Sendable {
   private mutating func begin(_ fault: FaultEvent, at instant: Int64) -> Bool {
     if fault.stage == .skipped { return false }
     if fault.stage == .began { recounts += 1 }
+    if ignoresClientFaults, fault.sparesNodes { return false }
     let isFirst = !hasFault
     hasFault = true
     // What was seen first stays: it disturbed them before.
@@ -132,5 +138,12 @@ extension NodeState {
   fileprivate var isSurelyIll: Bool {
     hasProcess == false || isPortOpen == false || isServing == false
       || partitioned?.isEmpty == false || unseen?.isEmpty == false
+  }
+}
+
+extension FaultEvent {
+  /// Whether the step cannot by itself begin a failure of a node or of a link between nodes.
+  var sparesNodes: Bool {
+    FaultKind(rawValue: name).map { $0.affectsOnlyClients || $0 == .heal } ?? false
   }
 }

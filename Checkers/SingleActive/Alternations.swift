@@ -37,6 +37,8 @@ struct Alternations: Sendable {
   /// The first delivery to each session that is compared.
   private var firstSteps: [Step] = []
   private var pairs: [Pair] = []
+  /// The pairs that switched three times, and stayed below a higher limit.
+  private(set) var tolerated = 0
 
   /// Forgets all deliveries, because the broker had a reason to change its active consumer.
   mutating func reset() {
@@ -53,11 +55,13 @@ struct Alternations: Sendable {
         last.session != step.session, last.receivedAt < step.sentAfter
       else { continue }
       pairs[place].steps.append(step)
+      if limit.switches > 3, pairs[place].steps.count == 4 { tolerated += 1 }
       guard pairs[place].steps.count > limit.switches else { continue }
       if let window = limit.window, step.receivedAt - pairs[place].steps[0].receivedAt > window {
         pairs[place].steps.removeFirst()
       } else {
         pairs[place].isReported = true
+        if limit.switches > 3 { tolerated -= 1 }
         found.append(pairs[place].steps)
       }
     }

@@ -10,7 +10,7 @@ package import Operations
 /// linear time, and keeps an entry for each message of such a queue. See docs/guarantees.md.
 ///
 /// The count of switches restarts whenever a consumer subscribes, a fault begins or a failure is
-/// observed. Fewer than 3 are allowed in an undisturbed run, because a consumer of higher priority
+/// observed. Fewer than 3 are allowed until a node fault, because a consumer of higher priority
 /// displaces the active one, which may return. Fewer than 12 within 5 s are allowed otherwise,
 /// because an unreachable consumer is replaced and may return, and not every failure is observed.
 package struct SingleActive: Checker {
@@ -55,7 +55,8 @@ package struct SingleActive: Checker {
   private let index: HistoryIndex
   private let isNeeded: Bool
   private var vacuity: VacuityGuard
-  private var disturbance = BrokerDisturbance()
+  private let rules: RulesVersion
+  private var disturbance: BrokerDisturbance
   private var queues: [QueueState]
   private var sessions: [SessionID: Session] = [:]
   private var operations = OperationWindow<OpenOperation>()
@@ -65,6 +66,8 @@ package struct SingleActive: Checker {
   package init(header: HistoryHeader, criteria: Criteria) {
     index = HistoryIndex(header: header)
     isNeeded = !criteria.singleActiveQueues.isEmpty
+    rules = criteria.rules
+    disturbance = BrokerDisturbance(ignoresClientFaults: criteria.rules >= .evidence)
     vacuity = VacuityGuard(criteria: criteria)
     let log = ViolationLog(limit: criteria.witnessLimit)
     queues = header.queues.map { queue in
@@ -103,7 +106,10 @@ package struct SingleActive: Checker {
     let letters = index.receivesDeadLetters(id) ? queue.contested : 0
     return vacuity.finding(
       .singleActive, of: id, log, confirmed: queue.confirmed + letters, exercises: exercises,
-      untested: queue.contested > 0 ? nil : "nothing was delivered while another consumer waited")
+      untested: queue.contested > 0 ? nil : "nothing was delivered while another consumer waited"
+    ).exempting(
+      [ExemptionCount(.consumerFailover, count: queue.alternations.tolerated, hasEvidence: true)],
+      under: rules)
   }
 
   private mutating func take(_ event: TimedEvent) throws(CheckerFailure) {

@@ -89,11 +89,16 @@ private struct GeneralRun {
     } else if let undecided {
       outcome.verdict = .unknown(undecided)
     }
+    if splitter.hasGuessedKeys {
+      outcome.notes.append(
+        "keys were guessed from values of the form [key value]; if these are plain values, "
+          + "pass --keys none")
+    }
     if let warning = warning(model, keys) { outcome.notes.append(warning) }
     return outcome
   }
 
-  /// A linearizable history proves nothing if no operation returned or none changed the state.
+  /// A linearizable history proves nothing unless some key was changed and then observed.
   private func validVerdict<M: Model>(
     _ model: M, _ keys: [KeyHistory<M.Operation>]
   ) -> GeneralOutcome.Verdict {
@@ -101,7 +106,27 @@ private struct GeneralRun {
     guard operations.contains(where: { $0.to != nil }) else { return .unknown(.nothingReturned) }
     guard history.calls.count > 1 else { return .unknown(.oneOperation) }
     let isChanged = operations.contains { $0.to == nil || !model.isReadOnly($0.operation) }
-    return isChanged ? .linearizable : .unknown(.nothingChanged)
+    guard isChanged else { return .unknown(.nothingChanged) }
+    return keys.contains { isTested($0.operations, model) }
+      ? .linearizable : .unknown(.nothingObserved)
+  }
+
+  /// Whether an operation whose result depends on the state returned after another one had begun to
+  /// change it.
+  private func isTested<M: Model>(_ operations: [ConcurrentOperation<M.Operation>], _ model: M)
+    -> Bool
+  {
+    guard let change = operations.first(where: { !model.isReadOnly($0.operation) }) else {
+      return false
+    }
+    let blind: [RecordedFunction] = [.write, .add, .enqueue, .put, .append]
+    let observes = history.functions.map { function in
+      !blind.contains { $0.rawValue == function.name }
+    }
+    return operations.contains { other in
+      other.number != change.number && (other.to ?? .min) >= change.from
+        && observes[Int(history.calls[other.number].function)]
+    }
   }
 
   /// The model's warning about the first key that has one.

@@ -102,6 +102,8 @@ extension UndecidedReason {
       "no operation completed, so there is nothing to check"
     case .oneOperation:
       "the history has only one operation, so there is no order to check"
+    case .nothingObserved:
+      "no successful operation observed a key after it was changed, so nothing was tested"
     case .nothingChanged:
       "no operation that changes the state succeeded or is indeterminate, so nothing was tested"
     }

@@ -24,6 +24,8 @@ struct KeySplitter {
   private let name: ModelName
   private let functions: [RecordedFunction]
   private let layout: KeyLayout
+  /// Whether pairs are read as keys and values, although the user did not say that they are.
+  let hasGuessedKeys: Bool
   private let nilMatchesAny: Bool
   /// Whether the result of a dequeue can be a keyword, as opposed to a status such as `:empty`.
   private var enqueuesKeywords = false
@@ -41,6 +43,7 @@ struct KeySplitter {
       functions.append(function)
     }
     layout = try KeyLayout(of: history, functions: functions, mode: options.keys)
+    hasGuessedKeys = layout == .tuple && options.keys != .independent
     self.history = history
     self.name = name
     self.functions = functions

@@ -22,6 +22,8 @@ package enum UndecidedReason: Hashable, Sendable {
   case oneOperation
   /// Nothing that changes the state succeeded, or may have.
   case nothingChanged
+  /// No key was read successfully after a change.
+  case nothingObserved
 }
 
 /// Decides about any thing that has a model; its parts are judged one by one.

@@ -33,14 +33,3 @@ extension Verdict {
     }
   }
 }
-
-extension Guarantee {
-  /// What `count` violations of it mean, as a whole sentence in plain words; `undelivered` says
-  /// whether all of them are messages that no consumer ever got.
-  func violationSentence(_ count: Int, undelivered: Bool) -> String {
-    let sentence = (undelivered ? facts.undelivered : nil) ?? facts.violation
-    return (count == 1 ? sentence.one : sentence.many)
-      .split(separator: "#", omittingEmptySubsequences: false)
-      .joined(separator: Readable.count(count))
-  }
-}

@@ -60,7 +60,7 @@ extension MarkdownReport {
 
   var warnings: String {
     MarkdownText.list(
-      (run.doubts + run.warnings.filter { !$0.spoilsRun }.map(\.text)).map(MarkdownText.plain))
+      (run.doubts + run.remarks).map(MarkdownText.plain))
   }
 
   var openFindings: String {

@@ -28,6 +28,7 @@ package struct MarkdownReport {
       opening, section("Violations", violations), section("Broker crashes", crashes),
       section("Guarantees", guarantees), section("Counts and times", figures),
       section("Latency", latency), section("Faults", faults), section("Control run", control),
+      section("Exemptions", MarkdownText.list(run.exemptions.map(MarkdownText.plain))),
       section("Warnings", warnings), section("Configuration", ConfigurationSection(run).markdown),
       section("Not tested or unknown", openFindings), section("Environment", environment),
       section("Threats to validity", MarkdownText.list(ThreatsToValidity(result).items)),

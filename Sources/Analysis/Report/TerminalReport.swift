@@ -21,7 +21,7 @@ package struct TerminalReport {
   package var text: String {
     let sections = [
       title, wrapped(PlainSummary(result).text), FigureTable(run).table.lines(style), legend,
-      controlLines, heldLines, violationLines, crashLines, openLines, warningLines,
+      controlLines, heldLines, violationLines, crashLines, openLines, exemptionLines, warningLines,
       configurationLines, fileLines, expectedLines, verdictLines,
     ]
     return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }
@@ -100,8 +100,13 @@ package struct TerminalReport {
       + open.flatMap { wrapped($0.text, first: "  ", rest: "    ") }
   }
 
+  private var exemptionLines: [String] {
+    let lines = run.exemptions.flatMap { wrapped($0, first: "  ", rest: "    ") }
+    return lines.isEmpty ? [] : [heading("Exemptions")] + lines
+  }
+
   private var warningLines: [String] {
-    let texts = run.doubts + run.warnings.filter { !$0.spoilsRun }.map(\.text)
+    let texts = run.doubts + run.remarks
     if texts.isEmpty { return [] }
     return [heading("Warnings")]
       + texts.flatMap { wrapped($0, first: "  ", rest: "    ") }

@@ -15,6 +15,7 @@ package struct HistoryCheck {
   let plan: TestPlan?
   /// Where the queues put what is given back; nil for what the plan says, or their kinds declare.
   package var requeuePolicy: RequeuePolicy?
+  var rules = RulesVersion.current
 
   /// A check of the run in a directory, with its plan.
   package init(ofDirectory path: String) throws {
@@ -33,7 +34,20 @@ package struct HistoryCheck {
   /// `functionNames` renames the `:f` of a Jepsen history's operations.
   package init(ofHistory path: String, functionNames: [String: String] = [:]) throws {
     let reader = try HistoryFile.open(path, acceptsStream: true, functionNames: functionNames)
-    self.init(path: path, reader: reader, plan: nil)
+    self.init(path: path, reader: reader, plan: Self.plan(beside: path, of: reader.header))
+  }
+
+  /// The plan of a history's own run, if it lies beside the history and allows losses, duplicates
+  /// or a requeue position that the history alone would count as violations.
+  private static func plan(beside path: String, of header: HistoryHeader) -> TestPlan? {
+    let directory = RunDirectory(existing: path.cut(atLast: "/")?.before ?? ".")
+    guard Paths.isFile(path), Paths.isFile(directory.plan), ImportedKnowledge(header) == nil,
+      let plan = try? TestPlan(parsing: Paths.text(of: directory.plan)),
+      plan.seed == header.seed, plan.name == header.name,
+      plan.queues.map(\.name) == header.queues.map(\.name)
+    else { return nil }
+    let hasLimit = plan.queues.contains { !$0.declaredDeliveryLimits.isEmpty }
+    return plan.queueAllowances.isEmpty && !hasLimit ? nil : plan
   }
 
   /// A check of a history whose plan is `plan`; of one whose plan nobody knows if that is nil.
@@ -79,6 +93,7 @@ package struct HistoryCheck {
     by plan: TestPlan, checkers: [any Checker.Type], measuresLatency: Bool = true
   ) throws -> Judged {
     var plan = plan
+    plan.criteria.rules = rules
     if let requeuePolicy { plan.criteria.requeuePolicy = requeuePolicy }
     if self.plan != nil, let spec = try? RunSpec(in: RunDirectory(existing: path)) {
       plan.criteria.enablesKhepri = spec.system.usesKhepri

@@ -37,6 +37,8 @@ package struct PlanOptions: Sendable {
   package var traffic = Traffic()
   /// The rate, size and prefetch that were chosen; they override `parameters`.
   var trafficParameters = TrafficParameters()
+  /// The fewest confirmed messages on which a pass may rest, however low the rate.
+  var fewestConfirmed = 10
   /// The length of the load phase; nil for that of the scenario.
   package var load: Duration?
   /// Deadlines.
@@ -224,6 +226,12 @@ package struct PlanOptions: Sendable {
     var resolved = plan(name: name, faults: faults, load: load ?? length)
     // A length that the user gives is exact.
     if load == nil { resolved.loadExtension = scenario.loadExtension ?? .zero }
+    let hasTrigger = faults.steps.contains { if case .on = $0.trigger { true } else { false } }
+    // The reproduction of a known bug keeps the length with which it was measured.
+    let isMeasured = KnownBug.all.contains { $0.scenario == scenario.name }
+    if load == nil, hasTrigger, !isMeasured, case .tail(let tail) = scenario.ending {
+      resolved.tail = tail
+    }
     return resolved
   }
 

@@ -49,6 +49,7 @@ package struct RunLength: Hashable, Sendable {
     let recovery = deadlines.recovery + cluster.bootDeadline * 2 * cluster.nodes
     let load = plan.load + plan.loadExtension
     return setup + load + faults + deadlines.confirm + recovery + deadlines.drain
+      * LivenessPlan.drainExtension
   }
 }
 

@@ -35,6 +35,10 @@ struct RunStage: Sendable {
         Setting(
           EnvironmentSetting.lookInterval, Readable.setting(RunExecutor.monitorInterval)))
     }
+    // Only now is the version of an attached cluster known.
+    if description.name == "rabbitmq" {
+      try plan.checkDeliveryLimits(onRabbitMQ: description.version)
+    }
     let queueDefaults = QueueDefaults.suiting(description)
     if let limit = queueDefaults.deliveryLimit {
       description.settings.append(Setting("x-delivery-limit, unless the plan sets one", "\(limit)"))
@@ -44,14 +48,22 @@ struct RunStage: Sendable {
       queueDefaults: queueDefaults)
     let machine = machine
     let figures = machine.figures()
-    let executor = RunExecutor(
+    var executor = RunExecutor(
       plan: plan, system: system, clock: clock,
       makePool: { clients, queues, sink in
         ClientHost(
           loop: loop, clock: clock, clients: clients, queues: queues, connect: connect, sink: sink)
       },
       machine: { SelfWatch.machine(since: figures, now: machine.figures()) }, watch: watch)
-    let clients = try plan.requireClients()
+    var clients = try plan.requireClients()
+    if let version = RequeuePolicy.rabbitMQVersion(of: "\(description.name) \(description.version)")
+    {
+      executor.witnesses?.omitMirroredLengthLimits()
+      // From 4.3 on, a consumer that times out is cancelled and its messages are requeued. On that
+      // channel, its acks are then void, and reusing its tag closes the connection with 530.
+      let timesOutByCancel = (version.major, version.minor ?? 0) >= (4, 3)
+      for index in clients.indices { clients[index].closesChannelWhenCancelled = timesOutByCancel }
+    }
     let header = executor.header(
       origin: origin, clients: clients, system: "\(description.name) \(description.version)")
     let recorder = RunRecorder(try HistorySink(path: directory.history, header: header))

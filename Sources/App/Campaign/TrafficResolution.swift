@@ -79,7 +79,8 @@ extension PlanOptions {
   func fitMinimumConfirmed(of plan: inout TestPlan) {
     guard let rate = trafficParameters.rate, rate > 0 else { return }
     let offered = Int(rate * (plan.load / Duration.seconds(1)))
-    plan.criteria.minimumConfirmed = min(workload.minimumConfirmed, max(1, offered / 4))
+    plan.criteria.minimumConfirmed = min(
+      workload.minimumConfirmed, max(fewestConfirmed, offered / 4))
   }
 
   /// How many publish intervals a control run needs to offer 1.5 times the minimum of confirms.

@@ -19,8 +19,14 @@ struct DraftBuilder {
     var draft = scheduled
     unifyPromotion(in: &draft)
     liftDefaultDeliveryLimit(in: &draft)
+    fitSnapshotChunks(in: &draft)
     // Replacing a node needs a working cluster.
     if draft.steps.contains(where: { $0.fault.kind == .replaceNode }) {
+      draft.simulator?[.muteLeaders] = 0
+    }
+    // Nothing witnesses the drops that a leader commits just before it is deposed, so with leaders
+    // that keep changing, most such runs would be inconclusive.
+    if draft.groups.contains(where: { !$0.arguments.isEmpty }) {
       draft.simulator?[.muteLeaders] = 0
     }
     let lastStep = draft.steps.map(\.trigger.latest).max() ?? .zero
@@ -121,4 +127,13 @@ struct DraftBuilder {
       draft.steps[index].fault = .setMirroring(policy)
     }
   }
+}
+
+/// Each chunk of a snapshot takes a round trip. Ten of the largest messages must arrive within ten
+/// seconds, or a replica that is catching up would look stuck.
+private func fitSnapshotChunks(in draft: inout ScenarioDraft) {
+  guard let options = draft.simulator else { return }
+  let sizes = draft.groups.flatMap(\.parameters).filter { $0.name == "payload-max-bytes" }
+  let needed = Int(sizes.map(\.value).max() ?? 0) * options[.latency] / 500
+  draft.simulator?[.snapshotChunkBytes] = max(options[.snapshotChunkBytes], needed)
 }

@@ -15,7 +15,7 @@ struct Explore: AsyncParsableCommand {
       to see how often they reproduce. Only the first run of each finding is kept. Documented \
       losses of mirrored and classic queues are counted apart.
 
-      Exit codes: 0 no finding, 1 a finding, 2 no conclusive run, 75 the corpus is in use.
+      Exit codes: 0 no finding, 1 a finding, 2 mostly inconclusive, 75 the corpus is in use.
 
       Example:
         stoat explore --rabbitmq 3.13.7 --kinds quorum --budget 1h

@@ -76,9 +76,10 @@ final class JobConsole: Sendable {
     for notice in notices.withLock({ $0.add(plan) }) { Terminal.complain(notice) }
   }
 
-  /// Prints a notice if the net tick time of a configuration file stretches the scenario.
-  static func noteNetTick(of options: PlanOptions) {
+  /// Prints what is surprising about the effect of the user's configuration files.
+  static func noteConfiguration(of options: PlanOptions) {
     if let notice = notices.withLock({ $0.addNetTick(of: options) }) { Terminal.complain(notice) }
+    if let notice = notices.withLock({ $0.addMirroring(of: options) }) { Terminal.complain(notice) }
   }
 
   /// Calls `body` with a runner that is stopped afterwards, or when a signal arrives.

@@ -179,7 +179,7 @@ struct PlanArguments: ParsableArguments {
           ExitStatus.usage, "\(other.1.rawValue) is named twice by --require and --not-require")
       }
     }
-    JobConsole.noteNetTick(of: options)
+    JobConsole.noteConfiguration(of: options)
     try options.checkFit()
     JobConsole.note(options.plan())
     return options

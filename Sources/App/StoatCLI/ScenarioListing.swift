@@ -42,7 +42,7 @@ struct ScenarioListing: ParsableCommand {
       try options.configure()
       try options.checkWorkload()
       try options.checkPartitionHandling()
-      JobConsole.noteNetTick(of: options)
+      JobConsole.noteConfiguration(of: options)
       JobConsole.note(options.plan())
       JobConsole.warn(about: options.plan())
       Terminal.say(found.yaml)

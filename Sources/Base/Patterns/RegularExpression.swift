@@ -21,6 +21,11 @@ package struct RegularExpression: Hashable, Sendable {
   /// As in RabbitMQ, a search that exceeds the backtracking limit does not match. The default limit
   /// is PCRE's.
   package func matches(_ name: String, backtrackingLimit: UInt32 = 10_000_000) -> Bool {
+    search(name, backtrackingLimit: backtrackingLimit) ?? false
+  }
+
+  /// Whether it matches; nil if the search exceeds the limit.
+  package func search(_ name: String, backtrackingLimit: UInt32) -> Bool? {
     guard let code = try? Self.compile(text) else { return false }
     defer { pcre2_code_free_8(code) }
     guard let data = pcre2_match_data_create_8(1, nil) else { return false }
@@ -28,7 +33,8 @@ package struct RegularExpression: Hashable, Sendable {
     guard let context = pcre2_match_context_create_8(nil) else { return false }
     defer { pcre2_match_context_free_8(context) }
     _ = pcre2_set_match_limit_8(context, backtrackingLimit)
-    return pcre2_match_8(code, name, name.utf8.count, 0, 0, data, context) >= 0
+    let result = pcre2_match_8(code, name, name.utf8.count, 0, 0, data, context)
+    return result == PCRE2_ERROR_MATCHLIMIT ? nil : result >= 0
   }
 
   private static func compile(_ text: String) throws(SyntaxError) -> OpaquePointer {

@@ -19,6 +19,14 @@ package struct Emptiness: Hashable, Sendable {
     zip(seen, isStranded).allSatisfy { $0.0.isEmptyEverywhere || $0.1 }
   }
 
+  /// By queue id: the most messages that a node counted; nil if none could count them.
+  var backlogs: [Int?] {
+    seen.map { evidence in
+      evidence.queues.compactMap { count in count.ready.map { $0 + (count.unacknowledged ?? 0) } }
+        .max()
+    }
+  }
+
   /// Whether messages were counted in every queue that the drain still waits for.
   var showsMessagesLeft: Bool {
     zip(seen, isStranded).allSatisfy { $0.0.isEmptyEverywhere || $0.1 || $0.0.hasMessages }

@@ -24,12 +24,17 @@ struct PassiveDrain {
 
   /// Waits for the two looks, or for the plan's deadline, and tells of each queue what was found.
   func run() async throws {
-    let deadline = Deadline(after: plan.deadlines.drain, from: clock.now())
+    var limit = DrainDeadline(plan, from: clock.now())
     var last = try await look(before: nil)
     while true {
       try await clock.sleep(for: Self.interval)
       var now = try await look(before: last)
       let isFlushed = try await flush(&now)
+      let backlogs = now.evidence.map { found in
+        found.counts.map { $0.ready + (found.held ?? 0) }.max()
+      }
+      limit.observe(backlogs, at: clock.now())
+      let deadline = limit.deadline
       if isFlushed || deadline.hasPassed(at: clock.now()) { return tell(now.evidence) }
       last = now
       if let place = now.evidence.firstIndex(where: { !$0.provesEmptiness }) {

@@ -30,9 +30,8 @@ final class RecoveryWatch: Sendable {
     let liveness = LivenessPlan(plan)
     self.plan = liveness
     let expiry: Duration = plan.queues.compactMap(\.dropPolicy.messageTTL).max() ?? .zero
-    let holds = plan.allGroups.flatMap(\.workload.settings.entries).filter { $0.name == "hold-ns" }
-    let holdTime = Duration.nanoseconds(holds.map(\.value).max() ?? 0)
-    healthyDrainLimit = liveness.progressDeadline + LivenessPlan.margin + expiry + holdTime
+    healthyDrainLimit =
+      liveness.progressDeadline + LivenessPlan.margin + expiry + liveness.processingTime
     queuesWithSlowTimers = Self.queuesWithSlowTimers(in: plan)
     state = Lock(State(condition: ClusterCondition(liveness, nodes: plan.nodes)))
   }

@@ -23,6 +23,8 @@ package struct RunExecutor: Sendable {
   let watch: @Sendable (RunSignal) -> Void
   /// Whether an operator outside the plan restarts the losing side of a split brain after the load.
   package var hasOperator = false
+  /// Nil if no queue drops messages, and on an attached cluster, where Stoat uses no exchange.
+  package var witnesses: DropWitnessPlan?
 
   /// Makes the pool of the run's clients; every event of the history has to go to `sink`.
   package typealias MakePool =
@@ -47,6 +49,7 @@ package struct RunExecutor: Sendable {
     self.machine = machine
     self.polling = polling
     self.watch = watch
+    if system.guest == nil { witnesses = DropWitnessPlan(plan) }
   }
 
   /// The header of the run's history.
@@ -69,6 +72,7 @@ package struct RunExecutor: Sendable {
     for index in paced.indices where paced[index].description.role == .publisher {
       paced[index].bursts = BurstTimer(of: paced[index].description.queue, in: plan)
     }
+    witnesses?.join(&paced)
     let pool = makePool(paced, plan.queueDescriptions) { event in
       recorder.record(event)
       if case .fault(let fault) = event.event, fault.stage == .skipped {
@@ -109,7 +113,7 @@ package struct RunExecutor: Sendable {
       return queue
     }
     var declared = plan
-    declared.queues = queues
+    declared.queues = queues.map { witnesses?.deadLettering($0) ?? $0 }
     for group in plan.allGroups {
       try await pool.declare(
         declared.narrowed(to: group).queues, on: group.leader, within: plan.deadlines.open)

@@ -65,6 +65,7 @@ struct RunPhases: Sendable {
   private func phases() async throws -> [String] {
     var warnings: [String] = []
     try await awaitSessions()
+    try await awaitWitnesses()
     try await syncDisks()
     try await pool.enter(.load)
     warnings += try await load()
@@ -72,6 +73,7 @@ struct RunPhases: Sendable {
     if let complaint = try await awaitHealth() { warnings.append(complaint) }
     try await pool.enter(.drain)
     try await drain()
+    try await awaitWitnesses()
     try await ChurnAudit(plan: plan, pool: pool, clock: clock, watch: executor.watch).wait()
     await readLogs()
     try await lookAtHarness()
@@ -107,6 +109,26 @@ struct RunPhases: Sendable {
     }
   }
 
+  /// A witness that is late does not fail the run; the drops that it misses lack evidence.
+  private func awaitWitnesses() async throws {
+    guard executor.witnesses != nil else { return }
+    let deadline = Deadline(after: plan.deadlines.open, from: clock.now())
+    while try await pool.snapshot().busyWitnesses > 0, !deadline.hasPassed(at: clock.now()) {
+      try await clock.sleep(for: .milliseconds(50))
+    }
+  }
+
+  /// Waits for the planned load, or for the tail after the last step if that ends sooner.
+  private func awaitLoad() async throws {
+    guard let tail = plan.tail else { return try await clock.sleep(for: plan.load) }
+    let end = Deadline(after: plan.load, from: clock.now())
+    while !traffic.isScheduleDone, !end.hasPassed(at: clock.now()) {
+      try await clock.sleep(for: .milliseconds(100))
+    }
+    try await clock.sleep(for: min(tail, end.remaining(at: clock.now())))
+    try await awaitConfirms(until: end)
+  }
+
   /// Runs the schedule beside the clients; the phase lasts as long as the plan says, a fault that
   /// takes longer (the boot of a node) is waited for in the recovery. Then the faults that are
   /// still in force are undone; returns a warning for each that cannot be.
@@ -128,7 +150,7 @@ struct RunPhases: Sendable {
         await injector.run(plan.schedule)
         traffic.finishSchedule()
       }
-      try await clock.sleep(for: plan.load)
+      try await awaitLoad()
       if plan.schedule.hasOptionalSteps { try await awaitRepairAndConfirms() }
       if plan.loadExtension > .zero { try await extendLoad() }
       try await pool.enter(.recovery)
@@ -150,8 +172,8 @@ struct RunPhases: Sendable {
     guard executor.hasOperator else { return false }
     let mode = plan.cluster.partitionHandling
     if mode == .ignore { return !plan.schedule.hasOptionalSteps }
-    // A suspended node cannot notice that it was in a minority.
-    return mode == .pauseMinority && plan.schedule.steps.contains { $0.fault.kind == .pause }
+    // No node pauses if it was suspended, or if the partition healed when it had lost only one peer.
+    return mode == .pauseMinority
   }
 
   /// Keeps the clients running until the cluster is repaired and every queue with publishers has
@@ -161,10 +183,14 @@ struct RunPhases: Sendable {
     while !traffic.isScheduleDone, !repaired.hasPassed(at: clock.now()) {
       try await clock.sleep(for: RunExecutor.pollInterval)
     }
+    try await awaitConfirms(
+      until: Deadline(after: LivenessPlan(plan).progressDeadline, from: clock.now()))
+  }
+
+  private func awaitConfirms(until deadline: Deadline) async throws {
     let published = clients.filter { $0.role == .publisher }.map { Int($0.queue.rawValue) }
     let minimum = plan.criteria.minimumConfirmed
-    let served = Deadline(after: LivenessPlan(plan).progressDeadline, from: clock.now())
-    while !served.hasPassed(at: clock.now()) {
+    while !deadline.hasPassed(at: clock.now()) {
       let queues = try await pool.snapshot().progress.queues
       if published.allSatisfy({ queues[$0].confirmed >= minimum }) { return }
       try await clock.sleep(for: RunExecutor.pollInterval)
@@ -265,7 +291,7 @@ struct RunPhases: Sendable {
         plan: plan, pool: pool, clock: clock, tellWaiting: tellWaiting
       ).run()
     }
-    let deadline = Deadline(after: plan.deadlines.drain, from: clock.now())
+    var limit = DrainDeadline(plan, from: clock.now())
     // What the look before found, if the cluster was well then.
     var last: Emptiness?
     var stall = DrainStall(recovery)
@@ -276,6 +302,8 @@ struct RunPhases: Sendable {
         inspected, queues: plan.queueDescriptions, without: lost.all)
       let isProved = health.complaints.isEmpty && emptiness.allProved
       if isProved, last?.allProved == true { return conclude(emptiness, before: last, health) }
+      limit.observe(emptiness.backlogs, at: clock.now())
+      let deadline = limit.deadline
       let diagnosis = stall.observe(emptiness, health, at: clock.now())
       if diagnosis != nil || deadline.hasPassed(at: clock.now()) {
         conclude(emptiness, before: last, health, diagnosis: diagnosis)

@@ -31,7 +31,7 @@ import Testing
     let failed = [
       "0 invoke write 1", "0 ok write 1", "1 invoke cas [1 2]", "1 fail cas [1 2]",
     ]
-    #expect(try isLinearizable(.casRegister, failed))
+    #expect(try isLinearizable(.casRegister, failed + ["0 invoke read", "0 ok read 1"]))
     // In a log it has found another value.
     #expect(try GeneralCheck.run(.casRegister, RecordedText.log(failed)).report != nil)
     let other = [
@@ -114,7 +114,8 @@ import Testing
       return Array(maps.joined().utf8)
     }
     #expect(try GeneralCheck.run(.register, text([0, 1, 2, 3])).report != nil)
-    #expect(try GeneralCheck.run(.register, text([2, 3, 0, 1])).verdict == .linearizable)
+    #expect(
+      try GeneralCheck.run(.register, text([2, 3, 0, 1])).verdict == .unknown(.nothingObserved))
   }
 
   // MARK: - Words

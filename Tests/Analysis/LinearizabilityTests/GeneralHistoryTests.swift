@@ -94,9 +94,9 @@ import Testing
     #expect(outcome.verdict == .unknown(.nothingChanged))
     #expect(outcome.functions.text == "2 reads, 0 writes succeeded; 1 write failed")
     let doubt = try GeneralCheck.run(
-      .register, RecordedText.edn(reads + ["1 invoke write 1", "1 info write 1"]))
+      .register, RecordedText.edn(["1 invoke write 1", "1 info write 1"] + reads))
     #expect(doubt.verdict == .linearizable)
-    #expect(doubt.functions.text == "2 reads, 0 writes succeeded; 1 write indeterminate")
+    #expect(doubt.functions.text == "0 writes, 2 reads succeeded; 1 write indeterminate")
   }
 
   @Test(arguments: [

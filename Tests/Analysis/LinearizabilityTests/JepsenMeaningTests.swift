@@ -42,7 +42,7 @@ import Testing
     (["write 1", "cas [1 4]", "read nil > 4"], .casRegister, true),
     (["cas [nil 3]", "read nil > 3"], .casRegister, true),
     (["read nil", "cas [nil 3]", "cas [nil 5]"], .casRegister, false),
-    (["cas [7 [nil 3]]", "cas [8 [nil 5]]"], .casRegister, true),
+    (["cas [7 [nil 3]]", "cas [8 [nil 5]]", "cas [7 [3 4]]"], .casRegister, true),
     (["write 1", "write nil", "read nil"], .register, true),
     (["write \"a\"", "read nil > \"a\""], .register, true),
     (["write \"1\"", "read nil > 1"], .register, false),
@@ -51,7 +51,7 @@ import Testing
     (["add [1 :x]", "add [2 :y]", "read [1 nil] > [1 #{:x}]"], .set, true),
     (["add 1", "add 2", "read nil > [1 2]"], .set, true),
     (["enqueue :a", "enqueue :b", "dequeue nil > :b"], .fifo, false),
-    (["acquire [1 nil]", "acquire [2 nil]"], .mutex, true),
+    (["acquire [1 nil]", "acquire [2 nil]", "release [1 nil]"], .mutex, true),
     (["acquire nil", "acquire nil"], .mutex, false),
     (["put [1 5]", "get [2 nil]", "get [1 nil] > [1 5]"], .kv, true),
   ]
@@ -107,7 +107,7 @@ import Testing
 
   @Test(arguments: ["0", ":a", "\"a\"", "true"])
   func aMissingInitialValueIsNoted(value: String) throws {
-    let steps = ["read nil > \(value)", "write 1"]
+    let steps = ["read nil > \(value)", "write 1", "read nil > 1"]
     #expect(try check(steps).notes.contains { $0.contains("starts as \(value);") })
     #expect(try check(steps, initial: value).verdict == .linearizable)
   }

@@ -13,6 +13,7 @@ import Testing
   private func result(_ name: MeasureName) -> CompareResult {
     var quorum = SampleResult.quorum
     quorum.measures.append(Measure(name, queue: quorum.description.id, .count(120)))
+    quorum.measures.removeAll { $0.key == .whole(.attempts) }
     let times = LatencyPercentiles(
       count: 1_891, p50: .zero, p90: .zero, p95: .zero, p99: .zero, p999: .zero, max: .zero)
     quorum.latency = QueueLatency(confirm: times, endToEnd: times)

@@ -1,3 +1,4 @@
+import Environment
 import Harness
 @testable import Judging
 import Operations
@@ -25,6 +26,14 @@ import Testing
     var run = SampleResult.control
     run.identity = SampleResult.identity(name, seconds: 30)
     run.schedule = PlannedSchedule(name: name, steps: [])
+    if name != "none" {
+      run.schedule.steps = [PlannedStep(id: FaultID(0), at: .zero, name: "restart", target: "n1")]
+      run.timeline.faults = [FaultStage.began, .proved].map {
+        FaultRecord(
+          at: .zero,
+          FaultEvent(fault: FaultID(0), name: "restart", stage: $0, nodes: [], detail: ""))
+      }
+    }
     run.queues = [queue(0, .mirrored, mirrored), queue(1, .quorum, quorum)]
     return CompareResult(run: run)
   }
@@ -80,9 +89,9 @@ import Testing
     let cases: [(AssessedScenario, Verdict)] = [
       (Self.scenario([Self.result("a")]), .valid),
       (Self.scenario([Self.result("a", mirrored: .violated)]), .valid),
-      (excluded, .valid),
+      (excluded, .unknown),
       (Self.scenario([Self.result("a")], role: bug), .valid),
-      (Self.scenario([Self.result("a", mirrored: .violated)], role: .baseline), .invalid),
+      (Self.scenario([Self.result("none", mirrored: .violated)], role: .baseline), .invalid),
       (Self.scenario([corrupt]), .invalid),
       (Self.scenario([Self.result("a", quorum: .violated)]), .invalid),
       (Self.scenario([Self.result("a", quorum: .violated)], role: bug), .invalid),

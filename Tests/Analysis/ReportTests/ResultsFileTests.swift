@@ -65,7 +65,9 @@ struct ResultsFileTests {
   @Test func theLayoutIsTheDocumentedOne() throws {
     let document = ResultsFile.value(SampleResult.compare)
     #expect(
-      try names(document) == ["format", "version", "verdict", "expectation", "control", "run"])
+      try names(document) == [
+        "format", "version", "verdict", "expectation", "control", "run", "rules_version",
+      ])
     let run = try #require(document["run"])
     #expect(
       try names(run) == [

@@ -23,6 +23,10 @@ import Testing
       .deliveryProtocol, Guarantee("soon", promise: "a", violation: "b", violations: "c"),
     ]
     result.run.queues[0].findings[0].exercises = [Exercise(.deliveries, 3)]
+    result.run.queues[0].findings[0].exemptions = [
+      ExemptionCount(.messageTTL, count: 2, hasEvidence: true)
+    ]
+    result.run.timeline.brokerCloses = [BrokerClose(code: 530, count: 14, text: "530 NOT_ALLOWED")]
     result.run.queues[0].measures += [
       Measure(.recovery(.heal, FaultID(1), node: NodeID(2)), queue: QueueID(0), .uninterrupted),
       Measure(.recovery(.start, FaultID(3), node: NodeID(2)), queue: QueueID(0), .unfinished),

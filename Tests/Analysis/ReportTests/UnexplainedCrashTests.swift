@@ -1,8 +1,7 @@
-import Judging
 import Operations
 import Testing
 
-@testable import Report
+@testable import Judging
 
 /// Only a crash that faults do not explain is a finding.
 struct UnexplainedCrashTests {

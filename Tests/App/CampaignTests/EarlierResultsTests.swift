@@ -149,7 +149,8 @@ struct EarlierResultsTests {
     var plan = PlanOptions.demands(on: try HistoryFile.open(directory.history).header)
     plan.criteria.minimumConfirmed = 0
     try SmallFile.replace(directory.plan, with: Array(plan.canonicalText.utf8))
-    let result = try CheckedHistory(ofDirectory: directory.path, requeuePolicy: policy).result
+    var result = try CheckedHistory(ofDirectory: directory.path, requeuePolicy: policy).result
+    result.rules = .possibility
     #expect(ResultFiles(result).write().trouble == nil)
     // The manifest says that this program wrote them.
     #expect(try RunVerification(of: directory.path).isGood == false)

@@ -128,7 +128,8 @@ struct ForeignGuaranteeTests {
     }
     #expect(!markdown.contains("a|b"))
     #expect(!page.contains("<b>a|b"))
-    let signed = RunFindings(result, isExpectationExplicit: false).findings.map(\.signature)
+    let signed = RunFindings(result, for: .test(isExpectationExplicit: false)).findings.map(
+      \.signature)
     #expect(signed.contains { $0.guarantee == "soon" } == (isRequired && judgement == .violated))
   }
 }

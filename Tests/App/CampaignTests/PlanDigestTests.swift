@@ -23,7 +23,10 @@ import Workloads
     var options = try PlanOptions(scenario)
     options.seed = seed
     if let workload { options.use(try #require(WorkloadCatalogue.named(workload))) }
-    return Self.fnv1a(options.plan().canonicalText)
+    var plan = options.plan()
+    // It only ends a load before its bound, and changes no draw.
+    plan.tail = nil
+    return Self.fnv1a(plan.canonicalText)
   }
 
   @Test func theLastRowIsThatOfThePresentVersion() throws {

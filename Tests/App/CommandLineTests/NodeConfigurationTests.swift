@@ -98,7 +98,9 @@ import Testing
     ] {
       #expect(try settings.string("effective \(key)") == value)
     }
-    #expect(text.contains("policy: message-ttl=600000; arguments: x-queue-type=classic"), "\(text)")
+    #expect(
+      text.contains("policy: message-ttl=600000; arguments: x-dead-letter-exchange="), "\(text)")
+    #expect(text.contains("x-queue-type=classic"))
   }
 
   @Test func aRejectedSettingGivesRabbitMQsReasonAndLeavesNoProcess() async throws {

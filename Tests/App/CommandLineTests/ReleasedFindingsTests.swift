@@ -106,8 +106,10 @@ import Testing
     try await run("/bin/cp", path(of: "signed.tar.gz"), ".")
     let output = try await expectExit(0, of: "verify signed.tar.gz --signers signers")
     #expect(output.contains("release-fixture"))
+    // Nothing witnessed what the queues dropped, and a node was killed meanwhile.
+    #expect(output.contains("verdict was recorded as valid and is now unknown"))
     try await expectLedger(
-      of: "signed.tar.gz", exitCode: 0,
+      of: "signed.tar.gz", exitCode: 2,
       counts: [
         "confirmed": 271, "delivered": 40, "lost": 0, "dropped-by-policy": 231,
         "lost-by-client-choice": 0,

@@ -18,10 +18,12 @@ private struct DroppingQueue {
 
   private(set) var story = Story()
   private(set) var dropped = 0
+  var isWitnessed: Bool { unreported.count == dropped }
   private let allowance: QueueAllowance
   private var draws: SeededGenerator
   private var ready: [Entry] = []
   private var held: [Entry] = []
+  private var unreported: [MessageID] = []
   private var session: UInt32 = 2
   private let prefetch: UInt16
 
@@ -31,6 +33,7 @@ private struct DroppingQueue {
     draws = SeededGenerator(seed: seed, stream: 0xD209)
     prefetch = allowance.acknowledgesAutomatically || seed % 2 == 0 ? 0 : 2
     story.consume(prefetch: prefetch)
+    story.report(.bound)
     let calmSteps = draws.index(of: 60)
     for _ in 0..<calmSteps { step(choices: 8) }
     drain()
@@ -39,6 +42,7 @@ private struct DroppingQueue {
     for _ in 0..<200 { step(choices: 11) }
     drain()
     story.drained()
+    for message in unreported { story.report(.dropped(message)) }
   }
 
   private var credit: Int { prefetch == 0 ? Int.max : Int(prefetch) - held.count }
@@ -78,6 +82,7 @@ private struct DroppingQueue {
     entry.returns += 1
     if entry.returns > (allowance.policy.deliveryLimit ?? Int.max) {
       dropped += 1
+      unreported.append(entry.message)
     } else {
       ready.insert(entry, at: toBack ? ready.count : 0)
     }
@@ -113,7 +118,7 @@ private struct DroppingQueue {
       let isOver =
         ready.count > (policy.maxLength ?? Int.max) || bytes > (policy.maxLengthBytes ?? Int.max)
       guard isExpired || isOver else { return }
-      ready.removeFirst()
+      unreported.append(ready.removeFirst().message)
       dropped += 1
     }
   }
@@ -146,7 +151,8 @@ private struct DroppingQueue {
       let allowed = totals[.droppedByPolicy] + totals[.lostByClientChoice]
       #expect(allowed == queue.dropped, "seed \(seed)")
       #expect(totals[.lost] == (lies ? 1 : 0), "seed \(seed)")
-      #expect(report.judgement(.atLeastOnce) == (lies ? .violated : .held), "seed \(seed)")
+      let honest: Verdict = queue.isWitnessed ? .valid : .unknown
+      #expect(report.judgement(.atLeastOnce)?.verdict == (lies ? .invalid : honest), "seed \(seed)")
       dropped += queue.dropped
     }
     #expect(dropped > 20)

@@ -103,6 +103,19 @@ import Testing
           SessionOpening(session: SessionID(2), client: ClientID(1), node: NodeID(1)))))
   }
 
+  @Test func aConsumerThatTimedOutLeavesItsChannel() {
+    var consumer = ClientPlan(
+      Samples.client(0, .consumer), .consume(Consumption(prefetch: 1, hold: .zero)))
+    consumer.closesChannelWhenCancelled = true
+    var bench = Bench()
+    bench.interpreter = Interpreter(clients: [consumer], queues: [Self.queue])
+    bench.session(0, .opened(incarnation: 1), at: 0)
+    bench.receive(.phase(.load), at: 1)
+    bench.session(0, .consumerCancelled(incarnation: 1), at: 20)
+    bench.receive(.tick, at: 2_000)
+    #expect(bench.commands.count == 2 && bench.commands.last?.1 == .closeChannel)
+  }
+
   @Test(arguments: [
     SessionEvent.completed(OperationID(2), .indefinite(.channelClosed(code: 404), "down")),
     .consumerCancelled(incarnation: 1),

@@ -24,6 +24,8 @@ import Testing
     var written: Set<String> = []
     var history = sampler.orderedHistory(events: 10_000)
     history.header.queues[0].singleActiveConsumer = true
+    let drop = BrokerEvent(.dropped(MessageID(rawValue: 7)), on: NodeID(1), of: QueueID(0))
+    history.events.insert(TimedEvent(at: history.events[0].at, .broker(drop)), at: 0)
     for value in try values(history.linesWithEnd) {
       #expect(try validator.accepts(value), "\(value.text())")
       written.formUnion(try validator.properties(of: value))

@@ -33,7 +33,7 @@ import Testing
         - {at: 350ms, fault: kill, target: all}
         - {at: 400ms, fault: start, target: all}
       """
-    #expect(try SimulatedTrial(plan(yaml, seed: seed)).findings == [])
+    #expect(try SimulatedTrial(plan(yaml, seed: seed)).found.findings == [])
   }
 
   @Test func theRecoveryDeadlineStartsWhenMutingEnds() throws {
@@ -53,7 +53,7 @@ import Testing
       steps:
         - {at: 1s, fault: reset-clients, target: n1}
       """
-    #expect(try SimulatedTrial(plan(yaml, seed: 1)).findings == [])
+    #expect(try SimulatedTrial(plan(yaml, seed: 1)).found.findings == [])
   }
 
   @Test(arguments: [("classic", 1), ("classic", 2), ("quorum", 0)])

@@ -40,6 +40,6 @@ import Testing
     var options = try PlanOptions(Scenario(yaml: yaml, file: "test.yaml"))
     try options.configure()
     options.seed = 1
-    #expect(try SimulatedTrial(options.plan()).findings == [])
+    #expect(try SimulatedTrial(options.plan()).found.findings == [])
   }
 }

@@ -102,7 +102,7 @@ import Testing
     var options = try PlanOptions(Scenario(yaml: Self.yaml, file: "test.yaml"))
     try options.configure()
     options.seed = 200_066_630
-    let findings = try SimulatedTrial(options.plan()).findings
+    let findings = try SimulatedTrial(options.plan()).found.findings
     #expect(findings == [])
   }
 }

@@ -55,7 +55,7 @@ import Testing
     setting: SimulatorSetting, value: Int, situation: SituationName
   ) throws {
     let trial = try SimulatedTrial(Self.plan([(setting, value)]))
-    #expect(trial.findings == [])
+    #expect(trial.found.findings == [])
     #expect(trial.situations[situation] > 0)
   }
 
@@ -80,7 +80,7 @@ import Testing
       (.clockDrift, 50), (.stalledMessages, 4), (.diskRollback, 3),
     ])
     let trial = try SimulatedTrial(plan)
-    #expect(trial.findings == [])
+    #expect(trial.found.findings == [])
     let undisturbed = try SimulatedTrial(Self.plan([]))
     #expect(trial.situations != undisturbed.situations)
   }
@@ -114,7 +114,7 @@ import Testing
     var system = SystemSpec(.simulated)
     system.plantedBugs = ["M2"]
     let spec = RunSpec(plan: Self.plan([]), system: system)
-    let signatures = try SimulatedTrial(spec).findings.map(\.signature)
+    let signatures = try SimulatedTrial(spec).found.findings.map(\.signature)
     #expect(signatures.contains { Invariant(rawValue: $0.guarantee) != nil })
 
     let runner = JobRunner(runsDirectory: scratch.path)
@@ -122,7 +122,7 @@ import Testing
     #expect(outcome.exitCode == 1)
     let directory = outcome.result.run.identity.directory
     let checked = try RunCheck.ofDirectory(directory)
-    let stored = RunFindings(checked, isExpectationExplicit: false)
+    let stored = RunFindings(checked, for: .test(isExpectationExplicit: false))
     #expect(stored.findings.map(\.signature) == signatures)
     #expect(try RunVerification(of: directory).isGood == true)
     #expect(try Paths.text(of: directory + "/timeline.txt").contains("VIOLATION"))

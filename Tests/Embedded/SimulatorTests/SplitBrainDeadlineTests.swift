@@ -29,7 +29,7 @@ import Testing
     var options = try PlanOptions(Scenario(yaml: Self.yaml, file: "test.yaml"))
     try options.configure()
     options.seed = seed
-    let findings = try SimulatedTrial(options.plan()).findings
+    let findings = try SimulatedTrial(options.plan()).found.findings
     #expect(findings.filter { !$0.isExpected } == [])
   }
 }

@@ -115,7 +115,7 @@ import Testing
     var options = try PlanOptions(Scenario(yaml: Self.yaml, file: "test.yaml"))
     try options.configure()
     options.seed = 811_402_237
-    let findings = try SimulatedTrial(options.plan()).findings
+    let findings = try SimulatedTrial(options.plan()).found.findings
     #expect(findings == [])
   }
 }

@@ -57,11 +57,12 @@ extension HistoryMutator {
     let evidence = EmptinessEvidence(
       looks: 0, isOpen: false, isWell: true,
       queues: [QueueCount(seenBy: NodeID(1), ready: 1, unacknowledged: 0)])
-    editor.replace(
-      place,
-      .broker(BrokerEvent(kind: .undrained, queue: queue, evidence: .emptiness(evidence))))
-    return HistoryChange(
-      editor, .instant(facts.at(place)), "queue \(queue) was not proved empty")
+    let denial = Event.broker(
+      BrokerEvent(kind: .undrained, queue: queue, evidence: .emptiness(evidence)))
+    editor.replace(place, denial)
+    // Only a backlog that has stopped shrinking is a violation.
+    let at = editor.insert([denial], at: place + 1, after: .seconds(11))
+    return HistoryChange(editor, .instant(at), "queue \(queue) was not proved empty")
   }
 }
 

@@ -19,6 +19,8 @@ package struct AssessedScenario: Sendable {
   package var plan: TestPlan?
   /// Why it does not apply to this assessment; nil if it does.
   package var exclusion: String?
+  /// Whether the user named it, so that it stays listed whatever the broker turns out to be.
+  package var isChosen = false
   package var results: [CompareResult] = []
   package var unfinished: [UnfinishedRun] = []
 
@@ -42,7 +44,7 @@ package struct AssessedScenario: Sendable {
     results.filter { result in
       let run = result.run
       if bug?.isShown(by: run) == true { return false }
-      return !run.doubts.isEmpty || run.queueTypes.contains { $0.verdict == .unknown }
+      return RunFindings(result, for: .assessment).doubt != nil
     }
   }
 
@@ -71,15 +73,9 @@ package struct AssessedScenario: Sendable {
     return results.max { rank($0) < rank($1) }
   }
 
-  /// Whether a run violated something that counts. Loss from mirrored and classic queues under
-  /// faults does not: it is what an assessment measures.
+  /// Whether a run violated something that counts. Documented losses do not: they are what an
+  /// assessment measures.
   package func hasViolation(in run: RunResult) -> Bool {
-    let losses: [Guarantee] = [.atLeastOnce, .deadLetters, .exactlyOnceEffect]
-    return run.queues.contains { queue in
-      let mayLose = queue.kind != .quorum && role != .baseline
-      return queue.deciding.contains { guarantee in
-        queue.finding(guarantee)?.judgement == .violated && !(mayLose && losses.contains(guarantee))
-      }
-    }
+    RunFindings(CompareResult(run: run), for: .assessment).verdict == .invalid
   }
 }

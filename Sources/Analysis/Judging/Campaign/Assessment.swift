@@ -12,6 +12,8 @@ package struct Assessment: Sendable {
   package var command = ""
   /// False for the embedded broker, whose results say nothing about RabbitMQ.
   package var isRabbitMQ = true
+  /// Such as `the simulator`; nil if only a run can name the system.
+  package var systemName: String?
 
   package init(plan: TestPlan, scenarios: [AssessedScenario], budget: Duration) {
     self.plan = plan
@@ -29,6 +31,11 @@ package struct Assessment: Sendable {
   /// The scenarios that are not about a known bug and have results.
   package var measured: [AssessedScenario] {
     scenarios.filter { $0.bug == nil && !$0.results.isEmpty }
+  }
+
+  /// Whether some run injected a fault.
+  package var hasTestedFault: Bool {
+    results.contains { $0.run.faultCourses.contains(where: \.isProved) }
   }
 
   /// The scenarios that apply and have no result.
@@ -54,7 +61,7 @@ package struct Assessment: Sendable {
         || scenario.results.contains { scenario.hasViolation(in: $0.run) }
     }
     if isViolated || !unexpected.isEmpty { return .invalid }
-    let isComplete = !results.isEmpty && missing.isEmpty && failed.isEmpty
+    let isComplete = hasTestedFault && missing.isEmpty && failed.isEmpty
     return isComplete && scenarios.allSatisfy(\.inconclusive.isEmpty) ? .valid : .unknown
   }
 

@@ -10,15 +10,11 @@ extension Expectation {
   /// Whether it is met, and everything that keeps the result from being valid is what it expects: a
   /// known outcome must not hide another one.
   package func accounts(for result: CompareResult) -> Bool {
-    guard isMet(by: result), result.control?.verdict ?? .valid == .valid, result.run.doubts.isEmpty
-    else { return false }
-    return result.run.queues.allSatisfy { queue in
-      queue.deciding.allSatisfy { guarantee in
-        guard let judgement = queue.finding(guarantee)?.judgement else { return false }
-        return judgement == .held
-          || terms.contains { $0.expects(guarantee, judgement, of: queue.kind) }
-      }
-    }
+    guard isMet(by: result), result.control?.verdict ?? .valid == .valid else { return false }
+    var expected = result
+    expected.expectation = self
+    let found = RunFindings(expected, for: .test(isExpectationExplicit: false))
+    return found.doubt == nil && found.violations.allSatisfy { $0.exemption == .expectation }
   }
 }
 

@@ -124,12 +124,14 @@ extension ExpectationTerm {
       } else {
         missing("there was no control run")
       }
-    case (.kind(let kind), _): outcome(for: result.run, kind: kind)
+    case (.kind(let kind), _): outcome(for: result.run, kind: kind, rules: result.rules)
     case (.run, _), (.control, _): missing("measures and guarantees need a queue type")
     }
   }
 
-  private func outcome(for run: RunResult, kind: QueueKind) -> ExpectationOutcome {
+  private func outcome(for run: RunResult, kind: QueueKind, rules: RulesVersion)
+    -> ExpectationOutcome
+  {
     let queues = run.queues(of: kind)
     guard let worst = queues.map(\.verdict).max() else {
       return missing("the run had no \(kind.displayName) queue")
@@ -153,7 +155,8 @@ extension ExpectationTerm {
     case .measure(let key, let relation, let wanted):
       return outcome(of: key, relation, wanted, run, kind)
     case .latency(let figure, let relation, let limit):
-      let found = figure.compare(relation, limit, in: QueueTypeResult(kind: kind, queues: queues))
+      let found = figure.compare(
+        relation, limit, in: QueueTypeResult(kind: kind, queues: queues), rules: rules)
       if found.isMet, relation.isUpperBound, let shortcoming = run.judgement.shortcomings.first {
         return missing("\(found.actual), but the true value may be higher: \(shortcoming)")
       }
@@ -276,7 +279,7 @@ extension RunResult {
 extension MeasureKey {
   /// The guarantee whose violations a figure counts, so that a low figure says as much as it; nil
   /// for one that counts no wrong.
-  fileprivate var guarantee: Guarantee? {
+  var guarantee: Guarantee? {
     switch self {
     case .node(let name, _): name.guarantee
     case .whole(let name): name.guarantee

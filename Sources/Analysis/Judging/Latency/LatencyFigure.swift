@@ -1,3 +1,4 @@
+import Operations
 import Environment
 import Harness
 
@@ -19,7 +20,8 @@ package struct LatencyFigure: Hashable, Sendable {
   /// An upper bound needs enough samples, and is not met if so many messages have no latency that
   /// the percentile would fall among them.
   func compare(
-    _ relation: ExpectationTerm.Relation, _ limit: Duration, in type: QueueTypeResult
+    _ relation: ExpectationTerm.Relation, _ limit: Duration, in type: QueueTypeResult,
+    rules: RulesVersion
   ) -> (isMet: Bool, actual: String) {
     guard let worst = type.latency?[span]?[percentile] else {
       return (false, "\(span.rawValue) latency was not measured")
@@ -27,25 +29,31 @@ package struct LatencyFigure: Hashable, Sendable {
     let words = Readable.duration(worst)
     let holds = relation.holds(worst.nanoseconds, limit.nanoseconds)
     guard holds, relation.isUpperBound,
-      let doubt = type.queues.lazy.compactMap({ doubt(about: $0) }).first
+      let doubt = type.queues.lazy.compactMap({ doubt(about: $0, rules: rules) }).first
     else { return (holds, words) }
     return (false, "\(words), but \(doubt)")
   }
 
-  private func doubt(about queue: QueueResult) -> String? {
-    guard let latency = queue.latency else { return nil }
+  private func doubt(about queue: QueueResult, rules: RulesVersion) -> String? {
+    let countsFailures = rules >= .evidence
+    let unconfirmed =
+      countsFailures ? (queue.count(.attempts) ?? 0) - (queue.count(.confirmed) ?? 0) : 0
+    guard let latency = queue.latency else {
+      return unconfirmed > 0 ? "\(queue.description.name) confirmed nothing" : nil
+    }
     guard let times = latency[span], times.resolves(percentile) else {
       let samples = Readable.counted(latency[span]?.count ?? 0, "sample")
       return "\(percentile.rawValue) needs more than \(samples)"
     }
-    let gone: [MeasureName] = [.lost, .undrainedConfirmed, .droppedByPolicy, .lostByClientChoice]
+    var gone: [MeasureName] = [.lost, .undrainedConfirmed, .droppedByPolicy, .lostByClientChoice]
+    if countsFailures { gone += [.refused, .returned, .vanished] }
     let absent: Int = gone.reduce(0) { $0 + (queue.count($1) ?? 0) }
     let undelivered = absent - (queue.count(.droppedAfterDelivery) ?? 0)
-    let missing = span == .confirm ? latency.unanswered : undelivered
+    let missing = span == .confirm ? max(latency.unanswered, unconfirmed) : undelivered
     guard missing * 1_000 > (times.count + missing) * (1_000 - percentile.perMille) else {
       return nil
     }
     let share = "\(Readable.count(missing)) of \(Readable.count(times.count + missing))"
-    return share + (span == .confirm ? " publishes got no answer" : " messages never arrived")
+    return share + (span == .confirm ? " publishes got no confirm" : " messages never arrived")
   }
 }

@@ -11,6 +11,8 @@ package struct CompareResult: Hashable, Sendable {
 
   /// What somebody expected of it beforehand; nil if nobody did.
   package var expectation: Expectation?
+  /// The rules by which it was judged.
+  package var rules = RulesVersion.current
 
   /// A comparison.
   package init(

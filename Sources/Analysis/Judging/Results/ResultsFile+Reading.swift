@@ -25,6 +25,8 @@ extension ResultsFile {
       control: try control.map { (control) throws(JSONError) in try RunResult(control, declared) },
       run: try RunResult(reader.object("run"), declared))
     try reader.check(result.verdict)
+    let rules = try reader.optional("rules_version")?.integer(in: 1...RulesVersion.current.rawValue)
+    result.rules = rules.flatMap(RulesVersion.init) ?? .possibility
     if let expectation = try reader.optional("expectation") {
       result.expectation = try read(expectation, of: result, declared)
     }
@@ -213,6 +215,13 @@ extension Finding {
       witnesses: try reader.list("witnesses") { (witness) throws(JSONError) in
         try Witness(witness)
       })
+    if try reader.optional("exemptions") != nil {
+      exemptions = try reader.list("exemptions") { (used) throws(JSONError) in
+        try ExemptionCount(
+          used.choice("name"), count: used.integer("count", in: 1...1 << 40),
+          hasEvidence: used.bool("evidence"))
+      }
+    }
     if try reader.optional("exercises") != nil {
       exercises = try reader.list("exercises") { (exercise) throws(JSONError) in
         Exercise(try exercise.choice("kind"), try exercise.integer("count", in: 0...Int.max))
@@ -297,6 +306,13 @@ extension RunTimeline {
       try BrokerRecord(event)
     }
     omittedBrokerEvents = try reader.integer("omitted_broker_events", in: 0...Int.max)
+    if try reader.optional("broker_closes") != nil {
+      brokerCloses = try reader.list("broker_closes") { (close) throws(JSONError) in
+        try BrokerClose(
+          code: close.integer("code", in: 300...599),
+          count: close.integer("count", in: 1...Int.max), text: close.string("text"))
+      }
+    }
   }
 }
 

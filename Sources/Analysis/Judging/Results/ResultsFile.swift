@@ -11,7 +11,7 @@ import Operations
 ///     format "stoat-results", version 1, verdict,
 ///     expectation (what was expected beforehand, or null; may be missing): met,
 ///       terms [{term, met, actual}]
-///     control (a run or null), run,
+///     control (a run or null), run, rules_version (1 if missing),
 ///     extensions (only with added guarantees): version 1,
 ///       guarantees [{name, promise, violation, violations}]
 ///     a run: name, seed (16 hex digits), system {name, version}, directory, plan_digest,
@@ -25,10 +25,11 @@ import Operations
 ///       traffic [{fault, name, queues [{queue, publishes, deliveries}]}] (may be missing),
 ///       broker_events [{at_ns (of a line of a log: when it was written, if that is known), kind,
 ///         node, queue, detail}], omitted_broker_events,
-///       warnings [{kind, text}]
+///       warnings [{kind, text}], broker_closes [{code, count, text}] (missing if empty)
 ///     a queue: id, name, kind, verdict, required [guarantee],
 ///       claimed [guarantee] (may be missing), findings [{guarantee, judgement, reason, violations,
-///         exercises [{kind, count}] (what it was held over; may be missing), witnesses}],
+///         exercises [{kind, count}] (what it was held over; may be missing), witnesses,
+///         exemptions [{name, count, evidence}] (missing if empty)}],
 ///       measures [{name, and one of count, duration_ns, uninterrupted (true), unfinished (true),
 ///         absent (the reason)}],
 ///       latency {confirm, end_to_end (each {count, p50_ns … max_ns} or null), unanswered} (may be
@@ -63,7 +64,9 @@ package enum ResultsFile {
       JSONMember("control", result.control?.json ?? JSONValue.null),
       JSONMember("run", result.run.json),
     ]
-    return .object(members + RunExtensions(guarantees: result.addedGuarantees).members)
+    let version = JSONMember("rules_version", .integer(Int64(result.rules.rawValue)))
+    let rules = result.rules > .possibility ? [version] : []
+    return .object(members + rules + RunExtensions(guarantees: result.addedGuarantees).members)
   }
 }
 
@@ -83,9 +86,23 @@ extension CompareResult {
   }
 }
 
+extension JSONValue {
+  /// The object with one more member, unless its list is empty.
+  fileprivate func adding(_ name: String, _ list: [JSONValue]) -> JSONValue {
+    guard case .object(let members) = self, !list.isEmpty else { return self }
+    return .object(members + [JSONMember(name, .array(list))])
+  }
+}
+
 extension RunResult {
   fileprivate var json: JSONValue {
-    [
+    let closes = timeline.brokerCloses.map { close -> JSONValue in
+      [
+        "code": .integer(Int64(close.code)), "count": .integer(Int64(close.count)),
+        "text": .string(close.text),
+      ]
+    }
+    let run: JSONValue = [
       "name": .string(identity.name),
       "seed": .hex(identity.seed),
       "system": [
@@ -118,6 +135,7 @@ extension RunResult {
       "warnings": .array(
         warnings.map { ["kind": .string($0.kind.rawValue), "text": .string($0.text)] }),
     ]
+    return run.adding("broker_closes", closes)
   }
 }
 
@@ -152,7 +170,13 @@ extension QueueResult {
 
 extension Finding {
   fileprivate var json: JSONValue {
-    [
+    let counts = exemptions.map { used -> JSONValue in
+      [
+        "name": .string(used.exemption.rawValue), "count": .integer(Int64(used.count)),
+        "evidence": .bool(used.hasEvidence),
+      ]
+    }
+    let finding: JSONValue = [
       "guarantee": .string(guarantee.rawValue),
       "judgement": .string(judgement.name),
       "reason": .string(judgement.reason),
@@ -160,6 +184,7 @@ extension Finding {
       "exercises": .array(exercises.map(\.json)),
       "witnesses": .array(witnesses.map(\.json)),
     ]
+    return finding.adding("exemptions", counts)
   }
 }
 

@@ -291,3 +291,10 @@ package struct RunWarning: Hashable, Sendable {
     }
   }
 }
+
+extension RunIdentity {
+  package var isSimulated: Bool { systemName == "simulated" }
+
+  /// Whether the system is the embedded broker, real or simulated.
+  package var isOwnBroker: Bool { isSimulated || systemName == "stoat-node" }
+}

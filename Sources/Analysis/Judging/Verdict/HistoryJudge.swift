@@ -49,6 +49,13 @@ package struct HistoryJudge: Sendable {
     var plan = plan
     plan.criteria.deliveryLimitedQueues = plan.queues
       .filter { $0.options.deliveryLimit > 0 || $0.dropPolicy.deliveryLimit != nil }.map(\.id)
+    if plan.criteria.rules >= .evidence {
+      // Of a negative limit and another one, RabbitMQ applies the other.
+      let limits = plan.queues.map { (id: $0.id, limit: $0.declaredDeliveryLimits.max()) }
+      plan.criteria.deliveryLimitedQueues = limits.filter { ($0.limit ?? -1) >= 0 }.map(\.id)
+      plan.criteria.unlimitedQueues = limits.filter { ($0.limit ?? 0) < 0 }.map(\.id)
+      plan.criteria.datesLosses = !plan.schedule.steps.isEmpty
+    }
     plan.criteria.allowances = plan.queueAllowances
     plan.criteria.singleActiveQueues = plan.queues.filter(\.options.singleActiveConsumer).map(\.id)
     let liveness = isPlanKnown ? LivenessPlan(plan) : nil
@@ -140,7 +147,7 @@ package struct HistoryJudge: Sendable {
       run.queues[index].latency = times.flatMap(QueueLatency.init)
     }
     run.doubtTimes(lag: timeline.worstLag)
-    if let doubt = timeline.doubt(aboutLoad: plan.load) {
+    if let doubt = timeline.doubt(aboutLoad: plan.tail ?? plan.load) {
       run.warnings.append(RunWarning(.shortLoad, doubt))
     }
     if isPlanKnown { run.warnings += disagreements }

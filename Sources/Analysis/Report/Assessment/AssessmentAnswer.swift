@@ -11,19 +11,23 @@ struct AssessmentAnswer {
 
   var sentences: [AssessmentBlock.Line] {
     if assessment.results.isEmpty { return [[.text("No run finished, so nothing is known.")]] }
-    let all: [Line] = [losses, findings, gaps]
+    // Readers quote the first sentence, so it must not reassure them without a test.
+    var all: [Line] = assessment.verdict == .unknown ? [gaps, losses] : [losses, findings, gaps]
+    if !assessment.hasTestedFault { all = [[.text("No fault was tested.")], findings, gaps] }
     return all.filter { !$0.isEmpty }
   }
 
+  /// The scenarios with faults. A loss in the baseline is among the findings.
+  private var rows: [AssessedScenario] { assessment.measured.filter { $0.role != .baseline } }
+
   private var losses: Line {
-    if assessment.measured.isEmpty { return [] }
+    if rows.isEmpty { return [] }
     let kinds = assessment.kinds
     let clauses: [Line] = kinds.map { loss(of: $0, isFirst: $0 == kinds.first) }
     return Line(joining: clauses, separator: "; ") + [.text(".")]
   }
 
   private func loss(of kind: QueueKind, isFirst: Bool) -> Line {
-    let rows = assessment.measured
     let name = (isFirst ? Readable.sentence(kind.displayName) : kind.displayName) + " queues"
     let lossy = rows.filter { ($0.lost(kind) ?? 0) > 0 }
     let open = rows.filter { $0.lost(kind) == nil }
@@ -82,7 +86,9 @@ struct AssessmentAnswer {
     let (missing, failed) = (assessment.missing.count, assessment.failed.count)
     let open = assessment.scenarios.flatMap(\.inconclusive).count
     var parts: [String] = []
-    if missing > 0 { parts.append("no result for \(Readable.counted(missing, "scenario"))") }
+    if missing > 0 {
+      parts.append("\(Readable.counted(missing, "scenario")) skipped or not finished")
+    }
     if failed > 0 { parts.append(Readable.counted(failed, "failed run")) }
     if open > 0 { parts.append(Readable.counted(open, "inconclusive run")) }
     if !parts.isEmpty { return [.text("The assessment is incomplete: \(Readable.list(parts)).")] }

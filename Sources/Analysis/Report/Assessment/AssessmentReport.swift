@@ -17,6 +17,7 @@ package struct AssessmentReport {
   }
 
   private var title: String {
+    if let name = assessment.systemName { return "Assessment of " + name }
     guard let identity = assessment.results.first?.run.identity else { return "Assessment" }
     let rabbitMQ = "RabbitMQ " + Readable.printable(identity.systemVersion)
     return "Assessment of " + (assessment.isRabbitMQ ? rabbitMQ : identity.system)
@@ -38,7 +39,7 @@ package struct AssessmentReport {
   private var answer: [AssessmentBlock.Line] {
     let sentences = AssessmentAnswer(assessment: assessment, links: links).sentences
     let disclaimer: AssessmentBlock.Line = [.text(Self.disclaimer)]
-    return assessment.isRabbitMQ ? sentences : [disclaimer] + sentences
+    return assessment.isRabbitMQ ? sentences : sentences + [disclaimer]
   }
 
   private var blocks: [AssessmentBlock] {

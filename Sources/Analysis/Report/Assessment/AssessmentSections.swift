@@ -18,7 +18,7 @@ struct AssessmentSections {
 
   var blocks: [AssessmentBlock] {
     var all = results + violations + addedGuarantees
-    if assessment.isRabbitMQ { all += migration + bugs }
+    if assessment.isRabbitMQ, !assessment.results.isEmpty { all += migration + bugs }
     return all + settings + untested
   }
 
@@ -32,7 +32,7 @@ struct AssessmentSections {
     let legend =
       "Lost: confirmed messages that disappeared; \"unknown\" if a run could not tell. "
       + "Duplicates: repeated deliveries. Longest outage: the longest time without a confirm on "
-      + "any node. p99 confirm: over the whole run, without publishes that got no answer. Over "
+      + "any node. p99 confirm: over the whole run, without publishes that got no confirm. Over "
       + "several seeds, counts are added and the worst time is shown."
     var blocks: [AssessmentBlock] = [
       .heading("Results by fault"), .results(AssessmentTable(assessment, links: links)),

@@ -15,7 +15,7 @@ extension HTMLReport {
       ]
     }
     let doubts = run.doubts
-    let warnings = run.warnings.filter { !$0.spoilsRun }.map(\.text)
+    let (warnings, exemptions) = (run.remarks, run.exemptions)
     var content = Markup()
     if !rows.isEmpty {
       content +=
@@ -28,6 +28,9 @@ extension HTMLReport {
     if !doubts.isEmpty {
       content +=
         .tag("h3", [:], "Why the run is not valid") + list(doubts.map { "\($0)" })
+    }
+    if !exemptions.isEmpty {
+      content += .tag("h3", [:], "Exemptions") + list(exemptions.map { "\($0)" })
     }
     if !warnings.isEmpty {
       content += .tag("h3", [:], "Warnings") + list(warnings.map { "\($0)" })

@@ -31,11 +31,13 @@ struct Headline {
     if let control = result.control, control.verdict != .valid {
       clauses.append("the control run without faults was \(control.verdict.rawValue)")
     }
-    if clauses.isEmpty, result.verdict != .valid {
+    if result.verdict == .unknown, run.verdict == .unknown {
       let foreign = Readable.list(result.foreignGuarantees.map(\.rawValue))
+      let doubt = RunFindings(CompareResult(run: run), for: .test(isExpectationExplicit: false))
+        .doubt
       clauses.append(
         result.foreignGuarantees.isEmpty
-          ? "no violation was found, but the run is inconclusive"
+          ? "the run is inconclusive" + (doubt.map { ": " + $0.brief } ?? "")
           : "the run is inconclusive, and this program cannot check \(foreign)")
     }
     clauses += remainder(types.filter { Self.lost($0) == 0 }, isBrief: !lossy.isEmpty)

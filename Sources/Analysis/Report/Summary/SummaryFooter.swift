@@ -25,6 +25,7 @@ package struct SummaryFooter: Sendable {
   func lines(of result: CompareResult, _ layout: SummaryLayout) -> [String] {
     var lines = layout.paragraph(outcome(of: result), limit: layout.isCompact ? 1 : 4)
     if lines == [""] { lines = [] }
+    for text in Self.uncovered(in: result) { lines += layout.paragraph(text, limit: 8, tone: .bad) }
     if let report {
       lines += layout.verbatim("Report", report, fallback: "report.html in the run directory")
     }
@@ -43,6 +44,18 @@ package struct SummaryFooter: Sendable {
     else { return command }
     words[index] = program[...]
     return words.joined(separator: " ")
+  }
+
+  /// What a met expectation does not predict, although it decides the exit code.
+  private static func uncovered(in result: CompareResult) -> [String] {
+    guard result.outcomes?.allSatisfy(\.isMet) == true else { return [] }
+    let found = RunFindings(result, for: .test(isExpectationExplicit: true))
+    var parts = found.violations.filter { $0.exemption != .expectation }.map {
+      $0.signature.text + ($0.exemption == .documentedLoss ? " (a documented loss)" : "")
+    }
+    if let doubt = found.doubt { parts.append("the run is inconclusive: " + doubt.brief) }
+    return parts.isEmpty
+      ? [] : ["Not covered by the expectation: \(parts.joined(separator: "; "))."]
   }
 
   private func outcome(of result: CompareResult) -> String {

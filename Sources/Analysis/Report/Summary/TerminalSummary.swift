@@ -93,8 +93,8 @@ package struct TerminalSummary {
     findings += layout.first(
       of: unknowns, title: "Unknown", limit: layout.isCompact ? 1 : 3, tone: .doubtful)
     findings += controlLines(layout)
-    let warnings = run.warnings.filter { !$0.spoilsRun }.map(\.text)
-    findings += layout.first(of: warnings, title: "Warning", limit: 2, tone: .doubtful)
+    findings += layout.first(of: run.exemptions, title: "Exempt", limit: 2, tone: .faint)
+    findings += layout.first(of: run.remarks, title: "Warning", limit: 2, tone: .doubtful)
     findings += layout.list(summary.untested.map(\.rawValue), title: "Not tested", tone: .faint)
     var closing = layout.paragraph(result.verdictLine, tone: result.verdict.tone)
     closing += footer.lines(of: result, layout)

@@ -19,6 +19,7 @@ package struct DestroyedQueues: Sendable {
 
   private let queues: [QueuePlan]
   private let nodeCount: Int
+  private let rules: RulesVersion
   /// By classic or mirrored queue: the nodes that have a copy.
   private var copies: [QueueID: Set<NodeID>] = [:]
   /// The nodes whose quorum queue replicas are gone. A wiped node may stay outside its queues
@@ -31,6 +32,7 @@ package struct DestroyedQueues: Sendable {
   package init(_ plan: TestPlan) {
     queues = plan.queues
     nodeCount = plan.cluster.nodes
+    rules = plan.criteria.rules
     for queue in queues where queue.kind == .plain { copies[queue.id] = [plan.leader] }
   }
 
@@ -54,12 +56,14 @@ package struct DestroyedQueues: Sendable {
         return finding
       }
       let earlier = finding.witnesses.filter { $0.to < cause.at }
-      return Finding(
-        guarantee: finding.guarantee, queue: finding.queue,
-        judgement: earlier.isEmpty ? .unknown(cause.reason) : .violated,
-        violations: !earlier.isEmpty && earlier.count == finding.witnesses.count
-          ? finding.violations : earlier.count,
-        witnesses: earlier, exercises: finding.exercises)
+      if !earlier.isEmpty, earlier.count == finding.witnesses.count { return finding }
+      var rest = finding
+      rest.judgement = earlier.isEmpty ? .unknown(cause.reason) : .violated
+      rest.violations = earlier.count
+      rest.witnesses = earlier
+      let excused = ExemptionCount(
+        .destroyedReplicas, count: finding.violations - earlier.count, hasEvidence: false)
+      return rest.exempting([excused], under: rules)
     }
     return report
   }

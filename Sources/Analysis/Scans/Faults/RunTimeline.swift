@@ -17,6 +17,8 @@ package struct RunTimeline: Hashable, Sendable {
   package var brokerEvents: [BrokerRecord] = []
   /// How many broker events were left out.
   package var omittedBrokerEvents = 0
+  /// The sessions that the broker closed with an error, by reply code.
+  package var brokerCloses: [BrokerClose] = []
   /// By how much the harness, or one of its relays, was late at worst; nil if that is not known.
   package var worstLag: Duration?
 
@@ -39,6 +41,13 @@ package struct RunTimeline: Hashable, Sendable {
       } else {
         omittedBrokerEvents += 1
       }
+    case .sessionLost(_, let reason):
+      guard let close = BrokerClose(reason), !isComplete else { break }
+      if let index = brokerCloses.firstIndex(where: { $0.code == close.code }) {
+        brokerCloses[index].count += 1
+      } else {
+        brokerCloses.append(close)
+      }
     case .watched(let watch):
       worstLag = [worstLag, watch.loopLag, watch.relayLag].compactMap(\.self).max()
     default: break
@@ -49,7 +58,8 @@ package struct RunTimeline: Hashable, Sendable {
   package mutating func observe(_ events: Span<TimedEvent>, keepsLogLines: Bool = false) {
     for place in events.indices {
       switch events[place].event {
-      case .phase, .fault, .broker, .watched: observe(events[place], keepsLogLines: keepsLogLines)
+      case .phase, .fault, .broker, .watched, .sessionLost:
+        observe(events[place], keepsLogLines: keepsLogLines)
       default: break
       }
     }

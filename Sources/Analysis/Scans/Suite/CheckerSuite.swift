@@ -57,7 +57,7 @@ package struct CheckerSuite: Sendable {
   package static func isOnlyTraffic(_ events: Span<TimedEvent>) -> Bool {
     for place in events.indices {
       switch events[place].event {
-      case .phase, .fault, .broker, .watched: return false
+      case .phase, .fault, .broker, .watched, .sessionLost: return false
       default: break
       }
     }

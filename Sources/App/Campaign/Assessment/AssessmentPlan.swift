@@ -27,7 +27,8 @@ package struct AssessmentPlan: Sendable {
     self.system = system
     base = try resolve(ScenarioLibrary.none.name)
     var bugs = KnownBug.all.filter { bug in
-      system.broker != .embedded && (version.map { bug.affects($0) } ?? true)
+      if system.broker == .simulated { return chosen?.contains(bug.scenario) == true }
+      return system.broker != .embedded && (version.map { bug.affects($0) } ?? true)
     }
     var list: [Entry] = []
     if let chosen {
@@ -39,6 +40,7 @@ package struct AssessmentPlan: Sendable {
           list.append(try entry(named: name, title: nil, resolve))
         }
       }
+      for place in list.indices { list[place].scenario.isChosen = true }
       list += bugs.map { Self.excluded($0, because: "--scenario does not name it") }
     } else {
       for fault in StandardFault.all(for: base.cluster.partitionHandling, on: system) {
@@ -63,7 +65,8 @@ package struct AssessmentPlan: Sendable {
   /// The assessment before any run.
   package func assessment(budget: Duration) -> Assessment {
     var empty = Assessment(plan: base.plan(), scenarios: entries.map(\.scenario), budget: budget)
-    empty.isRabbitMQ = system.broker != .embedded
+    empty.systemName = system.ownBrokerName
+    empty.isRabbitMQ = empty.systemName == nil
     return empty
   }
 
@@ -169,5 +172,16 @@ package struct AssessmentPlan: Sendable {
     Entry(
       scenario: AssessedScenario(
         name: bug.scenario, title: bug.title, role: .bug(bug), exclusion: reason))
+  }
+}
+
+extension SystemSpec {
+  /// Nil for a system that may be RabbitMQ.
+  fileprivate var ownBrokerName: String? {
+    switch broker {
+    case .embedded: "the embedded broker"
+    case .simulated: "the simulator"
+    case .rabbitmq, .attached: nil
+    }
   }
 }

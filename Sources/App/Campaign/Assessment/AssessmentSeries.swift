@@ -112,7 +112,7 @@ package final class AssessmentSeries: Sendable {
       let isRabbitMQ = identity.systemName.lowercased() == "rabbitmq"
       found.isRabbitMQ = isRabbitMQ
       found.scenarios.removeAll { scenario in
-        guard let bug = scenario.bug else { return false }
+        guard let bug = scenario.bug, !scenario.isChosen else { return false }
         return !isRabbitMQ || !bug.affects(identity.systemVersion)
       }
     }

@@ -1,3 +1,4 @@
+import Operations
 import Environment
 package import Harness
 import Judging
@@ -38,6 +39,15 @@ package struct PlanNotices: Sendable {
       notices.append("note: \(sentence)")
     }
     return notices
+  }
+
+  /// That the mirrored test queue is safer than the user's own; nil if it is not.
+  package mutating func addMirroring(of options: PlanOptions) -> String? {
+    guard let name = options.unmirroredModel, options.kinds.contains(.mirrored) else { return nil }
+    let text =
+      "note: \(Readable.printable(name)) is not mirrored, because no policy with ha-mode applies "
+      + "to it; --kinds classic,quorum tests it as it is"
+    return sentences.insert(text).inserted ? text : nil
   }
 
   /// That `net_ticktime` from a configuration file stretches the scenario; nil if it does not.

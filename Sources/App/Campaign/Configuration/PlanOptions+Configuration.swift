@@ -1,3 +1,4 @@
+import Configurations
 import Environment
 import Harness
 import Operations
@@ -72,8 +73,17 @@ extension PlanOptions {
     if let netTick = resolved.netTick { cluster.netTick = netTick }
     if let size = resolved.groupSize { groupSize = size }
     configuredNetTick = resolved.netTick
+    queueLayers = []
+    if resolved.layers.contains(where: \.profile.hasPatterns) {
+      for queue in plan().queues {
+        for layer in resolved.layers { try layer.profile.checkPatterns(for: queue.name) }
+      }
+    }
     queueLayers = resolved.layers
   }
+
+  /// The queue that `--like` names, if it is a classic queue without mirrors.
+  package var unmirroredModel: String? { queueLayers.last?.profile.unmirroredModel }
 
   /// Throws if `pause_if_all_down` lacks its list of nodes: as bad data if the scenario asks for
   /// it, and as bad usage otherwise.

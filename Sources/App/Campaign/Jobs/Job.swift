@@ -36,10 +36,9 @@ package struct Job: Sendable {
 
     /// Whether the expectation is met, or else the verdict.
     package var exitCode: Int32 {
-      guard let outcomes = result.outcomes else { return result.verdict.exitCode }
-      if outcomes.allSatisfy(\.isMet) { return 0 }
-      // An inconclusive run does not refute its scenario.
-      return result.verdict == .unknown && !isExpectationExplicit ? ExitStatus.unknown : 1
+      if result.outcomes?.allSatisfy(\.isMet) == true { return 0 }
+      return RunFindings(result, for: .test(isExpectationExplicit: isExpectationExplicit)).verdict
+        .exitCode
     }
   }
 }

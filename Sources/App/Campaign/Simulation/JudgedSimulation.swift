@@ -32,7 +32,9 @@ struct JudgedSimulation {
     if !settings.mirroredQueues.isEmpty { plan.criteria.witnessLimit = .max }
     var judged = try HistoryJudge.judge(history, plan: plan)
     var unexplained = Self.unexplainedLosses(in: judged, outcome.attribution)
-    if unexplained.isEmpty, !settings.isSparse { unexplained = Self.openOutcomes(in: judged) }
+    if unexplained.isEmpty, !settings.isSparse {
+      unexplained = Self.openOutcomes(in: judged, of: history)
+    }
     if !unexplained.isEmpty {
       for violation in unexplained { history.insert(violation, at: end) }
       judged = try HistoryJudge.judge(history, plan: plan)
@@ -65,10 +67,22 @@ struct JudgedSimulation {
   }
 
   /// Confirmed messages of unknown outcome, which fail a seed of `stoat simulate` too.
-  private static func openOutcomes(in judged: Judged) -> [SimulatorViolation] {
+  private static func openOutcomes(in judged: Judged, of history: History) -> [SimulatorViolation] {
     let queues = judged.run.queues
     if queues.contains(where: { $0.kind != .mirrored && $0.verdict == .invalid }) { return [] }
     if queues.contains(where: { $0.decides(.cleanLogs) }) { return [] }
+    // A healthy cluster that still counts messages has lost none of them; eventual-drain judges it.
+    let counted = history.events.compactMap { timed -> QueueID? in
+      guard case .broker(let event) = timed.event, event.isLeftOpen == false,
+        event.kind == .undrained
+      else { return nil }
+      return event.queue
+    }
+    let isDraining = queues.contains {
+      counted.contains($0.description.id)
+        && $0.finding(.eventualDrain)?.judgement.verdict == .unknown
+    }
+    if isDraining { return [] }
     return queues.filter { ($0.totals?.undrainedConfirmed ?? 0) != 0 }.map { queue in
       SimulatorViolation(
         name: SimulatorViolation.runCompletes,

@@ -13,7 +13,9 @@ extension RunSpec {
     for index in plan.queues.indices { spec.plan.queues[index].claim([.cleanLogs]) }
     if options[.strict] == 1 { spec.plan.claimEmbeddedGuarantees(options) }
     if options[.sparse] == 1 {
-      spec.plan.criteria.minimumConfirmed = min(plan.criteria.minimumConfirmed, 1)
+      // A search rests on thousands of small runs with optional steps; a single run on itself.
+      let most = plan.schedule.hasOptionalSteps || !plan.groups.isEmpty ? 1 : 10
+      spec.plan.criteria.minimumConfirmed = min(plan.criteria.minimumConfirmed, most)
       for index in plan.groups.indices {
         spec.plan.groups[index].minimumConfirmed = min(plan.groups[index].minimumConfirmed, 1)
       }

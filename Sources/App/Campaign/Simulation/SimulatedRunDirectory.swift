@@ -27,6 +27,7 @@ struct SimulatedRunDirectory: Sendable {
 
   /// Runs on the calling thread, writes everything but the results, and checks the stored history.
   func run(reproduce: String) throws -> CompareResult {
+    let started = WallClock.unixNanoseconds()
     let simulation: JudgedSimulation
     do {
       simulation = try JudgedSimulation(spec)
@@ -49,7 +50,10 @@ struct SimulatedRunDirectory: Sendable {
     try records.write(finished.description, stage.surroundings, watch: finished.watch)
     try records.write(history.events)
     let check = RunCheck(directory: directory, plan: spec.plan)
-    return CompareResult(run: try check.result(finished, duration: nil, reproduce: reproduce))
+    var result = try check.result(finished, duration: nil, reproduce: reproduce)
+    // The history has no date, so that equal runs have equal digests.
+    result.identity.startedAtUnixNanoseconds = started
+    return CompareResult(run: result)
   }
 
   private func write(_ log: [NodeLogLine], _ history: History, reproduce: String) throws {

@@ -1,18 +1,13 @@
 package import Harness
 package import Judging
 import Operations
-import Report
 import Simulator
 
 /// One plan run in virtual time and reduced to what a search needs. It writes no file.
 package struct SimulatedTrial: Sendable {
-  /// Invalid exactly if a finding is not expected.
-  package let verdict: Verdict
-  /// The same signatures as for the run's directory. The losses of mirrored queues are expected;
-  /// one without a known cause is a further finding.
-  package let findings: [RunFinding]
-  /// Why the run could not decide something that was required; nil if it could.
-  package let inconclusive: String?
+  /// The same as for the run's directory. The losses of mirrored queues are documented; one without
+  /// a known cause is a further finding.
+  package let found: RunFindings
   package let situations: Situations
   /// The CPU time of the run and the checkers.
   package let processorTime: Duration
@@ -36,19 +31,7 @@ package struct SimulatedTrial: Sendable {
       planDigest: "", startedAtUnixNanoseconds: 0, duration: run.outcome.duration)
     let result = RunResult(
       identity: identity, cluster: plan.cluster, judgement: run.judged.run, reproduce: "")
-    let reduced = RunFindings(CompareResult(run: result), isExpectationExplicit: false)
-    let found = reduced.findings.map { finding in
-      let isExpected = DocumentedLosses.include(
-        finding.signature, of: result, exemptsClassic: false)
-      return RunFinding(finding.signature, detail: finding.detail, isExpected: isExpected)
-    }
-    findings = found
-    if found.contains(where: { !$0.isExpected }) {
-      verdict = .invalid
-    } else {
-      verdict = reduced.inconclusive == nil ? .valid : .unknown
-    }
-    inconclusive = reduced.inconclusive
+    found = RunFindings(CompareResult(run: result), for: .search)
     situations = run.outcome.situations
     duration = run.outcome.duration
     processorTime = Duration.ofThread - start

@@ -32,9 +32,12 @@ package struct RunSpec: Hashable, Sendable {
     seedless.seed = 0
     // Nightly cells are identified by this digest, and keep their history across releases.
     seedless.claimsLiveness = false
+    seedless.fewestConfirmed = 1
     var identifying = seedless.plan()
     // The same goes for a reworded guarantee.
     identifying.storedExtensions = RunExtensions()
+    // The load already includes the tail.
+    identifying.tail = nil
     seedlessDigest = identifying.digest
     summary = options.scenario.summary
   }

@@ -119,11 +119,25 @@ extension RabbitMQInstallation {
     + "--expect scenario"
 
   fileprivate func checkQueueTypes(of plan: TestPlan) throws {
+    try plan.checkDeliveryLimits(onRabbitMQ: version)
     guard let missing = plan.queues.first(where: { !kinds.contains($0.kind) })?.kind else { return }
     let end = RabbitMQFeatures.endOfMirrors
     throw CommandFailure(
       ExitStatus.usage,
       "RabbitMQ \(version) has no \(missing.rawValue) queues, which were removed in \(end): use "
         + "--kinds \(kinds.map(\.rawValue).joined(separator: ",")), or a version before \(end)")
+  }
+}
+
+extension TestPlan {
+  /// Throws if a negative delivery limit does not mean "no limit" to this version.
+  func checkDeliveryLimits(onRabbitMQ version: String) throws {
+    guard version.hasPrefix("3."),
+      let limit = queues.flatMap(\.declaredDeliveryLimits).first(where: { $0 < 0 })
+    else { return }
+    throw CommandFailure(
+      ExitStatus.usage,
+      "delivery-limit=\(limit) turns the limit off only from RabbitMQ 4.0 on; \(version) would "
+        + "drop every message at its first requeue: remove the setting")
   }
 }

@@ -9,6 +9,8 @@ import Store
 /// Only these excuse a difference in `stoat verify`. Undoing a correction turns today's result into
 /// the earlier one. A change to what a checker counts or decides needs a new case here.
 enum CheckerCorrection: Hashable, Sendable {
+  // Made after the third release.
+  case evidenceRules
   // Made after the second release.
   case addedLiveness, requeuePolicy, timeLimits, unreachableHolders
   // Made after the first release.
@@ -20,11 +22,13 @@ enum CheckerCorrection: Hashable, Sendable {
   /// The first release wrote history format 1 and no digest of the history. The format of the
   /// history decides, not a version that the results or the environment claim.
   static func made(since recorded: CompareResult, historyFormat: Int) -> [CheckerCorrection] {
+    if recorded.rules >= .evidence { return [] }
     guard historyFormat == 1, recorded.run.identity.historyDigest.isEmpty else {
-      return [.addedLiveness, .requeuePolicy, .timeLimits, .unreachableHolders]
+      return [.evidenceRules, .addedLiveness, .requeuePolicy, .timeLimits, .unreachableHolders]
     }
     return [
-      .addedLiveness, .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad, .overtakingRules,
+      .evidenceRules, .addedLiveness, .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad,
+      .overtakingRules,
       .sendOrder, .unreachableHolders,
       .possibleLosses, .exerciseRules, .witnessChoice,
     ]
@@ -32,6 +36,9 @@ enum CheckerCorrection: Hashable, Sendable {
 
   var summary: String {
     switch self {
+    case .evidenceRules:
+      "an exemption needs evidence, a shrinking backlog is not a violation, and latency limits "
+        + "count failed publishes"
     case .requeuePolicy:
       "quorum queues requeue to the back only in RabbitMQ 3.10 to 3.13, without a delivery limit"
     case .addedLiveness: "cluster-recovers, progress and single-active were added"
@@ -53,7 +60,8 @@ enum CheckerCorrection: Hashable, Sendable {
   /// recorded answer where the history has what the change was about, so it remains unconfirmed.
   var isReproduced: Bool {
     switch self {
-    case .addedLiveness, .requeuePolicy, .timeLimits, .addedFigures, .recoveryTimes, .brokerEvents,
+    case .evidenceRules, .addedLiveness, .requeuePolicy, .timeLimits, .addedFigures, .recoveryTimes,
+      .brokerEvents,
       .shortLoad:
       true
     case .exerciseRules, .overtakingRules, .sendOrder, .possibleLosses, .witnessChoice,
@@ -65,6 +73,7 @@ enum CheckerCorrection: Hashable, Sendable {
   func undo(in result: inout CompareResult, of recheck: ResultRecheck) throws {
     // Reading results.json gives a term the earlier rule if it was recorded as not met.
     if self == .timeLimits { result.expectation = recheck.recorded.expectation }
+    if self == .evidenceRules { result.rules = .possibility }
     try undo(in: &result.run, of: recheck.run)
     if var control = result.control, let rechecked = recheck.control {
       try undo(in: &control, of: rechecked)
@@ -77,6 +86,7 @@ enum CheckerCorrection: Hashable, Sendable {
     switch self {
     case .requeuePolicy: try Self.requeueToTheBack(in: &result, of: run)
     case .timeLimits: break
+    case .evidenceRules: try Self.judgeWithoutEvidence(&result, of: run)
     case .unreachableHolders: Self.acceptRepeats(in: &result, recorded: run.recorded)
     case .addedLiveness: result.removeLiveness(absentFrom: run.recorded, keepingViolations: false)
     case .addedFigures: first.removeAddedFigures(from: &result)
@@ -88,6 +98,18 @@ enum CheckerCorrection: Hashable, Sendable {
     case .sendOrder: first.acceptUnflaggedRepeats(in: &result)
     case .possibleLosses: first.acceptPossibleLosses(in: &result)
     case .witnessChoice: first.acceptWitnesses(in: &result)
+    }
+  }
+
+  private static func judgeWithoutEvidence(_ result: inout RunResult, of run: RecheckedRun) throws {
+    var check = try HistoryCheck(ofDirectory: run.directory.path)
+    check.rules = .possibility
+    let earlier = try check.judged().run.queues
+    for (place, queue) in earlier.enumerated() {
+      let today = run.judged.run.queues[place]
+      let changed = queue.findings.filter { $0 != today.finding($0.guarantee) }.map(\.guarantee)
+      result.queues[place].adopt(
+        changed.filter { $0.added == nil }, queue.measures.map(\.key), from: queue)
     }
   }
 

@@ -37,6 +37,7 @@ struct ResultRecheck {
         in: nested.path, judged: nested.judged, fresh: fresh, recorded: earlier)
     }
     var today = recorded
+    today.rules = .current
     today.run = run.today
     today.control = control?.today ?? checked.result.control
     // Parsing the terms again gives them today's rules.

@@ -40,7 +40,9 @@ struct SearchLoop {
     self.workers = workers
     self.recorder = recorder
     self.observe = observe
-    state = SearchState(corpus: corpus, seed: settings.seed, isSimulated: settings.isSimulated)
+    state = SearchState(
+      corpus: corpus, seed: settings.seed, isSimulated: settings.isSimulated,
+      distinctSeeds: settings.keepsCleanRuns)
     queue = TrialQueue(
       window: settings.isSimulated ? Self.window : nil, limit: settings.runLimit,
       firstNumber: corpus.runs)
@@ -140,7 +142,7 @@ struct SearchLoop {
   private func isWorthKeeping(_ result: TrialResult, _ effect: SearchState.Effect) -> Bool {
     if !effect.newFindings.isEmpty { return true }
     guard settings.keepsCleanRuns, result.inconclusive == nil else { return false }
-    return kept.isEmpty || !effect.cleared.isEmpty
+    return kept.isEmpty || !effect.cleared.isEmpty || effect.hasNewViolation
   }
 
   private mutating func keep(_ trial: FinishedTrial, _ effect: SearchState.Effect) async {

@@ -28,7 +28,8 @@ package struct SearchSettings: Sendable {
   /// Where the summary goes; nil for a new directory in `explore` in the runs directory. A caller
   /// that sets it also heals the runs of a killed search.
   package var summaryDirectory: String?
-  /// Whether the runs of clean retests and one run without findings are kept too.
+  /// Whether a night's other evidence is kept too: clean retests, one run without findings, and the
+  /// first run that violates each guarantee.
   package var keepsCleanRuns = false
 
   package init(system: SystemSpec, target: GenerationTarget) {

@@ -11,6 +11,8 @@ struct SearchState: Sendable {
     var newFindings: Range<Int>
     /// The findings of earlier searches that a retest did not show.
     var cleared: [FindingSignature] = []
+    /// Whether it violated a guarantee that no earlier run did, if only beside a known finding.
+    var hasNewViolation = false
   }
 
   static let findingLimit = 100
@@ -26,11 +28,17 @@ struct SearchState: Sendable {
   private(set) var planned = 0
   private let seed: UInt64
   private let isSimulated: Bool
+  /// Whether a rerun has the seed of its finding.
+  private let reusesSeeds: Bool
+  private var violated: Set<FindingSignature> = []
   private var retests: [Corpus.Regression] = []
   /// By finding.
   private var plannedReruns: [Int] = []
 
-  init(corpus: Corpus, seed: UInt64, isSimulated: Bool) {
+  /// A night needs `distinctSeeds`, because it stores its runs by seed.
+  init(corpus: Corpus, seed: UInt64, isSimulated: Bool, distinctSeeds: Bool = false) {
+    // In the simulator the same seed always gives the same result.
+    reusesSeeds = !isSimulated && !distinctSeeds
     self.corpus = corpus
     self.seed = seed
     self.isSimulated = isSimulated
@@ -64,8 +72,7 @@ struct SearchState: Sendable {
       let index = plannedReruns.firstIndex(of: fewest)
     else { return }
     plannedReruns[index] += 1
-    // In the simulator the same seed always gives the same result.
-    if !isSimulated { candidate.seed = findings[index].seed }
+    if reusesSeeds { candidate.seed = findings[index].seed }
     candidate.origin = .rerun(findings[index].draft, finding: index)
   }
 
@@ -89,14 +96,22 @@ struct SearchState: Sendable {
     }
     for found in result.findings {
       // A rerun may show its finding behind another guarantee.
-      if let rerun, found.shows(findings[rerun].signature) { continue }
+      if let rerun, found.shows(findings[rerun].signature),
+        found.signature.crashSite == nil || found.repeats(findings[rerun].first)
+      {
+        continue
+      }
       count(found, in: trial, at: time)
     }
-    return Effect(newFindings: known..<findings.count, cleared: cleared)
+    let before = violated.count
+    violated.formUnion(result.findings.flatMap(\.signatures))
+    return Effect(
+      newFindings: known..<findings.count, cleared: cleared,
+      hasNewViolation: violated.count > before)
   }
 
   private mutating func count(_ found: TrialFinding, in trial: FinishedTrial, at time: SearchTime) {
-    if let index = findings.firstIndex(where: { $0.signature.hasSameCause(as: found.signature) }) {
+    if let index = findings.firstIndex(where: { found.repeats($0.first) }) {
       findings[index].sightings += 1
       return
     }

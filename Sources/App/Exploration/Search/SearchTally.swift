@@ -9,6 +9,8 @@ package struct SearchTally: Sendable {
   /// Including the runs that ended with an error.
   package private(set) var inconclusive = 0
   package private(set) var errors = 0
+  /// The runs with findings that also left something undecided, and the first reason.
+  private var undecided: (runs: Int, reason: String)?
   /// Broker and version; empty until a run has finished.
   private(set) var system = ""
   /// The number of runs, by queue type and guarantee.
@@ -20,12 +22,22 @@ package struct SearchTally: Sendable {
 
   package var conclusive: Int { runs - inconclusive }
 
+  /// Whether too few runs were conclusive for the search to pass.
+  package var isInconclusive: Bool { conclusive == 0 || inconclusive > conclusive }
+
   /// Why runs were inconclusive, the most frequent reason first.
   var reasons: [(example: String, runs: Int)] {
     reasonCounts.values.sorted { ($1.runs, $0.example) < ($0.runs, $1.example) }
   }
 
   package var commonestReason: String? { reasons.first?.example }
+
+  /// Why the search would be no pass even if all its findings were accepted; nil if it would.
+  package var shortfall: String? {
+    let open = inconclusive + (undecided?.runs ?? 0)
+    guard open * 2 > runs, let reason = undecided?.reason ?? commonestReason else { return nil }
+    return "\(open) of \(runs) runs of the search were inconclusive, such as: \(reason)"
+  }
 
   mutating func add(_ result: TrialResult) {
     runs += 1
@@ -35,6 +47,9 @@ package struct SearchTally: Sendable {
       documented[text, default: 0] += 1
     }
     for situation in result.situations.reached { situations[situation, default: 0] += 1 }
+    if result.inconclusive == nil, let doubt = result.doubt {
+      undecided = ((undecided?.runs ?? 0) + 1, undecided?.reason ?? doubt)
+    }
     guard let reason = result.inconclusive else { return }
     inconclusive += 1
     let key = reason.filter { !$0.isNumber }

@@ -90,7 +90,11 @@ extension ExplorationSummary {
 
   /// Such as `2 findings in 61 runs of RabbitMQ 3.13.7, in 59 min.`
   package var headline: String {
-    let count = findings.isEmpty ? "No findings" : Readable.counted(findings.count, "finding")
+    let none =
+      tally.isInconclusive
+      ? "Inconclusive: \(Readable.counted(tally.conclusive, "verdict")) and no findings"
+      : "No findings"
+    let count = findings.isEmpty ? none : Readable.counted(findings.count, "finding")
     let system = tally.system.isEmpty ? "" : " of " + tally.system
     let processor = settings.isSimulated ? " (\(Self.cpuSeconds(time.processor)))" : ""
     let remark: String =

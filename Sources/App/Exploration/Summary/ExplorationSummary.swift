@@ -33,10 +33,10 @@ package struct ExplorationSummary: Sendable {
   package var keptRuns: [KeptRun]
   var corpusFile: String?
 
-  /// 1 with a finding, 2 if no run was conclusive, and otherwise 0.
+  /// 1 with a finding, 2 if most runs were inconclusive, and otherwise 0.
   package var exitCode: Int32 {
     if !findings.isEmpty { return 1 }
-    return tally.conclusive == 0 ? ExitStatus.unknown : 0
+    return tally.isInconclusive ? ExitStatus.unknown : 0
   }
 
   /// The situations that every run would have reported, and none did.

@@ -1,7 +1,6 @@
 import Harness
 package import Judging
 import Operations
-import Report
 
 /// One cause of failure in a run, with all the guarantees that it broke.
 ///
@@ -30,7 +29,7 @@ package struct TrialFinding: Hashable, Sendable {
   }
 
   /// The signatures of all its guarantees.
-  var signatures: [FindingSignature] {
+  package var signatures: [FindingSignature] {
     var all = [signature]
     for guarantee in others {
       var other = signature
@@ -38,6 +37,12 @@ package struct TrialFinding: Hashable, Sendable {
       all.append(other)
     }
     return all
+  }
+
+  /// Whether it says nothing beyond a known finding: a loss at the site of a known crash does.
+  func repeats(_ known: TrialFinding) -> Bool {
+    known.signature.hasSameCause(as: signature)
+      && (Self.symptoms.contains(signature.guarantee) || known.signatures.contains(signature))
   }
 
   /// Whether a run with this finding reproduces `wanted`.

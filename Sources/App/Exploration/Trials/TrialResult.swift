@@ -1,9 +1,8 @@
+import Report
 import Campaign
 package import Harness
 package import Judging
 import Operations
-import Report
-import Systems
 
 /// What one run of a draft showed.
 package struct TrialResult: Sendable {
@@ -13,6 +12,8 @@ package struct TrialResult: Sendable {
   package var documented: [FindingSignature] = []
   /// Why a run without findings decided nothing; nil if it was conclusive.
   package var inconclusive: String?
+  /// What the run left undecided, even beside findings, which a night may accept.
+  var doubt: String?
   /// Why the run did not finish; such a run is also inconclusive.
   package var error: String?
   package var situations = Situations()
@@ -35,53 +36,31 @@ package struct TrialResult: Sendable {
   /// The findings of a finished or stored run, without its situations.
   package init(_ result: CompareResult) {
     let run = result.run
-    let found = RunFindings(CompareResult(run: run), isExpectationExplicit: false)
-    let name = run.identity.systemName
-    // The simulator's invariants belong to no single queue.
-    let violations: [SignedViolation] =
-      name == "simulated"
-      ? found.findings.map { SignedViolation($0.signature, queue: nil, detail: $0.detail) }
-      : SignedViolation.all(in: run)
-    let isOwnBroker = name == "simulated" || name == BrokerGreeting.embeddedProduct
-    let excuse = isOwnBroker ? nil : Self.reasonToStayBroken(run)
-    var undocumented: [SignedViolation] = []
-    for violation in violations {
-      let signature = violation.signature
-      if excuse != nil, signature.guarantee == Guarantee.eventualDrain.rawValue { continue }
-      if !DocumentedLosses.include(signature, of: run, exemptsClassic: !isOwnBroker) {
-        undocumented.append(violation)
-      } else if !documented.contains(signature) {
-        documented.append(signature)
-      }
-    }
-    findings = TrialFinding.grouping(undocumented, among: run.guarantees)
-    for crash in SignedViolation.unexplainedCrashes(in: run) where !shows(crash.signature) {
-      findings += TrialFinding.grouping([crash])
-    }
-    if findings.isEmpty { inconclusive = excuse ?? found.inconclusive }
+    self.init(RunFindings(result, for: .search), among: run.guarantees)
     directory = run.identity.directory
     system = run.identity.system
     duration = run.identity.duration
   }
 
   init(_ trial: SimulatedTrial) {
-    documented = trial.findings.filter(\.isExpected).map(\.signature)
-    let violations = trial.findings.filter { !$0.isExpected }
-    findings = TrialFinding.grouping(
-      violations.map { SignedViolation($0.signature, queue: nil, detail: $0.detail) })
-    if findings.isEmpty { inconclusive = trial.inconclusive }
+    self.init(trial.found, among: Guarantee.all(including: [Guarantee]()))
     situations = trial.situations
     system = "the simulated broker"
     processorTime = trial.processorTime
   }
 
-  /// Why a cluster that did not recover need not have; no queue can be confirmed empty in it.
-  private static func reasonToStayBroken(_ run: RunResult) -> String? {
-    guard let reason = run.queues.first?.finding(.clusterRecovers)?.judgement.reason else {
-      return nil
+  private init(_ found: RunFindings, among guarantees: [Guarantee]) {
+    for violation in found.violations
+    where violation.exemption == .documentedLoss && !documented.contains(violation.signature) {
+      documented.append(violation.signature)
     }
-    let excuses = ["does not promise to end this partition", "may need an operator"]
-    return excuses.contains { reason.hasSuffix($0) } ? reason : nil
+    findings = TrialFinding.grouping(
+      found.violations.filter { $0.exemption == nil }, among: guarantees)
+    for crash in found.crashes where !shows(crash.signature) {
+      findings += TrialFinding.grouping([crash])
+    }
+    doubt = found.inconclusive
+    if findings.isEmpty { inconclusive = doubt }
   }
 
   /// Every violated guarantee, including the documented losses.

@@ -3,7 +3,7 @@ import Operations
 /// One configuration over the nights of the index.
 struct CellHistory {
   /// As the most recent night that has it describes it.
-  let cell: Cell
+  private(set) var cell: Cell
   /// One per night, oldest first; nil if the night's matrix lacked the cell.
   private(set) var tallies: [NightSummary.CellTally?]
   /// The outcomes of its finished runs, per night.
@@ -34,6 +34,12 @@ struct CellHistory {
         guard let row = rows[record.run.cell], let outcome = record.outcome else { continue }
         histories[row].add(outcome, toNight: column)
       }
+    }
+    // A night labels its cells by what differs within it, so those of different nights may collide.
+    for twins in Dictionary(grouping: histories.indices, by: { histories[$0].cell.label }).values
+    where twins.count > 1 {
+      let labels = CellLabels.labels(of: histories.map(\.cell))
+      for row in twins { histories[row].cell.label = labels[row] }
     }
     for tally in nights.last?.cells ?? [] {
       guard let row = rows[tally.cell.id] else { continue }

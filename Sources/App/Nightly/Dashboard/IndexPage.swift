@@ -21,7 +21,8 @@ struct IndexPage {
   }
 
   var text: String {
-    guard let last = recent.last else {
+    // A night that is running has no result yet; the page's banner shows its progress.
+    guard let last = recent.last(where: { $0.night.status.phase != .running }) else {
       let heading = Markup.tag("h1", [:], "Stoat nightly")
       let hint = DashboardPage.paragraph("No night has ended yet.")
       return DashboardPage.text(title: "Stoat nightly", [heading, hint])

@@ -158,8 +158,7 @@ struct NightPage {
         lines.append("Canary " + DashboardPage.words(summary.canary.rawValue))
       }
       for finding in outcome.findings {
-        let type: String = finding.signature.queueType.map { $0.displayName + " " } ?? ""
-        lines.append("\(type)\(finding.signature.guarantee): \(finding.detail)")
+        lines.append("\(finding.signature.text): \(finding.detail)")
       }
       if let reason = outcome.inconclusive { lines.append("Inconclusive: " + reason) }
       if lines.isEmpty { lines.append("No findings on " + outcome.system) }

@@ -1,3 +1,4 @@
+import Operations
 import Campaign
 import CanonicalJSON
 import Harness
@@ -99,6 +100,16 @@ struct NightConsistency {
       ? RunOutcome(exploring: result, held: outcome.held)
       : RunOutcome(result, isExpectationExplicit: isExplicit)
     var fields = outcome.differences(from: expected)
+    if result.rules < .evidence, outcome.isEarlierReading(of: result, isExplored: isExplored) {
+      let before = fields.count
+      fields.removeAll { ["findings", "inconclusive", "held"].contains($0) }
+      if fields.count < before {
+        add(
+          .unknown,
+          "\(file): acceptance has changed since that release; the run was recorded as "
+            + "\(outcome.reading) and is now \(expected.reading)")
+      }
+    }
     if result.run.identity.seed != record.run.seed { fields.append("seed") }
     if fields.isEmpty { return }
     add(.failed, "\(file): differs from runs/\(name)/results.json in \(Readable.list(fields))")
@@ -152,6 +163,36 @@ struct NightConsistency {
 }
 
 extension RunOutcome {
+  /// Such as `failing (quorum at-least-once)`.
+  fileprivate var reading: String {
+    let failing = findings.filter { !$0.isExpected }.map(\.signature.text)
+    if failing.isEmpty { return inconclusive == nil ? "passed" : "inconclusive" }
+    return "failing (\(failing.joined(separator: "; ")))"
+  }
+
+  /// Whether a release with broader acceptance can have recorded it. That excused all violations if
+  /// the expectation was met, merged those of the control run with the others, and in a search kept
+  /// one guarantee per cause.
+  fileprivate func isEarlierReading(of result: CompareResult, isExplored: Bool) -> Bool {
+    let today = RunFindings(result, for: isExplored ? .search : .test(isExpectationExplicit: true))
+    let violations = today.violations + today.crashes
+    let violated = Set(violations.map(\.signature.guarantee))
+    let recorded = Set(findings.map(\.signature.guarantee)).subtracting([
+      FindingSignature.expectation
+    ])
+    if isExplored {
+      let mustFail = violations.contains {
+        $0.signature.queueType == .quorum
+          && $0.signature.guarantee != Guarantee.eventualDrain.rawValue
+      }
+      return recorded.isSubset(of: violated) && !(mustFail && recorded.isEmpty)
+        && !findings.contains(where: \.isExpected)
+    }
+    guard recorded == violated else { return false }
+    if result.outcomes?.allSatisfy(\.isMet) == true { return findings.allSatisfy(\.isExpected) }
+    return result.verdict == .invalid && findings.contains { !$0.isExpected }
+  }
+
   /// The names of the fields that differ, apart from their wording.
   fileprivate func differences(from other: RunOutcome) -> [String] {
     func facts(_ outcome: RunOutcome) -> [RunFinding] {

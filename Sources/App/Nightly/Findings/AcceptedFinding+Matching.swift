@@ -2,9 +2,11 @@ import Judging
 import Operations
 
 extension AcceptedFinding {
-  /// Whether every field that is set matches; the expiry date plays no part.
+  /// Whether every field that is set matches; the expiry date plays no part. Nothing matches a
+  /// finding of the control run.
   func matches(_ tracked: TrackedFinding) -> Bool {
     let signature = tracked.signature
+    if signature.isControl { return false }
     if let finding, finding != tracked.id { return false }
     if let queueType, queueType != signature.queueType { return false }
     if let guarantee, guarantee != signature.guarantee { return false }

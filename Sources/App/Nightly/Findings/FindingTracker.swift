@@ -69,10 +69,11 @@ package struct FindingTracker {
   private static func entry(
     _ signature: FindingSignature, of cell: Cell, in plan: NightPlan
   ) -> Entry {
-    let parts: [String] = [
-      cell.id.description, signature.queueType?.rawValue ?? "", signature.guarantee,
-      signature.crashSite ?? "",
-    ]
+    let parts: [String] =
+      [
+        cell.id.description, signature.queueType?.rawValue ?? "", signature.guarantee,
+        signature.crashSite ?? "",
+      ] + (signature.isControl ? ["control"] : [])
     let bytes = [UInt8](parts.joined(separator: "\n").utf8)
     let finding = TrackedFinding(
       id: String(SHA256Digest.of(bytes).description.prefix(8)), cell: cell, signature: signature,
@@ -91,7 +92,9 @@ package struct FindingTracker {
       guard let outcome = record.outcome else { continue }
       if let found = outcome.findings.first(where: { $0.signature == signature }) {
         seen.append((record: record, found: found))
-      } else if outcome.inconclusive == nil, outcome.held.contains(signature.withoutCrashSite) {
+      } else if outcome.inconclusive == nil, outcome.held.contains(signature.withoutCrashSite),
+        outcome.hasControl || !signature.isControl
+      {
         clean += 1
       }
     }

@@ -1,14 +1,14 @@
+import Report
 import Harness
 package import Judging
 import Operations
-import Report
 
 extension RunOutcome {
   /// `isExpectationExplicit` says that the expectation is the cell's, not the scenario's.
   package init(_ result: CompareResult, isExpectationExplicit: Bool) {
     let run = result.run
     self.init(verdict: result.verdict, system: run.identity.system, reproduce: run.reproduce)
-    let found = RunFindings(result, isExpectationExplicit: isExpectationExplicit)
+    let found = RunFindings(result, for: .test(isExpectationExplicit: isExpectationExplicit))
     hasControl = result.control != nil
     findings = found.findings
     inconclusive = found.inconclusive

@@ -1,3 +1,4 @@
+import Operations
 import Campaign
 import Digests
 import Environment
@@ -70,10 +71,8 @@ package final class NightExploration: Sendable {
         return
       }
       records = try finishedRecords(of: summary, started: started)
-      if records.isEmpty {
-        records = [
-          failedRecord(summary.tally.commonestReason ?? summary.headline, started: started)
-        ]
+      if let reason = summary.tally.shortfall ?? (records.isEmpty ? summary.headline : nil) {
+        records.append(failedRecord(reason, started: started))
       }
     } catch {
       records = [failedRecord(CommandFailure(error).message, started: started)]
@@ -93,12 +92,24 @@ package final class NightExploration: Sendable {
     explorer?.cancel()
   }
 
-  /// Stands for a search without a conclusive run. The night goes on, but is incomplete.
+  /// Stands for a search with too few conclusive runs. The night goes on, but is incomplete.
   private func failedRecord(_ reason: String, started: Int) -> RunRecord {
     let run = PlannedRun(cell: cell.id, seed: 0, purpose: .fresh)
     var record = RunRecord(run: run, state: .failed, started: started)
     record.errors = [reason]
     return record
+  }
+
+  /// A corpus names only the first guarantee of a finding. A clean retest also counts for the
+  /// others that it tested on the same queue type.
+  private static func held(in result: CompareResult, clearing cleared: [FindingSignature])
+    -> [FindingSignature]
+  {
+    let named = cleared.map(\.withoutCrashSite)
+    return named
+      + RunFindings(result, for: .search).held.filter { signature in
+        !named.contains(signature) && named.contains { $0.queueType == signature.queueType }
+      }
   }
 
   private func finishedRecords(of summary: ExplorationSummary, started: Int) throws -> [RunRecord] {
@@ -114,7 +125,8 @@ package final class NightExploration: Sendable {
       var record = RunRecord(run: run, state: .finished, started: started)
       record.duration = result.run.identity.duration
       record.directory = kept.directory.lastPathName
-      record.outcome = RunOutcome(exploring: result, held: kept.cleared.map(\.withoutCrashSite))
+      record.outcome = RunOutcome(
+        exploring: result, held: Self.held(in: result, clearing: kept.cleared))
       records.append(record)
     }
     return records
@@ -129,12 +141,20 @@ extension Cell {
 }
 
 extension RunOutcome {
-  /// Has the findings as `stoat explore` groups them. Only a retest of its own scenario is evidence
-  /// that a finding is gone, so the caller says what `held`.
+  /// Has every guarantee of every finding, so that accepting one hides no other. Only a retest of
+  /// its own scenario is evidence that a finding is gone, so the caller says what `held`.
   init(exploring result: CompareResult, held: [FindingSignature]) {
     self.init(result, isExpectationExplicit: false)
     let trial = TrialResult(result)
-    findings = trial.findings.map { RunFinding($0.signature, detail: $0.detail) }
+    let found = RunFindings(result, for: .search)
+    findings = []
+    for cause in trial.findings {
+      for signature in cause.signatures
+      where !findings.contains(where: { $0.signature == signature }) {
+        let own = found.violations.first { $0.signature == signature }
+        findings.append(RunFinding(signature, detail: own?.detail ?? cause.detail))
+      }
+    }
     inconclusive = trial.inconclusive
     self.held = held
   }

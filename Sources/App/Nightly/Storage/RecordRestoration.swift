@@ -76,7 +76,12 @@ enum RecordRestoration {
     }
     guard let cell = plan.cells.first(where: { $0.id == run.cell }) else { return false }
     let expectation: String? = found.result.expectation?.text
-    return CellID(of: spec, settings: cell.settings, expectation: expectation) == run.cell
+    var planned = spec
+    // The simulator has no control run, so its spec does not say whether the cell asked for one.
+    if spec.system.broker == .simulated { planned.control = spec.plan }
+    return [spec, planned].contains {
+      CellID(of: $0, settings: cell.settings, expectation: expectation) == run.cell
+    }
   }
 
   /// Whether a spec's absolute path, or version, ends with the names of the written one.

@@ -85,16 +85,19 @@ extension RunFinding {
 
 extension FindingSignature {
   var json: JSONValue {
-    [
-      "queue_type": StoredValue.text(queueType?.rawValue), "guarantee": .string(guarantee),
-      "crash_site": StoredValue.text(crashSite),
+    let members = [
+      JSONMember("queue_type", StoredValue.text(queueType?.rawValue)),
+      JSONMember("guarantee", .string(guarantee)),
+      JSONMember("crash_site", StoredValue.text(crashSite)),
     ]
+    return .object(members + (isControl ? [JSONMember("control", .bool(true))] : []))
   }
 
   init(_ reader: JSONReader) throws {
     try self.init(
       queueType: reader.optional("queue_type")?.choice(of: QueueKind.self),
       guarantee: reader.string("guarantee"), crashSite: reader.optional("crash_site")?.string())
+    isControl = try reader.optional("control")?.bool() ?? false
   }
 }
 

@@ -41,6 +41,7 @@ private enum SummaryDocument {
       JSONMember("queue_type", text(finding.signature.queueType?.displayName)),
       JSONMember("guarantee", text(finding.signature.guarantee)),
       JSONMember("crash_site", text(finding.signature.crashSite)),
+      JSONMember("control", .bool(finding.signature.isControl)),
       JSONMember("status", text(finding.status.rawValue)),
       JSONMember("detail", text(finding.detail)),
       JSONMember("failures", number(finding.failures)),

@@ -74,7 +74,10 @@ extension NightSummary {
       clauses.append("no findings in \(runs)")
     }
     if gone > 0 { clauses.append("\(Readable.counted(gone, "earlier finding")) not seen again") }
-    if !gaps.isEmpty { clauses.append("the night is incomplete") }
+    let inconclusive = cells.reduce(0) { $0 + $1.inconclusive }
+    let share =
+      inconclusive > 0 ? ", with " + Readable.counted(inconclusive, "inconclusive run") : ""
+    if !gaps.isEmpty { clauses.append("the night is incomplete" + share) }
     return Readable.sentence(clauses.joined(separator: "; ")) + "."
   }
 }

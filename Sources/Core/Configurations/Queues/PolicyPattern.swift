@@ -15,4 +15,15 @@ struct PolicyPattern: Sendable {
   }
 
   func matches(_ name: String) -> Bool { expression.matches(name) }
+
+  /// The backtracking steps of a search, rounded up; 0 for an ordinary one, nil beyond `limit`.
+  func cost(of name: String, limit: Int) -> Int? {
+    let ordinary = 256
+    var steps = ordinary
+    while expression.search(name, backtrackingLimit: UInt32(steps)) == nil {
+      steps *= 2
+      if steps > limit { return nil }
+    }
+    return steps == ordinary ? 0 : steps
+  }
 }

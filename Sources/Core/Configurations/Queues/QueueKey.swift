@@ -62,6 +62,7 @@ struct QueueKey: Sendable {
   private static let placement = "Stoat places the leader, so that faults can target it"
   private static let streams = "only streams support it"
   private static let plugin = "it needs a plugin that would change what the test queues receive"
+  private static let delay = "a queue looks empty while it delays messages, so they would seem lost"
   private static let promotions = Promotion.allCases.map(\.rawValue)
   private static let natural = Form.count(0...Int64.max)
   private static let positive = Form.count(1...Int64.max)
@@ -85,6 +86,9 @@ struct QueueKey: Sendable {
     QueueKey("target-group-size", positive, .quorum, in: .policy, disqualifies: true),
     QueueKey("quorum-target-group-size", positive, .quorum, in: .argument),
     QueueKey("quorum-initial-group-size", positive, .quorum, in: .argument),
+    QueueKey("delayed-retry-type", .unread, .quorum, omission: delay),
+    QueueKey("delayed-retry-min", .unread, .quorum, omission: delay),
+    QueueKey("delayed-retry-max", .unread, .quorum, omission: delay),
     QueueKey("max-priority", .count(0...255), .classic, in: .argument),
     QueueKey("queue-mode", .choice(["default", "lazy"]), .classic, disqualifies: true),
     QueueKey("queue-version", .count(1...2), .classic),

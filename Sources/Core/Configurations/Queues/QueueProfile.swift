@@ -24,6 +24,8 @@ package struct QueueRequest: Sendable {
 package struct QueueProfile: Sendable {
   /// The most unused policies that are listed by name.
   private static let listedPolicies = 20
+  /// The backtracking steps that all patterns together may take for one queue name.
+  private static let patternBudget = 1 << 19
 
   /// The policies that compete for each test queue by its name; none with `--like`.
   private var policies: [NamedPolicy] = []
@@ -33,6 +35,11 @@ package struct QueueProfile: Sendable {
   private var operatorPolicy = QueueSettings()
   private var arguments = QueueSettings()
   private var omitted: [OmittedSetting] = []
+  private var definitionsName = ""
+  /// The queue that `--like` names, if it is a classic queue without mirrors.
+  package private(set) var unmirroredModel: String?
+
+  package var hasPatterns: Bool { !policies.isEmpty || !operatorPolicies.isEmpty }
 
   /// A profile that changes nothing.
   package init() {}
@@ -44,6 +51,7 @@ package struct QueueProfile: Sendable {
     var vhost = "/"
     if let source = request.definitions {
       let file = try DefinitionsFile(source)
+      definitionsName = source.name
       if let like = request.like { model = try file.queue(like) }
       if let model { vhost = model.vhost } else { vhost = try file.defaultVhost() }
       policies = try file.policies(ofOperator: false, in: vhost)
@@ -57,12 +65,30 @@ package struct QueueProfile: Sendable {
     let exported = operatorPolicies.map(\.label)
     operatorPolicies += defaults.policies.filter { !exported.contains($0.label) }
     omitted += defaults.omitted
-    if let model { adopt(model) }
+    if let model {
+      try checkPatterns(for: model.name)
+      adopt(model)
+    }
     let given = policy
     let bases = policies.map(\.definition) + [QueueSettings()]
     let problems = bases.compactMap { MirroringKeys($0.overridden(by: given)).problem }
     if problems.count == bases.count, let problem = problems.last {
       throw DocumentError(file: "--policy", line: nil, problem: problem)
+    }
+  }
+
+  /// Throws if matching the policies against a queue name would take too long.
+  package func checkPatterns(for name: String) throws(DocumentError) {
+    var budget = Self.patternBudget
+    for policy in policies + operatorPolicies {
+      guard let cost = policy.pattern.cost(of: name, limit: budget) else {
+        throw DocumentError(
+          file: policy.source == .conf ? "rabbitmq.conf" : definitionsName, line: nil,
+          problem:
+            "\(policy.label): its pattern backtracks too much on the queue name \(name); all "
+            + "patterns share \(Self.patternBudget) steps. Remove nested repetitions such as (.*)*")
+      }
+      budget -= cost
     }
   }
 
@@ -78,6 +104,9 @@ package struct QueueProfile: Sendable {
     policies = []
     operatorPolicies = []
     omitted += model.omitted
+    if model.target == .classic, policy["ha-mode"] == nil, operatorPolicy["ha-mode"] == nil {
+      unmirroredModel = model.name
+    }
     guard others > 0 else { return }
     omitted.append(
       OmittedSetting(

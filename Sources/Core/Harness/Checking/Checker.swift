@@ -58,6 +58,11 @@ public struct Criteria: Hashable, Sendable {
   package var liveness: LivenessPlan?
   /// Whether the run enabled Khepri, which its spec says. Not stored either.
   package var enablesKhepri = false
+  /// The quorum queues whose delivery limit is turned off with a negative value. Not stored either.
+  package var unlimitedQueues: [QueueID] = []
+  /// Whether the plan has faults, which can excuse only the losses after them. Not stored either.
+  package var datesLosses = false
+  package var rules = RulesVersion.current
 
   /// Criteria.
   public init(
@@ -115,6 +120,8 @@ public struct Finding: Hashable, Sendable {
   /// What has to have happened for `held` to mean anything, and how often it did; the first is what
   /// the guarantee was held over.
   public var exercises: [Exercise]
+  /// What was not counted as a violation, and why.
+  package var exemptions: [ExemptionCount] = []
 
   /// A finding.
   public init(

@@ -82,4 +82,12 @@ package struct DropPolicy: Hashable, Sendable {
 extension QueuePlan {
   /// The limits that follow from its options, arguments, policy and operator policy.
   package var dropPolicy: DropPolicy { DropPolicy(self) }
+
+  /// The delivery limits of its argument, policy and operator policy, whatever their size or sign.
+  package var declaredDeliveryLimits: [Int64] {
+    let own: Int64? = options.deliveryLimit > 0 ? Int64(options.deliveryLimit) : nil
+    let argument = options.arguments["x-delivery-limit"]?.integer ?? own
+    return [argument, policy["delivery-limit"]?.integer, operatorPolicy["delivery-limit"]?.integer]
+      .compactMap { $0 }
+  }
 }

@@ -20,6 +20,8 @@ package final class ClientLoop {
   private var wake: Instant?
   /// Nil unless the workload churns queues.
   private var churn: ChurnLoop?
+  /// Nil unless a queue drops messages by policy.
+  private var witnesses: DropWitnessLoop?
 
   /// A loop of these clients. Events of the history go to `sink`. `schedule` asks for a call of
   /// `tick` at an instant, in place of what it asked for before.
@@ -45,6 +47,11 @@ package final class ClientLoop {
       }
       sessions.append(added ?? connect(client.description, report))
     }
+    if let planned = clients.first?.witnesses, !planned.isEmpty {
+      witnesses = DropWitnessLoop(planned, connect: connect) { [weak self] in
+        self?.post(.observed($0))
+      }
+    }
     let churners = clients.flatMap(\.churners)
     if !churners.isEmpty {
       churn = ChurnLoop(churners, now: now, connect: connect, sink: sink)
@@ -54,13 +61,13 @@ package final class ClientLoop {
 
   /// Opens all sessions.
   package func start() {
-    for session in sessions { session.start() }
+    for session in sessions + (witnesses?.sessions ?? []) { session.start() }
     churn?.start()
   }
 
   /// Closes all sessions.
   package func stop() {
-    for session in sessions { session.stop() }
+    for session in sessions + (witnesses?.sessions ?? []) { session.stop() }
     churn?.stop()
   }
 
@@ -81,6 +88,7 @@ package final class ClientLoop {
   package func snapshot(largestLag: Duration) -> Snapshot {
     var snapshot = Snapshot(interpreter, now: now(), largestLag: largestLag)
     snapshot.unauditedQueues = churn?.unaudited ?? 0
+    snapshot.busyWitnesses = witnesses?.busy ?? 0
     return snapshot
   }
 
@@ -99,6 +107,7 @@ package final class ClientLoop {
       batch.removeAll(keepingCapacity: true)
       swap(&batch, &actions)
       if let churn { churn.observe(input) }
+      if let witnesses { witnesses.observe(input) }
     }
     isProcessing = false
     scheduleWake()

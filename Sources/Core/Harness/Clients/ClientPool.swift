@@ -52,6 +52,8 @@ package struct Snapshot: Hashable, Sendable {
   package var largestLag: Duration
   /// How many churned queues the audit after the drain has not finished.
   package var unauditedQueues = 0
+  /// How many drop witnesses have yet to subscribe or, after the drain, to empty their queues.
+  package var busyWitnesses = 0
 
   /// What the clients of `interpreter` are at.
   package init(_ interpreter: Interpreter, now: Instant, largestLag: Duration) {

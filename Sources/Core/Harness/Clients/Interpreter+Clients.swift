@@ -45,6 +45,7 @@ extension Interpreter {
     var bursts: BurstTimer?
     let acknowledgesAutomatically: Bool
     let consumesOnlyInDrain: Bool
+    let closesChannelWhenCancelled: Bool
 
     init(_ plan: ClientPlan) {
       description = plan.description
@@ -54,6 +55,7 @@ extension Interpreter {
       bursts = plan.bursts
       acknowledgesAutomatically = plan.acknowledgesAutomatically
       consumesOnlyInDrain = plan.consumesOnlyInDrain
+      closesChannelWhenCancelled = plan.closesChannelWhenCancelled
     }
 
     var isPublisher: Bool {

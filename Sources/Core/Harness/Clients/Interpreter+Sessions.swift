@@ -24,6 +24,9 @@ extension Interpreter {
       complete(operation, outcome, of: index, at: now, into: &actions)
     case .attemptFailed(let reason, let code):
       clients[index].refusal = code.map(Refusal.isCertain) == true ? reason : nil
+    case .consumerCancelled where clients[index].closesChannelWhenCancelled:
+      clients[index].consumer = .closing
+      actions.append(.submit(client, .closeChannel))
     case .consumerCancelled:
       clients[index].consumer = .idle(retryAt: now + Self.consumeRetry)
     default:

@@ -159,6 +159,16 @@ extension FaultKind {
   /// Whether the cluster may differ from a newly booted one even after the fault is undone.
   package var changesClusterForGood: Bool { form.traits.contains(.irreversible) }
 
+  /// Whether it affects only the connections of clients.
+  package var affectsOnlyClients: Bool { form.tries == [.lostClients] }
+
+  /// Whether it can stop a node or a replica, or separate nodes from each other.
+  package var stopsOrSeparatesNodes: Bool {
+    let failures: [Trouble] = [.partitions, .pauses, .restarts]
+    return mayStopQueues || endedBy == .start || self == .setMirroring
+      || (!isRestoring && form.tries.contains(where: failures.contains))
+  }
+
   /// Whether the target's queue processes may end without a graceful shutdown of the node.
   package var mayStopQueues: Bool {
     !form.traits.isDisjoint(with: [.killsProcess, .mayCrashNode, .stopsReplicas])

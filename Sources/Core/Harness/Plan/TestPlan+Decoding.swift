@@ -12,7 +12,7 @@ extension TestPlan {
       "format_version", "generator_version", "name", "seed", "groups", "cluster", "leader",
       "queues",
       "workload", "schedule", "load_ns", "load_extension_ns", "traffic", "deadlines", "criteria",
-      "simulator", RunExtensions.key,
+      "simulator", "tail_ns", RunExtensions.key,
     ])
     let version = try plan.member("format_version")
     guard try version.integer(in: 1...Int.max) == Self.formatVersion else {
@@ -34,6 +34,7 @@ extension TestPlan {
     if try plan.optional("load_extension_ns") != nil {
       loadExtension = try plan.duration("load_extension_ns")
     }
+    tail = try plan.optional("tail_ns")?.duration()
     if let given = try plan.optional("traffic") { traffic = try Traffic(given) }
     if let given = try plan.optional("groups") { groups = try GroupPlan.all(given, of: self) }
     if let given = try plan.optional("simulator") { simulator = try SimulatorOptions(given) }

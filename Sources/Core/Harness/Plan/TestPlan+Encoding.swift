@@ -20,6 +20,7 @@ extension TestPlan {
     if loadExtension > .zero {
       members.append(JSONMember("load_extension_ns", .nanoseconds(loadExtension)))
     }
+    if let tail { members.append(JSONMember("tail_ns", .nanoseconds(tail))) }
     if traffic != Traffic() { members.append(JSONMember("traffic", traffic.json)) }
     if let simulator { members.append(JSONMember("simulator", simulator.json)) }
     if !groups.isEmpty { members.append(JSONMember("groups", .array(groups.map(\.json)))) }

@@ -34,6 +34,9 @@ public struct TestPlan: Hashable, Sendable {
   /// The most by which the load phase is extended until all steps have finished and every publisher
   /// has had a confirm since; zero for a load phase of fixed length.
   public var loadExtension = Duration.zero
+  /// How long the load goes on after the last step of a schedule with triggers; `load` is then only
+  /// an upper bound. Nil for a load phase of fixed length.
+  package var tail: Duration?
   /// The longest that operations and phases may take.
   public var deadlines: Deadlines
   /// What has to be met before a guarantee counts as held.

@@ -140,10 +140,14 @@ public struct ClientPlan: Sendable {
   package var acknowledgesAutomatically = false
   /// Whether it is a consumer that stays idle until the drain.
   package var consumesOnlyInDrain = false
+  /// Whether it opens a new channel when the broker cancels its consumer.
+  package var closesChannelWhenCancelled = false
   /// The fan-out publisher whose publishes this client repeats in the history; see `FanOutCopies`.
   package var original: ClientID?
   /// The clients that churn queues beside this client's queue; they are not listed in a history.
   package var churners: [ChurnPlan] = []
+  /// The consumers of the dead-letter queues that witness drops; not listed in a history either.
+  var witnesses: [DropWitness] = []
   /// Nil for a consumer that subscribes at the start, without a priority, and stays.
   package var lifecycle: ConsumerLifecycle?
   /// Nil unless it is a publisher with bursts.

@@ -10,6 +10,8 @@ extension EvidenceTable {
       .required(4, "function", \.function, churnFunction),
       .required(6, "stage", \.stage, churnStage),
       .optional(8, "message", \.message, Codec.count),
+      .optional(10, "witness", \.witnessVersion, Codec.uint32),
+      .optional(12, "publisher", \.publisher, Codec.uint32),
     ])
 
   private static let churnFunction: ValueCodec<ChurnOperation.Function> = Codec.choice(

@@ -44,6 +44,10 @@ public struct ChurnOperation: Hashable, Sendable {
   public var stage: Stage
   /// The message published or received, numbered per client; nil for a corrupt or foreign one.
   public var message: Int?
+  /// The version of the `DropReport` that it holds; nil for a churned queue.
+  package var witnessVersion: UInt32?
+  /// In a `DropReport`, the client that published `message`.
+  package var publisher: UInt32?
 
   /// An invocation or completion.
   public init(number: Int, function: Function, stage: Stage, message: Int? = nil) {

@@ -20,7 +20,7 @@ extension BrokerNode {
       if QueueOrder.isPublish(bytes) {
         sessions[session].links[link].confirms?.track(order)
         for node in destinations { post(.order(queue: queue, bytes), to: node) }
-        sendOnStaleRoutes(bytes, of: queue)
+        sendOnStaleRoutes(bytes, from: sessions[session].id, of: queue)
       } else if let master = route.master {
         post(.order(queue: queue, bytes), to: master)
       } else if route.isDown {

@@ -5,7 +5,7 @@ import Mirroring
 struct StaleDestination: Sendable {
   let node: UInt32
   let until: Instant
-  var orders: [[UInt8]]
+  var orders: [(session: SessionID, bytes: [UInt8])]
 }
 
 /// Channels keep sending to a lost replica for a moment, without waiting for its confirms.
@@ -20,20 +20,23 @@ extension BrokerNode {
   /// To be called before the links are rerouted.
   mutating func keepStaleRoute(to node: UInt32, at place: Int) {
     guard mirrored[place].route?.nodes.contains(node) == true else { return }
-    var orders: [[UInt8]] = []
+    var orders: [(session: SessionID, bytes: [UInt8])] = []
     for session in sessions.indices {
       guard let link = sessions[session].link(to: mirrored[place].id) else { continue }
       let numbers = sessions[session].links[link].confirms?.unsettled ?? []
-      orders += numbers.compactMap { sessions[session].links[link].encodedOrder($0) }
+      let unsettled = numbers.compactMap { sessions[session].links[link].encodedOrder($0) }
+      orders += unsettled.map { (sessions[session].id, $0) }
     }
     let destination = StaleDestination(node: node, until: now + Self.staleRouteTime, orders: orders)
     mirrored[place].stale.removeAll { $0.node == node }
     mirrored[place].stale.append(destination)
   }
 
-  mutating func sendOnStaleRoutes(_ order: [UInt8], of queue: UInt32) {
+  mutating func sendOnStaleRoutes(_ order: [UInt8], from session: SessionID, of queue: UInt32) {
     guard let place = mirrored.place(of: queue), !mirrored[place].stale.isEmpty else { return }
-    for index in mirrored[place].stale.indices { mirrored[place].stale[index].orders.append(order) }
+    for index in mirrored[place].stale.indices {
+      mirrored[place].stale[index].orders.append((session, order))
+    }
     flushStaleRoutes(at: place)
   }
 
@@ -48,7 +51,13 @@ extension BrokerNode {
       guard diverged.contains(node) else { continue }
       let orders = mirrored[place].stale[index].orders
       mirrored[place].stale[index].orders = []
-      for order in orders { post(.order(queue: queue, order), to: node) }
+      for (id, bytes) in orders {
+        // A replica forgets a closed channel, and would take its copies for new publishes.
+        guard let session = sessions.place(of: id.number), !sessions[session].isClosed else {
+          continue
+        }
+        post(.order(queue: queue, bytes), to: node)
+      }
     }
   }
 }

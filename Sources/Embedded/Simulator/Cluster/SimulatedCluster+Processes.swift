@@ -37,7 +37,7 @@ extension SimulatedCluster {
     configuration.logs = settings.logs
     configuration.memoryLimit = settings.memoryLimit
     configuration.planted = settings.planted
-    configuration.recordsSteps = settings.checksSteps
+    configuration.recordsSteps = settings.checksSteps || settings.observer != nil
     configuration.partitionHandling = settings.partitionHandling
     addLogLine("\(host.name) is listening on a simulated port", level: .info, of: host.id)
     setClock(of: host)

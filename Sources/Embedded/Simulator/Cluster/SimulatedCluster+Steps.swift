@@ -5,8 +5,12 @@ import Raft
 extension SimulatedCluster {
   /// Checks the steps that a node's Raft members and queues took in its last turn.
   func checkSteps(of host: SimulatedNode) {
-    guard settings.checksSteps, let process = host.process else { return }
+    guard settings.checksSteps || settings.observer != nil, let process = host.process else {
+      return
+    }
     for step in process.node.takeObservedSteps() {
+      settings.observer?(step)
+      guard settings.checksSteps else { continue }
       do throws(Breach) {
         try stepChecker.check(
           step, on: host.id.rawValue, disk: { self.durableState(of: $0, on: host) },

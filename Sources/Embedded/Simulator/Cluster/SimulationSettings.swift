@@ -29,6 +29,8 @@ package struct SimulationSettings: Sendable {
   package var planted: PlantedBugs = []
   /// Whether each step of a Raft member or a queue is checked; see `Invariant.isStepCheck`.
   package var checksSteps = false
+  /// Is told every step of every Raft member and queue.
+  package var observer: (@Sendable (ObservedStep) -> Void)?
   /// The plan's mirrored queues.
   package let mirroredQueues: [QueuePlan]
   /// The plan's mode if it has mirrored queues, otherwise `ignore`.

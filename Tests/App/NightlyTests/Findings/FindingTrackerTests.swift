@@ -1,3 +1,4 @@
+import CanonicalJSON
 import Harness
 import Judging
 import Operations
@@ -103,6 +104,19 @@ struct FindingTrackerTests {
     #expect(summary.exitCode == exitCode)
     #expect(finding.expiredAcceptance == (exitCode == 1 ? expires : nil))
     #expect(summary.unusedAcceptances.isEmpty)
+  }
+
+  @Test func noEntryAcceptsAFindingOfTheControlRun() throws {
+    var control = sampleLoss
+    control.signature.isControl = true
+    var night = Self.night(1, "l")
+    night.records[1].outcome?.findings.append(control)
+    night.records[1] = try RunRecord(JSONReader(night.records[1].json, path: "record"))
+    night.plan.accepted = [AcceptedFinding(reason: "known")]
+    let summary = Self.summary(night)
+    #expect(summary.exitCode == 1)
+    #expect(summary.findings.map(\.acceptance) == [nil, "known"])
+    #expect(Set(summary.findings.map(\.id)).count == 2)
   }
 
   @Test func everyFieldOfAnEntryHasToMatch() {

@@ -47,7 +47,9 @@ struct RunOutcomeTests {
         let outcome = RunOutcome(result, isExpectationExplicit: isExplicit)
         let fails = outcome.findings.contains { !$0.isExpected }
         let code: Int32 = fails ? 1 : (outcome.inconclusive == nil ? 0 : 2)
-        #expect(code == job.exitCode)
+        #expect(job.exitCode == (result.expectation?.isMet(by: result) == true ? 0 : code))
+        if expectation.isEmpty { #expect(code == result.verdict.exitCode) }
+        if !result.run.doubts.isEmpty { #expect(code != 0) }
       }
     }
   }
@@ -69,6 +71,34 @@ struct RunOutcomeTests {
     #expect(!outcome.findings.contains { outcome.held.contains($0.signature) })
   }
 
+  @Test(arguments: [
+    ("isolate", true), ("restart", true), ("reset-clients", false), ("slow-links", false),
+  ])
+  func aLossIsDocumentedOnlyAfterNodesFailed(fault: String, isDocumented: Bool) throws {
+    var result = try Self.result(Self.lossy, expecting: "quorum:confirmed>0")
+    let began = FaultEvent(fault: FaultID(0), name: fault, stage: .began, nodes: [], detail: "")
+    result.run.timeline.faults = [FaultRecord(at: .zero, began)]
+    result.run.timeline.brokerEvents = []
+    for purpose in [RunFindings.Purpose.search, .assessment, .test(isExpectationExplicit: true)] {
+      #expect(
+        RunFindings(result, for: purpose).violations.map(\.exemption) == [
+          isDocumented ? .documentedLoss : nil
+        ])
+    }
+    result.expectation = try Expectation(parsing: "mirrored:confirmed>0")
+    #expect(Self.outcome(result).findings.map(\.isExpected) == [false])
+    result.run.timeline.faults[0].at = .zero + .seconds(86_400)
+    #expect(RunFindings(result, for: .search).verdict == .invalid)
+  }
+
+  @Test func nothingAboutFaultsExcusesTheControlRun() throws {
+    var result = try Self.result(Self.lossy, expecting: "mirrored:lost>0")
+    result.control = result.run
+    let findings = Self.outcome(result).findings
+    #expect(findings.map(\.signature.isControl) == [false, true])
+    #expect(findings.map(\.isExpected) == [true, false])
+  }
+
   @Test func figuresAndHeldGuaranteesAreKept() throws {
     let result = try Self.result(Self.lossy)
     let outcome = Self.outcome(result)
@@ -82,8 +112,8 @@ struct RunOutcomeTests {
     var result = try Self.result(Self.clean)
     result.control = try Self.result(Self.lossy).run
     let outcome = Self.outcome(result)
-    #expect(outcome.findings.map(\.signature) == [sampleLoss.signature])
-    #expect(outcome.findings.first?.detail.contains("control run") == true)
+    #expect(outcome.findings.map(\.signature.withoutCrashSite) == [sampleLoss.signature])
+    #expect(outcome.findings.first?.signature.text.contains("control run") == true)
     #expect(!outcome.held.contains(sampleLoss.signature))
   }
 

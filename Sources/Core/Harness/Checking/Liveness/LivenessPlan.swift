@@ -9,6 +9,8 @@ package struct LivenessPlan: Hashable, Sendable {
   package let queues: [QueuePlan]
   /// For each `heal` that names a step, that step.
   let healedSteps: [FaultID: FaultID]
+  /// The longest time that a consumer takes to process a message.
+  package private(set) var processingTime = Duration.zero
 
   package init(cluster: ClusterPlan, queues: [QueuePlan], steps: [FaultStep] = []) {
     self.cluster = cluster
@@ -22,11 +24,21 @@ package struct LivenessPlan: Hashable, Sendable {
 
   package init(_ plan: TestPlan) {
     self.init(cluster: plan.cluster, queues: plan.queues, steps: plan.schedule.steps)
+    let holds = plan.allGroups.flatMap(\.workload.settings.entries).filter { $0.name == "hold-ns" }
+    processingTime = .nanoseconds(holds.map(\.value).max() ?? 0)
   }
 
   /// How long a client of a healthy node may go without progress. It covers failure detection, an
   /// election and a reconnect, each of which can take more than a net tick.
   package var progressDeadline: Duration { cluster.netTick * 4 + .seconds(15) }
+
+  /// A drain that makes progress may last this many times its deadline.
+  package static let drainExtension = 5
+
+  /// How long a drain of this length may pause, besides processing time, and still make progress.
+  package static func drainPause(after length: Duration) -> Duration {
+    min(.seconds(10), length / 4)
+  }
 
   /// How long running nodes may stay partitioned after the last fault.
   package var partitionDeadline: Duration { cluster.netTick * 4 + .seconds(20) }

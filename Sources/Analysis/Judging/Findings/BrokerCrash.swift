@@ -1,18 +1,17 @@
-import Environment
-import Judging
-import Operations
+package import Environment
+package import Operations
 
 /// What a crash report in a broker's log says, without what differs between equal crashes.
-struct BrokerCrash: Hashable {
+package struct BrokerCrash: Hashable {
   private static let unknown = "unknown"
 
   /// The initial call or the name of the process: `rabbit_channel:init/1`.
-  var process: String
+  package var process: String
   /// The exit reason, and the function that raised it if the report names it.
-  var reason: String
+  package var reason: String
 
   /// Nil unless the event is a crash in a log. It reads the detail, since results.json has no more.
-  init?(_ event: BrokerEvent) {
+  package init?(_ event: BrokerEvent) {
     guard event.kind == .logged,
       let report = event.detail.wholeMatch(of: #/(?s)crash(?:-report)?: (.*)/#)?.output.1
     else { return nil }
@@ -43,25 +42,25 @@ struct BrokerCrash: Hashable {
   }
 
   /// Process and reason in one phrase.
-  var text: String { "process \(process), reason \(reason)" }
+  package var text: String { "process \(process), reason \(reason)" }
 }
 
 /// Crashes of the same process for the same reason.
-struct CrashGroup: Hashable {
-  var crash: BrokerCrash
-  var count = 0
-  var nodes: [NodeID] = []
-  var first: Instant
+package struct CrashGroup: Hashable {
+  package var crash: BrokerCrash
+  package var count = 0
+  package var nodes: [NodeID] = []
+  package var first: Instant
 
-  static let headings = ["process", "reason", "crashes", "nodes", "first at"]
+  package static let headings = ["process", "reason", "crashes", "nodes", "first at"]
 
   /// One text per heading.
-  var cells: [String] {
+  package var cells: [String] {
     [crash.process, crash.reason, Readable.count(count), nodeNames, Readable.offset(first - .zero)]
   }
 
   /// The group in one line.
-  var line: String {
+  package var line: String {
     let place = nodes.isEmpty ? "" : " on \(nodeNames)"
     return "\(Readable.counted(count, "crash", "crashes"))\(place): \(crash.text)"
   }
@@ -71,7 +70,7 @@ struct CrashGroup: Hashable {
 
 extension RunResult {
   /// The crashes in the brokers' logs by process and reason, in the order of their first time.
-  var crashGroups: [CrashGroup] {
+  package var crashGroups: [CrashGroup] {
     var groups: [CrashGroup] = []
     for record in timeline.brokerEvents {
       guard let crash = BrokerCrash(record.event) else { continue }
@@ -86,7 +85,7 @@ extension RunResult {
   }
 
   /// A caveat for the crash counts; empty if all broker events were kept.
-  var crashCaveat: String {
+  package var crashCaveat: String {
     let omitted = timeline.omittedBrokerEvents
     if omitted == 0 { return "" }
     return "Not counted: \(Readable.counted(omitted, "later broker event")) in the history."

@@ -1,6 +1,5 @@
 package import Environment
 import Harness
-import Judging
 package import Operations
 
 /// The time in which a fault was in force: from its beginning to the step that undoes it, or, if it
@@ -28,7 +27,7 @@ package struct FaultSpan: Hashable, Sendable {
 extension FaultSpan {
   /// When its undoing was proved, where that was a second or more after it had begun: a node that
   /// is started is not back yet.
-  var aftermath: String {
+  package var aftermath: String {
     guard let undone, let over, over - undone >= .seconds(1) else { return "" }
     return " (recovered at \(Readable.offset(over - .zero)))"
   }
@@ -40,7 +39,7 @@ extension [FaultSpan] {
 
   /// The instants at which something was broken or began to be mended, in order; none if there are
   /// too many of them to be told apart.
-  var boundaries: [Instant] {
+  package var boundaries: [Instant] {
     let instants = Set(map(\.from) + compactMap(\.undone)).sorted()
     return instants.count < Self.stageLimit ? instants : []
   }

@@ -1,5 +1,4 @@
 import Harness
-import Judging
 import Operations
 
 extension BrokerCrash {

@@ -1,13 +1,14 @@
-import Harness
-package import Judging
+package import Harness
 import Operations
 
-/// A guarantee that one queue violated, with the crash site of that queue.
+/// A guarantee that one queue or queue type violated, with its crash site.
 package struct SignedViolation: Hashable, Sendable {
   package var signature: FindingSignature
   /// The name of the queue; nil if only its type is known.
   package var queue: String?
   package var detail: String
+  /// Why it does not fail the command; nil if it does.
+  package var exemption: Exemption?
 
   package init(_ signature: FindingSignature, queue: String?, detail: String) {
     self.signature = signature
@@ -15,30 +16,44 @@ package struct SignedViolation: Hashable, Sendable {
     self.detail = detail
   }
 
-  /// The violations that decide the verdict of a run, queue by queue.
-  package static func all(in run: RunResult) -> [SignedViolation] {
-    let crashes = QueueCrashes(run)
-    var violations: [SignedViolation] = []
-    for queue in run.queues {
-      for guarantee in queue.deciding {
-        guard let finding = queue.finding(guarantee), finding.judgement == .violated else {
-          continue
-        }
+  /// The violations that decide the verdict of a run, with the queues that have each. They are per
+  /// queue type, or else `perQueue`.
+  static func all(in run: RunResult, perQueue: Bool) -> [(SignedViolation, [QueueResult])] {
+    var found: [(SignedViolation, [QueueResult])] = []
+    for violation in run.timeline.brokerEvents.compactMap({ SimulatorViolation($0.event) }) {
+      let signature = FindingSignature(queueType: nil, guarantee: violation.name)
+      if found.contains(where: { $0.0.signature == signature }) { continue }
+      found.append(
+        (SignedViolation(signature, queue: nil, detail: Readable.printable(violation.detail)), []))
+    }
+    // The simulator's violations count as violations of clean-logs, but have their own names.
+    let guarantees = run.guarantees.filter { found.isEmpty || $0 != .cleanLogs }
+    let crashes = perQueue ? QueueCrashes(run) : nil
+    let subjects =
+      perQueue ? run.queues.map { QueueTypeResult(kind: $0.kind, queues: [$0]) } : run.queueTypes
+    for subject in subjects where subject.verdict == .invalid {
+      let site = perQueue ? crashes?.site(of: subject.queues[0]) : run.crashSite(of: subject.kind)
+      for guarantee in guarantees {
+        let queues = subject.queues.filter { $0.decides(guarantee) && $0.violates(guarantee) }
+        guard !queues.isEmpty, let finding = subject.finding(guarantee) else { continue }
         let violation = DistinctViolation(
-          kind: queue.kind, finding: finding, guarantees: [guarantee], isRequired: true)
-        let signature = FindingSignature(
-          queueType: queue.kind, guarantee: guarantee.rawValue, crashSite: crashes.site(of: queue))
-        violations.append(
-          SignedViolation(
-            signature, queue: queue.description.name, detail: Readable.printable(violation.clause)))
+          kind: subject.kind, finding: finding, guarantees: [guarantee], isRequired: true)
+        var detail = violation.clause
+        if let timing = violation.timing(among: run.faultSpans) {
+          detail += (violation.isLoss ? ", the first published " : " ") + timing
+        }
+        let signed = SignedViolation(
+          FindingSignature(queueType: subject.kind, guarantee: guarantee.rawValue, crashSite: site),
+          queue: perQueue ? queues[0].description.name : nil, detail: Readable.printable(detail))
+        found.append((signed, queues))
       }
     }
-    return violations
+    return found
   }
 
   /// One violation of `clean-logs` for each site at which a quorum queue process or a channel
   /// crashed for a reason that faults do not explain. Channels have no queue type.
-  package static func unexplainedCrashes(in run: RunResult) -> [SignedViolation] {
+  static func unexplainedCrashes(in run: RunResult) -> [SignedViolation] {
     var violations: [SignedViolation] = []
     for (crash, queues) in QueueCrashes(run).crashes {
       guard let signature = crash.signature,
@@ -62,10 +77,12 @@ private struct QueueCrashes {
     let hasDamagedDisk = run.timeline.faults.contains { record in
       record.event.stage == .began && damaging.contains { $0.rawValue == record.event.name }
     }
+    let isDisturbed =
+      run.timeline.faults.contains { $0.event.stage == .began } || run.timeline.hasOwnTrouble
     for record in run.timeline.brokerEvents {
       let report = record.event.detail
       guard let crash = BrokerCrash(record.event),
-        !crash.isExplainedByFaults(report: report, hasDamagedDisk: hasDamagedDisk)
+        !isDisturbed || !crash.isExplainedByFaults(report: report, hasDamagedDisk: hasDamagedDisk)
       else { continue }
       let words = report.split { !$0.isLetter && !$0.isNumber && !".-".contains($0) }
       crashes.append((crash: crash, queues: names.filter { words.contains($0[...]) }))

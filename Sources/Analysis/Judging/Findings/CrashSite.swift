@@ -1,4 +1,3 @@
-import Judging
 import Operations
 
 extension RunResult {

@@ -11,6 +11,8 @@ package struct FindingSignature: Hashable, Sendable {
   package var guarantee: String
   /// Where the broker crashed, such as `rabbit_fifo:apply/3`; nil if it did not.
   package var crashSite: String?
+  /// Whether it showed in the control run, where no fault can excuse it.
+  package var isControl = false
 
   package init(queueType: QueueKind?, guarantee: String, crashSite: String? = nil) {
     self.queueType = queueType
@@ -23,9 +25,10 @@ package struct FindingSignature: Hashable, Sendable {
     let subject = queueType.map { $0.displayName + " " } ?? ""
     let failure = guarantee == Self.expectation ? "expectation not met" : guarantee
     let crash = crashSite.map { ", crash in " + $0 } ?? ""
-    return subject + failure + crash
+    return subject + failure + crash + (isControl ? ", in the control run" : "")
   }
 
+  /// Only the queue type and the guarantee.
   package var withoutCrashSite: FindingSignature {
     FindingSignature(queueType: queueType, guarantee: guarantee)
   }
@@ -36,7 +39,7 @@ package struct RunFinding: Hashable, Sendable {
   package var signature: FindingSignature
   /// What happened, in one line.
   package var detail: String
-  /// Whether the expectation that judges the run allows it.
+  /// Whether an expectation predicts it, or it is a documented loss.
   package var isExpected: Bool
 
   package init(_ signature: FindingSignature, detail: String, isExpected: Bool = false) {

@@ -1,10 +1,9 @@
 import Environment
-import Harness
-import Judging
-import Operations
+package import Harness
+package import Operations
 
 /// One problem of one queue type, with all guarantees that report it.
-struct DistinctViolation {
+package struct DistinctViolation {
   /// The most serious first; guarantees that are not listed follow.
   private static let ranking: [Guarantee] = [
     .atLeastOnce, .deadLetters, .clusterRecovers, .progress, .singleActive, .replicasAgree,
@@ -13,17 +12,17 @@ struct DistinctViolation {
     .channelOrder, .flaggedRedelivery,
   ]
 
-  let kind: QueueKind
+  package let kind: QueueKind
   /// The finding that stands for the problem; it counts the violations of all queues of the type.
-  let finding: Finding
+  package let finding: Finding
   /// The finding's guarantee, then those that only restate it.
-  private(set) var guarantees: [Guarantee]
+  package private(set) var guarantees: [Guarantee]
   /// Whether the verdict depends on it.
-  private(set) var isRequired: Bool
+  package private(set) var isRequired: Bool
 
   /// The violations of a run: required ones first, then by seriousness. The broker logs, which all
   /// queues share, appear once.
-  static func all(in run: RunResult) -> [DistinctViolation] {
+  package static func all(in run: RunResult) -> [DistinctViolation] {
     let unranked = run.guarantees.filter { !ranking.contains($0) && $0 != .cleanLogs }
     let order: [Guarantee] = ranking + unranked + [.cleanLogs]
     let types = run.queueTypes
@@ -60,15 +59,17 @@ struct DistinctViolation {
       && (type.count(.effectsAfterSettledAck) ?? 0) == 0
   }
 
-  var isLoss: Bool { finding.guarantee == .atLeastOnce || finding.guarantee == .deadLetters }
-  var isAboutLogs: Bool { finding.guarantee == .cleanLogs }
+  package var isLoss: Bool {
+    finding.guarantee == .atLeastOnce || finding.guarantee == .deadLetters
+  }
+  package var isAboutLogs: Bool { finding.guarantee == .cleanLogs }
 
   /// Whether it concerns the whole cluster rather than one queue type.
-  var isAboutCluster: Bool { isAboutLogs || finding.guarantee == .clusterRecovers }
-  var isAlwaysReported: Bool { Guarantee.alwaysReported.contains(finding.guarantee) }
+  package var isAboutCluster: Bool { isAboutLogs || finding.guarantee == .clusterRecovers }
+  package var isAlwaysReported: Bool { Guarantee.alwaysReported.contains(finding.guarantee) }
 
   /// What happened, as a short clause.
-  var clause: String {
+  package var clause: String {
     let count = max(1, finding.violations)
     return switch finding.guarantee {
     case .atLeastOnce: "\(Readable.counted(count, "confirmed message")) lost"
@@ -109,7 +110,7 @@ struct DistinctViolation {
 
   /// How the first counterexample relates to the verified faults, such as `during fault "kill n1"`;
   /// nil if it does not. For a loss this is when the message was published.
-  func timing(among faults: [FaultSpan]) -> String? {
+  package func timing(among faults: [FaultSpan]) -> String? {
     guard let witness = finding.witnesses.first else { return nil }
     let looksAhead = isLoss || finding.guarantee == .boundedUnavailability
     let instant = looksAhead ? witness.from : witness.to
@@ -126,7 +127,18 @@ struct DistinctViolation {
 }
 
 extension QueueResult {
-  fileprivate func violates(_ guarantee: Guarantee) -> Bool {
+  func violates(_ guarantee: Guarantee) -> Bool {
     finding(guarantee)?.judgement == .violated
+  }
+}
+
+extension Guarantee {
+  /// What `count` violations of it mean, as a whole sentence in plain words; `undelivered` says
+  /// whether all of them are messages that no consumer ever got.
+  package func violationSentence(_ count: Int, undelivered: Bool) -> String {
+    let sentence = (undelivered ? facts.undelivered : nil) ?? facts.violation
+    return (count == 1 ? sentence.one : sentence.many)
+      .split(separator: "#", omittingEmptySubsequences: false)
+      .joined(separator: Readable.count(count))
   }
 }

@@ -1,0 +1,107 @@
+import Environment
+import Harness
+import Operations
+
+/// Dates the loss of undelivered messages, so that a later fault cannot excuse it.
+///
+/// A message was lost once one that was published after its confirm has passed through the queue
+/// while nothing failed: it was then neither waiting, nor in flight to a consumer.
+struct LossDates: Sendable {
+  /// Messages that are followed through their queue; several, because some may be lost too.
+  private struct Marker: Sendable {
+    var messages: [MessageID]
+    var publishedAt: Instant
+    /// When earlier deliveries to other consumers have arrived too; nil until one is delivered.
+    var passedAt: Instant?
+  }
+
+  /// How long a delivery or a requeue may take while nothing fails.
+  private static let transit = Duration.seconds(3)
+  private static let markerSize = 16
+
+  private var periods = DisturbedPeriods(ignoresClientFaults: false)
+  /// By the number of the queue.
+  private var markers: [Marker?]
+  private var passed: [[Marker]]
+  private var nextMarker = Instant.zero
+  private var firstNodeFailure: Instant?
+  private var lastDestruction: Instant?
+
+  init(queues: Int) {
+    markers = Array(repeating: nil, count: queues)
+    passed = Array(repeating: [], count: queues)
+  }
+
+  @inline(__always)
+  mutating func observe(_ event: TimedEvent) {
+    switch event.event {
+    case .invoked(let invocation): invoke(invocation, at: event.at)
+    case .delivered(let delivery):
+      receive(delivery.receipt.message, from: Int(delivery.queue.rawValue), at: event.at)
+    case .completed(_, .ok(.message(let receipt))):
+      for queue in markers.indices { receive(receipt.message, from: queue, at: event.at) }
+    case .sessionLost, .completed(_, .info): interrupt(at: event.at)
+    case .fault, .broker: observeCluster(event)
+    default: break
+    }
+  }
+
+  /// When the loss was certain, if that was before a fault that would otherwise excuse it.
+  func date(confirmedAt: Instant, in queue: QueueDescription) -> Instant? {
+    let number = Int(queue.id.rawValue)
+    guard queue.deadLetters == nil, number < passed.count,
+      let fault = lastDestruction ?? (queue.kind == .quorum ? nil : firstNodeFailure),
+      let date = passed[number].first(where: { $0.publishedAt > confirmedAt })?.passedAt
+    else { return nil }
+    return date < fault ? date : nil
+  }
+
+  private mutating func invoke(_ invocation: Invocation, at now: Instant) {
+    if case .cancel = invocation.action { interrupt(at: now) }
+    let queue = Int(invocation.queue.rawValue)
+    guard case .publish(let message) = invocation.action, queue < markers.count else { return }
+    retire(queue, at: now)
+    if let count = markers[queue]?.messages.count, count < Self.markerSize {
+      markers[queue]?.messages.append(message)
+    }
+    guard markers[queue] == nil, now >= nextMarker else { return }
+    guard periods.firstInstant(from: now) == nil else { return nextMarker = now + .seconds(1) }
+    markers[queue] = Marker(messages: [message], publishedAt: now)
+  }
+
+  private mutating func receive(_ message: MessageID, from queue: Int, at now: Instant) {
+    guard queue < markers.count, markers[queue]?.passedAt == nil,
+      markers[queue]?.messages.contains(message) == true
+    else { return }
+    markers[queue]?.passedAt = now + Self.transit
+  }
+
+  private mutating func retire(_ queue: Int, at now: Instant) {
+    guard let marker = markers[queue], let date = marker.passedAt, date < now else { return }
+    passed[queue].append(marker)
+    markers[queue] = nil
+  }
+
+  private mutating func interrupt(at now: Instant) {
+    for queue in markers.indices {
+      retire(queue, at: now)
+      markers[queue] = nil
+    }
+    nextMarker = now + Self.transit
+  }
+
+  private mutating func observeCluster(_ event: TimedEvent) {
+    let wasCalm = periods.firstInstant(from: event.at) == nil
+    periods.observe(event)
+    guard case .fault(let fault) = event.event else {
+      guard wasCalm, periods.firstInstant(from: event.at) != nil else { return }
+      // A failure without a fault is observed late, and may have begun at any time.
+      interrupt(at: event.at)
+      return passed = passed.map { _ in [] }
+    }
+    interrupt(at: event.at)
+    guard fault.stage == .began, let kind = FaultKind(rawValue: fault.name) else { return }
+    if kind.stopsOrSeparatesNodes { firstNodeFailure = firstNodeFailure ?? event.at }
+    if kind.destroysData { lastDestruction = event.at }
+  }
+}

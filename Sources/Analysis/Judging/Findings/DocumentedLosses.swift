@@ -1,0 +1,55 @@
+import Environment
+import Harness
+import Operations
+
+/// What RabbitMQ documents that classic and mirrored queues violate when nodes stop or separate.
+struct DocumentedLosses {
+  /// What a mirrored queue also violates with a leader on each side of a partition.
+  private static let splits: [Guarantee] = [.singleActive, .linearizableFIFO, .linearizableBag]
+
+  /// From when on nodes may have stopped or been separated; nil if they never were.
+  private let failedFrom: Instant?
+  /// The classic queues of the embedded broker sync before they confirm.
+  private let includesClassic: Bool
+  private let includesSplits: Bool
+
+  init(_ run: RunResult, includesSplits: Bool) {
+    let began = run.timeline.faults.filter { $0.event.stage == .began }
+    let planned = began.first { FaultKind(rawValue: $0.event.name)?.stopsOrSeparatesNodes == true }
+    // Another fault, such as slow links, counts only if the nodes were then seen to fail.
+    let failures: [BrokerEventKind] = [.nodeDown, .partitioned, .bootRetried]
+    let seen = run.timeline.brokerEvents.first { failures.contains($0.event.kind) }
+    let isUnplanned = seen.map { $0.at <= (planned?.at ?? $0.at) } ?? false
+    // The simulator partitions nodes outside the schedule too, and itself reports any loss that
+    // none of its failures caused.
+    if run.identity.isSimulated, !run.schedule.steps.isEmpty {
+      failedFrom = .zero
+    } else {
+      failedFrom = isUnplanned ? began.first?.at : planned?.at
+    }
+    includesClassic = !run.identity.isOwnBroker
+    self.includesSplits = includesSplits
+  }
+
+  /// Whether every violation of a guarantee by a queue is documented.
+  func include(_ guarantee: Guarantee, of queue: QueueResult) -> Bool {
+    guard let failedFrom, queue.kind == .mirrored || (queue.kind == .plain && includesClassic),
+      let finding = queue.finding(guarantee), finding.witnesses.allSatisfy({ $0.to >= failedFrom })
+    else { return false }
+    if Self.splits.contains(guarantee) { return includesSplits && queue.kind == .mirrored }
+    return queue.reportsOnlyLosses(guarantee)
+  }
+}
+
+extension QueueResult {
+  /// Whether all violations of a guarantee are lost messages.
+  func reportsOnlyLosses(_ guarantee: Guarantee) -> Bool {
+    switch guarantee {
+    case .atLeastOnce, .deadLetters: true
+    case .exactlyOnceEffect: (count(.effectsAfterSettledAck) ?? 0) == 0
+    // The other witnesses are about queues that vanished or came back.
+    case .queueLifecycle: finding(guarantee)?.witnesses.allSatisfy { $0.message != nil } ?? false
+    default: false
+    }
+  }
+}

@@ -1,0 +1,33 @@
+import Harness
+import Judging
+import Operations
+
+extension RunResult {
+  /// The warnings that leave the verdict alone, then the sessions that the broker closed.
+  var remarks: [String] { warnings.filter { !$0.spoilsRun }.map(\.text) + brokerCloses }
+
+  /// Such as `the broker closed 14 connections or channels with 530 NOT_ALLOWED …`.
+  var brokerCloses: [String] {
+    // Faults cause the lower codes, such as 320 at a shutdown and 404 for a queue that is down.
+    timeline.brokerCloses.sorted { $0.code > $1.code }.map { close in
+      let count = Readable.counted(close.count, "connection or channel", "connections or channels")
+      return "the broker closed \(count) with "
+        + Readable.shortened(Readable.printable(close.text), to: 160)
+    }
+  }
+
+  /// What was not counted as a violation: one line per queue type and guarantee.
+  var exemptions: [String] {
+    queueTypes.flatMap { type in
+      guarantees.compactMap { guarantee -> String? in
+        var counts: [ExemptionCount] = []
+        for used in type.queues.flatMap({ $0.finding(guarantee)?.exemptions ?? [] }) {
+          counts.add(used.exemption, count: used.count, hasEvidence: used.hasEvidence)
+        }
+        if counts.isEmpty { return nil }
+        return "\(type.kind.displayName) \(guarantee.rawValue): "
+          + counts.map(\.text).joined(separator: ", ")
+      }
+    }
+  }
+}

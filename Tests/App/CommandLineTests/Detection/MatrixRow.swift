@@ -1,0 +1,92 @@
+import Harness
+
+/// The options under which an exemption applies, in a scenario that reaches the planted bugs.
+struct MatrixRow: Sendable {
+  private static let partition = "{at: 3s, fault: isolate, target: n1}, {after: 5s, fault: heal}"
+
+  var name: String
+  var kinds = "quorum"
+  var workload = "{name: queue, set: {hold: 1ms}}"
+  var traffic = "rate: 50"
+  var steps = Self.partition
+  /// Further lines of the scenario.
+  var settings = ""
+  var expectation: String?
+  /// The first must do harm.
+  var bugs = ["M1", "M9", "M11", "M17", "M20"]
+  /// Whether every cell also has M1, and the night accepts the loss.
+  var acceptsLoss = false
+  /// Whether the honest broker must pass, since there is evidence for all that it drops.
+  var isConclusive = true
+  /// The exemption that some cell must use; nil if the simulated broker does not need it here.
+  var applies: Exemption?
+
+  var yaml: String {
+    """
+    name: \(name)
+    summary: A row of the detection matrix.
+    net-tick: 2s
+    workload: \(workload)
+    traffic: {\(traffic)}
+    deadlines: {drain: 40s}
+    tail: 4s
+    steps: [\(steps)]
+    \(settings)
+    """
+  }
+
+  static var all: [MatrixRow] {
+    let accepted = MatrixRow(name: "accepted-finding", bugs: ["M20", "M17"], acceptsLoss: true)
+    return Exemption.allCases.map(MatrixRow.init) + [accepted]
+  }
+}
+
+extension MatrixRow {
+  /// The switch has no default, so that an exemption cannot be added without its row.
+  init(_ exemption: Exemption) {
+    self.init(name: exemption.rawValue)
+    let unneeded: [Exemption] = [
+      .consumerFailover, .metadataPartition, .manualRecovery, .expectation,
+    ]
+    applies = unneeded.contains(exemption) ? nil : exemption
+    let slow = "{name: queue, set: {hold: 200ms, prefetch: 2}}"
+    switch exemption {
+    case .messageTTL: (workload, settings) = (slow, "queue-args: {x-message-ttl: 1000}")
+    case .lengthLimit: (workload, settings) = (slow, "queue-args: {x-max-length: 5}")
+    case .deliveryLimit:
+      workload = "{name: requeue, set: {prefetch: 100, consumers-per-node: 4}}"
+      settings = "queue-args: {x-delivery-limit: 2}"
+    case .automaticAcks:
+      traffic += ", auto-ack: true"
+      steps =
+        "{at: 2s, fault: cut-clients, target: n2}, \(Self.partition), {at: 7s, fault: reset-clients, target: n2}"
+      isConclusive = false
+    case .transientMessages:
+      (kinds, workload) = ("classic,quorum", slow)
+      traffic += ", transient: true"
+      steps += ", {after: 2s, fault: restart, target: n1}"
+    case .destroyedReplicas:
+      steps += ", {at: 48s, fault: wipe, target: n2}, {after: 2s, fault: start, target: n2}"
+      steps += ", {after: 8s, fault: wipe, target: n3}, {after: 2s, fault: start, target: n3}"
+      traffic = "rate: 15"
+    case .rejectedPublishes:
+      (workload, settings) = (slow, "queue-args: {x-max-length: 150, x-overflow: reject-publish}")
+    case .requeuedMessages: workload = "{name: linearizable, set: {hold: 50ms}}"
+    case .cancelledConsumer: workload = "{name: consumer-churn}"
+    case .consumerFailover:
+      workload = "{name: single-active-consumer, set: {hold: 10ms, dropped-per-mille: 0}}"
+      steps += ", {after: 8s, fault: isolate, target: n2}, {after: 5s, fault: heal}"
+      settings = "require: [single-active]"
+      bugs.insert("two-active", at: 0)
+    case .metadataPartition: workload = "{name: queue-churn}"
+    case .manualRecovery:
+      steps += ", {after: 2s, fault: disk-error, target: n3}, {after: 1s, fault: heal}"
+      settings = "claim-liveness: true"
+    case .documentedLoss:
+      (kinds, expectation) = ("mirrored,quorum", "quorum:confirmed>0")
+      settings = "partition-handling: autoheal"
+      bugs += ["M12", "M14", "M15"]
+    case .expectation: (kinds, expectation) = ("classic,quorum", "classic:valid")
+    }
+  }
+}
