@@ -24,11 +24,6 @@ struct DraftBuilder {
     if draft.steps.contains(where: { $0.fault.kind == .replaceNode }) {
       draft.simulator?[.muteLeaders] = 0
     }
-    // Nothing witnesses the drops that a leader commits just before it is deposed, so with leaders
-    // that keep changing, most such runs would be inconclusive.
-    if draft.groups.contains(where: { !$0.arguments.isEmpty }) {
-      draft.simulator?[.muteLeaders] = 0
-    }
     let lastStep = draft.steps.map(\.trigger.latest).max() ?? .zero
     // The run repairs what is still broken one second after the last step.
     draft.load = lastStep + .seconds(2)

@@ -172,7 +172,7 @@ struct RunPhases: Sendable {
     guard executor.hasOperator else { return false }
     let mode = plan.cluster.partitionHandling
     if mode == .ignore { return !plan.schedule.hasOptionalSteps }
-    // No node pauses if it was suspended, or if the partition healed when it had lost only one peer.
+    // No node pauses if it was suspended, or if the partition healed after it had lost one peer.
     return mode == .pauseMinority
   }
 

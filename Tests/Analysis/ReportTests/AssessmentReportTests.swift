@@ -120,7 +120,7 @@ import Testing
     let lost = page.all("td").filter { $0.attributes["data-label"]?.hasSuffix("lost") == true }
     #expect(lost.map(\.text) == ["0", "0", "194", "unknown"])
     let answer = try #require(page.all("header").first).text
-    #expect(answer.contains("194") && answer.contains("unknown in 1"))
+    #expect(answer.contains("194") && answer.contains("quorum queues have no conclusive result"))
     #expect(page.all("li").contains { $0.text.contains("the drain timed out") })
     let links = Set(page.values(of: "href"))
     #expect(links == ["none%201/report.html", "a%201/report.html", "b%201/report.html"])

@@ -151,6 +151,9 @@ struct EarlierResultsTests {
     try SmallFile.replace(directory.plan, with: Array(plan.canonicalText.utf8))
     var result = try CheckedHistory(ofDirectory: directory.path, requeuePolicy: policy).result
     result.rules = .possibility
+    for index in result.run.queues[0].findings.indices {
+      result.run.queues[0].findings[index].exemptions = []
+    }
     #expect(ResultFiles(result).write().trouble == nil)
     // The manifest says that this program wrote them.
     #expect(try RunVerification(of: directory.path).isGood == false)

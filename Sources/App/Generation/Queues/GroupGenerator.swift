@@ -202,6 +202,12 @@ struct GroupGenerator {
     if arguments.contains("delivery-limit"), kind == .quorum, !limitsDeliveries {
       settings["x-delivery-limit"] = .integer(Int64(draws.logarithmic(1, 20)))
     }
+    // Nothing witnesses the drops that a leader appends just before it fails. The simulator aims
+    // bursts at such moments, so a quorum queue that drops is often inconclusive there.
+    if target.isSimulated, kind == .quorum, draws.percent(80) {
+      settings["x-message-ttl"] = nil
+      if settings["x-overflow"] != nil { settings["x-overflow"] = .string("reject-publish") }
+    }
     return settings
   }
 }

@@ -85,6 +85,7 @@ extension MatrixRow {
     case .documentedLoss:
       (kinds, expectation) = ("mirrored,quorum", "quorum:confirmed>0")
       settings = "partition-handling: autoheal"
+      workload = slow
       bugs += ["M12", "M14", "M15"]
     case .expectation: (kinds, expectation) = ("classic,quorum", "classic:valid")
     }
