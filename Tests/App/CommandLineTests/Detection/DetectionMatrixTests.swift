@@ -33,9 +33,8 @@ import Testing
     }
     let wrong = results.filter { !Self.isRight($0.outcome, for: $0.cell) }
     for (cell, outcome) in wrong {
-      Issue.record(
-        "\(cell.name): exit code \(outcome.status) with harm \(outcome.harms.map(\.rawValue))\n\(outcome.output)"
-      )
+      let harms = outcome.harms.map(\.rawValue)
+      Issue.record("\(cell.name): exit code \(outcome.status), harm \(harms)\n\(outcome.output)")
     }
     for (cell, outcome) in results where cell.bug == nil || cell.bug == cell.row.bugs[0] {
       #expect(outcome.harms.isEmpty == (cell.bug == nil), "\(cell.name): the row tests nothing")

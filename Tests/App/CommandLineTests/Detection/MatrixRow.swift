@@ -59,7 +59,8 @@ extension MatrixRow {
     case .automaticAcks:
       traffic += ", auto-ack: true"
       steps =
-        "{at: 2s, fault: cut-clients, target: n2}, \(Self.partition), {at: 7s, fault: reset-clients, target: n2}"
+        "{at: 2s, fault: cut-clients, target: n2}, \(Self.partition)"
+      steps += ", {at: 7s, fault: reset-clients, target: n2}"
       isConclusive = false
     case .transientMessages:
       (kinds, workload) = ("classic,quorum", slow)
