@@ -266,13 +266,52 @@ let targets: [Target] = [
 
   // App
   module(
-    .shell, "Sources/App/Campaign",
+    .shell, "Sources/App/Program",
+    ["Environment", "CanonicalJSON", "Harness", "Hosts", "Systems", "Store"], optimized: false),
+  module(
+    .shell, "Sources/App/Installation",
+    ["CScripts", "Environment", "Locks", "Hosts", "Systems", "Program"], optimized: false),
+  module(
+    .shell, "Sources/App/Planning",
     [
-      "CScripts", "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations",
-      "HistoryFormats", "Harness", "Configurations", "Scenarios", "Running", "Workloads",
-      "Checkers", "Sessions", "Hosts", "LogScans", "Relays", "SSH", "RemoteHosts", "Systems",
-      "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Simulator", "Store",
-      "Linearizability", "Judging", "Report", nioCore, nioPosix,
+      "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats", "Harness",
+      "Configurations", "Scenarios", "Workloads", "Checkers", "Hosts", "Relays", "SSH",
+      "RemoteHosts", "Systems", "Clients", "Store", "Judging", "Program",
+    ], optimized: false),
+  module(
+    .shell, "Sources/App/RunFiles",
+    [
+      "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Hosts",
+      "RemoteHosts", "Store", "Linearizability", "Judging", "Program", "Planning",
+    ], optimized: false),
+  module(
+    .shell, "Sources/App/Healing",
+    [
+      "Environment", "CanonicalJSON", "Harness", "Hosts", "Relays", "RemoteHosts", "Systems",
+      "Store", "Judging", "Program", "Planning",
+    ], optimized: false),
+  module(
+    .shell, "Sources/App/Execution",
+    [
+      "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats",
+      "Harness", "Configurations", "Scenarios", "Running", "Workloads", "Checkers", "Sessions",
+      "Hosts", "LogScans", "RemoteHosts", "Systems", "Clients", "Broker", "BrokerServer",
+      "EmbeddedCluster", "Simulator", "Store", "Judging", "Program", "Installation", "Planning",
+      "RunFiles", "Healing", nioCore, nioPosix,
+    ], optimized: false),
+  module(
+    .shell, "Sources/App/Evidence",
+    [
+      "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
+      "Scenarios", "Checkers", "Hosts", "Store", "Linearizability", "Judging", "Report", "Program",
+      "Planning", "RunFiles",
+    ], optimized: false),
+  module(
+    .shell, "Sources/App/Series",
+    [
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Hosts",
+      "Systems", "Store", "Judging", "Report", "Program", "Planning", "RunFiles", "Healing",
+      "Execution", "Evidence",
     ], optimized: false),
   module(
     .pure, "Sources/App/Generation", ["Environment", "Operations", "Harness", "Scenarios"],
@@ -281,21 +320,22 @@ let targets: [Target] = [
     .shell, "Sources/App/Exploration",
     [
       "Environment", "Locks", "Digests", "CanonicalJSON", "Operations", "Harness", "Scenarios",
-      "Workloads", "Hosts", "RemoteHosts", "Systems", "Clients", "Store", "Judging", "Report",
-      "Campaign", "Generation",
+      "Workloads", "Hosts", "RemoteHosts", "Systems", "Clients", "Simulator", "Store", "Judging",
+      "Report", "Program", "Planning", "RunFiles", "Execution", "Evidence", "Generation",
     ], optimized: false),
   module(
     .shell, "Sources/App/Nightly",
     [
       "CScripts", "CSQLite", "Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments",
       "Operations", "Harness", "Scenarios", "Hosts", "RemoteHosts", "Systems", "Store", "Judging",
-      "Report", "Campaign", "Exploration", nioCore, nioHTTP1, nioPosix,
+      "Report", "Program", "Installation", "Planning", "RunFiles", "Healing", "Execution",
+      "Evidence", "Series", "Exploration", nioCore, nioHTTP1, nioPosix,
     ], exclude: ["Assets"], optimized: false),
   module(
     .shell, "Sources/App/Benchmarks",
     [
       "Environment", "CanonicalJSON", "Operations", "Harness", "Checkers", "Sessions", "Hosts",
-      "Clients", "Store", "Judging", "Campaign", "Nightly", nioCore, nioPosix,
+      "Clients", "Store", "Judging", "RunFiles", "Nightly", nioCore, nioPosix,
     ]),
   module(
     .shell, "Sources/App/NodeCLI",
@@ -306,7 +346,8 @@ let targets: [Target] = [
       "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats",
       "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH", "RemoteHosts",
       "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Store", "Linearizability",
-      "Judging", "Report", "Campaign", "Generation", "Exploration", "Nightly", "Benchmarks",
+      "Judging", "Report", "Program", "Installation", "Planning", "RunFiles", "Healing",
+      "Execution", "Evidence", "Series", "Generation", "Exploration", "Nightly", "Benchmarks",
       "NodeCLI", argumentParser,
     ], optimized: false),
   module(
@@ -368,7 +409,7 @@ let targets: [Target] = [
     "Tests/Core/RunningTests",
     [
       "Environment", "Locks", "Operations", "HistoryFormats", "Harness", "Scenarios", "Running",
-      "Workloads", "Simulator", "Judging", "Campaign", "VirtualWorld",
+      "Workloads", "Simulator", "Judging", "Planning", "VirtualWorld",
     ]),
   tests("Tests/WorkloadsTests", ["Environment", "Operations", "Harness", "Workloads"]),
   tests(
@@ -433,9 +474,9 @@ let targets: [Target] = [
   tests(
     "Tests/Embedded/SimulatorTests",
     [
-      "Environment", "Locks", "Operations", "Harness", "Scenarios", "Running", "Workloads", "AMQP",
-      "Raft", "Broker", "BrokerAdapter", "Simulator", "Judging", "Report", "Campaign",
-      "CTraps", "TestSupport",
+      "CTraps", "Environment", "Locks", "Operations", "Harness", "Scenarios", "Running",
+      "Workloads", "AMQP", "Raft", "Broker", "BrokerAdapter", "Simulator", "Judging", "Report",
+      "Program", "Planning", "RunFiles", "Execution", "Evidence", "TestSupport",
     ]),
   tests(
     "Tests/Analysis/StoreTests",
@@ -450,56 +491,60 @@ let targets: [Target] = [
       "Checkers", "Linearizability", "Scans", "Judging", "Report", "TestSupport", "Stories",
     ]),
   tests(
-    "Tests/App/CampaignTests",
+    "Tests/App/PipelineTests",
     [
       "CZlib", "Environment", "Digests", "CanonicalJSON", "YAMLDocuments", "Operations",
       "HistoryFormats", "Harness", "Scenarios", "Workloads", "Checkers", "Hosts", "RemoteHosts",
-      "Systems", "Clients", "Store", "Linearizability", "Judging", "Report", "Campaign",
-      "TestSupport",
+      "Systems", "Clients", "Store", "Linearizability", "Judging", "Report", "Program",
+      "Installation", "Planning", "RunFiles", "Execution", "Evidence", "Series", "TestSupport",
     ]),
   tests(
     "Tests/App/ExplorationTests",
     [
       "Environment", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Workloads", "Judging",
-      "Report", "Campaign", "Generation", "Exploration", "TestSupport",
+      "Report", "Program", "Planning", "Evidence", "Generation", "Exploration", "TestSupport",
     ]),
   tests(
     "Tests/App/NightlyTests",
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Hosts",
-      "Systems", "Store", "Judging", "Report", "Campaign", "Nightly", "TestSupport", nioHTTP1,
+      "Systems", "Store", "Judging", "Report", "Program", "Planning", "Execution", "Evidence",
+      "Nightly", "TestSupport", nioHTTP1,
     ]),
   tests(
     "Tests/App/ClusterTests",
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Running",
-      "Workloads", "Hosts", "Systems", "Store", "Judging", "Campaign", "TestSupport", nioCore,
+      "Workloads", "AMQP", "Hosts", "Sockets", "Systems", "EmbeddedCluster", "Store", "Judging",
+      "Program", "Planning", "Healing", "Execution", "Evidence", "Series", "TestSupport", nioCore,
       nioPosix,
     ]),
   tests(
     "Tests/App/LiarTests",
     [
       "Environment", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Workloads", "Hosts",
-      "Systems", "EmbeddedCluster", "Store", "Judging", "Campaign", "TestSupport", "Liar",
+      "Systems", "EmbeddedCluster", "Store", "Judging", "Planning", "Execution", "TestSupport",
+      "Liar",
     ]),
   tests(
     "Tests/App/CommandLineTests",
     [
-      "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Hosts", "Sockets",
-      "Systems", "Store", "Judging", "Campaign", "Nightly", "TestSupport", "prompt-stoat",
-      "Locks", "Scenarios", "AMQPServer", "Raft", "Broker", "Simulator",
+      "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
+      "Scenarios", "AMQPServer", "Hosts", "Sockets", "Systems", "Raft", "Broker", "Simulator",
+      "Store", "Judging", "Program", "Planning", "RunFiles", "Healing", "Execution", "Evidence",
+      "Nightly", "TestSupport", "prompt-stoat",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
     "Tests/App/StoatCLITests",
     [
-      "CanonicalJSON", "YAMLDocuments", "Operations", "Harness", "Hosts", "Campaign", "Nightly",
-      "StoatCLI", "TestSupport", argumentParser,
+      "CanonicalJSON", "YAMLDocuments", "Operations", "Harness", "Hosts", "Program", "Planning",
+      "Execution", "Nightly", "StoatCLI", "TestSupport", argumentParser,
     ]),
   tests(
     "Tests/TutorialTests",
     [
       "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Checkers", "Judging",
-      "Campaign", "Stories", "VirtualWorld",
+      "Planning", "Stories", "VirtualWorld",
     ]),
   tests("Tests/TidyTests", optimized: true),
 ]

@@ -15,13 +15,6 @@ package struct ClusterRecovery: Checker {
   /// What it judges.
   package static let guarantees: [Guarantee] = [.clusterRecovers]
 
-  /// Faults after which Mnesia has no partition to resolve.
-  private static let partitionFree: [FaultKind] = [
-    .kill, .stop, .start, .restart, .upgrade, .cutClients, .resetClients, .heal, .setMirroring,
-    .synchronise, .transferLeader, .addMember, .removeMember, .drain, .revive, .memoryAlarm,
-    .diskAlarm, .enableFeatureFlags,
-  ]
-
   private enum Conclusion {
     case held
     case violated(Witness)
@@ -145,7 +138,7 @@ package struct ClusterRecovery: Checker {
   /// Why the cluster need not recover by itself; nil if it must.
   private func excuse(for condition: ClusterCondition, _ cluster: ClusterPlan) -> String? {
     let faults = condition.faults
-    if faults.includes(anyOf: [.diskFull, .diskError, .wipe]) {
+    if faults.includes(where: \.damagesDisk) {
       return "a node whose disk failed or was erased may need an operator"
     }
     if usesKhepri(condition) { return nil }
@@ -153,7 +146,7 @@ package struct ClusterRecovery: Checker {
       switch cluster.partitionHandling {
       case .autoheal: true
       // A suspended node cannot notice that it was in a minority.
-      case .pauseMinority: !faults.includes(anyOf: [.pause])
+      case .pauseMinority: !faults.includes { $0 == .pause }
       case .pauseIfAllDown:
         cluster.configuration.settings.contains {
           $0.key.hasSuffix("pause_if_all_down.recover") && $0.value == "autoheal"
@@ -161,7 +154,8 @@ package struct ClusterRecovery: Checker {
       case .ignore: false
       }
     let mayBePartitioned =
-      condition.hasReportedPartition || !faults.includes(only: Self.partitionFree)
+      condition.hasReportedPartition
+      || faults.includes { $0.maySplitCluster || $0.has(.resemblesPartition) }
     if healsItself || !mayBePartitioned { return nil }
     return "\(cluster.partitionHandling.rawValue) does not promise to end this partition"
   }

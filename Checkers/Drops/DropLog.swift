@@ -116,15 +116,6 @@ struct DropLog: Sendable {
     var session: SessionID?
   }
 
-  private static let stoppingFaults: [String] =
-    ["stop", "start", "restart", "upgrade"]
-    + FaultKind.allCases.filter(\.mayStopQueues).map(\.rawValue)
-  /// Faults that neither stop a node nor separate it from its peers.
-  private static let harmlessFaults = [
-    "cut-clients", "reset-clients", "set-mirroring", "synchronise", "transfer-leader",
-    "memory-alarm", "disk-alarm", "add-member", "revive", "enable-feature-flags",
-  ]
-
   private(set) var queues: [QueueExposure]
   private(set) var stops: [Stop] = []
   private(set) var disturbance = BrokerDisturbance()
@@ -259,9 +250,10 @@ struct DropLog: Sendable {
       for queue in queues.indices { queues[queue].postponeLosses(since: since, to: at) }
     }
     if fault.name == "cut-clients" { wereClientsCut = true }
-    if Self.stoppingFaults.contains(fault.name) {
+    let kind = FaultKind(rawValue: fault.name)
+    if let kind, kind.mayStopQueues || kind.stopsNode || kind.startsNode {
       stops.append(Stop(at: at, nodes: fault.nodes, isPartition: false))
-    } else if !Self.harmlessFaults.contains(fault.name) {
+    } else if kind?.affectsOnlyClients != true, kind?.has(.administrative) != true {
       stops.append(Stop(at: at, nodes: [], isPartition: true))
     }
   }

@@ -87,12 +87,11 @@ package struct Promotion: Checker {
 
   private mutating func learn(_ fault: FaultEvent) {
     guard fault.stage == .began else { return }
-    switch FaultKind(rawValue: fault.name) {
-    case .kill, .killHost, .stop, .restart, .pause, .upgrade, .powerLoss, .wipe, .killForever:
-      trouble(fault.nodes)
-    case .start, .resume, .heal, .resetClients, .cutClients: break
-    default: trouble(fault.nodes, isOther: true)
+    guard let kind = FaultKind(rawValue: fault.name) else {
+      return trouble(fault.nodes, isOther: true)
     }
+    if kind.affectsOnlyClients || (kind.isRestoring && !kind.has(.administrative)) { return }
+    trouble(fault.nodes, isOther: !kind.interruptsNode)
   }
 
   private mutating func trouble(_ nodes: [NodeID], isOther: Bool = false) {

@@ -8,14 +8,6 @@ import Operations
 /// discarded. A history cannot tell which side that was or when the split ended, so every change
 /// from the first possible split on is uncertain.
 struct MetadataHazards: Sendable {
-  /// Faults that cannot leave two running nodes disconnected. Any other fault may.
-  private static let neverSplitting: [FaultKind] = [
-    .kill, .killHost, .killForever, .stop, .start, .restart, .upgrade, .powerLoss, .resetClients,
-    .cutClients, .heal, .resume, .setMirroring, .synchronise, .transferLeader, .memoryAlarm,
-    .diskAlarm, .addMember, .removeMember, .drain, .revive, .enableFeatureFlags,
-  ]
-  /// Faults that take a node's copy of a queue away for good.
-  private static let destroying: [FaultKind] = [.wipe, .replaceNode, .killForever]
 
   private var firstFault: Instant?
   private var firstSplit: Instant?
@@ -31,9 +23,9 @@ struct MetadataHazards: Sendable {
       let kind = FaultKind(rawValue: fault.name)
       firstFault = firstFault ?? event.at
       if kind?.stopsOrSeparatesNodes != false { hadNodeFailure = true }
-      if kind == .killForever { goneNodes.formUnion(fault.nodes) }
-      if Self.destroying.contains(where: { $0 == kind }) { isDataDestroyed = true }
-      if !Self.neverSplitting.contains(where: { $0 == kind }) {
+      if kind?.isPermanent == true { goneNodes.formUnion(fault.nodes) }
+      if kind?.destroysData == true { isDataDestroyed = true }
+      if kind?.maySplitCluster != false {
         firstSplit = firstSplit ?? event.at
       }
     case .broker(let broker) where broker.kind == .nodeDown: hadNodeFailure = true

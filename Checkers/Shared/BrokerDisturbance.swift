@@ -144,6 +144,6 @@ extension NodeState {
 extension FaultEvent {
   /// Whether the step cannot by itself begin a failure of a node or of a link between nodes.
   var sparesNodes: Bool {
-    FaultKind(rawValue: name).map { $0.affectsOnlyClients || $0 == .heal } ?? false
+    FaultKind(rawValue: name)?.needsOnlyClientLinks ?? false
   }
 }

@@ -45,7 +45,7 @@ struct GroupTests {
     let others = [
       "Examples/PromptDelivery/Tests/PromptDeliveryKitTests",
       "Tests/App/ClusterTests", "Tests/App/CommandLineTests", "Tests/App/LiarTests",
-      "Tests/TidyTests", "Tests/TutorialTests",
+      "Tests/App/PipelineTests", "Tests/TidyTests", "Tests/TutorialTests",
     ]
     let mirrors = Manifest.own.targets.map { "Tests/\($0.path.trimmingPrefix("Sources/"))Tests" }
     let tests = Manifest.own.targets.filter { $0.kind == .test }.map(\.path)
@@ -56,7 +56,8 @@ struct GroupTests {
     "The dependencies that would make most edits rebuild most modules stay broken",
     arguments: [
       ("Checkers", "HistoryFormats"), ("Systems", "Broker"), ("Running", "Workloads"),
-      ("CheckersTests", "Campaign"),
+      ("CheckersTests", "Planning"), ("Execution", "Report"), ("Evidence", "Execution"),
+      ("Planning", "Simulator"),
     ])
   func independent(target: String, other: String) {
     let names = Manifest.own.closure(of: target).map(\.name)

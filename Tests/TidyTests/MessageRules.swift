@@ -32,7 +32,7 @@ extension Rule {
 
   /// These apply only if the program finds itself in a build directory or a checkout.
   private static let checkoutExceptions: [String: String] = [
-    "Sources/App/Campaign/Paths.swift": "swift build",
+    "Sources/App/Program/Paths.swift": "swift build",
     "scripts/recount": "../.build/release/stoat",
   ]
 

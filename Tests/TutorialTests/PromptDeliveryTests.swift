@@ -1,4 +1,4 @@
-import Campaign
+import Planning
 import Checkers
 import Environment
 import Harness

@@ -11,25 +11,6 @@ struct FigureTable {
     self.run = run
   }
 
-  /// The table for terminals.
-  var table: TextTable {
-    let types = run.queueTypes
-    let figures = measures.map { measure in
-      TextTable.Row(
-        label: measure.label, tone: measure.isLossTotal ? .strong : .plain,
-        cells: types.map { Self.cell(measure, $0.figure(of: measure)) })
-    }
-    let judgements = guarantees.map { guarantee in
-      TextTable.Row(label: guarantee.rawValue, cells: types.map { Self.cell(guarantee, $0) })
-    }
-    let verdicts = TextTable.Row(
-      label: "verdict", tone: .strong, cells: types.map { run.verdictCell(of: $0) })
-    let line = TextTable.Row(label: "")
-    return TextTable(
-      headings: types.map(\.kind.displayName),
-      rows: figures + [line] + judgements + [line, verdicts])
-  }
-
   /// The kinds of loss that occurred.
   private var lossKinds: [ReportedMeasure] {
     let types = run.queueTypes
@@ -62,7 +43,7 @@ struct FigureTable {
     }
   }
 
-  /// What the Markdown report shows in addition.
+  /// The secondary figures.
   var details: [ReportedMeasure] {
     let fixed = MeasureCatalogue.all.filter { measure in
       measure.presence == .detail && run.queues.contains { $0.figure(measure.key) != nil }
@@ -111,23 +92,8 @@ struct FigureTable {
           && run.queues.contains { ($0.count(measure.key) ?? 0) > 0 }
     }
     var lines = explained.map { "\($0.label): \($0.meaning)" }
-    let isOpen = run.queues.contains { queue in
-      queue.findings.contains { $0.judgement.name == Judgement.notExercised("").name }
-    }
-    if isOpen {
-      lines.append("not tested: this run could not have violated it")
-    }
     if run.queues.contains(where: { $0.measures.contains { $0.value == .unfinished } }) {
       lines.append("\(Readable.figure(.unfinished)): did not recover before the load ended")
-    }
-    if run.queues.contains(where: { !$0.required.isEmpty }) {
-      lines.append("* required: the verdict depends on it")
-    }
-    if run.queues.contains(where: { !$0.claimed.isEmpty }) {
-      lines.append("+ claimed: only a violation affects the verdict")
-    }
-    if run.queues.contains(where: { $0.verdictWords == QueueResult.noClaim }) {
-      lines.append("no claim: the plan requires nothing of this queue")
     }
     return lines
   }
@@ -156,15 +122,6 @@ struct FigureTable {
     return TextTable.Cell(text: Readable.figure(value), tone: tone)
   }
 
-  private static func cell(_ guarantee: Guarantee, _ type: QueueTypeResult) -> TextTable.Cell {
-    let finding = type.finding(guarantee)
-    let isRequired = type.queues.contains { $0.required.contains(guarantee) }
-    let isClaimed = type.queues.contains { $0.claimed.contains(guarantee) }
-    let decides = type.queues.contains { $0.decides(guarantee) }
-    return TextTable.Cell(
-      text: finding.words, tone: finding.tone(isRequired: decides),
-      mark: isRequired ? "*" : isClaimed ? "+" : "")
-  }
 }
 
 extension QueueResult {
@@ -189,10 +146,4 @@ extension QueueResult {
   /// Whether there is anything to be valid or not.
   var hasVerdict: Bool { !required.isEmpty || verdict == .invalid }
 
-  /// The verdict; `no claim` where nothing is asked of the queue, and where nothing has to have
-  /// held and nothing that it claims was violated, that.
-  var verdictWords: String {
-    if hasVerdict { return verdict.rawValue }
-    return claimed.isEmpty ? Self.noClaim : Self.noViolation
-  }
 }

@@ -24,6 +24,15 @@ extension Finding? {
 }
 
 extension Verdict {
+  /// A symbol that can be told apart without colour.
+  var symbol: String {
+    switch self {
+    case .valid: "✓"
+    case .unknown: "?"
+    case .invalid: "✗"
+    }
+  }
+
   /// The tone in which a verdict is shown.
   var tone: Tone {
     switch self {

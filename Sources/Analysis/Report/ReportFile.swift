@@ -1,3 +1,4 @@
+import Environment
 import Judging
 
 /// A file that a report points to.
@@ -23,8 +24,32 @@ extension RunIdentity {
     [("plan digest", planDigest), ("history sha256", historyDigest)].filter { !$0.1.isEmpty }
   }
 
-  /// Name and version of the system.
+  /// Nil if the history has no date, as simulated and imported ones do not.
+  package var startText: String? {
+    startedAtUnixNanoseconds == 0 ? nil : Readable.time(unixNanoseconds: startedAtUnixNanoseconds)
+  }
+
+  /// The system in a sentence.
+  package var systemText: String { Self.systemText(system) }
+
+  /// The same for a stored `system`, in which Stoat's own broker has its program's name.
+  package static func systemText(_ system: String) -> String {
+    if system.hasPrefix("stoat-node ") { return "the embedded broker" }
+    return system.hasPrefix("simulated ") ? "the simulator" : system
+  }
+
+  /// Nil unless the system is Stoat's own broker.
+  var disclaimer: String? {
+    systemText == system ? nil : "This ran on \(systemText); it is not evidence about RabbitMQ."
+  }
+
+  /// Name and version of the system, as files store it.
   package var system: String {
     Readable.printable(systemVersion.isEmpty ? systemName : "\(systemName) \(systemVersion)")
   }
+}
+
+extension Instant {
+  /// The time since the run's origin, as in the history.
+  var offsetText: String { Readable.offset(self - .zero) }
 }

@@ -4,12 +4,17 @@ import Operations
 extension RunResult {
   /// The first line of terminal reports: system, scenario, seed and duration.
   var titleLine: String {
+    let own = "\(identity.systemText.trimmingPrefix("the ")) (not RabbitMQ)"
     let parts: [String] = [
-      identity.system, "scenario \(Readable.printable(schedule.name))",
+      identity.disclaimer == nil ? identity.system : own,
+      "scenario \(Readable.printable(schedule.name))",
       "seed \(identity.seedText)", "took \(Readable.duration(identity.duration))",
     ]
     return parts.joined(separator: " · ")
   }
+
+  /// One column per queue type.
+  var typeColumns: [DataTable.Column] { kinds.map { .figure($0.displayName) } }
 
   /// What a title calls the queues: `Classic and quorum queues`, `10 quorum queues`.
   var queuesInTitle: String {

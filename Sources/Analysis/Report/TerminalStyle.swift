@@ -16,6 +16,13 @@ package struct TerminalStyle: Hashable, Sendable {
     self.width = min(max(width, Self.narrowest), Self.widest)
   }
 
+  /// For summaries that go to logs, where a search needs whole lines.
+  package static var unwrapped: TerminalStyle {
+    var style = TerminalStyle(colour: false)
+    style.width = .max
+    return style
+  }
+
   /// `text` in the tone, unchanged where colours are off.
   func paint(_ text: String, _ tone: Tone) -> String {
     guard colour, let code = tone.code, !text.isEmpty else { return text }
@@ -24,13 +31,16 @@ package struct TerminalStyle: Hashable, Sendable {
 }
 
 /// What a piece of text is meant to convey.
-enum Tone: Hashable, Sendable {
+package enum Tone: String, Hashable, Sendable {
   case plain
   case strong
   case good
   case bad
   case doubtful
   case faint
+
+  /// The class of the style sheet; nil for plain text.
+  var style: String? { self == .plain ? nil : rawValue }
 
   /// The parameters of the SGR control sequence (ECMA-48).
   var code: String? {

@@ -6,8 +6,6 @@ struct TextTable {
   struct Cell {
     var text: String
     var tone: Tone = .plain
-    /// At most one character after the figure, in a slot of its own.
-    var mark = ""
   }
 
   /// One line.
@@ -30,22 +28,19 @@ struct TextTable {
   func lines(_ style: TerminalStyle) -> [String] {
     if headings.isEmpty { return [] }
     let labelWidth = rows.map(\.label.count).max() ?? 0
-    let (slot, widths) = (markWidth, columnWidths)
+    let widths = columnWidths
     let room = style.width - Self.indent - labelWidth
-    let parts = Self.parts(widths.map { Self.gap + $0 + slot }, room: room)
+    let parts = Self.parts(widths.map { Self.gap + $0 }, room: room)
     return parts.enumerated().flatMap { number, columns in
       (number > 0 ? [""] : [])
-        + part(columns, widths: widths, labelWidth: labelWidth, slot: slot, style)
+        + part(columns, widths: widths, labelWidth: labelWidth, style)
     }
   }
 
   /// The longest label with which all columns fit side by side.
   func labelRoom(in width: Int) -> Int {
-    let extra = Self.gap + markWidth
-    return width - Self.indent - columnWidths.reduce(0) { $0 + $1 + extra }
+    width - Self.indent - columnWidths.reduce(0) { $0 + $1 + Self.gap }
   }
-
-  private var markWidth: Int { rows.contains { $0.cells.contains { !$0.mark.isEmpty } } ? 1 : 0 }
 
   private var columnWidths: [Int] {
     headings.indices.map { column in
@@ -71,7 +66,7 @@ struct TextTable {
   }
 
   private func part(
-    _ columns: Range<Int>, widths: [Int], labelWidth: Int, slot: Int, _ style: TerminalStyle
+    _ columns: Range<Int>, widths: [Int], labelWidth: Int, _ style: TerminalStyle
   ) -> [String] {
     let heading = Row(
       label: "", cells: headings.map { Cell(text: $0, tone: .strong) })
@@ -82,8 +77,8 @@ struct TextTable {
       for column in columns where column < row.cells.count {
         let cell = row.cells[column]
         pending += Self.gap + widths[column] - cell.text.count
-        line += Self.spaces(pending) + style.paint(cell.text, cell.tone) + cell.mark
-        pending = slot - cell.mark.count
+        line += Self.spaces(pending) + style.paint(cell.text, cell.tone)
+        pending = 0
       }
       return line
     }

@@ -107,7 +107,7 @@ struct ThreatsToValidity {
       guard let waiting = queue.count(.mostWaiting), let confirmed = queue.count(.confirmed),
         waiting > 0, waiting * 20 >= confirmed
       else { return nil }
-      return MarkdownText.plain(run.label(of: queue))
+      return run.label(of: queue).filter { !"*`".contains($0) }
         + " \(Readable.count(waiting)) of \(Readable.count(confirmed))"
     }
   }

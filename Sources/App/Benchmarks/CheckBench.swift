@@ -1,4 +1,4 @@
-import Campaign
+import RunFiles
 import Checkers
 import Environment
 import Glibc

@@ -84,8 +84,10 @@ struct DraftBuilder {
 
   /// Nodes that start together boot in parallel, so a whole cluster counts as three.
   private func boots(after fault: Fault) -> Int {
-    let restarting: [FaultKind] = [.restart, .upgrade, .replaceNode, .diskFull, .diskError]
-    guard fault.kind.endedBy == .start || restarting.contains(fault.kind) else { return 0 }
+    let kind = fault.kind
+    guard !kind.isRestoring, kind.endedBy == .start || kind.startsNode || kind.damagesDisk else {
+      return 0
+    }
     if fault.target == .all { return min(3, base.nodes) }
     if fault.target == .minority { return (base.nodes - 1) / 2 }
     return fault.target?.members.count ?? 0

@@ -25,7 +25,7 @@ package struct ScenarioGenerator: Sendable {
     var base = cluster(&draws)
     let mayDestroy =
       base.nodes >= 3 && target.kinds.contains(.quorum)
-      && target.faults.contains { Survivability.destructive.contains($0) }
+      && target.faults.contains { $0.destroysData }
     let destroys = mayDestroy && draws.percent(target.isSimulated ? 15 : 8)
     var groups = GroupGenerator(
       target: target, nodes: base.nodes, survivesNodeLoss: destroys, seed: seed)

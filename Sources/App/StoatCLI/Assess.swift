@@ -1,5 +1,8 @@
 import ArgumentParser
-import Campaign
+import Execution
+import Planning
+import Program
+import Series
 import Environment
 import Glibc
 import Harness
@@ -38,6 +41,12 @@ struct Assess: AsyncParsableCommand {
       """)
   var budget: TimeSpan?
 
+  @Option(help: "The number of runs at the same time, 1 to 64. Each needs about two cores.")
+  var jobs = 1
+
+  @Flag(help: "Continue the last interrupted assessment with these options, if there is one.")
+  var resume = false
+
   func run() async throws {
     if output.expect?.lowercased().contains("control:") == true {
       throw CommandFailure(
@@ -45,21 +54,26 @@ struct Assess: AsyncParsableCommand {
         "--expect cannot use control: in an assessment, whose baseline is a run of its own")
     }
     let spec = try system.spec()
+    try spec.checkWorkers(jobs)
     let assessment = try await makePlan(on: spec)
     // Before the assessment gets a directory.
     for planned in assessment.entries.compactMap(\.scenario.plan) {
       try spec.checkConfiguration(of: planned)
     }
     let prefix = system.reproductionPrefix(for: spec)
-    let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
-    let series = try AssessmentSeries(
+    let arguments = ProgramArguments.ofCommand.filter { $0 != "--resume" }
+    let words = Reproduction(arguments: arguments, isPlan: true).text
+    let series = try await AssessmentSeries(
       assessment, budget: budget?.duration ?? AssessmentBudget.standard, addsSeeds: budget != nil,
+      workers: jobs, resumes: resume,
       command: "\(prefix)\(ProgramName.quoted) assess \(words)",
       runsDirectory: output.runsDirectory,
-      makeJob: { try makeJob($0, for: $1, prefix: prefix) })
-    let isLocal = spec.broker == .rabbitmq && spec.hosts == nil
-    let shared = isLocal ? try SharedCluster(for: series.jobs.map(\.spec.plan)) : nil
-    Glibc.exit(try await AssessmentConsole(series, output: output).run(on: shared))
+      makeRequest: { try makeRequest($0, for: $1, prefix: prefix) })
+    let plans = series.requests.map(\.spec.plan)
+    // A run that cannot have its own files reports that.
+    try? RunPool.ensureDescriptors(for: plans, concurrentRuns: jobs)
+    let reuse: ClusterReuse = spec.isLocalRabbitMQ ? try .series(plans) : .never
+    Glibc.exit(try await AssessmentConsole(series, output: output).run(workers: jobs, reuse: reuse))
   }
 
   private func makePlan(on spec: SystemSpec) async throws -> AssessmentPlan {
@@ -78,10 +92,10 @@ struct Assess: AsyncParsableCommand {
     }
   }
 
-  private func makeJob(
+  private func makeRequest(
     _ spec: RunSpec, for entry: AssessmentPlan.Entry, prefix: String
-  ) throws -> Job {
-    var job = Job(spec, reproduce: "")
+  ) throws -> RunRequest {
+    var job = RunRequest(spec, reproduce: "")
     // --expect is about the assessed queues, which the run of a known bug does not have.
     if entry.scenario.bug == nil, let options = entry.options {
       job.expectation = try output.job(

@@ -1,65 +1,73 @@
-import Campaign
+import Execution
+import Program
+import Series
 import Glibc
 import Harness
 import Judging
 import Report
 
-/// Runs an assessment on the terminal, and ends it when its budget runs out.
+/// Runs an assessment on the terminal.
 struct AssessmentConsole: Sendable {
   private let series: AssessmentSeries
-  private let console: JobConsole
+  private let console: RunConsole
 
   init(_ series: AssessmentSeries, output: OutputArguments) {
     var nested = output
     nested.runsDirectory = series.directory
     self.series = series
-    console = JobConsole(nested)
+    console = RunConsole(nested)
   }
 
   /// Returns the exit code.
-  func run(on shared: SharedCluster?) async throws -> Int32 {
+  func run(workers: Int, reuse: ClusterReuse) async throws -> Int32 {
+    for left in try await series.recover() { Terminal.complain("not cleaned up: \(left)") }
     let planned = series.assessment(endedBecause: "")
     Terminal.say(
-      "Assessing with \(Readable.counted(series.jobs.count, "run")) in at most "
+      "Assessing with \(Readable.counted(series.requests.count, "run")) in at most "
         + "\(Readable.setting(planned.budget)): \(Readable.printable(series.directory))")
+    if series.isResumed {
+      Terminal.say("Resuming after \(Readable.counted(planned.results.count, "finished run")).")
+    }
     if let note = planned.netTickNote { Terminal.complain("warning: \(note)") }
-    let refusal = try await console.withRunner(
-      shared: shared, series: nil,
-      afterInterrupt: { _ = conclude("the assessment was interrupted", isInterrupted: true) },
-      { try await runWithinBudget($0) })
-    return refusal ?? conclude("the assessment ended early")
+    let refusal = try await console.withPool(size: workers, reuse: reuse) { pool in
+      try await runWithinBudget(on: pool)
+    } afterInterrupt: {
+      Terminal.complain("to continue the assessment, run the same command with --resume")
+      _ = conclude(isInterrupted: true)
+    }
+    return refusal
+      ?? conclude()
   }
 
-  /// Returns the exit code of an error that leaves nothing to report.
-  private func runWithinBudget(_ runner: JobRunner) async throws -> Int32? {
-    try await withThrowingTaskGroup(of: Ending.self) { group in
+  /// The pool stops a run when the budget ends, but cannot stop a check or a simulation in
+  /// progress. The process then ends without them.
+  private func runWithinBudget(on pool: RunPool) async throws -> Int32? {
+    try await withThrowingTaskGroup(of: Int32??.self) { group in
       group.addTask {
-        let refusal = try await series.run(
-          with: runner, observe: { console.show($0, of: series.jobs) },
-          skipped: { Terminal.say(Readable.printable($0)) })
-        return .finished(refusal: refusal)
+        .some(
+          try await series.run(
+            on: pool, observe: { console.show($0, of: series.requests) },
+            skipped: { Terminal.say(Readable.printable($0)) }))
       }
       group.addTask {
-        // At least a moment, in which a series that can start nothing says why.
-        try await Task.sleep(for: max(series.remaining, .seconds(1)))
-        return .outOfTime
+        try await Task.sleep(for: max(series.remaining, .zero) + .seconds(1))
+        return .none
       }
       defer { group.cancelAll() }
-      if case .finished(let refusal)? = try await group.next() { return refusal }
-      // As after Ctrl-C, the run that is cut short is not awaited: it would use up its timeouts.
-      Terminal.complain("the budget has run out: stopping the current run")
-      for left in await runner.stop() { Terminal.complain("not cleaned up: \(left)") }
-      Glibc.exit(conclude("the budget ran out"))
+      if case .some(.some(let refusal)) = try await group.next() { return refusal }
+      for left in await pool.stop() { Terminal.complain("not cleaned up: \(left)") }
+      Glibc.exit(conclude())
     }
   }
 
-  private enum Ending: Sendable {
-    case finished(refusal: Int32?)
-    case outOfTime
-  }
-
   /// Writes the pages, prints the summary and returns the exit code.
-  private func conclude(_ reason: String, isInterrupted: Bool = false) -> Int32 {
+  private func conclude(isInterrupted: Bool = false) -> Int32 {
+    var reason = "the assessment " + (isInterrupted ? "was interrupted" : "ended early")
+    if !isInterrupted, series.remaining <= .zero {
+      reason = "the budget ran out"
+      series.markEnded()
+      Terminal.complain("the budget has run out: the current run was stopped")
+    }
     let assessment = series.assessment(endedBecause: reason)
     var code = isInterrupted ? ExitStatus.interrupted : assessment.verdict.exitCode
     var page: String? = series.page

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Campaign
+import Program
 import Store
 
 /// `stoat bench`: the benchmarks, ratios measured side by side in one process.

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Benchmarks
-import Campaign
+import Program
 import Environment
 import Judging
 import Report

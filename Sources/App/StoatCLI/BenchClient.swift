@@ -1,6 +1,9 @@
+import Planning
 import ArgumentParser
 import Benchmarks
-import Campaign
+import Execution
+import Healing
+import Program
 import Clients
 import Harness
 import Hosts

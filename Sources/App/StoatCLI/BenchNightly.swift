@@ -1,6 +1,6 @@
 import ArgumentParser
 import Benchmarks
-import Campaign
+import Program
 import Judging
 
 /// `stoat bench nightly`: how a nightly store scales with the number of stored runs.

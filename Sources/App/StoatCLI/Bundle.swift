@@ -1,5 +1,6 @@
 import ArgumentParser
-import Campaign
+import Evidence
+import Program
 import Judging
 import Nightly
 import Store

@@ -1,4 +1,6 @@
-import Campaign
+import Evidence
+import Program
+import RunFiles
 import CanonicalJSON
 import Checkers
 import Harness
@@ -111,7 +113,7 @@ struct CheckJob: Sendable {
     if isOneOfMany { answer.text.append(Readable.printable("== \(input.name)")) }
     answer.text.append(text(of: result, about: input))
     if updates, input.isRun {
-      answer.writings.append { [result] in ResultFiles(result).write().trouble }
+      answer.writings.append { [result] in ResultFiles.write(result) }
     }
     if explains { try explain(input, checked.check, checked.judged, CheckerSuite.choices, &answer) }
     noteUnknownSystem(of: checked.check, result.verdict, &answer)
@@ -119,7 +121,7 @@ struct CheckJob: Sendable {
   }
 
   private func text(of result: CompareResult, about input: HistoryArgument) -> String {
-    if isVerbose { return TerminalReport(result, style: Self.style).text }
+    if isVerbose { return RunReport(result).text(Self.style) }
     // The explanation needs the rest of the screen.
     if explains { return TerminalSummary(result, style: Self.style).brief }
     // The verdict alone decides the exit code of `check`.

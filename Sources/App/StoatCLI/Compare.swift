@@ -1,5 +1,7 @@
 import ArgumentParser
-import Campaign
+import Execution
+import Planning
+import Program
 import CanonicalJSON
 import Environment
 import Glibc
@@ -74,13 +76,13 @@ struct Compare: AsyncParsableCommand {
         "--expect cannot use control: with --one-cluster, because not every run has a control")
     }
     let jobs = try await makeJobs(on: spec)
-    let console = JobConsole(output)
+    let console = RunConsole(output)
     if jobs.count == 1 { Glibc.exit(try await console.run(jobs[0]).exitCode) }
     Glibc.exit(try await console.run(jobs, sharingCluster: oneCluster, budget: budget?.duration))
   }
 
   /// Schedules alternate, so that a series that ends early has covered all of them equally.
-  private func makeJobs(on spec: SystemSpec) async throws -> [Job] {
+  private func makeJobs(on spec: SystemSpec) async throws -> [RunRequest] {
     guard (1...1_000).contains(repetitions) else {
       throw CommandFailure(ExitStatus.usage, "--repeat takes 1 to 1000, not \(repetitions)")
     }
@@ -94,12 +96,12 @@ struct Compare: AsyncParsableCommand {
     let kinds = try await spec.availableKinds()
     // Each scenario is read once: it may come from a pipe.
     let templates = try schedules.map {
-      try JobTemplate(self, scenario: $0, seed: seeds[0], on: spec, available: kinds)
+      try RunTemplate(self, scenario: $0, seed: seeds[0], on: spec, available: kinds)
     }
     let command = system.reproductionPrefix(for: spec) + "\(ProgramName.quoted) compare "
-    var all: [Job] = []
+    var all: [RunRequest] = []
     for seed in seeds {
-      var round: [Job] = []
+      var round: [RunRequest] = []
       for (schedule, template) in zip(schedules, templates) {
         let name = schedule ?? template.options.scenario.name
         let again = count == 1 ? Reproduction(arguments: words) : reproduction(name, seed)
@@ -162,7 +164,7 @@ struct Test: AsyncParsableCommand {
       spec,
       reproduce: system.reproductionPrefix(for: spec.system) + "\(ProgramName.quoted) test \(words)"
     )
-    Glibc.exit(try await JobConsole(output).run(job).exitCode)
+    Glibc.exit(try await RunConsole(output).run(job).exitCode)
   }
 }
 
@@ -198,7 +200,7 @@ struct Plan: AsyncParsableCommand {
     system.version = rabbitmq
     let options = try plan.options(attachedTo: [], available: try await system.availableKinds())
     let resolved = control ? options.controlPlan() : options.plan()
-    JobConsole.warn(about: resolved)
+    RunConsole.warn(about: resolved)
     Terminal.say(resolved.canonicalText)
   }
 }

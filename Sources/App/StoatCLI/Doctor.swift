@@ -1,5 +1,8 @@
 import ArgumentParser
-import Campaign
+import Execution
+import Installation
+import Planning
+import Program
 import Environment
 import Hosts
 import Operations
@@ -117,7 +120,7 @@ struct Doctor: AsyncParsableCommand {
   private func openFiles() -> Finding {
     let usual = PlanOptions().plan()
     do {
-      try JobRunner.ensureDescriptors(for: [usual], called: "the default comparison")
+      try RunPool.ensureDescriptors(for: [usual], called: "the default comparison")
       return Finding(
         isGood: true, text: "open files: the limit is high enough for the default plan")
     } catch {

@@ -1,5 +1,6 @@
 import ArgumentParser
-import Campaign
+import Planning
+import Program
 import CanonicalJSON
 import Exploration
 import Glibc
@@ -113,13 +114,9 @@ struct Explore: AsyncParsableCommand {
   private func workers(on spec: SystemSpec) throws -> Int {
     let cores = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
     if spec.broker == .simulated { return jobs ?? min(64, cores) }
-    let isExclusive = spec.broker == .attached || spec.hosts != nil || spec.netOctet != nil
-    guard isExclusive else { return jobs ?? min(8, cores / 2 + 1) }
-    guard jobs ?? 1 == 1 else {
-      throw Self.usage(
-        "an attached cluster, remote hosts and --net-octet serve one run at a time: remove --jobs")
-    }
-    return 1
+    let count = jobs ?? (spec.isExclusive ? 1 : min(8, cores / 2 + 1))
+    try spec.checkWorkers(count)
+    return count
   }
 
   /// A finding that cannot be shrunk does not keep the others from it.

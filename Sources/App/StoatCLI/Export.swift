@@ -1,5 +1,5 @@
 import ArgumentParser
-import Campaign
+import Program
 import CanonicalJSON
 import Environment
 import HistoryFormats

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Linearizability
 
 /// Parses the values of `--map`.

@@ -1,5 +1,6 @@
 import ArgumentParser
-import Campaign
+import Program
+import RunFiles
 import Checkers
 import Environment
 import Judging

@@ -1,5 +1,7 @@
+import Planning
 import ArgumentParser
-import Campaign
+import Healing
+import Program
 import CanonicalJSON
 import Glibc
 import Hosts

@@ -1,4 +1,6 @@
-import Campaign
+import Evidence
+import Program
+import RunFiles
 import Environment
 import Store
 

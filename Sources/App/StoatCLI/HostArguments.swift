@@ -1,5 +1,6 @@
 import ArgumentParser
-import Campaign
+import Planning
+import Program
 import Environment
 import Hosts
 import RemoteHosts

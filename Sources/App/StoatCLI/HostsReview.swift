@@ -1,4 +1,5 @@
-import Campaign
+import Planning
+import Program
 import Environment
 import Harness
 import Hosts
@@ -34,11 +35,10 @@ struct HostsReview {
     let columns = await columns(Array(zip(spec.inventory.hosts, results)))
     let reached = columns.filter { !$0.cells.isEmpty }
     if !reached.isEmpty {
-      let rows = Self.labels.indices.map { row in
-        (label: Self.labels[row], cells: reached.map { $0.cells[row] })
+      let rows = Self.labels.indices.map { row in [Self.labels[row]] + reached.map { $0.cells[row] }
       }
-      let table = PlainTable(headings: reached.map(\.name), rows: rows)
-      Terminal.say(Terminal.printable(table.lines(width: Terminal.width).joined(separator: "\n")))
+      let table = DataTable("", [""] + reached.map { .figure($0.name) }, texts: rows)
+      Terminal.say(table.lines(Terminal.style).joined(separator: "\n"))
     }
     var missing = columns.flatMap(\.missing)
     let hosts = ReachedHosts(results.compactMap { try? $0.get() })

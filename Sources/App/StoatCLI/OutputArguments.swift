@@ -1,5 +1,7 @@
 import ArgumentParser
-import Campaign
+import Execution
+import Planning
+import Program
 import CanonicalJSON
 import Environment
 import Harness
@@ -28,8 +30,10 @@ struct OutputArguments: ParsableArguments {
   var verbose = false
 
   /// The job of a spec, judged as `--expect` says; `scenario` is what its scenario expects.
-  func job(_ spec: RunSpec, reproduce: String, scenario: ScenarioExpectation? = nil) throws -> Job {
-    var job = Job(spec, reproduce: reproduce)
+  func job(_ spec: RunSpec, reproduce: String, scenario: ScenarioExpectation? = nil) throws
+    -> RunRequest
+  {
+    var job = RunRequest(spec, reproduce: reproduce)
     switch expect?.lowercased() {
     case nil: job.scenarioExpectation = scenario
     case "verdict": break

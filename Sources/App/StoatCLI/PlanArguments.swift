@@ -1,5 +1,6 @@
 import ArgumentParser
-import Campaign
+import Planning
+import Program
 import Environment
 import Harness
 import Operations
@@ -179,9 +180,9 @@ struct PlanArguments: ParsableArguments {
           ExitStatus.usage, "\(other.1.rawValue) is named twice by --require and --not-require")
       }
     }
-    JobConsole.noteConfiguration(of: options)
+    RunConsole.noteConfiguration(of: options)
     try options.checkFit()
-    JobConsole.note(options.plan())
+    RunConsole.note(options.plan())
     return options
   }
 

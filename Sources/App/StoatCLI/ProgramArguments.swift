@@ -1,4 +1,5 @@
-import Campaign
+import Planning
+import Program
 import Judging
 import NodeCLI
 

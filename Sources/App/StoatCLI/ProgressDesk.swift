@@ -1,4 +1,4 @@
-import Campaign
+import Execution
 import Environment
 import Harness
 import Operations
@@ -35,7 +35,7 @@ final class ProgressDesk: Sendable {
   }
 
   /// Takes a signal.
-  func hear(_ signal: ComparisonSignal) {
+  func hear(_ signal: RunProgress) {
     state.withLock { state in
       switch signal {
       case .directory(let path): state.writer.message("run directory: \(path)")

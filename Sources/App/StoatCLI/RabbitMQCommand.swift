@@ -1,5 +1,7 @@
+import Execution
 import ArgumentParser
-import Campaign
+import Installation
+import Program
 import Environment
 import Operations
 import Report
@@ -156,8 +158,9 @@ struct RabbitMQList: AsyncParsableCommand {
       let sources = release.sources.map(\.rawValue).joined(separator: ", ")
       rows.append(Self.row(release.version, status: "available", source: sources, nil))
     }
-    let table = PlainTable(headings: ["status", "source", "Erlang", "mirrored queues"], rows: rows)
-    for line in table.lines(width: Terminal.width) { Terminal.say(Terminal.printable(line)) }
+    let columns = ["status", "source", "Erlang", "mirrored queues"].map(DataTable.Column.figure)
+    let table = DataTable("", [""] + columns, texts: rows.map { [$0.label] + $0.cells })
+    for line in table.lines(Terminal.style) { Terminal.say(line) }
     Terminal.say("\nstoat rabbitmq install VERSION installs into \(UnpackedRabbitMQ.cache).")
     Terminal.say("It also accepts other versions on conda-forge, and generic-unix archives.")
   }

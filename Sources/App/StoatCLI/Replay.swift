@@ -1,5 +1,9 @@
+import Evidence
+import Execution
 import ArgumentParser
-import Campaign
+import Installation
+import Planning
+import Program
 import Clients
 import EmbeddedCluster
 import Environment
@@ -50,7 +54,7 @@ struct Replay: AsyncParsableCommand {
     }
     let job = try output.job(
       spec, reproduce: reproduce, scenario: ScenarioExpectation(recordedIn: before))
-    let outcome = try await JobConsole(output).run(job, reserved: 4)
+    let outcome = try await RunConsole(output).run(job, reserved: 4)
     tell(before, outcome.result)
     Glibc.exit(outcome.exitCode)
   }

@@ -1,5 +1,7 @@
 import ArgumentParser
-import Campaign
+import Evidence
+import Program
+import RunFiles
 import CanonicalJSON
 import Judging
 import Report
@@ -105,27 +107,27 @@ struct ReportAgain: ParsableCommand {
       sayUnfinished(unfinished)
     case .html:
       if isPageOfOneRun { return sayPage(of: results[0], from: runs[0].source) }
-      let page = CampaignPage(
+      let page = CampaignReport(
         results, lost: Self.lostMessages(of: runs), unfinished: unfinished,
         links: RunLinks.onStandardOutput.paths(to: results))
-      Terminal.say(page.text)
+      Terminal.say(page.html)
     case .json: for result in results { Terminal.say(ResultsFile.text(result)) }
     case .junit: Terminal.say(JUnitReport(results, unfinished: unfinished).text)
     case .table: Terminal.say(CampaignTable(results, unfinished: unfinished).text)
     case .matrix:
       let lost = Self.lostMessages(of: runs)
-      Terminal.say(CampaignMarkdown(results, lost: lost, unfinished: unfinished).text)
+      Terminal.say(CampaignReport(results, lost: lost, unfinished: unfinished).markdown)
     }
   }
 
   private func text(of result: CompareResult) -> String {
-    if verbose { return TerminalReport(result, style: Terminal.style).text }
+    if verbose { return RunReport(result).text(Terminal.style) }
     let footer = SummaryFooter(about: result.run.identity.directory, exitCode: nil)
     return TerminalSummary(result, style: Terminal.style, footer: footer).text
   }
 
   private func sayUnfinished(_ unfinished: [UnfinishedRun]) {
-    if !unfinished.isEmpty { Terminal.say(CampaignMarkdown.section(about: unfinished)) }
+    if !unfinished.isEmpty { Terminal.say(CampaignReport.section(about: unfinished)) }
   }
 
   private func sayPage(of result: CompareResult, from source: RunSource) {

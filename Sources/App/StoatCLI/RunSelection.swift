@@ -1,4 +1,6 @@
-import Campaign
+import Evidence
+import Program
+import Series
 import Environment
 import Harness
 import Judging

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Campaign
+import Planning
 import Scenarios
 
 /// `stoat scenarios`: the library of fault schedules, and what one is written like.
@@ -42,9 +42,9 @@ struct ScenarioListing: ParsableCommand {
       try options.configure()
       try options.checkWorkload()
       try options.checkPartitionHandling()
-      JobConsole.noteConfiguration(of: options)
-      JobConsole.note(options.plan())
-      JobConsole.warn(about: options.plan())
+      RunConsole.noteConfiguration(of: options)
+      RunConsole.note(options.plan())
+      RunConsole.warn(about: options.plan())
       Terminal.say(found.yaml)
     } else {
       for scenario in ScenarioLibrary.all {

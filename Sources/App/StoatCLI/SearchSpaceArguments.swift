@@ -1,6 +1,8 @@
 import ArgumentParser
 import Broker
-import Campaign
+import Execution
+import Planning
+import Program
 import Clients
 import Exploration
 import Generation

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Campaign
+import Planning
 import Judging
 import Store
 

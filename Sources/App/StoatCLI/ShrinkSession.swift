@@ -1,4 +1,5 @@
-import Campaign
+import Planning
+import Program
 import Clients
 import Exploration
 import Glibc
@@ -33,7 +34,7 @@ struct ShrinkSession {
     let source = try RunSource(path)
     let results = try source.results()
     let original = try source.namingErrors { try FailingRun(results, in: source.directory) }
-    let target = try chooseTarget(in: TrialResult(results))
+    let target = try chooseTarget(in: DraftResult(results))
     let files = try ShrinkFiles(scenario: output, overwrites: overwrites)
     let shrinker = try makeShrinker()
     let result = try await InterruptWatch.finish(
@@ -74,7 +75,7 @@ struct ShrinkSession {
     }
   }
 
-  private func chooseTarget(in run: TrialResult) throws -> ShrinkTarget {
+  private func chooseTarget(in run: DraftResult) throws -> ShrinkTarget {
     let target = try ShrinkTarget(choosing: finding, in: run, isExact: isSimulated)
     if isQuiet { return target }
     Terminal.complain("shrinking the finding \"\(target.signature.text)\"")

@@ -1,7 +1,9 @@
 import ArgumentParser
 import Broker
 import BrokerServer
-import Campaign
+import Installation
+import Planning
+import Program
 import Clients
 import Environment
 import Systems

@@ -1,5 +1,6 @@
 import ArgumentParser
-import Campaign
+import Planning
+import Program
 import Scenarios
 
 /// The options that shape the clients' traffic; they override the scenario's.

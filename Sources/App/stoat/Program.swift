@@ -1,5 +1,5 @@
 import StoatKit
 
-@main enum Program {
+@main enum Main {
   static func main() async { await Stoat.run() }
 }

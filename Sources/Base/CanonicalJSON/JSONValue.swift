@@ -38,6 +38,12 @@ extension JSONValue {
     return members.first { $0.name == name }?.value
   }
 
+  package static func count(_ count: Int?) -> JSONValue {
+    count.map { .integer(Int64($0)) } ?? .null
+  }
+  package static func optionalText(_ text: String?) -> JSONValue { text.map(string) ?? .null }
+  package static func texts(_ texts: [String]) -> JSONValue { .array(texts.map(string)) }
+
   /// A 64-bit pattern, such as a seed, as sixteen lower-case hexadecimal digits.
   public static func hex(_ bits: UInt64) -> JSONValue {
     let digits = String(bits, radix: 16)

@@ -44,21 +44,6 @@ package struct LinkStatus: Hashable, Sendable {
   package var forward: FlowStatus
   /// The flow from `to` to `from`.
   package var backward: FlowStatus
-
-  /// A link as the relay sees it.
-  package init(
-    link: RelayLink, connections: Int, connectsHang: Bool, droppedConnects: UInt64,
-    refused: UInt64, resets: UInt64, forward: FlowStatus, backward: FlowStatus
-  ) {
-    self.link = link
-    self.connections = connections
-    self.connectsHang = connectsHang
-    self.droppedConnects = droppedConnects
-    self.refused = refused
-    self.resets = resets
-    self.forward = forward
-    self.backward = backward
-  }
 }
 
 /// Who a relay is.
@@ -72,13 +57,6 @@ package struct RelayIdentity: Hashable, Sendable {
 
   /// The version of the line protocol that this code speaks.
   package static let currentProtocol = 2
-
-  /// A relay's identity.
-  package init(process: Int32, protocolVersion: Int, uptime: Duration) {
-    self.process = process
-    self.protocolVersion = protocolVersion
-    self.uptime = uptime
-  }
 }
 
 /// A whole relay.
@@ -92,16 +70,6 @@ package struct RelayStatus: Hashable, Sendable {
   package var worstLoopLag: Duration
   /// Every link, in the order in which they were made.
   package var links: [LinkStatus]
-
-  /// A relay's status.
-  package init(
-    identity: RelayIdentity, loopLag: Duration, worstLoopLag: Duration, links: [LinkStatus]
-  ) {
-    self.identity = identity
-    self.loopLag = loopLag
-    self.worstLoopLag = worstLoopLag
-    self.links = links
-  }
 }
 
 /// What a relay can say about one direction of the network: the evidence for cuts, shapes and

@@ -135,18 +135,17 @@ struct RunPhases: Sendable {
   private func load() async throws -> [String] {
     let pool = pool
     let rejection = rejection
-    var injector = FaultInjector(
+    let context = FaultContext(
       system: executor.system, clock: clock, queues: plan.queues, seed: plan.seed,
-      evidenceWithin: plan.cluster.netTick * 2, occasions: occasions,
-      report: { pool.observe($0) })
-    injector.lost = lost
-    injector.clients = clients
-    injector.ignoresPartitions = plan.cluster.partitionHandling == .ignore
-    injector.recordsElections = plan.allGroups.contains { $0.traffic.bursts != nil }
-    injector.diskFaults = diskFaults
-    injector.onRejection = { rejection.record($0) }
+      evidenceWithin: plan.cluster.netTick * 2, report: { pool.observe($0) }, clients: clients,
+      diskFaults: diskFaults, lost: lost)
+    let injector = FaultInjector(
+      context: context, occasions: occasions,
+      ignoresPartitions: plan.cluster.partitionHandling == .ignore,
+      recordsElections: plan.allGroups.contains { $0.traffic.bursts != nil },
+      onRejection: { rejection.record($0) })
     try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask { [injector] in
+      group.addTask {
         await injector.run(plan.schedule)
         traffic.finishSchedule()
       }
@@ -163,7 +162,9 @@ struct RunPhases: Sendable {
       return []
     }
     defer { recovery.noteUndo(at: clock.now()) }
-    return await injector.restore(after: plan.schedule, catchUp: plan.deadlines.drain)
+    var cleanup = FaultCleanup(context: context, schedule: plan.schedule)
+    await cleanup.run(catchUp: plan.deadlines.drain)
+    return cleanup.warnings
   }
 
   /// Whether a split brain can outlast the load because neither the broker nor `ScheduleRepair`

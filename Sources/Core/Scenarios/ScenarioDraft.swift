@@ -37,8 +37,7 @@ package struct ScenarioDraft: Hashable, Sendable {
   /// The environment of a simulated cluster; other systems ignore it.
   package var simulator: SimulatorOptions?
 
-  /// The most steps and the most groups that a scenario file may have.
-  package static let maximumSteps = ScenarioReader.stepLimit
+  /// The most groups that a scenario file may have.
   package static let maximumGroups = 64
 
   package init(name: String, summary: String, groups: [QueueGroup], load: Duration) {

@@ -36,7 +36,7 @@ import Testing
 
   @Test(arguments: AllowedLossesTests.names)
   func theOutcomesOfTheLedgerIncludeThem(name: MeasureName) {
-    let ledger = HTMLReport(result(name), traces: nil).ledger
+    let ledger = FigureSections(run: result(name).run).ledger.markup()
     #expect(ledger.source.contains(MeasureCatalogue.measure(name).label))
   }
 

@@ -44,7 +44,7 @@ struct BrokerCrashTests {
     let groups = result.run.crashGroups
     #expect(groups.map(\.count) == [2, 1])
     #expect(groups.first?.nodes == [NodeID(1), NodeID(2)])
-    #expect(MarkdownReport(result).text.contains("| unknown | \\<x\\> | 1 | n1 | 20.0 s |"))
-    #expect(HTMLReport(result, traces: nil).text.contains(">&lt;x&gt;</td>"))
+    #expect(RunReport(result).markdown.contains("| unknown | \\<x\\> | 1 | n1 | 20.0 s |"))
+    #expect(RunReport(result, traces: nil).html.contains(">&lt;x&gt;</td>"))
   }
 }

@@ -88,7 +88,7 @@ struct CampaignReportTests {
       })
     let losses = try #require(CampaignSummary(results, lost: lost).repeatedLosses.first)
     #expect(losses.lost == [97, 97] && losses.inEach == 90 && losses.inAny == 104)
-    let text = CampaignMarkdown(results, lost: lost).text
+    let text = CampaignReport(results, lost: lost).markdown
     #expect(text.contains("| losing | 1 | mirrored | 97 · 97 | 90 | 104 |"), "\(text)")
     let unnamed = try #require(CampaignSummary(results).repeatedLosses.first)
     #expect(unnamed.lost == [97, 97] && unnamed.inEach == nil)
@@ -151,7 +151,7 @@ struct CampaignReportTests {
   }
 
   @Test func thePageIsWellFormedAndEscapes() throws {
-    let page = CampaignPage(Self.results).text
+    let page = CampaignReport(Self.results).html
     let body = try #require(page.split(separator: "<!DOCTYPE html>\n").first)
     let document = try ParsedXML(String(body))
     #expect(document.all("h1").map(\.text) == ["8 runs of rabbitmq 3.10.8 under 2 scenarios"])
@@ -173,12 +173,12 @@ struct CampaignReportTests {
   }
 
   @Test func theSameAsMarkdown() {
-    let text = CampaignMarkdown(Self.results).text
+    let text = CampaignReport(Self.results).markdown
     #expect(text.hasPrefix("# 8 runs of rabbitmq 3.10.8 under 2 scenarios\n\n- Classic"))
     #expect(text.contains("| losing | mirrored and quorum | 7 | 7 | 0 | 0 | 0 | 0.016 |"))
     #expect(text.contains("violated 7 of 7 \\*"))
     #expect(text.contains("kill\\|leader"))
-    #expect(CampaignMarkdown([]).text == "No runs.\n")
+    #expect(CampaignReport([]).markdown == "No runs.\n")
   }
 
   @Test(arguments: [

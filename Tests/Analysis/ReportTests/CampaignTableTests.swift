@@ -27,7 +27,7 @@ struct CampaignTableTests {
 
   @Test func seedsSideBySide() {
     let table = CampaignTable([Self.first, Self.second])
-    let (text, unrequired) = (table.text, table.totals[3])
+    let (text, unrequired) = (table.text, table.totals[3].plainText)
     #expect(unrequired.contains("bounded-unavailability in 2 runs"))
     #expect(unrequired.contains("mirrored flagged-redelivery in 2 runs"))
     #expect(

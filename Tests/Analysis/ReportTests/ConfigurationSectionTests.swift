@@ -21,14 +21,14 @@ import Testing
     #expect(facts.omitted.map(\.name) == ["<b>ssl (rabbitmq.conf)", "ssl (advanced.config)"])
     #expect(facts.allowances == plan.allowances && !facts.allowances.isEmpty)
     #expect(facts.others.last == EnvironmentSetting("client choices", "automatic acks"))
-    let page = HTMLReport(result, traces: nil).text
+    let page = RunReport(result, traces: nil).html
     #expect(page.contains("&lt;b&gt;ssl (rabbitmq.conf), ssl (advanced.config)"))
     #expect(!page.contains("<b>ssl"))
-    #expect(MarkdownReport(result).text.contains("| heartbeat | 17 |"))
+    #expect(RunReport(result).markdown.contains("- **heartbeat**: 17"))
   }
 
   @Test func aRunWithoutAConfigurationHasNoSuchSection() {
     let section = ConfigurationSection(SampleResult.compare.run)
-    #expect(section.markup.isEmpty && section.markdown.isEmpty && section.lists.isEmpty)
+    #expect(section.blocks.markup().isEmpty && section.blocks.markdown().isEmpty)
   }
 }

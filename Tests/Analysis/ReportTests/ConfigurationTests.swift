@@ -34,7 +34,7 @@ struct ConfigurationTests {
       #expect(summary.cohorts.map(\.results.count) == [1, 1], "\(label)")
       #expect(summary.repeatedLosses.isEmpty, "\(label)")
       #expect(summary.matrix.cell(.atLeastOnce, .mirrored, under: label)?.violated == 1)
-      let sentences = summary.conclusions + CampaignTable(summary.results).totals
+      let sentences = summary.conclusions + CampaignTable(summary.results).totals.map(\.plainText)
       #expect(sentences.count(where: { $0.contains("97 of 2,030") }) == 4, "\(sentences)")
     }
   }
@@ -66,7 +66,7 @@ struct ConfigurationTests {
     ("../\"><é#?", "../%22%3E%3C%C3%A9%23%3F"),
   ])
   func aLinkIsAPath(path: String, href: String) {
-    let page = CampaignPage([Self.result()], links: ["runs/1": path]).text
+    let page = CampaignReport([Self.result()], links: ["runs/1": path]).html
     #expect(page.contains("<a href=\"\(href)\"><code>runs/1</code></a>"))
   }
 
@@ -98,8 +98,8 @@ struct ConfigurationTests {
     let results = [CompareResult](repeating: Self.result(), count: finished)
     let texts = [
       CampaignTable(results, unfinished: unfinished).text,
-      CampaignMarkdown(results, unfinished: unfinished).text,
-      CampaignPage(results, unfinished: unfinished).text,
+      CampaignReport(results, unfinished: unfinished).markdown,
+      CampaignReport(results, unfinished: unfinished).html,
     ]
     for text in texts {
       for fact in ["5 of \(5 + finished) runs", "runs/cut", "interrupted", "2..4,9"] {

@@ -198,8 +198,8 @@ struct ExpectationTests {
     #expect(forged != text && (try? ResultsFile.read(forged)) == nil)
     let style = TerminalStyle(colour: false, width: 100)
     for report in [
-      TerminalReport(result, style: style).text, MarkdownReport(result).text,
-      HTMLReport(result, traces: nil, files: []).text,
+      RunReport(result).text(style), RunReport(result).markdown,
+      RunReport(result, traces: nil, files: []).html,
     ] {
       #expect(report.contains("mirrored:lost") && report.contains("met: "))
     }

@@ -33,7 +33,7 @@ import Testing
     let read = try ResultsFile.read(text)
     #expect(read.run.queues[0].measures.last?.key == .other("recovery-pause-1"))
     #expect(ResultsFile.text(read) == text)
-    #expect(MarkdownReport(read).text.contains("recovery-pause-1"))
+    #expect(RunReport(read).markdown.contains("recovery-pause-1"))
   }
 
   @Test(arguments: Guarantee.allCases) func everyGuaranteeSaysWhatBreaksIt(guarantee: Guarantee) {

@@ -8,14 +8,14 @@ import Testing
 
 struct HTMLReportTests {
   private static let synthetic = SyntheticRun.judge(SyntheticRun(publishes: 1_800).history)
-  private static let page = HTMLReport(
+  private static let page = RunReport(
     synthetic.result, traces: synthetic.traces, files: SampleResult.files
-  ).text
+  ).html
 
   private static func page(_ result: CompareResult) -> String {
     var traces = RunTraces(of: result.run, queues: result.run.queues.map(\.description))
     traces.observe(TimedEvent(at: SampleResult.at(72), .phase(.done)))
-    return HTMLReport(result, traces: traces, files: SampleResult.files).text
+    return RunReport(result, traces: traces, files: SampleResult.files).html
   }
 
   @Test func thePageIsWellFormedAndItsSectionsAreInOrder() throws {
@@ -24,7 +24,7 @@ struct HTMLReportTests {
       document.all("h2").map(\.text) == [
         "What was tested", "Verdict", "Limits of this result", "Reproduce",
         "Guarantees under these faults", "Results by queue type",
-        "Throughput and latency over time", "Message outcomes", "Violations",
+        "Throughput and latency", "Message outcomes", "Violations",
         "Not tested or unknown", "Threats to validity", "Faults", "Control run without faults",
         "Environment and events", "Files",
       ])
@@ -129,7 +129,7 @@ struct HTMLReportTests {
 
   @Test func theOpeningHasTheSummaryAndTheCommandOnlyOnce() throws {
     let result = SampleResult.compare
-    let page = HTMLReport(result, traces: nil, scenarioSummary: "Isolates <one> node.").text
+    let page = RunReport(result, traces: nil, scenarioSummary: "Isolates <one> node.").html
     let document = try ParsedXML(page)
     let header = try #require(document.all("header").first).text
     #expect(header.contains("Isolates <one> node."))
@@ -143,14 +143,14 @@ struct HTMLReportTests {
     result.run.queues[0].findings.append(
       SampleResult.finding(
         0, .linearizableFIFO, .violated, violations: 1, witnesses: [minimal.original]))
-    let document = try ParsedXML(HTMLReport(result, traces: nil, counterexamples: [minimal]).text)
+    let document = try ParsedXML(RunReport(result, traces: nil, counterexamples: [minimal]).html)
     #expect(document.all("svg").map { $0.attributes["class"] } == ["diagram"])
     #expect(document.all("text").contains { $0.text == "take (op 2) → 0.1" })
     #expect(document.all("style").count == 1)
   }
 
   @Test func aPageWithoutAHistorySaysSo() throws {
-    let text = HTMLReport(SampleResult.compare, traces: nil, gap: "the file <x> is gone").text
+    let text = RunReport(SampleResult.compare, traces: nil, gap: "the file <x> is gone").html
     let document = try ParsedXML(text)
     let gaps = document.all("p").map(\.text).filter { $0.contains("the file <x> is gone") }
     #expect(gaps.first == "There are no charts: the file <x> is gone.")
@@ -251,7 +251,7 @@ struct HostilePageTests {
       traces.observe(TimedEvent(at: SampleResult.at(20 + Double(second)), event))
     }
     let files = [ReportFile(nasty, about: nasty)]
-    return HTMLReport(result, traces: traces, files: files, scenarioSummary: nasty).text
+    return RunReport(result, traces: traces, files: files, scenarioSummary: nasty).html
   }
 
   @Test func foreignTextNeverBecomesMarkup() throws {
@@ -277,7 +277,7 @@ struct HostilePageTests {
           at: SampleResult.at(Double(event)), .broker(BrokerEvent(kind: .healed, detail: long))))
     }
     let traces = RunTraces(of: result.run, queues: [])
-    let page = HTMLReport(result, traces: traces).text
+    let page = RunReport(result, traces: traces).html
     #expect(page.utf8.count < 3_000_000)
     #expect(page.contains("(78,000 more characters)"))
   }
@@ -288,7 +288,7 @@ struct LargeRunTests {
     let history = SyntheticRun(publishes: 100_000).history
     #expect(history.events.count > 400_000)
     let (result, traces) = SyntheticRun.judge(history)
-    let page = HTMLReport(result, traces: traces).text
+    let page = RunReport(result, traces: traces).html
     #expect(page.utf8.count < 400_000)
     #expect(result.run.queues.map { $0.count(.lost) ?? -1 }[1] > 1_000)
     let document = try ParsedXML(page)

@@ -76,7 +76,7 @@ import Testing
     let read = try ResultsFile.read(ResultsFile.text(result))
     #expect(read.run.queues.map(\.latency) == result.run.queues.map(\.latency))
     #expect(read.outcomes?.map(\.isMet) == [true])
-    #expect(MarkdownReport(read).text.contains("| mirrored | end-to-end | 200 |"))
-    #expect(HTMLReport(read, traces: nil).text.contains("end-to-end"))
+    #expect(RunReport(read).markdown.contains("| mirrored | end-to-end | 200 |"))
+    #expect(RunReport(read, traces: nil).html.contains("end-to-end"))
   }
 }

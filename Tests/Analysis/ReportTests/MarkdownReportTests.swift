@@ -7,24 +7,25 @@ import Testing
 @testable import Report
 
 struct MarkdownReportTests {
-  private let text = MarkdownReport(SampleResult.compare, files: SampleResult.files).text
+  private let text = RunReport(SampleResult.compare, files: SampleResult.files).markdown
 
   @Test func theSectionsAreInOrder() {
     let headings = text.split(separator: "\n").filter { $0.hasPrefix("#") }
     #expect(
       headings == [
-        "# Classic, mirrored and quorum queues of rabbitmq 3.10.8 in the scenario `losing`",
+        "# Classic, mirrored and quorum queues of rabbitmq 3.10.8 in the scenario “losing”",
+        "## Guarantees under these faults", "## Results by queue type",
         "## Violations", "### mirrored: at-least-once",
         "### classic: bounded-unavailability (not required)",
-        "### mirrored: flagged-redelivery (not required)", "## Guarantees", "## Counts and times",
-        "## Faults", "## Control run", "## Warnings", "## Not tested or unknown", "## Environment",
-        "## Threats to validity", "## Files",
+        "### mirrored: flagged-redelivery (not required)", "## Not tested or unknown",
+        "### Warnings", "## Threats to validity", "## Faults", "## Control run without faults",
+        "## Environment and events", "## Files",
       ])
   }
 
   @Test func theOpeningFitsAComment() throws {
     let result = SampleResult.compare
-    let text = MarkdownReport(result, scenarioSummary: "Isolates <one> node.").text
+    let text = RunReport(result, scenarioSummary: "Isolates <one> node.").markdown
     let opening = try #require(text.split(separator: "\n## ").first)
     #expect(opening.split(separator: "\n").count <= 25)
     #expect(opening.contains(MarkdownText.plain(RunSummary(result).headline)))
@@ -35,19 +36,19 @@ struct MarkdownReportTests {
   @Test(arguments: [
     "| lost | 0 | 97 | 0 |", "| lost: never delivered | 0 | 97 | 0 |",
     "| median-latency | – | 1.73 ms | – |",
-    "- no recovery after restart of classic: nothing was offered",
+    "- No recovery after restart of classic: nothing was offered.",
     "| longest outage, n2 | – | 4.98 s | – |", "| nacked | – | – | 7 |",
-    "| at-least-once | every confirmed message is delivered | held | **violated (97)** | "
-      + "**held** |",
+    "| at-least-once | held | violated (97)\\* | held\\* | "
+      + "every confirmed message is delivered |",
     "| verdict | no claim | invalid | valid |",
     "    stoat compare --system rabbitmq --schedule losing --seed 1",
     "- 16.3 s: message 3.211 \\| as above",
     "| 0 | isolate n1 | 5.8 s | verified | 4 of 4 links hold bytes back (61,440 bytes) |  |",
     "| 2 | kill n1 | 22.8 s | verified | process 4711 is gone |  |",
-    "| net tick time | 5 s |", "| kernel | Linux 6.1 \\| x86\\_64 |",
-    "| started | 2025-01-31 09:05:00 UTC |", "| seed | 1 |",
+    "- **net tick time**: 5 s", "- **kernel**: Linux 6.1 \\| x86\\_64",
+    "- **started**: 2025-01-31 09:05:00 UTC", "- **seed**: 1",
     "- the recording loop was 180 ms late once (bound 500 ms)",
-    "| classic, quorum | exclusive-hold | no | not tested | no message was delivered twice |",
+    "- classic and quorum: exclusive-hold not tested, no message was delivered twice",
     "- `runs/2025-01-31-losing-1/report.md`: this report with all its evidence",
   ])
   func aLineIsThere(line: String) {
@@ -70,14 +71,14 @@ struct MarkdownReportTests {
       EnvironmentSetting("host of n2", "bob, 10.0.0.2, /srv/stoat"),
       EnvironmentSetting("cuts between nodes", "by nftables"),
     ]
-    let text = MarkdownReport(result).text
+    let text = RunReport(result).markdown
     #expect(text.contains("The nodes ran on ada and bob, and the clients on"))
     #expect(text.contains("**Packet filters between nodes, TCP proxies for clients.**"))
     #expect(!text.contains("**One machine.**") && !text.contains("not a network"))
   }
 
   @Test func whatWasNotTriedDependsOnTheRun() {
-    let text = MarkdownReport(CompareResult(run: SampleResult.control)).text
+    let text = RunReport(CompareResult(run: SampleResult.control)).markdown
     #expect(text.contains("**Faults not tested:** partitions, node kills, restarts,"))
     #expect(text.contains("**No control run.**"))
     #expect(!text.contains("A kill is not a power failure"))
@@ -94,7 +95,7 @@ struct MarkdownReportTests {
     result.run.timeline.brokerEvents[0].event.detail = nasty
     result.run.queues[0].findings[3].judgement = .unknown(nasty)
     var columns: Int?
-    for line in MarkdownReport(result).text.split(
+    for line in RunReport(result).markdown.split(
       separator: "\n", omittingEmptySubsequences: false)
     {
       guard line.hasPrefix("|") else {

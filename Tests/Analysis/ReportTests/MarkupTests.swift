@@ -44,15 +44,14 @@ struct MarkupTests {
 
   @Test func sentencesWithStrongAndCode() {
     #expect(
-      Markup(markdown: "**Net tick.** `kill -9` & <co>").source
+      RichText(markdown: "**Net tick.** `kill -9` & <co>").markup.source
         == "<strong>Net tick.</strong> <code>kill -9</code> &amp; &lt;co&gt;")
   }
 
   @Test func aTableHasHeadersWithScopeAndCanBeScrolledByKeyboard() throws {
-    let table = MarkupTable(
-      caption: "a <caption>", headings: [MarkupTable.Cell(""), MarkupTable.Cell("plain")],
-      rows: [[MarkupTable.Cell("lost"), .figure("97", tone: .bad)]])
-    let document = try ParsedXML(table.markup.source)
+    let table = DataTable(
+      "a <caption>", ["", .figure("plain")], rows: [["lost", .text("97").toned(.bad)]])
+    let document = try ParsedXML([Block.table(table)].markup().source)
     #expect(document.all("th").map { $0.attributes["scope"] } == ["col", "row"])
     #expect(document.all("caption").map(\.text) == ["a <caption>"])
     #expect(document.all("td").last?.attributes["class"] == "number bad")

@@ -87,7 +87,7 @@ struct OperationTimelineTests {
     var traces = RunTraces(
       of: result.run, queues: history.header.queues, clients: history.header.clients)
     for event in history.events { traces.observe(event) }
-    let page = try Page(HTMLReport(result, traces: traces).text)
+    let page = try Page(RunReport(result, traces: traces).html)
     var begun: [OperationID: (client: ClientID, at: Instant, action: Action)] = [:]
     var found = 0
     let ids = history.header.clients.map(\.id)

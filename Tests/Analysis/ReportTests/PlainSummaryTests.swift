@@ -69,7 +69,7 @@ import Testing
     #expect(run.lookWords.hasPrefix("The polling interval is unknown"))
     run.environment.append(EnvironmentSetting(EnvironmentSetting.lookInterval, "1 s"))
     #expect(run.lookWords.hasPrefix("The cluster is polled 1 s after each response"))
-    let page = HTMLReport(CompareResult(run: run), traces: nil).text
+    let page = RunReport(CompareResult(run: run), traces: nil).html
     #expect(page.contains(run.lookWords))
   }
 
@@ -95,13 +95,13 @@ import Testing
     let key = MeasureKey.recovery(.heal, FaultID(1), node: nil)
     result.run.queues[2].measures.removeAll { $0.key == key }
     result.run.queues[2].measures.append(Measure(key, queue: QueueID(2), .uninterrupted))
-    let text = MarkdownReport(result).text
+    let text = RunReport(result).markdown
     #expect(text.contains("| recovery after heal | 350 ms | 12.0 ms | not interrupted |"))
     let read = try ResultsFile.read(ResultsFile.text(result))
     #expect(read.run.queues[2].figure(key) == .uninterrupted)
     result.run.queues[2].measures.append(
       Measure(.recovery(.heal, FaultID(1), node: NodeID(1)), queue: QueueID(2), .unfinished))
-    let page = MarkdownReport(result).text
+    let page = RunReport(result).markdown
     #expect(page.contains("| recovery after heal, worst node | – | – | not during load |"))
     #expect(page.contains("| recovery after heal, n1 | – | – | not during load |"))
     #expect(try ResultsFile.read(ResultsFile.text(result)) == result)

@@ -46,7 +46,7 @@ struct QueuePictureTests {
   }
 
   @Test func thePageBeginsWithThePicturesAndTheyCanBeHeard() throws {
-    let page = HTMLReport(Self.synthetic.result, traces: Self.synthetic.traces).text
+    let page = RunReport(Self.synthetic.result, traces: Self.synthetic.traces).html
     let document = try ParsedXML(page)
     let ids = document.values(of: "id")
     #expect(ids.contains("fates-wide-desc"))

@@ -194,7 +194,7 @@ struct StoryTests {
     #expect(story.title == "At 20.000 s" && story.steps.isEmpty)
     #expect(
       story.sentences == ["No fault was active (isolate n1 ended at 19.900 s)."])
-    let markup = StoryMarkup(story, nil).markup(of: .atLeastOnce, isFirst: true).source
+    let markup = ViolationSection.blocks(of: story, nil).markup().source
     #expect(!markup.contains("<table"))
   }
 

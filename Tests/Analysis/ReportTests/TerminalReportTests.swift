@@ -13,7 +13,7 @@ struct TerminalReportTests {
     _ result: CompareResult = SampleResult.compare, colour: Bool = false, width: Int = 100
   ) -> String {
     let style = TerminalStyle(colour: colour, width: width)
-    return TerminalReport(result, style: style, files: SampleResult.files).text
+    return RunReport(result, files: SampleResult.files).text(style)
   }
 
   private static func unpadded(_ text: String) -> [String] {
@@ -21,8 +21,8 @@ struct TerminalReportTests {
   }
 
   @Test func theSectionsAreInOrder() {
-    let titles = ["Control run without faults: valid", "Violated", "Unknown or not tested"]
-    let expected = titles + ["Warnings", "Files"]
+    let titles = ["Violations:", "Not tested or unknown:", "Warnings:"]
+    let expected = titles + ["Control run without faults:", "Files:", "Reproduce:"]
     let lines = Self.text().split(separator: "\n").map(String.init)
     #expect(lines.filter { expected.contains($0) } == expected)
     #expect(lines.first == "rabbitmq 3.10.8 · scenario losing · seed 1 · took 3 min 34 s")
@@ -35,14 +35,14 @@ struct TerminalReportTests {
     "missing redelivered flag 0 85 0", "overlapping holds – 61 –", "nacked – – 7",
     "longest outage 35.8 s 5.31 s 10.6 s", "recovery after restart – 1.24 s 2.05 s",
     "at-least-once held violated (97)* held*", "exclusive-hold not tested unknown not tested",
-    "verdict no claim invalid valid", "* required: the verdict depends on it",
+    "verdict no claim invalid valid",
     "classic lost 0 of 812, mirrored lost 0 of 809, quorum lost 0 of 811.",
-    "mirrored, at-least-once", "classic, bounded-unavailability (not required)",
-    "First: message 3.17 came to a consumer on n1 and again, unmarked, to one on n2",
-    "Reproduce: stoat compare --system rabbitmq --schedule losing --seed 1",
-    "classic and quorum: exclusive-hold not tested, no message was delivered twice",
-    "the recording loop was 180 ms late once (bound 500 ms)",
-    "runs/2025-01-31-losing-1/results.json the same for programs",
+    "mirrored: at-least-once:", "classic: bounded-unavailability (not required):",
+    "- 16.3 s: message 3.211 | as above",
+    "stoat compare --system rabbitmq --schedule losing --seed 1",
+    "- classic and quorum: exclusive-hold not tested, no message was delivered twice",
+    "- the recording loop was 180 ms late once (bound 500 ms)",
+    "- runs/2025-01-31-losing-1/results.json: the same for programs",
   ])
   func aLineIsThere(line: String) {
     #expect(Self.unpadded(Self.text()).contains(line))
@@ -69,7 +69,7 @@ struct TerminalReportTests {
   func linesKeepToTheWidth(width: Int) {
     let bound = min(max(width, 40), 100)
     for line in Self.text(width: width).split(separator: "\n") where line.count > bound {
-      let isUnbreakable = line.contains("Reproduce: ") || line.contains("runs/")
+      let isUnbreakable = line.contains("stoat compare ") || line.contains("runs/")
       let isSingleColumn = line.hasPrefix("  ") && line.count <= 48
       #expect(isUnbreakable || isSingleColumn, "\(line)")
     }

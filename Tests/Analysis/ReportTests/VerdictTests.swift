@@ -100,9 +100,9 @@ struct VerdictTests {
     run.queues = []
     #expect(run.verdict == .unknown)
     let result = CompareResult(run: run)
-    let text = TerminalReport(result, style: TerminalStyle(colour: false)).text
+    let text = RunReport(result).text(TerminalStyle(colour: false))
     #expect(text.contains("Verdict: unknown: no queue was checked."))
-    #expect(MarkdownReport(result).text.contains("- no queue was checked"))
+    #expect(RunReport(result).markdown.contains("- no queue was checked"))
   }
 
   @Test func reportsOfCheckersAreJoinedByQueue() {

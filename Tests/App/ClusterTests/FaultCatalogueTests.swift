@@ -1,4 +1,5 @@
-@testable import Campaign
+@testable import Execution
+@testable import Planning
 import Environment
 import Harness
 import Hosts

@@ -1,4 +1,4 @@
-@testable import Campaign
+@testable import Healing
 import CanonicalJSON
 import Environment
 import Glibc

@@ -1,4 +1,4 @@
-import Campaign
+import Healing
 import Hosts
 import Store
 import Systems

@@ -1,4 +1,4 @@
-import Campaign
+import Execution
 import Hosts
 import Systems
 import TestSupport

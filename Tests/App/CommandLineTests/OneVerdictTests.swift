@@ -1,4 +1,6 @@
-import Campaign
+import Evidence
+import Planning
+import RunFiles
 import CanonicalJSON
 import Environment
 import Harness
@@ -135,7 +137,7 @@ import Testing
     plan.criteria.minimumConfirmed = 1
     plan.queues[0].required = run.required
     try SmallFile.replace(directory.plan, with: Array(plan.canonicalText.utf8))
-    let (_, trouble) = ResultFiles(try RunCheck.ofDirectory(scratch.path)).write()
+    let trouble = ResultFiles.write(try CheckedHistory(ofDirectory: scratch.path).result)
     #expect(trouble == nil)
   }
 

@@ -1,4 +1,4 @@
-import Campaign
+import Planning
 import CanonicalJSON
 import Generation
 import Harness

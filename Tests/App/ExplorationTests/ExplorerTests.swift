@@ -1,4 +1,6 @@
-import Campaign
+import Evidence
+import Planning
+import Program
 import Generation
 import Harness
 import Judging
@@ -70,7 +72,7 @@ import Workloads
     #expect(finding.firstRun == summary.tally.runs)
     let directory = try #require(finding.directory)
     let stored = try ResultsFile.read(Paths.text(of: directory + "/results.json"))
-    #expect(TrialResult(stored).shows(finding.signature))
+    #expect(DraftResult(stored).shows(finding.signature))
     #expect(try RunVerification(of: directory).isGood == true)
     #expect(
       Paths.readableEntries(of: summary.directory)?.filter { $0.hasPrefix("explore") }

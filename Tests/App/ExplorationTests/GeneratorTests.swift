@@ -1,4 +1,4 @@
-import Campaign
+import Planning
 import Generation
 import Harness
 import Operations

@@ -15,15 +15,15 @@ import Testing
 
   private func search(
     _ corpus: Corpus = Corpus(), runs: Int,
-    outcome: (Int, inout TrialResult) -> Void
+    outcome: (Int, inout DraftResult) -> Void
   ) -> (state: SearchState, candidates: [Candidate]) {
     var state = SearchState(corpus: corpus, seed: 1, isSimulated: false)
     var candidates: [Candidate] = []
     for index in 0..<runs {
       let candidate = state.next()
-      var result = TrialResult()
+      var result = DraftResult()
       outcome(index, &result)
-      let trial = FinishedTrial(candidate: candidate, draft: draft, result: result)
+      let trial = FinishedCandidate(candidate: candidate, draft: draft, result: result)
       _ = state.record(trial, at: SearchTime())
       candidates.append(candidate)
     }
@@ -53,7 +53,7 @@ import Testing
   @Test func documentedLossesAndErrorsAreNoFindings() {
     let (state, _) = search(runs: 4) { index, result in
       result.documented = [FindingSignature(queueType: .mirrored, guarantee: "at-least-once")]
-      if index == 0 { result = TrialResult(error: "no boot") }
+      if index == 0 { result = DraftResult(error: "no boot") }
     }
     #expect(state.findings.isEmpty)
     #expect(state.tally.documented == ["mirrored at-least-once": 3])

@@ -1,4 +1,4 @@
-import Campaign
+import Planning
 import Harness
 import Judging
 import Operations

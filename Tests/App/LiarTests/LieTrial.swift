@@ -12,7 +12,8 @@ import Systems
 import TestSupport
 import Workloads
 
-@testable import Campaign
+@testable import Execution
+@testable import Planning
 @testable import Judging
 
 /// One run against a liar, and what came out.
@@ -109,7 +110,7 @@ struct LieTrial {
     _ directory: String, lies: () -> Int
   ) async throws -> LieTrial {
     _ = ignoresPipes
-    let comparison = Comparison(
+    let comparison = ClusterRun(
       RunSpec(plan: plan, system: SystemSpec(kind)), base: directory, reproduce: "",
       makeSystem: { _ in system })
     let run = try await comparison.run { _ in }.run

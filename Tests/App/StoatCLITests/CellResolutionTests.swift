@@ -1,9 +1,11 @@
+@testable import Execution
 import Harness
 import Nightly
 import TestSupport
 import Testing
 
-@testable import Campaign
+@testable import Planning
+@testable import Program
 
 @Suite struct CellResolutionTests {
   private static let mine = """

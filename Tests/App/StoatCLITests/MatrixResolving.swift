@@ -1,4 +1,7 @@
-import Campaign
+import Execution
+import CanonicalJSON
+import ArgumentParser
+import Planning
 import Nightly
 
 // No test is declared in this file, because StoatCLI has a type named `Test`.
@@ -11,14 +14,33 @@ func resolvedMatrix(
   return (matrix.file, matrix.cells, matrix.skipped)
 }
 
-func optionsOfCompare() throws -> [MatrixOption] { try Compare.matrixOptions() }
+func optionsOfCompare() throws -> [MatrixOption] { try Compare.declaredOptions() }
+func optionsOfExplore() throws -> [MatrixOption] { try Explore.declaredOptions() }
+
+extension ParsableCommand {
+  fileprivate static func declaredOptions() throws -> [MatrixOption] {
+    let help = try JSONReader(JSONValue(parsing: _dumpHelp()), path: "help")
+    var found: [MatrixOption] = []
+    for argument in try help.object("command").array("arguments") {
+      let name = try argument.object("preferredName").string("name")
+      if name == "help" || name == "version" { continue }
+      var form = MatrixOption.Form.single
+      if try argument.bool("isRepeating") { form = .repeatable }
+      if try argument.string("kind") == "flag" { form = .flag }
+      let completions = try argument.optional("completionKind")?.members() ?? []
+      let isPath = completions.contains { $0.name == "file" || $0.name == "directory" }
+      found.append(MatrixOption(name, form, isPath: isPath))
+    }
+    return found
+  }
+}
 
 /// The spec that `stoat compare` makes of these arguments.
 func specOfCompare(_ arguments: [String]) async throws -> RunSpec {
   let command = try Compare.ofCell(arguments)
   let system = try command.system.spec()
   let (seed, kinds) = (command.plan.seed.value, try await system.availableKinds())
-  let template = try JobTemplate(
+  let template = try RunTemplate(
     command, scenario: command.plan.schedule, seed: seed, on: system, available: kinds)
   return try template.job(seed: seed, reproduce: "").spec
 }

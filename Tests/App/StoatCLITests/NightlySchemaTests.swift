@@ -25,6 +25,11 @@ import YAMLDocuments
     #expect(validator.words(at: "$defs/accepted/properties/guarantee") == AcceptedEntry.guarantees)
   }
 
+  @Test func nightlyFilesKnowTheOptionsThatTheCommandsDeclare() throws {
+    #expect(try Set(optionsOfCompare()).symmetricDifference(MatrixOption.ofCompare) == [])
+    #expect(try Set(optionsOfExplore()).symmetricDifference(MatrixOption.ofExplore) == [])
+  }
+
   @Test func itHasEveryOptionOfCompare() throws {
     let options = try optionsOfCompare().filter { MatrixOption.refusal(of: $0.name) == nil }
     let others = ["schedule", "seed", "include", "exclude"]

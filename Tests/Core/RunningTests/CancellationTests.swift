@@ -94,8 +94,9 @@ import VirtualWorld
       ])
     let system = run.system
     let injector = FaultInjector(
-      system: system, clock: clock, queues: [], seed: 1, evidenceWithin: .seconds(1),
-      occasions: Occasions(schedule, queues: []), report: { _ in })
+      context: FaultContext(
+        system: system, clock: clock, queues: [], seed: 1, evidenceWithin: .seconds(1),
+        report: { _ in }), occasions: Occasions(schedule, queues: []))
     let targets = try run.executor.run {
       await withTaskGroup(of: Void.self) { group in
         group.addTask { await injector.run(schedule) }
@@ -103,7 +104,8 @@ import VirtualWorld
         group.cancelAll()
       }
       return [
-        await injector.board.target(of: FaultID(0)), await injector.board.target(of: FaultID(1)),
+        await injector.context.board.target(of: FaultID(0)),
+        await injector.context.board.target(of: FaultID(1)),
       ]
     }
     #expect(targets == [[], []])
@@ -115,8 +117,9 @@ import VirtualWorld
     let clock = VirtualClock(run.executor)
     let told = ToldEvents()
     let injector = FaultInjector(
-      system: run.system, clock: clock, queues: [], seed: 1, evidenceWithin: .seconds(1),
-      report: { told.add($0) })
+      context: FaultContext(
+        system: run.system, clock: clock, queues: [], seed: 1, evidenceWithin: .seconds(1),
+        report: { told.add($0) }))
     try run.executor.run {
       await injector.run(
         FaultSchedule(

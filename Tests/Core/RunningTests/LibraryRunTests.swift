@@ -5,7 +5,7 @@ import Scenarios
 import Testing
 import VirtualWorld
 
-@testable import Campaign
+@testable import Planning
 @testable import Judging
 
 /// Every scenario of the library, on a scripted cluster in virtual time: each puts the quorum queue

@@ -5,7 +5,7 @@ import Scenarios
 import Testing
 import VirtualWorld
 
-@testable import Campaign
+@testable import Planning
 @testable import Judging
 
 /// The load phase continues until a restarted node has served traffic, within a limit.

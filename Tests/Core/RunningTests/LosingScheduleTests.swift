@@ -7,7 +7,7 @@ import Simulator
 import Testing
 import VirtualWorld
 
-@testable import Campaign
+@testable import Planning
 @testable import Judging
 @testable import Running
 

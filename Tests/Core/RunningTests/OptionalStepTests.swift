@@ -1,3 +1,4 @@
+import Simulator
 import Environment
 import Harness
 import Operations
@@ -107,6 +108,18 @@ import VirtualWorld
     #expect((100..<130).contains(try VirtualRun(plan).run().history.confirmed))
   }
 
+  @Test(arguments: FaultKind.allCases.filter { $0.form.parameter == nil })
+  func everyKindHasAnAction(kind: FaultKind) throws {
+    let run = VirtualRun(RunSamples.plan())
+    let context = FaultContext(
+      system: run.system, clock: VirtualClock(run.executor), queues: [], seed: 1,
+      evidenceWithin: .zero, report: { _ in })
+    let step = FaultStep(id: FaultID(0), at: .zero, fault: try #require(kind.form.fault(.all, nil)))
+    let down = ClusterSnapshot.Node(id: NodeID(1), process: .down)
+    let obstacle = step.action(in: context).requirement.obstacle(on: down)
+    if kind.isCrash || kind == .start { #expect((obstacle == nil) == (kind == .start)) }
+  }
+
   static let destructions: [(QueueKind, [UInt32], Bool)] = [
     (.quorum, [1, 2, 3], true), (.quorum, [1, 2], false), (.mirrored, [1, 2], true),
     (.mirrored, [1], false), (.plain, [1], false), (.plain, [2], true),
@@ -121,9 +134,9 @@ import VirtualWorld
     let state = QueueState(
       name: kind.rawValue, leader: replicas.first?.node, replicas: replicas, ready: nil,
       unacknowledged: nil)
-    let cluster = Applicability(
-      fault: .wipe(Self.n1), nodes: plan.nodes.map { Applicability.Node(id: $0) },
-      queues: [Applicability.Queue(plan: plan.queues[0], state: state)])
-    #expect((cluster.obstacle(onAll: [NodeID(1)]) == nil) == applies)
+    let cluster = ClusterSnapshot(
+      nodes: plan.nodes.map { ClusterSnapshot.Node(id: $0) },
+      queues: [ClusterSnapshot.Queue(plan: plan.queues[0], state: state)])
+    #expect((cluster.obstacle(toLosing: [NodeID(1)]) == nil) == applies)
   }
 }

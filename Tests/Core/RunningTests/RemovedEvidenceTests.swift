@@ -5,7 +5,7 @@ import Scenarios
 import Testing
 import VirtualWorld
 
-@testable import Campaign
+@testable import Planning
 @testable import Judging
 
 /// From a valid run something is taken away: what is left says less, and never that all is well.

@@ -2,7 +2,7 @@ import Environment
 import Harness
 import Operations
 
-@testable import Campaign
+@testable import Planning
 
 extension PlanOptions {
   /// A plan with these faults, each at so many seconds, and the default requirements under faults.

@@ -1,5 +1,6 @@
 import Broker
-import Campaign
+import Execution
+import Planning
 import Harness
 import Operations
 import Simulator

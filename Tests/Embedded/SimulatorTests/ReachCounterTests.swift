@@ -1,6 +1,7 @@
 import Broker
 import BrokerAdapter
-import Campaign
+import Execution
+import Planning
 import Harness
 import Operations
 import Simulator

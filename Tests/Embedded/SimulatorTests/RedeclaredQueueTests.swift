@@ -1,4 +1,5 @@
-import Campaign
+import Execution
+import Planning
 import Harness
 import Judging
 import Operations

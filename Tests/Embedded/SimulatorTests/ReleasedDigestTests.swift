@@ -1,4 +1,5 @@
-import Campaign
+import Execution
+import Planning
 import Harness
 import Operations
 import Scenarios
@@ -15,7 +16,7 @@ import Testing
     var options = try PlanOptions(ScenarioLibrary.none)
     options.kinds = [.plain, .quorum]
     let plan = options.simulatedPlan(seed: seed, drawsFaults: true)
-    let trial = try await JobRunner.simulate(RunSpec(plan: plan, system: SystemSpec(.simulated)))
+    let trial = try await SeedTrial.simulate(RunSpec(plan: plan, system: SystemSpec(.simulated)))
     #expect("seed \(seed): \(trial.digest)" == released[Int(seed) - 1])
     #expect(trial.complaints == [])
   }

@@ -1,4 +1,6 @@
-import Campaign
+import Execution
+import Planning
+import Program
 import Environment
 import Harness
 import Judging

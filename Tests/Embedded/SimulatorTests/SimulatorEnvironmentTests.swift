@@ -6,7 +6,11 @@ import Report
 import TestSupport
 import Testing
 
-@testable import Campaign
+@testable import Evidence
+@testable import Execution
+@testable import Planning
+@testable import Program
+@testable import RunFiles
 @testable import Simulator
 
 /// The `simulator` section, the trial and the run directory.
@@ -117,17 +121,17 @@ import Testing
     let signatures = try SimulatedTrial(spec).found.findings.map(\.signature)
     #expect(signatures.contains { Invariant(rawValue: $0.guarantee) != nil })
 
-    let runner = JobRunner(runsDirectory: scratch.path)
-    let outcome = try await runner.run(Job(spec, reproduce: "stoat replay"))
+    let runner = RunPool(runsDirectory: scratch.path, write: ResultFiles.write).workers[0]
+    let outcome = try await runner.run(RunRequest(spec, reproduce: "stoat replay"))
     #expect(outcome.exitCode == 1)
     let directory = outcome.result.run.identity.directory
-    let checked = try RunCheck.ofDirectory(directory)
+    let checked = try CheckedHistory(ofDirectory: directory).result
     let stored = RunFindings(checked, for: .test(isExpectationExplicit: false))
     #expect(stored.findings.map(\.signature) == signatures)
     #expect(try RunVerification(of: directory).isGood == true)
     #expect(try Paths.text(of: directory + "/timeline.txt").contains("VIOLATION"))
 
-    let again = try await runner.run(Job(spec, reproduce: "stoat replay"))
+    let again = try await runner.run(RunRequest(spec, reproduce: "stoat replay"))
     #expect(again.result.run.identity.historyDigest == outcome.result.run.identity.historyDigest)
   }
 }

@@ -1,4 +1,4 @@
-import Campaign
+import Planning
 import Environment
 import Harness
 import Judging

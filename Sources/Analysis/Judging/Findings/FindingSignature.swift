@@ -1,3 +1,4 @@
+package import CanonicalJSON
 package import Operations
 
 /// What makes two failures the same finding.
@@ -46,5 +47,16 @@ package struct RunFinding: Hashable, Sendable {
     self.signature = signature
     self.detail = detail
     self.isExpected = isExpected
+  }
+}
+
+extension FindingSignature: JSONRecord {
+  package static let codec = JSONCodec<Self>.object { field in
+    var signature = try FindingSignature(
+      queueType: field("queue_type", \.queueType, .optional(.choice)),
+      guarantee: field("guarantee", \.guarantee, .string),
+      crashSite: field("crash_site", \.crashSite, .optional(.string)))
+    signature.isControl = try field("control", \.isControl, .bool, omitting: false)
+    return signature
   }
 }

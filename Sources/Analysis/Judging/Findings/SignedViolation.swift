@@ -42,6 +42,14 @@ package struct SignedViolation: Hashable, Sendable {
         if let timing = violation.timing(among: run.faultSpans) {
           detail += (violation.isLoss ? ", the first published " : " ") + timing
         }
+        let example = finding.witnesses.first.map {
+          "first: " + Readable.shortened($0.text, to: 160)
+        }
+        // The clause of a loss or an added guarantee has its count already.
+        let isCounted = violation.isLoss || guarantee.added != nil
+        let count = isCounted ? nil : Readable.counted(max(1, finding.violations), "violation")
+        let evidence = [count, example].compactMap(\.self)
+        if !evidence.isEmpty { detail += " (\(evidence.joined(separator: "; ")))" }
         let signed = SignedViolation(
           FindingSignature(queueType: subject.kind, guarantee: guarantee.rawValue, crashSite: site),
           queue: perQueue ? queues[0].description.name : nil, detail: Readable.printable(detail))
@@ -73,9 +81,8 @@ private struct QueueCrashes {
 
   init(_ run: RunResult) {
     let names = run.queues.map(\.description.name)
-    let damaging: [FaultKind] = [.diskFull, .diskError, .wipe]
     let hasDamagedDisk = run.timeline.faults.contains { record in
-      record.event.stage == .began && damaging.contains { $0.rawValue == record.event.name }
+      record.event.stage == .began && FaultKind(rawValue: record.event.name)?.damagesDisk == true
     }
     let isDisturbed =
       run.timeline.faults.contains { $0.event.stage == .began } || run.timeline.hasOwnTrouble

@@ -121,31 +121,17 @@ extension QueueTypeResult {
 }
 
 extension QueueLatency {
-  var json: JSONValue {
-    [
-      "confirm": confirm?.json ?? .null, "end_to_end": endToEnd?.json ?? .null,
-      "unanswered": .integer(Int64(unanswered)),
-    ]
+  static let codec = JSONCodec<Self>.object { field in
+    try QueueLatency(
+      confirm: field("confirm", \.confirm, .optional(percentiles)),
+      endToEnd: field("end_to_end", \.endToEnd, .optional(percentiles)),
+      unanswered: field("unanswered", \.unanswered, .integer(in: 0...Int(UInt32.max))))
   }
 
-  init(_ reader: JSONReader) throws(JSONError) {
-    confirm = try reader.optional("confirm").map(LatencyPercentiles.init(reading:))
-    endToEnd = try reader.optional("end_to_end").map(LatencyPercentiles.init(reading:))
-    unanswered = try reader.integer("unanswered", in: 0...Int(UInt32.max))
-  }
-}
-
-extension LatencyPercentiles {
-  fileprivate var json: JSONValue {
-    .object(
-      [JSONMember("count", .integer(Int64(count)))]
-        + Percentile.allCases.map { JSONMember($0.key, .nanoseconds(self[$0])) })
-  }
-
-  fileprivate init(reading reader: JSONReader) throws(JSONError) {
-    let count: Int = try reader.integer("count", in: 1...Int(UInt32.max))
-    try self.init(count: count) { (percentile) throws(JSONError) in
-      .nanoseconds(try reader.integer(percentile.key, in: 0...Int64.max))
+  private static let percentiles = JSONCodec<LatencyPercentiles>.object { field in
+    let count = try field("count", \.count, .integer(in: 1...Int(UInt32.max)))
+    return try LatencyPercentiles(count: count) { rank in
+      try field(rank.key, { $0[rank] }, .duration)
     }
   }
 }

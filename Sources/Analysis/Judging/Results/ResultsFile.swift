@@ -3,270 +3,219 @@ import Environment
 import Harness
 import Operations
 
-/// `results.json`: a `CompareResult` as canonical JSON.
+/// results.json: a `CompareResult` as canonical JSON. docs/results.schema.json explains its keys.
 ///
-/// Whole numbers and strings only; members in this order, lengths of time and instants in
-/// nanoseconds (`_ns`), instants since the run's origin, absent values `null`:
-///
-///     format "stoat-results", version 1, verdict,
-///     expectation (what was expected beforehand, or null; may be missing): met,
-///       terms [{term, met, actual}]
-///     control (a run or null), run, rules_version (1 if missing),
-///     extensions (only with added guarantees): version 1,
-///       guarantees [{name, promise, violation, violations}]
-///     a run: name, seed (16 hex digits), system {name, version}, directory, plan_digest,
-///       started_at_unix_ns, duration_ns, verdict, reproduce,
-///       cluster {nodes, partition_handling, net_tick_ns, boot_deadline_ns},
-///       schedule {name, steps [{id, at_ns (since the load began), name, target,
-///         ends (the id of an earlier step, or null; may be missing),
-///         occasion (what it waited for; only of steps without a fixed time)}]},
-///       environment [{name, value}], queues, phases [{phase, from_ns, to_ns}],
-///       faults [{at_ns, fault, name, stage, nodes ["n1"], detail}],
-///       traffic [{fault, name, queues [{queue, publishes, deliveries}]}] (may be missing),
-///       broker_events [{at_ns (of a line of a log: when it was written, if that is known), kind,
-///         node, queue, detail}], omitted_broker_events,
-///       warnings [{kind, text}], broker_closes [{code, count, text}] (missing if empty)
-///     a queue: id, name, kind, verdict, required [guarantee],
-///       claimed [guarantee] (may be missing), findings [{guarantee, judgement, reason, violations,
-///         exercises [{kind, count}] (what it was held over; may be missing), witnesses,
-///         exemptions [{name, count, evidence}] (missing if empty)}],
-///       measures [{name, and one of count, duration_ns, uninterrupted (true), unfinished (true),
-///         absent (the reason)}],
-///       latency {confirm, end_to_end (each {count, p50_ns … max_ns} or null), unanswered} (may be
-///         null or missing)
-///     a witness: message ("client.sequence", "foreign" or null), operations [id], from_ns, to_ns,
-///       text
-///
-/// docs/results.schema.json says the same for programs.
-///
-/// The verdicts, and how the expectation fared, follow from the rest; a reader that finds them
-/// different refuses the file.
+/// Durations and instants are in nanoseconds (`_ns`), instants since the run's origin. The verdicts
+/// and the outcome of the expectation follow from the rest; a reader rejects a file in which they
+/// do not.
 package enum ResultsFile {
   /// The file's name in a run directory.
   package static let name = "results.json"
-  /// What the member `format` says.
-  package static let format = "stoat-results"
-  /// The version of the layout; readers refuse any other.
-  package static let version = 1
 
-  /// The text of `results.json` for a result.
-  package static func text(_ result: CompareResult) -> String {
-    value(result).text(pretty: true)
+  package static func text(_ result: CompareResult) -> String { value(result).text(pretty: true) }
+
+  package static func value(_ result: CompareResult) -> JSONValue { codec.write(result) }
+
+  /// An error names the line, or the field and its value.
+  package static func read(_ text: String) throws(JSONError) -> CompareResult {
+    try codec.read(JSONReader(JSONValue(parsing: text), path: "results"))
   }
 
-  /// The JSON document for a result.
-  package static func value(_ result: CompareResult) -> JSONValue {
-    let members = [
-      JSONMember("format", .string(format)),
-      JSONMember("version", .integer(Int64(version))),
-      JSONMember("verdict", .string(result.verdict.rawValue)),
-      JSONMember("expectation", result.expectationJSON),
-      JSONMember("control", result.control?.json ?? JSONValue.null),
-      JSONMember("run", result.run.json),
-    ]
-    let version = JSONMember("rules_version", .integer(Int64(result.rules.rawValue)))
-    let rules = result.rules > .possibility ? [version] : []
-    return .object(members + rules + RunExtensions(guarantees: result.addedGuarantees).members)
-  }
-}
-
-extension CompareResult {
-  fileprivate var expectationJSON: JSONValue {
-    guard let outcomes else { return .null }
-    return [
-      "met": .bool(outcomes.allSatisfy(\.isMet)),
-      "terms": .array(
-        outcomes.map { outcome in
-          [
-            "term": .string(outcome.term), "met": .bool(outcome.isMet),
-            "actual": .string(outcome.actual),
-          ]
-        }),
-    ]
-  }
-}
-
-extension JSONValue {
-  /// The object with one more member, unless its list is empty.
-  fileprivate func adding(_ name: String, _ list: [JSONValue]) -> JSONValue {
-    guard case .object(let members) = self, !list.isEmpty else { return self }
-    return .object(members + [JSONMember(name, .array(list))])
-  }
-}
-
-extension RunResult {
-  fileprivate var json: JSONValue {
-    let closes = timeline.brokerCloses.map { close -> JSONValue in
-      [
-        "code": .integer(Int64(close.code)), "count": .integer(Int64(close.count)),
-        "text": .string(close.text),
-      ]
+  private static let codec = JSONCodec<CompareResult>.object(StoredFormat("stoat-results")) {
+    field in
+    let declared = try RunExtensions(declaredIn: field.reader)
+    try field.derived("verdict", \.verdict, .choice, from: "the findings")
+    _ = try field("expectation", \.outcomes, .optional(outcomes))
+    var result = try CompareResult(
+      control: field("control", \.control, .optional(run(declared))),
+      run: field("run", \.run, run(declared)))
+    result.rules = try field("rules_version", \.rules, rules, omitting: .possibility)
+    _ = try field(
+      RunExtensions.key, { RunExtensions(guarantees: $0.addedGuarantees) }, .record,
+      omitting: RunExtensions())
+    if let stored = try field.reader?.optional("expectation") {
+      result.expectation = try read(stored, of: result, declared)
     }
-    let run: JSONValue = [
-      "name": .string(identity.name),
-      "seed": .hex(identity.seed),
-      "system": [
-        "name": .string(identity.systemName), "version": .string(identity.systemVersion),
-      ],
-      "directory": .string(identity.directory),
-      "plan_digest": .string(identity.planDigest),
-      "history_sha256": .string(identity.historyDigest),
-      "started_at_unix_ns": .integer(identity.startedAtUnixNanoseconds),
-      "duration_ns": .nanoseconds(identity.duration),
-      "verdict": .string(verdict.rawValue),
-      "reproduce": .string(reproduce),
-      "cluster": [
-        "nodes": .integer(Int64(cluster.nodes)),
-        "partition_handling": .string(cluster.partitionHandling.rawValue),
-        "net_tick_ns": .nanoseconds(cluster.netTick),
-        "boot_deadline_ns": .nanoseconds(cluster.bootDeadline),
-      ],
-      "schedule": [
-        "name": .string(schedule.name), "steps": .array(schedule.steps.map(\.json)),
-      ],
-      "environment": .array(
-        environment.map { ["name": .string($0.name), "value": .string($0.value)] }),
-      "queues": .array(queues.map(\.json)),
-      "phases": .array(timeline.phases.map(\.json)),
-      "faults": .array(timeline.faults.map(\.json)),
-      "traffic": .array(judgement.traffic.map(\.json)),
-      "broker_events": .array(timeline.brokerEvents.map(\.json)),
-      "omitted_broker_events": .integer(Int64(timeline.omittedBrokerEvents)),
-      "warnings": .array(
-        warnings.map { ["kind": .string($0.kind.rawValue), "text": .string($0.text)] }),
-    ]
-    return run.adding("broker_closes", closes)
+    return result
   }
-}
 
-extension PlannedStep {
-  fileprivate var json: JSONValue {
-    var members = [
-      JSONMember("id", .integer(Int64(id.rawValue))), JSONMember("at_ns", .nanoseconds(at)),
-      JSONMember("name", .string(name)), JSONMember("target", .string(target)),
-      JSONMember("ends", ends.map { .integer(Int64($0.rawValue)) } ?? .null),
-    ]
-    if !occasion.isEmpty { members.append(JSONMember("occasion", .string(occasion))) }
-    if isOptional { members.append(JSONMember("optional", .bool(true))) }
-    return .object(members)
-  }
-}
+  private static let rules = JSONCodec<RulesVersion>.converted(
+    .integer(in: 1...RulesVersion.current.rawValue), write: \.rawValue, read: RulesVersion.init)
 
-extension QueueResult {
-  fileprivate var json: JSONValue {
-    [
-      "id": .integer(Int64(description.id.rawValue)),
-      "name": .string(description.name),
-      "kind": .string(kind.rawValue),
-      "verdict": .string(verdict.rawValue),
-      "required": .array(required.map { .string($0.rawValue) }),
-      "claimed": .array(claimed.map { .string($0.rawValue) }),
-      "findings": .array(findings.map(\.json)),
-      "measures": .array(measures.map(\.json)),
-      "latency": latency?.json ?? .null,
-    ]
-  }
-}
-
-extension Finding {
-  fileprivate var json: JSONValue {
-    let counts = exemptions.map { used -> JSONValue in
-      [
-        "name": .string(used.exemption.rawValue), "count": .integer(Int64(used.count)),
-        "evidence": .bool(used.hasEvidence),
-      ]
-    }
-    let finding: JSONValue = [
-      "guarantee": .string(guarantee.rawValue),
-      "judgement": .string(judgement.name),
-      "reason": .string(judgement.reason),
-      "violations": .integer(Int64(violations)),
-      "exercises": .array(exercises.map(\.json)),
-      "witnesses": .array(witnesses.map(\.json)),
-    ]
-    return finding.adding("exemptions", counts)
-  }
-}
-
-extension Exercise {
-  fileprivate var json: JSONValue {
-    ["kind": .string(kind.rawValue), "count": .integer(Int64(count))]
-  }
-}
-
-extension Witness {
-  fileprivate var json: JSONValue {
-    [
-      "message": message.map { .string($0.description) } ?? .null,
-      "operations": .array(operations.map { .integer(Int64($0.rawValue)) }),
-      "from_ns": .integer(from.nanoseconds),
-      "to_ns": .integer(to.nanoseconds),
-      "text": .string(text),
-    ]
-  }
-}
-
-extension Measure {
-  fileprivate var json: JSONValue {
-    let name = JSONValue.string(key.description)
-    return switch value {
-    case .count(let count): ["name": name, "count": .integer(Int64(count))]
-    case .duration(let duration): ["name": name, "duration_ns": .nanoseconds(duration)]
-    case .uninterrupted: ["name": name, "uninterrupted": true]
-    case .unfinished: ["name": name, "unfinished": true]
-    case .absent(let reason): ["name": name, "absent": .string(reason)]
+  private static func run(_ declared: RunExtensions) -> JSONCodec<RunResult> {
+    .object { field in
+      let name = try field("name", \.identity.name, .string)
+      let seed = try field("seed", \.identity.seed, .hex)
+      let system = try field(
+        "system", { ($0.identity.systemName, $0.identity.systemVersion) }, system)
+      let directory = try field("directory", \.identity.directory, .string)
+      let plan = try field("plan_digest", \.identity.planDigest, .string)
+      let history = try field("history_sha256", \.identity.historyDigest, .string, ifMissing: "")
+      let start = try field("started_at_unix_ns", \.identity.startedAtUnixNanoseconds, .integer())
+      var identity = try RunIdentity(
+        name: name, seed: seed, systemName: system.0, systemVersion: system.1, directory: directory,
+        planDigest: plan, startedAtUnixNanoseconds: start,
+        duration: field("duration_ns", \.identity.duration, .duration))
+      identity.historyDigest = history
+      try field.derived("verdict", \.verdict, .choice, from: "the findings")
+      let reproduce = try field("reproduce", \.reproduce, .string)
+      let cluster = try field("cluster", \.cluster, .object { try .init($0, maximumNodes: 1_000) })
+      let schedule = try field("schedule", \.schedule, schedule)
+      let environment = try field("environment", \.environment, .list(setting))
+      let queues = try field("queues", \.queues, .list(QueueResult.codec(declared)))
+      var timeline = RunTimeline()
+      timeline.phases = try field("phases", \.timeline.phases, .list(phase))
+      timeline.faults = try field("faults", \.timeline.faults, .list(fault))
+      let traffic = try field("traffic", \.judgement.traffic, .list(traffic), ifMissing: [])
+      timeline.brokerEvents = try field("broker_events", \.timeline.brokerEvents, .list(event))
+      timeline.omittedBrokerEvents = try field(
+        "omitted_broker_events", \.timeline.omittedBrokerEvents, .count)
+      let warnings = try field("warnings", \.warnings, .list(warning))
+      timeline.brokerCloses = try field(
+        "broker_closes", \.timeline.brokerCloses, .list(close), omitting: [])
+      var judgement = RunJudgement(
+        queues: queues, schedule: schedule, timeline: timeline, warnings: warnings)
+      judgement.traffic = traffic
+      return RunResult(
+        identity: identity, cluster: cluster, environment: environment, judgement: judgement,
+        reproduce: reproduce)
     }
   }
+
+  private static let system = JSONCodec<(String, String)>.object { field in
+    try (field("name", \.0, .string), field("version", \.1, .string))
+  }
+
+  private static let setting = JSONCodec<EnvironmentSetting>.object { field in
+    try EnvironmentSetting(field("name", \.name, .string), field("value", \.value, .string))
+  }
+
+  private static let warning = JSONCodec<RunWarning>.object { field in
+    try RunWarning(field("kind", \.kind, .choice), field("text", \.text, .string))
+  }
+
+  private static let schedule = JSONCodec<PlannedSchedule>.object { field in
+    try PlannedSchedule(
+      name: field("name", \.name, .string), steps: field("steps", \.steps, .list(step)))
+  }
+
+  private static let step = JSONCodec<PlannedStep>.object { field in
+    var step = try PlannedStep(
+      id: field("id", \.id, stepID), at: field("at_ns", \.at, .duration), occasion: "",
+      name: field("name", \.name, .string), target: field("target", \.target, .string),
+      ends: field("ends", \.ends, .optional(stepID)))
+    step.occasion = try field("occasion", \.occasion, .string, omitting: "")
+    step.isOptional = try field("optional", \.isOptional, .bool, omitting: false)
+    return step
+  }
+
+  private static let phase = JSONCodec<PhaseRecord>.object { field in
+    try PhaseRecord(
+      field("phase", \.phase, .named), from: field("from_ns", \.from, .instant),
+      to: field("to_ns", \.to, .optional(.instant)))
+  }
+
+  private static let fault = JSONCodec<FaultRecord>.object { field in
+    try FaultRecord(
+      at: field("at_ns", \.at, .instant),
+      FaultEvent(
+        fault: field("fault", \.event.fault, stepID), name: field("name", \.event.name, .string),
+        stage: field("stage", \.event.stage, .named),
+        nodes: field("nodes", \.event.nodes, .list(node)),
+        detail: field("detail", \.event.detail, .string)))
+  }
+
+  /// faults.jsonl has it too.
+  package static let traffic = JSONCodec<FaultTraffic>.object { field in
+    try FaultTraffic(
+      fault: field("fault", \.fault, stepID), name: field("name", \.name, .string),
+      queues: field("queues", \.queues, .list(queueTraffic)))
+  }
+
+  private static let queueTraffic = JSONCodec<QueueTraffic>.object { field in
+    try QueueTraffic(
+      queue: field("queue", \.queue, .queue()), publishes: field("publishes", \.publishes, .count),
+      deliveries: field("deliveries", \.deliveries, .count))
+  }
+
+  private static let event = JSONCodec<BrokerRecord>.object { field in
+    try BrokerRecord(
+      at: field("at_ns", \.at, .instant),
+      BrokerEvent(
+        kind: field("kind", \.event.kind, .named),
+        node: field("node", \.event.node, .optional(node)),
+        queue: field("queue", \.event.queue, .optional(.queue())),
+        detail: field("detail", \.event.detail, .string)))
+  }
+
+  private static let close = JSONCodec<BrokerClose>.object { field in
+    try BrokerClose(
+      code: field("code", \.code, .integer(in: 300...599)),
+      count: field("count", \.count, .integer(in: 1...Int.max)),
+      text: field("text", \.text, .string))
+  }
+
+  private static let stepID = JSONCodec<FaultID>.converted(.count, write: \.rawValue) {
+    FaultID($0)
+  }
+
+  private static let node = JSONCodec<NodeID>.converted(
+    .string, expected: "a node such as \"n1\"", write: \.description,
+    read: { $0.hasPrefix("n") ? UInt32($0.dropFirst()).map { NodeID($0) } : nil })
 }
 
-extension PhaseRecord {
-  fileprivate var json: JSONValue {
-    [
-      "phase": .string(phase.name),
-      "from_ns": .integer(from.nanoseconds),
-      "to_ns": to.map { .integer($0.nanoseconds) } ?? .null,
-    ]
+// MARK: - The expectation, which is stored as the outcomes of its terms
+
+extension ResultsFile {
+  private static let outcomes = JSONCodec<[ExpectationOutcome]>.object { field in
+    _ = try field("met", { $0.allSatisfy(\.isMet) }, .bool)
+    return try field("terms", \.self, .list(outcome))
+  }
+
+  private static let outcome = JSONCodec<ExpectationOutcome>.object { field in
+    try ExpectationOutcome(
+      term: field("term", \.term, .string), isMet: field("met", \.isMet, .bool),
+      actual: field("actual", \.actual, .string))
+  }
+
+  private static func read(
+    _ reader: JSONReader, of result: CompareResult, _ declared: RunExtensions
+  ) throws(JSONError) -> Expectation {
+    let terms = try Self.outcomes.read(reader)
+    var expectation: Expectation
+    do throws(ExpectationError) {
+      expectation = try Expectation(
+        parsing: terms.map(\.term).joined(separator: " "), declared: declared.guarantees)
+    } catch {
+      throw try reader.member("terms").mismatch(expected: "an expectation, but \(error)")
+    }
+    let outcomes = expectation.outcomes(for: result)
+    for (place, stored) in zip(outcomes.indices, terms) where outcomes[place].isMet && !stored.isMet
+    {
+      expectation.terms[place].needsPlanLimit = true
+    }
+    let isMet = expectation.outcomes(for: result).allSatisfy(\.isMet)
+    guard try reader.bool("met") == isMet else {
+      throw try reader.member("met").mismatch(
+        expected: "\(isMet), which follows from the findings")
+    }
+    return expectation
   }
 }
 
-extension FaultRecord {
-  fileprivate var json: JSONValue {
-    [
-      "at_ns": .integer(at.nanoseconds),
-      "fault": .integer(Int64(event.fault.rawValue)),
-      "name": .string(event.name),
-      "stage": .string(event.stage.name),
-      "nodes": .array(event.nodes.map { .string($0.description) }),
-      "detail": .string(event.detail),
-    ]
-  }
+extension JSONCodec<Instant> {
+  /// Unlike a duration, it may be negative.
+  static let instant = Self.converted(.integer(), write: \.nanoseconds) { Instant(nanoseconds: $0) }
 }
 
-extension FaultTraffic {
-  /// As in results.json and faults.jsonl.
-  package var json: JSONValue {
-    [
-      "fault": .integer(Int64(fault.rawValue)), "name": .string(name),
-      "queues": .array(
-        queues.map { queue in
-          [
-            "queue": .integer(Int64(queue.queue.rawValue)),
-            "publishes": .integer(Int64(queue.publishes)),
-            "deliveries": .integer(Int64(queue.deliveries)),
-          ]
-        }),
-    ]
-  }
-}
-
-extension BrokerRecord {
-  fileprivate var json: JSONValue {
-    [
-      "at_ns": .integer(at.nanoseconds),
-      "kind": .string(event.kind.name),
-      "node": event.node.map { .string($0.description) } ?? .null,
-      "queue": event.queue.map { .integer(Int64($0.rawValue)) } ?? .null,
-      "detail": .string(event.detail),
-    ]
+extension JSONCodec where Value: NamedCase & Sendable {
+  fileprivate static var named: Self {
+    Self(write: { .string($0.name) }) { reader in
+      if let value = Value.allCases.first(where: { .string($0.name) == reader.value }) {
+        return value
+      }
+      throw reader.mismatch(
+        expected: "one of " + Value.allCases.map(\.name).joined(separator: ", "))
+    }
   }
 }

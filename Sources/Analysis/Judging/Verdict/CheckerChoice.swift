@@ -55,11 +55,6 @@ package struct UnknownChecker: Error, Hashable, Sendable, CustomStringConvertibl
   /// The name.
   package var name: String
 
-  /// An error about a name.
-  package init(name: String) {
-    self.name = name
-  }
-
   /// For people: what was asked for and what there is.
   package var description: String {
     "unknown checker or guarantee `\(name)`; checkers: "

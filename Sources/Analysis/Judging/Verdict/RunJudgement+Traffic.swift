@@ -13,9 +13,8 @@ extension RunJudgement {
     let untouched = Set(untouched)
     let optional = faultCourses.filter(\.step.isOptional)
     let mandatory = traffic.filter { fault in !optional.contains { $0.step.id == fault.fault } }
-    let clientFaults = [FaultKind.cutClients.rawValue, FaultKind.resetClients.rawValue]
     let verified = traffic.filter { fault in
-      !clientFaults.contains(fault.name)
+      FaultKind(rawValue: fault.name)?.affectsOnlyClients != true
         && optional.contains { $0.step.id == fault.fault && $0.isProved }
     }
     let untested = reasonNoFaultWasTested

@@ -4,60 +4,60 @@ import Operations
 
 /// The opening sentences of an assessment: what was lost, what else failed, what is open.
 struct AssessmentAnswer {
-  private typealias Line = AssessmentBlock.Line
 
   let assessment: Assessment
   let links: RunReportLinks
 
-  var sentences: [AssessmentBlock.Line] {
-    if assessment.results.isEmpty { return [[.text("No run finished, so nothing is known.")]] }
+  var sentences: [RichText] {
+    if assessment.results.isEmpty { return [.text("No run finished, so nothing is known.")] }
     // Readers quote the first sentence, so it must not reassure them without a test.
-    var all: [Line] = assessment.verdict == .unknown ? [gaps, losses] : [losses, findings, gaps]
-    if !assessment.hasTestedFault { all = [[.text("No fault was tested.")], findings, gaps] }
+    var all: [RichText] =
+      assessment.verdict == .unknown ? [gaps, losses] : [losses, findings, gaps]
+    if !assessment.hasTestedFault { all = [.text("No fault was tested."), findings, gaps] }
     return all.filter { !$0.isEmpty }
   }
 
   /// The scenarios with faults. A loss in the baseline is among the findings.
   private var rows: [AssessedScenario] { assessment.measured.filter { $0.role != .baseline } }
 
-  private var losses: Line {
-    if rows.isEmpty { return [] }
+  private var losses: RichText {
+    if rows.isEmpty { return "" }
     let kinds = assessment.kinds
-    let clauses: [Line] = kinds.map { loss(of: $0, isFirst: $0 == kinds.first) }
-    return Line(joining: clauses, separator: "; ") + [.text(".")]
+    let clauses: [RichText] = kinds.map { loss(of: $0, isFirst: $0 == kinds.first) }
+    return RichText(joining: clauses, separator: "; ") + .text(".")
   }
 
-  private func loss(of kind: QueueKind, isFirst: Bool) -> Line {
+  private func loss(of kind: QueueKind, isFirst: Bool) -> RichText {
     let name = (isFirst ? Readable.sentence(kind.displayName) : kind.displayName) + " queues"
     let lossy = rows.filter { ($0.lost(kind) ?? 0) > 0 }
     let open = rows.filter { $0.lost(kind) == nil }
     let all = Readable.counted(rows.count, "scenario")
-    var line: Line = []
+    var line = RichText()
     if !lossy.isEmpty {
       let total: Int = lossy.reduce(0) { $0 + ($1.lost(kind) ?? 0) }
       let lost = Readable.counted(total, "confirmed message")
-      line.append(.text("\(name) lost \(lost) in \(lossy.count) of \(all)"))
+      line += .text("\(name) lost \(lost) in \(lossy.count) of \(all)")
       line += names(lossy) { $0.worstRun(for: kind) }
     } else if open.count == rows.count {
-      line.append(.text("\(name) have no conclusive result"))
+      line += .text("\(name) have no conclusive result")
       return line + names(open) { $0.worstRun(for: kind) }
     } else {
       let share = open.isEmpty ? all : "\(rows.count - open.count) of \(all)"
-      line.append(.text("\(name) lost no confirmed message in \(share)"))
+      line += .text("\(name) lost no confirmed message in \(share)")
     }
     let allowed = AllowedLosses.qualifier(of: rows.flatMap { $0.pooled(kind).queues })
-    if !allowed.isEmpty { line.append(.text(allowed)) }
+    if !allowed.isEmpty { line += .text(allowed) }
     if open.isEmpty { return line }
-    line.append(.text(", and their loss is unknown in \(open.count)"))
+    line += .text(", and their loss is unknown in \(open.count)")
     return line + names(open) { $0.worstRun(for: kind) }
   }
 
-  private var findings: Line {
-    var clauses: [Line] = []
+  private var findings: RichText {
+    var clauses: [RichText] = []
     let reproduced = assessment.scenarios.filter { !$0.reproductions.isEmpty }
     if !reproduced.isEmpty {
       let count = Readable.counted(reproduced.count, "known bug")
-      let start: Line = [.text("separate runs reproduced \(count) of this version")]
+      let start: RichText = .text("separate runs reproduced \(count) of this version")
       clauses.append(start + names(reproduced) { $0.reproductions.first })
     }
     let violated = assessment.scenarios.filter { scenario in
@@ -66,7 +66,7 @@ struct AssessmentAnswer {
     }
     if !violated.isEmpty {
       let count = Readable.counted(violated.count, "scenario")
-      let start: Line = [.text("guarantees that should hold were violated in \(count)")]
+      let start: RichText = .text("guarantees that should hold were violated in \(count)")
       let runs = names(violated) { scenario in
         scenario.results.first { scenario.hasViolation(in: $0.run) }
       }
@@ -74,15 +74,15 @@ struct AssessmentAnswer {
     }
     if let first = assessment.unexpected.first {
       let count = Readable.counted(assessment.unexpected.count, "run")
-      clauses.append([.link(count, to: links.url(of: first)), .text(" did not meet --expect")])
+      clauses.append(.link(count, to: links.url(of: first)) + .text(" did not meet --expect"))
     }
-    if clauses.isEmpty { return [] }
-    var line = Line(joining: clauses, separator: "; ")
-    if case .text(let start) = line[0] { line[0] = .text(Readable.sentence(start)) }
-    return line + [.text(".")]
+    if clauses.isEmpty { return "" }
+    var line = RichText(joining: clauses, separator: "; ")
+    if case .text(let start) = line.spans[0] { line.spans[0] = .text(Readable.sentence(start)) }
+    return line + .text(".")
   }
 
-  private var gaps: Line {
+  private var gaps: RichText {
     let (missing, failed) = (assessment.missing.count, assessment.failed.count)
     let open = assessment.scenarios.flatMap(\.inconclusive).count
     var parts: [String] = []
@@ -91,20 +91,17 @@ struct AssessmentAnswer {
     }
     if failed > 0 { parts.append(Readable.counted(failed, "failed run")) }
     if open > 0 { parts.append(Readable.counted(open, "inconclusive run")) }
-    if !parts.isEmpty { return [.text("The assessment is incomplete: \(Readable.list(parts)).")] }
-    guard assessment.verdict == .valid else { return [] }
-    return [.text("Every scenario that applies ran, and nothing else that counts was violated.")]
+    if !parts.isEmpty { return .text("The assessment is incomplete: \(Readable.list(parts)).") }
+    guard assessment.verdict == .valid else { return "" }
+    return .text("Every scenario that applies ran, and nothing else that counts was violated.")
   }
 
   /// ` (losing, pause-leader)`, each linked to a run.
   private func names(
     _ scenarios: [AssessedScenario], run: (AssessedScenario) -> CompareResult?
-  ) -> Line {
-    var shown: [Line] = scenarios.prefix(4).map { [.link($0.name, to: links.url(of: run($0)))] }
-    if scenarios.count > 4 { shown.append([.text("\(scenarios.count - 4) more")]) }
-    var line: Line = [.text(" (")]
-    line += Line(joining: shown, separator: ", ")
-    line.append(.text(")"))
-    return line
+  ) -> RichText {
+    var shown: [RichText] = scenarios.prefix(4).map { .link($0.name, to: links.url(of: run($0))) }
+    if scenarios.count > 4 { shown.append(.text("\(scenarios.count - 4) more")) }
+    return .text(" (") + RichText(joining: shown, separator: ", ") + .text(")")
   }
 }

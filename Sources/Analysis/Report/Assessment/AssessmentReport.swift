@@ -20,7 +20,7 @@ package struct AssessmentReport {
     if let name = assessment.systemName { return "Assessment of " + name }
     guard let identity = assessment.results.first?.run.identity else { return "Assessment" }
     let rabbitMQ = "RabbitMQ " + Readable.printable(identity.systemVersion)
-    return "Assessment of " + (assessment.isRabbitMQ ? rabbitMQ : identity.system)
+    return "Assessment of " + (assessment.isRabbitMQ ? rabbitMQ : identity.systemText)
   }
 
   /// The cluster, and how much was run.
@@ -36,20 +36,18 @@ package struct AssessmentReport {
     return parts.joined(separator: " · ")
   }
 
-  private var answer: [AssessmentBlock.Line] {
+  private var answer: [RichText] {
     let sentences = AssessmentAnswer(assessment: assessment, links: links).sentences
-    let disclaimer: AssessmentBlock.Line = [.text(Self.disclaimer)]
-    return assessment.isRabbitMQ ? sentences : sentences + [disclaimer]
+    return assessment.isRabbitMQ ? sentences : sentences + [.text(Self.disclaimer)]
   }
 
-  private var blocks: [AssessmentBlock] {
-    var footer: AssessmentBlock.Line = []
-    if let start = assessment.results.first?.run.identity.startedAtUnixNanoseconds {
-      footer.append(.text("Started \(Readable.time(unixNanoseconds: start)). "))
-    }
-    footer.append(.text("Budget: \(Readable.setting(assessment.budget)). To repeat it: "))
-    footer.append(.code(assessment.command))
-    return AssessmentSections(assessment: assessment, links: links).blocks + [.note(footer)]
+  private var document: Document {
+    let start = assessment.results.first?.run.identity.startText.map { "Started \($0). " } ?? ""
+    let footer = "\(start)Budget: \(Readable.setting(assessment.budget)). To repeat it: "
+    let sections = AssessmentSections(assessment: assessment, links: links).blocks
+    return Document(
+      title, scope: scope, opening: [.banner("", tone, answer)],
+      body: sections + [.note(.text(footer) + .code(assessment.command))])
   }
 
   /// Green only if nothing at all was lost.
@@ -58,24 +56,8 @@ package struct AssessmentReport {
     return assessment.verdict == .valid && !isClean ? .doubtful : assessment.verdict.tone
   }
 
-  package var html: String {
-    let paragraphs = answer.map { Markup.tag("p", [:], $0.markup) }
-    let header = Markup.tag(
-      "header", [:], .tag("p", ["class": "eyebrow"], Markup("Stoat · " + scope)),
-      .tag("h1", [:], Markup(title)),
-      .tag("div", ["class": "verdict \(tone.style ?? "")"], joining: paragraphs))
-    let content: [Markup] = [header] + blocks.map(\.markup)
-    return HTMLDocument.text(
-      title: Markup(title), style: AssessmentTable.sheet,
-      body: [.tag("main", ["class": "wide"], joining: content)])
-  }
-
-  package var markdown: String {
-    var parts = ["# " + MarkdownText.plain(title), MarkdownText.plain(scope)]
-    parts.append(answer.map(\.markdown).joined(separator: " "))
-    parts += blocks.map(\.markdown)
-    return parts.joined(separator: "\n\n") + "\n"
-  }
+  package var html: String { document.html(isWide: true, style: AssessmentTable.sheet) }
+  package var markdown: String { document.markdown }
 
   /// One screen that ends with the path of the page, if that was written.
   package func summary(style: TerminalStyle, exitCode: Int32, page: String?) -> String {

@@ -4,8 +4,6 @@ import Operations
 
 /// The sections of an assessment's page, below the answer.
 struct AssessmentSections {
-  private typealias Line = AssessmentBlock.Line
-  private typealias Fact = (name: String, value: AssessmentBlock.Line)
 
   /// The entries of a run's environment that describe the configuration.
   private static let settingNames: Set<String> = [
@@ -16,10 +14,16 @@ struct AssessmentSections {
   let assessment: Assessment
   let links: RunReportLinks
 
-  var blocks: [AssessmentBlock] {
-    var all = results + violations + addedGuarantees
-    if assessment.isRabbitMQ, !assessment.results.isEmpty { all += migration + bugs }
-    return all + settings + untested
+  var blocks: [Block] {
+    let added = AddedGuaranteeTally(runs: assessment.results.map(\.run)).sentences
+    let isRabbitMQ = assessment.isRabbitMQ && !assessment.results.isEmpty
+    return [
+      .section("Results by fault", results), .section("Other violated guarantees", violations),
+      .section("Added guarantees", [.list(texts: added)]),
+      .section("Moving to quorum queues", isRabbitMQ ? migration : []),
+      .section("Known bugs of this version", isRabbitMQ ? bugs : []),
+      .section("Configuration", settings), .section("What was not tested", untested),
+    ]
   }
 
   /// The plans with the assessed queues and clients, which the runs of known bugs do not use.
@@ -27,23 +31,20 @@ struct AssessmentSections {
     [assessment.plan] + assessment.scenarios.filter { $0.bug == nil }.compactMap(\.plan)
   }
 
-  private var results: [AssessmentBlock] {
+  private var results: [Block] {
     if assessment.measured.isEmpty { return [] }
     let legend =
       "Lost: confirmed messages that disappeared; \"unknown\" if a run could not tell. "
       + "Duplicates: repeated deliveries. Longest outage: the longest time without a confirm on "
       + "any node. p99 confirm: over the whole run, without publishes that got no confirm. Over "
       + "several seeds, counts are added and the worst time is shown."
-    var blocks: [AssessmentBlock] = [
-      .heading("Results by fault"), .results(AssessmentTable(assessment, links: links)),
-      .note([.text(legend)]),
-    ]
+    var blocks = [AssessmentTable(assessment, links: links).block, .note(.text(legend))]
     for scenario in assessment.measured {
       let names = differences(of: scenario)
       if names.isEmpty { continue }
       let text = " differs from the baseline in \(Readable.list(names))."
       let url = links.url(of: scenario.results.first)
-      blocks.append(.note([.link(scenario.name, to: url), .text(text)]))
+      blocks.append(.note(.link(scenario.name, to: url) + .text(text)))
     }
     return blocks
   }
@@ -66,7 +67,7 @@ struct AssessmentSections {
     return checks.filter { !$0.isSame }.map { $0.name }
   }
 
-  private var violations: [AssessmentBlock] {
+  private var violations: [Block] {
     if assessment.results.isEmpty { return [] }
     var found: [(text: String, runs: [CompareResult])] = []
     for scenario in assessment.scenarios {
@@ -84,15 +85,8 @@ struct AssessmentSections {
         }
       }
     }
-    let lines = found.map { Line([.text($0.text + ": ")]) + links.line($0.runs) }
-    let none = AssessmentBlock.paragraph([.text("None was found in these runs.")])
-    return [.heading("Other violated guarantees"), lines.isEmpty ? none : .list(lines)]
-  }
-
-  private var addedGuarantees: [AssessmentBlock] {
-    let sentences = AddedGuaranteeTally(runs: assessment.results.map(\.run)).sentences
-    let lines: [Line] = sentences.map { [.text($0)] }
-    return lines.isEmpty ? [] : [.heading("Added guarantees"), .list(lines)]
+    let lines = found.map { RichText.text($0.text + ": ") + links.line($0.runs) }
+    return [lines.isEmpty ? .text("None was found in these runs.") : .list(lines)]
   }
 
   private static func words(_ violation: DistinctViolation) -> String {
@@ -102,40 +96,37 @@ struct AssessmentSections {
     return Readable.sentence(text) + " (\(violation.finding.guarantee.rawValue)\(status))"
   }
 
-  private var migration: [AssessmentBlock] {
+  private var migration: [Block] {
     let advice = MigrationAdvice(plans.filter { !$0.changesMirroring })
     let keys = advice.keys
-    var blocks: [AssessmentBlock] = [.heading("Moving to quorum queues")]
-    if !assessment.kinds.contains(.quorum) {
-      return blocks + [.paragraph([.text("Not assessed: --kinds has no quorum queues.")])]
+    guard assessment.kinds.contains(.quorum) else {
+      return [.text("Not assessed: --kinds has no quorum queues.")]
     }
-    if keys.isEmpty {
-      let text = "Quorum queues support all policy keys and arguments that were tested."
-      blocks.append(.paragraph([.text(text)]))
-    } else {
-      let intro = "Quorum queues do not support these keys and arguments, and ran without them."
-      let facts: [Fact] = keys.map { ($0, [.text(advice.advice(for: $0))]) }
-      blocks += [.paragraph([.text(intro)]), .facts(facts)]
-    }
+    let intro =
+      keys.isEmpty
+      ? "Quorum queues support all policy keys and arguments that were tested."
+      : "Quorum queues do not support these keys and arguments, and ran without them."
     let scope =
       "This covers the tested queues; --definitions and --like give them the settings of one of "
       + "yours. A queue's type cannot be changed: declare a new queue and move the clients to it."
-    return blocks + [.note([.text(scope)])]
+    return [
+      .text(intro), .facts(keys.map { ($0, .text(advice.advice(for: $0))) }), .note(.text(scope)),
+    ]
   }
 
-  private var bugs: [AssessmentBlock] {
-    var blocks: [AssessmentBlock] = []
+  private var bugs: [Block] {
+    var blocks: [Block] = []
     for scenario in assessment.scenarios {
       guard let bug = scenario.bug else { continue }
-      let urls: [Line] = bug.links.map { [.link($0, to: $0)] }
-      let upstream: Line =
-        urls.isEmpty ? [.text("Not reported yet.")] : Line(joining: urls, separator: ", ")
+      let urls: [RichText] = bug.links.map { .link($0, to: $0) }
+      let upstream: RichText =
+        urls.isEmpty ? .text("Not reported yet.") : RichText(joining: urls, separator: ", ")
       let certainty = bug.isCauseConfirmed ? "Cause (confirmed)" : "Cause (inferred)"
-      let facts: [Fact] = [
-        ("In this assessment", status(of: scenario)), ("Affected versions", [.text(bug.versions)]),
-        (certainty, [.text(bug.cause)]), ("Upstream", upstream),
+      let facts: [Block.Fact] = [
+        ("In this assessment", status(of: scenario)), ("Affected versions", .text(bug.versions)),
+        (certainty, .text(bug.cause)), ("Upstream", upstream),
       ]
-      blocks += [.subheading(bug.title), .facts(facts)]
+      blocks.append(.section(bug.title, [.facts(facts)]))
     }
     let intro =
       blocks.isEmpty
@@ -143,36 +134,36 @@ struct AssessmentSections {
       : "These are the bugs that Stoat can reproduce, not all that are known. Each runs on the "
         + "assessed node configuration with its own queues and clients. A reproduction shows the "
         + "symptoms; it does not prove the cause."
-    return [.heading("Known bugs of this version"), .paragraph([.text(intro)])] + blocks
+    return [Block.text(intro)] + blocks
   }
 
-  private func status(of scenario: AssessedScenario) -> Line {
+  private func status(of scenario: AssessedScenario) -> RichText {
     let (hits, runs) = (scenario.reproductions, Readable.counted(scenario.results.count, "run"))
     if let first = hits.first {
       let symptoms = DistinctViolation.all(in: first.run).filter { !$0.isAboutLogs }.map(\.clause)
       let text = "Reproduced in \(hits.count) of \(runs) (\(Readable.list(symptoms))): "
-      return Line([.text(text)]) + links.line(hits)
+      return RichText.text(text) + links.line(hits)
     }
     if scenario.results.isEmpty {
       let reason = scenario.exclusion ?? scenario.unfinished.first?.reason ?? "no run was planned"
-      return [.text("Not run: \(reason).")]
+      return .text("Not run: \(reason).")
     }
     let isClean = scenario.results.allSatisfy { $0.verdict == .valid }
     let text =
       isClean ? "Not reproduced in \(runs), which does not rule it out: " : "Inconclusive: "
-    return Line([.text(text)]) + links.line(scenario.results)
+    return RichText.text(text) + links.line(scenario.results)
   }
 
-  private var settings: [AssessmentBlock] {
-    var blocks: [AssessmentBlock] = [.heading("Configuration")]
+  private var settings: [Block] {
+    var blocks: [Block] = []
     if let result = assessment.measured.first?.results.first {
       let known = ConfigurationFacts(result.run.environment)
       let general = known.others.filter { setting in
         Self.settingNames.contains(setting.name)
           && !known.effective.contains { $0.name == setting.name }
       }
-      let facts: [Fact] = (general + known.effective).map { ($0.name, [.text($0.value)]) }
-      blocks.append(.paragraph([.text("In effect during "), links.span(result), .text(":")]))
+      let facts: [Block.Fact] = (general + known.effective).map { ($0.name, .text($0.value)) }
+      blocks.append(.paragraph(.text("In effect during ") + links.span(result) + .text(":")))
       blocks.append(.facts(facts))
     }
     var omitted: [OmittedSetting] = []
@@ -183,41 +174,37 @@ struct AssessmentSections {
       }
       for text in plan.allowances where !allowances.contains(text) { allowances.append(text) }
     }
-    if !omitted.isEmpty {
-      let lines: [Line] = omitted.map {
-        [.code($0.key), .text(" (\($0.source.rawValue)): \($0.reason)")]
-      }
-      blocks += [.subheading("Left out of the test cluster"), .list(lines)]
+    let lines = omitted.map {
+      RichText.code($0.key) + .text(" (\($0.source.rawValue)): \($0.reason)")
     }
-    if !allowances.isEmpty {
-      let lines: [Line] = allowances.map { [.text($0)] }
-      blocks += [.subheading("Losses and duplicates that these settings allow"), .list(lines)]
-    }
-    return blocks.count > 1 ? blocks : []
+    return blocks + [
+      .section("Left out of the test cluster", [.list(lines)]),
+      .section("Losses and duplicates that these settings allow", [.list(texts: allowances)]),
+    ]
   }
 
-  private var untested: [AssessmentBlock] {
-    var lines: [Line] = []
+  private var untested: [Block] {
+    var lines: [RichText] = []
     for scenario in assessment.scenarios {
       if let reason = scenario.exclusion {
-        lines.append([.text("\(scenario.name): not applicable (\(reason))")])
+        lines.append(.text("\(scenario.name): not applicable (\(reason))"))
       }
       let failed = scenario.unfinished.filter { $0.state == .failed }
       let others = scenario.unfinished.filter { $0.state != .failed }
-      for run in failed { lines.append([.text(run.line)]) }
+      for run in failed { lines.append(.text(run.line)) }
       if let first = others.first {
         let more = ", and " + Readable.counted(others.count - 1, "more seed")
-        lines.append([.text(others.count > 1 ? first.line + more : first.line)])
+        lines.append(.text(others.count > 1 ? first.line + more : first.line))
       }
       for result in scenario.inconclusive {
         let open = result.run.openFindings.filter(\.isRequired).map(\.text)
         let reasons = (result.run.doubts + open).prefix(3).joined(separator: "; ")
-        lines.append([links.span(result), .text(": inconclusive (\(reasons))")])
+        lines.append(links.span(result) + .text(": inconclusive (\(reasons))"))
       }
     }
-    if let note = assessment.netTickNote { lines.append([.text(note)]) }
-    for text in limits { lines.append([.text(text)]) }
-    return [.heading("What was not tested"), .list(lines)]
+    if let note = assessment.netTickNote { lines.append(.text(note)) }
+    for text in limits { lines.append(.text(text)) }
+    return [.list(lines)]
   }
 
   private var limits: [String] {

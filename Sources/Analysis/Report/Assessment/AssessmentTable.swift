@@ -41,14 +41,11 @@ struct AssessmentTable {
   }
 
   /// The scenario's name and a link to each of its runs.
-  private func runs(of row: Row) -> AssessmentBlock.Line {
+  private func runs(of row: Row) -> RichText {
     let results = row.scenario.results
     if results.count == 1 { return links.line(results) }
-    let seeds: [AssessmentBlock.Line] = results.map {
-      [.link($0.run.identity.seedText, to: links.url(of: $0))]
-    }
-    let start: AssessmentBlock.Line = [.text("\(row.scenario.name), seeds ")]
-    return start + AssessmentBlock.Line(joining: seeds, separator: ", ")
+    let seeds = results.map { RichText.link($0.run.identity.seedText, to: links.url(of: $0)) }
+    return .text("\(row.scenario.name), seeds ") + RichText(joining: seeds, separator: ", ")
   }
 
   var markup: Markup {
@@ -65,7 +62,7 @@ struct AssessmentTable {
     let head = Markup.tag(
       "thead", [:], .tag("tr", [:], joining: groups), .tag("tr", [:], joining: types))
     let body = Markup.tag("tbody", [:], joining: rows.map { tableRow($0) })
-    return MarkupTable.scrolling(
+    return Markup.scrolling(
       .tag("table", ["class": "assessment", "style": "--types:\(kinds.count)"], head, body),
       label: "Results by fault")
   }
@@ -114,13 +111,14 @@ struct AssessmentTable {
       </style>
       """)
 
-  var markdown: String {
+  var block: Block {
     let figures = Self.measures.flatMap { measure in kinds.map { "\(measure), \($0.displayName)" } }
-    let lines = rows.map { row -> [String] in
-      let label = "\(MarkdownText.plain(row.scenario.title)) (\(runs(of: row).markdown))"
-      return [label] + row.cells.joined().map { MarkdownText.plain($0.text) }
+    let lines = rows.map { row -> [RichText] in
+      let label = RichText.text(row.scenario.title + " (") + runs(of: row) + .text(")")
+      return [label] + row.cells.joined().map(RichText.init)
     }
-    return MarkdownText.table(["fault"] + figures, figures: Set(1..<figures.count + 1), lines)
+    let table = DataTable("", ["fault"] + figures.map { .figure($0) }, rows: lines)
+    return .page([.drawing(markup)], otherwise: [.table(table)])
   }
 
   /// The first rows, with as many measures as fit side by side.

@@ -56,12 +56,11 @@ extension CampaignSection {
     return texts.joined(separator: ",")
   }
 
-  var markdown: String {
-    let table = MarkdownText.table(
-      headings.map(MarkdownText.plain),
-      figures: Set(figuresFrom..<max(figuresFrom, headings.count)),
-      rows.map { $0.map(MarkdownText.plain) })
-    return ["## " + title, MarkdownText.plain(intro), table].joined(separator: "\n\n")
+  var block: Block {
+    let columns: [DataTable.Column] = headings.enumerated().map {
+      $0 < figuresFrom ? .label($1) : .figure($1)
+    }
+    return .section(title, [.text(intro), .table(DataTable(title, columns, texts: rows))])
   }
 }
 

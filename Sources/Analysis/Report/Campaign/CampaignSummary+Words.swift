@@ -6,7 +6,8 @@ import Operations
 extension CampaignSummary {
   /// What the summary is about, in a line.
   var title: String {
-    let systems = results.map(\.run.identity.system).reduce(into: [String]()) { systems, system in
+    let systems = results.map(\.run.identity.systemText).reduce(into: [String]()) {
+      systems, system in
       if !systems.contains(system) { systems.append(system) }
     }
     let rest = unfinished.isEmpty ? "" : "; \(Readable.count(unfinished.count)) did not finish"

@@ -16,38 +16,38 @@ package struct CampaignTable {
 
   /// The table and the totals below it, with a newline at the end.
   package var text: String {
-    var parts = results.isEmpty ? [] : [table, MarkdownText.list(totals)]
+    var parts: [Block] = results.isEmpty ? [] : [.table(table), .list(totals)]
     if let section = summary.unfinishedSection {
-      parts += [section.markdown, summary.incompleteness]
+      parts += [section.block, .text(summary.incompleteness)]
     }
-    return parts.isEmpty ? "No runs.\n" : parts.joined(separator: "\n\n") + "\n"
+    return parts.isEmpty ? "No runs.\n" : parts.markdown() + "\n"
   }
 
-  private var table: String {
+  private var table: DataTable {
     let headings = kinds.flatMap { kind in
       ["lost", "confirmed", "duplicates", "longest outage"].map { "\(kind.displayName) \($0)" }
     }
     let isLabelled = Set(summary.labels).count > 1 || !summary.unfinished.isEmpty
-    let first = isLabelled ? ["scenario", "seed"] : ["seed"]
-    let rows = zip(results, summary.labels).map { result, label -> [String] in
-      var row = isLabelled ? [MarkdownText.plain(label)] : []
-      row.append(result.run.identity.seedText)
-      row += kinds.flatMap { cells(result.run, $0) }
-      row += [result.run.verdict.rawValue, result.control?.verdict.rawValue ?? Readable.absent]
-      return row
+    let rows = zip(results, summary.labels).map { result, label -> [RichText] in
+      let first = (isLabelled ? [label] : []) + [result.run.identity.seedText]
+      let verdicts = [
+        result.run.verdict.rawValue, result.control?.verdict.rawValue ?? Readable.absent,
+      ]
+      return first.map(RichText.text) + kinds.flatMap { cells(result.run, $0) }
+        + verdicts.map(RichText.text)
     }
-    return MarkdownText.table(
-      first + headings + ["verdict", "control"],
-      figures: Set(first.count - 1...first.count - 1 + headings.count), rows)
+    let figures = (["seed"] + headings).map(DataTable.Column.figure)
+    return DataTable(
+      "", (isLabelled ? ["scenario"] : []) + figures + ["verdict", "control"], rows: rows)
   }
 
-  private func cells(_ run: RunResult, _ kind: QueueKind) -> [String] {
+  private func cells(_ run: RunResult, _ kind: QueueKind) -> [RichText] {
     let losses = run.losses(of: kind)
     let isTold = RunLosses(run, kind) != nil
     return [
-      isTold ? Self.words(losses) : losses == nil ? Readable.absent : "?",
-      Readable.figure(run.figure(.confirmed, of: kind)), repeats(run, kind),
-      Readable.figure(run.figure(.longestUnavailability, of: kind)),
+      isTold ? Self.words(losses) : .text(losses == nil ? Readable.absent : "?"),
+      .text(Readable.figure(run.figure(.confirmed, of: kind))), .text(repeats(run, kind)),
+      .text(Readable.figure(run.figure(.longestUnavailability, of: kind))),
     ]
   }
 
@@ -65,28 +65,32 @@ package struct CampaignTable {
 
   /// What was lost, `?` where a run cannot tell; what is open beside it, since that may be lost
   /// too.
-  private static func words(_ losses: SureLosses?) -> String {
-    guard let losses else { return Readable.absent }
+  private static func words(_ losses: SureLosses?) -> RichText {
+    guard let losses else { return .text(Readable.absent) }
     let lost = Readable.count(losses.total)
     let open = losses.open == 0 ? "" : "\(Readable.count(losses.open)) unknown"
     let notes = [losses.kinds, open].filter { !$0.isEmpty }.joined(separator: "; ")
-    return (losses.total > 0 ? "**\(lost)**" : lost) + (notes.isEmpty ? "" : " (\(notes))")
+    return (losses.total > 0 ? .strong(lost) : .text(lost))
+      + .text(notes.isEmpty ? "" : " (\(notes))")
   }
 
-  /// The totals, a sentence a kind and one for the runs; Markdown already.
-  var totals: [String] {
-    var lines: [String] = []
-    for cohort in summary.cohorts {
-      var own: [String] = cohort.kinds.map { total($0, in: cohort) } + [summary.unasked(in: cohort)]
-      own += AddedGuaranteeTally(runs: cohort.results.map(\.run)).sentences
-      lines += own.filter { !$0.isEmpty }.map { MarkdownText.plain(cohort.prefix) + $0 }
+  /// The totals, a sentence a kind and one for the runs.
+  var totals: [RichText] {
+    let lines = summary.cohorts.flatMap { cohort -> [RichText] in
+      let others =
+        [summary.unasked(in: cohort)]
+        + AddedGuaranteeTally(runs: cohort.results.map(\.run)).sentences
+      let own = cohort.kinds.map { RichText.strong($0.displayName) + .text(total($0, in: cohort)) }
+      return (own + others.map(RichText.text)).filter { !$0.isEmpty }.map {
+        .text(cohort.prefix) + $0
+      }
     }
-    return lines + [verdicts, Self.legend]
+    return lines + [.text(verdicts), .text(Self.legend)]
   }
 
   private func total(_ kind: QueueKind, in cohort: CampaignSummary.Cohort) -> String {
     let runs = cohort.results.map(\.run).filter { !$0.queues(of: kind).isEmpty }
-    var text = "**\(kind.displayName)** " + losses(kind, runs)
+    var text = " " + losses(kind, runs)
     let verdicts = Verdict.allCases.compactMap { verdict -> String? in
       let count = runs.filter { run in
         run.queues(of: kind).map(\.verdict).max() == verdict

@@ -263,3 +263,8 @@ struct ChartDrawing {
     return .tag("path", ["class": "axis", "d": strokes.text]) + labels
   }
 }
+
+extension Chart {
+  /// Both layouts; the style sheet shows the one that fits the screen.
+  var markup: Markup { ChartDrawing(self, .wide).markup + ChartDrawing(self, .narrow).markup }
+}

@@ -81,7 +81,7 @@ package enum ReportStyle {
       .verdict ul { color: var(--ink); }
       .columns { display: grid; grid-template-columns: repeat(auto-fit, minmax(17rem, 1fr));
         gap: .5rem 2rem; }
-      .columns h2, h2.small { margin: 1rem 0 .25rem; padding: 0; border: 0; font-size: 1.05rem; }
+      .columns h2 { margin: 1rem 0 .25rem; padding: 0; border: 0; font-size: 1.05rem; }
       pre { background: var(--raised); border-radius: 6px; padding: .7rem .9rem; margin: .5rem 0;
         white-space: pre-wrap; overflow-wrap: anywhere; }
       nav ul { display: flex; flex-wrap: wrap; gap: .25rem 1.1rem; padding: 0; list-style: none;
@@ -125,10 +125,6 @@ package enum ReportStyle {
       table.matrix td.unknown { background: var(--doubtful-tint); color: var(--doubtful); }
       table.matrix td.idle { color: var(--muted); }
       table.matrix td a { color: inherit; }
-      table.life td:first-child, table.life td:nth-child(2) { white-space: nowrap;
-        text-align: right; font-variant-numeric: tabular-nums; }
-      table.life tr.context td { color: var(--muted); }
-      table.life tr.key td:last-child { font-weight: 650; }
 
       """)
 

@@ -11,16 +11,10 @@ package struct MatrixTable: Hashable, Sendable {
     /// What was done: `isolate n1 + kill n1`, `no faults`.
     package var title: String
     /// The faults one by one, with the state of their evidence.
-    package var faults: [FaultMention]
+    package var faults: [FaultMention] = []
     /// The queues, as people call them.
     package var queues: [String]
 
-    /// A group of columns.
-    package init(title: String, faults: [FaultMention] = [], queues: [String]) {
-      self.title = title
-      self.faults = faults
-      self.queues = queues
-    }
   }
 
   /// A fault of a group.
@@ -96,12 +90,5 @@ package struct MatrixTable: Hashable, Sendable {
   /// The rows, in the order of `Guarantee.all(including:)`.
   package var rows: [Row]
   /// Whether a cell stands for several runs.
-  package var isOfManyRuns: Bool
-
-  /// A matrix.
-  package init(groups: [Group], rows: [Row], isOfManyRuns: Bool = false) {
-    self.groups = groups
-    self.rows = rows
-    self.isOfManyRuns = isOfManyRuns
-  }
+  package var isOfManyRuns = false
 }

@@ -56,31 +56,24 @@ struct VendorPromise {
   ]
 }
 
-extension HTMLReport {
+extension RunResult {
   /// What the documentation of the system promises beside what came out; nothing where it is not
   /// known.
-  var promises: Markup {
-    let identity = run.identity
+  var vendorPromises: [Block] {
     let rows = VendorPromise.all(of: identity.systemName).flatMap { promise in
-      run.queueTypes.filter { promise.kind ?? $0.kind == $0.kind }.map { type in
+      queueTypes.filter { promise.kind ?? $0.kind == $0.kind }.map { type -> [RichText] in
         let finding = type.finding(promise.guarantee)
         let address = promise.address(version: identity.systemVersion)
         return [
-          MarkupTable.Cell("\(promise.guarantee.rawValue)"),
-          MarkupTable.Cell("\(type.kind.displayName)"),
-          MarkupTable.Cell(.tag("a", ["href": address], Markup(promise.words))),
-          MarkupTable.Cell("\(finding.words)", style: finding.tone(isRequired: true).style),
+          .text(promise.guarantee.rawValue), .text(type.kind.displayName),
+          .link(promise.words, to: address),
+          .text(finding.words).toned(finding.tone(isRequired: true)),
         ]
       }
     }
-    if rows.isEmpty { return Markup() }
-    return fold(
-      "What the documentation of \(identity.system) says",
-      MarkupTable(
-        caption: "Documented and observed behaviour",
-        headings: ["guarantee", "queue type", "documented", "in this run"].map {
-          MarkupTable.Cell(Markup($0))
-        }, rows: rows
-      ).markup)
+    let table = DataTable(
+      "Documented and observed behaviour",
+      ["guarantee", "queue type", "documented", "in this run"], rows: rows)
+    return [.fold("What the documentation of \(identity.system) says", [.table(table)])]
   }
 }

@@ -30,44 +30,27 @@ package struct SimulationReport {
     return ["Lost mirrored messages by cause:"] + lines
   }
 
-  package func terminalText(_ style: TerminalStyle) -> String {
-    let table = TextTable(
-      headings: Self.headings,
-      rows: comparison.rows.map { row in
-        TextTable.Row(label: row.label, cells: Self.figures(row).map { TextTable.Cell(text: $0) })
-      })
-    let blocks: [[String]] = [
-      [style.paint(title, .strong)] + table.lines(style),
-      TextWrapping.lines(Self.legend, width: style.width),
-      frequencyChart.lines(style),
-      Self.lines(of: comparison.causes),
-      TextWrapping.lines(Self.notice, width: style.width),
-    ]
-    return blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }
-      .joined(separator: "\n\n")
-  }
+  package func terminalText(_ style: TerminalStyle) -> String { document(style).text(style) }
 
-  /// A self-contained page.
-  package var html: String {
-    let summary = table("Loss, duplicates and outage", Self.headings, Self.figures)
+  package var html: String { document(TerminalStyle(colour: false)).html() }
+
+  private func document(_ style: TerminalStyle) -> Document {
     let byHandling = table(
       "% of seeds with loss, by partition handling", comparison.partitionHandlings
-    ) { row in row.frequencyByHandling.map { IntervalChart.text($0, scale: 100) } }
-    var parts: [Markup] = [
-      .tag("h1", [:], Markup(title)), .tag("p", [:], Markup(whole: Self.notice)),
-      frequencyChart.markup, lossChart.markup, summary,
-      .tag("p", [:], Markup(whole: Self.legend)), byHandling,
-    ]
+    ) { $0.frequencyByHandling.map { IntervalChart.text($0, scale: 100) } }
     let causes = comparison.causes.map(\.cause)
-    if !causes.isEmpty {
-      let byCause = table("Lost mirrored messages by cause", causes) { row in
-        causes.map { cause in
-          Readable.count(row.causes.first { $0.cause == cause }?.messages ?? 0)
-        }
-      }
-      parts.append(byCause)
+    let byCause = table("Lost mirrored messages by cause", causes) { row in
+      causes.map { cause in Readable.count(row.causes.first { $0.cause == cause }?.messages ?? 0) }
     }
-    return HTMLDocument.text(title: Markup(title), body: [.tag("main", [:], joining: parts)])
+    let chart = frequencyChart.lines(TerminalStyle(colour: false, width: style.width - 2))
+    let body: [Block] = [
+      .drawing(frequencyChart.markup + lossChart.markup),
+      table("Loss, duplicates and outage", Self.headings, Self.figures), .text(Self.legend),
+      .page(
+        causes.isEmpty ? [byHandling] : [byHandling, byCause],
+        otherwise: [.code(chart), .code(Self.lines(of: comparison.causes))]),
+    ]
+    return Document(title, opening: [.text(Self.notice)], body: body)
   }
 
   private var frequencyChart: IntervalChart {
@@ -91,13 +74,8 @@ package struct SimulationReport {
 
   private func table(
     _ caption: String, _ headings: [String], _ figures: (SimulatedComparison.Row) -> [String]
-  ) -> Markup {
-    let columns = headings.map { MarkupTable.Cell(Markup($0), style: "number") }
-    let rows = comparison.rows.map { row -> [MarkupTable.Cell] in
-      [MarkupTable.Cell(Markup(row.label))] + figures(row).map { MarkupTable.Cell.figure($0) }
-    }
-    return MarkupTable(
-      caption: caption, headings: [MarkupTable.Cell(Markup())] + columns, rows: rows
-    ).markup
+  ) -> Block {
+    let rows = comparison.rows.map { [$0.label] + figures($0) }
+    return .table(DataTable(caption, [""] + headings.map { .figure($0) }, texts: rows))
   }
 }

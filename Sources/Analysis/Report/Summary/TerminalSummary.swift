@@ -3,7 +3,7 @@ import Harness
 package import Judging
 import Operations
 
-/// The result of a run on one screen. `TerminalReport` is the full form.
+/// The result of a run on one screen. `RunReport` is the full form.
 package struct TerminalSummary {
   /// The most rows that a summary fills on a terminal of 80 columns or more.
   package static let maximumRows = 35

@@ -212,7 +212,7 @@ extension FaultTrafficTracker {
   }
 
   private mutating func finish(_ fault: FaultsInForce<[Counter]>.Entry) {
-    let isOfClients = fault.kind == .resetClients || fault.kind == .cutClients
+    let isOfClients = fault.kind?.affectsOnlyClients == true
     let reached = fault.event.nodes.compactMap { nodePlaces[$0] }
     let width = nodes.count + 1
     finished.append(

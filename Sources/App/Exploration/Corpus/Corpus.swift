@@ -27,7 +27,7 @@ struct Corpus: Hashable, Sendable {
   }
 
   /// Counts a conclusive retest, and returns the signatures that it no longer shows.
-  mutating func retested(seed: UInt64, result: TrialResult) -> [FindingSignature] {
+  mutating func retested(seed: UInt64, result: DraftResult) -> [FindingSignature] {
     var cleared: [FindingSignature] = []
     for index in regressions.indices where regressions[index].seed == seed {
       let isShown = result.shows(regressions[index].signature)

@@ -1,4 +1,5 @@
-import Campaign
+import Planning
+import Program
 import CanonicalJSON
 import Judging
 import Operations
@@ -11,9 +12,6 @@ import Store
 /// to 50 `regressions` with `signature`, `scenario`, `seed` and `clean_retests`. Other keys are
 /// dropped when it is saved. A corrupt file, or one of a later version, is never overwritten.
 struct CorpusFile: Sendable {
-  private static let format = "stoat-corpus"
-  private static let version: Int64 = 1
-  private static let counts = 0...1_000_000_000_000
   /// `EX_TEMPFAIL`.
   private static let inUse: Int32 = 75
 
@@ -37,18 +35,7 @@ struct CorpusFile: Sendable {
 
   /// Replaces the file atomically.
   func save(_ corpus: Corpus) throws {
-    let regressions = corpus.regressions.map { regression -> JSONValue in
-      [
-        "signature": regression.signature.json, "seed": .hex(regression.seed),
-        "clean_retests": .count(regression.cleanRetests),
-        "scenario": .string(regression.draft.yaml),
-      ]
-    }
-    let document: JSONValue = [
-      "format": .string(Self.format), "version": .integer(Self.version),
-      "runs": .count(corpus.runs), "regressions": .array(regressions),
-    ]
-    try SmallFile.replace(path, with: document.bytes(pretty: true))
+    try SmallFile.replace(path, with: Self.codec.write(corpus).bytes(pretty: true))
   }
 
   /// Throws a `CommandFailure` that names the file if it is corrupt or of a later version.
@@ -56,7 +43,7 @@ struct CorpusFile: Sendable {
     let bytes = try SmallFile.read(path)
     do {
       let value = try JSONValue(parsing: bytes, limits: JSONLimits(bytes: 64 << 20))
-      return try decode(JSONReader(value, path: "$"))
+      return try codec.read(JSONReader(value, path: "$"))
     } catch {
       throw CommandFailure(
         ExitStatus.corrupt,
@@ -64,47 +51,24 @@ struct CorpusFile: Sendable {
     }
   }
 
-  private static func decode(_ root: JSONReader) throws -> Corpus {
-    let (statedFormat, statedVersion) = (try root.member("format"), try root.member("version"))
-    guard statedFormat.value == .string(format) else {
-      throw statedFormat.mismatch(expected: "\"\(format)\"")
-    }
-    guard statedVersion.value == .integer(version) else {
-      throw statedVersion.mismatch(expected: "\(version), the only supported version")
-    }
-    func count(_ name: String, in reader: JSONReader) throws -> Int {
-      try reader.member(name).integer(in: counts)
-    }
-    func draft(in reader: JSONReader) throws -> ScenarioDraft {
-      try ScenarioDraft(yaml: reader.string("scenario"), file: reader.path + ".scenario")
-    }
+  private static let count = JSONCodec<Int>.integer(in: 0...1_000_000_000_000)
+
+  private static let codec = JSONCodec<Corpus>.object(StoredFormat("stoat-corpus")) { field in
     var corpus = Corpus()
-    corpus.runs = try count("runs", in: root)
-    for item in try root.array("regressions").suffix(Corpus.regressionLimit) {
-      let stored = try item.object("signature")
-      let signature = try FindingSignature(
-        queueType: stored.optional("queue_type")?.choice(of: QueueKind.self),
-        guarantee: stored.string("guarantee"), crashSite: stored.optional("crash_site")?.string())
-      corpus.regressions.append(
-        try Corpus.Regression(
-          signature: signature, draft: draft(in: item), seed: item.hex("seed"),
-          cleanRetests: count("clean_retests", in: item)))
-    }
+    corpus.runs = try field("runs", \.runs, count)
+    let regressions = try field("regressions", \.regressions, .list(regression))
+    corpus.regressions = regressions.suffix(Corpus.regressionLimit)
     return corpus
   }
-}
 
-extension FindingSignature {
-  var json: JSONValue {
-    [
-      "queue_type": .optionalText(queueType?.rawValue), "guarantee": .string(guarantee),
-      "crash_site": .optionalText(crashSite),
-    ]
+  private static let regression = JSONCodec<Corpus.Regression>.object { field in
+    let signature = try field("signature", \.signature, .record)
+    let seed = try field("seed", \.seed, .hex)
+    let retests = try field("clean_retests", \.cleanRetests, count)
+    let draft = JSONCodec<ScenarioDraft>(
+      write: { .string($0.yaml) }, read: { try ScenarioDraft(yaml: $0.string(), file: $0.path) })
+    return try Corpus.Regression(
+      signature: signature, draft: field("scenario", \.draft, draft), seed: seed,
+      cleanRetests: retests)
   }
-}
-
-extension JSONValue {
-  static func count(_ count: Int) -> JSONValue { .integer(Int64(count)) }
-  static func texts(_ texts: [String]) -> JSONValue { .array(texts.map(JSONValue.string)) }
-  static func optionalText(_ text: String?) -> JSONValue { text.map(JSONValue.string) ?? .null }
 }

@@ -26,8 +26,8 @@ struct Candidate: Sendable {
 }
 
 /// A candidate that has run.
-struct FinishedTrial: Sendable {
+struct FinishedCandidate: Sendable {
   var candidate: Candidate
   var draft: ScenarioDraft
-  var result: TrialResult
+  var result: DraftResult
 }

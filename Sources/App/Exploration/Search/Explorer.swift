@@ -1,4 +1,4 @@
-import Campaign
+import Execution
 import Locks
 
 /// Searches a system for failures within a budget. It never prints and never ends the process.
@@ -12,7 +12,7 @@ package final class Explorer: Sendable {
   }
 
   private struct State: Sendable {
-    var runners: [TrialRunner] = []
+    var pool: RunPool?
     var isCancelled = false
   }
 
@@ -36,40 +36,29 @@ package final class Explorer: Sendable {
     let observe = self.observe
     let warn: @Sendable (String) -> Void = { observe(.warning($0)) }
     let directory = try await SearchDirectory.create(for: settings, warn: warn)
-    let gate = BootGate()
-    // The last one writes the run directories of simulated findings.
-    let runners = (0...settings.jobs).map { _ in
-      TrialRunner(
-        system: settings.system, runsDirectory: settings.runsDirectory, bootGate: gate,
-        overrides: settings.overrides, markers: directory.markers, warn: warn)
-    }
+    // The last worker writes the run directories of simulated findings.
+    let pool = RunPool.forDrafts(
+      size: settings.jobs + 1, runsDirectory: settings.runsDirectory, markers: directory.markers)
     let isCancelled = state.withLock { state -> Bool in
-      state.runners = runners
+      state.pool = pool
       return state.isCancelled
     }
     if isCancelled { cancel() }
 
     var loop = SearchLoop(
       settings, corpus: stored, file: corpus, directory: directory,
-      workers: Array(runners.dropLast()), recorder: runners[settings.jobs], observe: observe)
+      pool: pool, observe: observe)
     let summary = await loop.run()
-    await withTaskGroup(of: Void.self) { group in
-      for runner in runners {
-        group.addTask {
-          for left in await runner.stop() { warn("not cleaned up: \(left); run stoat heal") }
-        }
-      }
-    }
+    for left in await pool.stop() { warn("not cleaned up: \(left); run stoat heal") }
     try directory.finish(with: summary)
     return summary
   }
 
   /// Makes `run` stop its clusters and return what it has found so far.
   package func cancel() {
-    let runners = state.withLock { state -> [TrialRunner] in
+    state.withLock { state in
       state.isCancelled = true
-      return state.runners
+      state.pool?.cancel()
     }
-    for runner in runners { runner.cancel() }
   }
 }

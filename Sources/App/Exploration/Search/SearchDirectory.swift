@@ -1,4 +1,6 @@
-import Campaign
+import Planning
+import Execution
+import Program
 import CanonicalJSON
 import Environment
 import Glibc
@@ -47,9 +49,10 @@ struct SearchDirectory: Sendable {
     else { return }
     warn("the search in \(path) did not finish; cleaning up after it")
     let killed = SearchDirectory(path: path, lock: lock)
-    let runs = TrialDirectories(
-      runsDirectory: Paths.absolute(runsDirectory), markers: killed.markers)
-    for left in await runs.healMarked() { warn("not cleaned up: \(left); run stoat heal") }
+    let runs = ScratchRuns(markers: killed.markers)
+    for left in await runs.healMarked(in: Paths.absolute(runsDirectory)) {
+      warn("not cleaned up: \(left); run stoat heal")
+    }
     killed.removeMarkers()
   }
 

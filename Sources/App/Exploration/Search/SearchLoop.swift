@@ -1,11 +1,12 @@
-import Campaign
+import Execution
+import Program
 import Environment
 import Generation
 import Glibc
 import Judging
 import Scenarios
 
-/// Keeps the workers of a search busy, and stores what their results are worth keeping for.
+/// Supplies the runs of a search to its pool, and keeps those that show something new.
 struct SearchLoop {
   /// How far the simulator plans ahead of its results, which also limits its parallelism.
   private static let window = 64
@@ -16,13 +17,12 @@ struct SearchLoop {
   private let settings: SearchSettings
   private let file: CorpusFile?
   private let directory: SearchDirectory
-  private let workers: [TrialRunner]
-  private let recorder: TrialRunner
+  private let pool: RunPool
   private let observe: @Sendable (Explorer.Event) -> Void
   private let clock = MonotonicClock()
   private let processorStart = Duration.ofProcess
   private var state: SearchState
-  private var queue: TrialQueue
+  private var queue: CandidateQueue
   private var kept: [ExplorationSummary.KeptRun] = []
   private var lastSave = Duration.zero
   /// The least time that a finished run took beyond its load phase.
@@ -31,19 +31,17 @@ struct SearchLoop {
 
   init(
     _ settings: SearchSettings, corpus: Corpus, file: CorpusFile?, directory: SearchDirectory,
-    workers: [TrialRunner], recorder: TrialRunner,
-    observe: @escaping @Sendable (Explorer.Event) -> Void
+    pool: RunPool, observe: @escaping @Sendable (Explorer.Event) -> Void
   ) {
     self.settings = settings
     self.file = file
     self.directory = directory
-    self.workers = workers
-    self.recorder = recorder
+    self.pool = pool
     self.observe = observe
     state = SearchState(
       corpus: corpus, seed: settings.seed, isSimulated: settings.isSimulated,
       distinctSeeds: settings.keepsCleanRuns)
-    queue = TrialQueue(
+    queue = CandidateQueue(
       window: settings.isSimulated ? Self.window : nil, limit: settings.runLimit,
       firstNumber: corpus.runs)
   }
@@ -54,27 +52,16 @@ struct SearchLoop {
   }
 
   mutating func run() async -> ExplorationSummary {
-    await withTaskGroup(of: (Int, FinishedTrial?).self) { group in
-      var idle = Array(self.workers.indices)
-      var misfits = 0
-      while true {
-        while let slot = idle.last, let work = self.nextWork(for: self.workers[slot]) {
-          idle.removeLast()
-          group.addTask { (slot, await work()) }
-        }
-        guard let (slot, finished) = await group.next() else { break }
-        guard let trial = finished else {
-          // Near the end of the budget, a shorter draft may still fit.
-          misfits += 1
-          if misfits < 20 { idle.append(slot) }
-          continue
-        }
-        idle.append(slot)
-        self.queue.finish(trial)
-        while let next = self.queue.nextResult(planningWith: &self.state) { await self.count(next) }
-      }
+    // Near the end of the budget, a shorter draft may still fit.
+    var misfits = 0
+    await pool.run { worker in
+      worker.index < settings.jobs && misfits < 20 * settings.jobs ? nextWork(for: worker) : nil
+    } finish: { finished in
+      guard let finished else { return misfits += 1 }
+      queue.finish(finished)
+      while let next = queue.nextResult(planningWith: &state) { await count(next) }
     }
-    if ending == nil, recorder.isStopped { ending = .interrupted }
+    if ending == nil, pool.isStopped { ending = .interrupted }
     if ending == nil { ending = state.tally.runs == settings.runLimit ? .runs : .budget }
     saveCorpus()
     return summary
@@ -87,33 +74,37 @@ struct SearchLoop {
   }
 
   /// The work gives nil if its run was interrupted or did not fit into the budget.
-  private mutating func nextWork(for worker: TrialRunner) -> (@Sendable () async -> FinishedTrial?)?
-  {
+  private mutating func nextWork(for worker: RunWorker) -> (
+    @Sendable () async -> FinishedCandidate?
+  )? {
     let remaining = settings.budget - elapsed
-    guard ending == nil, !worker.isStopped, remaining > .zero,
+    guard ending == nil, remaining > .zero,
       let candidate = queue.take(from: &state)
     else { return nil }
-    let (target, isSimulated) = (settings.target, settings.isSimulated)
+    let (settings, pool, isSimulated) = (settings, pool, settings.isSimulated)
     let overhead = self.overhead ?? Duration.zero
     return {
-      let draft = candidate.draft(from: ScenarioGenerator(target: target))
+      let draft = candidate.draft(from: ScenarioGenerator(target: settings.target))
       guard isSimulated || draft.load + overhead < remaining else { return nil }
-      let timeout = min(remaining, draft.load + draft.loadExtension + TrialRunner.grace)
-      let result = await worker.run(draft, seed: candidate.seed, timeout: timeout)
+      let timeout = min(remaining, draft.load + draft.loadExtension + DraftRun.grace)
+      let run = DraftRun(
+        draft: draft, seed: candidate.seed, system: settings.system, overrides: settings.overrides,
+        timeout: timeout)
+      let result = await run.result(on: worker)
       if result.error != nil {
         if worker.isStopped || result.duration >= remaining {
-          await worker.discard(result)
+          await pool.discard(result.directory)
           return nil
         }
         if !isSimulated { try? await Task.sleep(for: Self.errorPause) }
       }
-      return FinishedTrial(candidate: candidate, draft: draft, result: result)
+      return FinishedCandidate(candidate: candidate, draft: draft, result: result)
     }
   }
 
-  private mutating func count(_ trial: FinishedTrial) async {
+  private mutating func count(_ trial: FinishedCandidate) async {
     let result = trial.result
-    guard ending == nil else { return await recorder.discard(result) }
+    guard ending == nil else { return await pool.discard(result.directory) }
     let now = time
     let effect = state.record(trial, at: now)
     if result.error == nil {
@@ -123,10 +114,11 @@ struct SearchLoop {
     if let error = result.error, state.tally.errors <= 3 {
       observe(.warning("the run with seed \(trial.candidate.seed) failed: \(error)"))
     }
+    if let warning = result.warning { observe(.warning(warning)) }
     if isWorthKeeping(result, effect) {
       await keep(trial, effect)
     } else {
-      await recorder.discard(result)
+      await pool.discard(result.directory)
     }
     observe(.progress(state.tally, findings: state.findings.count, elapsed: now.elapsed))
     if settings.stopsAtFirstFinding, !state.findings.isEmpty {
@@ -139,20 +131,23 @@ struct SearchLoop {
     }
   }
 
-  private func isWorthKeeping(_ result: TrialResult, _ effect: SearchState.Effect) -> Bool {
+  private func isWorthKeeping(_ result: DraftResult, _ effect: SearchState.Effect) -> Bool {
     if !effect.newFindings.isEmpty { return true }
     guard settings.keepsCleanRuns, result.inconclusive == nil else { return false }
     return kept.isEmpty || !effect.cleared.isEmpty || effect.hasNewViolation
   }
 
-  private mutating func keep(_ trial: FinishedTrial, _ effect: SearchState.Effect) async {
+  private mutating func keep(_ trial: FinishedCandidate, _ effect: SearchState.Effect) async {
     let seed = trial.candidate.seed
     var path = trial.result.directory
     if path == nil {
-      let recorded = await recorder.record(trial.draft, seed: seed)
+      let again = DraftRun(
+        draft: trial.draft, seed: seed, system: settings.system, overrides: settings.overrides,
+        isRecorded: true)
+      let recorded = await again.result(on: pool.workers[settings.jobs])
       if let error = recorded.error {
         observe(.warning("cannot write the run with seed \(seed): \(error)"))
-        await recorder.discard(recorded)
+        await pool.discard(recorded.directory)
       } else {
         path = recorded.directory
       }
@@ -173,7 +168,7 @@ struct SearchLoop {
 
   private mutating func end(_ reason: ExplorationSummary.Ending) {
     ending = reason
-    for worker in workers { worker.cancel() }
+    pool.cancel()
   }
 
   private mutating func saveCorpus() {

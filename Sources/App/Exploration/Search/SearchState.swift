@@ -77,7 +77,7 @@ struct SearchState: Sendable {
   }
 
   /// `time` is when the result arrived.
-  mutating func record(_ trial: FinishedTrial, at time: SearchTime) -> Effect {
+  mutating func record(_ trial: FinishedCandidate, at time: SearchTime) -> Effect {
     let (candidate, result) = (trial.candidate, trial.result)
     tally.add(result)
     let known = findings.count
@@ -110,7 +110,9 @@ struct SearchState: Sendable {
       hasNewViolation: violated.count > before)
   }
 
-  private mutating func count(_ found: TrialFinding, in trial: FinishedTrial, at time: SearchTime) {
+  private mutating func count(
+    _ found: TrialFinding, in trial: FinishedCandidate, at time: SearchTime
+  ) {
     if let index = findings.firstIndex(where: { found.repeats($0.first) }) {
       findings[index].sightings += 1
       return

@@ -39,7 +39,7 @@ package struct SearchTally: Sendable {
     return "\(open) of \(runs) runs of the search were inconclusive, such as: \(reason)"
   }
 
-  mutating func add(_ result: TrialResult) {
+  mutating func add(_ result: DraftResult) {
     runs += 1
     if system.isEmpty { system = result.system }
     if result.error != nil { errors += 1 }

@@ -1,4 +1,6 @@
-import Campaign
+import Evidence
+import Program
+import RunFiles
 import Environment
 import Harness
 import Judging
@@ -24,45 +26,40 @@ package struct BugReport {
   private var run: RunResult { result.evidence.result.run }
 
   package var text: String {
-    let title = "\(run.identity.system): \(result.target.signature.text)"
-    var parts = ["# " + MarkdownText.plain(title)]
-    if let finding = result.target.finding(in: TrialResult(result.evidence.result)) {
-      parts.append("Finding: " + MarkdownText.plain(finding.detail))
-    }
-    parts += ["## Reproduce", MarkdownText.block([command]), MarkdownText.plain(result.frequency)]
-    if result.target.symptoms.count > 1 {
-      let names = result.target.symptoms.joined(separator: ", ")
-      parts.append("A run counts as failed if it violates any of: \(MarkdownText.plain(names)).")
-    }
-    parts += ["## Steps", steps]
-    let sections = [
-      ("Counterexample", counterexample), ("Log excerpts", logExcerpts),
-      ("Scenario", result.draft.yaml.fields(separatedBy: "\n")),
+    let finding = result.target.finding(in: DraftResult(result.evidence.result))
+    let symptoms = result.target.symptoms
+    let rule = "A run counts as failed if it violates any of: \(symptoms.joined(separator: ", "))."
+    let body: [Block] = [
+      .section(
+        "Reproduce",
+        [.code([command]), .text(result.frequency), .text(symptoms.count > 1 ? rule : nil)]),
+      .section("Steps", [steps]), .section("Counterexample", [.code(counterexample)]),
+      .section("Log excerpts", [.code(logExcerpts)]),
+      .section("Scenario", [.code(result.draft.yaml.fields(separatedBy: "\n"))]),
+      .section("Version and settings", [settings]), .section("Shrinking", [.text(result.summary)]),
     ]
-    for (heading, lines) in sections where !lines.isEmpty {
-      parts += ["## " + heading, MarkdownText.block(lines)]
-    }
-    parts += ["## Version and settings", settings, "## Shrinking"]
-    parts.append(MarkdownText.plain(result.summary))
-    return parts.joined(separator: "\n\n") + "\n"
+    let title = "\(run.identity.systemText.trimmingPrefix("the ")): \(result.target.signature.text)"
+    return Document(title, opening: [.text(finding.map { "Finding: " + $0.detail })], body: body)
+      .markdown
   }
 
-  private var steps: String {
-    if run.faultCourses.isEmpty { return "The failure needs no fault." }
+  private var steps: Block {
+    if run.faultCourses.isEmpty { return .text("The failure needs no fault.") }
     let rows = run.faultCourses.map { course -> [String] in
       let began = course.began.map { Readable.offset($0 - run.timeline.loadBegan) } ?? "not begun"
-      let cells = [
+      return [
         String(course.step.id.rawValue), began, course.step.occasion, course.step.name,
         course.nodes.map(\.description).joined(separator: ", "),
         course.last?.event.displayDetail ?? "",
       ]
-      return cells.map { MarkdownText.plain($0) }
     }
-    let headings = ["step", "time into the load", "trigger", "fault", "nodes", "effect"]
-    return MarkdownText.table(headings, figures: [0, 1], rows)
+    let columns: [DataTable.Column] = [
+      .figure("step"), .figure("time into the load"), "trigger", "fault", "nodes", "effect",
+    ]
+    return .table(DataTable("Steps", columns, texts: rows))
   }
 
-  private var settings: String {
+  private var settings: Block {
     var rows = [
       ["system", run.identity.system], ["Stoat", stoatVersion],
       ["nodes", String(run.cluster.nodes)],
@@ -72,8 +69,7 @@ package struct BugReport {
     for setting in run.environment where !rows.contains(where: { $0[0] == setting.name }) {
       rows.append([setting.name, setting.value])
     }
-    let cells = rows.map { row in row.map { MarkdownText.plain($0) } }
-    return MarkdownText.table(["setting", "value"], cells)
+    return .table(DataTable("Settings", ["setting", "value"], texts: rows))
   }
 
   /// The minimal counterexample, or the checker's witnesses if the history cannot be read.

@@ -1,4 +1,5 @@
-import Campaign
+import Planning
+import Program
 import Environment
 import Generation
 import Harness
@@ -50,7 +51,7 @@ package struct FailingRun: Sendable {
     let ends = found.filter { $0.guarantee != .atLeastOnce }.flatMap(\.witnesses).map(\.to)
     observation.violationTime = ends.min().map { $0 - start }
     if !plan.groups.isEmpty {
-      let named = target.finding(in: TrialResult(result))?.queues ?? []
+      let named = target.finding(in: DraftResult(result))?.queues ?? []
       let queues = found.map(\.queue) + plan.queues.filter { named.contains($0.name) }.map(\.id)
       observation.failingGroups = queues.map { plan.group(of: $0).id }
     }

@@ -1,3 +1,5 @@
+import Execution
+import Planning
 import Environment
 import Generation
 import Harness
@@ -10,8 +12,8 @@ struct ShrinkSearch {
   /// The seeds that are tried if the original seed does not fail in the simulator.
   private static let seedLimit = 500
 
-  private let pool: TrialPool
-  private let isSimulated: Bool
+  private let pool: RunPool
+  private let system: SystemSpec
   private let budget: Duration
   private let isInterrupted: @Sendable () -> Bool
   private let observe: @Sendable (Shrinker.Event) -> Void
@@ -21,18 +23,19 @@ struct ShrinkSearch {
   private var reducer: Reducer<ShrinkCase>
   private var result: ShrinkResult
   /// The trial whose run directory is the evidence.
-  private var kept: TrialResult?
+  private var kept: DraftResult?
   private var errors: [String] = []
   /// How long the last round took.
   private var roundTime = Duration.zero
 
   init(
-    _ failing: ShrinkCase, of run: FailingRun, target: ShrinkTarget, pool: TrialPool,
-    isSimulated: Bool, budget: Duration, isInterrupted: @escaping @Sendable () -> Bool,
+    _ failing: ShrinkCase, of run: FailingRun, target: ShrinkTarget, pool: RunPool,
+    system: SystemSpec, budget: Duration, isInterrupted: @escaping @Sendable () -> Bool,
     observe: @escaping @Sendable (Shrinker.Event) -> Void
   ) {
     self.pool = pool
-    self.isSimulated = isSimulated
+    self.system = system
+    let isSimulated = system.broker == .simulated
     self.budget = budget
     self.isInterrupted = isInterrupted
     self.observe = observe
@@ -57,9 +60,10 @@ struct ShrinkSearch {
     return result
   }
 
+  private var isSimulated: Bool { system.broker == .simulated }
   private var finalRuns: Int { isSimulated ? 3 : 5 }
   private var remaining: Duration { budget - (clock.now() - start) }
-  private var best: TrialPool.Request { TrialPool.Request(draft: result.draft, seed: result.seed) }
+  private var best: DraftRun { DraftRun(draft: result.draft, seed: result.seed, system: system) }
 
   private var stopReason: ShrinkResult.Ending? {
     if isInterrupted() { return .interrupted }
@@ -83,16 +87,18 @@ struct ShrinkSearch {
         return
       }
       let runs = await round(
-        trials.map { TrialPool.Request(draft: $0.candidate.draft, seed: $0.seed) })
+        trials.map { DraftRun(draft: $0.candidate.draft, seed: $0.seed, system: system) })
       let failed = report(runs)
       let winner = reducer.record(zip(trials, failed).map { (trial: $0, failed: $1) })
-      for (index, run) in runs.enumerated() where index != winner { await pool.discard(run) }
+      for (index, run) in runs.enumerated() where index != winner {
+        await pool.discard(run.directory)
+      }
       if let winner { await accept(runs[winner]) }
     }
   }
 
   /// Adopts the reducer's best case, which `run` has shown to fail.
-  private mutating func accept(_ run: TrialResult) async {
+  private mutating func accept(_ run: DraftResult) async {
     let draft = reducer.best.draft
     let hasOtherFaults = draft.steps != result.draft.steps || reducer.seed != result.seed
     result.draft = draft
@@ -119,7 +125,7 @@ struct ShrinkSearch {
         if !isSimulated { reducer.recordRepetition(failed: failed) }
       }
       guard failed else {
-        await pool.discard(run)
+        await pool.discard(run.directory)
         continue
       }
       result.failedRepetitions += 1
@@ -133,7 +139,7 @@ struct ShrinkSearch {
     var next: UInt64 = 1
     while next <= Self.seedLimit, stopReason == nil, remaining > budget / 2 {
       let requests = (0..<pool.size).map {
-        TrialPool.Request(draft: result.draft, seed: next + UInt64($0))
+        DraftRun(draft: result.draft, seed: next + UInt64($0), system: system)
       }
       next += UInt64(requests.count)
       let runs = await round(requests)
@@ -144,12 +150,13 @@ struct ShrinkSearch {
     }
   }
 
-  private mutating func round(_ requests: [TrialPool.Request]) async -> [TrialResult] {
+  private mutating func round(_ requests: [DraftRun]) async -> [DraftResult] {
     let began = clock.now()
-    let runs = await pool.run(requests)
+    let runs = await pool.results(of: requests)
     roundTime = clock.now() - began
     result.trials += runs.count
     for run in runs {
+      if let warning = run.warning { observe(.warning(warning)) }
       guard let error = run.error else {
         errors = []
         continue
@@ -161,24 +168,26 @@ struct ShrinkSearch {
   }
 
   /// Reports a round, and returns which of its runs showed the failure.
-  private func report(_ runs: [TrialResult]) -> [Bool] {
+  private func report(_ runs: [DraftResult]) -> [Bool] {
     let failed = runs.map { result.target.isShown(by: $0) }
     if !isInterrupted() { observe(.round(failed: failed.count { $0 }, of: runs.count)) }
     return failed
   }
 
   private mutating func recordBest() async {
-    let run = await pool.record(best)
+    var recorded = best
+    recorded.isRecorded = true
+    let run = await pool.results(of: [recorded])[0]
     if result.target.isShown(by: run) {
       await keep(run)
     } else {
       observe(.warning("seed \(result.seed) did not fail again: \(run.error ?? "no violation")"))
-      await pool.discard(run)
+      await pool.discard(run.directory)
     }
   }
 
   /// Makes a failing run of the best case the evidence, and tells the reducer what it shows.
-  private mutating func keep(_ run: TrialResult) async {
+  private mutating func keep(_ run: DraftResult) async {
     guard let directory = run.directory else { return }
     do {
       result.evidence = try FailingRun(in: directory)
@@ -186,7 +195,7 @@ struct ShrinkSearch {
       observe(.warning("cannot read the run \(directory): \(error)"))
       return
     }
-    if let kept { await pool.discard(kept) }
+    if let kept { await pool.discard(kept.directory) }
     kept = run
     var observed = reducer.best
     observed.observe(result.evidence.observation(of: result.target))

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Harness
 package import Judging
 import Operations
@@ -19,7 +19,7 @@ package struct ShrinkTarget: Sendable {
 
   /// The finding of `run` that `choice` names, by its signature or an unambiguous part of it; the
   /// first one if `choice` is nil.
-  package init(choosing choice: String?, in run: TrialResult, isExact: Bool) throws {
+  package init(choosing choice: String?, in run: DraftResult, isExact: Bool) throws {
     let choices = Self.choices(in: run)
     guard let first = choices.first else {
       let reason = run.inconclusive.map { " (it was inconclusive: \($0))" } ?? ""
@@ -36,11 +36,11 @@ package struct ShrinkTarget: Sendable {
   }
 
   /// One signature per finding, and then the documented losses.
-  package static func choices(in run: TrialResult) -> [FindingSignature] {
+  package static func choices(in run: DraftResult) -> [FindingSignature] {
     run.findings.map(\.signature) + run.documented
   }
 
-  private static func signature(named text: String, in run: TrialResult) throws -> FindingSignature
+  private static func signature(named text: String, in run: DraftResult) throws -> FindingSignature
   {
     let wanted = text.lowercased()
     if let exact = run.signatures.first(where: { $0.text.lowercased() == wanted }) { return exact }
@@ -54,7 +54,7 @@ package struct ShrinkTarget: Sendable {
 
   /// Takes a run of the original scenario. Changed scenarios must not add symptoms: the search
   /// could drift to another bug.
-  mutating func learnSymptoms(from run: TrialResult) {
+  mutating func learnSymptoms(from run: DraftResult) {
     guard !isExact, !isDocumented, signature.crashSite == nil else { return }
     let related = run.findings.filter { $0.signature.queueType == signature.queueType }
     // Several findings on one queue type have several causes.
@@ -65,12 +65,12 @@ package struct ShrinkTarget: Sendable {
     }
   }
 
-  func isShown(by run: TrialResult) -> Bool {
+  func isShown(by run: DraftResult) -> Bool {
     isDocumented ? run.shows(signature) : finding(in: run) != nil
   }
 
   /// The finding of `run` that is this failure, if any.
-  func finding(in run: TrialResult) -> TrialFinding? {
+  func finding(in run: DraftResult) -> TrialFinding? {
     run.findings.first { matches($0) }
   }
 

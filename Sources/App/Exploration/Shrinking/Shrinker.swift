@@ -1,4 +1,5 @@
-package import Campaign
+import Execution
+package import Planning
 import Generation
 import Harness
 import Judging
@@ -20,7 +21,7 @@ package final class Shrinker: Sendable {
 
   private let system: SystemSpec
   private let budget: Duration
-  private let pool: TrialPool
+  private let pool: RunPool
   private let observe: @Sendable (Event) -> Void
   private let interruption = Lock(false)
 
@@ -32,9 +33,7 @@ package final class Shrinker: Sendable {
     self.system = system
     self.budget = budget
     self.observe = observe
-    pool = TrialPool(system: system, jobs: jobs, runsDirectory: runsDirectory) {
-      observe(.warning($0))
-    }
+    pool = .forDrafts(size: max(1, jobs), runsDirectory: runsDirectory)
   }
 
   /// Returns the smallest scenario that has failed, also after `interrupt`.
@@ -58,7 +57,7 @@ package final class Shrinker: Sendable {
       draft, observation: original.observation(of: target), target: cluster,
       isValid: { (try? $0.check()) != nil })
     var search = ShrinkSearch(
-      start, of: original, target: target, pool: pool, isSimulated: system.broker == .simulated,
+      start, of: original, target: target, pool: pool, system: system,
       budget: budget, isInterrupted: { self.interruption.withLock { $0 } }, observe: observe)
     var result = await search.run()
     // The simulator counts every finding by itself.
@@ -71,7 +70,7 @@ package final class Shrinker: Sendable {
   package func interrupt() async {
     interruption.withLock { $0 = true }
     // Simulated trials are short, and the result still needs its run directory.
-    if system.broker != .simulated { _ = await pool.stop() }
+    if system.broker != .simulated { pool.cancel() }
   }
 }
 

@@ -1,4 +1,5 @@
-import Campaign
+import Simulator
+import Report
 import Environment
 import Harness
 import Judging
@@ -7,102 +8,114 @@ extension ExplorationSummary {
   /// The findings that the terminal shows in full, and those that get at least a line.
   private static let detailedFindings = 3
   private static let listedFindings = 6
-  private static let listedSituations = 8
+  private static let listedSituations = 3
   private static let unmeasuredReason = "detected only when a step waits for them"
 
   /// The summary on one screen.
   package var terminalText: String {
-    var lines = [headline]
-    for (index, finding) in findings.prefix(Self.listedFindings).enumerated() {
-      let isDetailed = index < Self.detailedFindings
-      if index <= Self.detailedFindings { lines.append("") }
-      lines.append("\(index + 1). \(finding.signature.text): \(frequency(of: finding))")
-      guard isDetailed else { continue }
-      lines.append("   " + Readable.shortened(finding.first.detail, to: 96))
-      lines.append("   " + sighting(of: finding))
-      lines += [finding.rerunCommand, finding.shrinkCommand].compactMap { $0 }.map { "   " + $0 }
+    var blocks = findings.prefix(Self.listedFindings).enumerated().map { index, finding -> Block in
+      let title = "\(index + 1). \(name(of: finding)), \(frequency(of: finding))"
+      guard index < Self.detailedFindings else { return .text(title) }
+      return .section(
+        title,
+        [
+          .code(
+            [Readable.shortened(finding.first.detail, to: 400), sighting(of: finding)]
+              + commands(of: finding))
+        ])
     }
-    if findings.count > Self.listedFindings {
-      lines.append("The report lists \(findings.count - Self.listedFindings) more.")
-    }
-    lines.append("")
-    if let documentedLine { lines.append(documentedLine) }
+    let (unlisted, rest) = (
+      findings.count - Self.listedFindings, unreached.count - Self.listedSituations
+    )
+    blocks.append(.text(unlisted > 0 ? "The report lists \(unlisted) more." : nil))
     let reason = tally.commonestReason.map { " Most often: " + Readable.shortened($0, to: 160) }
-    lines.append(inconclusiveLine + (reason ?? ""))
-    let names = unreached.map(\.situation.name)
-    let rest = names.count - Self.listedSituations
-    let shown = names.prefix(Self.listedSituations).joined(separator: ", ")
-    lines.append(
-      names.isEmpty
-        ? allReachedLine : "Never reached: \(shown)\(rest > 0 ? " and \(rest) more" : "").")
-    if !unmeasured.isEmpty {
-      let list = unmeasured.map(\.situation.name).joined(separator: ", ")
-      lines.append("Not measured: \(list) (\(Self.unmeasuredReason)).")
-    }
-    lines.append("Report: \(directory)/explore.md")
-    return lines.map { Readable.printable($0) }.joined(separator: "\n")
+    let shown = unreached.prefix(Self.listedSituations).map(\.summary).joined(separator: "; ")
+    let list = unmeasured.map(\.summary).joined(separator: "; ")
+    let remarks: [String] = [
+      documentedLine ?? "", inconclusiveLine + (reason ?? ""),
+      unreached.isEmpty
+        ? allReachedLine : "Never reached: \(shown)\(rest > 0 ? "; and \(rest) more" : "").",
+      unmeasured.isEmpty ? "" : "Not measured: \(list) (\(Self.unmeasuredReason)).",
+    ]
+    blocks += [
+      .list(texts: tally.runs == 0 ? [] : remarks), .text("Report: \(directory)/explore.md"),
+    ]
+    return Document(headline, opening: blocks).text(.unwrapped)
   }
 
   /// The contents of explore.md.
   var markdown: String {
-    var lines = ["# Exploration", "", headline, ""]
-    lines.append("Seed \(settings.seed).")
-    if let corpusFile { lines.append("The corpus is \(Self.code(corpusFile)).") }
-    for (index, finding) in findings.enumerated() {
-      lines += ["", "## \(index + 1). \(Self.code(finding.signature.text))", ""]
-      lines += section(about: finding)
+    let corpus = corpusFile.map { RichText.text(" The corpus is ") + .code($0) + .text(".") }
+    let reasons = tally.reasons.map {
+      RichText.text(Readable.counted($0.runs, "run") + ": ") + .code($0.example)
     }
-    if let documentedLine { lines += ["", "## Documented losses", "", documentedLine] }
-    lines += ["", "## Inconclusive runs", "", inconclusiveLine, ""]
-    lines += tally.reasons.map { "- \(Readable.counted($0.runs, "run")): \(Self.code($0.example))" }
-    lines += ["", "## Never reached", ""]
-    lines += unreached.isEmpty ? [allReachedLine] : unreached.map { Self.listItem($0) }
-    if !unmeasured.isEmpty {
-      lines += ["", "## Not measured", ""]
-      lines += ["These may have occurred. They are \(Self.unmeasuredReason).", ""]
-      lines += unmeasured.map { Self.listItem($0) }
+    let caveat = "These may have occurred. They are \(Self.unmeasuredReason)."
+    var body = findings.enumerated().map {
+      Block.section("\($0 + 1). \(name(of: $1))", section(about: $1))
     }
-    return lines.map { Readable.printable($0) + "\n" }.joined()
+    body += [
+      .section("Documented losses", [.text(documentedLine)]),
+      .section("Inconclusive runs", [.text(inconclusiveLine), .list(reasons)]),
+      .section("Never reached", [unreached.isEmpty ? .text(allReachedLine) : Self.list(unreached)]),
+      .section("Not measured", unmeasured.isEmpty ? [] : [.text(caveat), Self.list(unmeasured)]),
+    ]
+    let opening: [Block] = [
+      .text(headline), .paragraph(.text("Seed \(settings.seed).") + (corpus ?? "")),
+    ]
+    return Document("Exploration", opening: opening, body: body).markdown
   }
 
   private var allReachedLine: String {
     "Every \(unmeasured.isEmpty ? "" : "measured ")situation of the catalogue was reached."
   }
 
-  private static func listItem(_ entry: SituationCatalogue.Entry) -> String {
-    "- `\(entry.situation.name)`: \(entry.summary)"
+  private static func list(_ entries: [SituationCatalogue.Entry]) -> Block {
+    .list(entries.map { .code($0.situation.name) + .text(": " + $0.summary) })
   }
 
-  private func section(about finding: ExploredFinding) -> [String] {
+  /// An invariant of the simulator is named with its rule.
+  private func name(of finding: ExploredFinding) -> String {
+    let rule = Invariant(rawValue: finding.signature.guarantee)?.rule
+    return rule.map { "Broken rule \"\($0)\" (\(finding.signature.text))" }
+      ?? finding.signature.text
+  }
+
+  private func commands(of finding: ExploredFinding) -> [String] {
+    [finding.rerunCommand, finding.shrinkCommand].compactMap(\.self)
+  }
+
+  private func section(about finding: ExploredFinding) -> [Block] {
     let first = finding.first
-    var lines = ["- " + Self.code(first.detail), "- It was \(frequency(of: finding))."]
-    lines.append("- " + sighting(of: finding))
-    if !first.others.isEmpty { lines.append("- Also violated: \(Readable.list(first.others)).") }
-    if !first.queues.isEmpty {
-      lines.append("- Queues: \(Readable.list(first.queues.map { Self.code($0) })).")
+    let queues = RichText(joining: first.queues.map(RichText.code), separator: ", ")
+    let scenario = finding.scenarioFile.map {
+      RichText.text("Scenario: ") + .code($0) + .text(", with seed \(finding.seed).")
     }
-    if let file = finding.scenarioFile {
-      lines.append("- Scenario: \(Self.code(file)), with seed \(finding.seed).")
-    }
-    let commands = [finding.rerunCommand, finding.shrinkCommand].compactMap { $0 }
-    return commands.isEmpty ? lines : lines + [""] + commands.map { "    " + $0 }
+    let facts: [RichText] = [
+      .code(first.detail), "It was \(frequency(of: finding)).", .text(sighting(of: finding)),
+      first.others.isEmpty ? "" : "Also violated: \(Readable.list(first.others)).",
+      first.queues.isEmpty ? "" : .text("Queues: ") + queues, scenario ?? "",
+    ]
+    return [.list(facts), .section("Reproduce", [.code(commands(of: finding))])]
   }
 
   /// Such as `2 findings in 61 runs of RabbitMQ 3.13.7, in 59 min.`
   package var headline: String {
+    if ending == .budget, tally.runs == 0 {
+      return
+        "No run fitted into the budget of \(Readable.setting(settings.budget)): raise --budget."
+    }
     let none =
       tally.isInconclusive
       ? "Inconclusive: \(Readable.counted(tally.conclusive, "verdict")) and no findings"
       : "No findings"
     let count = findings.isEmpty ? none : Readable.counted(findings.count, "finding")
-    let system = tally.system.isEmpty ? "" : " of " + tally.system
+    let system = tally.system.isEmpty ? "" : " of " + RunIdentity.systemText(tally.system)
     let processor = settings.isSimulated ? " (\(Self.cpuSeconds(time.processor)))" : ""
     let remark: String =
       switch ending {
       case .running: " The search has not finished."
       case .interrupted: " The search was interrupted."
       case .errors: " The search gave up, because every run failed."
-      case .budget where tally.runs == 0: " No run fitted into the budget."
       case .budget, .runs, .found: ""
       }
     return "\(count) in \(Readable.counted(tally.runs, "run"))\(system), in "
@@ -145,6 +158,4 @@ extension ExplorationSummary {
     return "\(hundredths / 100).\(hundredths / 10 % 10)\(hundredths % 10) CPU seconds"
   }
 
-  /// Text of a broker or a user, which Markdown must not interpret.
-  private static func code(_ text: String) -> String { "`\(text.replacing("`", with: "'"))`" }
 }

@@ -1,4 +1,5 @@
-import Campaign
+import Planning
+import Program
 package import CanonicalJSON
 import Generation
 import Harness
@@ -83,8 +84,8 @@ package struct ExplorationSummary: Sendable {
     let situations = tally.situations.sorted { $0.key < $1.key }.map { key, runs -> JSONValue in
       ["name": .string(key.name), "runs": .count(runs)]
     }
-    return [
-      "format": "stoat-explore", "version": 1, "broker": .string(settings.system.broker.rawValue),
+    return StoredFormat("stoat-explore").document([
+      "broker": .string(settings.system.broker.rawValue),
       "system": .string(tally.system), "planted_bugs": .texts(settings.system.plantedBugs),
       "seed": .hex(settings.seed),
       "ending": .string(ending.rawValue), "exit_code": .integer(Int64(exitCode)),
@@ -95,7 +96,7 @@ package struct ExplorationSummary: Sendable {
       "situations": .array(situations), "never_reached": .texts(unreached.map(\.situation.name)),
       "not_measured": .texts(unmeasured.map(\.situation.name)),
       "corpus": .optionalText(corpusFile),
-    ]
+    ])
   }
 }
 

@@ -26,7 +26,7 @@ struct EpisodeGenerator {
     case outage
   }
 
-  private static let crashes: [FaultKind] = [.kill, .killHost, .powerLoss]
+  private static let crashes = FaultKind.allCases.filter(\.isCrash)
   private static let impairments: [FaultKind] = [.slowLinks, .isolate, .oneWay, .slowDisk, .pause]
   private static let removals: [FaultKind] = [.isolate, .oneWay, .pause] + crashes
 
@@ -111,7 +111,7 @@ struct EpisodeGenerator {
   mutating func destruction(of victim: NodeID) -> FaultEpisode {
     episode = FaultEpisode()
     let allowed = target.faults
-    let kinds = Survivability.destructive.filter { allowed.contains($0) }
+    let kinds = FaultKind.allCases.filter { $0.destroysData && allowed.contains($0) }
     guard !kinds.isEmpty else { return episode }
     let kind = draws.pick(kinds)
     guard let fault = faults.fault(kind, exactlyOn: .node(victim), &draws) else { return episode }

@@ -48,7 +48,7 @@ struct FaultDraws {
     _ kind: FaultKind, to draft: ScenarioDraft, restart: OperatorRestart
   ) -> Bool {
     let form = kind.form
-    guard !kind.isRestoring, !Survivability.destructive.contains(kind),
+    guard !kind.isRestoring, !kind.destroysData,
       form.fewestNodes <= draft.nodes, form.queues.allSatisfy({ draft.kinds.contains($0) })
     else { return false }
     switch kind {
@@ -105,7 +105,7 @@ struct FaultDraws {
   /// How long a fault lasts, in milliseconds: briefly, about an election timeout, or about the time
   /// in which peers detect it. A simulated alarm may block publishers until they time out.
   func duration(of fault: Fault, _ draws: inout Draws) -> Int {
-    let isAlarm = fault.kind == .memoryAlarm || fault.kind == .diskAlarm
+    let isAlarm = fault.kind.form.tries == [.alarms]
     if isAlarm, target.isSimulated, draws.percent(40) {
       return Scenario.defaultDeadlines.confirm.inMilliseconds + draws.uniform(1_000, 3_000)
     }

@@ -56,7 +56,7 @@ struct FaultEpisode {
       let kind = step.fault.kind
       guard case .at(let time) = step.trigger, time.inMilliseconds <= milliseconds,
         step.fault.target == .node(node) || step.fault.target == .all,
-        kind.killsProcess || kind == .stop || kind == .restart
+        kind.stopsNode || kind == .restart
       else { return false }
       let ending = steps.first { $0.fault == .start(.sameAs(step.id)) } ?? step
       return kind.isPermanent || milliseconds < ending.trigger.latest.inMilliseconds + bootTime

@@ -18,7 +18,7 @@ struct OperatorRestart {
       // A suspended node cannot notice that it was in a minority.
       causes = [.pause]
     } else {
-      causes = [.isolate, .bridge, .ring, .oneWay, .oneWayStream, .cutLink, .resetLinks, .pause]
+      causes = FaultKind.allCases.filter(\.disconnectsPeers)
     }
   }
 

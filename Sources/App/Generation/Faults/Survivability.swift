@@ -5,8 +5,6 @@ package import Scenarios
 /// The limits of what queues promise to survive. A scenario beyond them could make a correct broker
 /// lose messages or stay broken.
 package enum Survivability {
-  /// The faults after which a node's data is gone.
-  static let destructive: [FaultKind] = [.wipe, .replaceNode, .killForever]
 
   /// The rules that a draft breaks on any system.
   package static func violations(of draft: ScenarioDraft) -> [String] {
@@ -15,7 +13,7 @@ package enum Survivability {
     if removesMembers, smallestQuorumGroup(of: draft) < 3 {
       found.append("remove-member needs quorum queues with at least three members")
     }
-    let steps = draft.steps.filter { destructive.contains($0.fault.kind) }
+    let steps = draft.steps.filter { $0.fault.kind.destroysData }
     guard !steps.isEmpty else { return found }
     if removesMembers { found.append("remove-member and the loss of a node can cost a majority") }
     if draft.kinds != [.quorum] {
@@ -30,7 +28,7 @@ package enum Survivability {
     if victims.count * 2 >= smallestQuorumGroup(of: draft) {
       found.append("a majority of each quorum queue's members must keep their data")
     }
-    if victims.count > 1, steps.contains(where: { $0.fault.kind != .killForever }) {
+    if victims.count > 1, steps.contains(where: { $0.fault.kind.erasesData }) {
       found.append("a second node may be destroyed before the first has its data back")
     }
     return found
@@ -55,7 +53,7 @@ package enum Survivability {
   /// A RabbitMQ node that was erased has forgotten its votes and entries, so its peers must have
   /// them all. Replacing a node needs a working cluster on any system.
   static func needsQuietCluster(_ kind: FaultKind, on target: GenerationTarget) -> Bool {
-    kind == .replaceNode || (destructive.contains(kind) && !target.isSimulated)
+    kind == .replaceNode || (kind.destroysData && !target.isSimulated)
   }
 
   /// The distinct nodes that steps target; nil if the target of one depends on the run.

@@ -9,10 +9,6 @@ enum DashboardPage {
   /// A whole page. `night` is set for the page in a night's directory.
   static func text(title: String, night: NightID? = nil, _ content: [Markup]) -> String {
     let head: [Markup] = [
-      Markup.tag("meta", ["charset": "utf-8"]),
-      Markup.tag("meta", ["name": "viewport", "content": "width=device-width, initial-scale=1"]),
-      Markup.tag("meta", ["name": "color-scheme", "content": "light dark"]),
-      Markup.tag("title", [:], Markup(title)),
       // Without an icon, browsers request /favicon.ico.
       Markup.tag("link", ["rel": "icon", "href": "data:,"]),
       Markup.tag("link", ["rel": "stylesheet", "href": "assets/" + style]),
@@ -22,10 +18,8 @@ enum DashboardPage {
       "div", ["id": "progress", "hidden": "hidden"], Markup.tag("strong"),
       Markup.tag("progress", ["aria-label": "Finished runs"]), Markup.tag("p", ["class": "note"]))
     let main = Markup.tag("main", ["class": "wide"], joining: [progress] + content)
-    let html = Markup.tag(
-      "html", ["lang": "en"], Markup.tag("head", [:], joining: head),
-      Markup.tag("body", ["data-night": night?.description], main))
-    return "<!DOCTYPE html>\n" + html.source + "\n"
+    return Markup.page(
+      title, head: head, body: .tag("body", ["data-night": night?.description], main))
   }
 
   /// A section that says how many of its items the filter shows.
@@ -47,7 +41,7 @@ enum DashboardPage {
 
   /// A link to a file, by its path relative to the page.
   static func link(_ text: String, to path: String) -> Markup {
-    Markup.tag("a", ["href": CampaignPage.percentEncoded(path)], Markup(text))
+    Markup.tag("a", ["href": RichText.url(ofPath: path)], Markup(text))
   }
 
   /// The address of a night's page, relative to the store.
@@ -62,7 +56,7 @@ enum DashboardPage {
     let cells = headings.map { Markup.tag("th", ["scope": "col"], Markup($0)) }
     let head = Markup.tag("thead", [:], Markup.tag("tr", [:], joining: cells))
     let table = Markup.tag("table", ["class": "runs"], joining: [head] + bodies)
-    return MarkupTable.scrolling(table, label: "Runs")
+    return Markup.scrolling(table, label: "Runs")
   }
 
   /// The filter's controls, which the script reveals.

@@ -28,6 +28,8 @@ struct FindingCard {
       finding.cell.label, "first seen in \(finding.firstSeen)", "ID " + finding.id,
     ]
     content.append(DashboardPage.paragraph(facts.joined(separator: " · "), style: "note"))
+    // A label omits the options that all cells of its night have.
+    content.append(DashboardPage.paragraph(finding.cell.settingsLine, style: "note"))
     var terms = FilterTerms(
       text: [finding.id, finding.title, finding.detail] + finding.cell.searchTerms,
       statuses: [finding.status.rawValue, style])

@@ -70,7 +70,7 @@ struct IndexPage {
     let head = Markup.tag("thead", [:], Markup.tag("tr", [:], joining: headings))
     let body = Markup.tag("tbody", [:], joining: histories.map { row(of: $0) })
     let table = Markup.tag("table", ["class": "grid"], head, body)
-    return MarkupTable.scrolling(table, label: "Configurations by night")
+    return Markup.scrolling(table, label: "Configurations by night")
   }
 
   private func row(of history: CellHistory) -> Markup {

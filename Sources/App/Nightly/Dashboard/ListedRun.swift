@@ -1,4 +1,5 @@
-import Campaign
+import Program
+import Series
 import Environment
 import Glibc
 import Harness
@@ -86,7 +87,8 @@ struct ListedRun: Sendable {
     let identity = result.run.identity
     let cluster = result.run.environment.first { $0.name == "shared cluster" }
     return ListedRun(
-      path: path, title: "\(result.run.schedule.name), \(identity.system), seed \(identity.seed)",
+      path: path,
+      title: "\(result.run.schedule.name), \(identity.systemText), seed \(identity.seed)",
       verdict: result.verdict, headline: RunSummary(result).headline,
       started: Int(identity.startedAtUnixNanoseconds / 1_000_000_000), types: result.run.kinds,
       cluster: cluster?.value.lastPathName)

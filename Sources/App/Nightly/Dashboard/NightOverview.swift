@@ -15,27 +15,25 @@ struct NightOverview {
     let night = summary.night
     let started = Readable.time(unixNanoseconds: Int64(night.plan.started) &* 1_000_000_000)
     let elapsed = Readable.duration(night.status.elapsed)
-    var facts: [String] = ["Stoat nightly", "started \(started)", "took \(elapsed)"]
+    var facts: [String] = ["Stoat nightly", "started \(started)"]
+    if !isRunning { facts.append("took \(elapsed)") }
     if let shard = night.status.shard { facts.append("shard " + shard.description) }
     let eyebrow = Markup(facts.joined(separator: " · "))
     let title: String = "Night " + night.plan.id.description
     let warnings = summary.warnings.map { DashboardPage.paragraph($0, style: "doubtful") }
     return Markup.tag(
       "header", [:], Markup.tag("p", ["class": "eyebrow"], eyebrow, link),
-      Markup.tag("h1", [:], Markup(title)), verdict, counts, Markup(joining: warnings))
+      Markup.tag("h1", [:], Markup(title)), [verdict].markup(), isRunning ? Markup() : counts,
+      Markup(joining: warnings))
   }
 
-  private var verdict: Markup {
-    var content = [Markup.tag("strong", [:], Markup(summary.headline))]
-    let gaps = summary.gaps.map { Markup.tag("li", [:], Markup($0)) }
-    if !gaps.isEmpty { content.append(Markup.tag("ul", [:], joining: gaps)) }
-    let tone: String =
-      switch summary.exitCode {
-      case 0: "good"
-      case 1: "bad"
-      default: "doubtful"
-      }
-    return Markup.tag("div", ["class": "verdict " + tone], joining: content)
+  /// The counts and gaps of such a night would be outdated; the page's script shows its progress.
+  private var isRunning: Bool { summary.night.status.phase == .running }
+
+  private var verdict: Block {
+    if isRunning { return .banner("This night has not ended, and has no result yet.", .plain, []) }
+    let tone: Tone = summary.exitCode == 0 ? .good : summary.exitCode == 1 ? .bad : .doubtful
+    return .banner(summary.headline, tone, summary.gaps.map(RichText.text))
   }
 
   private var counts: Markup {

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Judging
 import Operations
 import Report
@@ -17,6 +17,7 @@ struct NightPage {
   private let directory: String
   private let records: [String: RunRecord]
   private var night: Night { summary.night }
+  private var isRunning: Bool { night.status.phase == .running }
 
   /// `directory` is the night's.
   init(_ summary: NightSummary, directory: String) {
@@ -36,7 +37,7 @@ struct NightPage {
       DashboardPage.filter(statuses: NightOverview.statuses), FindingCard.section(cards),
       DashboardPage.section("Runs", id: "runs", [runTable]),
     ]
-    let title: String = "Night \(night.plan.id): " + summary.headline
+    let title: String = "Night \(night.plan.id)" + (isRunning ? "" : ": " + summary.headline)
     return DashboardPage.text(title: title, night: night.plan.id, content)
   }
 
@@ -152,7 +153,7 @@ struct NightPage {
       return [reason.isEmpty ? "Not started" : "Not started: " + reason]
     }
     var lines: [String] = []
-    if record.state == .started { lines.append("Interrupted") }
+    if record.state == .started { lines.append(isRunning ? "Started" : "Interrupted") }
     if let outcome = record.outcome {
       if run.purpose == .canary {
         lines.append("Canary " + DashboardPage.words(summary.canary.rawValue))
@@ -161,7 +162,7 @@ struct NightPage {
         lines.append("\(finding.signature.text): \(finding.detail)")
       }
       if let reason = outcome.inconclusive { lines.append("Inconclusive: " + reason) }
-      if lines.isEmpty { lines.append("No findings on " + outcome.system) }
+      if lines.isEmpty { lines.append("No findings on " + RunIdentity.systemText(outcome.system)) }
     }
     for (index, error) in record.errors.enumerated() {
       lines.append("Attempt \(index + 1) failed: \(error)")

@@ -1,5 +1,6 @@
 import Operations
-import Campaign
+import Evidence
+import Program
 import CanonicalJSON
 import Harness
 import Judging
@@ -56,15 +57,15 @@ struct NightConsistency {
   /// The night need not be in a store, and each record that the plan lacks is reported.
   private mutating func readNight() throws -> Night {
     let planFile = "\(path)/\(RunBundle.nightPlanName)"
-    let plan = try StoredFormat.plan.read(planFile) { try NightPlan($0) }
-    let status = try StoredFormat.status.read(path + "/status.json") { try NightStatus($0) }
+    let plan = try StoreFile.plan.read(planFile) { try NightPlan($0) }
+    let status = try StoreFile.status.read(path + "/status.json") { try NightStatus($0) }
     var night = Night(plan: plan, status: status)
     let names: [String] = Paths.readableEntries(of: path + "/records") ?? []
     var unplanned = Set(names.filter { $0.hasSuffix(".json") })
     for run in plan.runs {
       guard let name = unplanned.remove(run.key + ".json") else { continue }
       do {
-        var record = try StoredFormat.record.read("\(path)/records/\(name)") { try RunRecord($0) }
+        var record = try StoreFile.record.read("\(path)/records/\(name)") { try RunRecord($0) }
         if record.run.key != run.key { add(.failed, "records/\(name): the record of another run") }
         // As in the store, the plan decides the purpose.
         record.run = run

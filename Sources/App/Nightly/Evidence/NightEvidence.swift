@@ -1,4 +1,7 @@
-import Campaign
+import CanonicalJSON
+import Evidence
+import Program
+import RunFiles
 import Environment
 import Glibc
 import Hosts
@@ -109,7 +112,7 @@ package struct NightEvidence: Sendable {
   private var isUnfinished: Bool {
     let file = directory.path + "/status.json"
     guard Paths.isFile(file) else { return true }
-    let status = try? StoredFormat.status.read(file) { try NightStatus($0) }
+    let status = try? StoreFile.status.read(file) { try NightStatus($0) }
     return status?.phase == .running
   }
 

@@ -1,4 +1,6 @@
-package import Campaign
+package import Evidence
+import Program
+import RunFiles
 import Environment
 import Judging
 package import Store

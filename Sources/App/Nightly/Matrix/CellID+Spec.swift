@@ -1,4 +1,4 @@
-package import Campaign
+package import Planning
 import CanonicalJSON
 import Digests
 import Harness

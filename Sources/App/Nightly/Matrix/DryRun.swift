@@ -1,4 +1,4 @@
-import Campaign
+import Execution
 import Judging
 
 /// What `stoat nightly --dry-run` prints.

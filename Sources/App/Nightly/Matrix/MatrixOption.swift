@@ -30,3 +30,47 @@ package struct MatrixOption: Hashable, Sendable {
     }
   }
 }
+
+// NightlySchemaTests compares these lists with the options that the commands declare.
+extension MatrixOption {
+  package static let ofCompare =
+    options(
+      .single,
+      [
+        "scenario", "mirrors", "sync-mode", "promote-on-failure", "promote-on-shutdown", "queues",
+        "load", "rate", "size", "producers", "consumers", "prefetch", "runs-directory", "expect",
+        "repeat", "seeds",
+      ]) + options(.repeatable, ["set"])
+    + options(
+      .flag,
+      [
+        "resend", "no-resend", "auto-ack", "no-auto-ack", "transient", "no-transient", "verbose",
+        "no-control", "check-liveness", "one-cluster",
+      ]) + shared
+
+  package static let ofExplore =
+    options(.single, ["runs", "jobs"]) + options(.flag, ["until-found", "shrink", "json"])
+    + options(.single, isPath: true, ["corpus", "runs-directory"]) + shared
+
+  private static let shared =
+    options(
+      .single,
+      [
+        "seed", "kinds", "nodes", "partition-handling", "net-tick", "group-size", "workload",
+        "boot-deadline", "like", "system", "attach", "attach-name", "client", "rabbitmq",
+        "upgrade-to", "net-octet", "cuts", "host", "budget",
+      ])
+    + options(
+      .repeatable, ["require", "not-require", "policy", "queue-arg", "plugin", "plant-bug"])
+    + options(.repeatable, isPath: true, ["rabbitmq-conf", "identity"])
+    + options(
+      .single, isPath: true,
+      [
+        "advanced-config", "definitions", "attach-file", "attach-ca", "attach-certificate",
+        "attach-key", "rabbitmq-home", "hosts", "ssh-config",
+      ]) + options(.flag, ["khepri", "keep-data", "keep-remote", "accept-new-host-keys", "quiet"])
+
+  private static func options(_ form: Form, isPath: Bool = false, _ names: [String]) -> [Self] {
+    names.map { MatrixOption($0, form, isPath: isPath) }
+  }
+}

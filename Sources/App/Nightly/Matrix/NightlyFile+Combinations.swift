@@ -1,4 +1,5 @@
-import Campaign
+import Installation
+import Program
 import CanonicalJSON
 import Environment
 import Glibc
@@ -8,10 +9,19 @@ import Scenarios
 /// One combination of a matrix, before `stoat compare` has checked it.
 package struct MatrixCombination: Sendable {
   package let values: [MatrixValue]
+  /// The arguments for each value.
+  let words: [[String]]
+
   /// The arguments of `stoat compare`, with absolute paths. They may contain credentials.
-  package let arguments: [String]
+  package var arguments: [String] { words.flatMap(\.self) }
 
   package subscript(name: String) -> MatrixValue? { values.first { $0.name == name } }
+
+  package func removing(_ name: String) -> MatrixCombination {
+    MatrixCombination(
+      values: values.filter { $0.name != name },
+      words: zip(values, words).filter { $0.0.name != name }.map(\.1))
+  }
 }
 
 extension NightlyFile {
@@ -35,8 +45,8 @@ extension NightlyFile {
         at: nil, "the night has \(runs) runs; the limit is \(Self.mostRuns): use fewer seeds")
     }
     return try cells.map { values -> MatrixCombination in
-      let words = try values.flatMap { try arguments(for: $0, options: options) }
-      return MatrixCombination(values: values, arguments: words)
+      let words = try values.map { try arguments(for: $0, options: options) }
+      return MatrixCombination(values: values, words: words)
     }
   }
 

@@ -1,4 +1,5 @@
-package import Campaign
+import Planning
+package import Program
 import CanonicalJSON
 import Environment
 import Hosts

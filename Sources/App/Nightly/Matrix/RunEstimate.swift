@@ -1,4 +1,4 @@
-package import Campaign
+package import Planning
 import Harness
 
 /// How long a run takes if nothing hangs.

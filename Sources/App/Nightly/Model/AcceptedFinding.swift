@@ -14,8 +14,4 @@ package struct AcceptedFinding: Hashable, Sendable {
   package var reason: String
   /// The last day on which the entry applies, as `yyyy-mm-dd` in UTC.
   package var expires: String?
-
-  package init(reason: String) {
-    self.reason = reason
-  }
 }

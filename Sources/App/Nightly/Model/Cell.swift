@@ -1,4 +1,4 @@
-package import Campaign
+package import Execution
 
 /// One configuration of a matrix, as a store records it. It holds no credentials.
 package struct Cell: Hashable, Sendable {
@@ -30,9 +30,9 @@ package struct Cell: Hashable, Sendable {
 package struct RunnableCell: Sendable {
   package var cell: Cell
   /// The job for a seed. Its spec includes a control run unless the cell has `no-control`.
-  package var job: @Sendable (UInt64) throws -> Job
+  package var job: @Sendable (UInt64) throws -> RunRequest
 
-  package init(_ cell: Cell, job: @escaping @Sendable (UInt64) throws -> Job) {
+  package init(_ cell: Cell, job: @escaping @Sendable (UInt64) throws -> RunRequest) {
     self.cell = cell
     self.job = job
   }

@@ -1,4 +1,6 @@
-import Campaign
+import Execution
+import Planning
+import Program
 import Glibc
 
 /// The error that ended an attempt at a run, and what follows from it.
@@ -14,7 +16,7 @@ struct AttemptFailure: Sendable {
   /// `system` is nil if the job could not be made.
   init(_ error: any Error, on system: SystemSpec?) {
     // The record names the directory, which may be moved or removed.
-    let failure = CommandFailure((error as? ComparisonFailure)?.cause ?? error)
+    let failure = CommandFailure((error as? ClusterRunFailure)?.cause ?? error)
     let isRemote = system?.hosts != nil || system?.broker == .attached
     let isUnreachable = failure.status == ExitStatus.unavailable && isRemote
     message = failure.message

@@ -1,4 +1,6 @@
-import Campaign
+import Execution
+import Planning
+import Program
 import Environment
 import Operations
 import Scenarios
@@ -43,7 +45,7 @@ package enum Canary {
       options.kinds = [.quorum]
       var system = SystemSpec(.embedded)
       system.plantedBugs = [bug]
-      var job = Job(RunSpec(options, withControl: false, system: system), reproduce: "")
+      var job = RunRequest(RunSpec(options, withControl: false, system: system), reproduce: "")
       job.reproduceFromDirectory = { "\(ProgramName.quoted) replay \($0.lastPathName)" }
       return job
     }

@@ -1,4 +1,5 @@
-import Campaign
+import Healing
+import Program
 import Glibc
 import Hosts
 import Store

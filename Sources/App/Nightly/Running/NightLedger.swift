@@ -1,15 +1,7 @@
-import Campaign
-
 /// The state of a running night. Each change is stored at once; a write that fails halts the night.
 ///
 /// `now` is the time since this process took the night up.
 struct NightLedger: Sendable {
-  enum Assignment: Hashable, Sendable {
-    case run(PlannedRun)
-    /// Other workers are using what the pending runs need.
-    case wait
-    case done
-  }
 
   static let interruption = "its process was stopped"
   static let spentBudget = "the time budget was spent"
@@ -78,16 +70,18 @@ struct NightLedger: Sendable {
 
   // MARK: - Runs
 
-  mutating func assign(to worker: Int, at now: Duration) -> Assignment {
+  var hasPendingRuns: Bool { addsRounds || !schedule.pending.isEmpty }
+
+  /// Nil if nothing is pending, or other workers are using what the pending runs need.
+  mutating func assign(to worker: Int, at now: Duration) -> PlannedRun? {
     if isOverBudget(at: now) {
       addsRounds = false
       if schedule.dropAllButCanary() { note(Self.spentBudget) }
     }
     while haltReason == nil, addsRounds, schedule.wantsRound { addRound() }
-    if haltReason != nil || schedule.pending.isEmpty { return .done }
-    guard let run = schedule.start(on: worker) else { return .wait }
+    guard haltReason == nil, let run = schedule.start(on: worker) else { return nil }
     starts[worker] = now
-    return .run(run)
+    return run
   }
 
   /// A shard may own nothing of a round, but has a run in as many rounds as there are shards.

@@ -1,11 +1,12 @@
-import Campaign
+import Execution
 import Environment
 
 /// What a night needs from the machine. Tests replace it.
 struct NightMachine: Sendable {
-  typealias Warn = @Sendable (String) -> Void
-
-  var makeWorker: @Sendable (_ runsDirectory: String, _ warn: @escaping Warn) -> any JobWorker
+  /// Throws `DamagedRun` instead of a doubtful verdict.
+  var run:
+    @Sendable (RunRequest, RunWorker, @escaping RunWorker.DirectoryHandler) async throws ->
+      JudgedRun
   /// A monotonic time.
   var now: @Sendable () -> Duration
   var freeBytes: @Sendable (_ path: String) -> Int?
@@ -13,11 +14,10 @@ struct NightMachine: Sendable {
   var retryPause: Duration
 
   static func local() -> NightMachine {
-    let (gate, clock) = (BootGate(), MonotonicClock())
+    let clock = MonotonicClock()
     return NightMachine(
-      makeWorker: { directory, warn in
-        ClusterWorker(runsDirectory: directory, bootGate: gate, warn: warn)
-      },
+      // A report that could not be written is among the result's warnings.
+      run: { try await JudgedRun($1.run($0, onDirectory: $2).result, of: $0) },
       now: { clock.now() - Instant.zero }, freeBytes: { DiskSpace.free(at: $0) },
       retryPause: .seconds(3))
   }

@@ -1,4 +1,6 @@
-import Campaign
+import Evidence
+import Program
+import RunFiles
 import Judging
 import Store
 
@@ -49,7 +51,7 @@ package enum NightRecovery {
   ) throws -> RunRecord {
     guard let name = record.directory else { return record }
     var record = record
-    guard let result = storedResult(in: directories.directory(name)),
+    guard let result = try? StoredResults.read(in: directories.directory(name)),
       let job = try? cells[record.run.cell]?.job(record.run.seed),
       let judged = try? JudgedRun(result, of: job)
     else {
@@ -58,22 +60,13 @@ package enum NightRecovery {
       return record
     }
     // The reports and the manifest are written after results.json.
-    if let trouble = ResultFiles(result).write().trouble {
+    if let trouble = ResultFiles.write(result) {
       throw CommandFailure(ExitStatus.failure, "cannot complete the run \(name): \(trouble)")
     }
     record.finish(judged, duration: result.run.identity.duration)
     return record
   }
 
-  private static func storedResult(in directory: RunDirectory) -> CompareResult? {
-    guard let text = try? Paths.text(of: directory.results),
-      var result = try? ResultsFile.read(text)
-    else { return nil }
-    // The store may have been moved.
-    result.run.identity.directory = directory.path
-    result.control?.identity.directory = directory.path + "/control"
-    return result
-  }
 }
 
 extension RunRecord {

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Locks
 
 /// Makes the runs of a stored night that have no finished record. It never prints and never ends

@@ -1,11 +1,14 @@
-import Campaign
+import Evidence
+import Execution
+import Planning
+import Program
 import Environment
 import Harness
 import Hosts
 import Judging
 import Locks
 
-/// The workers of one process, from the start or resumption of a night to its final status.
+/// The runs of one process, from the start or resumption of a night to its final status.
 final class NightSession: Sendable {
   private static let mostRetries = 2
   private static let statusInterval = Duration.seconds(3)
@@ -16,10 +19,9 @@ final class NightSession: Sendable {
   private let cells: [CellID: RunnableCell]
   private let machine: NightMachine
   private let origin: Duration
-  private let workers: [any JobWorker]
+  private let pool: RunPool
   private let observe: @Sendable (NightRunner.Event) -> Void
   private let ledger: Lock<NightLedger>
-  private let isStopped = Lock(false)
 
   init(
     _ night: Night, in store: NightStore, cells: [CellID: RunnableCell], jobs: Int, shard: Shard?,
@@ -28,15 +30,17 @@ final class NightSession: Sendable {
     let path = store.runsDirectory(of: night.plan.id)
     let profiles = CellProfiles(Array(cells.values), runs: night.plan.runs)
     // A run that cannot have its own files reports that.
-    try? JobRunner.ensureDescriptors(for: profiles.plans, concurrentRuns: jobs)
+    try? RunPool.ensureDescriptors(for: profiles.plans, concurrentRuns: jobs)
     directory = store.directory(of: night.plan.id)
     runs = NightDirectories(path: path)
     self.cells = cells
     self.machine = machine
     self.observe = observe
     origin = machine.now()
-    let warn: NightMachine.Warn = { observe(.warning($0)) }
-    workers = (0..<jobs).map { _ in machine.makeWorker(path, warn) }
+    pool = RunPool(size: jobs, runsDirectory: path, reuse: .whileHealthy, write: ResultFiles.write)
+    {
+      if case .warning(let text) = $0 { observe(.warning(text)) }
+    }
     let state = NightLedger(
       night, in: store, cells: cells.values.map(\.cell), profiles: profiles, workers: jobs,
       shard: shard)
@@ -45,7 +49,7 @@ final class NightSession: Sendable {
 
   private var now: Duration { machine.now() - origin }
   private var unixSeconds: Int { Int(WallClock.unixNanoseconds() / 1_000_000_000) }
-  private var isInterrupted: Bool { Task.isCancelled || isStopped.withLock { $0 } }
+  private var isInterrupted: Bool { Task.isCancelled || pool.isStopped }
   private var isHalted: Bool { ledger.withLock { $0.haltReason != nil } }
 
   func run() async throws -> NightStatus {
@@ -56,14 +60,16 @@ final class NightSession: Sendable {
         while (try? await Task.sleep(for: Self.statusInterval)) != nil { self.tick() }
       }
       group.addTask { await self.waitUntilHalted() }
-      group.addTask { await self.workTogether() }
+      group.addTask { await self.makeRuns() }
       _ = await group.next()
       // On a full disk, a broker blocks its clients, and the run would last until its deadlines.
-      if isHalted { warn(left: await stopWorkers()) }
+      if isHalted { warn(left: await pool.stop()) }
       // Without cancellation, so would a run whose nodes were stopped.
       group.cancelAll()
     }
-    if isInterrupted {
+    let wasInterrupted = isInterrupted
+    warn(left: await pool.stop())
+    if wasInterrupted {
       halt(because: NightLedger.interruption)
     } else {
       // Clusters on which no run finished are not part of the night.
@@ -76,7 +82,7 @@ final class NightSession: Sendable {
   /// Stops all clusters and stores the status. Returns what could not be stopped or stored.
   func stop() async -> [String] {
     halt(because: NightLedger.interruption)
-    var left = await stopWorkers()
+    var left = await pool.stop()
     do {
       _ = try close()
     } catch {
@@ -85,17 +91,7 @@ final class NightSession: Sendable {
     return left
   }
 
-  // MARK: - Workers
-
-  private func stopWorkers() async -> [String] {
-    isStopped.withLock { $0 = true }
-    return await withTaskGroup(of: [String].self, returning: [String].self) { group in
-      for worker in workers { group.addTask { await worker.stop() } }
-      var all: [String] = []
-      for await rest in group { all += rest }
-      return all
-    }
-  }
+  // MARK: - Runs
 
   private func waitUntilHalted() async {
     while !isHalted {
@@ -103,31 +99,25 @@ final class NightSession: Sendable {
     }
   }
 
-  private func workTogether() async {
-    await withTaskGroup(of: Void.self) { team in
-      for index in workers.indices { team.addTask { await self.work(as: index) } }
-    }
-  }
-
-  private func work(as index: Int) async {
-    while !isInterrupted {
-      let time = now
-      let assignment = ledger.withLock { $0.assign(to: index, at: time) }
-      if assignment == .done { break }
-      guard case .run(let run) = assignment else {
-        try? await Task.sleep(for: Self.idleInterval)
-        continue
+  private func makeRuns() async {
+    await pool.run { worker -> (@Sendable () async -> Void)? in
+      let (time, index) = (now, worker.index)
+      guard !isInterrupted, let run = ledger.withLock({ $0.assign(to: index, at: time) }) else {
+        return nil
       }
-      let isFatal = await make(run, on: workers[index])
-      let hasCluster = await workers[index].hasCluster()
-      ledger.withLock { $0.end(run, on: index, hasCluster: hasCluster, isFatal: isFatal) }
+      return {
+        let isFatal = await self.make(run, on: worker)
+        if !self.ledger.withLock({ $0.hasPendingRuns }) { await worker.releaseCluster() }
+        let hasCluster = await worker.hasCluster()
+        self.ledger.withLock { $0.end(run, on: index, hasCluster: hasCluster, isFatal: isFatal) }
+      }
+    } finish: {
       tick()
     }
-    warn(left: await workers[index].stop())
   }
 
   /// Attempts a run until it has a verdict or has failed. Returns whether its error is fatal.
-  private func make(_ run: PlannedRun, on worker: any JobWorker) async -> Bool {
+  private func make(_ run: PlannedRun, on worker: RunWorker) async -> Bool {
     guard let runnable = cells[run.cell] else { preconditionFailure("the runner checks the cells") }
     var retries = 0
     while !isInterrupted, !isHalted {
@@ -163,7 +153,7 @@ final class NightSession: Sendable {
 
   /// Nil if the run finished, or was interrupted.
   private func attempt(
-    _ run: PlannedRun, of runnable: RunnableCell, on worker: any JobWorker
+    _ run: PlannedRun, of runnable: RunnableCell, on worker: RunWorker
   ) async -> AttemptFailure? {
     let (began, started) = (now, unixSeconds)
     update(run) { ($0.state, $0.started) = (.started, started) }
@@ -173,7 +163,7 @@ final class NightSession: Sendable {
     do {
       let job = try runnable.job(run.seed)
       system = job.spec.system
-      let judged = try await worker.run(job) { path in
+      let judged = try await machine.run(job, worker) { path in
         self.update(run) { $0.directory = path.lastPathName }
       }
       if judged.outcome.verdict != .valid, isDiskLow {

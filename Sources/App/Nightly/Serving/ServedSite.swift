@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import CanonicalJSON
 import Environment
 import Glibc

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import CanonicalJSON
 import Environment
 import Glibc
@@ -68,9 +68,9 @@ struct SiteProgress: Equatable, Sendable {
     let seconds: Int? = remaining.map { Int($0.components.seconds) }
     let labels: [JSONValue] = active.map { JSONValue.string($0) }
     return [
-      "running": .bool(isRunning), "night": StoredValue.text(night?.description),
-      "finished": StoredValue.number(finished), "planned": StoredValue.number(planned),
-      "failing": StoredValue.number(failing), "remaining_s": StoredValue.number(seconds),
+      "running": .bool(isRunning), "night": JSONValue.optionalText(night?.description),
+      "finished": JSONValue.count(finished), "planned": JSONValue.count(planned),
+      "failing": JSONValue.count(failing), "remaining_s": JSONValue.count(seconds),
       "active": .array(labels), "revision": .string(revision),
     ]
   }
@@ -110,7 +110,7 @@ struct SiteProgress: Equatable, Sendable {
   private static func isActive(_ shard: NightStore, _ night: NightID) -> Bool {
     if shard.isLocked { return true }
     let file = shard.statusFile(of: night)
-    guard isRecent(file), let status = try? StoredFormat.status.read(file, { try NightStatus($0) })
+    guard isRecent(file), let status = try? StoreFile.status.read(file, { try NightStatus($0) })
     else { return false }
     return status.phase == .running && status.updated > 0
   }

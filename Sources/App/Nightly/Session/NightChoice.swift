@@ -1,4 +1,5 @@
-import Campaign
+import CanonicalJSON
+import Program
 
 /// Decides whether a command starts a night or resumes one. It only reads the store.
 package struct NightChoice: Sendable {
@@ -115,6 +116,6 @@ extension Night {
 extension NightStore {
   /// Reads only status.json; nil if that is missing or unreadable.
   func readableStatus(of night: NightID) -> NightStatus? {
-    try? StoredFormat.status.read(statusFile(of: night)) { try NightStatus($0) }
+    try? StoreFile.status.read(statusFile(of: night)) { try NightStatus($0) }
   }
 }

@@ -1,4 +1,4 @@
-package import Campaign
+package import Program
 import Locks
 
 /// Takes a chosen night from its plan to its published summary. The caller holds the store's lock.

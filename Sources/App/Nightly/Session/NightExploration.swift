@@ -1,5 +1,5 @@
 import Operations
-import Campaign
+import Program
 import Digests
 import Environment
 package import Exploration
@@ -145,7 +145,7 @@ extension RunOutcome {
   /// its own scenario is evidence that a finding is gone, so the caller says what `held`.
   init(exploring result: CompareResult, held: [FindingSignature]) {
     self.init(result, isExpectationExplicit: false)
-    let trial = TrialResult(result)
+    let trial = DraftResult(result)
     let found = RunFindings(result, for: .search)
     findings = []
     for cause in trial.findings {

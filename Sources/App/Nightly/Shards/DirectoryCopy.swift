@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Environment
 import Glibc
 import Store

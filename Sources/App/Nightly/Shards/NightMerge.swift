@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Hosts
 
 /// The merge of one night: validated by `init`, carried out by `write`.

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import CanonicalJSON
 
 /// The status of each shard that was merged into a night, kept as `shards/I.json` in the night's
@@ -15,7 +15,7 @@ struct ShardLedger {
     directory = store.directory(of: night) + "/shards"
     for name in Paths.readableEntries(of: directory) ?? [] where name.hasSuffix(".json") {
       let path = "\(directory)/\(name)"
-      let stored = try StoredFormat.status.read(path) { try NightStatus($0) }
+      let stored = try StoreFile.status.read(path) { try NightStatus($0) }
       try add(stored, from: path)
     }
   }
@@ -37,7 +37,7 @@ struct ShardLedger {
   func save() throws {
     try Paths.makeDirectory(directory)
     for (index, status) in statuses.sorted(by: { $0.key < $1.key }) {
-      try StoredFormat.status.write(status.json, to: "\(directory)/\(index).json")
+      try StoreFile.status.write(status.json, to: "\(directory)/\(index).json")
     }
   }
 

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 
 /// Combines the stores of a night's shards into one store.
 package enum ShardMerge {

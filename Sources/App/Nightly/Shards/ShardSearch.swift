@@ -1,4 +1,5 @@
-import Campaign
+import Evidence
+import Program
 import Hosts
 
 /// One shard of one night, and the store that holds it.

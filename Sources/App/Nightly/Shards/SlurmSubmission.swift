@@ -1,4 +1,5 @@
-import Campaign
+import Evidence
+import Program
 import Digests
 import Store
 

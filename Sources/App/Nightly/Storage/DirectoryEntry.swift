@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Glibc
 
 /// What a path itself is. Nothing here follows a symbolic link in the last component.

@@ -12,7 +12,7 @@ final class IndexTables {
   let database: SQLiteDatabase
   private let cells = DecodedLists<Cell> { try Cell($0) }
   private let errors = DecodedLists<String> { try $0.string() }
-  private let findings = DecodedLists<RunFinding> { try RunFinding($0) }
+  private let findings = DecodedLists<RunFinding> { try RunOutcome.finding.read($0) }
   private let held = DecodedLists<FindingSignature> { try FindingSignature($0) }
 
   /// Throws if the file is not an index of this version.
@@ -125,7 +125,7 @@ final class IndexTables {
     try row.bind(text: outcome?.reproduce)
     try row.bind(integer: outcome.map { $0.hasControl ? Int64(1) : Int64(0) })
     try row.bind(text: outcome?.inconclusive)
-    try row.bind(text: Self.list(outcome?.findings.map { $0.json }))
+    try row.bind(text: Self.list(outcome?.findings.map(RunOutcome.finding.write)))
     try row.bind(text: Self.list(outcome?.held.map { $0.json }))
   }
 

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Glibc
 
 /// Reads all nights of a store quickly, through the cache in index.sqlite.

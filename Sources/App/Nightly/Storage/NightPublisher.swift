@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Judging
 
 /// Derives all outputs of a store from its records: summaries, `latest` and the dashboard. It also

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import CanonicalJSON
 import Environment
 import Glibc
@@ -77,7 +77,7 @@ extension NightStore {
   }
 
   private func storedPlan(of id: NightID) throws -> NightPlan {
-    try StoredFormat.plan.read(planFile(of: id)) { (reader: JSONReader) throws -> NightPlan in
+    try StoreFile.plan.read(planFile(of: id)) { (reader: JSONReader) throws -> NightPlan in
       let plan = try NightPlan(reader)
       if plan.id == id { return plan }
       let field = try reader.member("id")
@@ -88,13 +88,13 @@ extension NightStore {
   private func storedStatus(of id: NightID) throws -> NightStatus {
     let file = statusFile(of: id)
     if isAbsent(file) { return NightStatus() }
-    return try StoredFormat.status.read(file) { try NightStatus($0) }
+    return try StoreFile.status.read(file) { try NightStatus($0) }
   }
 
   func storedRecord(_ run: PlannedRun, of id: NightID) throws -> RunRecord? {
     let file = recordFile(run, of: id)
     if isAbsent(file) { return nil }
-    return try StoredFormat.record.read(file) { (reader: JSONReader) throws -> RunRecord in
+    return try StoreFile.record.read(file) { (reader: JSONReader) throws -> RunRecord in
       var record = try RunRecord(reader)
       guard record.run.cell == run.cell, record.run.seed == run.seed else {
         let field = try reader.member("run")

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import CanonicalJSON
 import Environment
 import Glibc
@@ -8,17 +8,6 @@ import Store
 ///
 /// Each file is replaced atomically, so readers need no lock and a killed writer leaves a readable
 /// store. Writers hold `lock()`. The layout is described in docs/reference.md.
-///
-/// The keys of its JSON files, besides `format` and `version`:
-///
-/// - night.json (`stoat-night`): `id`, `started`, `digest`, `budget_ns`, `open_ended`,
-///   `keep_nights`, `accepted`, `cells`, `runs`.
-/// - status.json and shards/I.json (`stoat-night-status`): `phase`, `reason`, `elapsed_ns`,
-///   `remaining_ns`, `updated`, `shard`.
-/// - records/CELL-SEED.json (`stoat-run-record`): `run`, `state`, `started`, `duration_ns`,
-///   `directory`, `cluster_directory`, `errors`, `outcome`.
-/// - An outcome: `verdict`, `system`, `reproduce`, `has_control`, `inconclusive`, `findings`,
-///   `held`, `figures`.
 ///
 /// A running night reserves 4 MiB in `.reserve`, so that it can write its summary on a full disk.
 package struct NightStore: Sendable {
@@ -38,7 +27,7 @@ package struct NightStore: Sendable {
         if !Self.isStore(self.path) { throw error }
       }
     }
-    try StoredFormat.store.read(marker) { _ in }
+    try StoreFile.store.read(marker) { _ in }
   }
 
   package init(existing path: String) throws {
@@ -49,7 +38,7 @@ package struct NightStore: Sendable {
         ExitStatus.usage,
         "\(path): not a nightly store: \(problem); pass the --store directory of stoat nightly")
     }
-    try StoredFormat.store.read(marker) { _ in }
+    try StoreFile.store.read(marker) { _ in }
   }
 
   package static func isStore(_ path: String) -> Bool { Paths.isFile(path + "/store.json") }
@@ -104,17 +93,17 @@ package struct NightStore: Sendable {
   package func save(_ plan: NightPlan) throws {
     try RunDirectory.makeDirectories(recordsDirectory(of: plan.id))
     try Paths.makeDirectory(runsDirectory(of: plan.id))
-    try StoredFormat.plan.write(plan.json, to: planFile(of: plan.id))
+    try StoreFile.plan.write(plan.json, to: planFile(of: plan.id))
   }
 
   package func save(_ status: NightStatus, of night: NightID) throws {
-    try StoredFormat.status.write(status.json, to: statusFile(of: night))
+    try StoreFile.status.write(status.json, to: statusFile(of: night))
   }
 
   package func save(_ record: RunRecord, of night: NightID) throws {
     // Tools that copy a store may drop empty directories.
     try Paths.makeDirectory(recordsDirectory(of: night))
-    try StoredFormat.record.write(record.json, to: recordFile(record.run, of: night))
+    try StoreFile.record.write(record.json, to: recordFile(record.run, of: night))
   }
 
   /// Points `latest` to the night, atomically.
@@ -139,7 +128,7 @@ package struct NightStore: Sendable {
     try RunDirectory.makeDirectories(path)
     // No lock is held yet, so each creator has a temporary file of its own.
     let temporary = "\(marker).\(UInt64.random(in: 0...UInt64.max)).new"
-    try SmallFile.replace(temporary, with: StoredFormat.store.document([:]).bytes(pretty: true))
+    try SmallFile.replace(temporary, with: StoreFile.store.format.document([:]).bytes(pretty: true))
     guard rename(temporary, marker) == 0 else {
       let code = errno
       unlink(temporary)

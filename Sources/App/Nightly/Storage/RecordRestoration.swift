@@ -1,4 +1,6 @@
-import Campaign
+import Execution
+import Planning
+import Program
 import Environment
 import Glibc
 import Harness
@@ -43,7 +45,7 @@ enum RecordRestoration {
       return try store.storedRecord(run, of: night) == nil
     } catch {
       return CommandFailure(error).status == ExitStatus.corrupt
-        && !StoredFormat.record.isOfLaterVersion(store.recordFile(run, of: night))
+        && !StoreFile.record.isOfLaterVersion(store.recordFile(run, of: night))
     }
   }
 

@@ -12,25 +12,24 @@ extension NightSummary {
 private enum SummaryDocument {
   static func value(of summary: NightSummary) -> JSONValue {
     let night = summary.night
-    return .object([
-      JSONMember("format", .string("stoat-nightly-summary")),
-      JSONMember("version", .integer(1)),
-      JSONMember("night", text(night.plan.id.description)),
-      JSONMember("started", number(night.plan.started)),
-      JSONMember("elapsed_ns", .nanoseconds(night.status.elapsed)),
-      JSONMember("shard", text(night.status.shard?.description)),
-      JSONMember("result", text(summary.resultWord)),
-      JSONMember("exit_code", number(Int(summary.exitCode))),
-      JSONMember("headline", text(summary.headline)),
-      JSONMember("canary", text(summary.canary.rawValue)),
-      JSONMember("retries", number(summary.retries)),
-      JSONMember("gaps", .array(summary.gaps.map { text($0) })),
-      JSONMember("warnings", .array(summary.warnings.map { text($0) })),
-      JSONMember("unused_acceptances", .array(summary.unusedAcceptances.map { text($0.reason) })),
-      JSONMember("findings", .array(summary.findings.map { finding($0) })),
-      JSONMember("cells", .array(summary.cells.map { cell($0) })),
-      JSONMember("runs", .array(night.countedRuns.map { run($0, of: night.plan.id) })),
-    ])
+    return .object(
+      StoredFormat("stoat-nightly-summary").header + [
+        JSONMember("night", text(night.plan.id.description)),
+        JSONMember("started", number(night.plan.started)),
+        JSONMember("elapsed_ns", .nanoseconds(night.status.elapsed)),
+        JSONMember("shard", text(night.status.shard?.description)),
+        JSONMember("result", text(summary.resultWord)),
+        JSONMember("exit_code", number(Int(summary.exitCode))),
+        JSONMember("headline", text(summary.headline)),
+        JSONMember("canary", text(summary.canary.rawValue)),
+        JSONMember("retries", number(summary.retries)),
+        JSONMember("gaps", .array(summary.gaps.map { text($0) })),
+        JSONMember("warnings", .array(summary.warnings.map { text($0) })),
+        JSONMember("unused_acceptances", .array(summary.unusedAcceptances.map { text($0.reason) })),
+        JSONMember("findings", .array(summary.findings.map { finding($0) })),
+        JSONMember("cells", .array(summary.cells.map { cell($0) })),
+        JSONMember("runs", .array(night.countedRuns.map { run($0, of: night.plan.id) })),
+      ])
   }
 
   private static func finding(_ finding: TrackedFinding) -> JSONValue {
@@ -66,15 +65,12 @@ private enum SummaryDocument {
   }
 
   private static func cell(_ tally: NightSummary.CellTally) -> JSONValue {
-    let settings = tally.cell.settings.map { setting in
-      JSONValue.object([
-        JSONMember("name", text(setting.name)), JSONMember("value", text(setting.value)),
-      ])
-    }
-    return .object([
+    .object([
       JSONMember("id", text(tally.cell.id.description)),
       JSONMember("label", text(tally.cell.label)),
-      JSONMember("settings", .array(settings)),
+      JSONMember(
+        "settings",
+        .array(tally.cell.settings.map { ["name": text($0.name), "value": text($0.value)] })),
       JSONMember("state", text(tally.state.rawValue)),
       JSONMember("planned", number(tally.planned)),
       JSONMember("finished", number(tally.finished)),
@@ -101,8 +97,7 @@ private enum SummaryDocument {
   }
 
   private static func text(_ text: String?) -> JSONValue {
-    guard let text else { return .null }
-    return .string(text)
+    .optionalText(text)
   }
 
   private static func number(_ number: Int) -> JSONValue { .integer(Int64(number)) }

@@ -3,7 +3,7 @@ import Report
 
 extension NightSummary {
   /// The text of summary.md.
-  package var markdown: String { SummaryScreen(summary: self, store: nil).text + "\n" }
+  package var markdown: String { SummaryScreen(summary: self, store: nil).text }
 
   /// The same for a terminal, with paths that begin with `store`, and without a final newline.
   package func terminalText(store: String) -> String {
@@ -20,114 +20,98 @@ struct SummaryScreen {
   /// The path of the store for a terminal; nil for Markdown.
   let store: String?
 
+  /// With as many findings as fit, failing ones first.
   var text: String {
-    let closing = gapLines + footer
-    let failing = summary.findings.filter(\.failsNight)
-    let others = summary.findings.filter { !$0.failsNight }
-    var lines = opening
-    // Failing findings leave room for the heading of the others and one line.
-    let reserved = closing.count + (others.isEmpty ? 0 : 4)
-    lines += section("Failing", failing, room: Self.height - lines.count - reserved)
-    lines += section("Other findings", others, room: Self.height - lines.count - closing.count)
-    return (lines + closing).joined(separator: "\n")
+    var shown = min(summary.findings.count, Self.height / 2)
+    while true {
+      let document = document(showing: shown)
+      let text = store == nil ? document.markdown : document.text(.unwrapped)
+      if shown == 0 || text.count(where: \.isNewline) < Self.height { return text }
+      shown -= 1
+    }
   }
 
-  private var opening: [String] {
+  private func document(showing shown: Int) -> Document {
     let night = summary.night
     let shard = night.status.shard.map { ", shard \($0)" } ?? ""
-    let title = plain("Night \(night.plan.id)\(shard): \(summary.resultWord)")
+    let title = "Night \(night.plan.id)\(shard): \(summary.resultWord)"
     var facts: [String] = [
       Readable.counted(summary.cells.count, "configuration"),
       "took \(Readable.duration(night.status.elapsed))",
     ]
     if summary.canary != .notRun { facts.append("canary \(summary.canary.rawValue)") }
     if summary.retries > 0 { facts.append(Readable.counted(summary.retries, "retry", "retries")) }
-    return [
-      store == nil ? "# " + title : title, "", plain(summary.headline),
-      facts.joined(separator: ", ") + ".",
+    let failing = summary.findings.filter(\.failsNight)
+    let others = summary.findings.filter { !$0.failsNight }
+    let body = [
+      section("Failing", failing, showing: shown),
+      section("Other findings", others, showing: shown - failing.count), gaps,
     ]
+    return Document(
+      title, opening: [.text(summary.headline), .text(facts.joined(separator: ", ") + ".")],
+      body: body + footer)
   }
 
-  /// As many findings as fit into `room` lines, and the number of the rest.
-  private func section(_ title: String, _ findings: [TrackedFinding], room: Int) -> [String] {
-    if findings.isEmpty { return [] }
-    var lines = heading(title)
-    for (index, finding) in findings.enumerated() {
-      let item = self.lines(of: finding)
-      let rest = findings.count - index
-      if lines.count + item.count + (rest > 1 ? 1 : 0) > room {
-        let count = Readable.count(rest)
-        lines.append(index == 0 ? "- \(count) in summary.json" : "- and \(count) more")
-        break
-      }
-      lines += item
+  private func section(_ title: String, _ findings: [TrackedFinding], showing shown: Int) -> Block {
+    var items = findings.prefix(max(0, shown)).map(lines)
+    let rest = Readable.count(findings.count - items.count)
+    if items.count < findings.count {
+      items.append([items.isEmpty ? "\(rest) in summary.json" : "and \(rest) more"])
     }
-    return lines
+    return .section(title, [.items(items)])
   }
 
-  private func lines(of finding: TrackedFinding) -> [String] {
+  private func lines(of finding: TrackedFinding) -> [RichText] {
     let words: String = (finding.acceptance == nil ? "" : "accepted, ") + finding.statusText
-    let status = store == nil ? "**\(words)**" : words
     let label = Readable.shortened(finding.cell.label, to: 80)
-    let subject = plain("\(finding.title) in \(label)")
-    var lines = [
-      "- \(status): \(subject) (\(code(finding.id)))", "  - " + plain(finding.detailWithAcceptance),
-    ]
+    let subject = RichText.strong(words) + .text(": \(finding.title) in \(label) (")
+    var lines = [subject + .code(finding.id) + .text(")"), .text(finding.detailWithAcceptance)]
     guard let sighting = finding.sightings.last else { return lines }
-    if let report = report(of: sighting) { lines[1] += "; " + report }
+    if let report = report(of: sighting) { lines[1] = lines[1] + .text(" · ") + report }
     if finding.failsNight, let command = sighting.record.outcome?.reproduce, !command.isEmpty {
-      lines.append("  - " + code(command))
+      lines.append(.code(command))
     }
     return lines
   }
 
   /// A link out of the night's directory would break under `latest`, so it is given as text.
-  private func report(of sighting: TrackedFinding.Sighting) -> String? {
+  private func report(of sighting: TrackedFinding.Sighting) -> RichText? {
     guard let own = sighting.reportInNight, let path = sighting.reportInStore else { return nil }
-    if let store { return plain("\(store)/\(path)") }
-    guard sighting.night == summary.night.plan.id else { return code(path) }
-    return "[report](\(CampaignPage.percentEncoded(own)))"
+    if let store { return .text("\(store)/\(path)") }
+    guard sighting.night == summary.night.plan.id else { return .code(path) }
+    return .link("report", to: RichText.url(ofPath: own))
   }
 
-  private var gapLines: [String] {
+  private var gaps: Block {
     var items = summary.gaps
     let idle = summary.cells.filter { $0.state == .notRun }
     if !idle.isEmpty {
       let labels = Self.firstFew(idle.map(\.cell.label))
       items.append("No finished run in \(Readable.counted(idle.count, "configuration")): \(labels)")
     }
-    if items.isEmpty { return [] }
-    return heading("Incomplete") + items.map { "- " + plain(Readable.shortened($0, to: 200)) }
+    return .section("Incomplete", [.list(texts: items.map { Readable.shortened($0, to: 200) })])
   }
 
-  private var footer: [String] {
-    var lines = [""]
-    for warning in summary.warnings { lines += [plain("Warning: " + warning), ""] }
+  private var footer: [Block] {
+    var blocks = summary.warnings.map { Block.text("Warning: " + $0) }
     let unused = summary.unusedAcceptances.map { entry in
       entry.reason + (entry.isExpired(in: summary.night.plan) ? " (expired)" : "")
     }
     if !unused.isEmpty {
-      lines += [plain("Accepted, but matching no finding: \(Self.firstFew(unused))"), ""]
+      blocks.append(.text("Accepted, but matching no finding: \(Self.firstFew(unused))"))
     }
     guard let store else {
-      return lines + ["All results: [dashboard](index.html), [summary.json](summary.json)"]
+      let links: [RichText] = [
+        .link("dashboard", to: "index.html"), .link("summary.json", to: "summary.json"),
+      ]
+      return blocks + [
+        .paragraph(.text("All results: ") + RichText(joining: links, separator: ", "))
+      ]
     }
-    return lines + [
-      plain("Summary:   \(store)/nights/\(summary.night.plan.id)/\(SummaryFiles.markdown)"),
-      plain("Dashboard: \(store)/index.html"),
+    return blocks + [
+      .text("Summary:   \(store)/nights/\(summary.night.plan.id)/\(SummaryFiles.markdown)"),
+      .text("Dashboard: \(store)/index.html"),
     ]
-  }
-
-  private func heading(_ title: String) -> [String] {
-    store == nil ? ["", "## " + title, ""] : ["", title + ":"]
-  }
-
-  private func plain(_ text: String) -> String {
-    store == nil ? MarkdownText.plain(text) : Readable.printable(text)
-  }
-
-  private func code(_ text: String) -> String {
-    store == nil ? MarkdownText.code(text, inTable: false) : Readable.printable(text)
   }
 
   /// Labels contain commas, so semicolons separate them.

@@ -20,7 +20,7 @@ extension TrackedFinding {
 
   /// The detail, and whether it is or was accepted.
   var detailWithAcceptance: String {
-    let shown = Readable.shortened(detail, to: 110)
+    let shown = Readable.shortened(detail, to: 300)
     if let acceptance { return "\(shown); accepted: \(Readable.shortened(acceptance, to: 80))" }
     if let expiredAcceptance { return "\(shown); its acceptance expired on \(expiredAcceptance)" }
     return shown
@@ -69,7 +69,7 @@ extension NightSummary {
     } else if finished == 0 {
       clauses.append(planned == 0 ? "no runs were planned" : "no run finished")
     } else if accepted > 0 {
-      clauses.append("only \(Readable.counted(accepted, "accepted finding")) in \(runs)")
+      clauses.append("\(Readable.counted(accepted, "accepted finding")) and no others in \(runs)")
     } else {
       clauses.append("no findings in \(runs)")
     }

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Broker
 import BrokerServer
-import Campaign
+import Program
 
 /// `stoat ctl`: rabbitmqctl's commands for a node of the embedded broker.
 ///

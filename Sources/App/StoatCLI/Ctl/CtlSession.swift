@@ -1,6 +1,6 @@
 import Broker
 import BrokerServer
-import Campaign
+import Program
 import CanonicalJSON
 import Environment
 import Hosts

@@ -1,4 +1,6 @@
-import Campaign
+import Execution
+import Planning
+import Program
 import Environment
 import Harness
 import Judging
@@ -42,11 +44,11 @@ struct CellBuilder {
     command.checkLiveness = system.broker != .attached
     let flags: [String] = command.checkLiveness ? ["--check-liveness"] : []
     let available = try await kinds(of: system)
-    let template = try JobTemplate(
+    let template = try RunTemplate(
       command, scenario: command.plan.schedule, seed: seeds[0], on: system, available: available)
     let words = QueueOptionSecrets.hidden(in: combination.arguments) + flags
     let prefix = command.system.reproductionPrefix(for: system) + "\(ProgramName.quoted) compare "
-    let makeJob: @Sendable (UInt64) throws -> Job = { seed in
+    let makeJob: @Sendable (UInt64) throws -> RunRequest = { seed in
       var again = Reproduction(arguments: words, isPlan: true)
       again.add("--seed", "\(seed)")
       return try template.job(seed: seed, reproduce: prefix + again.text)

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Environment
 import Nightly
 
@@ -27,14 +27,14 @@ struct ResolvedMatrix {
         let cause = combination.hasStrayURI ? Self.withoutPasswords(error) : CommandFailure(error)
         let failure = CellFailure(combination: combination, cause: cause)
         guard combination["scenario"]?.isOptional == true else {
-          throw failure.located(in: file, among: combinations)
+          throw await failure.located(in: file, among: combinations, builder)
         }
         failures.append(failure)
       }
     }
     // If no scenario can run with a set of options, the options are at fault.
     for failure in failures where !runnable.contains(failure.combination.settingsBesidesScenario) {
-      throw failure.located(in: file, among: combinations)
+      throw await failure.located(in: file, among: combinations, builder)
     }
     let labels = CellLabels.labels(of: cells.map(\.cell))
     for place in cells.indices { cells[place].cell.label = labels[place] }
@@ -56,7 +56,7 @@ struct ResolvedMatrix {
   ) throws -> (file: NightlyFile, combinations: [MatrixCombination]) {
     do {
       let file = try NightlyFile(reading: path)
-      return (file, try file.combinations(options: Compare.matrixOptions()))
+      return (file, try file.combinations(options: MatrixOption.ofCompare))
     } catch {
       throw withoutPasswords(error)
     }
@@ -74,7 +74,9 @@ private struct CellFailure {
   let combination: MatrixCombination
   let cause: CommandFailure
 
-  func located(in file: NightlyFile, among all: [MatrixCombination]) -> CommandFailure {
+  func located(in file: NightlyFile, among all: [MatrixCombination], _ builder: CellBuilder) async
+    -> CommandFailure
+  {
     var problem = cause.message
     let distinctions = combination.distinctions(among: all)
     if !distinctions.isEmpty {
@@ -87,24 +89,27 @@ private struct CellFailure {
     }
     let isMissing = cause.status == ExitStatus.unavailable
     return file.failure(
-      at: culprit?.line, problem, status: isMissing ? cause.status : ExitStatus.corrupt)
+      at: await culprit(builder)?.line, problem,
+      status: isMissing ? cause.status : ExitStatus.corrupt)
   }
 
-  /// The value that the message is most likely about: one that it quotes, one whose option it
-  /// names, a file or version that it mentions, or else the scenario.
-  private var culprit: MatrixValue? {
-    let (message, values) = (cause.message, combination.values)
-    let words = message.split { !$0.isLetter && $0 != "-" }.map { String($0) }
-    let quoted = values.first { value in
-      let names = value.items.map { $0.cut(atFirst: "=")?.before ?? $0 }
-      return names.contains { message.contains("\"\($0)\"") || message.contains("'\($0)'") }
+  /// Checks the cell again without each value. The culprit is the first without which the cell can
+  /// run, or else fails differently. Most checks depend on the scenario and the system, so those
+  /// come last.
+  private func culprit(_ builder: CellBuilder) async -> MatrixValue? {
+    var builder = builder
+    var changing: MatrixValue?
+    let options = combination.values.filter { $0.name != "scenario" && $0.name != "system" }
+    for value in options + combination.values.filter({ $0.name == "scenario" }) {
+      do {
+        _ = try await builder.cell(of: combination.removing(value.name))
+        return value
+      } catch {
+        let message = Passwords.hidden(in: CommandFailure(error).message)
+        if message != Passwords.hidden(in: cause.message) { changing = changing ?? value }
+      }
     }
-    if let quoted { return quoted }
-    for word in words {
-      if let name = word.removingBytePrefix("--"), let named = combination[name] { return named }
-    }
-    let mentioned = values.last { $0.shown.contains(byte: ".") && message.contains($0.shown) }
-    return mentioned ?? combination["scenario"] ?? values.last
+    return changing ?? combination["system"] ?? combination.values.last
   }
 }
 

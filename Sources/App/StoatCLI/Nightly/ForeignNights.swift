@@ -1,4 +1,5 @@
-import Campaign
+import RunFiles
+import Program
 import Harness
 import Judging
 

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Exploration
 import Nightly
 
@@ -7,7 +7,7 @@ extension NightExploration {
   /// the file has none.
   static func resolve(in file: NightlyFile, isQuiet: Bool) async throws -> NightExploration? {
     guard let entry = file.explore else { return nil }
-    let arguments = try file.arguments(of: entry, options: Explore.matrixOptions())
+    let arguments = try file.arguments(of: entry, options: MatrixOption.ofExplore)
     var settings: SearchSettings
     do {
       settings = try await Explore.ofCell(arguments).searchSettings()

@@ -1,5 +1,6 @@
 import ArgumentParser
-import Campaign
+import Evidence
+import Program
 import Nightly
 
 /// The options of `stoat nightly` that submit a night to Slurm.

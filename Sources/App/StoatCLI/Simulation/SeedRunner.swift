@@ -1,4 +1,5 @@
-import Campaign
+import Execution
+import Planning
 
 /// Simulates seeds in parallel, and hands over their results in order.
 struct SeedRunner: Sendable {
@@ -18,7 +19,7 @@ struct SeedRunner: Sendable {
     await ParallelWork(seeds, jobs: jobs).forEach {
       seed -> (UInt64, Result<SeedTrial, any Error>) in
       do {
-        return (seed, .success(try await JobRunner.simulate(spec(of: seed))))
+        return (seed, .success(try await SeedTrial.simulate(spec(of: seed))))
       } catch {
         return (seed, .failure(error))
       }

@@ -1,7 +1,9 @@
 import ArgumentParser
 import Broker
 import BrokerServer
-import Campaign
+import Execution
+import Planning
+import Program
 import Environment
 import Harness
 import Judging
@@ -110,10 +112,11 @@ struct Simulate: AsyncParsableCommand {
   /// Runs a failing seed again, into a run directory. Its failure stands even if this fails.
   private func store(_ spec: RunSpec) async {
     let seed = spec.plan.seed
-    let job = Job(
+    let job = RunRequest(
       spec, reproduce: "\(ProgramName.quoted) simulate \(SimulationConsole.reproduction(of: seed))")
     do {
-      let outcome = try await JobRunner(runsDirectory: runsDirectory).run(job)
+      let pool = RunPool(runsDirectory: runsDirectory, write: RunConsole.publish)
+      let outcome = try await pool.workers[0].run(job)
       let directory = outcome.result.run.identity.directory
       Terminal.say("run of seed \(seed): \(Terminal.printable(directory))")
     } catch {

@@ -1,4 +1,5 @@
-import Campaign
+import Execution
+import Program
 import Harness
 import Judging
 import Report

@@ -34,12 +34,6 @@ struct LineWorker: ~Copyable {
   /// The tag of the latest basic.consume; a session has one consumer at a time.
   var consumerTag = RabbitMQMachine.consumerTag
 
-  init(line: Line, endpoint: Endpoint, configuration: SessionConfiguration) {
-    self.line = line
-    self.endpoint = endpoint
-    self.configuration = configuration
-  }
-
   /// Works until the connection is gone, and reports that.
   mutating func run() {
     var reason: LossReason

@@ -13,12 +13,6 @@ package struct BrokerGreeting: Hashable, Sendable {
   /// E.g. `3.13.7`.
   package var version: String
 
-  /// A greeting.
-  package init(product: String, version: String) {
-    self.product = product
-    self.version = version
-  }
-
   private static let timeout = Duration.seconds(10)
   private static let mostBytes = 1 << 16
 

@@ -11,13 +11,6 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
   /// What is in files that only this user may read.
   package var secrets: RabbitMQSecrets
 
-  /// A configuration.
-  package init(layout: RabbitMQLayout, plan: ClusterPlan, secrets: RabbitMQSecrets) {
-    self.layout = layout
-    self.plan = plan
-    self.secrets = secrets
-  }
-
   /// The same with words in place of the secrets: what a run tells of its configuration.
   var withoutSecrets: RabbitMQConfiguration {
     RabbitMQConfiguration(layout: layout, plan: plan, secrets: .hidden)

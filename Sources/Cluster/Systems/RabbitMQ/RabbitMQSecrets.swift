@@ -11,12 +11,6 @@ package struct RabbitMQSecrets: Hashable, Sendable {
   /// What clients log in with.
   package var credentials: Credentials
 
-  /// Secrets that are known already.
-  package init(cookie: String, credentials: Credentials) {
-    self.cookie = cookie
-    self.credentials = credentials
-  }
-
   /// Secrets from the kernel's random numbers, 128 bits each.
   package static func drawn() -> RabbitMQSecrets {
     RabbitMQSecrets(cookie: Credentials.word().uppercased(), credentials: .drawn())

@@ -17,14 +17,6 @@ package struct AddedGuarantee: Hashable, Sendable {
   /// A sentence about several violations.
   package var violations: String
 
-  /// A definition, which is not validated here.
-  package init(name: String, promise: String, violation: String, violations: String) {
-    self.name = name
-    self.promise = promise
-    self.violation = violation
-    self.violations = violations
-  }
-
   /// Whether a guarantee, checker or workload may have this name. Names appear in file names,
   /// patterns and expectations.
   package static func isValidName(_ name: String) -> Bool {

@@ -31,26 +31,6 @@ package struct FaultForm: Sendable {
   }
 }
 
-/// A property of a kind of fault.
-package enum FaultTrait: Hashable, Sendable {
-  /// It kills the target's process.
-  case killsProcess
-  /// The target or its queues may crash because of it.
-  case mayCrashNode
-  /// It stops queue replicas on a target that keeps running.
-  case stopsReplicas
-  /// It needs the fault-injecting file system.
-  case needsFileSystem
-  /// Nothing ends it.
-  case permanent
-  /// The target's data is erased, or never available again.
-  case destroysData
-  /// The run undoes it before recovery if no step has.
-  case undoneAutomatically
-  /// The cluster cannot be reused for another run.
-  case irreversible
-}
-
 /// Whom a kind of fault can be aimed at.
 package enum FaultAim: Hashable, Sendable {
   /// It concerns the whole cluster and takes no target.

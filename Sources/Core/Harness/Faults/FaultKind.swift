@@ -2,16 +2,15 @@ import Operations
 
 /// The kinds of fault by name.
 ///
-/// A new kind's row drives the plan codec, the scenario reader and the schema. Its action reports
-/// the figures `before`, `after`, `expected` and `affected`, and calls `board.registerUndo` if
-/// `heal` ends it. It may also need:
+/// A new kind needs a row here, a case in `Fault` and a `FaultAction`. The row drives the plan
+/// codec, the scenario reader, the schema, the generator and the checkers. It may also need:
 ///
 /// - for a new capability, a protocol in `Harness/Systems`, and each system or `Systems/Nodes`;
 /// - for an option type, `FaultOptions`, the coding of `FaultSchedule`, and
 ///   FaultOption+Scenario.swift;
 /// - for a trigger, `Milestone`, `StepPhrase`, `BrokerEventKind`, `MilestoneQuery` and
 ///   ReachedMilestone+Log.swift;
-/// - for a category, `Trouble`; for a client-only fault, `isOfClients` in `FaultTrafficTracker`;
+/// - for a category, `Trouble`;
 /// - for a recovery step, `Restoration` and `MeasureCatalogue`.
 public enum FaultKind: String, Hashable, Sendable, CaseIterable {
   /// A set of nodes is cut off from the others.
@@ -141,43 +140,12 @@ extension FaultKind {
   /// What ends it; nil if it is over at once or permanent.
   public var endedBy: FaultKind? { form.endedBy }
 
-  /// Whether nothing ends it, not even the recovery phase.
-  package var isPermanent: Bool { form.traits.contains(.permanent) }
-
-  /// Whether it kills the target's process.
-  package var killsProcess: Bool { form.traits.contains(.killsProcess) }
-
-  /// Whether the data directories must be on the fault-injecting file system.
-  package var needsFaultFileSystem: Bool { form.traits.contains(.needsFileSystem) }
-
-  /// Whether the target's data is lost to the cluster.
-  package var destroysData: Bool { form.traits.contains(.destroysData) }
-
-  /// Whether the run undoes the fault before recovery if no step has.
-  package var isUndoneAutomatically: Bool { form.traits.contains(.undoneAutomatically) }
-
-  /// Whether the cluster may differ from a newly booted one even after the fault is undone.
-  package var changesClusterForGood: Bool { form.traits.contains(.irreversible) }
-
-  /// Whether it affects only the connections of clients.
-  package var affectsOnlyClients: Bool { form.tries == [.lostClients] }
-
-  /// Whether it can stop a node or a replica, or separate nodes from each other.
-  package var stopsOrSeparatesNodes: Bool {
-    let failures: [Trouble] = [.partitions, .pauses, .restarts]
-    return mayStopQueues || endedBy == .start || self == .setMirroring
-      || (!isRestoring && form.tries.contains(where: failures.contains))
-  }
-
-  /// Whether the target's queue processes may end without a graceful shutdown of the node.
-  package var mayStopQueues: Bool {
-    !form.traits.isDisjoint(with: [.killsProcess, .mayCrashNode, .stopsReplicas])
-  }
 }
 
 extension FaultForm {
   fileprivate static let isolate: Self =
     .aimed(.part, nodes: 2, endedBy: .heal, tries: .partitions) { .partition(.isolate($0)) }
+    .with(.confinedToTarget)
   fileprivate static let bridge: Self =
     .aimed(.part, nodes: 3, endedBy: .heal, tries: .partitions) { .partition(.bridge($0)) }
   fileprivate static let ring: Self =
@@ -202,62 +170,71 @@ extension FaultForm {
     .with(.killsProcess)
   fileprivate static let killHost: Self =
     .aimed(endedBy: .start, tries: .kills) { .killHost($0) }
-    .with(.killsProcess)
+    .with(.killsProcess, .resemblesPartition)
   fileprivate static let stop: Self = .aimed(endedBy: .start) { .stop($0) }
   fileprivate static let start: Self =
     .aimed(isRestoring: true, tries: .restarts) { .start($0) }
+    .with(.startsNode)
   fileprivate static let restart: Self = .aimed(tries: .restarts) { .restart($0) }
+    .with(.startsNode)
   fileprivate static let upgrade: Self = .aimed(tries: .restarts, .upgrades) { .upgrade($0) }
-    .with(.irreversible)
+    .with(.startsNode, .irreversible)
   fileprivate static let pause: Self = .aimed(endedBy: .resume, tries: .pauses) { .pause($0) }
+    .with(.confinedToTarget)
   fileprivate static let resume: Self = .aimed(isRestoring: true) { .resume($0) }
+    .with(.confinedToTarget, .resemblesPartition)
   fileprivate static let setMirroring: Self =
     .whole(with: .mirroring, queues: [.mirrored], tries: .changes) { .setMirroring($0) }
+    .with(.administrative)
   fileprivate static let synchronise: Self = .whole(.synchronise, queues: [.mirrored])
+    .with(.administrative)
   fileprivate static let transferLeader: Self =
     .aimed(.one, with: .queues, tries: .changes) { .transferLeader($1, $0) }
+    .with(.administrative)
   fileprivate static let powerLoss: Self =
     .configurable(endedBy: .start, tries: .kills, .powerLoss) { .powerLoss($0, $1) }
     .option(.unsynced)
-    .with(.killsProcess, .needsFileSystem, .undoneAutomatically)
+    .with(.killsProcess, .resemblesPartition, .needsFileSystem, .undoneAutomatically)
   fileprivate static let slowDisk: Self =
     .configurable(endedBy: .heal, tries: .diskFaults) { .slowDisk($0, $1) }
     .option(.syncDelay).option(.writeDelay)
     .with(.needsFileSystem, .undoneAutomatically)
   fileprivate static let diskFull: Self =
     .aimed(endedBy: .heal, tries: .diskFaults) { .diskFull($0) }
-    .with(.needsFileSystem, .mayCrashNode, .undoneAutomatically)
+    .with(.needsFileSystem, .damagesDisk, .undoneAutomatically)
   fileprivate static let diskError: Self =
     .configurable(endedBy: .heal, tries: .diskFaults) { .diskError($0, $1) }
     .option(.operations)
-    .with(.needsFileSystem, .mayCrashNode, .undoneAutomatically)
+    .with(.needsFileSystem, .damagesDisk, .undoneAutomatically)
   fileprivate static let memoryAlarm: Self =
     .aimed(endedBy: .heal, tries: .alarms) { .memoryAlarm($0) }
-    .with(.undoneAutomatically)
+    .with(.administrative, .undoneAutomatically)
   fileprivate static let diskAlarm: Self =
     .aimed(endedBy: .heal, tries: .alarms) { .diskAlarm($0) }
-    .with(.undoneAutomatically)
+    .with(.administrative, .undoneAutomatically)
   fileprivate static let wipe: Self =
     .aimed(.part, nodes: 2, endedBy: .start, tries: .kills, .diskFaults) { .wipe($0) }
-    .with(.killsProcess, .destroysData, .undoneAutomatically, .irreversible)
+    .with(.killsProcess, .damagesDisk, .destroysData, .undoneAutomatically, .irreversible)
   fileprivate static let addMember: Self =
     .aimed(.one, nodes: 2, queues: [.quorum], tries: .operatorActions) { .addMember($0) }
+    .with(.administrative, .changesMembers)
   fileprivate static let removeMember: Self =
     .aimed(.one, nodes: 2, queues: [.quorum], tries: .operatorActions) { .removeMember($0) }
-    .with(.stopsReplicas, .undoneAutomatically)
+    .with(.changesMembers, .stopsReplicas, .undoneAutomatically)
   fileprivate static let replaceNode: Self =
     .aimed(.one, nodes: 2, tries: .operatorActions) { .replaceNode($0) }
-    .with(.killsProcess, .destroysData, .undoneAutomatically, .irreversible)
+    .with(.killsProcess, .startsNode, .destroysData, .undoneAutomatically, .irreversible)
   fileprivate static let drain: Self =
     .aimed(endedBy: .revive, tries: .operatorActions) { .drain($0) }
-    .with(.stopsReplicas, .undoneAutomatically)
+    .with(.confinedToTarget, .stopsReplicas, .undoneAutomatically)
   fileprivate static let revive: Self = .aimed(isRestoring: true) { .revive($0) }
+    .with(.administrative, .confinedToTarget)
   fileprivate static let enableFeatureFlags: Self =
     .whole(.enableFeatureFlags, tries: .operatorActions)
-    .with(.irreversible)
+    .with(.administrative, .irreversible)
   fileprivate static let killForever: Self =
     .aimed(.part, nodes: 2, tries: .kills) { .killForever($0) }
-    .with(.killsProcess, .permanent, .destroysData, .irreversible)
+    .with(.killsProcess, .resemblesPartition, .permanent, .destroysData, .irreversible)
   fileprivate static let resetLinks: Self =
     .aimed(nodes: 2, tries: .partitions) { .resetLinks($0) }
   fileprivate static let cutLink: Self =

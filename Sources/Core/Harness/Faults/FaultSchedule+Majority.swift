@@ -5,7 +5,7 @@ extension FaultSchedule {
   /// depend on the run are checked when their step begins.
   package func stepLosingMajority(of nodes: [NodeID]) -> FaultStep? {
     var lost: [NodeID] = []
-    for step in steps where step.fault.kind == .killForever && !step.isOptional {
+    for step in steps where step.fault.kind.isPermanent && !step.isOptional {
       let survivors = nodes.filter { !lost.contains($0) }
       for target in step.fault.target?.members ?? [] {
         switch target {

@@ -88,54 +88,30 @@ package struct OmittedSetting: Hashable, Sendable {
   }
 }
 
-extension BrokerConfiguration {
-  package var json: JSONValue {
-    [
-      "rabbitmq_conf": .object(settings.map { JSONMember($0.key, .string($0.value)) }),
-      "advanced_config": .array(advanced.map(\.json)),
-      "plugins": .array(plugins.map(JSONValue.string)),
-      "left_out": .array(omitted.map(\.json)),
-    ]
+extension BrokerConfiguration: JSONRecord {
+  package static let codec = JSONCodec<Self>.object(isStrict: true) { field in
+    var configuration = BrokerConfiguration()
+    configuration.settings = try field("rabbitmq_conf", \.settings, conf)
+    configuration.advanced = try field("advanced_config", \.advanced, .list(advanced))
+    configuration.plugins = try field("plugins", \.plugins, .list(.string))
+    configuration.omitted = try field("left_out", \.omitted, .list(omitted))
+    return configuration
   }
 
-  package init(_ reader: JSONReader) throws(JSONError) {
-    try reader.rejectUnknownMembers(allowed: [
-      "rabbitmq_conf", "advanced_config", "plugins", "left_out",
-    ])
-    for (key, value) in try reader.object("rabbitmq_conf").members() {
-      settings.append(ConfSetting(key, try value.string()))
-    }
-    for entry in try reader.array("advanced_config") { advanced.append(try AdvancedSetting(entry)) }
-    for name in try reader.array("plugins") { plugins.append(try name.string()) }
-    for entry in try reader.array("left_out") { omitted.append(try OmittedSetting(entry)) }
-  }
-}
+  private static let conf = JSONCodec<[ConfSetting]>(
+    write: { .object($0.map { JSONMember($0.key, .string($0.value)) }) },
+    read: { try $0.members().map { try ConfSetting($0.name, $0.reader.string()) } })
 
-extension AdvancedSetting {
-  fileprivate var json: JSONValue {
-    ["application": .string(application), "key": .string(key), "term": .string(term)]
+  private static let advanced = JSONCodec<AdvancedSetting>.object(isStrict: true) { field in
+    try AdvancedSetting(
+      application: field("application", \.application, .string), key: field("key", \.key, .string),
+      term: field("term", \.term, .string))
   }
 
-  fileprivate init(_ reader: JSONReader) throws(JSONError) {
-    try reader.rejectUnknownMembers(allowed: ["application", "key", "term"])
-    try self.init(
-      application: reader.string("application"), key: reader.string("key"),
-      term: reader.string("term"))
-  }
-}
-
-extension OmittedSetting {
-  fileprivate var json: JSONValue {
-    [
-      "source": .string(source.rawValue), "key": .string(key), "reason": .string(reason),
-      "unsupported_by_quorum": .bool(isUnsupportedByQuorum),
-    ]
-  }
-
-  fileprivate init(_ reader: JSONReader) throws(JSONError) {
-    try reader.rejectUnknownMembers(allowed: ["source", "key", "reason", "unsupported_by_quorum"])
-    try self.init(
-      reader.choice("source"), key: reader.string("key"), reason: reader.string("reason"),
-      isUnsupportedByQuorum: reader.bool("unsupported_by_quorum"))
+  private static let omitted = JSONCodec<OmittedSetting>.object(isStrict: true) { field in
+    try OmittedSetting(
+      field("source", \.source, .choice), key: field("key", \.key, .string),
+      reason: field("reason", \.reason, .string),
+      isUnsupportedByQuorum: field("unsupported_by_quorum", \.isUnsupportedByQuorum, .bool))
   }
 }

@@ -21,18 +21,11 @@ package struct Bursts: Hashable, Sendable {
     self.after = after
   }
 
-  init(_ reader: JSONReader) throws(JSONError) {
-    try reader.rejectUnknownMembers(allowed: ["interval_ns", "before_ns", "after_ns"])
+  static let codec = JSONCodec<Self>.object(isStrict: true) { field in
     let longest = Duration.seconds(86_400 * 365)
-    interval = try reader.duration("interval_ns", in: Self.shortestInterval...longest)
-    before = try reader.duration("before_ns", in: Duration.zero...longest)
-    after = try reader.duration("after_ns", in: Duration.zero...longest)
-  }
-
-  var json: JSONValue {
-    [
-      "interval_ns": .nanoseconds(interval), "before_ns": .nanoseconds(before),
-      "after_ns": .nanoseconds(after),
-    ]
+    return try Bursts(
+      interval: field("interval_ns", \.interval, .duration(in: shortestInterval...longest)),
+      before: field("before_ns", \.before, .duration(in: .zero...longest)),
+      after: field("after_ns", \.after, .duration(in: .zero...longest)))
   }
 }

@@ -20,6 +20,9 @@ package struct GroupPlan: Hashable, Sendable {
   /// The settings that differ from the defaults, for reports.
   package var summary: String
 
+}
+
+extension GroupPlan {
   /// The group of all queues of `plan`, which has no groups itself.
   package init(id: Int, of plan: TestPlan, summary: String = "") {
     self.id = id
@@ -122,55 +125,47 @@ extension QueueID {
 // MARK: - plan.json
 
 extension GroupPlan {
-  var json: JSONValue {
-    var members = [
-      JSONMember("id", .integer(Int64(id))), JSONMember("summary", .string(summary)),
-      JSONMember("queues", .integer(Int64(queues.count))),
-      JSONMember("leader", .integer(Int64(leader.rawValue))), JSONMember("workload", workload.json),
-      JSONMember("minimum_confirmed", .integer(Int64(minimumConfirmed))),
-    ]
-    if traffic != Traffic() { members.append(JSONMember("traffic", traffic.json)) }
-    return .object(members)
+  /// The groups of a plan, which take its queues in order.
+  static func list(of queues: [QueuePlan], _ cluster: ClusterPlan) -> JSONCodec<[GroupPlan]> {
+    JSONCodec(write: JSONCodec.list(codec(after: [], of: queues, cluster)).write) { list in
+      var groups: [GroupPlan] = []
+      for reader in try list.array() {
+        let group = try codec(after: groups, of: queues, cluster).read(reader)
+        guard group.isSelfContained(among: queues) else {
+          throw reader.mismatch(expected: "a group that includes its dead-letter and bound queues")
+        }
+        groups.append(group)
+      }
+      if groups.last?.queues.upperBound ?? 0 == queues.count { return groups }
+      throw list.mismatch(expected: "groups with \(queues.count) queues in all")
+    }
   }
 
-  /// Reads the groups of `plan`, which take its queues in order.
-  static func all(_ list: JSONReader, of plan: TestPlan) throws(JSONError) -> [GroupPlan] {
-    var groups: [GroupPlan] = []
-    var next = 0
-    for reader in try list.array() {
-      try reader.rejectUnknownMembers(allowed: [
-        "id", "summary", "queues", "leader", "workload", "minimum_confirmed", "traffic",
-      ])
-      var group = GroupPlan(
-        id: try reader.integer("id", in: ids), of: plan, summary: try reader.string("summary"))
-      let count: Int = try reader.integer("queues", in: 1...Int.max)
-      guard count <= plan.queues.count - next else {
-        throw try reader.member("queues").mismatch(
-          expected: "at most \(plan.queues.count - next), the queues that are left")
-      }
-      group.queues = next..<next + count
-      next += count
-      group.leader = NodeID(try reader.integer("leader", in: 1...UInt32(plan.cluster.nodes)))
-      group.workload = try WorkloadPlan(reader.object("workload"))
-      group.minimumConfirmed = try reader.integer("minimum_confirmed", in: 0...Int.max)
-      group.traffic = Traffic()
-      if let given = try reader.optional("traffic") { group.traffic = try Traffic(given) }
-      guard !groups.contains(where: { $0.id == group.id }) else {
-        throw try reader.member("id").mismatch(expected: "an id that no other group has")
-      }
-      guard group.isSelfContained(in: plan) else {
-        throw reader.mismatch(expected: "a group that includes its dead-letter and bound queues")
-      }
-      groups.append(group)
+  private static func codec(
+    after earlier: [GroupPlan], of queues: [QueuePlan], _ cluster: ClusterPlan
+  ) -> JSONCodec<Self> {
+    .object(isStrict: true) { field in
+      let id = try field("id", \.id, .integer(in: ids))
+      try field.require(
+        !earlier.contains { $0.id == id }, "id", expected: "an id that no other group has")
+      let summary = try field("summary", \.summary, .string)
+      let count = try field("queues", \.queues.count, .integer(in: 1...Int.max))
+      let first = earlier.last?.queues.upperBound ?? 0
+      let left = queues.count - first
+      try field.require(
+        count <= left, "queues", expected: "at most \(left), the queues that are left")
+      let leader = try field("leader", \.leader, .node(of: cluster.nodes))
+      let workload = try field("workload", \.workload, .record)
+      let minimum = try field("minimum_confirmed", \.minimumConfirmed, .count)
+      return GroupPlan(
+        id: id, queues: first..<first + count, workload: workload,
+        traffic: try field("traffic", \.traffic, .record, omitting: Traffic()), leader: leader,
+        minimumConfirmed: minimum, summary: summary)
     }
-    guard next == plan.queues.count else {
-      throw list.mismatch(expected: "groups with \(plan.queues.count) queues in all")
-    }
-    return groups
   }
 
-  private func isSelfContained(in plan: TestPlan) -> Bool {
-    let options = plan.queues[queues].map(\.options)
+  private func isSelfContained(among all: [QueuePlan]) -> Bool {
+    let options = all[queues].map(\.options)
     let references = options.compactMap(\.deadLetters) + options.compactMap(\.fanOut)
     return references.allSatisfy { queues.contains(Int($0.rawValue)) }
   }

@@ -1,7 +1,7 @@
 package import CanonicalJSON
 
 /// The arguments of a queue, or the definition of a policy: values by key, sorted by key.
-package struct QueueSettings: Hashable, Sendable {
+package struct QueueSettings: Hashable, Sendable, JSONRecord {
   /// The value of an argument or policy key.
   package enum Value: Hashable, Sendable {
     case integer(Int64)
@@ -32,11 +32,9 @@ package struct QueueSettings: Hashable, Sendable {
     }
   }
 
-  package var json: JSONValue { .object(entries.map { JSONMember($0.key, $0.value.json) }) }
-
-  package init(_ reader: JSONReader) throws(JSONError) {
-    for (key, value) in try reader.members() { self[key] = try Value(value) }
-  }
+  package static let codec = JSONCodec<Self>(
+    write: { .object($0.entries.map { JSONMember($0.key, $0.value.json) }) },
+    read: { try $0.members().reduce(into: QueueSettings()) { $0[$1.name] = try Value($1.reader) } })
 }
 
 extension QueueSettings: ExpressibleByDictionaryLiteral {

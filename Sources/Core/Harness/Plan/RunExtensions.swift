@@ -2,10 +2,10 @@ package import CanonicalJSON
 
 /// The added guarantees and workloads that a plan.json or results.json names: its `extensions` key.
 /// With it, a program that lacks them can tell them from a corrupt name.
-package struct RunExtensions: Hashable, Sendable {
+package struct RunExtensions: Hashable, Sendable, JSONRecord {
   /// The most guarantees, and the most workloads.
   package static let maximumCount = 256
-  static let key = "extensions"
+  package static let key = "extensions"
   private static let version = 1
 
   private var definitions: [AddedGuarantee]
@@ -24,85 +24,43 @@ package struct RunExtensions: Hashable, Sendable {
     definitions.map { Guarantee(rawValue: $0.name) ?? Guarantee($0) }
   }
 
-  /// The guarantee that `reader` names; throws if it is neither known nor declared.
-  package func guarantee(_ reader: JSONReader) throws(JSONError) -> Guarantee {
-    guard case .string(let name) = reader.value,
-      let definition = definitions.first(where: { $0.name == name })
-    else { return try reader.choice(of: Guarantee.self) }
-    return Guarantee(rawValue: name) ?? Guarantee(definition)
-  }
-
-  /// The key with its value, or nothing if nothing is declared.
-  package var members: [JSONMember] {
-    var inner: [JSONMember] = []
-    if !definitions.isEmpty {
-      inner.append(JSONMember("guarantees", .array(definitions.map(\.json))))
+  /// A guarantee's name, which must be known or declared.
+  package var guarantee: JSONCodec<Guarantee> {
+    JSONCodec(write: { .string($0.rawValue) }) { reader in
+      try guarantees.first { reader.value == .string($0.rawValue) } ?? reader.choice()
     }
-    if !workloads.isEmpty {
-      inner.append(JSONMember("workloads", .array(workloads.map { JSONValue.string($0) })))
-    }
-    if inner.isEmpty { return [] }
-    inner.insert(JSONMember("version", .integer(Int64(Self.version))), at: 0)
-    return [JSONMember(Self.key, .object(inner))]
   }
 
   /// What a document declares; nothing if it lacks the key.
-  package init(declaredIn document: JSONReader) throws(JSONError) {
-    self.init()
-    guard let reader = try document.optional(Self.key) else { return }
-    let version = try reader.member("version")
-    guard version.value == .integer(Int64(Self.version)) else {
-      throw version.mismatch(expected: "\(Self.version), the only supported version")
-    }
-    try reader.rejectUnknownMembers(allowed: ["version", "guarantees", "workloads"])
-    for item in try Self.items("guarantees", of: reader) {
-      try item.rejectUnknownMembers(allowed: ["name", "promise", "violation", "violations"])
-      let definition = try AddedGuarantee(
-        name: Self.name(item.member("name"), taken: definitions.map(\.name)),
-        promise: Self.text(item.member("promise")), violation: Self.text(item.member("violation")),
-        violations: Self.text(item.member("violations")))
-      definitions.append(definition)
-    }
-    for item in try Self.items("workloads", of: reader) {
-      let name = try Self.name(item, taken: workloads)
-      workloads.append(name)
-    }
+  package init(declaredIn document: JSONReader?) throws(JSONError) {
+    self = try document?.optional(Self.key).map(Self.codec.read) ?? RunExtensions()
   }
 
-  private static func items(_ key: String, of reader: JSONReader) throws(JSONError) -> [JSONReader]
-  {
-    guard let list = try reader.optional(key) else { return [] }
-    let items = try list.array()
-    guard items.count <= maximumCount else {
-      throw list.mismatch(expected: "at most \(maximumCount)")
+  package static let codec = JSONCodec<Self>.object(isStrict: true) { field in
+    let stated = try field("version", { _ in version }, .integer())
+    try field.require(
+      stated == version, "version", expected: "\(version), the only supported version")
+    var all = RunExtensions()
+    all.definitions = try field("guarantees", \.definitions, .list(definition), omitting: [])
+    all.workloads = try field("workloads", \.workloads, .list(name), omitting: [])
+    for (key, names) in [("guarantees", all.definitions.map(\.name)), ("workloads", all.workloads)]
+    {
+      try field.require(names.count <= maximumCount, key, expected: "at most \(maximumCount)")
+      try field.require(Set(names).count == names.count, key, expected: "each name only once")
     }
-    return items
+    return all
   }
 
-  private static func name(_ reader: JSONReader, taken: [String]) throws(JSONError) -> String {
-    let name = try reader.string()
-    guard AddedGuarantee.isValidName(name) else {
-      throw reader.mismatch(expected: "a name of \(AddedGuarantee.nameRule)")
-    }
-    guard !taken.contains(name) else { throw reader.mismatch(expected: "each name only once") }
-    return name
-  }
+  private static let name = JSONCodec.string.requiring(
+    "a name of \(AddedGuarantee.nameRule)", AddedGuarantee.isValidName)
 
-  private static func text(_ reader: JSONReader) throws(JSONError) -> String {
-    let text = try reader.string()
-    guard text.utf8.count <= AddedGuarantee.maximumTextBytes else {
-      throw reader.mismatch(expected: "at most \(AddedGuarantee.maximumTextBytes) bytes")
-    }
-    return text
-  }
-}
-
-extension AddedGuarantee {
-  fileprivate var json: JSONValue {
-    [
-      "name": .string(name), "promise": .string(promise), "violation": .string(violation),
-      "violations": .string(violations),
-    ]
+  private static let definition = JSONCodec<AddedGuarantee>.object(isStrict: true) { field in
+    let limit = AddedGuarantee.maximumTextBytes
+    let text = JSONCodec.string.requiring("at most \(limit) bytes") { $0.utf8.count <= limit }
+    return try AddedGuarantee(
+      name: field("name", \.name, name), promise: field("promise", \.promise, text),
+      violation: field("violation", \.violation, text),
+      violations: field("violations", \.violations, text))
   }
 }
 

@@ -4,7 +4,7 @@ import Operations
 
 /// The environment of a simulated cluster: the `simulator` section of a scenario or a plan. Other
 /// systems ignore it.
-package struct SimulatorOptions: Hashable, Sendable {
+package struct SimulatorOptions: Hashable, Sendable, JSONRecord {
   /// Only the settings that differ from their defaults.
   private var values: [SimulatorSetting: Int] = [:]
 
@@ -61,10 +61,6 @@ package struct SimulatorOptions: Hashable, Sendable {
     self[setting] = choices[generator.index(of: choices.count)]
   }
 
-  package var json: JSONValue {
-    .object(changed.map { JSONMember($0.rawValue, .integer(Int64(self[$0]))) })
-  }
-
   /// The JSON Schema of the section.
   package static var schema: JSONValue {
     let properties = SimulatorSetting.allCases.map { (setting: SimulatorSetting) -> JSONMember in
@@ -81,12 +77,13 @@ package struct SimulatorOptions: Hashable, Sendable {
     ]
   }
 
-  package init(_ reader: JSONReader) throws(JSONError) {
-    try reader.rejectUnknownMembers(allowed: SimulatorSetting.allCases.map(\.rawValue))
-    for setting in SimulatorSetting.allCases {
-      guard let given = try reader.optional(setting.rawValue) else { continue }
-      self[setting] = try given.integer(in: setting.allowed)
+  package static let codec = JSONCodec<Self>.object(isStrict: true) { field in
+    var options = SimulatorOptions()
+    for key in SimulatorSetting.allCases {
+      options[key] = try field(
+        key.rawValue, { $0[key] }, .integer(in: key.allowed), omitting: key.defaultValue)
     }
+    return options
   }
 }
 

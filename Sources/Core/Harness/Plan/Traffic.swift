@@ -1,7 +1,7 @@
 package import CanonicalJSON
 
 /// How the clients of any workload differ from its own choices. What is nil or false is unchanged.
-package struct Traffic: Hashable, Sendable {
+package struct Traffic: Hashable, Sendable, JSONRecord {
   /// The publishers per queue, spread over the nodes in turn.
   package var producers: Int?
   /// The consumers per queue, spread over the nodes in turn.
@@ -24,27 +24,15 @@ package struct Traffic: Hashable, Sendable {
 
   package init() {}
 
-  package var json: JSONValue {
-    var members: [JSONMember] = [
-      JSONMember("producers", producers.map { JSONValue.integer(Int64($0)) } ?? .null),
-      JSONMember("consumers", consumers.map { JSONValue.integer(Int64($0)) } ?? .null),
-      JSONMember("resend", .bool(resendsUnconfirmed)),
-      JSONMember("auto_ack", .bool(acknowledgesAutomatically)),
-      JSONMember("transient", .bool(isTransient)),
-    ]
-    if let bursts { members.append(JSONMember("bursts", bursts.json)) }
-    return .object(members)
-  }
-
-  package init(_ reader: JSONReader) throws(JSONError) {
-    try reader.rejectUnknownMembers(allowed: [
-      "producers", "consumers", "resend", "auto_ack", "transient", "bursts",
-    ])
-    producers = try reader.optional("producers")?.integer(in: 0...Self.maximumClients)
-    consumers = try reader.optional("consumers")?.integer(in: 0...Self.maximumClients)
-    resendsUnconfirmed = try reader.bool("resend")
-    acknowledgesAutomatically = try reader.bool("auto_ack")
-    isTransient = try reader.bool("transient")
-    if let given = try reader.optional("bursts") { bursts = try Bursts(given) }
+  package static let codec = JSONCodec<Self>.object(isStrict: true) { field in
+    let clients = JSONCodec<Int?>.optional(.integer(in: 0...maximumClients))
+    var traffic = Traffic()
+    traffic.producers = try field("producers", \.producers, clients)
+    traffic.consumers = try field("consumers", \.consumers, clients)
+    traffic.resendsUnconfirmed = try field("resend", \.resendsUnconfirmed, .bool)
+    traffic.acknowledgesAutomatically = try field("auto_ack", \.acknowledgesAutomatically, .bool)
+    traffic.isTransient = try field("transient", \.isTransient, .bool)
+    traffic.bursts = try field("bursts", \.bursts, .optional(Bursts.codec), omitting: nil)
+    return traffic
   }
 }

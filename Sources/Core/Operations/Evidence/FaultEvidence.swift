@@ -81,7 +81,7 @@ public struct FaultFigure: Hashable, Sendable {
     case queues = 28
     /// How many of them are as they were to be.
     case changedQueues = 29
-    /// The quantity that the fault changes, before it; `FaultInjector` names it for each fault.
+    /// The quantity that the fault changes, before it; its `FaultAction` names it.
     case before = 30
     /// That quantity after the fault.
     case after = 31

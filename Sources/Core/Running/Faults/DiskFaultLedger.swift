@@ -13,7 +13,6 @@ final class DiskFaultLedger: Sendable {
     var owners: [NodeID: FaultStep] = [:]
   }
 
-  private static let starting: [FaultKind] = [.start, .restart, .upgrade, .replaceNode]
   private let state = Lock(State())
 
   func add(_ conditions: DiskConditions, on nodes: [NodeID], by step: FaultID) {
@@ -42,7 +41,7 @@ final class DiskFaultLedger: Sendable {
   /// Notes that a step of any kind begins. A node that it stops or starts has not crashed.
   func begin(_ step: FaultStep, on nodes: [NodeID]) {
     let kind = step.fault.kind
-    guard kind.killsProcess || kind == .stop || Self.starting.contains(kind) else { return }
+    guard kind.stopsNode || kind.startsNode else { return }
     state.withLock { state in
       for node in nodes where state.owners[node]?.fault.kind.isPermanent != true {
         state.owners[node] = step
@@ -52,7 +51,7 @@ final class DiskFaultLedger: Sendable {
 
   /// Notes that a step is over. The nodes that it has started can crash again.
   func end(_ step: FaultStep, on nodes: [NodeID]) {
-    guard Self.starting.contains(step.fault.kind) else { return }
+    guard step.fault.kind.startsNode else { return }
     state.withLock { state in
       for node in nodes where state.owners[node]?.id == step.id { state.owners[node] = nil }
     }

@@ -38,7 +38,7 @@ struct LinkRelease: Hashable {
 }
 
 /// Ends a fault that is not a link fault, and returns the way to verify that.
-typealias FaultUndo = @Sendable () async throws(SystemFailure) -> FaultInjector.Proof
+typealias FaultUndo = @Sendable () async throws(SystemFailure) -> Proof
 
 /// What the steps of a schedule know of each other: whom earlier targets resolved to, and which
 /// ways of the network are in whose hands.

@@ -23,13 +23,13 @@ struct MilestoneRecorder: Sendable {
       latest = max(latest, bound)
     }
     guard !awaited.isEmpty || injector.recordsElections,
-      let watch = injector.system as? any MilestoneWatch
+      let watch = injector.context.system as? any MilestoneWatch
     else { return nil }
     if injector.recordsElections { latest = schedule.latestStart + ScheduleRepair.delay }
     recordsElections = injector.recordsElections
     occasions = schedule.steps.contains(where: { $0.armedFrom != nil }) ? injector.occasions : nil
     self.system = watch
-    self.queues = injector.queues.filter { $0.kind == .quorum }
+    self.queues = injector.context.queues.filter { $0.kind == .quorum }
     self.awaited = awaited
     bound = latest
   }

@@ -18,6 +18,7 @@ final class ScheduleRepair: Sendable {
   private let injector: FaultInjector
   private let schedule: FaultSchedule
   private let nextID: Lock<UInt32>
+  private var context: FaultContext { injector.context }
 
   init(of schedule: FaultSchedule, by injector: FaultInjector) {
     self.injector = injector
@@ -27,7 +28,7 @@ final class ScheduleRepair: Sendable {
 
   /// Repairs while steps may still be running: a boot or a membership change may wait for it.
   func begin(after start: Instant) async {
-    try? await injector.clock.sleep(until: start + schedule.latestStart + Self.delay)
+    try? await context.clock.sleep(until: start + schedule.latestStart + Self.delay)
     await repair(isFinal: false)
   }
 
@@ -40,7 +41,7 @@ final class ScheduleRepair: Sendable {
   /// The parts run concurrently, because the verification of each may depend on the others.
   private func repair(isFinal: Bool) async {
     if Task.isCancelled { return }
-    let heal: FaultID? = injector.ledger.canHeal(nil) ? makeID() : nil
+    let heal: FaultID? = context.ledger.canHeal(nil) ? makeID() : nil
     await withDiscardingTaskGroup { group in
       if let heal {
         group.addTask { await self.perform(.heal(nil), as: heal, on: [], isFinal: isFinal) }
@@ -48,16 +49,16 @@ final class ScheduleRepair: Sendable {
       group.addTask { await self.resumeNodes(isFinal: isFinal) }
       group.addTask {
         // A node cannot boot from a failing disk.
-        if let heal { _ = await self.injector.board.target(of: heal, untilDone: true) }
+        if let heal { _ = await self.context.board.target(of: heal, untilDone: true) }
         await self.startNodes(isFinal: isFinal)
       }
     }
-    let drained = await injector.drainedNodes(among: injector.runningNodes())
+    let drained = await context.drainedNodes(among: context.runningNodes())
     await perform(.revive, on: drained, isFinal: isFinal)
   }
 
   private func resumeNodes(isFinal: Bool) async {
-    guard let processes = injector.system as? any ProcessFaults else { return }
+    guard let processes = context.system as? any ProcessFaults else { return }
     var paused: [NodeID] = []
     for node in processes.nodes where await processes.isSuspended(node) == true {
       paused.append(node)
@@ -68,36 +69,33 @@ final class ScheduleRepair: Sendable {
   /// A node that crashed by itself is left down: that is a finding.
   private func startNodes(isFinal: Bool) async {
     // The others may need the node that goes down last in order to boot.
-    let deadline = injector.clock.now() + injector.patience
-    while injector.ledger.isStoppingNode, injector.clock.now() < deadline, !Task.isCancelled {
-      try? await injector.clock.sleep(for: FaultInjector.probeInterval)
+    let deadline = context.clock.now() + context.patience
+    while context.ledger.isStoppingNode, context.clock.now() < deadline, !Task.isCancelled {
+      try? await context.clock.sleep(for: FaultContext.probeInterval)
     }
-    let awaited = injector.ledger.nodesAwaitingStart
-    let drained = await injector.drainedNodes(among: injector.runningNodes())
+    let awaited = context.ledger.nodesAwaitingStart
+    let drained = await context.drainedNodes(among: context.runningNodes())
     let nodes = available(awaited.filter { !drained.contains($0) }, for: .start)
     for node in nodes where await isDown(node) {
       // If this fails, so does the start.
-      try? await injector.resetIfForgotten(node)
+      try? await ReplaceNode(context: context).resetIfForgotten(node)
     }
     await perform(.start, on: nodes, isFinal: isFinal)
   }
 
   private func isDown(_ node: NodeID) async -> Bool {
-    guard let processes = injector.system as? any ProcessFaults else { return false }
+    guard let processes = context.system as? any ProcessFaults else { return false }
     return await processes.isSuspended(node) == nil
   }
 
   /// Under `ignore` a partition outlasts its heal until an operator restarts all sides but one.
   private func endSplitBrain() async {
-    let mayPartition = schedule.steps.contains { step in
-      let kind = step.fault.kind
-      return kind == .pause || kind == .slowLinks || kind.form.tries.contains(.partitions)
-    }
+    let mayPartition = schedule.steps.contains { $0.fault.kind.mayDisconnectPeers }
     guard injector.ignoresPartitions, mayPartition,
-      let inspected = injector.system as? any QueueInspection
+      let inspected = context.system as? any QueueInspection
     else { return }
-    try? await injector.clock.sleep(for: Self.partitionDetection)
-    let running = await injector.runningNodes()
+    try? await context.clock.sleep(for: Self.partitionDetection)
+    let running = await context.runningNodes()
     var partitions: [NodeID: [NodeID]] = [:]
     for node in running {
       guard let view = try? await inspected.clusterView(of: node) else { continue }
@@ -110,9 +108,9 @@ final class ScheduleRepair: Sendable {
   }
 
   private func available(_ nodes: [NodeID], for kind: FaultKind) -> [NodeID] {
-    injector.system.nodes.filter { node in
-      nodes.contains(node) && !injector.lost.contains(node)
-        && injector.ledger.occupant(of: node, blocking: kind) == nil
+    context.system.nodes.filter { node in
+      nodes.contains(node) && !context.lost.contains(node)
+        && context.ledger.occupant(of: node, blocking: kind) == nil
     }
   }
 
@@ -129,8 +127,8 @@ final class ScheduleRepair: Sendable {
   private func perform(_ fault: Fault, as id: FaultID, on nodes: [NodeID], isFinal: Bool) async {
     let step = FaultStep(id: id, trigger: .at(.zero), fault: fault, isOptional: !isFinal)
     var acting = injector
-    acting.optionalStep = id
-    injector.ledger.begin(step, on: nodes, at: injector.clock.now())
+    acting.context.optionalStep = id
+    context.ledger.begin(step, on: nodes, at: context.clock.now())
     await acting.perform(claimed: step, on: nodes, detail: "repair after the last step")
   }
 

@@ -34,7 +34,7 @@ final class StepLedger: Sendable {
 
     func occupant(of node: NodeID, blocking kind: FaultKind) -> FaultID? {
       guard kind.operatesOnNode else { return nil }
-      let mayShareBoot = kind.interruptsBoot || kind == .pause || kind == .resume
+      let mayShareBoot = kind.isCrash || kind == .pause || kind == .resume
       let found = entries.first { entry in
         guard entry.kind.operatesOnNode, !entry.isInterrupted, entry.nodes.contains(node) else {
           return false
@@ -49,7 +49,7 @@ final class StepLedger: Sendable {
       for index in entries.indices {
         let earlier = entries[index]
         let sharesNode = earlier.nodes.contains { nodes.contains($0) }
-        if kind.interruptsBoot, sharesNode, earlier.activity == .awaitingBoot {
+        if kind.isCrash, sharesNode, earlier.activity == .awaitingBoot {
           entries[index].isInterrupted = true
         }
         if earlier.isInForce, Self.ends(earlier, step.fault, sharesNode: sharesNode) {
@@ -93,7 +93,7 @@ final class StepLedger: Sendable {
   func claim(_ step: FaultStep, on nodes: [NodeID], inspected: Instant, at now: Instant) -> Bool {
     state.withLock { state -> Bool in
       let isOutdated = state.entries.contains { $0.began >= inspected }
-      if isOutdated, Applicability.isDestructive(step.fault.kind) { return false }
+      if isOutdated, step.fault.kind.removesReplica { return false }
       for node in nodes where state.occupant(of: node, blocking: step.fault.kind) != nil {
         return false
       }
@@ -157,21 +157,8 @@ final class StepLedger: Sendable {
   /// The nodes that steps have taken down, and whose start has not been verified since.
   var nodesAwaitingStart: [NodeID] { state.withLock { $0.awaitingStart.map { $0.node } } }
 
-  /// The nodes that steps of this kind were aimed at.
-  func nodes(hitBy kind: FaultKind) -> [NodeID] {
-    state.withLock { state in state.entries.filter { $0.kind == kind }.flatMap { $0.nodes } }
-  }
-}
-
-extension FaultKind {
-  /// Whether it changes a node's process or role, so that two of them on one node would collide.
-  fileprivate var operatesOnNode: Bool {
-    endedBy != .heal && self != .resetClients && self != .resetLinks
-  }
-
-  fileprivate var interruptsBoot: Bool { self == .kill || self == .killHost || self == .powerLoss }
-
-  fileprivate var startsNode: Bool {
-    self == .start || self == .restart || self == .upgrade || self == .replaceNode
+  /// The nodes that such steps were aimed at.
+  func nodes(hitBy matches: (FaultKind) -> Bool) -> [NodeID] {
+    state.withLock { state in state.entries.filter { matches($0.kind) }.flatMap { $0.nodes } }
   }
 }

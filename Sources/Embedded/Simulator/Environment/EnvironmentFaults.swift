@@ -68,9 +68,9 @@ struct EnvironmentFaults: Sendable {
     let node = NodeID(UInt32(number))
     // The seeds of `stoat simulate` keep their course.
     if plan.simulator == nil { return node }
-    let destructive: [FaultKind] = [.wipe, .killForever, .replaceNode, .addMember, .removeMember]
+    let kinds = plan.schedule.steps.map(\.fault.kind)
     if plan.cluster.nodes < 3 { return nil }
-    if plan.schedule.steps.contains(where: { destructive.contains($0.fault.kind) }) { return nil }
+    if kinds.contains(where: { $0.destroysData || $0.has(.changesMembers) }) { return nil }
     let survives = plan.queues.allSatisfy { (queue: QueuePlan) -> Bool in
       switch queue.kind {
       case .mirrored: return false

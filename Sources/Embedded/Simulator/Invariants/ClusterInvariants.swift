@@ -3,67 +3,38 @@ import Operations
 
 /// What must be true of all nodes together at any time, whatever their hosts and links do.
 package enum Invariant: String, Hashable, Sendable, CaseIterable {
-  /// At most one member of a group leads in a term (Raft paper, figure 3).
   case electionSafety = "election safety"
-  /// Who leads has all that was committed in earlier terms, and so has whoever could be elected.
   case leaderCompleteness = "leader completeness"
-  /// Logs with an entry of the same index and term are the same up to it.
   case logMatching = "log matching"
-  /// No two members commit different entries at an index.
   case commitSafety = "state-machine safety"
-  /// What is committed, and so what may be confirmed, is on the disks of a majority.
   case durability
-  /// Replicas that have applied the same entries hold the same, also those made of a snapshot.
   case equalReplicas = "equal replicas"
-  /// A plain queue has one home.
   case oneHome = "one home"
-  /// A synchronised mirror holds what its master holds, apart from updates in transit.
   case equalMirrors = "equal mirrors"
-  /// A mirror is empty when it joins.
   case emptyJoin = "empty join"
-  /// The oldest mirror is promoted, and under `when-synced` only a synchronised one.
   case promotion = "promotion order"
-  /// A mirrored queue has at most one master on each side of a partition.
   case oneMaster = "one master"
-  /// A master enqueues a publish at most once, and some master enqueues every confirmed one.
   case enqueuedOnce = "enqueued once"
-  /// An ack removes only a message that a consumer has acknowledged.
   case matchingAck = "matching ack"
 
   // The steps of one Raft member; see `MemberChecker`.
-  /// A member's term and commit index never decrease, nor do the terms in its log.
   case monotonicState = "monotonic terms and commits"
-  /// A member votes for one candidate per term, across restarts.
   case singleVote = "one vote per term"
-  /// Votes go only to up-to-date logs, and a leader has the votes of a majority.
   case electionRule = "election rule"
-  /// A vote, acknowledgement or confirm is sent only when what it promises is durable.
   case durableBeforeSend = "durable before send"
-  /// A leader only appends to its log.
   case leaderAppendOnly = "leader append-only"
-  /// A leader commits by an entry of its term on a majority, a follower only what it has matched.
   case commitRule = "commit rule"
-  /// A follower acknowledges only matching entries, and truncates only conflicting ones.
   case followerLog = "follower log"
-  /// Only committed entries are applied, once and in order, and snapshots are of applied state.
   case applyOrder = "apply order"
-  /// Membership changes one voter at a time.
   case membershipChange = "single membership change"
 
   // The commands of one queue; see `QueueModel`.
-  /// A message leaves a queue only by its own settlement, a purge, its TTL or a limit.
   case conservation = "message conservation"
-  /// Messages are delivered in order, and requeued to the right position.
   case deliveryOrder = "delivery order"
-  /// A quorum queue enqueues each publish of a channel once, in order.
   case deduplication = "publisher deduplication"
-  /// Ready messages go to eligible consumers with credit, at once, and to no others.
   case dispatch = "consumer dispatch"
-  /// Each requeue increments the delivery count, which sets the `redelivered` flag.
   case deliveryCount = "delivery count"
-  /// A queue answers consumes and cancels, and rejects publishes, as specified.
   case queueReplies = "queue replies"
-  /// A snapshot, and a replica restored from it, equal the model at that index.
   case restoredState = "restored state"
 
   /// Whether it is checked only under `SimulationSettings.checksSteps`.
@@ -81,6 +52,50 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
     switch self {
     case .equalMirrors, .emptyJoin, .promotion, .oneMaster, .enqueuedOnce, .matchingAck: true
     default: false
+    }
+  }
+
+  /// What it demands.
+  package var rule: String {
+    switch self {
+    case .electionSafety: "At most one member of a Raft group leads in a term"
+    case .leaderCompleteness: "Every leader and electable member has all committed entries"
+    case .logMatching: "Logs with an entry of the same index and term are the same up to it"
+    case .commitSafety: "No two members commit different entries at an index"
+    case .durability: "Committed entries are on the disks of a majority"
+    case .equalReplicas: "Replicas that have applied the same entries have the same state"
+    case .oneHome: "A classic queue lives on one node"
+    case .equalMirrors:
+      "A synchronised mirror holds what its master holds, apart from updates in transit"
+    case .emptyJoin: "A mirror is empty when it joins"
+    case .promotion: "The oldest mirror is promoted, and under when-synced only a synchronised one"
+    case .oneMaster: "A mirrored queue has at most one master on each side of a partition"
+    case .enqueuedOnce:
+      "A master enqueues a publish at most once, and some master enqueues every confirmed one"
+    case .matchingAck: "An ack removes only a message that a consumer has acknowledged"
+    case .monotonicState:
+      "A member's term and commit index never decrease, nor do the terms in its log"
+    case .singleVote: "A member votes for one candidate per term, across restarts"
+    case .electionRule: "Votes go only to up-to-date logs, and a leader has the votes of a majority"
+    case .durableBeforeSend:
+      "A vote, acknowledgement or confirm is sent only when what it promises is durable"
+    case .leaderAppendOnly: "A leader only appends to its log"
+    case .commitRule:
+      "A leader commits by an entry of its term on a majority, a follower only what it has matched"
+    case .followerLog:
+      "A follower acknowledges only matching entries, and truncates only conflicting ones"
+    case .applyOrder:
+      "Only committed entries are applied, once and in order, and snapshots are of applied state"
+    case .membershipChange: "Membership changes one voter at a time"
+    case .conservation:
+      "A message leaves a queue only by its own settlement, a purge, its TTL or a limit"
+    case .deliveryOrder: "Messages are delivered in order, and requeued to the right position"
+    case .deduplication: "A quorum queue enqueues each publish of a channel once, in order"
+    case .dispatch: "Ready messages go to eligible consumers with credit, at once, and to no others"
+    case .deliveryCount:
+      "Each requeue increments the delivery count, which sets the redelivered flag"
+    case .queueReplies: "A queue answers consumes and cancels, and rejects publishes, as specified"
+    case .restoredState: "A snapshot, and a replica restored from it, equal the model at that index"
     }
   }
 }

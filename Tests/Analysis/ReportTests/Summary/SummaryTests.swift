@@ -67,7 +67,12 @@ import Testing
     #expect(summary.header == ["", "classic", "mirrored", "quorum"])
     #expect(summary.rows[2] == ["lost", "0", "20", "0"])
     #expect(summary.rows[3] == ["  - requeued, then disappeared", "–", "20", "–"])
-    let full = FigureTable(result.run).table.rows.filter { $0.label.hasPrefix("lost") }
+    let full = FigureTable(result.run).measures.filter { $0.label.hasPrefix("lost") }.map {
+      measure in
+      TextTable.Row(
+        label: measure.label,
+        cells: result.run.queueTypes.map { FigureTable.cell(measure, $0.figure(of: measure)) })
+    }
     #expect(full.map { $0.cells[1].text } == ["20", "20"])
   }
 

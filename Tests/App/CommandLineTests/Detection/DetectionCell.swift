@@ -8,7 +8,9 @@ import Store
 import TestSupport
 import Testing
 
-@testable import Campaign
+@testable import Execution
+@testable import Planning
+@testable import Program
 
 /// One command, run with one row's options and one planted bug or none.
 struct DetectionCell: Sendable {

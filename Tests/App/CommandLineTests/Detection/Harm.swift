@@ -6,7 +6,8 @@ import Raft
 import Simulator
 
 @testable import Broker
-@testable import Campaign
+@testable import Execution
+@testable import Planning
 
 /// What a planted bug did in a simulated run. It comes from the replicas' own steps and from the
 /// frames that reached the clients; no checker has a part in it.

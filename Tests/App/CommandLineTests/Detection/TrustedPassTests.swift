@@ -1,5 +1,5 @@
 import Harness
-import Campaign
+import Program
 import Hosts
 import TestSupport
 import Testing

@@ -1,4 +1,5 @@
-import Campaign
+import Evidence
+import Program
 import Glibc
 import Judging
 import Nightly

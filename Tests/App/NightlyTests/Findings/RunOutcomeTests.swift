@@ -1,3 +1,4 @@
+import Program
 import Environment
 import Harness
 import Judging
@@ -6,7 +7,7 @@ import Operations
 import TestSupport
 import Testing
 
-@testable import Campaign
+@testable import Execution
 
 struct RunOutcomeTests {
   /// Mirrored queues lost messages; classic and quorum queues are valid.
@@ -41,8 +42,8 @@ struct RunOutcomeTests {
     let stored = try Self.result(name, expecting: expectation)
     for result in [stored, Self.inconclusive(stored)] {
       for isExplicit in [false, true] {
-        let job = Job.Outcome(
-          result: result, files: [], writeError: nil, remark: nil,
+        let job = RunRequest.Outcome(
+          result: result,
           isExpectationExplicit: isExplicit)
         let outcome = RunOutcome(result, isExpectationExplicit: isExplicit)
         let fails = outcome.findings.contains { !$0.isExpected }

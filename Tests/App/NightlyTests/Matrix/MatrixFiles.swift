@@ -1,4 +1,4 @@
-import Campaign
+import Program
 
 @testable import Nightly
 

@@ -1,4 +1,5 @@
-import Campaign
+import Execution
+import Planning
 import Testing
 
 @testable import Nightly
@@ -7,7 +8,8 @@ import Testing
   private func planner(_ settings: String, cells: [String] = ["a", "b"]) throws -> NightPlanner {
     let runnable = cells.map { name in
       RunnableCell(sampleCell(name)) { _ in
-        Job(RunSpec(PlanOptions(), withControl: true, system: SystemSpec(.embedded)), reproduce: "")
+        RunRequest(
+          RunSpec(PlanOptions(), withControl: true, system: SystemSpec(.embedded)), reproduce: "")
       }
     }
     return try NightPlanner(

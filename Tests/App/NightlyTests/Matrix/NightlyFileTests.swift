@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Operations
 import Scenarios
 import Testing

@@ -1,4 +1,6 @@
-import Campaign
+import Execution
+import Planning
+import Program
 import Harness
 import Judging
 import Locks
@@ -67,11 +69,12 @@ final class ScriptedNight: Sendable {
       RunnableCell(cell) { seed in
         var spec = RunSpec(PlanOptions(), withControl: false, system: SystemSpec(.embedded))
         spec.summary = "\(cell.id)-\(seed)"
-        return Job(spec, reproduce: "")
+        return RunRequest(spec, reproduce: "")
       }
     }
+    let worker = Worker(night: self, directory: store.runsDirectory(of: id), script: script)
     let machine = NightMachine(
-      makeWorker: { directory, _ in Worker(night: self, directory: directory, script: script) },
+      run: { request, _, onDirectory in try await worker.run(request, onDirectory: onDirectory) },
       now: { self.state.withLock { $0.now } },
       freeBytes: { _ in self.state.withLock { $0.freeBytes } }, retryPause: .zero)
     return NightRunner(
@@ -79,13 +82,13 @@ final class ScriptedNight: Sendable {
       observe: { _ in })
   }
 
-  private struct Worker: JobWorker {
+  private struct Worker {
     let night: ScriptedNight
     let directory: String
     let script: Script
 
     func run(
-      _ job: Job, onDirectory: @escaping @Sendable (String) -> Void
+      _ job: RunRequest, onDirectory: @escaping @Sendable (String) -> Void
     ) async throws -> JudgedRun {
       let key = job.spec.summary ?? ""
       let earlier = night.state.withLock { state -> Int in
@@ -102,8 +105,5 @@ final class ScriptedNight: Sendable {
       return JudgedRun(outcome: outcome, clusterDirectory: nil)
     }
 
-    func hasCluster() async -> Bool { false }
-
-    func stop() async -> [String] { [] }
   }
 }

@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Hosts
 import Nightly
 import Store

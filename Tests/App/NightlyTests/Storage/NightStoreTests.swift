@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import CanonicalJSON
 import Glibc
 import Hosts

@@ -1,4 +1,5 @@
-import Campaign
+import Program
+import Planning
 import CanonicalJSON
 import Harness
 import Hosts

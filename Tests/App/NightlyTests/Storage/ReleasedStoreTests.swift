@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import CanonicalJSON
 import Hosts
 import Store
@@ -45,7 +45,7 @@ import Testing
   }
 
   @Test func everyFileIsEncodedAsItWasRead() throws {
-    #expect(try json(store.path + "/store.json") == StoredFormat.store.document([:]))
+    #expect(try json(store.path + "/store.json") == StoreFile.store.format.document([:]))
     let ids = try store.nightIDs()
     #expect(ids.count == 2)
     for id in ids {

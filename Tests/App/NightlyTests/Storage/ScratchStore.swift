@@ -1,4 +1,4 @@
-import Campaign
+import Program
 import Hosts
 import Judging
 import Operations

@@ -140,11 +140,11 @@ package struct ClusterCondition: Sendable {
   private func hasQuorum(_ queue: QueuePlan, in group: [Node]) -> Bool {
     let isEverywhere =
       (queue.groupSize == 0 || queue.groupSize >= nodes.count)
-      && !faults.includes(anyOf: [.removeMember])
+      && !faults.includes { $0 == .removeMember }
     guard faults.wiped.isEmpty else {
       return isEverywhere && group.count == nodes.count && faults.wiped.count * 2 < nodes.count
     }
-    return group.count == nodes.count || (isEverywhere && !faults.includes(anyOf: [.replaceNode]))
+    return group.count == nodes.count || (isEverywhere && !faults.includes(where: \.erasesData))
   }
 
   /// Classic and mirrored queues need their leader, its data, and nodes that agree on who is up.
@@ -152,6 +152,6 @@ package struct ClusterCondition: Sendable {
     let known = leaders[queue.id] ?? []
     return group.count(where: { known.contains($0.id) }) == 1 && Self.agree(group)
       && !synchronising.contains(queue.id)
-      && !faults.includes(anyOf: [.wipe, .replaceNode, .diskFull, .diskError])
+      && !faults.includes { $0.erasesData || $0.damagesDisk }
   }
 }

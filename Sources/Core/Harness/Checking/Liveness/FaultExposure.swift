@@ -12,12 +12,6 @@ package struct FaultExposure: Sendable {
     var nodes: [NodeID]
   }
 
-  /// Faults that take their nodes out of service and leave the others connected.
-  private static let nodeFaults: [FaultKind?] = [
-    .isolate, .kill, .killHost, .killForever, .stop, .start, .restart, .upgrade, .pause, .resume,
-    .powerLoss, .wipe, .replaceNode, .drain, .revive,
-  ]
-
   private let healedSteps: [FaultID: FaultID]
   /// In the order in which they began.
   private var inForce: [Entry] = []
@@ -44,21 +38,16 @@ package struct FaultExposure: Sendable {
 
   /// Whether a fault is in force under which no node is expected to make progress.
   var affectsAllNodes: Bool {
-    inForce.contains { $0.kind != .cutClients && !Self.nodeFaults.contains($0.kind) }
+    inForce.contains { $0.kind != .cutClients && $0.kind?.isConfinedToTarget != true }
   }
 
-  /// Whether a fault of one of these kinds has begun so far.
-  package func includes(anyOf wanted: [FaultKind]) -> Bool {
-    kinds.contains { wanted.contains($0) }
-  }
-
-  /// Whether every fault so far was of one of these kinds.
-  package func includes(only wanted: [FaultKind]) -> Bool {
-    kinds.allSatisfy { wanted.contains($0) }
+  /// Whether such a fault has begun so far.
+  package func includes(where matches: (FaultKind) -> Bool) -> Bool {
+    kinds.contains(where: matches)
   }
 
   func isOutOfService(_ node: NodeID) -> Bool {
-    inForce.contains { Self.nodeFaults.contains($0.kind) && $0.nodes.contains(node) }
+    inForce.contains { $0.nodes.contains(node) && $0.kind?.isConfinedToTarget == true }
   }
 
   func cutsClients(of node: NodeID) -> Bool {
@@ -82,7 +71,7 @@ package struct FaultExposure: Sendable {
     inForce.append(Entry(id: event.fault, kind: kind, nodes: event.nodes))
     guard let kind else { return }
     if !kinds.contains(kind) { kinds.append(kind) }
-    if kind == .wipe { wiped = Self.union(wiped, event.nodes) }
+    if kind.leavesBlankNode { wiped = Self.union(wiped, event.nodes) }
   }
 
   /// Ends what a step undoes among the faults that began before it.

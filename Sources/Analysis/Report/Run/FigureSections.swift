@@ -1,0 +1,155 @@
+import Harness
+import Judging
+import Operations
+
+/// The tables of a run with one column per queue type. Their rows come from `MeasureCatalogue`.
+struct FigureSections {
+  private static let fates: [MeasureName] = [
+    .delivered, .deadLettered, .recovered, .vanished, .refused, .returned, .lost, .droppedByPolicy,
+    .lostByClientChoice, .undrained,
+  ]
+  private static let anomalies: [MeasureName] = [
+    .redelivered, .unflagged, .undecided, .resurrected, .deliveredAfterAck, .overlappingHolds,
+    .outOfOrder, .failedYetDelivered, .deadLetteredAgain, .phantom,
+  ]
+
+  let run: RunResult
+
+  var counts: [Block] {
+    let (all, types) = (FigureTable(run), run.queueTypes)
+    let others = all.otherMeasures.map { ReportedMeasure($0, meaning: "") }
+    let details = all.details.filter { measure in
+      measure.unit == .time || types.contains { $0.hasAny(measure) }
+    }
+    let page: [Block] = [
+      table("Counts and times", all.measures.filter(isTelling) + others),
+      .fold("More counts and times", [table("Details", all.details)]),
+    ]
+    let text = [table(nil, all.measures + details + others), .list(texts: all.legend)]
+    return run.queues.isEmpty ? [] : [.page(page, otherwise: text), .list(texts: absences)]
+  }
+
+  /// Without a caption it is a bare list of figures, for text.
+  func table(
+    _ caption: String?, of label: DataTable.Column = "measure", _ measures: [ReportedMeasure]
+  ) -> Block {
+    let types = run.queueTypes
+    let rows = measures.map { measure -> [RichText] in
+      var name = RichText.text(measure.label).toned(measure.isLossTotal ? .strong : .plain)
+      name.isPart = measure.isLossKind && caption != nil
+      let figures = types.map { RichText(FigureTable.cell(measure, $0.figure(of: measure))) }
+      return [name] + figures + [.text(measure.meaning)]
+    }
+    let table = DataTable(caption ?? "", [label] + run.typeColumns + [.meaning], rows: rows)
+    return .table(caption == nil ? table.narrowed : table)
+  }
+
+  /// Whether a figure belongs to the few that say how the queues differ; the ledger has the rest.
+  private func isTelling(_ measure: ReportedMeasure) -> Bool {
+    let always: [MeasureName] = [.attempts, .confirmed, .delivered, .lost, .unflagged]
+    return always.contains { measure.key == .whole($0) } || measure.unit == .time
+      || run.queues.contains { ($0.count(measure.key) ?? 0) != 0 }
+  }
+
+  /// Why figures are missing where a checker said so.
+  private var absences: [String] {
+    run.queues.flatMap { queue in
+      queue.measures.compactMap { measure in
+        guard case .absent(let reason) = measure.value, !reason.isEmpty else { return nil }
+        let label = MeasureCatalogue.measure(measure.key)?.label ?? measure.key.description
+        return "No \(label) of \(run.label(of: queue)): \(reason)."
+      }
+    }
+  }
+
+  // MARK: Guarantees
+
+  var guarantees: [Block] {
+    let types = run.queueTypes
+    if types.isEmpty { return [] }
+    var rows = FigureTable(run).guarantees.map { guarantee in
+      [RichText.text(guarantee.rawValue)] + types.map { cell(guarantee, of: $0) } + [
+        RichText.text(guarantee.facts.promise)
+      ]
+    }
+    let verdicts = types.map { RichText(run.verdictCell(of: $0)) }
+    rows.append([.text("verdict").toned(.strong)] + verdicts + [RichText()])
+    let legend =
+      "* required: the verdict depends on it. + claimed: only a violation affects the verdict. "
+      + "Not tested: this run could not have violated it. No claim: the plan requires nothing."
+    return [
+      .table(DataTable("", ["guarantee"] + run.typeColumns + [.meaning], rows: rows)),
+      .note(.text(legend)),
+      .section("Held", [.list(texts: held)]),
+    ]
+  }
+
+  private func cell(_ guarantee: Guarantee, of type: QueueTypeResult) -> RichText {
+    let finding = type.finding(guarantee)
+    let isRequired = type.queues.contains { $0.required.contains(guarantee) }
+    let isClaimed = type.queues.contains { $0.claimed.contains(guarantee) }
+    let decides = type.queues.contains { $0.decides(guarantee) }
+    let mark = isRequired ? "*" : isClaimed ? "+" : ""
+    return .text(finding.words + mark).toned(finding.tone(isRequired: decides))
+  }
+
+  /// What required guarantees were held over: `held` alone does not say how much it proves.
+  private var held: [String] {
+    run.guarantees.compactMap { guarantee -> String? in
+      let parts = run.queues.compactMap { queue -> String? in
+        guard queue.required.contains(guarantee), let finding = queue.finding(guarantee),
+          finding.judgement == .held, !finding.exerciseWords.isEmpty
+        else { return nil }
+        return "\(run.label(of: queue)) \(finding.exerciseWords)"
+      }
+      return parts.isEmpty ? nil : "\(guarantee.rawValue): \(parts.joined(separator: "; "))"
+    }
+  }
+
+  // MARK: Ledger
+
+  /// The outcomes with their sum, the anomalies, and whether the totals reconcile.
+  var ledger: [Block] {
+    if run.queues.isEmpty { return [] }
+    let kinds = MeasureCatalogue.lossKinds
+    // Of the kinds of loss, only the first is an outcome of the publish.
+    let outcomes = (Self.fates + [.attempts]).map { name -> ReportedMeasure in
+      kinds.first { $0.key == .whole(name) } ?? MeasureCatalogue.measure(name)
+    }
+    let intro = Block.text(
+      "Every attempted publish has exactly one outcome, so the outcomes add up to the attempts. A "
+        + "message that was lost after its first delivery has the outcome “delivered”. A message "
+        + "may also have several anomalies.")
+    return [
+      intro, table("Lost messages", of: "kind", known([MeasureCatalogue.measure(.lost)] + kinds)),
+      table("Outcomes", of: "outcome", known(outcomes)),
+      table("Anomalies", of: "anomaly", known(Self.anomalies.map { MeasureCatalogue.measure($0) })),
+      balance,
+    ]
+  }
+
+  private func known(_ measures: [ReportedMeasure]) -> [ReportedMeasure] {
+    measures.filter { measure in run.queues.contains { $0.figure(measure.key) != nil } }
+  }
+
+  private var balance: Block {
+    let lines = run.queues.flatMap { queue in
+      LedgerBalance(queue).lines.filter { $0.holds != nil }.map { (run.label(of: queue), $0) }
+    }
+    if lines.isEmpty {
+      return .text("The totals cannot be reconciled, because some counts are missing.")
+    }
+    let wrong = lines.count { $0.1.holds == false }
+    let share = "\(Readable.counted(wrong, "total")) of \(Readable.count(lines.count))"
+    let verdict: RichText = wrong == 0 ? "✓ The totals reconcile" : "✗ \(share) do not reconcile"
+    let rows = lines.map { label, line -> [RichText] in
+      let sum: RichText =
+        line.holds == true ? "✓ \(line.figures)" : .text("✗ \(line.figures)").toned(.bad)
+      return [.text(label), .text(line.rule).toned(.faint), sum]
+    }
+    let table = DataTable(
+      "Sums per queue, with the measure names of results.json", [.text("queue"), "rule", "counts"],
+      rows: rows)
+    return .fold(verdict.toned(wrong == 0 ? .good : .bad), [.table(table)])
+  }
+}

@@ -1,0 +1,226 @@
+import Environment
+import Harness
+package import Judging
+import Operations
+
+/// The full report on a run: report.html, report.md, and what `--verbose` prints.
+///
+/// Its size does not grow with the run: charts have at most `RunSeries.binLimit` bins, and lists
+/// are bounded where the checkers and the timeline bound them.
+package struct RunReport {
+  private let result: CompareResult
+  private let traces: RunTraces?
+  private let gap: String
+  private let files: [ReportFile]
+  private let scenarioSummary: String?
+  private let counterexamples: [MinimalWitness]
+
+  private var run: RunResult { result.run }
+
+  /// A report on `result`. Without `traces` of the run's history there are no charts and stories,
+  /// and the report says why: `gap`. `files` are named at its end, and `counterexamples` are drawn
+  /// at their violations.
+  package init(
+    _ result: CompareResult, traces: RunTraces? = nil,
+    gap: String = "the run's history was not read",
+    files: [ReportFile] = [], scenarioSummary: String? = nil,
+    counterexamples: [MinimalWitness] = []
+  ) {
+    self.result = result
+    self.traces = traces
+    self.gap = gap
+    self.files = files
+    self.scenarioSummary = scenarioSummary
+    self.counterexamples = counterexamples
+  }
+
+  package var html: String { document.html(status: result.verdict.rawValue + ": ") }
+
+  /// Its opening fits a pull-request comment.
+  package var markdown: String { document.markdown }
+
+  /// A terminal shows the end of a long text, so the verdict comes last.
+  package func text(_ style: TerminalStyle) -> String {
+    let verdict = RichText.text(result.verdictLine).toned(result.verdict.tone)
+    let closing: [Block] = [
+      .section("Reproduce", [.code([run.reproduce])]), .list(texts: expectation),
+      .paragraph(verdict),
+    ]
+    let opening = Block.text(PlainSummary(result).text)
+    return Document(run.titleLine, opening: [opening], body: sections + closing).text(style) + "\n"
+  }
+
+  private var document: Document {
+    let (identity, scenario) = (run.identity, Readable.shortened(run.schedule.name, to: 60))
+    let scope = ["run \(identity.name)", "seed \(identity.seedText)", identity.startText]
+    return Document(
+      "\(run.queuesInTitle) of \(identity.systemText) in the scenario “\(scenario)”",
+      scope: scope.compactMap(\.self).joined(separator: " · "), opening: opening, body: sections)
+  }
+
+  private var sections: [Block] {
+    let (figures, events) = (FigureSections(run: run), EventSections(run: run))
+    let violations = ViolationSection(
+      run: run, traces: traces, gap: gap, counterexamples: counterexamples)
+    let matrix: [Block] =
+      run.queues.isEmpty
+      ? [] : [.drawing(MatrixMarkup(MatrixTable(result)).markup)] + run.vendorPromises
+    let threats = ThreatsToValidity(result).items.map(RichText.init(markdown:))
+    return [
+      .section(
+        "Guarantees under these faults", id: "matrix",
+        [.page(matrix, otherwise: figures.guarantees)]),
+      .section("Results by queue type", id: "queues", figures.counts),
+      .section(
+        "Throughput and latency", id: "time", TimeSection(run: run, traces: traces, gap: gap).blocks
+      ),
+      .section(
+        "All operations", id: "operations",
+        [.drawing(OperationTimeline(run: run, traces: traces).markup)]),
+      .section("Message outcomes", id: "ledger", [.page(figures.ledger)]),
+      .section("Violations", id: "violations", violations.blocks),
+      .section("Broker crashes", id: "crashes", events.crashes),
+      .section("Not tested or unknown", id: "open", openFindings),
+      .section("Threats to validity", id: "threats", [.list(threats)]),
+      .section("Faults", id: "faults", events.faults),
+      .section("Control run without faults", id: "control", control),
+      .section("Configuration", id: "configuration", ConfigurationSection(run).blocks),
+      .section("Environment and events", id: "run", events.environment),
+      .section(
+        "Files", id: "files", [.list(files.map { .code($0.path) + .text(": " + $0.about) })]),
+    ]
+  }
+
+  // MARK: Opening
+
+  private var opening: [Block] {
+    let (summary, words, verdict) = (RunSummary(result), PlainSummary(result), result.verdict)
+    let answer: [RichText] = [summary.headline, run.identity.disclaimer].compactMap {
+      $0.map(RichText.text)
+    }
+    let outcome = [words.verdictReason, words.control, words.unasked] + expectation
+    let seed =
+      "The seed determines the operations and faults, but the cluster's timing differs between "
+      + "runs. With the run's directory, stoat replay DIRECTORY needs no scenario file."
+    let details: [Block] = [
+      .drawing(traces.map { PictureSection(run: run, traces: $0).markup } ?? Markup()),
+      .columns([
+        .section("What was tested", tested), .section("Verdict", [.list(texts: outcome)]),
+        .section("Limits of this result", [.list(limits)]),
+      ]),
+      .columns([.section("Reproduce", [.code([run.reproduce]), .note(.text(seed))])]),
+    ]
+    return [
+      .paragraph(.text(scenarioSummary ?? "").toned(.faint)),
+      .page(
+        [.banner("\(verdict.symbol) \(Readable.sentence(verdict.rawValue))", verdict.tone, answer)],
+        otherwise: [.banner("Verdict: \(verdict.rawValue)", verdict.tone, answer)]),
+      overview(summary), .note(.text(summary.notTested ?? "")),
+      .page(
+        details,
+        otherwise: [.list(texts: expectation), .text("Reproduce:"), .code([run.reproduce])]),
+    ]
+  }
+
+  private var expectation: [String] { (result.outcomes ?? []).map { "Expectation \($0.line)" } }
+
+  private func overview(_ summary: RunSummary) -> Block {
+    let rows = summary.table.rows.map { row -> [RichText] in
+      var label = RichText.text(String(row.label.drop { $0 == " " || $0 == "-" })).toned(row.tone)
+      label.isPart = row.label.hasPrefix(" ")
+      return [label] + row.cells.map(RichText.init)
+    }
+    return .table(
+      DataTable(
+        "Summary", [""] + run.typeColumns, rows: run.queues.isEmpty ? [] : rows, style: "summary"))
+  }
+
+  private var tested: [Block] {
+    let attempts = run.queues.compactMap { $0.count(.attempts) }.reduce(0, &+)
+    let labels = run.kinds.map(\.displayName)
+    let load = run.timeline.phases.first { $0.phase == .load }
+    let time = load.flatMap { load in load.to.map { Readable.duration($0 - load.from) } }
+    var text =
+      "\(Readable.counted(run.queues.count, "queue")) (\(Readable.list(labels))) on a cluster of "
+      + "\(Readable.counted(run.cluster.nodes, "node")) of \(run.identity.systemText). "
+      + "Clients tried to publish \(Readable.counted(attempts, "message"))"
+    text += time.map { " in \($0)" } ?? ""
+    text += " while consuming; then they drained the queues."
+    let spans = run.faultSpans
+    let faults = run.faultCourses.filter { !$0.step.isUndo }.map { course in
+      deed(course, spans.first { $0.fault == course.step.id })
+    }
+    return [
+      .text(text), .text(faults.isEmpty ? "No faults were injected." : "Faults:"), .list(faults),
+    ]
+  }
+
+  private func deed(_ course: FaultCourse, _ span: FaultSpan?) -> RichText {
+    guard let span else { return "\(course.label): \(course.shortcoming)" }
+    let end = span.undone.map { " until " + $0.offsetText + span.aftermath } ?? ""
+    let proof: RichText = course.isProved ? "verified" : .strong(course.shortcoming)
+    return .code(course.label) + .text(" from \(span.from.offsetText)\(end); ") + proof
+  }
+
+  private var limits: [RichText] {
+    let tick = run.cluster.netTick
+    let open: RichText = .link("Some guarantees", to: "#open") + " were not tested or are unknown."
+    let threats = RichText.link("threats to validity", to: "#threats")
+    return [
+      "This is one run. “Held” means only that it found no violation.",
+      run.openFindings.isEmpty ? "" : open,
+      run.isAttached || tick == .seconds(60)
+        ? "" : "The net tick time was \(Readable.setting(tick)), not RabbitMQ’s default of 60 s.",
+      RichText(markdown: ThreatsToValidity(result).untried),
+      .text("For other differences from your deployment, see ") + threats + .text("."),
+    ]
+  }
+
+  // MARK: What limits the result
+
+  private var openFindings: [Block] {
+    let open = run.openFindings
+    let rows = open.map { finding -> [RichText] in
+      [
+        .text(finding.guarantee.rawValue + (finding.isRequired ? "*" : "")),
+        .text(Readable.list(finding.queues)),
+        .text(finding.words).toned(finding.isRequired ? .doubtful : .plain),
+        .text(finding.reason.isEmpty ? Readable.absent : finding.reason),
+      ]
+    }
+    let table = DataTable(
+      "Guarantees without a result (* required)", ["guarantee", "queue", "result", "reason"],
+      rows: rows)
+    return [
+      .page([.table(table)], otherwise: [.list(texts: open.map(\.text))]),
+      .text(open.isEmpty && run.doubts.isEmpty ? "Every checked guarantee was tested." : nil),
+      .section("Why the run is not valid", [.list(texts: run.doubts)]),
+      .section("Exemptions", [.list(texts: run.exemptions)]),
+      .section("Warnings", [.list(texts: run.remarks)]),
+    ]
+  }
+
+  private var control: [Block] {
+    guard let control = result.control else {
+      return [
+        .page([.text("There was no control run: the workload was not checked without faults.")])
+      ]
+    }
+    let intro =
+      "The same workload without faults, \(Readable.duration(control.identity.duration)): "
+    let losses = control.queueTypes.map { type -> String in
+      let lost = type.losses.map { Readable.count($0.total) } ?? Readable.absent
+      return "\(type.kind.displayName) lost \(lost) of "
+        + Readable.figure(control.figure(.confirmed, of: type.kind))
+    }
+    let counts = FigureSections(run: control).table(
+      "Counts of the control run", FigureTable(control).presentMeasures)
+    return [
+      .paragraph(
+        .text(intro) + .strong(control.verdict.rawValue)
+          + .text(". A violation here is not caused by the faults.")),
+      .list(texts: control.problems),
+      .page([counts], otherwise: [.text(losses.joined(separator: ", ") + ".")]),
+    ]
+  }
+}

@@ -1,0 +1,45 @@
+import RunFiles
+import Harness
+package import Judging
+import Operations
+import Report
+package import Store
+
+/// Reads the history of a judged run once more, for what reports draw from it beside the findings.
+///
+/// It is a second reading because the messages whose stories are told are known only after the
+/// check. The same reading serves a report that is made again later.
+package struct RunTracing: Sendable {
+  private let directory: RunDirectory
+
+  /// The reading of the history in a run's directory.
+  package init(directory: RunDirectory) {
+    self.directory = directory
+  }
+
+  /// The traces of the run in the directory, whose result is `run`; throws what is wrong with the
+  /// history.
+  package func traces(of run: RunResult) throws -> RunTraces {
+    let reader = try HistoryFile.open(directory.history)
+    let header = reader.header
+    var traces = RunTraces(of: run, queues: header.queues, clients: header.clients)
+    _ = try reader.forEach { traces.observe($0) }
+    return traces
+  }
+
+  /// For each queue type that is not linearizable, the counterexample of its first violation.
+  package func counterexamples(of run: RunResult) throws -> [MinimalWitness] {
+    let guarantees: [Guarantee] = [.linearizableFIFO, .linearizableBag]
+    let findings = run.queueTypes.compactMap { type -> Finding? in
+      let all = guarantees.flatMap { guarantee in type.queues.compactMap { $0.finding(guarantee) } }
+      return all.first { $0.judgement == .violated && !$0.witnesses.isEmpty }
+    }
+    if findings.isEmpty { return [] }
+    let stored = try StoredRun(directory)
+    var selectors = ExcerptSelector.selectors(header: stored.reader.header, findings: findings)
+    _ = try stored.reader.forEachBatch { events in
+      for number in selectors.indices { selectors[number].observe(events) }
+    }
+    return selectors.map { $0.finish().minimalWitness(criteria: stored.plan.criteria) }
+  }
+}

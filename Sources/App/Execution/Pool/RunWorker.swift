@@ -1,0 +1,235 @@
+import Healing
+import Planning
+import Environment
+import Harness
+import Hosts
+import Judging
+import Locks
+import RemoteHosts
+
+/// A run that its worker stopped because it took too long.
+package struct RunTimeout: Error, CustomStringConvertible {
+  let limit: Duration
+  package var description: String { "the run timed out after \(Readable.duration(limit))" }
+}
+
+/// A place in a `RunPool`. It executes one run at a time: reaches the hosts, runs the plans and
+/// checks the histories. After a run that fails or times out, the next one gets a new cluster.
+package final class RunWorker: Sendable {
+  /// Receives the path of the run directory as soon as that exists.
+  package typealias DirectoryHandler = @Sendable (String) -> Void
+
+  private struct State: Sendable {
+    var shared: SharedCluster
+    var system: (any Harness.System)?
+    var hosts: ReachedHosts?
+    /// The directory of the current run.
+    var directory: String?
+    /// The scratch directories of shared clusters, oldest first.
+    var clusters: [String] = []
+    /// What could not be stopped or undone.
+    var left: [String] = []
+    /// Whether the current run has lost its nodes, so that it says nothing about the broker.
+    var isAborted = false
+    var isCancelled = false
+    var isStopped = false
+  }
+
+  private static let pollInterval = Duration.milliseconds(200)
+
+  package let index: Int
+  private let settings: RunPool.Settings
+  private let state: Lock<State>
+
+  init(index: Int, _ settings: RunPool.Settings) {
+    self.index = index
+    self.settings = settings
+    state = Lock(State(shared: SharedCluster(settings.reuse)))
+  }
+
+  package var isStopped: Bool { state.withLock { $0.isStopped } }
+
+  /// Whether a cluster is waiting for the next run.
+  package func hasCluster() async -> Bool { await state.withLock { $0.shared }.isRunning }
+
+  /// Throws `RunTimeout`, or `CancellationError` if the pool is stopped before the run is checked.
+  package func run(
+    _ request: RunRequest, timeout: Duration? = nil,
+    onDirectory: @escaping DirectoryHandler = { _ in }
+  ) async throws -> RunRequest.Outcome {
+    if isStopped { throw CancellationError() }
+    let request = try request.adapted()
+    let doubts = ScheduleDoubts(request.spec.plan).sentences
+    for doubt in doubts { settings.observe(.warning(doubt)) }
+    defer {
+      if let path = state.withLock({ $0.directory.take() }) { settings.scratch?.unmark(path) }
+    }
+    do {
+      let result = try await supervise(timeout: timeout) {
+        try await self.execute(request, onDirectory)
+      }
+      var outcome = request.outcome(of: result, doubts: doubts)
+      outcome.writeError = await onOwnThread { [outcome] in self.settings.write(outcome.result) }
+      if let error = outcome.writeError {
+        outcome.result.run.warnings.append(RunWarning(.historyWrite, error))
+      }
+      // Each run has a copy of its part of the cluster's logs.
+      await removeClusters(keepingLast: true)
+      return outcome
+    } catch {
+      if settings.scratch != nil || error is RunTimeout { await releaseCluster() }
+      throw error
+    }
+  }
+
+  // MARK: Running
+
+  /// Takes the nodes from a run that is cancelled or out of time, then cancels its task, which
+  /// would otherwise use up all its deadlines.
+  private func supervise(
+    timeout: Duration?, _ run: @escaping @Sendable () async throws -> CompareResult
+  ) async throws -> CompareResult {
+    try await withThrowingTaskGroup(of: CompareResult?.self) { group in
+      group.addTask { try await run() }
+      group.addTask {
+        let clock = MonotonicClock()
+        while !self.state.withLock({ $0.isCancelled }) {
+          if let timeout, clock.now() - .zero >= timeout { break }
+          try await Task.sleep(for: Self.pollInterval)
+        }
+        return nil
+      }
+      defer { group.cancelAll() }
+      if let result = try await group.next() ?? nil { return result }
+      await abort()
+      if let timeout, !isStopped { throw RunTimeout(limit: timeout) }
+      throw CancellationError()
+    }
+  }
+
+  private func execute(_ request: RunRequest, _ onDirectory: @escaping DirectoryHandler)
+    async throws -> CompareResult
+  {
+    let spec = request.spec
+    if spec.system.broker != .simulated { try RunPool.ensureDescriptors(for: spec.plans) }
+    let hosts = try await spec.system.hosts?.reach()
+    guard adopt({ $0.hosts = hosts }) else {
+      await hosts?.close()
+      throw CancellationError()
+    }
+    let result: Result<CompareResult, any Error>
+    do {
+      result = .success(try await execute(request, on: hosts) { self.report($0, onDirectory) })
+    } catch {
+      result = .failure(error)
+    }
+    guard adopt({ ($0.system, $0.hosts) = (nil, nil) }) else { throw CancellationError() }
+    await hosts?.close()
+    return try result.get()
+  }
+
+  private func execute(
+    _ request: RunRequest, on hosts: ReachedHosts?, tell: @escaping @Sendable (RunProgress) -> Void
+  ) async throws -> CompareResult {
+    let spec = request.spec
+    defer { settings.observe(.ended) }
+    if spec.system.broker == .simulated {
+      let directory = try SimulatedRunDirectory(spec, under: settings.runsDirectory)
+      settings.observe(.began(spec.plan))
+      tell(.directory(directory.path))
+      let reproduce = request.reproduceFromDirectory?(directory.path) ?? request.reproduce
+      return try await onOwnThread { try directory.run(reproduce: reproduce) }
+    }
+    try await spec.system.check(spec.plan, on: hosts)
+    let factory = try await spec.system.factory(on: hosts, for: spec.plan)
+    let cluster = settings.reuse.serves(spec.system) ? state.withLock { $0.shared } : nil
+    var run = ClusterRun(spec, base: settings.runsDirectory, reproduce: request.reproduce) {
+      let system = try await factory($0)
+      // A shared cluster stops its own system.
+      if cluster != nil || self.adopt({ $0.system = system }) { return system }
+      _ = await system.stop()
+      throw CancellationError()
+    }
+    if spec.system.isLocalRabbitMQ { run.bootGate = settings.bootGate }
+    settings.observe(.began(spec.plan))
+    guard let cluster else { return try await run.run(tell: tell) }
+    let expectation = request.expectation ?? request.scenarioExpectation?.expectation
+    return try await run.run(on: cluster, expecting: expectation, tell: tell)
+  }
+
+  private func report(_ progress: RunProgress, _ onDirectory: DirectoryHandler) {
+    if case .directory(let path) = progress {
+      settings.scratch?.mark(path)
+      state.withLock { $0.directory = path }
+      onDirectory(path)
+    } else if case .clusterDirectory(let path) = progress, let scratch = settings.scratch {
+      scratch.mark(path)
+      state.withLock { $0.clusters.append(path) }
+    }
+    settings.observe(.progress(progress))
+  }
+
+  /// Changes what `abort` has to stop; false if that came first.
+  private func adopt(_ record: (inout State) -> Void) -> Bool {
+    state.withLock { state in
+      if !state.isAborted { record(&state) }
+      return !state.isAborted
+    }
+  }
+
+  // MARK: Stopping
+
+  func refuseRuns() { state.withLock { $0.isStopped = true } }
+
+  func cancel() { state.withLock { ($0.isStopped, $0.isCancelled) = (true, true) } }
+
+  func stop() async -> [String] {
+    await abort()
+    cancel()
+    await removeClusters(keepingLast: false)
+    return state.withLock { exchange(&$0.left, with: []) }
+  }
+
+  func discard(_ directory: String) async {
+    note(left: await settings.scratch?.healAndRemove(directory) ?? [])
+  }
+
+  private func abort() async {
+    let (shared, system, hosts) = state.withLock { state in
+      state.isAborted = true
+      return (state.shared, state.system, state.hosts)
+    }
+    await shared.end()
+    note(left: await (system?.stop() ?? []) + shared.takeLeft())
+    await hosts?.close()
+    // Only now, so that a concurrent call also waits for the nodes to stop.
+    state.withLock { ($0.system, $0.hosts) = (nil, nil) }
+  }
+
+  /// Stops the cluster and undoes what a failed run left behind. The next run boots another.
+  package func releaseCluster() async {
+    await abort()
+    if let path = state.withLock({ $0.directory }) { note(left: await AbandonedRun.heal(path)) }
+    await removeClusters(keepingLast: false)
+    state.withLock { state in
+      if !state.isStopped {
+        (state.shared, state.isAborted) = (SharedCluster(settings.reuse), false)
+      }
+    }
+  }
+
+  private func removeClusters(keepingLast: Bool) async {
+    let stopped = state.withLock { state -> [String] in
+      let stopped = Array(state.clusters.dropLast(keepingLast ? 1 : 0))
+      state.clusters.removeFirst(stopped.count)
+      return stopped
+    }
+    for path in stopped { await discard(path) }
+  }
+
+  private func note(left: [String]) {
+    state.withLock { state in
+      for text in left where !state.left.contains(text) { state.left.append(text) }
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package import Planning
+package import Harness
+package import Judging
+import Operations
+import Simulator
+
+/// One plan run in virtual time and reduced to what a search needs. It writes no file.
+package struct SimulatedTrial: Sendable {
+  /// The same as for the run's directory. The losses of mirrored queues are documented; one without
+  /// a known cause is a further finding.
+  package let found: RunFindings
+  package let situations: Situations
+  /// The CPU time of the run and the checkers.
+  package let processorTime: Duration
+  /// The virtual time.
+  package let duration: Duration
+
+  package init(_ plan: TestPlan, plantedBugs: [String] = []) throws {
+    var system = SystemSpec(.simulated)
+    system.plantedBugs = plantedBugs
+    try self.init(RunSpec(plan: plan, system: system))
+  }
+
+  /// Runs on the calling thread; any number of threads may do so at once. Throws if a planted bug
+  /// is unknown or the plan's queues and clients cannot be set up.
+  package init(_ spec: RunSpec) throws {
+    let start = Duration.ofThread
+    let plan = spec.plan
+    let run = try JudgedSimulation(spec.adaptedToSimulator)
+    let identity = RunIdentity(
+      name: plan.name, seed: plan.seed, systemName: "simulated", systemVersion: "1", directory: "",
+      planDigest: "", startedAtUnixNanoseconds: 0, duration: run.outcome.duration)
+    let result = RunResult(
+      identity: identity, cluster: plan.cluster, judgement: run.judged.run, reproduce: "")
+    found = RunFindings(CompareResult(run: result), for: .search)
+    situations = run.outcome.situations
+    duration = run.outcome.duration
+    processorTime = Duration.ofThread - start
+  }
+}

@@ -1,0 +1,110 @@
+package import Planning
+import Program
+import Broker
+import BrokerServer
+import EmbeddedCluster
+package import Harness
+import Hosts
+import Operations
+package import RemoteHosts
+import Systems
+
+/// Makes a system once the directory of its run exists.
+package typealias SystemFactory = @Sendable (SystemRequest) async throws -> any Harness.System
+
+extension SystemSpec {
+  /// How to make the system, on this machine unless hosts are given. Throws at once if the broker
+  /// is missing or does not fit the plan.
+  package func factory(
+    on hosts: ReachedHosts?, for plan: TestPlan? = nil
+  ) async throws -> SystemFactory {
+    switch broker {
+    case .rabbitmq: return try await rabbitMQ(options(on: hosts, for: plan), on: hosts, for: plan)
+    case .embedded: return try embedded(options(on: hosts, for: plan), on: hosts, for: plan)
+    case .attached: return try attached(on: hosts)
+    case .simulated:
+      throw CommandFailure(
+        ExitStatus.usage, "this command needs real nodes: use --system rabbitmq or embedded")
+    }
+  }
+
+  private func options(on hosts: ReachedHosts?, for plan: TestPlan?) throws -> ClusterOptions {
+    if let netOctet, !NodeLayout.octets.contains(netOctet) {
+      throw CommandFailure(ExitStatus.usage, "--net-octet takes 1 to 254, not \(netOctet)")
+    }
+    var options = ClusterOptions(
+      nodeExecutable: try Paths.nodeExecutable(), netOctet: netOctet, keepData: keepsData)
+    if cuts == .nft, hosts == nil {
+      throw CommandFailure(
+        ExitStatus.usage, "--cuts nft needs a host for each node: add --hosts or --host")
+    }
+    options.cutsPackets = cuts == .nft
+    options.disordersPackets = plan?.schedule.disordersPackets ?? false
+    options.mountsDisks = plan?.schedule.needsFaultFileSystem ?? false
+    options.keepsDistantFiles = keepsRemoteFiles
+    options.usesKhepri = usesKhepri
+    return options
+  }
+
+  private func embedded(
+    _ options: ClusterOptions, on hosts: ReachedHosts?, for plan: TestPlan?
+  ) throws -> SystemFactory {
+    if usesKhepri {
+      throw CommandFailure(ExitStatus.usage, "--khepri applies only to RabbitMQ: remove --system")
+    }
+    for bug in plantedBugs {
+      _ = try known("bug", bug, among: PlantedBugs.allNames) { PlantedBugs(named: $0) }
+    }
+    let chosen = EmbeddedSystem.Options(options, plantedBugs: plantedBugs)
+    let places = (hosts?.hosts ?? []).map(\.nodeHost)
+    let hasMirrors = plan?.queues.contains(where: { $0.kind == .mirrored }) ?? true
+    return { request in
+      // Only mirrored queues need partition handling here; runs without them never pause a node.
+      var cluster = request.cluster
+      if !hasMirrors { cluster.partitionHandling = .ignore }
+      var options = chosen
+      options.cluster.relayLifetime = request.relayLifetime
+      let own = NodeHost(
+        host: HostsAtHand.controller, address: NodeLayout.ownAddress,
+        directory: request.directory, nodeExecutable: options.cluster.nodeExecutable)
+      return try await EmbeddedSystem(
+        on: places.isEmpty ? [own] : places, from: HostsAtHand.controller, plan: cluster,
+        directory: request.directory, journal: request.journal, token: request.token,
+        options: options)
+    }
+  }
+
+  private func attached(on hosts: ReachedHosts?) throws -> SystemFactory {
+    guard hosts == nil else { throw Self.attachedWithHosts }
+    let program = try Paths.nodeExecutable()
+    let given = [
+      ("--attach-ca", tls.authorities), ("--attach-certificate", tls.certificate),
+      ("--attach-key", tls.key), ("--attach-name", tls.serverName),
+    ].first { $0.1 != nil }
+    if let given, !addresses.contains(where: \.isEncrypted) {
+      throw CommandFailure(
+        ExitStatus.usage, "\(given.0) applies only to amqps:// addresses, and none was given")
+    }
+    return { request in
+      var options = AttachedSystem.Options(nodeExecutable: program, netOctet: netOctet)
+      options.tls = tls
+      options.relayLifetime = request.relayLifetime
+      let system = try await AttachedSystem(
+        addresses, from: HostsAtHand.controller, directory: request.directory,
+        journal: request.journal, token: request.token, options: options)
+      do {
+        try await system.checkMembership()
+      } catch {
+        _ = await system.stop()
+        throw error
+      }
+      return system
+    }
+  }
+}
+
+extension ReachedHost {
+  var nodeHost: NodeHost {
+    NodeHost(host: host, address: address, directory: directory, nodeExecutable: nodeExecutable)
+  }
+}

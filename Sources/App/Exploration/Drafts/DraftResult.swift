@@ -1,0 +1,75 @@
+import Report
+import Execution
+package import Harness
+package import Judging
+import Operations
+
+/// What one run of a draft showed.
+package struct DraftResult: Sendable {
+  /// One per cause.
+  package var findings: [TrialFinding] = []
+  /// The losses that RabbitMQ documents for the queue type under faults. They are not findings.
+  package var documented: [FindingSignature] = []
+  /// Why a run without findings decided nothing; nil if it was conclusive.
+  package var inconclusive: String?
+  /// What the run left undecided, even beside findings, which a night may accept.
+  var doubt: String?
+  /// Why the run did not finish; such a run is also inconclusive.
+  package var error: String?
+  package var situations = Situations()
+  /// Why the situations are missing.
+  var warning: String?
+  /// Nil if no run directory was written.
+  package var directory: String?
+  /// Broker and version, such as `RabbitMQ 3.13.7`; empty if the run did not finish.
+  package var system = ""
+  /// Wall-clock time, including the boot.
+  package var duration = Duration.zero
+  /// The CPU time of a simulated run; zero for other systems.
+  package var processorTime = Duration.zero
+
+  init() {}
+
+  init(error: String) {
+    self.error = error
+    inconclusive = error
+  }
+
+  /// The findings of a finished or stored run, without its situations.
+  package init(_ result: CompareResult) {
+    let run = result.run
+    self.init(RunFindings(result, for: .search), among: run.guarantees)
+    directory = run.identity.directory
+    system = run.identity.system
+    duration = run.identity.duration
+  }
+
+  init(_ trial: SimulatedTrial) {
+    self.init(trial.found, among: Guarantee.all(including: [Guarantee]()))
+    situations = trial.situations
+    system = "the simulated broker"
+    processorTime = trial.processorTime
+  }
+
+  private init(_ found: RunFindings, among guarantees: [Guarantee]) {
+    for violation in found.violations
+    where violation.exemption == .documentedLoss && !documented.contains(violation.signature) {
+      documented.append(violation.signature)
+    }
+    findings = TrialFinding.grouping(
+      found.violations.filter { $0.exemption == nil }, among: guarantees)
+    for crash in found.crashes where !shows(crash.signature) {
+      findings += TrialFinding.grouping([crash])
+    }
+    doubt = found.inconclusive
+    if findings.isEmpty { inconclusive = doubt }
+  }
+
+  /// Every violated guarantee, including the documented losses.
+  package var signatures: [FindingSignature] { findings.flatMap(\.signatures) + documented }
+
+  /// Whether the run reproduces a finding or a documented loss.
+  package func shows(_ signature: FindingSignature) -> Bool {
+    findings.contains { $0.shows(signature) } || documented.contains(signature)
+  }
+}

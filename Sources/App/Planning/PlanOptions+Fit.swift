@@ -1,0 +1,83 @@
+import Program
+import Harness
+import Judging
+import Operations
+import Scenarios
+import YAMLDocuments
+
+extension PlanOptions {
+  /// Throws if the scenario cannot be carried out with these nodes, queues and times, or if
+  /// something is required that no queue can be judged by.
+  package func checkFit() throws {
+    try checkWorkload()
+    try checkPartitionHandling()
+    let plan = plan()
+    _ = try RunLength([controlPlan(), plan]).relayLifetime()
+    guard cluster.nodes >= scenario.fewestNodes else {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "the scenario \(scenario.name) needs at least \(scenario.fewestNodes) nodes, "
+          + "not \(cluster.nodes)")
+    }
+    for kind in scenario.kinds
+    where !kinds.contains(kind) && !scenario.groupKinds(among: [kind]).isEmpty {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "the scenario \(scenario.name) targets a \(kind.displayName) queue: "
+          + "add \(kind.rawValue) to --kinds")
+    }
+    for kind in scenario.kinds where scenario.groupKinds(among: [kind]).isEmpty {
+      let problem = "a step targets a \(kind.displayName) queue, but no group has that type"
+      let error = DocumentError(key: "groups", of: scenario, problem: problem)
+      throw CommandFailure(ExitStatus.corrupt, error.description)
+    }
+    try checkLoad(of: plan)
+    for change in requirementChanges { try check(change, of: plan) }
+  }
+
+  /// Throws if the parameters of the workload contradict each other or exceed a limit together: as
+  /// bad data if the scenario alone has that problem, and as bad usage if options caused it.
+  package func checkWorkload() throws {
+    guard groups.isEmpty else { return try checkGroups() }
+    try checkTraffic()
+    guard let problem = WorkloadProblem.first(in: plan()) else { return }
+    guard let unchanged = try? PlanOptions(scenario),
+      WorkloadProblem.first(in: unchanged.plan())?.settings == problem.settings
+    else { throw CommandFailure(ExitStatus.usage, problem.description) }
+    let error = scenario.error(
+      aboutParameters: problem.settings.map(\.name), problem: problem.description)
+    throw CommandFailure(ExitStatus.corrupt, error.description)
+  }
+
+  /// Every step has to begin before the load is over.
+  private func checkLoad(of plan: TestPlan) throws {
+    let steps = plan.schedule.steps
+    guard let last = steps.max(by: { $0.trigger.latest < $1.trigger.latest }),
+      last.trigger.latest >= plan.load
+    else { return }
+    let latest = Readable.setting(last.trigger.latest)
+    let time =
+      if case .at = last.trigger { "at \(latest)" } else { "which may begin as late as \(latest)" }
+    throw CommandFailure(
+      ExitStatus.usage,
+      "the load phase of \(Readable.setting(plan.load)) ends before the last fault, \(last.id) "
+        + "(\(last.fault.name)), \(time): use a longer --load")
+  }
+
+  /// Some queue has to be there of which a change asks something.
+  private func check(_ change: RequirementChange, of plan: TestPlan) throws {
+    let name = change.guarantee.rawValue
+    let queues = plan.queues.filter { change.kind ?? $0.kind == $0.kind }
+    if let kind = change.kind, queues.isEmpty {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "\(kind.rawValue):\(name) applies to no queue: --kinds has no \(kind.rawValue)")
+    }
+    if change.isRequired, !queues.contains(where: { $0.required.contains(change.guarantee) }) {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "--require \(name): no queue of the workload \(plan.workload.name) can be checked for it"
+          + (change.guarantee == .deadLetters ? "; use --workload dead-letter" : ""))
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package import Planning
+import Harness
+package import Judging
+import Operations
+import Scenarios
+
+/// The scenarios of an assessment, most informative first, and the specs of their runs.
+package struct AssessmentPlan: Sendable {
+  /// A scenario and how to run it.
+  package struct Entry: Sendable {
+    package var scenario: AssessedScenario
+    /// Nil if the scenario does not apply.
+    package var options: PlanOptions?
+    /// Whether the queue starts without mirrors, and gets the assessed policy during the run.
+    var mirrorsLate = false
+  }
+
+  /// The user's options applied to a scenario, given by name or path.
+  package typealias Resolver = (String) throws -> PlanOptions
+
+  package private(set) var entries: [Entry] = []
+  let system: SystemSpec
+  /// The baseline's options, which hold the configuration of the assessment.
+  private var base: PlanOptions
+
+  /// `chosen` replaces the standard set. `version` is RabbitMQ's; nil if only a run can tell.
+  package init(system: SystemSpec, version: String?, chosen: [String]?, resolve: Resolver) throws {
+    self.system = system
+    base = try resolve(ScenarioLibrary.none.name)
+    var bugs = KnownBug.all.filter { bug in
+      if system.broker == .simulated { return chosen?.contains(bug.scenario) == true }
+      return system.broker != .embedded && (version.map { bug.affects($0) } ?? true)
+    }
+    var list: [Entry] = []
+    if let chosen {
+      var seen: Set<String> = [ScenarioLibrary.none.name]
+      for name in chosen where seen.insert(name).inserted {
+        if let place = bugs.firstIndex(where: { $0.scenario == name }) {
+          list.append(try entry(for: bugs.remove(at: place)))
+        } else {
+          list.append(try entry(named: name, title: nil, resolve))
+        }
+      }
+      for place in list.indices { list[place].scenario.isChosen = true }
+      list += bugs.map { Self.excluded($0, because: "--scenario does not name it") }
+    } else {
+      for fault in StandardFault.all(for: base.cluster.partitionHandling, on: system) {
+        list.append(try entry(named: fault.scenario, title: fault.title, resolve))
+      }
+      for bug in bugs { list.append(try entry(for: bug)) }
+    }
+    if base.load == nil {
+      // Slow publishers need a longer baseline to confirm enough messages.
+      let faults = list.filter { $0.scenario.bug == nil }
+      let loads = faults.compactMap { $0.options?.controlPlan().load }
+      base.load = loads.max()
+    }
+    let baseline = AssessedScenario(name: base.scenario.name, title: "No faults", role: .baseline)
+    entries = [Entry(scenario: baseline, options: base)] + list
+    for place in entries.indices {
+      let plan = spec(of: entries[place], round: 0)?.plan
+      entries[place].scenario.plan = plan
+    }
+  }
+
+  /// The assessment before any run.
+  package func assessment(budget: Duration) -> Assessment {
+    var empty = Assessment(plan: base.plan(), scenarios: entries.map(\.scenario), budget: budget)
+    empty.systemName = system.ownBrokerName
+    empty.isRabbitMQ = empty.systemName == nil
+    return empty
+  }
+
+  /// Each round has the next seed. Nil if the entry has no run in this round.
+  package func spec(of entry: Entry, round: Int) -> RunSpec? {
+    guard var options = entry.options else { return nil }
+    if round > 0, entry.scenario.role == .baseline { return nil }
+    options.seed = base.seed &+ UInt64(round)
+    // The nodes of an attached cluster cannot be polled, and a known bug has its own requirements.
+    options.claimsLiveness = system.broker != .attached && entry.scenario.bug == nil
+    var spec = RunSpec(options, withControl: false, system: system)
+    if entry.mirrorsLate { mirrorLate(&spec.plan) }
+    if system.broker == .attached { Self.targetFirstNode(&spec.plan) }
+    return spec
+  }
+
+  /// An attached cluster does not tell which node leads a queue.
+  private static func targetFirstNode(_ plan: inout TestPlan) {
+    for (place, step) in plan.schedule.steps.enumerated() {
+      guard case .cutClients(.leader) = step.fault else { continue }
+      plan.schedule.steps[place].fault = .cutClients(.node(NodeID(1)))
+    }
+  }
+
+  private func mirrorLate(_ plan: inout TestPlan) {
+    guard let policy = base.plan().queues.first(where: { $0.kind == .mirrored })?.mirroring else {
+      return
+    }
+    var unmirrored = policy
+    unmirrored.replicas = 1
+    unmirrored.named = []
+    for place in plan.queues.indices where plan.queues[place].kind == .mirrored {
+      plan.queues[place].mirroring = unmirrored
+    }
+    for place in plan.schedule.steps.indices
+    where plan.schedule.steps[place].fault.kind == .setMirroring {
+      plan.schedule.steps[place].fault = .setMirroring(policy)
+    }
+  }
+
+  /// Only scenarios of the standard set have a `title`; they all run on the baseline's cluster.
+  private func entry(named name: String, title: String?, _ resolve: Resolver) throws -> Entry {
+    let library = ScenarioLibrary.named(name)
+    if let library, let reason = obstacle(to: library, isStandard: title != nil) {
+      return Entry(
+        scenario: AssessedScenario(
+          name: library.name, title: title ?? library.summary, role: .fault, exclusion: reason))
+    }
+    var options = try resolve(name)
+    if title != nil { options.cluster = base.cluster }
+    let scenario = AssessedScenario(
+      name: options.scenario.name, title: title ?? options.scenario.summary, role: .fault)
+    return Entry(
+      scenario: scenario, options: options, mirrorsLate: library?.name == StandardFault.lateMirror)
+  }
+
+  private func obstacle(to scenario: Scenario, isStandard: Bool) -> String? {
+    let aimed = (try? scenario.aimed(atOneOf: base.kinds)) ?? scenario
+    if let kind = aimed.kinds.first(where: { !base.kinds.contains($0) }) {
+      return "it needs \(kind.displayName) queues"
+    }
+    let isAboutClients = scenario.steps.allSatisfy(\.fault.kind.needsOnlyClientLinks)
+    if system.broker == .attached, !isAboutClients {
+      return "on an attached cluster Stoat can disturb only its own connections"
+    }
+    if isStandard, base.cluster.nodes < scenario.fewestNodes {
+      return "it needs \(scenario.fewestNodes) nodes"
+    }
+    return nil
+  }
+
+  /// The bug's own queues and clients on the assessed nodes: other traffic, or a policy that drops
+  /// messages, could hide it.
+  private func entry(for bug: KnownBug) throws -> Entry {
+    let type = bug.queueType
+    guard base.kinds.contains(type) else {
+      return Self.excluded(bug, because: "it needs \(type.displayName) queues")
+    }
+    let scenario = try ScenarioFile.find(bug.scenario)
+    if system.upgradeTo == nil, scenario.steps.contains(where: { $0.fault.kind == .upgrade }) {
+      return Self.excluded(bug, because: "it needs --upgrade-to")
+    }
+    if let handling = scenario.partitionHandling, handling != base.cluster.partitionHandling {
+      return Self.excluded(bug, because: "it occurs under \(handling.rawValue)")
+    }
+    if let reason = obstacle(to: scenario, isStandard: true) {
+      return Self.excluded(bug, because: reason)
+    }
+    var options = try ScenarioFile.options(of: scenario, aimedAtOneOf: [type])
+    options.kinds = [type]
+    options.cluster = base.cluster
+    options.requirementChanges += bug.required.map {
+      RequirementChange(kind: type, guarantee: $0, isRequired: true)
+    }
+    return Entry(
+      scenario: AssessedScenario(name: bug.scenario, title: bug.title, role: .bug(bug)),
+      options: options)
+  }
+
+  private static func excluded(_ bug: KnownBug, because reason: String) -> Entry {
+    Entry(
+      scenario: AssessedScenario(
+        name: bug.scenario, title: bug.title, role: .bug(bug), exclusion: reason))
+  }
+}
+
+extension SystemSpec {
+  /// Nil for a system that may be RabbitMQ.
+  fileprivate var ownBrokerName: String? {
+    switch broker {
+    case .embedded: "the embedded broker"
+    case .simulated: "the simulator"
+    case .rabbitmq, .attached: nil
+    }
+  }
+}

@@ -1,0 +1,193 @@
+import Environment
+import Harness
+import Operations
+
+extension FaultStep {
+  func linkAction(in context: FaultContext) -> (any FaultAction)? {
+    switch fault {
+    case .partition, .cutLink, .cutClients: CutLinks(context: context, step: self)
+    case .slowLinks(_, let conditions):
+      SlowLinks(context: context, step: self, conditions: conditions)
+    case .resetClients: ResetClients(context: context)
+    case .resetLinks: ResetLinks(context: context)
+    case .heal(let earlier): Heal(context: context, step: earlier)
+    default: nil
+    }
+  }
+}
+
+/// Verified once every cut link stalls, nothing passed, and something waits or was dropped: the cut
+/// hit live traffic. The reverse direction stalls too, unless only the stream was cut or packets
+/// are dropped.
+private struct CutLinks: FaultAction {
+  let context: FaultContext
+  let step: FaultStep
+
+  private var onlyStream: Bool { step.fault.kind == .oneWayStream }
+
+  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
+    guard let ways = try? ways(around: targets) else {
+      return "the target leaves no link to affect"
+    }
+    let other = context.board.conflict(ways, .cut(onlyStream: onlyStream))
+    return other.map { "step \($0) cuts one of its links in another way" }
+  }
+
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let links: any LinkFaults = try context.capability("cutting links")
+    let ways = try ways(around: nodes)
+    try context.board.take(ways, .cut(onlyStream: onlyStream), by: step.id)
+    try await links.cut(ways, onlyStream: onlyStream)
+    if context.optionalStep != nil {
+      return { await look(links, ways, wanted: "stalled") { $0.stalled == $0.ways } }
+    }
+    let isAlone = onlyStream || links.dropsPackets
+    let back = isAlone ? [] : ways.map(\.reversed).filter { !ways.contains($0) }
+    return {
+      await look(links, ways + back, wanted: "stalled") { probe in
+        probe.stalled == probe.ways && probe.passedBytes == 0 && probe.heldBytes > 0
+      }
+    }
+  }
+
+  private func ways(around nodes: [NodeID]) throws(SystemFailure) -> [LinkWay] {
+    switch step.fault {
+    case .partition(let partition):
+      let all = context.system.nodes
+      let layout = PartitionLayout(
+        nodes: all, draws: TargetDraws(seed: context.seed, step: step.id))
+      let ways = layout.ways(of: partition, target: nodes)
+      if !ways.isEmpty { return ways }
+      throw SystemFailure(
+        .failed, "\(all.count) nodes are too few for the partition \(step.fault.name)")
+    case .cutLink:
+      guard nodes.count == 2 else {
+        throw SystemFailure(
+          .failed, "cut-link needs two nodes, but its target resolved to \(nodes)")
+      }
+      let way = LinkWay(from: .node(nodes[0]), to: .node(nodes[1]))
+      return [way, way.reversed]
+    default:
+      let ways = nodes.map { LinkWay(from: .clients($0), to: .node($0)) }
+      return ways + ways.map(\.reversed)
+    }
+  }
+}
+
+private struct SlowLinks: FaultAction {
+  let context: FaultContext
+  let step: FaultStep
+  let conditions: LinkConditions
+
+  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
+    targets.count < cluster.nodes.count ? nil : "the target leaves no link to affect"
+  }
+
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let links: any LinkFaults = try context.capability("shaping links")
+    let others = links.nodes.filter { !nodes.contains($0) }
+    let out = nodes.flatMap { from in others.map { LinkWay(from: .node(from), to: .node($0)) } }
+    let ways = out + out.map(\.reversed)
+    guard !ways.isEmpty else {
+      throw SystemFailure(.failed, "there is no link between \(nodes) and other nodes")
+    }
+    try context.board.take(ways, .shape(conditions), by: step.id)
+    try await links.shape(ways, conditions)
+    if context.optionalStep != nil {
+      return { await look(links, ways, wanted: conditions.words) { $0.shaped == $0.ways } }
+    }
+    return {
+      await look(links, ways, wanted: conditions.words) { conditions.isSeen(in: $0) }
+    }
+  }
+}
+
+/// A node that is still coming back, and has no clients yet, loses them when they connect.
+private struct ResetClients: FaultAction {
+  let context: FaultContext
+  var idle: [NodeID] = []
+
+  mutating func inspect() async {
+    guard let links = context.system as? any LinkFaults else { return }
+    for node in links.nodes {
+      let probe = try? await links.probe([LinkWay(from: .clients(node), to: .node(node))])
+      if probe?.connections ?? 0 == 0 { idle.append(node) }
+    }
+  }
+
+  func obstacle(on node: ClusterSnapshot.Node, in cluster: ClusterSnapshot) -> String? {
+    idle.contains(node.id) ? "\(node.id) has no client connections" : nil
+  }
+
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let links: any LinkFaults = try context.capability("resetting connections")
+    var before: [Int] = []
+    for node in nodes { before.append(try await links.resetConnections(of: [node])) }
+    let earlier = before
+    try await links.resetClients(of: nodes)
+    return {
+      await context.repeatUntilEvidence(
+        within: context.optionalStep == nil ? context.patience : Duration.zero
+      ) {
+        () async throws(SystemFailure) in
+        var counts: [Int] = []
+        for (node, earlier) in zip(nodes, earlier) {
+          counts.append(try await links.resetConnections(of: [node]) - earlier)
+        }
+        let missed = zip(nodes, counts).filter { $1 == 0 }.map(\.0)
+        if !missed.isEmpty { try await links.resetClients(of: missed) }
+        let words = zip(nodes, counts).map { "\($1) client connections of \($0) were reset" }
+        return Sighting(
+          !counts.isEmpty && missed.isEmpty, words.joined(separator: "; "),
+          FaultEvidence(
+            figures: [FaultFigure(.resetConnections, Int64(counts.reduce(0, +)))]
+              + zip(nodes, counts).map { FaultFigure(.resetConnections, Int64($1), of: $0) }))
+      }
+    }
+  }
+}
+
+/// Verified if every target lost a connection to a peer. A target without one is tried again.
+private struct ResetLinks: FaultAction {
+  let context: FaultContext
+  let requirement = NodeRequirement.running
+
+  func obstacle(on node: ClusterSnapshot.Node, in cluster: ClusterSnapshot) -> String? {
+    cluster.running.count > 1 ? nil : "no peer is running"
+  }
+
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let links: any PeerResets = try context.capability("resetting connections between nodes")
+    var counts: [Int] = []
+    for node in nodes { counts.append(try await links.peerResets(of: node)) }
+    let before = counts
+    try await links.resetPeers(of: nodes)
+    return {
+      await context.repeatUntilEvidence { () async throws(SystemFailure) in
+        var resets: [Int] = []
+        for (node, earlier) in zip(nodes, before) {
+          resets.append(try await links.peerResets(of: node) - earlier)
+        }
+        let missed = zip(nodes, resets).filter { $1 == 0 }.map(\.0)
+        if !missed.isEmpty { try await links.resetPeers(of: missed) }
+        let words = zip(nodes, resets).map { "\($1) peer connections of \($0) were reset" }
+        return Sighting(
+          missed.isEmpty, words.joined(separator: "; "),
+          FaultEvidence(
+            figures: zip(nodes, resets).map { FaultFigure(.affected, Int64($1), of: $0) }))
+      }
+    }
+  }
+}
+
+extension FaultAction {
+  fileprivate func look(
+    _ links: any LinkFaults, _ ways: [LinkWay], wanted: String,
+    until isSeen: @Sendable (LinkProbe) -> Bool
+  ) async -> Sighting {
+    await context.repeatUntilEvidence { () async throws(SystemFailure) in
+      let probe = try await links.probe(ways)
+      return Sighting(isSeen(probe), "\(probe.words) (wanted: \(wanted))", probe.evidence)
+    }
+  }
+}

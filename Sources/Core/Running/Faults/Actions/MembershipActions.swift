@@ -1,0 +1,183 @@
+import Environment
+import Harness
+import Operations
+
+extension FaultStep {
+  func membershipAction(in context: FaultContext) -> (any FaultAction)? {
+    switch fault {
+    case .addMember: ChangeMembership(context: context, isMember: true)
+    case .removeMember: ChangeMembership(context: context, isMember: false)
+    case .replaceNode: ReplaceNode(context: context)
+    default: nil
+    }
+  }
+}
+
+/// Adds the node to every quorum queue, or removes it from every one. The evidence is the number of
+/// queues whose Raft leader lists the node.
+struct ChangeMembership: FaultAction {
+  let context: FaultContext
+  let isMember: Bool
+  let requirement = NodeRequirement.serving
+  let dependsOnQueues = true
+
+  func affectedQueues(of targets: [NodeID], in cluster: ClusterSnapshot) -> [QueuePlan]? {
+    isMember ? changing(targets, in: cluster) : nil
+  }
+
+  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
+    if !isMember, let reason = cluster.obstacle(toLosing: targets, from: .quorum) { return reason }
+    guard changing(targets, in: cluster).isEmpty else { return nil }
+    return "the target is a member of "
+      + (isMember ? "every quorum queue that has a leader" : "no quorum queue")
+  }
+
+  private func changing(_ targets: [NodeID], in cluster: ClusterSnapshot) -> [QueuePlan] {
+    cluster.queues(of: .quorum) { $0.replicas.contains { targets.contains($0.node) } != isMember }
+  }
+
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let node = nodes[0]
+    let broker: any MembershipChanges = try context.capability("changing the members of queues")
+    let members = QuorumMembers(context: context, broker: broker)
+    let names = members.queueNames
+    guard !names.isEmpty else { throw SystemFailure(.failed, "the plan has no quorum queue") }
+    let before = await members.awaitLists(of: names)
+    let changing = zip(names, before).filter { $0.1?.contains(node) != isMember }.map { $0.0 }
+    guard !changing.isEmpty else {
+      throw SystemFailure(
+        .failed, "\(node) is already a member of \(isMember ? "every" : "no") quorum queue")
+    }
+    if !isMember {
+      guard !before.contains(where: { $0 == [node] }) else {
+        throw SystemFailure(.failed, "\(node) is the last member of a quorum queue")
+      }
+      context.changes.noteRemoval(of: node, from: changing)
+    }
+    try await members.set(node, in: changing, isMember: isMember)
+    let wasMember = before.count { $0?.contains(node) == true }
+    let wasOpposite = before.contains { $0?.contains(node) == !isMember }
+    return {
+      await context.repeatUntilEvidence {
+        let now = await members.query(names).lists
+        let count = now.count { $0?.contains(node) == true }
+        return Sighting(
+          wasOpposite && now.allSatisfy { $0?.contains(node) == isMember },
+          "\(node) was a member of \(wasMember) of \(names.count) quorum queues before, "
+            + "and of \(count) after",
+          FaultEvidence(figures: [
+            FaultFigure(.queues, Int64(names.count)),
+            FaultFigure(.before, Int64(wasMember), of: node),
+            FaultFigure(.after, Int64(count), of: node),
+          ]))
+      }
+    }
+  }
+
+  /// Adds removed members back. A wiped node may have left its queues in order to rejoin.
+  static func undoAll(
+    in context: FaultContext, wiped: [NodeID], catchUp: Duration, _ cleanup: inout FaultCleanup
+  ) async {
+    guard let broker = context.system as? any MembershipChanges else { return }
+    let size = context.system.nodes.count
+    let everywhere = context.queues.filter {
+      $0.kind == .quorum && $0.replicas(among: size) == size
+    }
+    let rejoined = wiped.map {
+      OperatorChanges.Membership(node: $0, queues: everywhere.map(\.name))
+    }
+    let members = QuorumMembers(context: context, broker: broker)
+    for removal in context.changes.removals + rejoined where !context.lost.contains(removal.node) {
+      let action = "restore the members on \(removal.node)"
+      await cleanup.attempt(action) { () async throws(SystemFailure) in
+        try await members.set(removal.node, in: removal.queues, isMember: true, catchUp: catchUp)
+      }
+    }
+  }
+}
+
+/// Kills the node, removes it from the cluster, erases its data, joins it as a new node and adds it
+/// to the quorum queues that it belonged to.
+struct ReplaceNode: FaultAction {
+  let context: FaultContext
+
+  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
+    cluster.obstacle(toLosing: targets)
+  }
+
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let node = nodes[0]
+    let broker: any NodeReplacement = try context.capability("replacing nodes")
+    let members = QuorumMembers(context: context, broker: broker)
+    let all = members.queueNames
+    let lists = await members.awaitLists(of: all)
+    let names = zip(all, lists).filter { $0.1?.contains(node) != false }.map { $0.0 }
+    let before = try await broker.incarnation(of: node)
+    context.changes.noteRemoval(of: node, from: names)
+    if before != nil { try await broker.kill(node) }
+    try await members.set(node, in: names, isMember: false)
+    let peer = try await forget(node, broker)
+    try await broker.reset(node)
+    try await broker.launch(node)
+    try await context.awaitBoot(of: [node], broker)
+    try await members.set(node, in: names, isMember: true)
+    return {
+      await context.repeatUntilEvidence { () async throws(SystemFailure) in
+        let now = try await broker.incarnation(of: node)
+        let hasJoined = try await broker.clusterMembers(via: peer).contains(node)
+        let serves = await broker.acceptsClients(node)
+        let count = await members.query(names).lists.count { $0?.contains(node) == true }
+        let isNew = now != nil && now != before
+        return Sighting(
+          isNew && hasJoined && serves && count == names.count,
+          "\(node) left the cluster and \(hasJoined ? "joined" : "did not join") again; it is a "
+            + "member of \(count) of \(names.count) quorum queues",
+          FaultEvidence(
+            figures: [
+              FaultFigure(.portOpen, serves ? 1 : 0, of: node),
+              FaultFigure(.queues, Int64(names.count)), FaultFigure(.after, Int64(count), of: node),
+            ],
+            incarnations: [
+              IncarnationChange(node: node, before: before?.description, after: now?.description)
+            ]))
+      }
+    }
+  }
+
+  /// Completes a replacement that failed after the node had left the cluster.
+  func resetIfForgotten(_ node: NodeID) async throws(SystemFailure) {
+    guard let broker = context.system as? any NodeReplacement,
+      context.changes.removals.contains(where: { $0.node == node })
+    else { return }
+    var isForgotten = false
+    for peer in await context.runningNodes() {
+      guard let members = try? await broker.clusterMembers(via: peer) else { continue }
+      if members.contains(node) { return }
+      isForgotten = true
+    }
+    if isForgotten { try await broker.reset(node) }
+  }
+
+  /// Removes a stopped node from the cluster, and returns the peer that no longer lists it. Peers
+  /// reject that until they have noticed that the node is down.
+  private func forget(
+    _ node: NodeID, _ broker: any NodeReplacement
+  ) async throws(SystemFailure) -> NodeID {
+    let deadline = context.clock.now() + context.patience
+    var reason = "no other node is running"
+    while context.clock.now() < deadline, !Task.isCancelled {
+      for peer in await context.runningNodes() where peer != node {
+        do throws(SystemFailure) {
+          try await broker.forget(node, via: peer)
+          let remaining = try await broker.clusterMembers(via: peer)
+          if !remaining.contains(node) { return peer }
+          reason = "\(peer) still lists it"
+        } catch {
+          reason = error.description
+        }
+      }
+      try? await context.clock.sleep(for: QuorumMembers.retryInterval)
+    }
+    throw SystemFailure(.timedOut, "\(node) could not be removed from the cluster: \(reason)")
+  }
+}

@@ -1,0 +1,197 @@
+import Environment
+import Harness
+import Operations
+
+extension FaultStep {
+  func queueAction(in context: FaultContext) -> (any FaultAction)? {
+    switch fault {
+    case .setMirroring(let mirroring): SetMirroring(context: context, mirroring: mirroring)
+    case .synchronise: Synchronise(context: context)
+    case .transferLeader(let kind, _): TransferLeader(context: context, kind: kind)
+    default: nil
+    }
+  }
+}
+
+private struct SetMirroring: FaultAction {
+  let context: FaultContext
+  let mirroring: Mirroring
+  /// The queues with another policy; nil if no node reports the policies.
+  var changing: [QueuePlan]?
+
+  mutating func inspect() async {
+    let mirrored = context.queues.filter { $0.kind == .mirrored }
+    guard let broker = context.system as? any QueueAdministration,
+      let policies = try? await broker.mirroring(of: mirrored)
+    else { return }
+    changing = zip(mirrored, policies)
+      .filter { $1 != broker.words(for: mirroring.replacing($0.mirroring)) }.map(\.0)
+  }
+
+  func affectedQueues(of targets: [NodeID], in cluster: ClusterSnapshot) -> [QueuePlan]? {
+    changing
+  }
+
+  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
+    guard let changing else { return "no node reports the policies" }
+    return changing.isEmpty ? "every mirrored queue has this policy already" : nil
+  }
+
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let broker: any QueueAdministration = try context.capability("changing policies")
+    let mirrored = try context.queues(of: .mirrored)
+    let before = try await broker.mirroring(of: mirrored)
+    let wanted = mirrored.map { broker.words(for: mirroring.replacing($0.mirroring)) }
+    try await broker.setMirroring(mirroring, of: mirrored)
+    return {
+      await context.repeatUntilEvidence { () async throws(SystemFailure) in
+        let now = try await broker.mirroring(of: mirrored)
+        let changed = zip(before, zip(now, wanted)).count { old, new in
+          old != new.0 && new.0 == new.1
+        }
+        return Sighting(
+          changed == mirrored.count && now.count == mirrored.count,
+          "policies \(before) before, \(now) after, wanted '\(wanted[0])'",
+          FaultEvidence(figures: [
+            FaultFigure(.policies, Int64(mirrored.count)),
+            FaultFigure(.changedPolicies, Int64(changed)),
+          ]))
+      }
+    }
+  }
+}
+
+private struct Synchronise: FaultAction {
+  let context: FaultContext
+  let dependsOnQueues = true
+
+  func affectedQueues(of targets: [NodeID], in cluster: ClusterSnapshot) -> [QueuePlan]? {
+    cluster.queues(of: .mirrored) { state in
+      state.replicas.allSatisfy(\.online) && !state.replicas.allSatisfy(\.synchronised)
+    }
+  }
+
+  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
+    affectedQueues(of: targets, in: cluster) == [] ? "no mirror is unsynchronised" : nil
+  }
+
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let broker: any QueueAdministration = try context.capability("synchronising mirrors")
+    let mirrored = try context.queues(of: .mirrored)
+    let before = await replicas(of: mirrored)?.filter { !$0.isWhole }
+    for queue in mirrored { try await broker.synchronise(queue) }
+    return {
+      await context.repeatUntilEvidence {
+        let now = await replicas(of: mirrored)
+        let lacking = now?.count { !$0.isWhole }
+        let vanished = now.map { now in
+          before.map { $0.count { old in !now.contains { $0.isOf(old) } } } ?? 0
+        }
+        let figures = [
+          (FaultFigure.Name.lackingBefore, before?.count), (.lacking, lacking),
+          (.vanished, vanished),
+        ]
+        return Sighting(
+          before.map { !$0.isEmpty } == true && lacking == 0 && vanished == 0,
+          "\(before.map { "\($0.count)" } ?? "an unknown number of") "
+            + "mirrors unsynchronised before, "
+            + "\(lacking.map(String.init) ?? "an unknown number") after, "
+            + "\(vanished.map(String.init) ?? "an unknown number") of them gone",
+          FaultEvidence(
+            figures: figures.compactMap { name, count in
+              count.map { FaultFigure(name, Int64($0)) }
+            }))
+      }
+    }
+  }
+
+  /// A replica of a queue, and whether it is there and has everything.
+  private struct SeenReplica {
+    var queue: String
+    var node: NodeID
+    var isWhole: Bool
+
+    func isOf(_ other: SeenReplica) -> Bool { queue == other.queue && node == other.node }
+  }
+
+  /// The replicas of these queues, as the first node sees them that knows all of them; nil if none
+  /// does.
+  private func replicas(of queues: [QueuePlan]) async -> [SeenReplica]? {
+    guard let inspected = context.system as? any QueueInspection else { return nil }
+    for node in context.system.nodes {
+      guard let states = try? await inspected.queueStates(queues.map(\.name), on: node),
+        states.count == queues.count
+      else { continue }
+      return states.flatMap { state in
+        state.replicas.map {
+          SeenReplica(
+            queue: state.name, node: $0.node, isWhole: $0.online && $0.synchronised)
+        }
+      }
+    }
+    return nil
+  }
+}
+
+private struct TransferLeader: FaultAction {
+  let context: FaultContext
+  let kind: QueueKind
+  let requirement = NodeRequirement.serving
+  let dependsOnQueues = true
+
+  func affectedQueues(of targets: [NodeID], in cluster: ClusterSnapshot) -> [QueuePlan]? {
+    cluster.queues(of: kind) { state in
+      state.replicas.contains {
+        targets.contains($0.node) && $0.node != state.leader && $0.online && $0.synchronised
+      }
+    }
+  }
+
+  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
+    affectedQueues(of: targets, in: cluster) == []
+      ? "the target is not an online follower of any queue" : nil
+  }
+
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let node = nodes[0]
+    let broker: any QueueAdministration = try context.capability("moving leaders")
+    let queues = try context.queues(of: kind)
+    let before = await leaders(of: queues)
+    // A queue that the node leads already needs no change, and shows none.
+    let moving = queues.indices.filter { before[$0] != node }
+    guard !moving.isEmpty else {
+      throw SystemFailure(.failed, "\(node) leads every \(kind.rawValue) queue already")
+    }
+    for place in moving { try await broker.transferLeader(of: queues[place], to: node) }
+    return {
+      await context.repeatUntilEvidence {
+        let now = await leaders(of: queues)
+        let moved = moving.count { before[$0] != nil && now[$0] == node }
+        let words = queues.indices.map { place in
+          "\(queues[place].name) was led by \(before[place]?.description ?? "nobody") before, "
+            + "by \(now[place]?.description ?? "nobody") after"
+        }
+        let figures = moving.flatMap { place in
+          [(FaultFigure.Name.leaderBefore, before[place]), (.leader, now[place])]
+        }
+        return Sighting(
+          moved == moving.count && now.allSatisfy { $0 == node }, words.joined(separator: "; "),
+          FaultEvidence(
+            figures: [
+              FaultFigure(.queues, Int64(moving.count)),
+              FaultFigure(.changedQueues, Int64(moved)),
+            ]
+              + figures.compactMap { name, node in
+                node.map { FaultFigure(name, Int64($0.rawValue)) }
+              }))
+      }
+    }
+  }
+
+  /// Who leads each of these queues, as the first node sees it that knows.
+  private func leaders(of queues: [QueuePlan]) async -> [NodeID?] {
+    var leaders: [NodeID?] = []
+    for queue in queues { leaders.append(await context.state(of: queue)?.leader) }
+    return leaders
+  }
+}

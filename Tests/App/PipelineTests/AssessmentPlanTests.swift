@@ -1,0 +1,117 @@
+import Planning
+import Series
+import Harness
+import Judging
+import Operations
+import Scenarios
+import Testing
+
+/// Which scenarios an assessment runs, with which plans, and what fits its budget.
+@Suite struct AssessmentPlanTests {
+  private let system = SystemSpec(.rabbitmq)
+
+  private func plan(
+    version: String = "3.13.7", kinds: [QueueKind] = [.mirrored, .quorum], chosen: [String]? = nil,
+    change: (inout PlanOptions) -> Void = { _ in }
+  ) throws -> AssessmentPlan {
+    try AssessmentPlan(system: system, version: version, chosen: chosen) { name in
+      var options = try ScenarioFile.options(of: ScenarioFile.find(name), aimedAtOneOf: kinds)
+      options.kinds = kinds
+      change(&options)
+      return options
+    }
+  }
+
+  private func plans(_ plan: AssessmentPlan) -> [TestPlan] {
+    plan.entries.compactMap(\.scenario.plan)
+  }
+
+  @Test(arguments: [
+    (PartitionHandling.ignore, "losing"), (PartitionHandling.autoheal, "autoheal"),
+    (PartitionHandling.pauseMinority, "reconnect-minority"),
+  ])
+  func everyRunHasTheAssessedCluster(handling: PartitionHandling, partition: String) throws {
+    let all = plans(
+      try plan { options in
+        if options.scenario.name == "none" { options.cluster.partitionHandling = handling }
+      })
+    let names = all.map(\.name)
+    #expect(names.first == "none" && names.contains(partition))
+    let partitionBugs = handling == .pauseMinority ? ["reset-peers", "cut-while-resuming"] : []
+    let bugs = ["uncommitted-tail", "many-consumers", "slow-publisher"] + partitionBugs
+    #expect(Array(names.suffix(bugs.count)) == bugs)
+    #expect(all.allSatisfy { $0.cluster.partitionHandling == handling })
+  }
+
+  @Test func lateMirrorAddsTheAssessedPolicy() throws {
+    let all = plans(try plan())
+    let late = try #require(all.first { $0.name == "late-mirror" })
+    let policy = all[0].queues[0].mirroring
+    #expect(policy.syncMode == .automatic && late.queues[0].mirroring.replicas == 1)
+    #expect(late.schedule.steps[0].fault == .setMirroring(policy))
+  }
+
+  @Test func aScenarioWithoutItsQueueTypeIsExcluded() throws {
+    let scenarios = try plan(version: "4.2.5", kinds: [.plain, .quorum]).entries.map(\.scenario)
+    #expect(scenarios.filter { $0.exclusion != nil }.map(\.name) == ["late-mirror"])
+    #expect(scenarios.allSatisfy { $0.bug == nil })
+  }
+
+  @Test func chosenScenariosReplaceTheStandardSet() throws {
+    let chosen = try plan(chosen: ["autoheal", "none", "uncommitted-tail", "autoheal"])
+    #expect(plans(chosen).map(\.name) == ["none", "autoheal", "uncommitted-tail"])
+    #expect(chosen.entries.last?.scenario.exclusion != nil)
+    let seeds: [UInt64?] = chosen.entries.map { chosen.spec(of: $0, round: 2)?.plan.seed }
+    #expect(Array(seeds.prefix(3)) == [nil, 3, 3])
+    #expect(seeds.dropFirst(3).allSatisfy { $0 == nil })
+  }
+
+  @Test(arguments: ["3.8.9", "3.10.8", "4.0.5", "4.3.6"])
+  func everyKnownBugHasAPlan(version: String) throws {
+    let assessed = try plan(version: version) { $0.cluster.partitionHandling = .pauseMinority }
+    let bugs = assessed.entries.map(\.scenario).filter { $0.bug != nil }
+    #expect(!bugs.isEmpty)
+    for scenario in bugs {
+      let queues = try #require(scenario.plan).queues
+      #expect(queues.allSatisfy { $0.kind == scenario.bug?.queueType })
+    }
+  }
+
+  @Test func bugsOfUpgradesAndOtherPartitionModesAreExcluded() throws {
+    let excluded = try plan().entries.map(\.scenario).filter { $0.exclusion != nil }
+    #expect(excluded.map(\.name) == ["remove-during-upgrade", "reset-peers", "cut-while-resuming"])
+  }
+
+  @Test(
+    arguments: ["3.8.9", "3.10.8", "3.13.7", "4.0.5", "4.3.6"],
+    [PartitionHandling.ignore, .pauseMinority])
+  func theDefaultBudgetFitsAndMoreTimeAddsSeeds(version: String, mode: PartitionHandling) throws {
+    let standard = try plan(version: version) { $0.cluster.partitionHandling = mode }
+    let budget = AssessmentBudget(AssessmentBudget.standard, on: system)
+    var total = Duration.zero
+    for entry in standard.entries where entry.scenario.exclusion == nil {
+      let first = try #require(entry.scenario.plan)
+      total += budget.estimate(first, isBug: entry.scenario.bug != nil)
+    }
+    #expect(total <= budget.deadline)
+    #expect(AssessmentBudget(total, on: system).rounds(of: standard) == 1)
+    #expect(AssessmentBudget(total * 4, on: system).rounds(of: standard) >= 3)
+  }
+
+  @Test func theEstimateIncludesTheLoadThatTestsProgress() throws {
+    let extended = try #require(plans(try plan()).first { $0.name == "kill-leader" })
+    var exact = extended
+    exact.loadExtension = .zero
+    let budget = AssessmentBudget(AssessmentBudget.standard, on: system)
+    let extra = budget.estimate(extended, isBug: false) - budget.estimate(exact, isBug: false)
+    #expect(extra == .seconds(36))
+  }
+
+  @Test func slowRunsRaiseTheEstimate() throws {
+    let first = plans(try plan())[0]
+    var budget = AssessmentBudget(.seconds(300), on: system)
+    #expect(budget.refusal(of: first, isBug: false, elapsed: .seconds(200)) == nil)
+    budget.record(first, took: .seconds(100))
+    #expect(budget.refusal(of: first, isBug: false, elapsed: .seconds(200)) != nil)
+  }
+}

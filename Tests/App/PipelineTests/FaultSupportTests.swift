@@ -1,0 +1,45 @@
+@testable import Execution
+import Environment
+import Harness
+import Operations
+import Testing
+
+@testable import Planning
+@testable import Program
+
+/// Plans that are rejected before any node boots.
+@Suite struct FaultSupportTests {
+  private static let node = FaultTarget.node(NodeID(1))
+
+  private func rejection(
+    of fault: Fault, trigger: Trigger = .at(.seconds(1)), by system: SystemSpec
+  ) async -> String {
+    let steps = [FaultStep(id: FaultID(0), trigger: trigger, fault: fault)]
+    let plan = PlanOptions().plan(
+      name: "one", faults: FaultSchedule(name: "one", steps: steps), load: .seconds(5))
+    do {
+      try await system.check(plan, on: nil)
+      return ""
+    } catch {
+      return CommandFailure(error).message
+    }
+  }
+
+  @Test(arguments: [Fault.drain(node), .wipe(node), .resetLinks(node), .killForever(node)])
+  func anAttachedClusterRejectsTheFault(fault: Fault) async {
+    let message = await rejection(of: fault, by: SystemSpec(.attached))
+    #expect(message.contains("is \(fault.name), but on an attached cluster"), "\(message)")
+  }
+
+  @Test func anAttachedClusterRejectsMilestoneTriggers() async {
+    let message = await rejection(
+      of: .resetClients(.all), trigger: .on(.milestone(.boot), delay: .zero, bound: .seconds(3)),
+      by: SystemSpec(.attached))
+    #expect(message.contains("waits for 'node boots'"), "\(message)")
+  }
+
+  @Test func featureFlagsNeedAnUpgrade() async {
+    let message = await rejection(of: .enableFeatureFlags, by: SystemSpec(.rabbitmq))
+    #expect(message.contains("add an upgrade step"), "\(message)")
+  }
+}

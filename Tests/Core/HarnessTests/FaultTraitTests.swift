@@ -1,0 +1,45 @@
+import Harness
+import Testing
+
+@Suite struct FaultTraitTests {
+  private func kinds(_ matches: (FaultKind) -> Bool) -> Set<FaultKind> {
+    Set(FaultKind.allCases.filter(matches))
+  }
+
+  @Test func traitsOfProcesses() {
+    let crashes: Set<FaultKind> = [.kill, .killHost, .powerLoss]
+    let interruptions = crashes.union([.stop, .restart, .pause, .upgrade, .wipe, .killForever])
+    #expect(kinds(\.isCrash) == crashes)
+    #expect(kinds(\.startsNode) == [.start, .restart, .upgrade, .replaceNode])
+    #expect(kinds(\.interruptsNode) == interruptions)
+    #expect(
+      kinds(\.isConfinedToTarget)
+        == interruptions.union([.isolate, .start, .resume, .replaceNode, .drain, .revive]))
+    #expect(kinds { $0.endedBy != .heal && !$0.operatesOnNode } == [.resetClients, .resetLinks])
+  }
+
+  @Test func traitsOfData() {
+    #expect(kinds(\.erasesData) == [.wipe, .replaceNode])
+    #expect(kinds(\.leavesBlankNode) == [.wipe])
+    #expect(kinds(\.damagesDisk) == [.wipe, .diskFull, .diskError])
+    #expect(kinds(\.removesReplica) == [.wipe, .replaceNode, .removeMember, .killForever])
+  }
+
+  @Test func traitsOfConnections() {
+    let partitions: Set<FaultKind> = [
+      .isolate, .bridge, .ring, .oneWay, .oneWayStream, .cutLink, .resetLinks, .pause,
+    ]
+    #expect(kinds(\.disconnectsPeers) == partitions)
+    #expect(
+      kinds(\.maySplitCluster)
+        == partitions.union([.slowLinks, .slowDisk, .diskFull, .diskError, .wipe, .replaceNode]))
+    #expect(
+      kinds { $0.has(.resemblesPartition) } == [.killHost, .killForever, .powerLoss, .resume])
+    #expect(kinds(\.needsOnlyClientLinks) == [.cutClients, .resetClients, .heal])
+    let requests: Set<FaultKind> = [
+      .setMirroring, .synchronise, .transferLeader, .memoryAlarm, .diskAlarm, .addMember, .revive,
+      .enableFeatureFlags,
+    ]
+    #expect(kinds { $0.has(.administrative) } == requests)
+  }
+}
