@@ -3,6 +3,9 @@ import Operations
 
 /// The figures that reports know, in the order in which they are shown.
 package enum MeasureCatalogue {
+  /// What summaries, series and assessments show besides loss, duplicates and latency.
+  package static let keyFigures: [MeasureName] = [.longestUnavailability]
+
   /// The figures that every history has, one row for each name.
   package static let all: [ReportedMeasure] =
     fates + anomalies + redeliveries + answers + times

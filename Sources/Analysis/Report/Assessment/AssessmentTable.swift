@@ -10,7 +10,8 @@ struct AssessmentTable {
     var cells: [[TextTable.Cell]]
   }
 
-  private static let measures = ["lost", "duplicates", "longest outage", "p99 confirm"]
+  private static let measures =
+    ["lost", "duplicates"] + MeasureCatalogue.keyFigures.map(\.label) + ["p99 confirm"]
   private static let mostTerminalRows = 10
 
   private let kinds: [QueueKind]
@@ -19,16 +20,18 @@ struct AssessmentTable {
 
   init(_ assessment: Assessment, links: RunReportLinks) {
     let kinds = assessment.kinds
-    let outage = MeasureCatalogue.measure(.longestUnavailability)
+    let measures = MeasureCatalogue.keyFigures.map { MeasureCatalogue.measure($0) }
     self.kinds = kinds
     self.links = links
     rows = assessment.measured.map { scenario -> Row in
       let types = kinds.map { scenario.pooled($0) }
       let lost = types.map { Self.cell(lost: scenario.lost($0.kind), in: $0) }
       let duplicates = types.map { SummaryTable.duplicates($0) }
-      let outages = types.map { TextTable.Cell(text: Readable.figure($0.figure(of: outage))) }
+      let figures = measures.map { measure in
+        types.map { FigureTable.cell(measure, $0.figure(of: measure)) }
+      }
       let latencies = types.map { SummaryTable.latency($0) }
-      return Row(scenario: scenario, cells: [lost, duplicates, outages, latencies])
+      return Row(scenario: scenario, cells: [lost, duplicates] + figures + [latencies])
     }
   }
 

@@ -194,9 +194,9 @@ extension CampaignSummary {
 
   /// What was counted, one value a run.
   private var figures: CampaignSection {
-    let names: [MeasureName] = [
-      .confirmed, .lost, .flaggedRepeats, .unflaggedRepeats, .undecided, .longestUnavailability,
-    ]
+    let names: [MeasureName] =
+      [.confirmed, .lost, .flaggedRepeats, .unflaggedRepeats, .undecided]
+      + MeasureCatalogue.keyFigures
     return CampaignSection(
       title: "Counts per run",
       intro: "One value per run, in order; the range if there are more than five. Duplicate "
@@ -205,8 +205,8 @@ extension CampaignSummary {
         + "without a confirm while clients published; confirms of lost messages count.",
       headings: [
         "scenario", "queue type", "confirmed", "lost", "duplicates, flag set", "flag missing",
-        "undecided", "longest outage",
-      ],
+        "undecided",
+      ] + MeasureCatalogue.keyFigures.map(\.label),
       figuresFrom: 2,
       rows: matrix.columns.flatMap { column -> [[String]] in
         let runs = runs(under: column == GuaranteeMatrix.noFault ? nil : column)

@@ -25,7 +25,9 @@ package struct CampaignTable {
 
   private var table: DataTable {
     let headings = kinds.flatMap { kind in
-      ["lost", "confirmed", "duplicates", "longest outage"].map { "\(kind.displayName) \($0)" }
+      (["lost", "confirmed", "duplicates"] + MeasureCatalogue.keyFigures.map(\.label)).map {
+        "\(kind.displayName) \($0)"
+      }
     }
     let isLabelled = Set(summary.labels).count > 1 || !summary.unfinished.isEmpty
     let rows = zip(results, summary.labels).map { result, label -> [RichText] in
@@ -47,8 +49,7 @@ package struct CampaignTable {
     return [
       isTold ? Self.words(losses) : .text(losses == nil ? Readable.absent : "?"),
       .text(Readable.figure(run.figure(.confirmed, of: kind))), .text(repeats(run, kind)),
-      .text(Readable.figure(run.figure(.longestUnavailability, of: kind))),
-    ]
+    ] + MeasureCatalogue.keyFigures.map { RichText.text(Readable.figure(run.figure($0, of: kind))) }
   }
 
   /// Deliveries after the first one of their message: marked, surely unmarked, undecided.

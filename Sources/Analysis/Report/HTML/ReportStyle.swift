@@ -206,6 +206,9 @@ package enum ReportStyle {
         table { font-size: .85rem; }
         .story { padding-left: .6rem; }
         td.meaning { min-width: 13rem; }
+        table.summary { font-size: .8rem; }
+        table.summary th, table.summary td { padding-inline: .2rem; white-space: normal; }
+        table.summary tbody th.part { padding-left: .7rem; }
         table.matrix, table.matrix .note { font-size: .8rem; }
         table.matrix tbody th { min-width: 6.5rem; }
         table.matrix tbody td { padding: .3rem .1rem; }

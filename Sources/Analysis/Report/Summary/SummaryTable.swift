@@ -26,7 +26,10 @@ struct SummaryTable {
     rows.append(row("duplicate deliveries", Self.duplicates))
     rows.append(count("out of order", .outOfOrder))
     rows.append(row("linearizable", Self.linearizable))
-    rows.append(count("longest outage, cluster-wide", .longestUnavailability))
+    for name in MeasureCatalogue.keyFigures {
+      let scope = name == .longestUnavailability ? ", cluster-wide" : ""
+      rows.append(count(name.label + scope, name))
+    }
     rows.append(row("slowest recovery") { TextTable.Cell(text: Readable.figure($0.recovery)) })
     if types.contains(where: { $0.latency?.confirm != nil }) {
       rows.append(row("confirm latency, p99", Self.latency))
@@ -127,4 +130,8 @@ extension CompareResult {
     return "Verdict: \(verdict.rawValue)"
       + (parts.isEmpty ? "" : " (\(parts.joined(separator: ", ")))")
   }
+}
+
+extension MeasureName {
+  var label: String { MeasureCatalogue.measure(self).label }
 }

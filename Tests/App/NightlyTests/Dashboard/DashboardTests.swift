@@ -39,6 +39,27 @@ import Testing
     return pieces.dropFirst().map { piece in String(piece.prefix { $0 != "\"" }) }
   }
 
+  @Test func aRunningNightHasNoResultYet() throws {
+    let ended = sampleNight(1, cells: [first], records: [sampleRecord(first, seed: 1)])
+    var running = sampleNight(2, cells: [first], records: [sampleRecord(first, seed: 2)])
+    (running.records, running.status.phase) = ([], .running)
+    let index = IndexPage(recent: summaries([ended, running]), earlier: []).text
+    let own = try page(of: [ended, running])
+    #expect(index.contains("<h1>Night night-1</h1>") && !own.contains("Exit code"))
+    for text in [index, own] { #expect(!text.contains("killed") && !text.contains("did not run")) }
+  }
+
+  @Test func equalLabelsOfDifferentNightsShowWhatDiffers() {
+    let plain = Cell(id: first.id, label: "none", settings: [Cell.Setting("scenario", "none")])
+    let planted = Cell(
+      id: second.id, label: "none", settings: plain.settings + [Cell.Setting("plant-bug", "M20")])
+    let nights = [plain, planted].enumerated().map {
+      sampleNight($0 + 1, cells: [$1], records: [sampleRecord($1, seed: 1)])
+    }
+    #expect(
+      CellHistory.all(in: summaries(nights)).map(\.cell.label) == ["none, plant-bug M20", "none"])
+  }
+
   @Test func gridTellsNotRunFromAbsent() {
     var one = sampleNight(1, cells: [first], records: [sampleRecord(first, seed: 1)])
     one.records.removeLast()
