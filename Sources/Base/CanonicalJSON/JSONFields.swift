@@ -19,6 +19,7 @@ extension JSONCodec {
     } read: { reader in
       try format?.check(reader)
       let fields = JSONFields<Value>(.reading(reader))
+      fields.isStrict = isStrict
       let value = try describe(fields)
       if isStrict {
         try reader.rejectUnknownMembers(allowed: (format?.header.map(\.name) ?? []) + fields.keys)
@@ -37,6 +38,7 @@ package final class JSONFields<Root> {
   }
 
   private let direction: Direction
+  fileprivate var isStrict = false
   fileprivate var members: [JSONMember] = []
   fileprivate var keys: [String] = []
   fileprivate var checks: [(Root) throws -> Void] = []
@@ -59,9 +61,18 @@ package final class JSONFields<Root> {
       return value
     case .reading(let reader):
       keys.append(key)
+      if isStrict, !codec.isOptional { try rejectMisspelling(of: key, in: reader) }
       guard codec.isOptional else { return try codec.read(reader.member(key)) }
       return try codec.read(reader.optional(key) ?? JSONReader(.null, path: reader.path))
     }
+  }
+
+  /// Unknown keys are found last, so a misspelled required key would only be called missing.
+  private func rejectMisspelling(of key: String, in reader: JSONReader) throws(JSONError) {
+    guard reader.value[key] == nil else { return }
+    let unread = try reader.members().map(\.name).filter { !keys.contains($0) }
+    guard let name = NearestName.find(key, among: unread) else { return }
+    throw .field(path: "\(reader.path).\(name)", found: "an unknown key", expected: "\"\(key)\"")
   }
 
   /// A key that earlier releases did not write.

@@ -67,7 +67,7 @@ struct ConfigurationTests {
   ])
   func aLinkIsAPath(path: String, href: String) {
     let page = CampaignReport([Self.result()], links: ["runs/1": path]).html
-    #expect(page.contains("<a href=\"\(href)\"><code>runs/1</code></a>"))
+    #expect(page.contains("<a href=\"\(href)\">runs/1</a>"))
   }
 
   @Test func junitNamesAreUnique() throws {

@@ -43,8 +43,10 @@ struct MarkdownReportTests {
     "| verdict | no claim | invalid | valid |",
     "    stoat compare --system rabbitmq --schedule losing --seed 1",
     "- 16.3 s: message 3.211 \\| as above",
-    "| 0 | isolate n1 | 5.8 s | verified | 4 of 4 links hold bytes back (61,440 bytes) |  |",
-    "| 2 | kill n1 | 22.8 s | verified | process 4711 is gone |  |",
+    "| 0 | isolate n1 | leader of the mirrored queue | load + 5.0 s | 5.8 s | ✓ verified | "
+      + "4 of 4 links hold bytes back (61,440 bytes) |  |",
+    "| 2 | kill n1 | same as fault 0 | load + 22.0 s | 22.8 s | ✓ verified | "
+      + "process 4711 is gone |  |",
     "- **net tick time**: 5 s", "- **kernel**: Linux 6.1 \\| x86\\_64",
     "- **started**: 2025-01-31 09:05:00 UTC", "- **seed**: 1",
     "- the recording loop was 180 ms late once (bound 500 ms)",

@@ -101,7 +101,7 @@ struct ResultsFileTests {
     ),
     (
       "\"version\": 1,", "\"version\": 2,",
-      "results.version: found 2, expected 1, the only version that this program reads"
+      "results.version: found 2, expected 1, the only supported version"
     ),
     (
       "\"name\": \"isolate\"", "\"nam\": \"isolate\"",

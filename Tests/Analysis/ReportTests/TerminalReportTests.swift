@@ -80,9 +80,9 @@ struct TerminalReportTests {
     let headings = lines.filter { $0.hasPrefix("          ") && !$0.contains(":") }
     #expect(
       headings.map { $0.split(separator: " ").map(String.init) } == [
-        ["classic", "mirrored"], ["quorum"],
+        ["classic", "mirrored"], ["quorum"], ["classic", "mirrored", "quorum"],
       ])
-    #expect(lines.filter { $0.hasPrefix("  lost  ") }.count == 2)
+    #expect(lines.filter { $0.hasPrefix("  at-least-once  ") }.count == 2)
   }
 
   @Test func foreignTextCannotCommandTheTerminal() {

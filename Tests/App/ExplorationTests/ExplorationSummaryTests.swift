@@ -36,9 +36,17 @@ import Workloads
     #expect(summary.terminalText.contains("Not measured") == !names.isEmpty)
   }
 
+  @Test func aSearchWithoutRunsOpensWithTheReason() {
+    var summary = makeSummary(on: .embedded)
+    summary.ending = .budget
+    #expect(
+      summary.terminalText.hasPrefix("No run fitted")
+        && !summary.terminalText.contains("Never reached"))
+  }
+
   @Test func theReportsListRabbitMQSnapshotsAsNotMeasured() throws {
     let summary = makeSummary(on: .rabbitmq)
-    #expect(summary.terminalText.contains("Not measured: snapshot-taken, snapshot-installed ("))
+    #expect(summary.terminalText.contains("Not measured: a replica took a snapshot; a follower"))
     let sections = summary.markdown.split(separator: "## Not measured")
     try #require(sections.count == 2)
     #expect(sections[0].contains("`memory-alarm`") && !sections[0].contains("`snapshot-taken`"))

@@ -39,15 +39,23 @@ package struct RunReport {
   /// Its opening fits a pull-request comment.
   package var markdown: String { document.markdown }
 
-  /// A terminal shows the end of a long text, so the verdict comes last.
+  /// A terminal shows the end of a long text, so the verdict comes last. The background is left to
+  /// the files.
   package func text(_ style: TerminalStyle) -> String {
     let verdict = RichText.text(result.verdictLine).toned(result.verdict.tone)
     let closing: [Block] = [
       .section("Reproduce", [.code([run.reproduce])]), .list(texts: expectation),
       .paragraph(verdict),
     ]
+    let results = sections.filter { section in
+      if case .section(_, let id?, _) = section {
+        !["threats", "faults", "run"].contains(id)
+      } else {
+        true
+      }
+    }
     let opening = Block.text(PlainSummary(result).text)
-    return Document(run.titleLine, opening: [opening], body: sections + closing).text(style) + "\n"
+    return Document(run.titleLine, opening: [opening], body: results + closing).text(style) + "\n"
   }
 
   private var document: Document {

@@ -38,7 +38,8 @@ extension ExplorationSummary {
       unmeasured.isEmpty ? "" : "Not measured: \(list) (\(Self.unmeasuredReason)).",
     ]
     blocks += [
-      .list(texts: tally.runs == 0 ? [] : remarks), .text("Report: \(directory)/explore.md"),
+      .list(texts: ending == .budget && tally.runs == 0 ? [] : remarks),
+      .text("Report: \(directory)/explore.md"),
     ]
     return Document(headline, opening: blocks).text(.unwrapped)
   }
