@@ -44,7 +44,7 @@ import TestSupport
     }
     let twice = try scratch.write("twice.edn", Self.lost.replacing("[7]", with: "[7 7 99]"))
     let report = try await StoatProgram.run(["check", "--verbose", "--explain", twice])
-    #expect(report.output.contains("First: value 8, published by process 0"), "\(report.output)")
+    #expect(report.output.contains(" s: value 8, published by process 0"), "\(report.output)")
     for word in ["client", "flagged as", "marked", "tag ", "on n0", "2.0", "after ack  "] {
       #expect(!report.output.contains(word), "\(word): \(report.output)")
     }
