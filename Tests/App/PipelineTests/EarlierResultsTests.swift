@@ -52,6 +52,19 @@ struct EarlierResultsTests {
     #expect(withManifest.isGood == true, "\(withManifest.points)")
   }
 
+  @Test func aLaterFigureIsIgnoredOnlyIfNoRecordedQueueHasIt() throws {
+    try copyFixture(Self.second)
+    let full = try ResultsFile.read(resultsText()).run
+    var recorded = full
+    for index in full.queues.indices {
+      recorded.queues[index].measures.removeAll { $0.key == .whole(.answers) }
+      var today = full
+      today.removeFigures([.answers], absentFrom: recorded)
+      #expect(today == (index == full.queues.count - 1 ? recorded : full))
+    }
+    #expect(recorded != full)
+  }
+
   /// Each leaves a results.json whose verdicts follow from its findings.
   enum Forgery: CaseIterable {
     case lowerCount, deletedCount, doubledCount, deletedViolation, deniedViolation

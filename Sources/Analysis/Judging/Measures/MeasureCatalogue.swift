@@ -5,6 +5,9 @@ import Operations
 package enum MeasureCatalogue {
   /// What summaries, series and assessments show besides loss, duplicates and latency.
   package static let keyFigures: [MeasureName] = [.longestUnavailability]
+  /// Figures that released results lack, so that `stoat verify` does not miss them there. One that
+  /// counts violations needs a `CheckerCorrection` instead.
+  package static let laterFigures: [MeasureName] = []
 
   /// The figures that every history has, one row for each name.
   package static let all: [ReportedMeasure] =

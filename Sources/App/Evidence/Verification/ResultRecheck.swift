@@ -108,6 +108,7 @@ struct RecheckedRun {
     if recorded.queues.allSatisfy({ $0.latency == nil }) {
       for index in today.queues.indices { today.queues[index].latency = nil }
     }
+    today.removeFigures(MeasureCatalogue.laterFigures, absentFrom: recorded)
     // A violation that an earlier release could not find is reported as a correction.
     today.removeLiveness(absentFrom: recorded, keepingViolations: true)
     // The directory may have been moved since.
@@ -125,5 +126,13 @@ struct RecheckedRun {
 
   private static func system(of result: RunResult) -> String {
     "\(result.identity.systemName) \(result.identity.systemVersion)"
+  }
+}
+
+extension RunResult {
+  mutating func removeFigures(_ names: [MeasureName], absentFrom recorded: RunResult) {
+    for name in names where recorded.queues.allSatisfy({ $0.figure(name) == nil }) {
+      for index in queues.indices { queues[index].measures.removeAll { $0.key == .whole(name) } }
+    }
   }
 }
