@@ -157,7 +157,7 @@ private struct Pause: FaultAction {
     }
   }
 
-  /// Whether each process stands still; nil for one that does not run.
+  /// Whether each process is paused; nil for one that does not run.
   private func states(of nodes: [NodeID], _ processes: any ProcessFaults) async -> [Bool?] {
     var states: [Bool?] = []
     for node in nodes { states.append(await processes.isSuspended(node)) }
