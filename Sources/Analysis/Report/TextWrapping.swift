@@ -1,11 +1,11 @@
 import Judging
 
 /// Breaks text at spaces into lines of a width; a word that is longer gets a line of its own.
-enum TextWrapping {
+package enum TextWrapping {
   private static let units: Set<String> = ["ns", "µs", "ms", "s", "min", "h"]
 
   /// The lines of `text`; the first begins with `first`, all others with `rest`.
-  static func lines(
+  package static func lines(
     _ text: String, width: Int, first: String = "", rest: String? = nil
   ) -> [String] {
     let rest = rest ?? String(repeating: " ", count: first.count)

@@ -147,7 +147,7 @@ enum Invocation {
     var index = 0
     while index < arguments.count {
       let (name, attached) = split(arguments[index])
-      if name == "--help" || name == "-h" { return nil }
+      if ["--help", "-h", "--help-all"].contains(name) { return nil }
       guard known.contains(name) else {
         throw UsageError(message: unknown("option", name, among: known + ["--help"]))
       }

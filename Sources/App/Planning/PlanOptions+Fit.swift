@@ -24,7 +24,7 @@ extension PlanOptions {
       throw CommandFailure(
         ExitStatus.usage,
         "the scenario \(scenario.name) targets a \(kind.displayName) queue: "
-          + "add \(kind.rawValue) to --kinds")
+          + "add \(kind.displayName) to --kinds")
     }
     for kind in scenario.kinds where scenario.groupKinds(among: [kind]).isEmpty {
       let problem = "a step targets a \(kind.displayName) queue, but no group has that type"
@@ -71,7 +71,7 @@ extension PlanOptions {
     if let kind = change.kind, queues.isEmpty {
       throw CommandFailure(
         ExitStatus.usage,
-        "\(kind.rawValue):\(name) applies to no queue: --kinds has no \(kind.rawValue)")
+        "\(kind.displayName):\(name) applies to no queue: --kinds has no \(kind.displayName)")
     }
     if change.isRequired, !queues.contains(where: { $0.required.contains(change.guarantee) }) {
       throw CommandFailure(

@@ -14,16 +14,16 @@ import Report
 struct Assess: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "assess",
-    abstract: "Assess a RabbitMQ version and configuration, and write one page about it.",
+    abstract: "Test your RabbitMQ version and configuration; write one report.",
     discussion: """
       Runs a baseline, a standard set of faults and the known bugs of the version, and writes \
       assessment.html. By default mirrored and quorum queues run side by side, or classic and \
       quorum queues on RabbitMQ 4, an attached cluster or the embedded broker. --scenario takes a \
       comma-separated list and replaces the standard set.
 
-      Exit code 0: complete, with no violation except loss from mirrored or classic queues under \
-      faults. 1: another violation, a reproduced bug, or an unmet --expect. 2: incomplete or \
-      inconclusive.
+      Exit codes: 0 complete, with no violation except loss from mirrored or classic queues under \
+      faults; 1 another violation, a reproduced bug, or an unmet --expect; 2 no fault was tested, \
+      an applicable scenario did not run, or a run failed or was inconclusive.
 
       Example:
         stoat assess --rabbitmq 3.13.7 --partition-handling pause_minority

@@ -42,7 +42,9 @@ struct Check: AsyncParsableCommand {
     discussion: """
       Run directories and bundles are checked against the requirements of their plan, history \
       files against the default requirements. The format (binary, JSONL, or Jepsen's EDN, JSON, \
-      history.txt or jepsen.log) is detected from the content. Several inputs are checked in \
+      history.txt or jepsen.log) is detected from the content.
+
+      Several inputs are checked in \
       parallel and reported in the order given. --checker general checks the linearizability of \
       any object that has a model, key by key if values are [key value]. It is the default with \
       --model, and for Jepsen history files that are not about a queue.

@@ -21,8 +21,8 @@ struct Compare: AsyncParsableCommand {
 
       Example:
         stoat compare --scenario split-brain --seed 1
-        stoat compare --scenario kill-leader --kinds quorum --seeds 1..10
-      """)
+        stoat compare --scenario kill-leader --queue-types quorum --seeds 1..10
+      """, aliases: ["run"])
 
   @OptionGroup(title: "Plan") var plan: PlanArguments
   @OptionGroup(title: "System") var system: SystemArguments
@@ -142,7 +142,7 @@ struct Compare: AsyncParsableCommand {
 struct Test: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "test",
-    abstract: "Run a saved plan.",
+    abstract: "Run a plan file, as printed by stoat plan.",
     discussion: """
       Runs a plan that stoat plan printed or that an earlier run stored, without a control run, \
       and checks the history.
@@ -174,13 +174,11 @@ struct Plan: AsyncParsableCommand {
     commandName: "plan",
     abstract: "Print a plan as JSON without running it.",
     discussion: """
-      A plan fixes the cluster, queues, clients and fault times of a run. Run it with stoat test.
+      A plan fixes the cluster, queues, clients and fault times of a run. Run it with stoat test. \
+      stoat help workloads lists the parameters of --set.
 
       Example:
         stoat plan --scenario kill-leader --set prefetch=10 > plan.json
-
-      Workload parameters for --set, with their defaults:
-      \(parameterHelp)
       """)
 
   @OptionGroup(title: "Plan") var plan: PlanArguments

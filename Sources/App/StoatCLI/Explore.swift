@@ -19,7 +19,7 @@ struct Explore: AsyncParsableCommand {
       Exit codes: 0 no finding, 1 a finding, 2 mostly inconclusive, 75 the corpus is in use.
 
       Example:
-        stoat explore --rabbitmq 3.13.7 --kinds quorum --budget 1h
+        stoat explore --rabbitmq 3.13.7 --queue-types quorum --budget 1h
         stoat explore --system simulated --plant-bug M4 --until-found
       """)
 

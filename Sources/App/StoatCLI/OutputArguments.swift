@@ -56,12 +56,6 @@ struct OutputArguments: ParsableArguments {
   }
 }
 
-/// What `--set` takes, for help.
-let parameterHelp = WorkloadCatalogue.all.map { workload in
-  let lines = workload.parameters.map { "  \($0.name)=\($0.defaultValue)  \($0.help)" }
-  return "\(workload.name): \(workload.summary)\n" + lines.joined(separator: "\n")
-}.joined(separator: "\n")
-
 /// The command that does a run again: its own arguments without those that only concern output.
 struct Reproduction {
   var text: String

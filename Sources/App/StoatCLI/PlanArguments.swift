@@ -24,11 +24,13 @@ struct PlanArguments: ParsableArguments {
   var schedule: String?
 
   @Option(
-    help: """
-      Comma-separated queue types: classic (or plain), mirrored, quorum. (default: all three; \
+    name: .queueTypes,
+    help: ArgumentHelp(
+      """
+      Comma-separated queue types: classic, mirrored, quorum. (default: all three; \
       classic,quorum on RabbitMQ 4 and on an attached cluster, and on the embedded broker and in \
       simulate unless the scenario asks for mirrored queues)
-      """,
+      """, valueName: "types"),
     completion: .list(["classic", "mirrored", "quorum", "classic,quorum", "mirrored,quorum"]))
   var kinds: String?
 
@@ -97,13 +99,14 @@ struct PlanArguments: ParsableArguments {
   @Option(
     name: .customLong("set"),
     help: """
-      Set a workload parameter, as name=value; may be repeated. See stoat plan --help for the \
+      Set a workload parameter, as name=value; may be repeated. See stoat help workloads for the \
       parameters and their defaults. It also takes the queue arguments max-length, \
       max-length-bytes, overflow, message-ttl and delivery-limit.
       """)
   var settings: [Assignments] = []
 
   @Option(
+    name: [.customLong("load"), .customLong("duration")],
     help: """
       The duration of the load phase, e.g. 90s or 1h30m. (default: set by the scenario or the \
       simulator)
@@ -286,4 +289,11 @@ struct PlanArguments: ParsableArguments {
     }
     return arguments
   }
+}
+
+extension NameSpecification {
+  /// The first name is the released one, which nightly stores record.
+  static let queueTypes: Self = [
+    .customLong("kinds"), .customLong("queue-types"), .customLong("queue-type"),
+  ]
 }

@@ -14,10 +14,12 @@ import Workloads
 /// The options that fix what `stoat explore` would otherwise vary.
 struct SearchSpaceArguments: ParsableArguments {
   @Option(
-    help: """
+    name: .queueTypes,
+    help: ArgumentHelp(
+      """
       Comma-separated queue types: classic, mirrored, quorum. (default: all that the system has, \
       or those that a planted bug affects)
-      """)
+      """, valueName: "types"))
   var kinds: String?
 
   @Option(help: "The number of nodes, 1 to 9. (default: varied; 3 with a rabbitmq.conf)")

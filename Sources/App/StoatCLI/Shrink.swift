@@ -7,12 +7,13 @@ import Store
 struct Shrink: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "shrink",
-    abstract: "Reduce a failing run to a small scenario, and write a bug report.",
+    abstract: "Reduce a failing run to a small scenario and a bug report.",
     discussion: """
       Removes faults, queues, clients, nodes and time, and resets settings, as long as the failure \
       stays. The broker, version, client and planted bugs are those of the original run, not \
-      the defaults below, unless you name others. Ctrl-C writes the best result so far. Exits with \
-      2 if no trial shows the failure.
+      the defaults below, unless you name others. Ctrl-C writes the best result so far.
+
+      Exit codes: 0 the files were written, 2 no run showed the failure.
 
       Example:
         stoat shrink runs/latest --output bug.yaml

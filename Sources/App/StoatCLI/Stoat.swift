@@ -13,6 +13,7 @@ package func runCommandLine(adding extensions: Extensions) async {
   if ["relay", "disk", "broker"].contains(ProgramArguments.all.first) {
     await runNodeCommandLine(ProgramArguments.all)
   }
+  if ProgramArguments.all == ["help", "broker"] { await runNodeCommandLine(["broker", "--help"]) }
   if let problem = extensions.problem {
     Terminal.complain(problem)
     exit(ExitStatus.failure)
@@ -27,29 +28,39 @@ struct Stoat: AsyncParsableCommand {
     commandName: "stoat",
     abstract: "Test RabbitMQ queues for message loss, duplicates and ordering under faults.",
     discussion: """
-      Start with stoat compare, which runs classic, mirrored and quorum queues under the same \
-      faults and checks what the clients observed. The documentation is installed in \
-      share/doc/stoat/docs, under /usr for the Debian package.
-
-      Exit codes: 0 valid or as expected, 1 invalid, 2 unknown, 64 usage error, 65 corrupt data, \
-      69 a dependency is missing or access was denied, 70 internal or write error, 75 a nightly \
-      store or a corpus is in use, 130 interrupted by SIGINT, SIGTERM or SIGHUP.
-
       Example:
-        stoat compare --scenario split-brain --seed 1
+        stoat run --system embedded --scenario split-brain    # needs no RabbitMQ
+        stoat assess --rabbitmq 3.13.7 --rabbitmq-conf rabbitmq.conf
+        stoat explore --rabbitmq 4.2.5 --queue-types quorum --budget 1h
       """,
     version: stoatVersion,
-    subcommands: [
-      Compare.self, Assess.self, NightlyCommand.self, Explore.self, Test.self, Replay.self,
-      Shrink.self, Simulate.self, Plan.self, ScenarioListing.self, Check.self, ReportAgain.self,
-      Serve.self, Verify.self, Bundle.self, Export.self, Heal.self, Doctor.self,
-      RabbitMQCommand.self, Bench.self, BrokerStart.self, Ctl.self,
+    groupedSubcommands: [
+      CommandGroup(
+        name: "Test",
+        subcommands: [
+          Assess.self, Compare.self, NightlyCommand.self, Replay.self, ScenarioListing.self,
+          Plan.self, Test.self,
+        ]),
+      CommandGroup(name: "Search", subcommands: [Explore.self, Shrink.self]),
+      CommandGroup(
+        name: "Read results",
+        subcommands: [
+          ReportAgain.self, Check.self, Serve.self, Bundle.self, Verify.self, Export.self,
+        ]),
+      CommandGroup(
+        name: "Set up", subcommands: [Doctor.self, RabbitMQCommand.self, Heal.self, Bench.self]),
+      CommandGroup(
+        name: "Embedded broker", subcommands: [Simulate.self, BrokerStart.self, Ctl.self]),
     ])
 
   static func main() async {
     let arguments = ProgramArguments.all
     InterruptWatch.ignoreWriteSignals()
     do {
+      if let help = try HelpRequest(arguments) {
+        Terminal.say(try help.text(width: Terminal.isInteractive ? min(Terminal.width, 100) : 80))
+        throw ExitCode.success
+      }
       var command = try command(from: arguments)
       if var asynchronous = command as? any AsyncParsableCommand {
         try await asynchronous.run()
@@ -81,8 +92,16 @@ struct Stoat: AsyncParsableCommand {
     if arguments.first == "check", let check = try? Check.parse(Array(arguments.dropFirst())) {
       return check
     }
-    if let hint = unknownCommand(arguments) { throw CommandFailure(ExitStatus.usage, hint) }
-    return try parseAsRoot(arguments)
+    if let hint = UsageHints.beforeParsing(arguments) {
+      throw CommandFailure(ExitStatus.usage, hint)
+    }
+    do {
+      return try parseAsRoot(arguments)
+    } catch {
+      guard exitCode(for: error) != .success, let hint = UsageHints.afterRejection(of: arguments)
+      else { throw error }
+      throw CommandFailure(ExitStatus.usage, hint)
+    }
   }
 
   /// Ends the program for an error that the parser's own message does not suit: it may quote an
@@ -101,15 +120,4 @@ struct Stoat: AsyncParsableCommand {
     Glibc.exit(exitCode(for: error).rawValue)
   }
 
-  /// A message about a first word that is no command, with the nearest one.
-  private static func unknownCommand(_ arguments: [String]) -> String? {
-    guard let first = arguments.first, !first.hasPrefix("-"), first != "help" else { return nil }
-    let names = configuration.subcommands.map { $0._commandName }
-    if names.contains(first) { return nil }
-    if first.contains("://") {
-      return "a URI is not a command; the commands are \(names.joined(separator: ", "))"
-    }
-    return "unknown command \"\(first)\"\(NearestName.suggestion(for: first, among: names)); "
-      + "the commands are \(names.joined(separator: ", "))"
-  }
 }

@@ -40,10 +40,13 @@ import Testing
     try #require(LocalHost().readText(scratch.file(name)))
   }
 
-  @Test(arguments: [("plan", "burst-interval-ns"), ("check", "prompt-delivery")])
+  @Test(arguments: [
+    ("workloads", "burst-interval"), ("guarantees", "prompt-delivery"),
+    ("check", "prompt-delivery"),
+  ])
   func helpListsTheAdditions(command: String, name: String) async throws {
-    let extended = try await expectExit(0, "\(command) --help")
-    let stock = try await StoatProgram.run([command, "--help"]).output
+    let extended = try await expectExit(0, "help \(command) --all")
+    let stock = try await StoatProgram.run(["help", command, "--all"]).output
     #expect(extended.contains(name) && !stock.contains(name))
   }
 

@@ -23,7 +23,7 @@ func runStoatNode(_ arguments: [String]) async throws -> CommandResult {
 
 private func parserError(in arguments: [String]) -> String? {
   do {
-    _ = try Stoat.parseAsRoot(arguments)
+    if try HelpRequest(arguments) == nil { _ = try Stoat.parseAsRoot(arguments) }
     return nil
   } catch {
     // --version and --generate-completion-script are thrown as well.

@@ -88,8 +88,65 @@ import Testing
     }
   }
 
+  @Test func defaultHelpFitsOneScreenAndNamesOnlyOptionsThatExist() async throws {
+    for page in try await allPages() where page.command.count > 1 && page.command[0] == "stoat" {
+      let command = Array(page.command.dropFirst())
+      let brief = try await StoatProgram.run(command + ["--help"]).output
+      let complete = try await StoatProgram.run(command + ["--help-all"]).output
+      #expect(brief.count { $0 == "\n" } <= 40, "\(command)")
+      let options = [brief, complete].map { Set($0.matches(of: /--[a-z-]+/).map(\.output)) }
+      #expect(options[0].subtracting(options[1]).isSubset(of: ["--help-all"]), "\(command)")
+      let viaCommand = try await StoatProgram.run(["help"] + command).output
+      #expect(viaCommand == brief)
+    }
+  }
+
+  @Test(arguments: [[], ["help"], ["-h"]])
+  func theOverviewHasThreeExamplesAndThenEveryCommandByTask(arguments: [String]) async throws {
+    let lines = try await StoatProgram.run(arguments).output.split(separator: "\n")
+    #expect(
+      lines.filter { $0.hasSuffix(":") } == [
+        "Example:", "Test:", "Search:", "Read results:", "Set up:", "Embedded broker:",
+      ])
+    #expect(lines.prefix(6).count { $0.hasPrefix("  stoat ") } == 3)
+    #expect(lines.allSatisfy { $0.count <= 80 })
+    for page in try await allPages() where page.command.count == 2 && page.command[0] == "stoat" {
+      #expect(lines.contains { $0.hasPrefix("  " + page.command[1]) })
+    }
+  }
+
+  @Test func theGeneratedPageIsCurrent() async throws {
+    let page = try await StoatProgram.run(["help", "--markdown"]).output
+    let isCurrent = try page == ProjectFiles.text("docs/tables.md")
+    #expect(isCurrent, "run: stoat help --markdown > docs/tables.md")
+  }
+
+  @Test(arguments: ["--queue-types", "--queue-type"])
+  func aliasesGiveTheSamePlan(option: String) async throws {
+    let released = try await StoatProgram.run(["plan", "--kinds", "plain", "--load", "77s"])
+    let guessed = try await StoatProgram.run(["plan", option, "classic", "--duration", "77s"])
+    #expect(guessed.succeeded && guessed.output == released.output)
+    for command in ["run", "assess", "explore", "simulate"] {
+      let problem = try await usageError(in: ["stoat", command, option, "quorum"])
+      #expect(problem == nil)
+    }
+  }
+
+  @Test(arguments: [
+    ("explore --duration 1h", "--budget?"), ("nightly a.yaml --duration=1h", "--budget?"),
+    ("assess --duration 1h", "--budget"), ("check a --timeout 1s", "--time-limit?"),
+    ("run --nemesis kill", "--scenario?"), ("run kill-leader", "--scenario"),
+    ("install 4.2.5", "\"rabbitmq install\""), ("faults", "\"help faults\""),
+    ("help asess", "\"assess\""), ("rnu --help", "\"run\""),
+  ])
+  func aGuessGetsASuggestion(line: String, suggestion: String) async throws {
+    let result = try await StoatProgram.run(line.split(separator: " ").map(String.init))
+    #expect(result.ending == .exited(64))
+    #expect(result.errors.contains(suggestion))
+  }
+
   @Test func scenarioIsShownBeforeItsAlias() async throws {
-    let help = try await StoatProgram.run(["compare", "--help"]).output
+    let help = try await StoatProgram.run(["compare", "--help-all"]).output
     #expect(help.contains("--scenario, --schedule <scenario>"))
   }
 }

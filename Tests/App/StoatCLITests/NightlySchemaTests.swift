@@ -32,7 +32,7 @@ import YAMLDocuments
 
   @Test func itHasEveryOptionOfCompare() throws {
     let options = try optionsOfCompare().filter { MatrixOption.refusal(of: $0.name) == nil }
-    let others = ["schedule", "seed", "include", "exclude"]
+    let others = ["schedule", "queue-types", "seed", "include", "exclude"]
     let places = try [
       (properties("$defs", "options"), ""), (properties("properties", "matrix"), "-axis"),
     ]

@@ -129,7 +129,7 @@ import Workloads
   }
 
   @Test func theManualListsAllFaultsAndItsExampleCanBeRead() throws {
-    let faults = try Sample.document("faults.md")
+    let faults = try Sample.document("tables.md")
     for kind in FaultKind.allCases { #expect(faults.contains("`\(kind.rawValue)`")) }
     let page = try Sample.document("scenarios.md")
     let begin = try #require(page.firstRange(of: "```yaml\n")).upperBound

@@ -44,7 +44,7 @@ extension RunJudgement {
     let isTested = traffic.contains { fault in
       verified.contains(fault.fault) && fault.queues.contains { $0.publishes + $0.deliveries > 0 }
     }
-    return isTested ? nil : "no fault of the schedule was verified and met traffic"
+    return isTested ? nil : "no fault of the scenario was verified and met traffic"
   }
 
   /// The queues of which a fault met no traffic.

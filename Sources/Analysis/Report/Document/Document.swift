@@ -88,7 +88,7 @@ package struct DataTable {
   /// A class of the style sheet.
   var style: String?
 
-  init(_ caption: String, _ columns: [Column], rows: [[RichText]], style: String? = nil) {
+  package init(_ caption: String, _ columns: [Column], rows: [[RichText]], style: String? = nil) {
     self.caption = caption
     self.columns = columns
     self.rows = rows

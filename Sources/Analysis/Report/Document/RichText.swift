@@ -59,7 +59,7 @@ extension RichText {
   init(_ cell: TextTable.Cell) { self = Self.text(cell.text).toned(cell.tone) }
 
   /// One of the program's own sentences, with `**strong**` and `` `code` `` in it.
-  init(markdown text: String) {
+  package init(markdown text: String) {
     for (place, part) in text.split(separator: "**", omittingEmptySubsequences: false).enumerated()
     {
       for (index, piece) in part.split(separator: "`", omittingEmptySubsequences: false)

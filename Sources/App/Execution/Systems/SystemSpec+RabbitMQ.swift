@@ -128,7 +128,7 @@ extension RabbitMQInstallation {
     throw CommandFailure(
       ExitStatus.usage,
       "RabbitMQ \(version) has no \(missing.rawValue) queues, which were removed in \(end): use "
-        + "--kinds \(kinds.map(\.rawValue).joined(separator: ",")), or a version before \(end)")
+        + "--kinds \(kinds.map(\.displayName).joined(separator: ",")), or a version before \(end)")
   }
 }
 

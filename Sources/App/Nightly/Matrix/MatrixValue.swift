@@ -21,7 +21,7 @@ package struct MatrixValue: Sendable {
   /// The option that a key of the file stands for.
   static func optionName(_ key: String) -> String {
     let name = String(key.drop { $0 == "-" })
-    return name == "schedule" ? scenario : name
+    return ["schedule": scenario, "queue-types": "kinds"][name] ?? name
   }
 
   /// The values of a map of options, in their order.

@@ -54,12 +54,12 @@ extension NightlyFile {
   package func arguments(of entry: ExploreEntry, options: [MatrixOption]) throws -> [String] {
     let names = options.map(\.name).filter { !ExploreEntry.reservedOptions.contains($0) }
     for value in entry.options where !names.contains(value.name) {
-      let hint = NearestName.suggestion(for: value.name, among: names)
+      let hint = NearestName.suggestion(for: value.name, among: names + ["queue-types"])
       throw failure(
         at: value.line,
         ExploreEntry.reservedOptions.contains(value.name)
           ? "\(value.name) does not apply to the options of explore in a night: remove it"
-          : "unknown option \"\(value.name)\"\(hint); stoat explore --help lists the options")
+          : "unknown option \"\(value.name)\"\(hint); stoat explore --help-all lists them")
     }
     let given = entry.options.filter { !$0.items.isEmpty }
     return try given.flatMap { try arguments(for: $0, options: options) }
@@ -82,10 +82,11 @@ extension NightlyFile {
     if let reason = MatrixOption.refusal(of: value.name) {
       throw failure(at: value.line, "\(value.name) is not an option of a cell; \(reason)")
     }
-    let hint = NearestName.suggestion(for: value.name, among: names + keys + ["seeds"])
+    let hint = NearestName.suggestion(
+      for: value.name, among: names + keys + ["seeds", "queue-types"])
     throw failure(
       at: value.line,
-      "unknown option \"\(value.name)\"\(hint); stoat compare --help lists the options")
+      "unknown option \"\(value.name)\"\(hint); stoat compare --help-all lists them")
   }
 
   private func arguments(for value: MatrixValue, options: [MatrixOption]) throws -> [String] {

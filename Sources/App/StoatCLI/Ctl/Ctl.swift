@@ -31,7 +31,7 @@ struct Ctl: AsyncParsableCommand {
 
   static let configuration = CommandConfiguration(
     commandName: "ctl",
-    abstract: "Manage policies and inspect queues of the embedded broker, like rabbitmqctl.",
+    abstract: "Manage the embedded broker, like rabbitmqctl.",
     discussion: """
       Commands:
         set_policy NAME PATTERN DEFINITION

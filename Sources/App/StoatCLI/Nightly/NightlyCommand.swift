@@ -9,7 +9,7 @@ import Nightly
 struct NightlyCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "nightly",
-    abstract: "Run a matrix of configurations and report what changed since earlier nights.",
+    abstract: "Run a matrix of configurations and report what changed.",
     usage: """
       stoat nightly <file> [--store <store>] [<options>]
       stoat nightly [<file>] [--store <store>] --merge [<shard store> ...]
@@ -21,8 +21,8 @@ struct NightlyCommand: AsyncParsableCommand {
       configuration in turn. The same command resumes an interrupted night and repeats no finished \
       run. The store has the dashboard, index.html, and the last night's summary in latest/.
 
-      Exit codes: 0 passed, 1 a finding that is not accepted or a missed canary, 2 incomplete, \
-      64 usage error, 65 invalid file or store, 75 the store is in use, 130 interrupted.
+      Exit codes: 0 passed, 1 a finding that is not accepted or a missed canary, 2 a run was \
+      inconclusive, failed or did not start, 65 invalid file or store, 75 the store is in use.
 
       Example:
         stoat nightly --init > nightly.yaml

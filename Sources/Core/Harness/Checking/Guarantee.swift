@@ -65,6 +65,41 @@ extension BuiltInGuarantee {
   }
 }
 
+extension Guarantee {
+  /// What a run needs in order to test it, in Markdown; nil for an added guarantee.
+  package var prerequisite: String? {
+    switch BuiltInGuarantee(rawValue: rawValue) {
+    case .atLeastOnce: "a queue confirmed empty"
+    case .deadLetters: "a discard or dead letter"
+    case .integrity: "deliveries"
+    case .flaggedRedelivery: "a duplicate or requeue"
+    case .noResurrection: "a final ack, then a delivery or disturbance"
+    case .exclusiveHold: "a duplicate, or two consumers"
+    case .channelOrder: "two first deliveries from one publisher to one channel"
+    case .prefetch: "a consumer that reached its limit"
+    case .confirmProtocol: "publishes"
+    case .deliveryProtocol: "deliveries"
+    case .boundedUnavailability: "a load longer than the limit"
+    case .eventualDrain: "a drain"
+    case .cleanLogs: "complete logs"
+    case .linearizableFIFO: "clients that poll with `basic.get`"
+    case .linearizableBag: "clients that poll with `basic.get`"
+    case .feasibleChains: "a duplicate before any disturbance"
+    case .emptyWhileReady: "an empty reply"
+    case .exactlyOnceEffect: "acks, and a queue confirmed empty"
+    case .requeuePosition: "a requeue before any disturbance"
+    case .replicasAgree: "several replicas, and five idle seconds"
+    case .oldestPromoted: "a promotion with two candidates"
+    case .noOrphans: "five idle seconds, and no lost channel for 45 s"
+    case .clusterRecovers: "nodes that Stoat can poll"
+    case .progress: "enough load after the last fault"
+    case .singleActive: "a delivery while another consumer waits"
+    case .queueLifecycle: "the workload `queue-churn`"
+    case nil: nil
+    }
+  }
+}
+
 extension GuaranteeFacts {
   fileprivate static let atLeastOnce = GuaranteeFacts(
     promise: "every confirmed message is delivered",

@@ -142,6 +142,59 @@ extension FaultKind {
 
 }
 
+extension FaultKind {
+  /// What the fault does, in Markdown, for `stoat help faults`.
+  package var effect: String {
+    switch self {
+    case .isolate: "Partitions the target from the other nodes; its clients stay connected"
+    case .bridge: "Makes the target the only link between two halves"
+    case .ring: "Gives each node a different majority"
+    case .oneWay:
+      "Blocks the target's outgoing traffic; the reverse direction stalls after 0.2 s, as "
+        + "TCP would"
+    case .oneWayStream: "Blocks only the outgoing direction, which packet filtering cannot do"
+    case .cutClients: "Partitions the target from its clients"
+    case .slowLinks:
+      "Applies `conditions`: `delay`, `jitter`, `bytes-per-second`, or `stall-every` with "
+        + "`stall-for`"
+    case .heal: "Ends all network faults, disk faults and alarms, or those of one `step`"
+    case .resetClients: "Resets the target's client connections"
+    case .kill: "Sends SIGKILL to all targets at once; data already in the kernel is still sent"
+    case .killHost:
+      "Silences the target's links and then kills it, so that peers see no connection close"
+    case .stop: "Shuts the targets down gracefully, one by one"
+    case .start: "Starts the targets together"
+    case .restart: "Shuts the targets down gracefully and starts them"
+    case .upgrade: "Restarts the target on the `--upgrade-to` version with the same data"
+    case .pause: "Sends SIGSTOP"
+    case .resume: "Sends SIGCONT"
+    case .setMirroring: "Applies a new `mirroring` policy"
+    case .synchronise: "Synchronises mirrors"
+    case .transferLeader:
+      "Makes the target lead the `mirrored` or `quorum` queues, as `queues` says"
+    case .powerLoss: "Kills the target as `kill-host` does, and drops or tears what is `unsynced`"
+    case .slowDisk: "Delays each sync by `sync-delay` and each write by `write-delay`, at most 60 s"
+    case .diskFull: "Fails whatever needs space with ENOSPC"
+    case .diskError: "Fails `operations` with EIO: `read`, `write` or `sync`"
+    case .memoryAlarm: "Raises the memory alarm, which blocks publishers on all nodes"
+    case .diskAlarm: "Raises the disk alarm, which blocks publishers on all nodes"
+    case .wipe: "Kills the target and empties its data directory"
+    case .addMember: "Adds the target's replica of every quorum queue"
+    case .removeMember: "Removes the target's replica of every quorum queue"
+    case .replaceNode: "Removes the target from the cluster, erases it, and joins it again"
+    case .drain: "Enters maintenance mode"
+    case .revive: "Leaves maintenance mode"
+    case .enableFeatureFlags:
+      "Enables the stable feature flags for good; needs an `upgrade` in the scenario"
+    case .killForever:
+      "Kills the target for the rest of the run; a majority must survive, or the plan or "
+        + "step fails"
+    case .resetLinks: "Resets the target's connections to other nodes"
+    case .cutLink: "Partitions two nodes from each other, such as `[n1, n3]`"
+    }
+  }
+}
+
 extension FaultForm {
   fileprivate static let isolate: Self =
     .aimed(.part, nodes: 2, endedBy: .heal, tries: .partitions) { .partition(.isolate($0)) }

@@ -1,0 +1,49 @@
+import ArgumentParser
+import Program
+
+/// A command line that asks for help. The argument parser renders only the complete form.
+enum HelpRequest {
+  /// One screen.
+  case brief(CommandPath)
+  /// Every option.
+  case complete(CommandPath)
+  case topic(HelpTopic)
+  /// The page docs/tables.md.
+  case markdown
+
+  /// Nil if the arguments do not ask for help; throws if they name no command or topic.
+  init?(_ arguments: [String]) throws {
+    let given = arguments.prefix { $0 != "--" }
+    let isCommand = given.first == "help"
+    guard
+      arguments.isEmpty || isCommand
+        || given.contains(where: ["-h", "--help", "--help-all"].contains)
+    else { return nil }
+    let words = given.dropFirst(isCommand ? 1 : 0).filter { !$0.hasPrefix("-") }
+    let path = CommandPath(words)
+    if isCommand, given.contains("--markdown") {
+      self = .markdown
+    } else if path.words.isEmpty, let word = words.first, word != "help" {
+      guard let topic = HelpTopic(rawValue: word) else {
+        throw CommandFailure(ExitStatus.usage, UsageHints.unknownCommand(word))
+      }
+      self = .topic(topic)
+    } else {
+      self =
+        given.contains("--help-all") || given.contains("--all") ? .complete(path) : .brief(path)
+    }
+  }
+
+  func text(width: Int) throws -> String {
+    let layout = HelpLayout(width: max(width, 60))
+    switch self {
+    case .brief(let path) where path.words.isEmpty: return layout.overview()
+    case .brief(let path) where !CommonOption.all(of: path.command).isEmpty:
+      return try layout.briefHelp(of: path)
+    case .brief(let path), .complete(let path):
+      return Stoat.helpMessage(for: path.command, columns: layout.width)
+    case .topic(let topic): return layout.text(of: topic)
+    case .markdown: return HelpTopic.page
+    }
+  }
+}
