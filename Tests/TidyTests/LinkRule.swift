@@ -1,7 +1,7 @@
 import Foundation
 
 extension Rule {
-  /// Relative links in the manual lead to a file, and their anchors to one of its headings.
+  /// Relative links in the manual lead to a packaged file, and anchors to one of its headings.
   static let links = Rule(
     "Every relative link in the manual has a target",
     samples: [
@@ -20,6 +20,11 @@ extension Rule {
 }
 
 extension SourceText {
+  /// What scripts/install copies to share/doc/stoat.
+  private static let packaged = [
+    "README.md", "CONTRIBUTING.md", "docs", "scripts/matrices", "Examples/PromptDelivery",
+  ]
+
   fileprivate var isManualPage: Bool {
     path.hasSuffix(".md") && (path.hasPrefix("docs/") || !path.contains("/"))
   }
@@ -78,6 +83,7 @@ extension SourceText {
   private func resolves(_ link: String, among texts: [SourceText]) -> Bool {
     let parts = link.components(separatedBy: "#")
     guard let target = destination(of: parts[0]) else { return false }
+    guard Self.packaged.contains(where: target.hasPrefix) else { return false }
     guard let page = texts.first(where: { $0.path == target }) else {
       return parts.count == 1 && texts.contains(where: { $0.path.hasPrefix(target + "/") })
     }

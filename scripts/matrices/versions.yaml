@@ -1,4 +1,4 @@
-# The same plans on four releases. docs/results.md has the results.
+# The same plans on four releases.
 #
 #   stoat nightly scripts/matrices/versions.yaml --store runs/versions --night versions
 seeds: 1..3
