@@ -502,7 +502,8 @@ let targets: [Target] = [
     "Tests/App/ExplorationTests",
     [
       "Environment", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Workloads", "Judging",
-      "Report", "Program", "Planning", "Evidence", "Generation", "Exploration", "TestSupport",
+      "Report", "Program", "Planning", "Evidence", "Generation", "Exploration", "Hosts",
+      "TestSupport",
     ]),
   tests(
     "Tests/App/NightlyTests",

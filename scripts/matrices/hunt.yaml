@@ -5,7 +5,7 @@
 seeds: 1..50
 options:
   scenario: flapping
-  kinds: quorum
+  queue-types: quorum
   require: no-orphans
   expect: verdict
 matrix:

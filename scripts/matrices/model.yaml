@@ -5,7 +5,7 @@
 #   scripts/investigate/model-table runs/model
 seeds: [1]
 options:
-  kinds: mirrored,quorum
+  queue-types: mirrored,quorum
   no-control: true
 matrix:
   system: [embedded, rabbitmq]

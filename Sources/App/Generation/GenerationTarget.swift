@@ -11,6 +11,8 @@ package struct GenerationTarget: Sendable {
     case simulator
     /// Boots and faults cost wall time, so many queues share each run.
     case real
+    /// Processes of the embedded broker, which boot and elect so fast that short runs pay.
+    case embedded
   }
 
   package var profile: Profile
@@ -51,11 +53,17 @@ package struct GenerationTarget: Sendable {
     self.profile = profile
     self.kinds = kinds
     self.workloads = workloads
-    usesMnesia = profile == .real
+    usesMnesia = profile == .real || (profile == .embedded && kinds.contains(.mirrored))
   }
 
   var isSimulated: Bool { profile == .simulator }
-  var limits: CostLimits { isSimulated ? .simulator : .real }
+  var limits: CostLimits {
+    switch profile {
+    case .simulator: .simulator
+    case .real: .real
+    case .embedded: .embedded
+    }
+  }
 
   /// Whether queues of this type accept `x-overflow`.
   func hasOverflow(_ kind: QueueKind) -> Bool { kind != .quorum || isAtLeast([3, 8, 10]) }
@@ -101,16 +109,25 @@ struct CostLimits: Sendable {
   var baseScheduleLength: Int
   /// The shortest time for which a fault can be verified.
   var shortestFault: Int
+  var episodes: ClosedRange<Int>
+  /// In seconds. On real nodes, a busy machine would miss shorter ones.
+  var netTicks: [Int]
 
   static let simulator = CostLimits(
     groups: 3, messagesPerSecond: 30, connections: 80, bytesPerSecond: 32_768,
     largestMessage: 16_384, largestPrefetch: 32, steps: 60, boots: 200, bootTime: 50,
-    baseScheduleLength: 18_000, shortestFault: 2)
+    baseScheduleLength: 18_000, shortestFault: 2, episodes: 2...8, netTicks: [1, 1, 2, 2, 3, 5])
 
+  /// The boot, the test of `progress` and the drain take about a minute, which many faults share.
   static let real = CostLimits(
-    groups: 16, messagesPerSecond: 400, connections: 300, bytesPerSecond: 500_000,
-    largestMessage: 131_072, largestPrefetch: 512, steps: 30, boots: 3, bootTime: 15_000,
-    baseScheduleLength: 16_000, shortestFault: 300)
+    groups: 16, messagesPerSecond: 240, connections: 300, bytesPerSecond: 500_000,
+    largestMessage: 131_072, largestPrefetch: 512, steps: 70, boots: 6, bootTime: 10_000,
+    baseScheduleLength: 64_000, shortestFault: 300, episodes: 8...14, netTicks: [4, 5])
+
+  static let embedded = CostLimits(
+    groups: 6, messagesPerSecond: 300, connections: 100, bytesPerSecond: 200_000,
+    largestMessage: 32_768, largestPrefetch: 128, steps: 40, boots: 12, bootTime: 1_000,
+    baseScheduleLength: 6_000, shortestFault: 300, episodes: 3...6, netTicks: [2])
 
   func scheduleLength(netTick: Duration) -> Int {
     baseScheduleLength + 4 * netTick.inMilliseconds

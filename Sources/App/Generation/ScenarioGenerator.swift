@@ -39,9 +39,12 @@ package struct ScenarioGenerator: Sendable {
         builder.add(episodes.destruction(of: victim))
       }
     }
-    let count = target.isSimulated ? draws.uniform(2, 8) : draws.uniform(2, 5)
+    let count = draws.uniform(target.limits.episodes.lowerBound, target.limits.episodes.upperBound)
     builder.addEpisodes(count, from: &episodes)
-    return builder.draft
+    var draft = builder.draft
+    // Testing `progress` would take most of a short run.
+    if target.profile == .embedded, draws.percent(75) { draft.loadExtension = .zero }
+    return draft
   }
 
   /// A draft without queues and faults.
@@ -52,8 +55,7 @@ package struct ScenarioGenerator: Sendable {
     let simulatedSizes = [(3, 68), (5, 22), (4, 4), (2, 4), (1, 2)]
     let nodes = draws.weighted(isSimulated ? simulatedSizes : [(3, 92), (5, 8)])
     draft.nodes = target.nodes ?? max(nodes, target.groupSize ?? 0)
-    // A busy machine would miss shorter ticks.
-    let seconds: Int = draws.pick(isSimulated ? [1, 1, 2, 2, 3, 5] : [4, 5])
+    let seconds = draws.pick(target.limits.netTicks)
     draft.netTick = target.netTick ?? .seconds(seconds)
     if !target.partitionModes.isEmpty {
       draft.partitionHandling = draws.pick(target.partitionModes)

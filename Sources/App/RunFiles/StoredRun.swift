@@ -57,7 +57,7 @@ package struct NoRunError: ExitStatusError, CustomStringConvertible {
 
   /// For people, with advice.
   package var description: String {
-    "\(path): not a run directory: it has no plan.json; to check history files in it, pass their "
-      + "paths"
+    "\(path): not a run directory: it has no plan.json; to check runs or history files in it, "
+      + "pass their paths"
   }
 }

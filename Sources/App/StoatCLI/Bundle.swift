@@ -20,7 +20,7 @@ struct Bundle: AsyncParsableCommand {
 
       Example:
         stoat bundle runs/latest run.tar.gz --sign ~/.ssh/id_ed25519
-        stoat bundle nightly-store/latest night.tar.gz
+        stoat bundle nights/latest night.tar.gz
       """)
 
   @Argument(
@@ -44,7 +44,8 @@ struct Bundle: AsyncParsableCommand {
     guard night != nil || Paths.isFile(run.plan) else {
       throw CommandFailure(
         ExitStatus.usage,
-        "\(directory) has no plan.json: it is not a run directory, a night or a store")
+        "\(directory) has no plan.json: it is not a run directory, a night or a store; "
+          + "of an assessment, pass one of the runs in it")
     }
     let target = Paths.absolute(file ?? RunBundle.name(of: run) + RunBundle.suffix)
     if Paths.isFile(target) || Paths.isDirectory(target) {

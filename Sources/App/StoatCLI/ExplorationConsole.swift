@@ -18,6 +18,8 @@ final class ExplorationConsole: Sendable {
     case .found(let finding):
       let place = finding.directory.map { " in " + $0 } ?? ""
       tell("found \(finding.signature.text)\(place)", at: finding.firstSeen.elapsed)
+    case .verifying(let finding, let elapsed):
+      tell("verifying \(finding.signature.text)", at: elapsed)
     case .progress(let tally, let findings, let elapsed):
       guard elapsed - lastProgress.withLock({ $0 }) >= interval else { return }
       lastProgress.withLock { $0 = elapsed }

@@ -1,3 +1,4 @@
+import Execution
 import ArgumentParser
 import Planning
 import Program
@@ -37,8 +38,8 @@ struct Explore: AsyncParsableCommand {
 
   @Option(
     help: """
-      The number of runs side by side. (default: one per core in the simulator, one more than half \
-      the cores for local clusters, otherwise 1)
+      The number of runs side by side. (default: one per core in the simulator, as many local \
+      clusters as the measured load allows, otherwise 1)
       """)
   var jobs: Int?
 
@@ -52,6 +53,14 @@ struct Explore: AsyncParsableCommand {
 
   @Flag(help: "After the search, run stoat shrink on each finding. This takes additional time.")
   var shrink = false
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      After the search, run each finding three times on the searched RabbitMQ and on this \
+      version. This takes additional time. (default: none)
+      """, valueName: "version"))
+  var verifyOn: String?
 
   @Option(help: "Where to store the runs of findings, and the summary.", completion: .directory)
   var runsDirectory = "runs"
@@ -90,11 +99,24 @@ struct Explore: AsyncParsableCommand {
     settings.seed = seed.value
     settings.jobs = try workers(on: spec)
     settings.budget = budget?.duration ?? settings.budget
+    if jobs == nil, spec.broker != .simulated, !spec.isExclusive { settings.jobLimit = 8 }
+    settings.verification = try await verification(of: spec)
     settings.runLimit = runs
     settings.stopsAtFirstFinding = untilFound
     settings.runsDirectory = runsDirectory
     settings.corpusDirectory = corpus ?? (untilFound ? nil : runsDirectory + "/explore/corpus")
     return settings
+  }
+
+  private func verification(of spec: SystemSpec) async throws -> SystemSpec? {
+    guard let verifyOn else { return nil }
+    guard spec.broker == .rabbitmq, spec.upgradeTo == nil else {
+      throw Self.usage("--verify-on needs RabbitMQ nodes that Stoat starts, and no --upgrade-to")
+    }
+    var other = spec
+    (other.version, other.home) = (verifyOn, nil)
+    _ = try await other.resolvedHome()
+    return other
   }
 
   private func checkOptions() throws {
@@ -124,7 +146,7 @@ struct Explore: AsyncParsableCommand {
     for finding in summary.findings {
       guard let run = finding.directory, let output = finding.shrunkFile else { continue }
       var session = ShrinkSession(run: run, output: output, system: spec)
-      session.finding = finding.signature.text
+      session.finding = finding.symptom.text
       session.jobs = jobs
       session.runsDirectory = runsDirectory
       session.isQuiet = quiet

@@ -17,8 +17,9 @@ struct PlanArguments: ParsableArguments {
   @Option(
     name: [.customLong("scenario"), .customLong("schedule")],
     help: """
-      A name from stoat scenarios, a YAML file, or - for standard input. (default: random faults \
-      in simulate, none on an attached cluster, otherwise losing)
+      A name from stoat scenarios, a YAML file, or - for standard input; in compare and assess, \
+      also a comma-separated list. (default: the standard set in assess, random faults in \
+      simulate, none on an attached cluster, otherwise losing)
       """,
     completion: .custom { _, _, _ in ScenarioFile.offers })
   var schedule: String?
@@ -29,7 +30,7 @@ struct PlanArguments: ParsableArguments {
       """
       Comma-separated queue types: classic, mirrored, quorum. (default: all three; \
       classic,quorum on RabbitMQ 4 and on an attached cluster, and on the embedded broker and in \
-      simulate unless the scenario asks for mirrored queues)
+      simulate unless the scenario asks for mirrored queues; mirrored,quorum when assessing 3.x)
       """, valueName: "types"),
     completion: .list(["classic", "mirrored", "quorum", "classic,quorum", "mirrored,quorum"]))
   var kinds: String?
@@ -49,7 +50,7 @@ struct PlanArguments: ParsableArguments {
   @Option(
     help: """
       The net tick time, after which a silent peer is considered down. The scenario's times scale \
-      with it. (default: the scenario's, or 5s; RabbitMQ's own default is 60s)
+      with it. (default: the configuration's, the scenario's, or 5s; RabbitMQ's own default is 60s)
       """)
   var netTick: TimeSpan?
 
@@ -195,7 +196,7 @@ struct PlanArguments: ParsableArguments {
   }
 
   private static func queueKind(_ name: String) throws -> QueueKind {
-    let names = QueueKind.writtenNames.map { $0.name }
+    let names = QueueKind.allCases.map(\.displayName)
     return try known("queue type", name, among: names) { QueueKind(written: $0) }
   }
 

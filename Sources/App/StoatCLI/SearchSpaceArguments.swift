@@ -64,7 +64,7 @@ struct SearchSpaceArguments: ParsableArguments {
     if system.broker != .simulated { try await system.checkInstallation(for: plan) }
 
     var target = GenerationTarget(
-      profile: system.broker == .simulated ? .simulator : .real, kinds: base.kinds,
+      profile: system.generationProfile, kinds: base.kinds,
       workloads: workload == nil ? WorkloadCatalogue.all : [base.workload])
     await Self.restrict(&target, to: system)
     try Self.requireSupportedWorkload(in: target)

@@ -76,10 +76,12 @@ struct ShrinkSession {
   }
 
   private func chooseTarget(in run: DraftResult) throws -> ShrinkTarget {
-    let target = try ShrinkTarget(choosing: finding, in: run, isExact: isSimulated)
+    let target = try ShrinkTarget(choosing: finding, in: run)
     if isQuiet { return target }
     Terminal.complain("shrinking the finding \"\(target.signature.text)\"")
-    let others = ShrinkTarget.choices(in: run).filter { $0 != target.signature }
+    let others = ShrinkTarget.choices(in: run).filter {
+      ![$0, $0.withoutCrashSite].contains(target.signature)
+    }
     if finding == nil, !others.isEmpty {
       let names = others.map { "\"\($0.text)\"" }.joined(separator: ", ")
       Terminal.complain("--finding selects another one: \(names)")

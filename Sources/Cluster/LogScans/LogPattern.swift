@@ -8,16 +8,16 @@ package struct LogPattern: Hashable, Sendable {
   package let text: String
   /// For an entry of several lines: what the first line that is not kept contains.
   package let end: String?
-  /// The first line of the entry that contains this is kept even if the entry is cut short.
-  package let keyLine: String?
+  /// The first line of the entry with each of these is kept even if the entry is cut short.
+  package let keyLines: [String]
 
   /// A pattern.
   package init(
     _ name: String, _ text: String, continuedUntil end: String? = nil,
-    keeping keyLine: String? = nil
+    keeping keyLines: [String] = []
   ) {
     self.end = end
-    self.keyLine = keyLine
+    self.keyLines = keyLines
     self.name = name
     self.text = text
   }
@@ -27,21 +27,26 @@ package struct LogPattern: Hashable, Sendable {
 package struct LogSearch {
   /// The lines that match, in their order; at most so many of each name.
   package private(set) var found: [LogLine] = []
-  private let wanted: [(name: String, text: [UInt8], end: String?, keyLine: String?)]
+  private let wanted: [(name: String, text: [UInt8], end: String?, keyLines: [String])]
   private let limit: Int
   private let characters: Int
   /// The beginning of a line whose end has not come, as far as it is kept.
   private var open: [UInt8] = []
   /// Set while the last line found may continue. Every line of one entry has the same prefix: time,
   /// level and process.
-  private var entry: (prefix: [UInt8], end: [UInt8], keyLine: [UInt8]?)?
+  private var entry: (prefix: [UInt8], end: [UInt8], keyLines: [[UInt8]], hasKey: Bool)?
+  /// Whether the last line found is beyond the limit, and stays only if it is of a new kind.
+  private var isLastExtra = false
+  /// The kinds of the entries found, as of the last extra one.
+  private var shapes: [String] = []
   /// The most bytes of a line that are looked at.
   private static let longestLine = 1 << 20
 
   /// A search for patterns, of each name at most `limit` lines with at most so many characters.
+  /// As many entries of several lines again are kept if each differs from all before it.
   package init(_ patterns: [LogPattern], limit: Int, characters: Int) {
     wanted = patterns.map {
-      (name: $0.name, text: Array($0.text.utf8), end: $0.end, keyLine: $0.keyLine)
+      (name: $0.name, text: Array($0.text.utf8), end: $0.end, keyLines: $0.keyLines)
     }
     self.limit = limit
     self.characters = characters
@@ -60,6 +65,17 @@ package struct LogSearch {
   /// The log is at its end, which may be that of a line.
   package mutating func finish(time: (Substring) -> Int64?) {
     look(at: [], time: time)
+    endEntry()
+  }
+
+  /// A fault can crash dozens of connections at once, which must not crowd out a queue's crash.
+  private mutating func endEntry() {
+    entry = nil
+    guard isLastExtra, let last = found.popLast() else { return }
+    isLastExtra = false
+    func shape(_ found: LogLine) -> String { String(found.line.filter(\.isLetter).prefix(200)) }
+    shapes += found.dropFirst(shapes.count).map(shape)
+    if !shapes.contains(shape(last)) { found.append(last) }
   }
 
   /// Looks at a line whose end has come.
@@ -77,15 +93,19 @@ package struct LogSearch {
     guard let pattern = wanted.first(where: { Self.does(line, contain: $0.text) }) else {
       return continueEntry(with: line)
     }
-    entry = nil
-    guard found.count(where: { $0.pattern == pattern.name }) < limit else { return }
+    endEntry()
+    let count = found.count { $0.pattern == pattern.name }
+    guard count < limit || (pattern.end != nil && count / 2 < limit) else { return }
+    isLastExtra = count >= limit
     let text = String(decoding: line, as: UTF8.self)
     found.append(
       LogLine(
         pattern: pattern.name, line: String(text.prefix(characters)),
         unixNanoseconds: time(text[...])))
     if let end = pattern.end, let start = line.firstRange(of: pattern.text)?.lowerBound {
-      entry = (Array(line[..<start]), Array(end.utf8), pattern.keyLine.map { Array($0.utf8) })
+      entry = (
+        Array(line[..<start]), Array(end.utf8), pattern.keyLines.map { Array($0.utf8) }, false
+      )
     }
   }
 
@@ -96,15 +116,21 @@ package struct LogSearch {
       entry = nil
       return
     }
-    let isKeyLine = current.keyLine.map { Self.does(line, contain: $0) } ?? false
-    if isKeyLine { entry?.keyLine = nil }
+    let key = current.keyLines.firstIndex { Self.does(line, contain: $0) }
+    let isKeyLine = key != nil
+    if let key {
+      entry?.keyLines.remove(at: key)
+      entry?.hasKey = true
+    }
     let kept = found[last].line
     guard isKeyLine || kept.count < characters else { return }
     let rest = line.dropFirst(current.prefix.count).drop { $0 == UInt8(ascii: " ") }
     let text = " " + String(decoding: rest, as: UTF8.self)
     if isKeyLine, kept.count + text.count > characters {
       let ending = (" …" + text).prefix(characters / 2)
-      found[last].line = String(kept.prefix(characters - ending.count) + ending)
+      // A further key line goes beyond the limit, because it must not displace the first.
+      let start = current.hasKey ? kept[...] : kept.prefix(characters - ending.count)
+      found[last].line = String(start + ending)
     } else {
       found[last].line = String((kept + text).prefix(characters))
     }

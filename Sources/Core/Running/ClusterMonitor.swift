@@ -93,7 +93,12 @@ package struct ClusterMonitor: Sendable {
     var rosters: [BrokerEvent] = []
     var answers = 0
     let (system, names) = (system, queues.map(\.name))
-    let all = await askAll { try? await system.queueStates(names, on: $0) }
+    let all =
+      if let joint = system as? any JointQueueInspection {
+        await joint.queueStates(names, onEach: system.nodes)
+      } else {
+        await askAll { try? await system.queueStates(names, on: $0) }
+      }
     for (node, states) in zip(system.nodes, all) {
       guard let states else { continue }
       answers += 1

@@ -93,8 +93,12 @@ package struct Emptiness: Hashable, Sendable {
   ) async -> Emptiness {
     var views: [[QueueState]?] = []
     let nodes = system.nodes.filter { !lost.contains($0) }
-    for node in nodes {
-      views.append(try? await system.queueStates(queues.map(\.name), on: node))
+    if let joint = system as? any JointQueueInspection {
+      views = await joint.queueStates(queues.map(\.name), onEach: nodes)
+    } else {
+      for node in nodes {
+        views.append(try? await system.queueStates(queues.map(\.name), on: node))
+      }
     }
     return Emptiness(queues: queues, nodes: nodes, views: views, lost: lost)
   }

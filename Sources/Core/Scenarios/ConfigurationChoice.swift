@@ -27,7 +27,7 @@ package struct ConfigurationChoice: Hashable, Sendable {
 
   /// Later parts override earlier ones.
   package var conf: [Conf] = []
-  /// The path of advanced.config.
+  /// The path of advanced.config or, in a scenario, its lines.
   package var advancedConfig: Entry?
   /// The path of exported definitions.
   package var definitions: Entry?
@@ -35,6 +35,7 @@ package struct ConfigurationChoice: Hashable, Sendable {
   package var like: Entry?
   /// Values in the syntax of `--policy`.
   package var policy: [Entry] = []
+  package var operatorPolicy: [Entry] = []
   /// Values in the syntax of `--queue-arg`.
   package var queueArguments: [Entry] = []
   /// Plugin names, or paths of enabled_plugins files.
@@ -50,6 +51,7 @@ struct ConfigurationReader {
   static let members = [
     "rabbitmq-conf", "advanced-config", "definitions", "like", "policy", "queue-args", "queue-arg",
     "plugins", "plugin",
+    "operator-policy",
   ]
 
   let root: JSONReader
@@ -58,7 +60,16 @@ struct ConfigurationReader {
   func read() throws(JSONError) -> ConfigurationChoice {
     var choice = ConfigurationChoice()
     for part in try elements(of: root.optional("rabbitmq-conf")) { choice.conf += try conf(part) }
-    choice.advancedConfig = try entry(named: "advanced-config", "the path of a file")
+    if let block = try root.optional("advanced-config"), case .string(let text) = block.value,
+      text.contains(byte: "\n") || (text.hasBytePrefix("[") && text.contains(byte: "{"))
+    {
+      // Taken for a path, Erlang terms would appear in an error with their secrets.
+      let lines = text.contains(byte: "\n") ? text : text + "\n"
+      choice.advancedConfig = .init(lines, line: document.line(of: block.path).map { $0 + 1 })
+    } else {
+      choice.advancedConfig = try entry(named: "advanced-config", "the path of a file")
+    }
+    choice.operatorPolicy = try assignments(root.optional("operator-policy"))
     choice.definitions = try entry(named: "definitions", "the path of a file")
     choice.like = try entry(named: "like", "the name of a queue")
     choice.policy = try assignments(root.optional("policy"))

@@ -4,10 +4,11 @@ import CanonicalJSON
 enum ConfigurationSchema {
   static let properties = [
     JSONMember("rabbitmq-conf", conf),
-    JSONMember("advanced-config", word("An advanced.config file, relative to the scenario.")),
+    JSONMember("advanced-config", word("An advanced.config file, or a block with its lines.")),
     JSONMember("definitions", word("An exported definitions file, relative to the scenario.")),
     JSONMember("like", word("The queue in the definitions whose settings the test queues get.")),
     JSONMember("policy", map("Policy keys of the test queues, with their values.")),
+    JSONMember("operator-policy", map("Operator policy keys of the test queues.")),
     JSONMember("queue-args", map("Arguments of the test queues, with their values.")),
     JSONMember("queue-arg", map("An alias of queue-args.")),
     JSONMember("plugins", words("Plugins to enable: names, or an enabled_plugins file.")),

@@ -42,6 +42,7 @@ enum GroupSchema {
       "traffic": TrafficChoice.schema,
       "queue-args": ConfigurationSchema.map("Arguments of the group's queues, with their values."),
       "policy": ConfigurationSchema.map("Policy keys of the group's queues, with their values."),
+      "operator-policy": ConfigurationSchema.map("Operator policy keys of the group's queues."),
       "mirroring": ScenarioSchema.reference("mirroring", "The policy of its mirrored queues."),
       "group-size": ScenarioSchema.replicas("The initial members of its quorum queues."),
       "leader": ScenarioSchema.text("^n[1-9]$", "The node that declares the queues (default: n1)."),

@@ -116,7 +116,9 @@ extension ScenarioStep {
   /// The kinds of queue that it names.
   fileprivate var kinds: [QueueKind] {
     var kinds = fault.kind.form.queues
-    if case .when(let occasion, _, _) = beginning, let kind = occasion.arguments.queue {
+    if case .when(let occasion, _, _) = beginning,
+      let kind = occasion.arguments.queue ?? occasion.operation?.queueType
+    {
       kinds.append(kind)
     }
     if case .when(.milestone(let milestone), _, _) = beginning, milestone != .boot {

@@ -12,6 +12,7 @@ extension ScenarioDraft {
       file: "\(name).yaml")
     if let confText { scenario.configuration.conf = [.inline(ConfigurationChoice.Entry(confText))] }
     scenario.configuration.plugins = plugins.map { ConfigurationChoice.Entry($0) }
+    scenario.configuration.advancedConfig = advancedText.map { ConfigurationChoice.Entry($0) }
     scenario.groups = groups.map { ScenarioGroup($0) }
     scenario.requirements = requirements.filter(\.isRequired)
     scenario.requirements += requirements.filter { !$0.isRequired }
@@ -46,6 +47,7 @@ extension ScenarioGroup {
       settings: group.distinctParameters.map { ParameterChoice($0.name, String($0.value)) })
     if group.traffic != Traffic() { traffic = TrafficChoice(group.traffic) }
     configuration.policy = Self.assignments(group.policy)
+    configuration.operatorPolicy = Self.assignments(group.operatorPolicy)
     configuration.queueArguments = Self.assignments(group.arguments)
     if let mirroring = group.mirroring { replication = ReplicationChoice(mirroring) }
     if group.groupSize != 0 { replication.groupSize = group.groupSize }

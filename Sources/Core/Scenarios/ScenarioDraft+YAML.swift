@@ -13,6 +13,7 @@ extension ScenarioDraft {
     keys.add("partition-handling", text: partitionHandling?.rawValue)
     keys.add("net-tick", time: netTick, unless: Scenario.usualNetTick)
     keys.add("rabbitmq-conf", text: confText)
+    keys.add("advanced-config", text: advancedText)
     keys.add("plugins", list: plugins)
     if let simulator {
       var settings = ScenarioKeys()
@@ -34,6 +35,8 @@ extension ScenarioDraft {
   var confText: String? {
     rabbitmqConf.isEmpty ? nil : rabbitmqConf.map { $0 + "\n" }.joined()
   }
+
+  var advancedText: String? { advancedConfig.isEmpty ? nil : advancedConfig.fileText }
 
   private var deadlineKeys: ScenarioKeys {
     let standard = Scenario.defaultDeadlines
@@ -80,6 +83,7 @@ extension QueueGroup {
     keys.add("traffic", trafficKeys.nonEmpty)
     keys.add("queue-args", Self.keys(of: arguments).nonEmpty)
     keys.add("policy", Self.keys(of: policy).nonEmpty)
+    keys.add("operator-policy", Self.keys(of: operatorPolicy).nonEmpty)
     keys.members += placementKeys.members
     keys.add("min-confirmed", count: minimumConfirmed)
     return keys.json

@@ -16,6 +16,8 @@ package struct ScenarioDraft: Hashable, Sendable {
   package var netTick = Scenario.usualNetTick
   /// Lines of rabbitmq.conf, such as `raft.wal_max_size_bytes = 1000000`.
   package var rabbitmqConf: [String] = []
+  /// The entries of advanced.config.
+  package var advancedConfig: [AdvancedSetting] = []
   package var plugins: [String] = []
   /// At least one, with distinct ids.
   package var groups: [QueueGroup]
@@ -70,6 +72,7 @@ package struct QueueGroup: Hashable, Sendable {
   package var arguments = QueueSettings()
   /// Policy keys other than those of `mirroring`.
   package var policy = QueueSettings()
+  package var operatorPolicy = QueueSettings()
   /// The policy of mirrored queues; nil for the default.
   package var mirroring: Mirroring?
   /// The initial members of a quorum queue; 0 for all nodes.

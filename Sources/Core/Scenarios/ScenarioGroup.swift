@@ -51,6 +51,7 @@ struct GroupReader {
   static let members = [
     "id", "types", "queues", "workload", "traffic", "queue-args", "policy", "mirroring",
     "group-size", "leader", "min-confirmed",
+    "operator-policy",
   ]
 
   let root: JSONReader

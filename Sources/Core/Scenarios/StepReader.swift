@@ -62,10 +62,11 @@ struct StepReader {
       if case .after = candidate.beginning { return false }
       return true
     }
-    if case .when(.milestone, _, _)? = origin?.beginning { return }
+    if case .when(let occasion, _, _)? = origin?.beginning, occasion.nodeEvent != nil { return }
     throw try step.member("target").mismatch(
       expected: "another target: trigger requires when: "
-        + Milestone.allCases.map(\.rawValue).alternatives)
+        + (Milestone.allCases.map(\.rawValue) + BrokerOperation.allCases.map(\.rawValue))
+        .alternatives)
   }
 }
 

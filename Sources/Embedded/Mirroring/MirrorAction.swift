@@ -84,4 +84,8 @@ package struct PlantedMirrorBugs: OptionSet, Hashable, Sendable {
   package static let keepOnRejoin = Self(rawValue: 1 << 1)
   /// M15: a promoted mirror confirms its buffered publishes without enqueuing them.
   package static let dropBufferedPublishes = Self(rawValue: 1 << 2)
+  /// The messages of a synchronisation are not written.
+  package static let syncNotStored = Self(rawValue: 1 << 3)
+  /// A promotion forgets which publishes were handled.
+  package static let promotionDuplicates = Self(rawValue: 1 << 4)
 }

@@ -4,7 +4,7 @@
 /// flushes of all that it can reach, applies the instructions that it missed, and takes over.
 extension MirrorGroup {
   /// Whether this node is a mirror whose master, `peer`, is still there.
-  func follows(_ peer: UInt32) -> Bool {
+  package func follows(_ peer: UInt32) -> Bool {
     status.role == .mirror && absent == nil && status.view.master == peer
   }
 
@@ -43,6 +43,9 @@ extension MirrorGroup {
     // M14: the old messages stay.
     let purges = !planted.contains(.keepOnRejoin)
     mirror?.receive(batch: batch, isLast: isLast, purges: purges, into: &actions)
+    if planted.contains(.syncNotStored) {
+      actions.removeAll { if case .write = $0 { true } else { false } }
+    }
     reportSynchronised()
     actions.append(.sendWhenDurable(.syncAck(number), to: peer))
   }
@@ -150,6 +153,7 @@ extension MirrorGroup {
     for message in messages { numbers.appendNumber(message.number) }
     master?.append(.retain(numbers))
     var buffered = channels.takeBuffered()
+    if planted.contains(.promotionDuplicates) { channels = ChannelBuffers() }
     // M15: buffered publishes count as enqueued.
     if planted.contains(.dropBufferedPublishes) {
       for copy in buffered {

@@ -40,6 +40,7 @@ package struct ByteRaftNode: Sendable {
   package var lastInSnapshot: EntryID { node.lastInSnapshot }
   /// The membership in force here.
   package var membership: Membership { node.membership }
+  package var vote: MemberID? { node.vote }
   /// The membership as of the last committed entry.
   package var committedMembership: Membership { node.committedMembership }
   /// The snapshot that stands for the beginning of the log.

@@ -39,9 +39,17 @@ import Testing
     for link in links { #expect(FileManager.default.fileExists(atPath: folder + "/" + link)) }
     #expect(page.contains("no evidence about RabbitMQ") && !page.contains("Known bugs"))
     #expect(page.contains("late-mirror: not applicable"))
+    #expect(page.contains("Only the selected scenarios ran"))
 
     let report = try await StoatProgram.run(["report", folder, "--format", "table"])
     #expect(report.ending == .exited(0) && report.output.contains("reset"), "\(report.errors)")
+  }
+
+  @Test func aNamedBugScenarioOnTheSimulatorIsOnThePage() async throws {
+    let options = ["assess", "--system", "simulated", "--scenario", "uncommitted-tail", "-q"]
+    _ = try await StoatProgram.run(options, in: scratch.path)
+    let page = try String(contentsOfFile: directory() + "/assessment.md", encoding: .utf8)
+    #expect(page.contains("Not reproduced in 1 run") && !page.contains("Known bugs"))
   }
 
   @Test func aBudgetInWhichNothingFitsIsInconclusive() async throws {

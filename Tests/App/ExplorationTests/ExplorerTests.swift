@@ -63,6 +63,22 @@ import Workloads
     #expect(resumed == whole.situations)
   }
 
+  @Test(arguments: [
+    ("sync-not-stored", "durable mirror"), ("early-mirror-confirm", "durable mirror"),
+    ("promotion-duplicates", "inherited messages"),
+    ("expiry-lost", "inherited messages"), ("stale-tail", "recoverable state"),
+    ("members-not-stored", "recoverable state"),
+    ("acks-not-stored", "recoverable state"), ("letter-forgotten", "at-least-once"),
+  ])
+  func aBugInStorageOrSuccessionIsFound(bug: String, guarantee: String) async throws {
+    var search = settings("runs", runs: 300, bugs: [bug])
+    search.target.kinds =
+      ["durable mirror", "inherited messages"].contains(guarantee)
+      ? [.mirrored] : [.plain, .quorum]
+    search.stopsAtFirstFinding = true
+    #expect(try await Explorer(search).run().findings.first?.signature.guarantee == guarantee)
+  }
+
   @Test func aPlantedBugIsFoundAndItsRunIsKept() async throws {
     var search = settings("runs", runs: 500, bugs: ["early-answer"])
     search.stopsAtFirstFinding = true

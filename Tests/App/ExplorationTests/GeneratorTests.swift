@@ -18,13 +18,15 @@ import Workloads
   private static let simulated = generate(for: target(.simulator), count: 500)
   private static let real = generate(for: target(.real), count: 500)
 
+  private static let embedded = generate(for: target(.embedded), count: 500)
+
   private static func generate(for target: GenerationTarget, count: UInt64) -> [ScenarioDraft] {
     let generator = ScenarioGenerator(target: target)
     return (0..<count).map { generator.draft(seed: $0) }
   }
 
   private func drafts(_ profile: GenerationTarget.Profile) -> [ScenarioDraft] {
-    profile == .simulator ? Self.simulated : Self.real
+    profile == .simulator ? Self.simulated : profile == .real ? Self.real : Self.embedded
   }
 
   private func expectValid(_ draft: ScenarioDraft, on target: GenerationTarget) {
@@ -34,7 +36,7 @@ import Workloads
     let isOptional = draft.steps.allSatisfy { $0.isOptional }
     #expect(isOptional && !draft.steps.isEmpty, yaml)
     let cost = target.cost(of: draft.groups, nodes: draft.nodes)
-    let isReal = target.profile == .real
+    let isReal = target.profile != .simulator
     #expect(cost.messagesPerSecond <= (isReal ? 480 : 40), yaml)
     #expect(cost.connections <= (isReal ? 400 : 120), yaml)
   }
@@ -51,7 +53,7 @@ import Workloads
     #expect(Set(drafts(profile).map(\.steps)).count == 500)
   }
 
-  @Test(arguments: GenerationTarget.Profile.allCases)
+  @Test(arguments: [GenerationTarget.Profile.simulator, .real])
   func everyFeatureAppears(profile: GenerationTarget.Profile) {
     let all = drafts(profile)
     let target = Self.target(profile)
@@ -61,6 +63,7 @@ import Workloads
     let expected = target.faults.filter { profile == .simulator || $0 != .ring }
     #expect(Set(expected).subtracting(steps.map(\.fault.kind)).isEmpty)
     #expect(Set(steps.compactMap(\.trigger.milestone)) == Set(Milestone.allCases))
+    #expect(Set(steps.compactMap(\.trigger.occasion?.operation)) == Set(BrokerOperation.allCases))
     #expect(Set(groups.map(\.workload)) == Set(WorkloadCatalogue.all.map { $0.name }))
     #expect(Set(groups.flatMap(\.kinds)) == Set(QueueKind.allCases))
     let arguments = groups.flatMap(\.arguments.entries).map(\.key)
@@ -82,6 +85,11 @@ import Workloads
       ("thresholds", all.contains { $0.simulator != nil || !$0.rabbitmqConf.isEmpty }),
     ]
     for feature in features { #expect(feature.appears, "\(feature.name)") }
+  }
+
+  @Test func mostEmbeddedRunsAreShortAndSomeTestProgress() {
+    let short = Self.embedded.count { $0.load + $0.loadExtension <= .seconds(20) }
+    #expect((300...450).contains(short))
   }
 
   @Test func someSimulatedAlarmsOutlastTheConfirmDeadline() {

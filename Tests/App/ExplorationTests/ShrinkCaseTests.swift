@@ -13,6 +13,72 @@ import Workloads
     .kill(.sameAs(FaultID(2))), .start(.node(NodeID(3))),
   ]
 
+  @Test func candidatesThatDifferOnlyInClientsShareARun() throws {
+    var draft = failingCase().draft
+    draft.groups[0].parameters = [
+      .init("consumers-per-node", 16), .init("prefetch", 8), .init("payload-max-bytes", 99),
+    ]
+    let seen = draft.steps.indices.map {
+      ShrinkObservation.Step(index: $0, began: .seconds($0 + 1), nodes: [NodeID($0 < 2 ? 2 : 3)])
+    }
+    let target = GenerationTarget(
+      profile: .real, kinds: [.quorum], workloads: WorkloadCatalogue.all)
+    let runs = [true, false].map { sharing in
+      let start = ShrinkCase(draft, observation: ShrinkObservation(steps: seen), target: target) {
+        _ in true
+      }
+      var reducer = Reducer(start, seed: 1, mode: .intermittent)
+      var runs = 0
+      var confirmations = CandidateBatch.Confirmations()
+      while let batch = CandidateBatch.propose(1, from: &reducer, sharing: sharing).first,
+        runs < 500
+      {
+        runs += 1
+        let isolates = batch.draft.steps.contains { $0.fault.kind == .isolate }
+        let failing = batch.draft.groups.filter {
+          isolates && $0.parameters.contains(.init("consumers-per-node", 16))
+        }.map(\.id)
+        _ = reducer.record(
+          batch.outcomes(failingGroups: failing.isEmpty ? nil : failing, &confirmations))
+      }
+      #expect(reducer.best.draft.groups.map(\.parameters) == [[.init("consumers-per-node", 16)]])
+      #expect(reducer.best.draft.steps.contains { $0.fault.kind == .isolate })
+      return runs
+    }
+    #expect(runs[0] < runs[1])
+  }
+
+  @Test func anEditOfTheClientsThatHalvesTheFailureRateIsNotKept() {
+    var draft = failingCase().draft
+    draft.groups[0].parameters = [.init("prefetch", 2)]
+    (draft.groups[0].traffic.producers, draft.groups[0].traffic.consumers) = (1, 1)
+    let target = GenerationTarget(
+      profile: .real, kinds: [.quorum], workloads: WorkloadCatalogue.all)
+    let start = ShrinkCase(draft, observation: ShrinkObservation(steps: []), target: target) { _ in
+      true
+    }
+    var (reducer, confirmations) = (
+      Reducer(start, seed: 1, mode: .intermittent), CandidateBatch.Confirmations()
+    )
+    var isLucky = false
+    while let batch = CandidateBatch.propose(1, from: &reducer, sharing: true).first {
+      let failing = batch.draft.groups.filter { group in
+        if group.parameters.isEmpty { isLucky.toggle() }
+        return isLucky || !group.parameters.isEmpty
+      }
+      _ = reducer.record(
+        batch.outcomes(failingGroups: failing.isEmpty ? nil : failing.map(\.id), &confirmations))
+    }
+    #expect(reducer.best.draft.steps.isEmpty && reducer.best.draft.groups == draft.groups)
+  }
+
+  @Test func aPinnedDraftHitsTheNodesOfItsRun() {
+    let seen = (2..<6).map {
+      ShrinkObservation.Step(index: $0, began: .seconds($0 + 1), nodes: [NodeID(3)])
+    }
+    #expect(failingCase().draft.pinned(to: seen).steps.map(\.fault) == Self.removals[0].1)
+  }
+
   /// Step `i` began at `i + 1` seconds, unless it is `skipped`.
   private func failingCase(skipped: [Int] = []) -> ShrinkCase {
     var draft = ScenarioDraft(

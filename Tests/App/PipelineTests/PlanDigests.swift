@@ -183,7 +183,7 @@ struct PlanDigests {
     "consumer-priority": 0x9b8d6ec2b1a9ee3e,
     "full-queue-failover": 0x40d59f0561091903,
     "drain-master": 0x94a52ca9331ddd4b,
-    "cut-while-resuming": 0x647d13718b373caa,
+    "cut-while-resuming": 0xa83ba5320b209bb7,
     "reset-peers": 0x9a07a221ea6ab364,
   ]
 }

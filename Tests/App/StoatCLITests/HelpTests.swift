@@ -137,7 +137,7 @@ import Testing
     ("assess --duration 1h", "--budget"), ("check a --timeout 1s", "--time-limit?"),
     ("run --nemesis kill", "--scenario?"), ("run kill-leader", "--scenario"),
     ("install 4.2.5", "\"rabbitmq install\""), ("faults", "\"help faults\""),
-    ("help asess", "\"assess\""), ("rnu --help", "\"run\""),
+    ("asess", "\"assess\""), ("rnu --help", "\"run\""),
   ])
   func aGuessGetsASuggestion(line: String, suggestion: String) async throws {
     let result = try await StoatProgram.run(line.split(separator: " ").map(String.init))

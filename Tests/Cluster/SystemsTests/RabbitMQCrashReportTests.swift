@@ -19,6 +19,28 @@ import Testing
     #expect(search.found.map(\.line) == [expected])
   }
 
+  @Test func theInnermostBrokerFrameIsKeptBehindALibraryFunction() {
+    let lines = [
+      "crasher:", "exception error: " + String(repeating: "x", count: 200),
+      "in function  maps:get/2", "in call from lists:foldl/3", "in call from rabbit_fifo:apply/3",
+      "in call from ra_server:apply_with/2",
+    ]
+    var search = LogSearch(LogPattern.rabbitMQ, limit: 5, characters: 100)
+    search.take(Array(lines.map { "<0.1.0> \($0)\n" }.joined().utf8), time: { _ in nil })
+    #expect(
+      search.found.first?.line.hasSuffix("maps:get/2 … in call from rabbit_fifo:apply/3") == true)
+  }
+
+  @Test func repeatedCrashesDoNotCrowdOutAnother() {
+    let reasons = (1...9).map { "timeout \($0)" } + ["badmatch 1", "badmatch 2"]
+    var search = LogSearch(LogPattern.rabbitMQ, limit: 2, characters: 600)
+    search.take(
+      Array(reasons.map { "> crasher:\n> \($0)\n> ancestors:\n" }.joined().utf8), time: { _ in nil }
+    )
+    search.finish(time: { _ in nil })
+    #expect(search.found.map { $0.line.dropFirst(11) } == ["timeout 1", "timeout 2", "badmatch 1"])
+  }
+
   @Test func aLongReasonDoesNotHideTheFunctionThatCrashed() {
     var lines = ["<0.1.0>   crasher:", "<0.1.0>     exception error: {bad_return,"]
     lines += Array(repeating: "<0.1.0>       state,", count: 200)

@@ -110,7 +110,10 @@ import Testing
 
   @Test(
     arguments: [
-      ([:], 2, "expected leader_change, unsynchronised, unconfirmed, proved or milestone"),
+      (
+        [:], 2,
+        "expected leader_change, unsynchronised, unconfirmed, proved, milestone or operation"
+      ),
       (["unconfirmed": "plain"], 2, "x.count: missing required key"),
       (
         ["unconfirmed": "plain", "count": 0], 2, "x.count: found 0, expected a whole number from 1"

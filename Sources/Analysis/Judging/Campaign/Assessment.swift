@@ -33,6 +33,9 @@ package struct Assessment: Sendable {
     scenarios.filter { $0.bug == nil && !$0.results.isEmpty }
   }
 
+  /// Whether the user's scenarios replace the standard set.
+  package var isSelection: Bool { scenarios.contains(where: \.isChosen) }
+
   /// Whether some run injected a fault.
   package var hasTestedFault: Bool {
     results.contains { $0.run.faultCourses.contains(where: \.isProved) }

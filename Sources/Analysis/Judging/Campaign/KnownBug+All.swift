@@ -5,6 +5,16 @@ extension KnownBug {
   /// The most harmful first. An entry states only what runs or upstream sources show.
   package static let all = losses + stalls + partitions + crashes
 
+  /// Their scenarios are in docs/reports, and not in the library.
+  package static let foundBySearch = [
+    KnownBug(
+      scenario: "delete-during-boot",
+      title: "A replica crashes if its queue is deleted while its node boots",
+      links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
+      cause: "Inferred from logs and source.", symptoms: [.cleanLogs], crashSite: "ra_lib:unwrap",
+      conditions: [.nodeFailure, .queueDeletion])
+  ]
+
   private static let server = "https://github.com/rabbitmq/rabbitmq-server"
 
   private static let losses = [
@@ -17,7 +27,8 @@ extension KnownBug {
         The former leader applies uncommitted entries at the end of its log. A single Ra follower \
         does so before the fix, and not after it.
         """,
-      symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans]),
+      symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery, .noOrphans],
+      conditions: [.leaderChange]),
     KnownBug(
       scenario: "many-consumers",
       title: "Replicas of a quorum queue with many consumers diverge when a follower fails",
@@ -32,7 +43,8 @@ extension KnownBug {
         more than 32 keys by hash. On 3.13.7 the bug appeared with 33 consumers and not with 32; \
         no broker with only the fix was run.
         """,
-      symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery]),
+      symptoms: [.atLeastOnce, .replicasAgree, .flaggedRedelivery],
+      conditions: [.nodeFailure, .manyConsumers]),
     KnownBug(
       scenario: "remove-during-upgrade",
       title: "Removing a member during the upgrade to 4.x breaks a quorum queue for good",
@@ -42,7 +54,7 @@ extension KnownBug {
         The queue keeps the old version of its state machine, which crashes on the commands that \
         channels send once the feature flags are enabled. The crash matches the upstream report.
         """,
-      symptoms: [.cleanLogs], crashSite: "rabbit_fifo_v3"),
+      symptoms: [.cleanLogs], crashSite: "rabbit_fifo_v3", conditions: [.fault(.upgrade)]),
     KnownBug(
       scenario: "drain-master", queueType: .mirrored,
       title: "Maintenance mode loses the messages of mirrored queues with one mirror",
@@ -52,7 +64,7 @@ extension KnownBug {
         The master's transfer drops the synchronised mirror before the new one has the messages. \
         The symptom and the versions match the upstream report.
         """,
-      symptoms: [.atLeastOnce]),
+      symptoms: [.atLeastOnce], conditions: [.fault(.drain)]),
   ]
 
   private static let stalls = [
@@ -65,7 +77,8 @@ extension KnownBug {
         If the outgoing consumer requeues its last message, the consumer of higher priority is \
         never activated. The symptom and the versions match the upstream report.
         """,
-      symptoms: [.progress]),
+      symptoms: [.progress],
+      conditions: [.singleActiveConsumer, .stall([.noDeliveries, .starvedConsumer])]),
     KnownBug(
       scenario: "slow-publisher",
       title: "A slow publisher to a quorum queue gets no confirms after a partition",
@@ -75,7 +88,7 @@ extension KnownBug {
         A channel resends publishes that the partition dropped only after 32 are pending. The \
         length of the stall matches the source; no broker with only the fix was run.
         """,
-      symptoms: [.progress]),
+      symptoms: [.progress], conditions: [.partition, .stall([.noConfirms, .unansweredPublish])]),
     KnownBug(
       scenario: "surviving-consumer",
       title: "A quorum queue starves a consumer that survives a partition and a leader change",
@@ -85,7 +98,7 @@ extension KnownBug {
         A consumer whose node is reported down twice stays suspected. This was shown with the \
         queue's state machine alone; the fix was not run in a cluster.
         """,
-      symptoms: [.progress]),
+      symptoms: [.progress], conditions: [.partition, .stall([.noDeliveries, .starvedConsumer])]),
     KnownBug(
       scenario: "leader-change-while-down",
       title: "Quorum queues leave messages stuck unacked after a leader change",
@@ -95,7 +108,7 @@ extension KnownBug {
         A consumer whose node is reported down twice is never monitored again. This was shown \
         with the queue's state machine alone; the fix was not run in a cluster.
         """,
-      symptoms: [.noOrphans], required: [.noOrphans]),
+      symptoms: [.noOrphans], required: [.noOrphans], conditions: [.nodeFailure]),
     KnownBug(
       scenario: "same-leader-again",
       title: "Quorum queue consumers stall when the same leader is re-elected",
@@ -106,7 +119,7 @@ extension KnownBug {
         A channel resends acks only when it learns of a different leader. This was read from the \
         source; no broker with only that fix was run.
         """,
-      symptoms: [.noOrphans]),
+      symptoms: [.noOrphans], conditions: [.nodeFailure]),
   ]
 
   private static let partitions = [
@@ -119,7 +132,7 @@ extension KnownBug {
         Mnesia drops a peer as soon as the connection breaks, but no node pauses for so short an \
         outage. The symptom matches the upstream report.
         """,
-      symptoms: [.clusterRecovers]),
+      symptoms: [.clusterRecovers], conditions: [.pauseMinority, .partition, .fault(.resetLinks)]),
     KnownBug(
       scenario: "cut-while-resuming",
       title: "A second partition while a paused node resumes leaves the cluster partitioned",
@@ -128,7 +141,7 @@ extension KnownBug {
       cause: """
         A node that is still resuming does not pause again. The symptom matches the upstream report.
         """,
-      symptoms: [.clusterRecovers]),
+      symptoms: [.clusterRecovers], conditions: [.pauseMinority, .secondPartition]),
   ]
 
   private static let crashes = [

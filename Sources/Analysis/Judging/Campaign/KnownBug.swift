@@ -3,6 +3,20 @@ package import Operations
 
 /// A RabbitMQ bug that a library scenario reproduces; a row of docs/results.md.
 package struct KnownBug: Hashable, Sendable {
+  /// Something without which a run cannot have met the bug.
+  package enum Condition: Hashable, Sendable {
+    case fault(FaultKind)
+    /// A node was stopped, paused or partitioned.
+    case nodeFailure
+    case partition, secondPartition, leaderChange, singleActiveConsumer, queueDeletion
+    /// With Mnesia; Khepri ignores the setting.
+    case pauseMinority
+    /// The queue had more than 32.
+    case manyConsumers
+    /// `progress` was violated in one of these ways.
+    case stall([LivenessSymptom])
+  }
+
   /// The name of the scenario.
   package var scenario: String
   package var queueType = QueueKind.quorum
@@ -22,9 +36,23 @@ package struct KnownBug: Hashable, Sendable {
   /// A violation of any of these counts as a reproduction.
   package var symptoms: [Guarantee]
   /// Text that the broker must have logged as well, if the symptom is a crash.
-  var crashSite: String?
+  package var crashSite: String?
   /// What the run must test, besides the default guarantees and those of the scenario.
   package var required: [Guarantee] = []
+  package var conditions: [Condition] = []
+
+  /// Such as `#13971, fixed in 4.1.1 (many-consumers)`.
+  package var reference: String {
+    let fix = fixedIn.map { "fixed in " + $0.map(String.init).joined(separator: ".") }
+    let path = links.last?.split(separator: "/").suffix(3).map(String.init) ?? []
+    guard path.count == 3 else {
+      return "the unreported bug of \(scenario), \(fix ?? "no fix known")"
+    }
+    let prefix = path[1] == "commit" ? "commit " : path[0] == "ra" ? "ra#" : "#"
+    // These bugs are avoided by later defaults or upgrade paths rather than fixed.
+    let isAvoided = conditions.contains(.pauseMinority) || conditions.contains(.fault(.upgrade))
+    return "\(prefix)\(path[2]), \(isAvoided ? versions : fix ?? "no fix known") (\(scenario))"
+  }
 
   /// Whether a RabbitMQ version, such as `3.13.7` or `4.1.0-rc.1`, has the bug.
   package func affects(_ version: String) -> Bool {

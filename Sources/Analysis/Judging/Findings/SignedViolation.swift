@@ -1,5 +1,5 @@
 package import Harness
-import Operations
+package import Operations
 
 /// A guarantee that one queue or queue type violated, with its crash site.
 package struct SignedViolation: Hashable, Sendable {
@@ -42,8 +42,10 @@ package struct SignedViolation: Hashable, Sendable {
         if let timing = violation.timing(among: run.faultSpans) {
           detail += (violation.isLoss ? ", the first published " : " ") + timing
         }
+        // A log line is too long for a summary, but any other counterexample is one sentence.
+        let limit = guarantee == .cleanLogs ? 160 : 1_000
         let example = finding.witnesses.first.map {
-          "first: " + Readable.shortened($0.text, to: 160)
+          "first: " + Readable.shortened($0.text, to: limit)
         }
         // The clause of a loss or an added guarantee has its count already.
         let isCounted = violation.isLoss || guarantee.added != nil
@@ -81,17 +83,9 @@ private struct QueueCrashes {
 
   init(_ run: RunResult) {
     let names = run.queues.map(\.description.name)
-    let hasDamagedDisk = run.timeline.faults.contains { record in
-      record.event.stage == .began && FaultKind(rawValue: record.event.name)?.damagesDisk == true
-    }
-    let isDisturbed =
-      run.timeline.faults.contains { $0.event.stage == .began } || run.timeline.hasOwnTrouble
-    for record in run.timeline.brokerEvents {
-      let report = record.event.detail
-      guard let crash = BrokerCrash(record.event),
-        !isDisturbed || !crash.isExplainedByFaults(report: report, hasDamagedDisk: hasDamagedDisk)
-      else { continue }
-      let words = report.split { !$0.isLetter && !$0.isNumber && !".-".contains($0) }
+    for event in run.unexplainedCrashEvents {
+      guard let crash = BrokerCrash(event) else { continue }
+      let words = event.detail.split { !$0.isLetter && !$0.isNumber && !".-".contains($0) }
       crashes.append((crash: crash, queues: names.filter { words.contains($0[...]) }))
     }
   }
@@ -104,5 +98,19 @@ private struct QueueCrashes {
     let anonymous = crashes.filter { $0.queues.isEmpty && queue.kind != .quorum }
     return own.compactMap { $0.crash.site(in: queue.kind) }.min()
       ?? anonymous.compactMap { $0.crash.site(in: queue.kind) }.min()
+  }
+}
+
+extension RunResult {
+  /// The log entries of the crashes that the faults do not explain.
+  package var unexplainedCrashEvents: [BrokerEvent] {
+    let faults = timeline.faults.map(\.event).filter { $0.stage == .began }
+    let hasDamagedDisk = faults.contains { FaultKind(rawValue: $0.name)?.damagesDisk == true }
+    let isDisturbed = !faults.isEmpty || timeline.hasOwnTrouble
+    return timeline.brokerEvents.map(\.event).filter { event in
+      guard let crash = BrokerCrash(event) else { return false }
+      return !isDisturbed
+        || !crash.isExplainedByFaults(report: event.detail, hasDamagedDisk: hasDamagedDisk)
+    }
   }
 }

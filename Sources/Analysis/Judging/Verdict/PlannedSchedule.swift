@@ -84,7 +84,8 @@ extension Trigger {
       switch occasion {
       case .leaderChange(let kind): "leader change of \(kind.displayName)"
       case .unsynchronised(let kind): "unsynchronised replica of \(kind.displayName)"
-      case .unconfirmed(let kind, let count): "\(count) unconfirmed on \(kind.displayName)"
+      case .unconfirmed(let kind, let count):
+        occasion.nodeEvent.map { "“\($0)”" } ?? "\(count) unconfirmed on \(kind.displayName)"
       case .proved(let step): "fault \(step) verified"
       case .milestone(let milestone): "“\(milestone.rawValue)”"
       }

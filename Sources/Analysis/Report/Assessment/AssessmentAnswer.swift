@@ -93,7 +93,9 @@ struct AssessmentAnswer {
     if open > 0 { parts.append(Readable.counted(open, "inconclusive run")) }
     if !parts.isEmpty { return .text("The assessment is incomplete: \(Readable.list(parts)).") }
     guard assessment.verdict == .valid else { return "" }
-    return .text("Every scenario that applies ran, and nothing else that counts was violated.")
+    let scope =
+      assessment.isSelection ? "Only the selected scenarios" : "Every scenario that applies"
+    return .text(scope + " ran, and nothing else that counts was violated.")
   }
 
   /// ` (losing, pause-leader)`, each linked to a run.

@@ -66,7 +66,14 @@ package struct AssessmentReport {
     lines += TextWrapping.lines(answer.map(\.plainText).joined(separator: " "), width: style.width)
     let table = AssessmentTable(assessment, links: links).lines(style)
     if !table.isEmpty { lines += [""] + table }
+    if assessment.measured.contains(where: { $0.results.count > 1 }) {
+      lines.append("Counts are sums over the runs of each scenario.")
+    }
     lines.append("Exit code \(exitCode).")
+    if let failed = assessment.results.first(where: { $0.verdict == .invalid }) {
+      lines.append(
+        "A run for stoat check --explain: \(Readable.printable(failed.run.identity.directory))")
+    }
     if let page { lines.append("Report: \(Readable.printable(page))") }
     return lines.joined(separator: "\n")
   }

@@ -22,6 +22,9 @@ struct AssessmentSections {
       .section("Added guarantees", [.list(texts: added)]),
       .section("Moving to quorum queues", isRabbitMQ ? migration : []),
       .section("Known bugs of this version", isRabbitMQ ? bugs : []),
+      .section(
+        "Scenarios of RabbitMQ bugs",
+        !assessment.isRabbitMQ && assessment.scenarios.contains { $0.bug != nil } ? bugs : []),
       .section("Configuration", settings), .section("What was not tested", untested),
     ]
   }
@@ -185,9 +188,14 @@ struct AssessmentSections {
 
   private var untested: [Block] {
     var lines: [RichText] = []
+    if assessment.isSelection {
+      lines.append("The standard scenarios that --scenario does not name.")
+    }
     for scenario in assessment.scenarios {
       if let reason = scenario.exclusion {
-        lines.append(.text("\(scenario.name): not applicable (\(reason))"))
+        let isLeftOut = assessment.isSelection && !scenario.isChosen
+        lines.append(
+          "\(scenario.name): \(isLeftOut ? "not selected" : "not applicable") (\(reason))")
       }
       let failed = scenario.unfinished.filter { $0.state == .failed }
       let others = scenario.unfinished.filter { $0.state != .failed }

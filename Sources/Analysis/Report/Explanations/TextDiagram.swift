@@ -48,14 +48,20 @@ package struct TextDiagram {
 
   private func lines(of lane: IntervalDiagram.Lane) -> [String] {
     let name = cut(Readable.printable(lane.label), style.width)
-    return [style.paint(name, .strong)] + lane.rows.map { line(of: $0) }
+    return [style.paint(name, .strong)] + lane.rows.flatMap { lines(of: $0) }
   }
 
-  private func line(of row: IntervalDiagram.Row) -> String {
-    let sign = row.weight == .wrong ? "▶ " : "  "
-    let label = pad(cut(sign + Readable.printable(row.text), labelWidth), labelWidth)
-    let line = trimmed(label + " " + String(cells(of: row)))
-    return style.paint(line, tone(of: row))
+  /// The label of the violation continues on a second line instead of being cut.
+  private func lines(of row: IntervalDiagram.Row) -> [String] {
+    var labels = ["  " + Readable.printable(row.text)]
+    if row.weight == .wrong {
+      labels = TextWrapping.lines(row.text, width: labelWidth, first: "▶ ")
+    }
+    let first = pad(cut(labels[0], labelWidth), labelWidth) + " " + String(cells(of: row))
+    let rest =
+      labels.count > 1
+      ? [cut(" " + labels.dropFirst().map { $0.dropFirst() }.joined(), style.width)] : []
+    return ([trimmed(first)] + rest).map { style.paint($0, tone(of: row)) }
   }
 
   private func tone(of row: IntervalDiagram.Row) -> Tone {

@@ -268,7 +268,7 @@ struct WitnessDraft {
       addMoment(
         .brokers, "\(queue) not confirmed empty", at, isKey: true, isWrong: at == witness.to)
     case .leader: addMoment(.brokers, "\(node) leads \(queue)", at)
-    case .nodeDown: addMoment(.brokers, "\(node) is down", at)
+    case .nodeDown: addMoment(.brokers, "\(node) is down or unresponsive", at)
     case .partitioned: addMoment(.brokers, "partition reported", at)
     case .bootRetried: addMoment(.brokers, "\(node) hung during boot", at)
     case .logged:

@@ -216,14 +216,18 @@ package struct Excerpt: Sendable {
     }
   }
 
-  /// When the last fault began before an instant: it may have lasted on, and tells people why.
+  /// When the last fault before an instant began, or an earlier one that was still in force.
   private func firstFault(before instant: Instant) -> Instant {
-    var first = instant
-    for atom in atoms {
-      guard atom.timed.at < instant, case .fault(let fault) = atom.timed.event else { continue }
-      if fault.stage == .began { first = atom.timed.at }
+    var last = instant
+    var lasting: [(at: Instant, endedBy: FaultKind)] = []
+    for atom in atoms where atom.timed.at < instant {
+      guard case .fault(let fault) = atom.timed.event, fault.stage == .began else { continue }
+      last = atom.timed.at
+      let kind = FaultKind(rawValue: fault.name)
+      lasting.removeAll { $0.endedBy == kind }
+      if let ending = kind?.endedBy { lasting.append((last, ending)) }
     }
-    return first
+    return lasting.first?.at ?? last
   }
 
   private func isNeeded(_ timed: TimedEvent, from: Instant, to: Instant) -> Bool {

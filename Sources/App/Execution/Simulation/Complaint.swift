@@ -38,6 +38,11 @@ package struct Complaint: Hashable, Sendable, CustomStringConvertible {
       case "M18": self = .guarantee(.deliveryProtocol)
       case "M19": self = .guarantee(.linearizableBag)
       case "M20": self = .guarantee(.confirmProtocol)
+      case "stale-tail", "members-not-stored", "acks-not-stored":
+        self = .invariant(.recoverableState)
+      case "sync-not-stored", "early-mirror-confirm": self = .invariant(.durableMirror)
+      case "promotion-duplicates", "expiry-lost": self = .invariant(.inheritance)
+      case "letter-forgotten": self = .guarantee(.atLeastOnce)
       default: return nil
       }
     }

@@ -57,14 +57,14 @@ struct MergedTimeline {
       return (name(of: delivery.receipt.session), text)
     case .settled(let settlement):
       let range = settlement.multiple ? "up to tag" : "tag"
-      return (name(of: settlement.session), "\(settlement.kind) \(range) \(settlement.tag)")
+      return (name(of: settlement.session), "\(settlement.kind.name) \(range) \(settlement.tag)")
     case .returned(let session, let message): return (name(of: session), "\(message) returned")
     case .sessionOpened(let opening):
       let client = name(of: opening.client)
       clients[opening.session] = client
       return (client, "connected to \(opening.node)")
     case .sessionLost(let session, let reason):
-      return (name(of: session), "session lost: \(reason)")
+      return (name(of: session), "session lost: \(reason.words)")
     case .fault(let fault):
       let nodes = fault.nodes.map { " \($0)" }.joined()
       let detail = fault.detail.isEmpty ? "" : ": \(fault.displayDetail)"
@@ -79,7 +79,7 @@ struct MergedTimeline {
     if let violation = SimulatorViolation(event) {
       return ("VIOLATION", "\(violation.name): \(violation.detail)")
     }
-    var words = ["\(event.kind)"]
+    var words = [event.kind.name]
     if let node = event.node { words.append("\(node)") }
     if let queue = event.queue { words.append(name(of: queue)) }
     if !event.detail.isEmpty { words.append("(\(event.displayDetail))") }
@@ -98,7 +98,7 @@ struct MergedTimeline {
     switch outcome {
     case .ok(.message(let receipt)): describe(receipt)
     case .ok(let answer): "\(answer)"
-    case .fail(let failure): "failed (\(failure))"
+    case .fail(let failure): "failed (\(failure.name))"
     case .info(let doubt): "indeterminate (\(doubt))"
     }
   }

@@ -184,10 +184,10 @@ extension SystemSpec {
   ]
 
   private static func checkAttached(_ step: FaultStep, allowing kinds: [FaultKind]) throws {
-    if let milestone = step.trigger.milestone {
+    if let event = step.trigger.occasion?.nodeEvent {
       throw CommandFailure(
         ExitStatus.usage,
-        "step \(step.id) waits for '\(milestone.rawValue)', which Stoat cannot observe on an "
+        "step \(step.id) waits for '\(event)', which Stoat cannot observe on an "
           + "attached cluster: use at or after")
     }
     guard kinds.contains(step.fault.kind) else {

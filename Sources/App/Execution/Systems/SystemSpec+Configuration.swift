@@ -34,7 +34,9 @@ extension SystemSpec {
       if broker == .embedded {
         try Self.checkEmbeddedPolicies(of: plan)
       } else {
-        try Self.refusePolicies(of: plan, because: reason)
+        try Self.refusePolicies(
+          of: plan,
+          because: "the simulator takes only ha-mode, ha-params, ha-sync-mode and ha-promote-*")
       }
       try Self.checkArguments(of: plan, on: name)
     }

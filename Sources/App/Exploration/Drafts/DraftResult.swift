@@ -28,6 +28,11 @@ package struct DraftResult: Sendable {
   /// The CPU time of a simulated run; zero for other systems.
   package var processorTime = Duration.zero
 
+  /// The worst delay of the harness.
+  var lag = Duration.zero
+  /// For each verified fault on real nodes, the number of queues whose traffic it met.
+  var queuesPerFault: [Int] = []
+
   init() {}
 
   init(error: String) {
@@ -42,6 +47,10 @@ package struct DraftResult: Sendable {
     directory = run.identity.directory
     system = run.identity.system
     duration = run.identity.duration
+    lag = run.timeline.worstLag ?? .zero
+    queuesPerFault = run.faultSpans.filter(\.isProved).map {
+      run.queues.count - run.judgement.queuesWithoutTraffic(of: $0.fault).count
+    }
   }
 
   init(_ trial: SimulatedTrial) {

@@ -56,6 +56,7 @@ struct DraftRun: Sendable {
     }
     var result = DraftResult(checked)
     result.findings.removeAll { overrides.waives($0.signature) }
+    result.findings = Triage(checked.run, plan: spec.plan).apply(to: result.findings)
     let directory = RunDirectory(existing: checked.run.identity.directory)
     do {
       result.situations = try await onOwnThread { try Situations(ofRun: directory) }
@@ -75,11 +76,11 @@ extension RunPool {
   }
 
   /// In the order of the runs.
-  func results(of runs: [DraftRun]) async -> [DraftResult] {
+  func results(of runs: [DraftRun], jobs: Int = .max) async -> [DraftResult] {
     var results = runs.map { _ in DraftResult(error: "interrupted") }
     var pending = runs.indices[...]
     await run { worker -> (@Sendable () async -> (Int, DraftResult))? in
-      guard let index = pending.popFirst() else { return nil }
+      guard worker.index < jobs, let index = pending.popFirst() else { return nil }
       return { (index, await runs[index].result(on: worker)) }
     } finish: {
       results[$0.0] = $0.1

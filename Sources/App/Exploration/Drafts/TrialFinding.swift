@@ -15,6 +15,14 @@ package struct TrialFinding: Hashable, Sendable {
   /// The names of the affected queues; empty if only their type is known.
   package var queues: [String] = []
   package var detail: String
+  /// The first crash at the signature's site. `Triage` sets this and the next three.
+  var crash: CrashReport?
+  /// The crashes that it caused.
+  var consequences: [FindingSignature] = []
+  /// The ways in which its queues violated `progress`.
+  var stalls: Set<LivenessSymptom> = []
+  /// Nil unless the broker is RabbitMQ.
+  var known: KnownMatch?
 
   /// Most bugs end in these failures, so they say the least about a cause.
   private static let symptoms: [String] = [
@@ -36,12 +44,32 @@ package struct TrialFinding: Hashable, Sendable {
       other.guarantee = guarantee
       all.append(other)
     }
-    return all
+    return all + consequences
   }
+
+  /// Whether no client saw anything wrong.
+  var isOnlyCrash: Bool {
+    signature.crashSite != nil && signature.guarantee == Guarantee.cleanLogs.rawValue
+  }
+
+  var isOnlyStall: Bool { Self.symptoms.contains(signature.guarantee) }
+
+  /// A loss if there is one, because that matters more than its cause; otherwise the signature.
+  var symptom: FindingSignature { signatures.first(where: \.isLoss) ?? signature }
 
   /// Whether it says nothing beyond a known finding: a loss at the site of a known crash does.
   func repeats(_ known: TrialFinding) -> Bool {
-    known.signature.hasSameCause(as: signature)
+    if let crash, let other = known.crash {
+      // Different bugs can end in the same library function, and one bug in several callers.
+      if crash.identity != other.identity { return false }
+      if isOnlyCrash { return true }
+    }
+    if let match = known.known {
+      // A known bug must not hide another one with the same signature.
+      if match.isComplete, self.known?.isComplete == false { return false }
+      if symptom.isLoss, !known.symptom.isLoss { return false }
+    }
+    return known.signature.hasSameCause(as: signature)
       && (Self.symptoms.contains(signature.guarantee) || known.signatures.contains(signature))
   }
 
@@ -101,6 +129,8 @@ package struct TrialFinding: Hashable, Sendable {
 }
 
 extension FindingSignature {
+  var isLoss: Bool { [Guarantee.atLeastOnce, .deadLetters].map(\.rawValue).contains(guarantee) }
+
   /// A crash site identifies a cause, whichever guarantee it breaks in a particular run.
   func hasSameCause(as other: FindingSignature) -> Bool {
     queueType == other.queueType && crashSite == other.crashSite

@@ -19,8 +19,12 @@ package struct ExploredFinding: Sendable {
   /// Nil if they could not be written.
   package var directory: String?
   package var scenarioFile: String?
+  /// With `--verify-on`: how often it recurred on the searched version, and on the other.
+  var versions: [VersionCount] = []
 
   package var signature: FindingSignature { first.signature }
+  /// What shrinking has to preserve.
+  package var symptom: FindingSignature { first.symptom }
 }
 
 /// The time since a search started.

@@ -9,6 +9,8 @@ package final class Explorer: Sendable {
     /// A run has been counted.
     case progress(SearchTally, findings: Int, elapsed: Duration)
     case found(ExploredFinding)
+    /// A finding is about to be run on both versions.
+    case verifying(ExploredFinding, elapsed: Duration)
   }
 
   private struct State: Sendable {
@@ -38,7 +40,8 @@ package final class Explorer: Sendable {
     let directory = try await SearchDirectory.create(for: settings, warn: warn)
     // The last worker writes the run directories of simulated findings.
     let pool = RunPool.forDrafts(
-      size: settings.jobs + 1, runsDirectory: settings.runsDirectory, markers: directory.markers)
+      size: (settings.jobLimit ?? settings.jobs) + 1, runsDirectory: settings.runsDirectory,
+      markers: directory.markers)
     let isCancelled = state.withLock { state -> Bool in
       state.pool = pool
       return state.isCancelled

@@ -1,3 +1,4 @@
+import Hosts
 import Execution
 import Program
 import Environment
@@ -24,6 +25,7 @@ struct SearchLoop {
   private var state: SearchState
   private var queue: CandidateQueue
   private var kept: [ExplorationSummary.KeptRun] = []
+  private var governor: JobGovernor?
   private var lastSave = Duration.zero
   /// The least time that a finished run took beyond its load phase.
   private var overhead: Duration?
@@ -44,8 +46,10 @@ struct SearchLoop {
     queue = CandidateQueue(
       window: settings.isSimulated ? Self.window : nil, limit: settings.runLimit,
       firstNumber: corpus.runs)
+    governor = settings.jobLimit.map { JobGovernor(jobs: settings.jobs, limit: $0) }
   }
 
+  private var jobs: Int { governor?.jobs ?? settings.jobs }
   private var elapsed: Duration { clock.now() - Instant.zero }
   private var time: SearchTime {
     SearchTime(elapsed: elapsed, processor: Duration.ofProcess - processorStart)
@@ -54,17 +58,55 @@ struct SearchLoop {
   mutating func run() async -> ExplorationSummary {
     // Near the end of the budget, a shorter draft may still fit.
     var misfits = 0
+    var running = 0
+    measureLoad(lag: .zero)
     await pool.run { worker in
-      worker.index < settings.jobs && misfits < 20 * settings.jobs ? nextWork(for: worker) : nil
+      let isFree = running < jobs && worker.index < pool.size - 1 && misfits < 20 * jobs
+      let work = isFree ? nextWork(for: worker) : nil
+      if work != nil { running += 1 }
+      return work
     } finish: { finished in
+      running -= 1
       guard let finished else { return misfits += 1 }
+      // After a reduction, the load is still that of the earlier number of jobs.
+      if running < jobs { measureLoad(lag: finished.result.lag) }
       queue.finish(finished)
       while let next = queue.nextResult(planningWith: &state) { await count(next) }
     }
+    await verifyFindings()
     if ending == nil, pool.isStopped { ending = .interrupted }
     if ending == nil { ending = state.tally.runs == settings.runLimit ? .runs : .budget }
     saveCorpus()
     return summary
+  }
+
+  private mutating func measureLoad(lag: Duration) {
+    guard governor != nil, let figures = LocalHost().figures() else { return }
+    let time = elapsed
+    governor?.observe(figures, lag: lag, at: time)
+  }
+
+  private mutating func verifyFindings() async {
+    guard let other = settings.verification else { return }
+    saveCorpus()
+    for (index, finding) in state.findings.enumerated() where !pool.isStopped {
+      observe(.verifying(finding, elapsed: elapsed))
+      var counts: [VersionCount] = []
+      var draft = finding.draft
+      // Steps that aim at a queue type would be skipped on a version that lacks it.
+      if let kinds = try? await other.availableKinds(), !draft.kinds.allSatisfy(kinds.contains),
+        let run = try? finding.directory.map(FailingRun.init(in:))
+      {
+        draft = draft.pinned(to: run.steps)
+      }
+      for system in [settings.system, other] {
+        let run = DraftRun(
+          draft: draft, seed: finding.seed, system: system, overrides: settings.overrides)
+        counts.append(await VersionCount(of: finding.first, repeating: run, on: pool, jobs: jobs))
+      }
+      state.setVersions(counts, ofFinding: index)
+    }
+    if pool.isStopped { ending = .interrupted }
   }
 
   private var summary: ExplorationSummary {
@@ -104,7 +146,7 @@ struct SearchLoop {
 
   private mutating func count(_ trial: FinishedCandidate) async {
     let result = trial.result
-    guard ending == nil else { return await pool.discard(result.directory) }
+    guard ending == nil || !pool.isStopped else { return await pool.discard(result.directory) }
     let now = time
     let effect = state.record(trial, at: now)
     if result.error == nil {
@@ -144,7 +186,7 @@ struct SearchLoop {
       let again = DraftRun(
         draft: trial.draft, seed: seed, system: settings.system, overrides: settings.overrides,
         isRecorded: true)
-      let recorded = await again.result(on: pool.workers[settings.jobs])
+      let recorded = await again.result(on: pool.workers[pool.size - 1])
       if let error = recorded.error {
         observe(.warning("cannot write the run with seed \(seed): \(error)"))
         await pool.discard(recorded.directory)
@@ -168,7 +210,8 @@ struct SearchLoop {
 
   private mutating func end(_ reason: ExplorationSummary.Ending) {
     ending = reason
-    pool.cancel()
+    // A cancelled pool could not verify the findings.
+    if settings.verification == nil { pool.cancel() }
   }
 
   private mutating func saveCorpus() {

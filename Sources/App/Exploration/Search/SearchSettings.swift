@@ -19,6 +19,10 @@ package struct SearchSettings: Sendable {
   package var configuration = ConfigurationChoice()
   package var seed: UInt64 = 1
   package var jobs = 1
+  /// Up to how many jobs the measured load may raise `jobs`; nil keeps their number.
+  package var jobLimit: Int?
+  /// Another system, on which each finding is run again after the search.
+  package var verification: SystemSpec?
   package var budget = Duration.seconds(3600)
   package var runLimit: Int?
   package var stopsAtFirstFinding = false
@@ -70,5 +74,15 @@ package struct SearchSettings: Sendable {
     if !added.isEmpty { parts.append(added.sorted()) }
     let digest = SHA256Digest.of(JSONValue.array(parts.map(JSONValue.texts)).bytes())
     return "\(system.broker.rawValue)-\(digest.description.prefix(12))"
+  }
+}
+
+extension SystemSpec {
+  package var generationProfile: GenerationTarget.Profile {
+    switch broker {
+    case .simulated: .simulator
+    case .embedded: .embedded
+    case .rabbitmq, .attached: .real
+    }
   }
 }

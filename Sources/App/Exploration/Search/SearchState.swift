@@ -128,6 +128,10 @@ struct SearchState: Sendable {
     corpus.remember(Corpus.Regression(signature: found.signature, draft: trial.draft, seed: seed))
   }
 
+  mutating func setVersions(_ counts: [VersionCount], ofFinding index: Int) {
+    findings[index].versions = counts
+  }
+
   mutating func setFiles(ofFinding index: Int, directory: String?, scenario: String?) {
     findings[index].directory = directory
     findings[index].scenarioFile = scenario

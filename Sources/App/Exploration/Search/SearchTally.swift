@@ -9,6 +9,8 @@ package struct SearchTally: Sendable {
   /// Including the runs that ended with an error.
   package private(set) var inconclusive = 0
   package private(set) var errors = 0
+  /// The verified faults on real nodes, and the sum of the queues that each met.
+  private(set) var faults = (verified: 0, queuesMet: 0)
   /// The runs with findings that also left something undecided, and the first reason.
   private var undecided: (runs: Int, reason: String)?
   /// Broker and version; empty until a run has finished.
@@ -41,6 +43,8 @@ package struct SearchTally: Sendable {
 
   mutating func add(_ result: DraftResult) {
     runs += 1
+    faults.verified += result.queuesPerFault.count
+    faults.queuesMet += result.queuesPerFault.reduce(0, +)
     if system.isEmpty { system = result.system }
     if result.error != nil { errors += 1 }
     for text in Set(result.documented.map(\.withoutCrashSite.text)) {

@@ -11,8 +11,6 @@ import Store
 
 /// A Markdown bug report for a shrunk scenario.
 package struct BugReport {
-  private static let logLinesPerNode = 8
-  private static let timelineLines = 30
 
   private let result: ShrinkResult
   private let command: String
@@ -26,29 +24,37 @@ package struct BugReport {
   private var run: RunResult { result.evidence.result.run }
 
   package var text: String {
-    let finding = result.target.finding(in: DraftResult(result.evidence.result))
-    let symptoms = result.target.symptoms
-    let rule = "A run counts as failed if it violates any of: \(symptoms.joined(separator: ", "))."
+    let found = DraftResult(result.evidence.result).findings
+    let finding = result.target.finding(
+      among: Triage(run, plan: result.evidence.plan).apply(to: found))
+    let isShared = result.evidence.plan.groups.count > result.draft.groups.count
     let body: [Block] = [
       .section(
         "Reproduce",
-        [.code([command]), .text(result.frequency), .text(symptoms.count > 1 ? rule : nil)]),
-      .section("Steps", [steps]), .section("Counterexample", [.code(counterexample)]),
-      .section("Log excerpts", [.code(logExcerpts)]),
+        [
+          .code([command]), .text(result.frequency),
+          .text(isShared ? "The evidence below is from a run that had further queues." : nil),
+        ]),
+      .section("Steps", steps), .section("Counterexample", [.code(counterexample)]),
+      .section("Log excerpts", [.code(LogExcerpt(of: result.evidence, about: finding).lines)]),
       .section("Scenario", [.code(result.draft.yaml.fields(separatedBy: "\n"))]),
       .section("Version and settings", [settings]), .section("Shrinking", [.text(result.summary)]),
     ]
-    let title = "\(run.identity.systemText.trimmingPrefix("the ")): \(result.target.signature.text)"
-    return Document(title, opening: [.text(finding.map { "Finding: " + $0.detail })], body: body)
+    let signature = result.target.signature
+    let name = signature.crashSite == nil ? signature.text : finding?.title ?? signature.text
+    let title = "\(run.identity.systemText.trimmingPrefix("the ")): \(name)"
+    return Document(title, opening: [.list(texts: finding?.explanation ?? [])], body: body)
       .markdown
   }
 
-  private var steps: Block {
-    if run.faultCourses.isEmpty { return .text("The failure needs no fault.") }
-    let rows = run.faultCourses.map { course -> [String] in
-      let began = course.began.map { Readable.offset($0 - run.timeline.loadBegan) } ?? "not begun"
-      return [
-        String(course.step.id.rawValue), began, course.step.occasion, course.step.name,
+  private var steps: [Block] {
+    let ran = run.faultCourses.compactMap { course in course.began.map { (course, began: $0) } }
+      .sorted { $0.began < $1.began }
+    if ran.isEmpty { return [.text("No fault preceded the failure.")] }
+    let rows = ran.map { course, began -> [String] in
+      [
+        String(course.step.id.rawValue), Readable.offset(began - run.timeline.loadBegan),
+        course.step.occasion, course.step.name,
         course.nodes.map(\.description).joined(separator: ", "),
         course.last?.event.displayDetail ?? "",
       ]
@@ -56,7 +62,11 @@ package struct BugReport {
     let columns: [DataTable.Column] = [
       .figure("step"), .figure("time into the load"), "trigger", "fault", "nodes", "effect",
     ]
-    return .table(DataTable("Steps", columns, texts: rows))
+    let unused = result.draft.steps.count { step in !ran.contains { $0.0.step.id == step.id } }
+    return [
+      .table(DataTable("Steps", columns, texts: rows)),
+      .text(unused == 0 ? nil : "\(Readable.counted(unused, "other step")) did not run."),
+    ]
   }
 
   private var settings: Block {
@@ -88,32 +98,6 @@ package struct BugReport {
     return found.explanations.first { $0.name.hasPrefix(prefix) }?.briefLines
   }
 
-  private var logExcerpts: [String] {
-    let directory = result.evidence.directory
-    // A simulated run ends at a broken invariant, so the end of its timeline shows the cause.
-    if result.evidence.violations(of: result.target).isEmpty {
-      let timeline = Self.lines(of: directory + "/timeline.txt").suffix(Self.timelineLines)
-      if !timeline.isEmpty { return timeline.map { Readable.shortened($0, to: 300) } }
-    }
-    return result.evidence.plan.nodes.flatMap { node -> [String] in
-      var lines = run.timeline.brokerEvents.map(\.event)
-        .filter { $0.kind == .logged && $0.node == node }.map(\.detail)
-      if lines.isEmpty {
-        let folder = "\(directory)/nodes/\(node)/logs"
-        let logs = (Paths.readableEntries(of: folder) ?? []).filter { $0.hasSuffix(".log") }
-        lines = logs.flatMap { Self.lines(of: "\(folder)/\($0)") }
-          .filter { $0.contains("[error]") || $0.contains("[warning]") }
-      }
-      return lines.prefix(Self.logLinesPerNode).map {
-        "\(node): " + Readable.shortened($0, to: 1_000)
-      }
-    }
-  }
-
-  private static func lines(of path: String) -> [String] {
-    let bytes = (try? SmallFile.read(path, limit: 16 << 20)) ?? []
-    return String(decoding: bytes, as: UTF8.self).fields(separatedBy: "\n")
-  }
 }
 
 extension ShrinkResult {

@@ -25,15 +25,16 @@ package struct FailingRun: Sendable {
     try self.init(ResultsFile.read(text), in: directory)
   }
 
-  /// The violations of the target's symptoms; none if the simulator found a broken invariant.
+  /// The violations of the target's guarantee; none if the simulator found a broken invariant.
   func violations(of target: ShrinkTarget) -> [Finding] {
     let kind = target.signature.queueType
     return result.run.queues.filter { kind == nil || $0.kind == kind }.flatMap(\.findings).filter {
-      $0.judgement == .violated && target.symptoms.contains($0.guarantee.rawValue)
+      $0.judgement == .violated && $0.guarantee.rawValue == target.signature.guarantee
     }
   }
 
-  func observation(of target: ShrinkTarget) -> ShrinkObservation {
+  /// When and where the steps began.
+  var steps: [ShrinkObservation.Step] {
     let start = result.run.timeline.loadBegan
     var steps: [ShrinkObservation.Step] = []
     for (index, course) in result.run.faultCourses.enumerated() {
@@ -44,15 +45,27 @@ package struct FailingRun: Sendable {
       let nodes = began.event.nodes.isEmpty ? course.nodes : began.event.nodes
       steps.append(ShrinkObservation.Step(index: index, began: began.at - start, nodes: nodes))
     }
+    return steps
+  }
+
+  func observation(of target: ShrinkTarget) -> ShrinkObservation {
     var observation = ShrinkObservation(steps: steps)
     observation.failingKind = target.signature.queueType
     let found = violations(of: target)
     // The witness of a loss is its publish, which precedes the fault that loses it.
     let ends = found.filter { $0.guarantee != .atLeastOnce }.flatMap(\.witnesses).map(\.to)
-    observation.violationTime = ends.min().map { $0 - start }
+    observation.violationTime = ends.min().map { $0 - result.run.timeline.loadBegan }
     if !plan.groups.isEmpty {
-      let named = target.finding(in: DraftResult(result))?.queues ?? []
-      let queues = found.map(\.queue) + plan.queues.filter { named.contains($0.name) }.map(\.id)
+      let named =
+        target.isPerQueue ? [] : target.finding(among: DraftResult(result).findings)?.queues ?? []
+      // An allowed loss in one group must not stand in for the proved loss in another.
+      let counted = RunFindings(result, for: .search).violations.filter {
+        $0.exemption == nil && $0.signature.withoutCrashSite == target.signature.withoutCrashSite
+      }.compactMap(\.queue)
+      let failing =
+        counted.isEmpty
+        ? found.map(\.queue) : plan.queues.filter { counted.contains($0.name) }.map(\.id)
+      let queues = failing + plan.queues.filter { named.contains($0.name) }.map(\.id)
       observation.failingGroups = queues.map { plan.group(of: $0).id }
     }
     return observation

@@ -25,8 +25,12 @@ struct ShrinkSearch {
   /// The trial whose run directory is the evidence.
   private var kept: DraftResult?
   private var errors: [String] = []
-  /// How long the last round took.
+  /// How long recent rounds took.
   private var roundTime = Duration.zero
+  /// The cases that were the best before the current one, latest last.
+  private var predecessors: [ScenarioDraft] = []
+  /// The result that `makeMoreReliable` replaced, which is restored if it failed more often.
+  private var fallback: ShrinkResult?
 
   init(
     _ failing: ShrinkCase, of run: FailingRun, target: ShrinkTarget, pool: RunPool,
@@ -47,12 +51,17 @@ struct ShrinkSearch {
   }
 
   mutating func run() async -> ShrinkResult {
-    await repeatBest(min(pool.size, finalRuns), isOriginal: true)
+    await repeatBest(min(pool.size, finalRuns))
     if isSimulated, !result.isReproduced { await searchSeeds() }
     if result.isReproduced || !isSimulated { await reduce() }
     while result.repetitions < finalRuns, stopReason == nil, isSimulated || remaining > roundTime {
       let count = min(pool.size, finalRuns - result.repetitions)
-      await repeatBest(count, isOriginal: false)
+      await repeatBest(count)
+      if result.repetitions - result.failedRepetitions > 1 { makeMoreReliable() }
+    }
+    if let fallback, !isMoreReliable(than: fallback) {
+      (result.draft, result.repetitions) = (fallback.draft, fallback.repetitions)
+      result.failedRepetitions = fallback.failedRepetitions
     }
     if isSimulated, result.isReproduced { await recordBest() }
     result.ending = stopReason ?? result.ending
@@ -63,7 +72,9 @@ struct ShrinkSearch {
   private var isSimulated: Bool { system.broker == .simulated }
   private var finalRuns: Int { isSimulated ? 3 : 5 }
   private var remaining: Duration { budget - (clock.now() - start) }
-  private var best: DraftRun { DraftRun(draft: result.draft, seed: result.seed, system: system) }
+  private var best: DraftRun {
+    DraftRun(draft: result.draft, seed: result.seed, system: system)
+  }
 
   private var stopReason: ShrinkResult.Ending? {
     if isInterrupted() { return .interrupted }
@@ -71,25 +82,55 @@ struct ShrinkSearch {
     return .error(last)
   }
 
-  /// Whether another round leaves time for the final runs, which get at most a third of the budget.
-  private var hasTimeForRound: Bool {
-    let finalRounds = (finalRuns + pool.size - 1) / pool.size
-    let reserve = roundTime * finalRounds + budget / 20
-    return remaining > roundTime + min(reserve, budget / 3)
+  private var finalTime: Duration { roundTime * ((finalRuns + pool.size - 1) / pool.size) }
+
+  /// Whether another round leaves time for two series of final runs, or for 40% of the budget.
+  private var hasTimeForRound: Bool { remaining > roundTime + min(finalTime * 2, budget * 2 / 5) }
+
+  private func isMoreReliable(than other: ShrinkResult) -> Bool {
+    result.failedRepetitions * other.repetitions > other.failedRepetitions * result.repetitions
+  }
+
+  /// An edit can be accepted on a lucky run. Each copy of a queue has its own chance to fail, so
+  /// more queues are tried first, and then the earlier cases.
+  private mutating func makeMoreReliable() {
+    guard !isSimulated, result.draft != result.original, remaining > finalTime else { return }
+    if fallback.map(isMoreReliable) ?? true { fallback = result }
+    var groups = result.draft.groups
+    groups[0].queues = min(3 * groups[0].queues, Scenario.mostQueues)
+    if groups != result.draft.groups, groups.count == 1, reducer.best.affords(groups) {
+      result.draft.groups = groups
+    } else if let earlier = predecessors.popLast() {
+      result.draft = earlier
+    } else {
+      return
+    }
+    (result.repetitions, result.failedRepetitions) = (0, 0)
+    observe(.shrunk(result.draft, trials: result.trials))
   }
 
   private mutating func reduce() async {
+    var confirmations = CandidateBatch.Confirmations()
     while stopReason == nil {
-      let trials = reducer.propose(pool.size)
-      if trials.isEmpty { return }
+      let batches = CandidateBatch.propose(
+        pool.size, from: &reducer, sharing: !isSimulated && result.target.isPerQueue)
+      if batches.isEmpty { return }
       guard hasTimeForRound else {
         result.ending = .budget
         return
       }
       let runs = await round(
-        trials.map { DraftRun(draft: $0.candidate.draft, seed: $0.seed, system: system) })
-      let failed = report(runs)
-      let winner = reducer.record(zip(trials, failed).map { (trial: $0, failed: $1) })
+        batches.map {
+          DraftRun(draft: impatient($0.draft), seed: $0.trials[0].seed, system: system)
+        })
+      let outcomes = report(runs).enumerated().flatMap { index, failed in
+        batches[index].outcomes(
+          failingGroups: failed ? failingGroups(of: runs[index]) : nil, &confirmations
+        ).map {
+          (run: index, outcome: $0)
+        }
+      }
+      let winner = reducer.record(outcomes.map(\.outcome)).map { outcomes[$0].run }
       for (index, run) in runs.enumerated() where index != winner {
         await pool.discard(run.directory)
       }
@@ -97,10 +138,26 @@ struct ShrinkSearch {
     }
   }
 
+  /// A drain that stalls proves no loss, so a trial for one need not wait it out. One that makes
+  /// progress is extended.
+  private func impatient(_ draft: ScenarioDraft) -> ScenarioDraft {
+    guard !isSimulated, result.target.signature.isLoss, draft.deadlines == nil else { return draft }
+    var short = draft
+    short.deadlines = Scenario.defaultDeadlines
+    short.deadlines?.drain = draft.netTick * 4 + .seconds(15)
+    return short
+  }
+
+  private func failingGroups(of run: DraftResult) -> [Int] {
+    run.directory.flatMap { try? FailingRun(in: $0) }?.observation(of: result.target).failingGroups
+      ?? []
+  }
+
   /// Adopts the reducer's best case, which `run` has shown to fail.
   private mutating func accept(_ run: DraftResult) async {
     let draft = reducer.best.draft
     let hasOtherFaults = draft.steps != result.draft.steps || reducer.seed != result.seed
+    predecessors.append(result.draft)
     result.draft = draft
     result.seed = reducer.seed
     result.isReproduced = true
@@ -114,11 +171,8 @@ struct ShrinkSearch {
     }
   }
 
-  private mutating func repeatBest(_ count: Int, isOriginal: Bool) async {
+  private mutating func repeatBest(_ count: Int) async {
     let runs = await round(Array(repeating: best, count: count))
-    if isOriginal {
-      for run in runs { result.target.learnSymptoms(from: run) }
-    }
     for (run, failed) in zip(runs, report(runs)) {
       if failed || run.error == nil {
         result.repetitions += 1
@@ -153,7 +207,8 @@ struct ShrinkSearch {
   private mutating func round(_ requests: [DraftRun]) async -> [DraftResult] {
     let began = clock.now()
     let runs = await pool.results(of: requests)
-    roundTime = clock.now() - began
+    let time = clock.now() - began
+    roundTime = roundTime == .zero ? time : min(time, (roundTime * 3 + time) / 4)
     result.trials += runs.count
     for run in runs {
       if let warning = run.warning { observe(.warning(warning)) }

@@ -5,21 +5,16 @@ import Operations
 
 /// The failure that shrinking preserves.
 ///
-/// A simulated trial must show the same signature. On a real cluster one bug has different symptoms
-/// in different runs, so a trial must show the same crash site or, if there is none, violate one of
-/// the guarantees that the original scenario violated on that queue type.
+/// A loss must stay a proved loss, whatever crashes beside it. Any other failure must crash at the
+/// same site or, without a crash, violate the same guarantee on the same queue type.
 package struct ShrinkTarget: Sendable {
   package let signature: FindingSignature
-  /// The guarantees whose violation counts as this failure.
-  package private(set) var symptoms: [String]
-
-  private let isExact: Bool
   /// Whether it is a documented loss, which trials do not list among their findings.
   private let isDocumented: Bool
 
   /// The finding of `run` that `choice` names, by its signature or an unambiguous part of it; the
   /// first one if `choice` is nil.
-  package init(choosing choice: String?, in run: DraftResult, isExact: Bool) throws {
+  package init(choosing choice: String?, in run: DraftResult) throws {
     let choices = Self.choices(in: run)
     guard let first = choices.first else {
       let reason = run.inconclusive.map { " (it was inconclusive: \($0))" } ?? ""
@@ -28,16 +23,13 @@ package struct ShrinkTarget: Sendable {
         "the run has no finding to shrink\(reason); pass a run that violated a required guarantee")
     }
     let chosen = try choice.map { try Self.signature(named: $0, in: run) } ?? first
-    signature = chosen
-    symptoms = [chosen.guarantee]
-    self.isExact = isExact
+    signature = chosen.isLoss ? chosen.withoutCrashSite : chosen
     isDocumented = !run.findings.contains { $0.shows(chosen) }
-    learnSymptoms(from: run)
   }
 
   /// One signature per finding, and then the documented losses.
   package static func choices(in run: DraftResult) -> [FindingSignature] {
-    run.findings.map(\.signature) + run.documented
+    run.findings.map(\.symptom) + run.documented
   }
 
   private static func signature(named text: String, in run: DraftResult) throws -> FindingSignature
@@ -52,32 +44,22 @@ package struct ShrinkTarget: Sendable {
       ExitStatus.usage, "--finding: \(problem) \"\(text)\"; the run has \(known)")
   }
 
-  /// Takes a run of the original scenario. Changed scenarios must not add symptoms: the search
-  /// could drift to another bug.
-  mutating func learnSymptoms(from run: DraftResult) {
-    guard !isExact, !isDocumented, signature.crashSite == nil else { return }
-    let related = run.findings.filter { $0.signature.queueType == signature.queueType }
-    // Several findings on one queue type have several causes.
-    let same = related.count == 1 ? related : related.filter { matches($0) }
-    for name in same.flatMap({ [$0.signature.guarantee] + $0.others }) {
-      // Any crash violates clean-logs.
-      if name != Guarantee.cleanLogs.rawValue, !symptoms.contains(name) { symptoms.append(name) }
-    }
+  /// Whether a run tells which of its queues have the failure.
+  var isPerQueue: Bool {
+    signature.queueType != nil && signature.crashSite == nil
+      && signature.guarantee != Guarantee.cleanLogs.rawValue
   }
 
   func isShown(by run: DraftResult) -> Bool {
-    isDocumented ? run.shows(signature) : finding(in: run) != nil
+    finding(among: run.findings) != nil || (isDocumented && run.documented.contains(where: matches))
   }
 
-  /// The finding of `run` that is this failure, if any.
-  func finding(in run: DraftResult) -> TrialFinding? {
-    run.findings.first { matches($0) }
+  /// The finding that is this failure, if any.
+  func finding(among findings: [TrialFinding]) -> TrialFinding? {
+    findings.first { $0.shows(signature) || $0.signatures.contains(where: matches) }
   }
 
-  private func matches(_ finding: TrialFinding) -> Bool {
-    if finding.shows(signature) { return true }
-    guard !isExact, signature.crashSite == nil, finding.signature.queueType == signature.queueType
-    else { return false }
-    return ([finding.signature.guarantee] + finding.others).contains { symptoms.contains($0) }
+  private func matches(_ other: FindingSignature) -> Bool {
+    other == signature || (isPerQueue && other.withoutCrashSite == signature)
   }
 }

@@ -44,12 +44,8 @@ package final class Shrinker: Sendable {
     draft.name = "shrunk"
     draft.summary = "Reproduces the finding \(Readable.printable(target.signature.text))."
     try draft.check()
-    let hasOperatorPolicy = original.plan.queues.contains { !$0.operatorPolicy.isEmpty }
-    if hasOperatorPolicy || !original.plan.cluster.configuration.advanced.isEmpty {
-      observe(.warning("trials run without the run's advanced.config and operator policies"))
-    }
     var cluster = GenerationTarget(
-      profile: system.broker == .simulated ? .simulator : .real, kinds: draft.kinds,
+      profile: system.generationProfile, kinds: draft.kinds,
       workloads: WorkloadCatalogue.all)
     let usesKhepri = await system.startsWithKhepri()
     cluster.usesMnesia = system.broker == .rabbitmq && !usesKhepri

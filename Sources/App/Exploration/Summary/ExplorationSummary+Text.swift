@@ -15,20 +15,16 @@ extension ExplorationSummary {
   package var terminalText: String {
     var blocks = findings.prefix(Self.listedFindings).enumerated().map { index, finding -> Block in
       let title = "\(index + 1). \(name(of: finding)), \(frequency(of: finding))"
-      guard index < Self.detailedFindings else { return .text(title) }
-      return .section(
-        title,
-        [
-          .code(
-            [Readable.shortened(finding.first.detail, to: 400), sighting(of: finding)]
-              + commands(of: finding))
-        ])
+      guard index < Self.detailedFindings else {
+        return .text("\(title). \(finding.first.known?.text ?? "")")
+      }
+      return .section(title, [.list(texts: triage(of: finding)), .code(commands(of: finding))])
     }
     let (unlisted, rest) = (
       findings.count - Self.listedFindings, unreached.count - Self.listedSituations
     )
     blocks.append(.text(unlisted > 0 ? "The report lists \(unlisted) more." : nil))
-    let reason = tally.commonestReason.map { " Most often: " + Readable.shortened($0, to: 160) }
+    let reason = tally.commonestReason.map { " Most often: " + $0 }
     let shown = unreached.prefix(Self.listedSituations).map(\.summary).joined(separator: "; ")
     let list = unmeasured.map(\.summary).joined(separator: "; ")
     let remarks: [String] = [
@@ -38,10 +34,10 @@ extension ExplorationSummary {
       unmeasured.isEmpty ? "" : "Not measured: \(list) (\(Self.unmeasuredReason)).",
     ]
     blocks += [
-      .list(texts: ending == .budget && tally.runs == 0 ? [] : remarks),
-      .text("Report: \(directory)/explore.md"),
+      .list(texts: ending == .budget && tally.runs == 0 ? [] : remarks)
     ]
-    return Document(headline, opening: blocks).text(.unwrapped)
+    return Document(headline, opening: blocks).text(TerminalStyle(colour: false))
+      + "\n\nReport: \(Readable.printable(directory))/explore.md"
   }
 
   /// The contents of explore.md.
@@ -78,7 +74,14 @@ extension ExplorationSummary {
   private func name(of finding: ExploredFinding) -> String {
     let rule = Invariant(rawValue: finding.signature.guarantee)?.rule
     return rule.map { "Broken rule \"\($0)\" (\(finding.signature.text))" }
-      ?? finding.signature.text
+      ?? finding.first.title
+  }
+
+  private func triage(of finding: ExploredFinding) -> [String] {
+    let versions = finding.versions.map(\.text).joined(separator: "; ")
+    return finding.first.explanation + [
+      versions.isEmpty ? "" : "Recurred in \(versions).", sighting(of: finding),
+    ]
   }
 
   private func commands(of finding: ExploredFinding) -> [String] {
@@ -91,11 +94,12 @@ extension ExplorationSummary {
     let scenario = finding.scenarioFile.map {
       RichText.text("Scenario: ") + .code($0) + .text(", with seed \(finding.seed).")
     }
-    let facts: [RichText] = [
-      .code(first.detail), "It was \(frequency(of: finding)).", .text(sighting(of: finding)),
-      first.others.isEmpty ? "" : "Also violated: \(Readable.list(first.others)).",
-      first.queues.isEmpty ? "" : .text("Queues: ") + queues, scenario ?? "",
-    ]
+    let facts: [RichText] =
+      triage(of: finding).map(RichText.text) + [
+        "It was \(frequency(of: finding)).",
+        first.others.isEmpty ? "" : "Also violated: \(Readable.list(first.others)).",
+        first.queues.isEmpty ? "" : .text("Queues: ") + queues, scenario ?? "",
+      ]
     return [.list(facts), .section("Reproduce", [.code(commands(of: finding))])]
   }
 
@@ -111,7 +115,9 @@ extension ExplorationSummary {
       : "No findings"
     let count = findings.isEmpty ? none : Readable.counted(findings.count, "finding")
     let system = tally.system.isEmpty ? "" : " of " + RunIdentity.systemText(tally.system)
-    let processor = settings.isSimulated ? " (\(Self.cpuSeconds(time.processor)))" : ""
+    let effort =
+      settings.isSimulated
+      ? Self.cpuSeconds(time.processor) : Readable.counted(tally.faults.verified, "verified fault")
     let remark: String =
       switch ending {
       case .running: " The search has not finished."
@@ -120,7 +126,7 @@ extension ExplorationSummary {
       case .budget, .runs, .found: ""
       }
     return "\(count) in \(Readable.counted(tally.runs, "run"))\(system), in "
-      + "\(Readable.duration(time.elapsed))\(processor).\(remark)"
+      + "\(Readable.duration(time.elapsed)) (\(effort)).\(remark)"
   }
 
   private func frequency(of finding: ExploredFinding) -> String {

@@ -96,6 +96,8 @@ package struct ExplorationSummary: Sendable {
       "situations": .array(situations), "never_reached": .texts(unreached.map(\.situation.name)),
       "not_measured": .texts(unmeasured.map(\.situation.name)),
       "corpus": .optionalText(corpusFile),
+      "verified_faults": settings.isSimulated ? .null : .count(tally.faults.verified),
+      "queues_met": settings.isSimulated ? .null : .count(tally.faults.queuesMet),
     ])
   }
 }
@@ -114,7 +116,7 @@ extension ExploredFinding {
 
   var shrinkCommand: String? {
     guard let directory, let shrunkFile else { return nil }
-    let choice = sharesRun ? " --finding " + ShellWord.quoted(signature.text) : ""
+    let choice = sharesRun ? " --finding " + ShellWord.quoted(symptom.text) : ""
     return "\(ProgramName.quoted) shrink \(ShellWord.quoted(directory))\(choice) --output "
       + ShellWord.quoted(shrunkFile)
   }
@@ -129,6 +131,11 @@ extension ExploredFinding {
       "reproductions": .count(reproductions), "reruns": .count(reruns),
       "directory": .optionalText(directory), "scenario": .optionalText(scenarioFile),
       "rerun": .optionalText(rerunCommand), "shrink": .optionalText(shrinkCommand),
+      "crash_frame": .optionalText(first.crash?.frame),
+      "crash_reason": .optionalText(first.crash?.reason),
+      "caused_crashes": .texts(first.consequences.compactMap(\.crashSite)),
+      "known_bugs": first.known.map { .texts($0.bugs.map(\.scenario)) } ?? .null,
+      "versions": .array(versions.map(\.json)),
     ]
   }
 }

@@ -24,6 +24,8 @@ struct EpisodeGenerator {
     case ambush
     /// All nodes go down at once.
     case outage
+    /// Crashes inside an operation of several steps, or just after it.
+    case interruption
   }
 
   private static let crashes = FaultKind.allCases.filter(\.isCrash)
@@ -36,6 +38,7 @@ struct EpisodeGenerator {
   private let faults: FaultDraws
   private let patterns: [(Pattern, Int)]
   private let occasions: [(Occasion, Int)]
+  private let operations: [BrokerOperation]
   /// The earliest start of an episode.
   private let warmUp: Int
   /// The latest start of an episode. A short one makes episodes overlap.
@@ -56,10 +59,14 @@ struct EpisodeGenerator {
     if target.hasMilestones, draft.kinds.contains(.quorum), draft.nodes > 1 {
       possible.append((.succession, target.isSimulated ? 4 : 1))
     }
+    operations = BrokerOperation.allCases.filter { Self.canHappen($0, in: draft, on: target) }
+    if !operations.isEmpty { possible.append((.interruption, 3)) }
     let single: (Pattern, Int) = (.single, target.isSimulated ? 2 : 6)
     patterns = [single] + draws.subset(of: possible, percent: 60)
     let length = target.limits.scheduleLength(netTick: draft.netTick)
-    horizon = target.isSimulated ? draws.logarithmic(length / 8, length / 2) : length * 2 / 3
+    horizon =
+      target.isSimulated
+      ? draws.logarithmic(length / 8, length / 2) : max(length * 2 / 3, length - 12_000)
     nodes = (1...draft.nodes).map { NodeID(UInt32($0)) }
     netTick = draft.netTick.inMilliseconds
     warmUp = draft.simulator?.warmUp.inMilliseconds ?? 0
@@ -78,6 +85,24 @@ struct EpisodeGenerator {
     known += [(.milestone(.electionStarted), 5), (.milestone(.electionWon), 3)]
     known += [(.milestone(.snapshotTaken), 2), (.milestone(.snapshotInstalled), 2)]
     return known
+  }
+
+  private static func canHappen(
+    _ operation: BrokerOperation, in draft: ScenarioDraft, on target: GenerationTarget
+  ) -> Bool {
+    guard target.hasMilestones, draft.nodes > 1,
+      operation.queueType.map(draft.kinds.contains) != false
+    else { return false }
+    return switch operation {
+    case .mirrorSync, .snapshotTransfer: true
+    case .membershipChange:
+      target.faults.contains(.removeMember) && Survivability.smallestQuorumGroup(of: draft) >= 3
+    case .deadLetter:
+      draft.groups.contains {
+        target.shape(of: $0, nodes: draft.nodes)?.queues.contains { $0.options.deadLetters != nil }
+          == true
+      }
+    }
   }
 
   /// A start time for an episode, after the clients have built up some state.
@@ -103,6 +128,7 @@ struct EpisodeGenerator {
     case .succession: depose(from: start)
     case .ambush: ambush(armedFrom: .time(.milliseconds(start)), until: start + netTick + 3_000)
     case .outage: stopAll(at: start)
+    case .interruption: interrupt(draws.pick(operations), from: start)
     }
     return episode
   }
@@ -211,6 +237,35 @@ struct EpisodeGenerator {
       node = .trigger
     }
     inject(faults.kind(preferring: Self.removals, &draws), timing, on: node)
+  }
+
+  /// Provokes the operation, crashes its sender or its receiver, and then perhaps the other, so
+  /// that what the first one recovers has to serve.
+  private mutating func interrupt(_ operation: BrokerOperation, from start: Int) {
+    let crashes = Self.crashes.filter(target.faults.contains)
+    guard !crashes.isEmpty else { return }
+    let receiver = FaultTarget.node(draws.pick(running))
+    var armed = start
+    var bound = start + target.limits.bootTime + 4_000
+    if operation != .deadLetter {
+      // A node that has missed messages needs a snapshot or a synchronisation.
+      let absence = draws.uniform(1_000, 6_000)
+      let step = episode.add(
+        operation == .membershipChange ? .removeMember(receiver) : .kill(receiver), .at(start))
+      episode.end(step, .at(start + absence))
+      if draws.percent(50) { armed += absence }
+      bound += absence
+    }
+    if operation == .mirrorSync { episode.add(.synchronise, .at(bound - 1_500)) }
+    var timing = self.timing(
+      on: .operation(operation), armedFrom: .time(.milliseconds(armed)), bound: bound)
+    let victims = draws.percent(50) ? [.trigger, receiver] : [receiver, .trigger]
+    for victim in victims.prefix(draws.uniform(1, 2)) {
+      guard let crash = faults.fault(draws.pick(crashes), exactlyOn: victim, &draws) else { return }
+      let step = episode.add(crash, timing)
+      episode.end(step, timing.later(by: draws.logarithmic(target.limits.shortestFault, 2_000)))
+      timing = timing.later(by: draws.logarithmic(1, 3_000))
+    }
   }
 
   private mutating func stopAll(at start: Int) {

@@ -37,7 +37,7 @@ struct GroupGenerator {
     self.kinds = kinds.isEmpty ? target.kinds.map { ($0, 1) } : kinds
     workloads = draws.subset(of: target.workloads, percent: 70)
     arguments = draws.percent(60) ? draws.subset(of: target.queueArguments, percent: 50) : []
-    hasBursts = draws.percent(target.isSimulated ? 85 : 30)
+    hasBursts = draws.percent(target.isSimulated ? 85 : 60)
     hasClientChoices = draws.percent(50)
     mostConsumers = target.isSimulated ? (draws.percent(8) ? 48 : 6) : 72
     self.target = target
@@ -55,6 +55,9 @@ struct GroupGenerator {
     if target.isSimulated {
       count = draws.weighted([(1, 14), (2, 5), (3, 1)])
       rate = draws.percent(15) ? draws.logarithmic(5, 24) : draws.logarithmic(1, 3)
+    } else if target.profile == .real, draws.percent(85) {
+      // Traffic costs RabbitMQ far more CPU time than boots do, and bursts put it where faults are.
+      rate /= 3
     }
     var shares: [Int] = []
     for _ in 0..<count { shares.append(draws.logarithmic(1, 255)) }

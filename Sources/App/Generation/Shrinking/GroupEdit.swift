@@ -12,6 +12,7 @@ package enum GroupEdit: Hashable, Sendable {
   case parameter(String, Int64?)
   case removeArgument(String)
   case removePolicyKey(String)
+  case removeOperatorPolicyKey(String)
   case defaultMirroring, defaultGroupSize, defaultLeader
   case noResend, noAutoAck, noTransient, noBursts
 
@@ -32,6 +33,7 @@ package enum GroupEdit: Hashable, Sendable {
       }
     case .removeArgument(let key): group.arguments[key] = nil
     case .removePolicyKey(let key): group.policy[key] = nil
+    case .removeOperatorPolicyKey(let key): group.operatorPolicy[key] = nil
     case .defaultMirroring: group.mirroring = nil
     case .defaultGroupSize: group.groupSize = 0
     case .defaultLeader: group.leader = NodeID(1)
@@ -69,6 +71,7 @@ package enum GroupEdit: Hashable, Sendable {
     }
     for entry in group.arguments.entries { add(.removeArgument(entry.key), gain: 2) }
     for entry in group.policy.entries { add(.removePolicyKey(entry.key), gain: 2) }
+    for entry in group.operatorPolicy.entries { add(.removeOperatorPolicyKey(entry.key), gain: 2) }
     if group.mirroring != nil { add(.defaultMirroring) }
     if group.groupSize != 0 { add(.defaultGroupSize) }
     if group.leader != NodeID(1) { add(.defaultLeader, risk: 0.5) }

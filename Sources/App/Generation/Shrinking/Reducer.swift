@@ -52,12 +52,16 @@ package struct Reducer<Case: Shrinkable>: Sendable {
 
   /// Up to `count` trials to run side by side, most promising first; none if shrinking is done.
   /// Record their outcomes before the next call.
-  package mutating func propose(_ count: Int) -> [Trial] {
+  ///
+  /// They use only edits that are `allowed`, on top of those of `base`.
+  package mutating func propose(
+    _ count: Int, onTopOf base: Trial? = nil, allowed: (Case.Edit) -> Bool = { _ in true }
+  ) -> [Trial] {
     // Each trial is chosen for the event that those before it pass.
     var assumed = beliefs
     var trials: [Trial] = []
     while trials.count < count {
-      guard let chosen = mostPromising(given: assumed) else {
+      guard let chosen = mostPromising(given: assumed, allowed: allowed) else {
         guard trials.isEmpty, mode == .deterministic, hasShrunkInPass else { break }
         hasShrunkInPass = false
         beliefs = EditBeliefs()
@@ -74,11 +78,13 @@ package struct Reducer<Case: Shrinkable>: Sendable {
       let keepsSeed = self.keepsSeed(for: chosen)
       proposed[Set(edits)] = candidate
       assumed.recordPass(of: chosen, rate: rate(keepsSeed: keepsSeed))
+      let all = (base?.edits ?? []) + edits
+      guard let combined = base == nil ? candidate : best.applying(all) else { continue }
       let trialSeed = keepsSeed ? seed : seeds.draw(below: 1_000_000) + 1
       trials.append(
         Trial(
-          candidate: candidate, seed: trialSeed,
-          edits: edits, gain: Self.gain(of: chosen), keepsSeed: keepsSeed))
+          candidate: combined, seed: trialSeed, edits: all,
+          gain: Self.gain(of: chosen) + (base?.gain ?? 0), keepsSeed: keepsSeed))
     }
     return trials
   }
@@ -135,9 +141,13 @@ package struct Reducer<Case: Shrinkable>: Sendable {
   }
 
   /// The best of the single edits and of the sets that grow greedily from the safest one.
-  private func mostPromising(given beliefs: EditBeliefs<Case.Edit>) -> [Option]? {
+  private func mostPromising(given beliefs: EditBeliefs<Case.Edit>, allowed: (Case.Edit) -> Bool)
+    -> [Option]?
+  {
     let limit = mode == .deterministic ? 0.97 : 0.9
-    let open = options.filter { beliefs.risk(of: $0) < limit && !invalid.contains([$0.edit]) }
+    let open = options.filter {
+      allowed($0.edit) && beliefs.risk(of: $0) < limit && !invalid.contains([$0.edit])
+    }
     let merits = open.map { $0.gain * (1 / beliefs.risk(of: $0) - 1) }
     let order = open.indices.sorted { (merits[$1], $0) < (merits[$0], $1) }
     var sets = open.map { [$0] }

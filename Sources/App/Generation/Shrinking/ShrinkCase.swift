@@ -23,6 +23,7 @@ package struct ShrinkCase: Shrinkable {
     case defaultPartitionHandling, defaultNetTick
     case removeConfLine(String)
     case removePlugin(String)
+    case removeAdvancedSetting(AdvancedSetting)
     case defaultSimulatorSetting(SimulatorSetting)
   }
 
@@ -50,11 +51,7 @@ package struct ShrinkCase: Shrinkable {
   /// Takes what a failing run of `draft` has shown.
   package mutating func observe(_ observation: ShrinkObservation) {
     self.observation = observation
-    for index in steps.entries.indices {
-      let seen = observation.steps.first { $0.index == index }
-      steps.entries[index].began = seen.map { max(.zero, $0.began).inWholeMilliseconds }
-      steps.entries[index].nodes = seen?.nodes ?? []
-    }
+    steps.observe(observation.steps)
   }
 
   package var simplifications: [Simplification<Edit>] {
@@ -86,6 +83,13 @@ package struct ShrinkCase: Shrinkable {
     return result
   }
 
+  /// Whether one run can carry these groups without overloading the cluster.
+  package func affords(_ groups: [QueueGroup]) -> Bool {
+    let cost = target.cost(of: groups, nodes: draft.nodes)
+    return cost.connections <= target.limits.connections * 3 / 4
+      && cost.messagesPerSecond <= Double(target.limits.messagesPerSecond) * 3 / 4
+  }
+
   private var brokenRules: Int { Survivability.violations(of: draft, on: target).count }
 
   private mutating func apply(_ edit: Edit) {
@@ -113,6 +117,7 @@ package struct ShrinkCase: Shrinkable {
     case .defaultPartitionHandling: draft.partitionHandling = nil
     case .defaultNetTick: draft.netTick = Scenario.usualNetTick
     case .removeConfLine(let line): draft.rabbitmqConf.removeAll { $0 == line }
+    case .removeAdvancedSetting(let entry): draft.advancedConfig.removeAll { $0 == entry }
     case .removePlugin(let name): draft.plugins.removeAll { $0 == name }
     case .defaultSimulatorSetting(let setting): draft.simulator?[setting] = setting.defaultValue
     }
@@ -122,6 +127,11 @@ package struct ShrinkCase: Shrinkable {
     // Most failures need about two faults.
     let faults = steps.entries.count { $0.began != nil && !$0.isRecovery }
     let faultRisk = min(0.5, max(0.1, 2 / Double(max(1, faults))))
+    // Without the final restart Mnesia stays partitioned, and nothing can be proved lost.
+    let needsRestart = OperatorRestart(for: draft, on: target).isNeeded(after: draft.steps)
+    let restart = steps.entries.suffix(2).filter {
+      needsRestart && ($0.step.fault.kind.stopsNode || $0.step.fault.kind.startsNode)
+    }
     var found: [Simplification<Edit>] = []
     for (entry, ended) in zip(steps.entries, steps.endedFaults) {
       guard let began = entry.began else {
@@ -129,7 +139,9 @@ package struct ShrinkCase: Shrinkable {
         continue
       }
       let isLate = observation.violationTime.map { began > $0 } ?? false
-      if ended.isEmpty {
+      if restart.contains(where: { $0.id == entry.id }) {
+        found.append(Simplification(.removeStep(entry.id), gain: 8, risk: 0.85))
+      } else if ended.isEmpty {
         let risk = isLate ? faultRisk / 3 : faultRisk
         found.append(Simplification(.removeStep(entry.id), gain: 40, risk: risk))
       } else {
@@ -189,6 +201,7 @@ package struct ShrinkCase: Shrinkable {
     if (draft.partitionHandling ?? .ignore) != .ignore { edits.append(.defaultPartitionHandling) }
     if draft.netTick != Scenario.usualNetTick { edits.append(.defaultNetTick) }
     edits += draft.rabbitmqConf.map { Edit.removeConfLine($0) }
+    edits += draft.advancedConfig.map { Edit.removeAdvancedSetting($0) }
     edits += draft.plugins.map { Edit.removePlugin($0) }
     // Settings that are never generated decide how a run is checked.
     for setting in draft.simulator?.changed ?? [] where setting.drawn != nil {
@@ -205,5 +218,5 @@ package struct ShrinkCase: Shrinkable {
 }
 
 extension Duration {
-  fileprivate var inWholeMilliseconds: Duration { .milliseconds(nanoseconds / 1_000_000) }
+  var inWholeMilliseconds: Duration { .milliseconds(nanoseconds / 1_000_000) }
 }

@@ -1,3 +1,4 @@
+package import Scenarios
 import Harness
 import Operations
 
@@ -60,6 +61,14 @@ struct StepList: Sendable {
 
   init(_ steps: [FaultStep]) {
     entries = steps.map { Entry(step: $0) }
+  }
+
+  mutating func observe(_ steps: [ShrinkObservation.Step]) {
+    for index in entries.indices {
+      let seen = steps.first { $0.index == index }
+      entries[index].began = seen.map { max(.zero, $0.began).inWholeMilliseconds }
+      entries[index].nodes = seen?.nodes ?? []
+    }
   }
 
   var latestStart: Duration { entries.map(\.step.trigger.latest).max() ?? .zero }
@@ -159,5 +168,23 @@ struct StepList: Sendable {
 extension Fault {
   fileprivate func aimed(at target: FaultTarget) -> Fault {
     kind.form.fault(target, parameter, options: options) ?? self
+  }
+}
+
+extension ScenarioDraft {
+  /// With the nodes and times of a run in place of triggers and of targets such as `leader`.
+  package func pinned(to observed: [ShrinkObservation.Step]) -> ScenarioDraft {
+    var list = StepList(steps)
+    list.observe(observed)
+    for index in list.entries.indices {
+      list.entries[index].pinTrigger()
+      if list.entries[index].hasDynamicTarget || list.entries[index].hasRandomTarget {
+        list.entries[index].pinTarget()
+      }
+    }
+    list.remove(list.entries.filter { $0.began == nil && !$0.isRecovery }.map(\.id))
+    var draft = self
+    draft.steps = list.renumbered
+    return draft
   }
 }

@@ -49,7 +49,8 @@ extension MatrixOption {
       ]) + shared
 
   package static let ofExplore =
-    options(.single, ["runs", "jobs"]) + options(.flag, ["until-found", "shrink", "json"])
+    options(.single, ["runs", "jobs", "verify-on"])
+    + options(.flag, ["until-found", "shrink", "json"])
     + options(.single, isPath: true, ["corpus", "runs-directory"]) + shared
 
   private static let shared =

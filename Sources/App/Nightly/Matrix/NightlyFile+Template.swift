@@ -17,14 +17,14 @@ extension NightlyFile {
 
     # Options of stoat compare that all cells share, without their dashes.
     options:
-      kinds: quorum
+      queue-types: quorum
 
     # Each combination of values is a cell. Any option of stoat compare can be an axis.
     matrix:
       # Names from stoat scenarios, YAML files, or all for each library scenario that can run.
       scenario: [kill-leader, pause-leader]
       nodes: [3, 5]
-      # rabbitmq: [3.13.7, 4.3.6]        # versions from stoat rabbitmq install
+      # rabbitmq: [3.13.7, 4.3.6]        # from stoat rabbitmq list (default: the system's)
       # resend: [true, false]            # flags take true or false
       # set: {prefetch: [1, 100]}        # workload parameters
       # net-tick: [null, 20s]            # null leaves an option out
@@ -36,7 +36,7 @@ extension NightlyFile {
         - {scenario: restart-leader, nodes: 3}
 
     # A search with stoat explore before the matrix. Its corpus stays in the store.
-    # explore: {budget: 2h, options: {kinds: quorum}}
+    # explore: {budget: 2h, options: {queue-types: quorum}}
 
     # Known findings, which are reported but do not fail the night. An entry has a reason, and any
     # of queue-type, guarantee, crash, finding (its ID) and options of the cell, such as scenario.

@@ -28,7 +28,7 @@ package final class NightExploration: Sendable {
     _ settings: SearchSettings, options: [Cell.Setting],
     observe: @escaping @Sendable (Explorer.Event) -> Void
   ) {
-    let defining = options.filter { !["jobs", "runs", "seed"].contains($0.name) }
+    let defining = options.filter { !["jobs", "runs", "seed", "verify-on"].contains($0.name) }
     let lines: [String] = ["explore"] + defining.map { "\($0.name) \($0.value)" }.sorted()
     let digest = SHA256Digest.of(Array(lines.joined(separator: "\n").utf8))
     let label = options.isEmpty ? "explore" : "explore, " + CellLabels.label(of: options)

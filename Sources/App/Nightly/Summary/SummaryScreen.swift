@@ -45,6 +45,10 @@ struct SummaryScreen {
     let others = summary.findings.filter { !$0.failsNight }
     let body = [
       section("Failing", failing, showing: shown),
+      .text(
+        failing.isEmpty
+          ? nil
+          : "To accept a finding, add {finding: \"ID\", reason: TEXT} under accepted in the file."),
       section("Other findings", others, showing: shown - failing.count), gaps,
     ]
     return Document(

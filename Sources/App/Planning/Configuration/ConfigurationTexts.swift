@@ -30,14 +30,13 @@ struct ConfigurationTexts {
       case .path(let entry):
         let files = try confFiles(entry)
         conf += files
-      case .inline(let entry):
-        // Empty lines make the line numbers in errors those of the scenario.
-        let padding = String(repeating: "\n", count: max(0, (entry.line ?? 1) - 1))
-        conf.append(NamedText(name: scenarioFile ?? "", text: padding + entry.text))
+      case .inline(let entry): conf.append(inline(entry))
       }
     }
     if let entry = choice.advancedConfig {
-      advanced = try read(path(of: entry), for: entry, key: "advanced-config")
+      let isInline = scenarioFile != nil && entry.text.contains(byte: "\n")
+      advanced =
+        try isInline ? inline(entry) : read(path(of: entry), for: entry, key: "advanced-config")
     }
     if let entry = choice.definitions {
       definitions = try read(
@@ -47,6 +46,12 @@ struct ConfigurationTexts {
       let list = try pluginList(entry)
       plugins.append(list)
     }
+  }
+
+  /// Empty lines make the line numbers in errors those of the scenario.
+  private func inline(_ entry: ConfigurationChoice.Entry) -> NamedText {
+    let padding = String(repeating: "\n", count: max(0, (entry.line ?? 1) - 1))
+    return NamedText(name: scenarioFile ?? "", text: padding + entry.text)
   }
 
   /// A scenario's paths are relative to its file, unless that is a pipe.

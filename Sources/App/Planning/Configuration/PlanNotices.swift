@@ -33,7 +33,9 @@ package struct PlanNotices: Sendable {
         let keys = group.keys.prefix(Self.keyLimit).joined(separator: ", ")
         return "\n  \(group.reason): \(keys)" + (rest > 0 ? " and \(rest) more" : "")
       }
-      notices.append("settings left out of the test (left_out in the plan):" + lines.joined())
+      notices.append(
+        "settings left out of the test, or of some queue types (left_out in the plan):"
+          + lines.joined())
     }
     for sentence in plan.allowances where sentences.insert(sentence).inserted {
       notices.append("note: \(sentence)")

@@ -46,6 +46,7 @@ struct ResolvedConfiguration {
     let ownLike = given.choice.like == nil ? [own.choice.like].compactMap(\.self) : []
     let ownValues = [
       Origin(option: "--policy", key: "policy", entries: own.choice.policy),
+      Origin(option: "operator-policy", key: "operator-policy", entries: own.choice.operatorPolicy),
       Origin(option: "--queue-arg", key: "queue-args", entries: own.choice.queueArguments),
     ]
     let likeValue = [Origin(option: "--like", key: "like", entries: ownLike)]
@@ -66,6 +67,7 @@ struct ResolvedConfiguration {
     request.definitions = texts.definitions
     request.like = texts.choice.like?.text
     request.policies = texts.choice.policy.map(\.text)
+    request.operatorPolicies = texts.choice.operatorPolicy.map(\.text)
     request.arguments = texts.choice.queueArguments.map(\.text)
     return request
   }
@@ -74,7 +76,9 @@ struct ResolvedConfiguration {
     _ request: QueueRequest, _ replication: ReplicationChoice, from origins: [Origin],
     in scenario: Scenario
   ) throws(DocumentError) {
-    let hasValues = !request.policies.isEmpty || !request.arguments.isEmpty || request.like != nil
+    let hasValues =
+      !(request.policies + request.operatorPolicies + request.arguments).isEmpty
+      || request.like != nil
     guard hasValues || request.definitions != nil || !request.defaultOperatorPolicies.isEmpty
     else { return }
     do throws(DocumentError) {

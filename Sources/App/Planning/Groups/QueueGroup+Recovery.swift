@@ -53,6 +53,7 @@ extension QueueGroup {
     for queue in primary {
       for entry in queue.options.arguments.entries { arguments[entry.key] = entry.value }
       for entry in queue.policy.entries { policy[entry.key] = entry.value }
+      for entry in queue.operatorPolicy.entries { operatorPolicy[entry.key] = entry.value }
     }
     let standard = Mirroring(replicas: 0, syncMode: .automatic, promoteOnFailure: .always)
     if let queue = primary.first(where: { $0.kind == .mirrored }), queue.mirroring != standard {
@@ -88,6 +89,7 @@ extension QueueGroup {
     guard let made = try? draft.plan(seed: 0).queues else { return true }
     return made.elementsEqual(plan.queues) { own, stored in
       own.kind == stored.kind && own.policy == stored.policy
+        && own.operatorPolicy == stored.operatorPolicy
         && own.options.arguments == stored.options.arguments
         && (own.kind != .mirrored || own.mirroring == stored.mirroring)
         && (own.kind != .quorum || own.groupSize == stored.groupSize)

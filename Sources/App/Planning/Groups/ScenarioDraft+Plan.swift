@@ -17,7 +17,7 @@ extension PlanOptions {
     self = try ScenarioFile.options(ofExplicit: draft.scenario)
     if let configuration {
       try configure(configuration.texts)
-    } else if !draft.plugins.isEmpty {
+    } else if !draft.plugins.isEmpty || !draft.advancedConfig.isEmpty {
       try configure()
     }
   }

@@ -6,8 +6,6 @@ package import Scenarios
 
 extension ScenarioDraft {
   /// The draft that gives a stored plan's schedule, queues and clients for the plan's seed.
-  ///
-  /// It lacks the plan's advanced.config and operator policies, which a scenario cannot hold.
   package init(plan: TestPlan) {
     // The simulator takes a schedule with that name for one whose environment it has to draw.
     let name = plan.name == TestPlan.drawnScheduleName ? "simulated" : plan.name
@@ -25,6 +23,7 @@ extension ScenarioDraft {
       rabbitmqConf.append("cluster_partition_handling = \(handling.rawValue)")
     }
     plugins = plan.cluster.configuration.plugins
+    advancedConfig = plan.cluster.configuration.advanced
     steps = plan.schedule.steps
     loadExtension = plan.loadExtension
     if plan.deadlines != Scenario.defaultDeadlines { deadlines = plan.deadlines }
@@ -98,6 +97,7 @@ extension ScenarioDraft {
       group.parameters = own.parameters
       group.arguments = settings(written.configuration.queueArguments)
       group.policy = settings(written.configuration.policy)
+      group.operatorPolicy = settings(written.configuration.operatorPolicy)
       var mirroring = options.mirroring
       written.replication.apply(to: &mirroring)
       if mirroring != options.mirroring { group.mirroring = mirroring }

@@ -16,7 +16,7 @@ struct HelpLayout {
     let topics = HelpTopic.allCases.map(\.rawValue).joined(separator: "|")
     let footer = """
       More: stoat help COMMAND, stoat help \(topics)
-      Manual: docs/getting-started.md, in /usr/share/doc/stoat if installed as a .deb
+      Manual: share/doc/stoat/README.md of the installation (under /usr for a .deb)
       """
     return ([Stoat.configuration.abstract] + Stoat.paragraphs + groups + [footer]).joined(
       separator: "\n\n")
@@ -30,7 +30,7 @@ struct HelpLayout {
       let name = parameter.valueName.uppercased() + (parameter.isRepeating ? "..." : "")
       return parameter.isOptional ? " [\(name)]" : " " + name
     }
-    let options = CommonOption.all(of: path.command).map { option in
+    let options = BriefOption.all(of: path.command).map { option in
       let value = parameters.first { $0.names.contains(option.name) }?.defaultValue
       return (option.label, option.summary + (value.map { " (default: \($0))" } ?? ""))
     }

@@ -24,10 +24,13 @@ enum HelpRequest {
     if isCommand, given.contains("--markdown") {
       self = .markdown
     } else if path.words.isEmpty, let word = words.first, word != "help" {
-      guard let topic = HelpTopic(rawValue: word) else {
+      let topic = HelpTopic(rawValue: word)
+      if topic == nil, !isCommand {
         throw CommandFailure(ExitStatus.usage, UsageHints.unknownCommand(word))
       }
-      self = .topic(topic)
+      // Scripts may rely on `stoat help` exiting with 0, whatever follows it.
+      if topic == nil { Terminal.complain(UsageHints.unknownCommand(word)) }
+      self = topic.map { .topic($0) } ?? .brief(path)
     } else {
       self =
         given.contains("--help-all") || given.contains("--all") ? .complete(path) : .brief(path)
@@ -38,7 +41,7 @@ enum HelpRequest {
     let layout = HelpLayout(width: max(width, 60))
     switch self {
     case .brief(let path) where path.words.isEmpty: return layout.overview()
-    case .brief(let path) where !CommonOption.all(of: path.command).isEmpty:
+    case .brief(let path) where !BriefOption.all(of: path.command).isEmpty:
       return try layout.briefHelp(of: path)
     case .brief(let path), .complete(let path):
       return Stoat.helpMessage(for: path.command, columns: layout.width)

@@ -21,7 +21,9 @@ enum UsageHints {
     (["scenario"], ["fault", "faults", "nemesis"]), (["rabbitmq-conf"], ["config", "conf"]),
     (["rabbitmq"], ["rabbitmq-version", "broker-version"]), (["system", "rabbitmq"], ["broker"]),
     (["output", "runs-directory", "store"], ["out", "output", "output-dir", "dir", "store"]),
-    (["producers"], ["publishers"]), (["size"], ["message-size"]), (["attach"], ["url", "uri"]),
+    (["producers"], ["publishers"]),
+    (["net-tick"], ["net-ticktime", "net_ticktime"]), (["size"], ["message-size"]),
+    (["attach"], ["url", "uri"]),
     (["like", "queues"], ["queue"]), (["repeat", "runs"], ["count", "runs", "test-count"]),
   ]
 

@@ -19,7 +19,8 @@ struct NightlyCommand: AsyncParsableCommand {
     discussion: """
       Validates the whole file, then runs a canary, the seeds that failed earlier, and each \
       configuration in turn. The same command resumes an interrupted night and repeats no finished \
-      run. The store has the dashboard, index.html, and the last night's summary in latest/.
+      run. The store has the dashboard, index.html, and the last night's summary in latest/. To \
+      accept a finding, add it under accepted in the file.
 
       Exit codes: 0 passed, 1 a finding that is not accepted or a missed canary, 2 a run was \
       inconclusive, failed or did not start, 65 invalid file or store, 75 the store is in use.

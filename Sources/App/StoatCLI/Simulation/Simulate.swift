@@ -27,7 +27,8 @@ struct Simulate: AsyncParsableCommand {
       With random faults, their policy and the partition handling also vary by seed unless options \
       set them. A mirrored loss fails a seed only if it has no known cause.
 
-      Exit codes: 0 no seed failed, 1 a seed failed.
+      Exit codes: 0 no seed failed, 1 a seed failed; with --until-found, 0 if the planted bug is \
+      found and 1 if not.
 
       Example:
         stoat simulate --seeds 100
@@ -62,8 +63,8 @@ struct Simulate: AsyncParsableCommand {
   @Flag(
     help: """
       Stop at the first seed in which the responsible checker finds the planted bug. The exit code \
-      is 0 if it is found, 1 if not. For M12 to M15 it tries \(Self.searchedSeeds) seeds unless \
-      --seeds is given.
+      is 0 if it is found, 1 if not. For a mirroring bug it tries \(Self.searchedSeeds) seeds \
+      unless --seeds is given.
       """)
   var untilFound = false
 

@@ -33,7 +33,7 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
 
   /// The files of a node by name, in the order in which they are to be shown.
   package func files(of node: NodeID) -> [(name: String, text: String)] {
-    let plugins = plan.configuration.plugins.map(Self.atom)
+    let plugins = plan.configuration.plugins.map(\.erlangAtom)
     return [
       ("rabbitmq.conf", serverSettings(of: node)),
       ("advanced.config", hiddenSettings(of: node)),
@@ -111,37 +111,8 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
       application: "rabbit", key: "cluster_formation",
       term: "[{peer_discovery_backend,rabbit_peer_discovery_classic_config},\n"
         + "    {randomized_startup_delay_range,{\(wait),\(wait)}}]")
-    return Self.advancedConfig(
-      [timeout] + plan.configuration.advanced + [formation] + pluginListeners(of: node))
-  }
-
-  /// The text of advanced.config, with each application and key once: a later entry replaces an
-  /// earlier one.
-  private static func advancedConfig(_ entries: [AdvancedSetting]) -> String {
-    var applications: [String] = []
-    var kept: [AdvancedSetting] = []
-    for entry in entries {
-      if !applications.contains(entry.application) { applications.append(entry.application) }
-      kept.removeAll { $0.application == entry.application && $0.key == entry.key }
-      kept.append(entry)
-    }
-    let sections = applications.map { application -> String in
-      let pairs = kept.filter { $0.application == application }
-        .map { "{\(atom($0.key)),\($0.term)}" }
-      return "{\(atom(application)),[\(pairs.joined(separator: ",\n  "))]}"
-    }
-    return "[\(sections.joined(separator: ",\n "))].\n"
-  }
-
-  /// A name as an Erlang atom, quoted unless it is certain to need no quotes.
-  private static func atom(_ name: String) -> String {
-    let isPlain = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }
-    // No reserved word has an underscore.
-    if isPlain, name.first?.isLowercase == true, name.contains("_") || name == "rabbit" {
-      return name
-    }
-    let escaped = name.replacing("\\", with: "\\\\").replacing("'", with: "\\'")
-    return "'\(escaped)'"
+    return ([timeout] + plan.configuration.advanced + [formation] + pluginListeners(of: node))
+      .fileText
   }
 
   /// Keeps plugins from their default ports, which are on all interfaces and the same for every

@@ -2,7 +2,7 @@ package import Environment
 package import Harness
 package import Operations
 
-extension RabbitMQSystem: QueueInspection {
+extension RabbitMQSystem: JointQueueInspection {
   /// How long a node may take to answer; it waits at most 1 s for its own processes.
   private static let questionTimeout = Duration.seconds(2)
 
@@ -11,7 +11,18 @@ extension RabbitMQSystem: QueueInspection {
   package func queueStates(
     _ names: [String], on node: NodeID
   ) async throws(SystemFailure) -> [QueueState] {
+    try states(names, on: node, await answers(QueueQuery(names: names)))
+  }
+
+  package func queueStates(_ names: [String], onEach nodes: [NodeID]) async -> [[QueueState]?] {
     let answers = await answers(QueueQuery(names: names))
+    return nodes.map { try? states(names, on: $0, answers) }
+  }
+
+  private func states(
+    _ names: [String], on node: NodeID,
+    _ answers: [NodeID: Result<QueueQuery.Answer, SystemFailure>]
+  ) throws(SystemFailure) -> [QueueState] {
     guard let own = answers[node] else {
       throw SystemFailure(.failed, "there is no node \(node)")
     }

@@ -16,7 +16,9 @@ extension LogPattern {
   static let rabbitMQ = [
     LogPattern("inconsistent-database", "inconsistent_database"),
     LogPattern("crash-report", "CRASH REPORT"),
-    LogPattern("crash-report", "crasher:", continuedUntil: "ancestors:", keeping: "in function "),
+    LogPattern(
+      "crash-report", "crasher:", continuedUntil: "ancestors:",
+      keeping: ["in function ", "in call from ra"]),
     LogPattern("global-hang", "Global hang workaround"),
     LogPattern("partition", "Partial partition detected"),
   ]

@@ -10,6 +10,8 @@ package struct QueueRequest: Sendable {
   package var like: String?
   /// Each `--policy`: `key=value` pairs or a JSON object. The last value of a key wins.
   package var policies: [String] = []
+  /// A scenario's `operator-policy`, in the same forms.
+  package var operatorPolicies: [String] = []
   /// Each `--queue-arg`, in the same forms.
   package var arguments: [String] = []
   /// The `default_policies.operator.*` lines of rabbitmq.conf.
@@ -47,6 +49,13 @@ package struct QueueProfile: Sendable {
   package init(_ request: QueueRequest) throws(DocumentError) {
     policy = try QueueSettings(options: request.policies, in: .policy)
     arguments = try QueueSettings(options: request.arguments, in: .argument)
+    do throws(DocumentError) {
+      operatorPolicy = try QueueSettings(options: request.operatorPolicies, in: .policy)
+    } catch {
+      var renamed = error
+      renamed.file = "operator-policy"
+      throw renamed
+    }
     var model: DefinitionsFile.Queue?
     var vhost = "/"
     if let source = request.definitions {
@@ -99,7 +108,7 @@ package struct QueueProfile: Sendable {
     }
     let others = policies.count + operatorPolicies.count - effective.count(where: { $0 != nil })
     policy = (effective[0]?.definition ?? QueueSettings()).overridden(by: policy)
-    operatorPolicy = effective[1]?.definition ?? QueueSettings()
+    operatorPolicy = (effective[1]?.definition ?? QueueSettings()).overridden(by: operatorPolicy)
     arguments = model.arguments.overridden(by: arguments)
     policies = []
     operatorPolicies = []

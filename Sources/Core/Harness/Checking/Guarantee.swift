@@ -77,7 +77,7 @@ extension Guarantee {
     case .exclusiveHold: "a duplicate, or two consumers"
     case .channelOrder: "two first deliveries from one publisher to one channel"
     case .prefetch: "a consumer that reached its limit"
-    case .confirmProtocol: "publishes"
+    case .confirmProtocol: "answered publishes"
     case .deliveryProtocol: "deliveries"
     case .boundedUnavailability: "a load longer than the limit"
     case .eventualDrain: "a drain"

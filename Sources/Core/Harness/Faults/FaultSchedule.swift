@@ -30,6 +30,7 @@ public enum Occasion: Hashable, Sendable {
   /// A replica of the first queue of this kind does not have everything that the leader has.
   case unsynchronised(QueueKind)
   /// So many publishes to the queues of this kind are unanswered.
+  /// A negative count stands for a trigger on a broker operation, such as `dead letter sent`.
   case unconfirmed(QueueKind, count: Int)
   /// An earlier step has been proved.
   case proved(FaultID)

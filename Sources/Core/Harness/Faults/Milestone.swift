@@ -26,16 +26,16 @@ public enum Milestone: String, Hashable, Sendable, CaseIterable {
   }
 }
 
-/// A milestone that a node has reached.
+/// A milestone that a node has reached, or an operation that it has begun.
 package struct ReachedMilestone: Hashable, Sendable {
   /// What happened.
-  package var milestone: Milestone
+  package var occasion: Occasion
   /// The name of the queue; nil for a boot.
   package var queue: String?
 
   /// A milestone of a queue, or of the whole node.
-  package init(_ milestone: Milestone, queue: String? = nil) {
-    self.milestone = milestone
+  package init(_ occasion: Occasion, queue: String? = nil) {
+    self.occasion = occasion
     self.queue = queue
   }
 }

@@ -147,21 +147,23 @@ extension FaultTarget: StepPhrased {
 
 extension Occasion: StepPhrased {
   /// All ways to write an occasion.
-  package static let forms: [StepPhrase<Occasion>] = [
-    .queue("leader change of ", QueueKind.replicated, in: "leader_change") { .leaderChange($0) },
-    .queue("unsynchronised ", [.mirrored], in: "unsynchronised") { .unsynchronised($0) },
-    .number(.count, " unconfirmed in ", QueueKind.allCases, in: ("unconfirmed", "count")) {
-      .unconfirmed($0, count: Int($1))
-    },
-    .number("step ", .step, " proved", in: "proved") { .proved(FaultID($0)) },
-    .milestone(.electionStarted), .milestone(.electionWon), .milestone(.snapshotTaken),
-    .milestone(.snapshotInstalled), .milestone(.boot),
-  ]
+  package static let forms: [StepPhrase<Occasion>] =
+    [
+      .queue("leader change of ", QueueKind.replicated, in: "leader_change") { .leaderChange($0) },
+      .queue("unsynchronised ", [.mirrored], in: "unsynchronised") { .unsynchronised($0) },
+      .number(.count, " unconfirmed in ", QueueKind.allCases, in: ("unconfirmed", "count")) {
+        .unconfirmed($0, count: Int($1))
+      },
+      .number("step ", .step, " proved", in: "proved") { .proved(FaultID($0)) },
+      .milestone(.electionStarted), .milestone(.electionWon), .milestone(.snapshotTaken),
+      .milestone(.snapshotInstalled), .milestone(.boot),
+    ] + BrokerOperation.allCases.map { .words($0.rawValue, in: "operation", .operation($0)) }
 
   /// The kind of queue, the count or the step that it names.
   package var arguments: StepArguments {
     switch self {
     case .leaderChange(let kind), .unsynchronised(let kind): StepArguments(queue: kind)
+    case _ where operation != nil: StepArguments()
     case .unconfirmed(let kind, let count):
       StepArguments(queue: kind, number: UInt32(clamping: count))
     case .proved(let step): StepArguments(number: step.rawValue)

@@ -45,7 +45,8 @@ package enum SituationCatalogue {
         let needsPolls = situation == .leaderChange || situation == .drop
         found.append(
           Entry(
-            situation: situation.name(for: kind), summary: situation.summary,
+            situation: situation.name(for: kind),
+            summary: "\(situation.summary) (\(kind.displayName))",
             targets: needsPolls ? managed : Target.allCases, kinds: [kind]))
       }
     }

@@ -18,16 +18,21 @@ struct MilestoneRecorder: Sendable {
     var awaited: [Milestone] = []
     var latest = Duration.zero
     for step in schedule.steps {
-      guard case .on(.milestone(let milestone), _, let bound) = step.trigger else { continue }
-      awaited.append(milestone)
+      guard case .on(let occasion, _, let bound) = step.trigger, occasion.nodeEvent != nil else {
+        continue
+      }
+      if case .milestone(let milestone) = occasion { awaited.append(milestone) }
       latest = max(latest, bound)
     }
-    guard !awaited.isEmpty || injector.recordsElections,
+    let awaitsOperation = schedule.steps.contains { $0.trigger.occasion?.operation != nil }
+    guard !awaited.isEmpty || awaitsOperation || injector.recordsElections,
       let watch = injector.context.system as? any MilestoneWatch
     else { return nil }
     if injector.recordsElections { latest = schedule.latestStart + ScheduleRepair.delay }
     recordsElections = injector.recordsElections
-    occasions = schedule.steps.contains(where: { $0.armedFrom != nil }) ? injector.occasions : nil
+    occasions =
+      awaitsOperation || schedule.steps.contains(where: { $0.armedFrom != nil })
+      ? injector.occasions : nil
     self.system = watch
     self.queues = injector.context.queues.filter { $0.kind == .quorum }
     self.awaited = awaited
@@ -41,8 +46,12 @@ struct MilestoneRecorder: Sendable {
       for node in system.nodes {
         group.addTask {
           await system.watchMilestones(of: node, queues: queues.map(\.name)) { reached in
+            if let operation = reached.occasion.operation {
+              occasions?.observe(operation, on: node)
+            }
+            guard case .milestone(let milestone) = reached.occasion else { return }
             let queue = queues.first { $0.name == reached.queue }
-            sink.yield(BrokerEvent(kind: reached.milestone.eventKind, node: node, queue: queue?.id))
+            sink.yield(BrokerEvent(kind: milestone.eventKind, node: node, queue: queue?.id))
           }
         }
       }

@@ -30,9 +30,17 @@ package final class Occasions: Sendable {
 
   /// Takes the next event of the history.
   package func observe(_ event: Event) {
-    if !isNeeded { return }
+    if isNeeded { wake { $0.observe(event) } }
+  }
+
+  /// Takes an operation that a node has begun, which histories do not record.
+  func observe(_ operation: BrokerOperation, on node: NodeID) {
+    wake { $0.wake(on: [.operation(operation)], node: node) }
+  }
+
+  private func wake(_ steps: (inout OccasionBook) -> [FaultID]) {
     let woken = state.withLock { state in
-      state.book.observe(event).compactMap { state.wakers.removeValue(forKey: $0) }
+      steps(&state.book).compactMap { state.wakers.removeValue(forKey: $0) }
     }
     for waker in woken { waker.finish() }
   }
@@ -113,12 +121,17 @@ package struct OccasionBook: Sendable {
   package mutating func observe(_ event: Event) -> [FaultID] {
     if case .phase(let phase) = event { isLoading = phase == .load }
     let happened = take(event)
+    guard case .milestone? = happened.first, case .broker(let broker) = event else {
+      return wake(on: happened, node: nil)
+    }
+    return wake(on: happened, node: broker.node)
+  }
+
+  fileprivate mutating func wake(on happened: [Occasion], node: NodeID?) -> [FaultID] {
     guard isLoading, !happened.isEmpty else { return [] }
     let woken = waiting.filter { happened.contains($0.occasion) && isArmed($0.step) }.map(\.step)
     waiting.removeAll { woken.contains($0.step) }
-    if case .milestone? = happened.first, case .broker(let broker) = event {
-      for step in woken { triggeringNodes[step] = broker.node }
-    }
+    for step in woken { triggeringNodes[step] = node }
     return woken
   }
 
@@ -173,7 +186,8 @@ extension Occasion {
     case .leaderChange(let kind): "a change of the \(kind.rawValue) queue's leader"
     case .unsynchronised(let kind): "an unsynchronised replica of the \(kind.rawValue) queue"
     case .unconfirmed(let kind, let count):
-      "\(count) unconfirmed publishes to the \(kind.rawValue) queue"
+      nodeEvent.map { "the trigger '\($0)'" }
+        ?? "\(count) unconfirmed publishes to the \(kind.rawValue) queue"
     case .proved(let step): "the evidence of fault \(step)"
     case .milestone(let milestone): "the trigger '\(milestone.rawValue)'"
     }

@@ -136,8 +136,8 @@ extension ScenarioLibrary {
     steps:
       - {at: 5s, fault: isolate, target: n1}
       - {after: 18s, fault: heal}
-      - {after: 2500ms, fault: isolate, target: n1}
-      - {after: 30s, fault: heal}
+      - {when: node boots, from: step 1, within: 29s, fault: isolate, target: n1, optional: true}
+      - {after: 30s, fault: heal, optional: true}
     """,
     """
     name: reset-peers

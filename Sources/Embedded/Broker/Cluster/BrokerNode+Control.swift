@@ -26,7 +26,9 @@ extension BrokerNode {
       else { continue }
       let wanted = metadata.catalogue.members(on: queue.nodes)
       guard let step = step(of: hosted.replicas[place].raft, towards: wanted) else { continue }
-      if (try? hosted.replicas[place].raft.change(step, at: now)) != nil { flush(id) }
+      guard (try? hosted.replicas[place].raft.change(step, at: now)) != nil else { continue }
+      log(.info, "\(configuration.name) changes the members of queue \(name(of: id))")
+      flush(id)
     }
     if isDrained { transferLeadersAway() }
     if let request = shutdown.request, shutdown.isOverdue(at: now) { end(request) }

@@ -75,13 +75,18 @@ extension BrokerNode {
           JournalRecord(group: group, .dropped(UInt64(first.number)...UInt64.max)))
       }
       var mark = storage.journal.last
-      for (offset, entry) in entries.enumerated() {
+      for (offset, var entry) in entries.enumerated() {
+        if configuration.planted.contains(.membersNotStored), group != Self.councilGroup,
+          entry.term != .zero, case .membership = entry.content
+        {
+          entry = LogEntry(term: entry.term, content: .noOperation)
+        }
         mark = storage.journal.append(JournalRecord(entry, at: first + offset, of: group))
       }
       return mark
     case .snapshot(let snapshot):
       let index = UInt64(snapshot.last.index.number)
-      if last <= snapshot.last.index {
+      if last <= snapshot.last.index, !configuration.planted.contains(.staleTail) {
         _ = storage.journal.append(JournalRecord(group: group, .dropped(index + 1...UInt64.max)))
       }
       var writer = WireWriter()

@@ -57,6 +57,12 @@ extension BrokerNode {
       switch action {
       case .send(let message):
         transitions.record(sent: message)
+        if case .snapshotPart(let part) = message.body, part.offset == 0,
+          let node = node(of: message.to)
+        {
+          let peer = peers[Int(node)].name
+          log(.info, "\(configuration.name) sends a snapshot of \(groupName(group)) to \(peer)")
+        }
         if let node = node(of: message.to) { post(.raft(group: group, message), to: node) }
       case .write(let number, let write):
         let mark = record(write, of: group, last: last(of: group))

@@ -1,3 +1,4 @@
+import Environment
 import AMQP
 import AMQPServer
 
@@ -14,6 +15,7 @@ extension BrokerNode {
       guard let letter = letter(message, from: queue) else { continue }
       let clerk = clerk()
       try? publish(letter, nil, false, from: clerk)
+      logDeadLetter(of: queue)
     }
   }
 
@@ -42,6 +44,15 @@ extension BrokerNode {
     let sequence = newNumber()
     deadLetters.add(PendingLetter(sequence: sequence, queue: queue, number: delivery.number))
     try? publish(letter, sequence, false, from: clerk)
+    logDeadLetter(of: queue)
+    if configuration.planted.contains(.letterForgotten) { settleLetter(sequence, isAccepted: true) }
+  }
+
+  /// At most once a second.
+  private mutating func logDeadLetter(of queue: UInt32) {
+    guard now >= deadLetters.nextLogLine else { return }
+    deadLetters.nextLogLine = now + .seconds(1)
+    log(.info, "\(configuration.name) sends dead letters of queue \(name(of: queue))")
   }
 
   /// Whether a dead letter comes back to a queue without anybody having rejected it on the way: it

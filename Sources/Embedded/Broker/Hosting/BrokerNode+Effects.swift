@@ -19,6 +19,7 @@ extension BrokerNode {
 
   mutating func tellApplied() {
     for run in hosted.takeApplied() {
+      observeConfirms(run)
       post(.event(queue: run.queue, .applied(run.session, run.numbers)), to: run.session.node)
     }
   }
@@ -99,7 +100,10 @@ extension BrokerNode {
     observe(command, output: output, atHome: place)
     if let due = hosted.homes[place].queue.nextTimeout { wake(at: due) }
     var mark = storage.journal.last
-    for record in output.records { mark = storage.journal.append(record) }
+    for record in output.records {
+      if case .dropped = record.kind, configuration.planted.contains(.acksNotStored) { continue }
+      mark = storage.journal.append(record)
+    }
     if !output.changes.isEmpty { multicast(output.changes, of: home) }
     for effect in output.effects { tell(effect, of: home) }
     for effect in output.held { hold(.effect(queue: home, effect), until: mark) }

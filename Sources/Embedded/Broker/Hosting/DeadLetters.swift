@@ -1,3 +1,5 @@
+import Environment
+
 /// A dead letter that has to reach all its queues before its own forgets it.
 struct PendingLetter: Sendable {
   var sequence: UInt64
@@ -18,6 +20,9 @@ struct DeadLetters: Sendable {
   private(set) var pending: [PendingLetter] = []
   /// Dropped messages that wait until the node is ready and knows their dead-letter exchange.
   private var unrouted: [(message: QueuedMessage, queue: UInt32)] = []
+
+  /// When the next dead letter may be logged.
+  var nextLogLine = Instant(nanoseconds: .min)
 
   var unroutedBytes: Int { unrouted.reduce(0) { $0 + $1.message.payload.count } }
 

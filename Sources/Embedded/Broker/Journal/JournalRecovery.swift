@@ -137,6 +137,10 @@ extension JournalRecovery {
     if kind == .removal { groups.remove(at: index) }
   }
 
+  func recovered(_ group: UInt32) -> RecoveredGroup? {
+    groups.first { $0.id == group }.flatMap { Self.contents(of: $0.records, group: group) }
+  }
+
   private static func contents(
     of records: LiveRecords<Found>, group: UInt32
   ) -> RecoveredGroup? {

@@ -46,6 +46,11 @@ extension BrokerNode {
     guard isMirrorPeer(node), !isDeleted(id) else { return }
     let known = mirrored.place(of: id)
     let place = known ?? addMirrorGroup(id)
+    if configuration.recordsSteps, case .multicast(let segment, _) = message,
+      mirrored[place].group.follows(node)
+    {
+      observedSteps.append(.multicast(group: id, segment.instructions))
+    }
     mirrored[place].group.receive(message, from: node)
     if known == nil, mayMirror { startMirrorGroup(at: place) }
     switch message {

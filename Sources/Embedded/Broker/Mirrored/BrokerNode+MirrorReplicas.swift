@@ -1,3 +1,4 @@
+import Environment
 import Mirroring
 
 /// Runs masters and mirrors: their orders, their multicast and the actions of their groups.
@@ -92,14 +93,16 @@ extension BrokerNode {
       case .erase(let numbers):
         _ = storage.journal.append(JournalRecord(group: id, .dropped(numbers)))
       case .confirm(let publish, let isPersistent):
-        if isPersistent {
+        if isPersistent, !configuration.planted.contains(.earlyMirrorConfirm) {
           holdUntilDurable(.effect(queue: id, .confirm(publish.session, sequence: publish.number)))
         } else {
           hosted.noteApplied(publish.number, of: publish.session, id)
         }
       case .decline(let publish): post(.mirror(queue: id, .declined(publish)), to: publish.node)
       case .serve(let messages, let buffered): serve(messages, buffered: buffered, at: place)
-      case .event(let event): reportMirrorEvent(event, of: id)
+      case .event(let event):
+        if configuration.recordsSteps { observedSteps.append(.mirrorEvent(group: id, event)) }
+        reportMirrorEvent(event, of: id)
       }
     }
   }
@@ -119,6 +122,10 @@ extension BrokerNode {
     let id = mirrored[place].id
     guard let queue = metadata.catalogue.queue(id) else { return }
     _ = hosted.remove(id)
+    var messages = messages
+    if configuration.planted.contains(.expiryLost) {
+      for index in messages.indices { messages[index].expiry = Instant.never.nanoseconds }
+    }
     var plain = PlainQueue(
       settings: PlainSettings(queue), limits: limits(of: queue), promoted: messages)
     plain.marksRedelivered = true

@@ -179,4 +179,10 @@ package struct LogsOnDisk: Sendable {
     }
     return JournalRecord.term(of: entry).number == term
   }
+
+  package func holds(message number: UInt64, of group: UInt32) -> Bool {
+    recovery.record(.message(number: number), of: group) != nil
+  }
+
+  func recovered(_ group: UInt32) -> RecoveredGroup? { recovery.recovered(group) }
 }

@@ -61,6 +61,23 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
   /// M20: a confirm with `multiple` covers one publish too many.
   package static let confirmBeyondBatch = Self(ofChannels: .confirmBeyondBatch)
 
+  /// A mirror keeps the messages of a synchronisation only in memory.
+  package static let syncNotStored = Self(rawValue: 1 << 27)
+  /// A promoted mirror forgets which publishes it has, and enqueues their late copies again.
+  package static let promotionDuplicates = Self(rawValue: 1 << 28)
+  /// An installed snapshot leaves the conflicting entries after it on the disk.
+  package static let staleTail = Self(rawValue: 1 << 41)
+  /// A membership change of a quorum queue is stored as an empty entry.
+  package static let membersNotStored = Self(rawValue: 1 << 42)
+  /// An at-least-once dead letter is forgotten when it is sent, not when it is confirmed.
+  package static let letterForgotten = Self(rawValue: 1 << 43)
+  /// A mirror confirms a persistent message before it is synced.
+  package static let earlyMirrorConfirm = Self(rawValue: 1 << 44)
+  /// The messages of a promoted mirror never expire.
+  package static let expiryLost = Self(rawValue: 1 << 45)
+  /// A classic queue does not store that a message was acked or dropped.
+  package static let acksNotStored = Self(rawValue: 1 << 46)
+
   /// Every mistake with its name, for command lines and reports, the short names first.
   package static let named: [(name: String, bug: PlantedBugs)] = {
     let own: [(name: String, bug: PlantedBugs)] = [
@@ -71,6 +88,11 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
       ("two-active", .twoActive), ("M9", .deduplicationReset), ("M11", .settleOneShort),
       ("M16", .reversedRequeue), ("M17", .uncountedFailover), ("M18", .deliverAfterCancel),
       ("M19", .staleGet), ("M20", .confirmBeyondBatch),
+      ("sync-not-stored", .syncNotStored), ("promotion-duplicates", .promotionDuplicates),
+      ("stale-tail", .staleTail),
+      ("members-not-stored", .membersNotStored), ("letter-forgotten", .letterForgotten),
+      ("early-mirror-confirm", .earlyMirrorConfirm),
+      ("expiry-lost", .expiryLost), ("acks-not-stored", .acksNotStored),
     ]
     let ofRaft = PlantedRaftBugs.named.map {
       (name: $0.name, bug: Self(rawValue: UInt64($0.bug.rawValue)))

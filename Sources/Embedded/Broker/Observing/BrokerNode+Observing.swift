@@ -1,3 +1,4 @@
+import Mirroring
 import Environment
 import Raft
 
@@ -91,6 +92,21 @@ extension BrokerNode {
       outcome.contents = QueueContents(of: hosted.homes[place].queue)
     }
     observedSteps.append(.classicCommand(group: hosted.homes[place].id, command, outcome))
+  }
+
+  mutating func observeConfirms(_ run: AppliedRun) {
+    guard configuration.recordsSteps, hosted.replicas.place(of: run.queue) == nil else { return }
+    let mirror = mirrored.place(of: run.queue)
+    let depth = mirror.map { mirrored[$0].group.depth } ?? hosted.queue(run.queue)?.readyCount ?? 0
+    // Finding the messages takes linear time.
+    guard depth <= Self.samplingInterval else { return }
+    let numbers = persistentMessages(of: run.queue).filter { message in
+      QueueOrder.session(of: message.payload) == run.session
+        && (try? QueueOrder(message.payload)).map { run.numbers.contains($0.correlation) } == true
+    }.map(\.number)
+    if !numbers.isEmpty {
+      observedSteps.append(.confirmed(group: run.queue, numbers, isMirrored: mirror != nil))
+    }
   }
 
   private static func isSampled(_ outcome: QueueOutcome, count: Int) -> Bool {

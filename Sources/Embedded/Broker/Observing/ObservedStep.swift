@@ -1,3 +1,4 @@
+package import Mirroring
 package import Environment
 package import Raft
 
@@ -18,6 +19,11 @@ package enum ObservedStep: Sendable {
   /// A new, recovered or promoted classic queue is about to run its first command.
   case classicStarted(group: UInt32, PlainSettings, QueueContents)
   case classicCommand(group: UInt32, PlainCommand, QueueOutcome)
+  /// A classic queue, a master or a mirror confirms the persistent messages with these numbers.
+  case confirmed(group: UInt32, [UInt64], isMirrored: Bool)
+  /// A mirror receives instructions from its master.
+  case multicast(group: UInt32, [MirrorInstruction])
+  case mirrorEvent(group: UInt32, MirrorEvent)
 }
 
 /// One input of a Raft member, its actions, and its state afterwards.

@@ -21,6 +21,11 @@ final class SimulatedNode {
   /// How often a process was started.
   private(set) var lives = 0
   private(set) var isSuspended = false
+  /// The queues whose replica it has discarded since its journal was last seen to be synced. A
+  /// confirm that was waiting for the disk then belongs to the former replica.
+  var discardedQueues: [UInt32] = []
+  /// From when on the node is compared with its disk again.
+  var nextRecoveryCheck = Instant.zero
   var clock = NodeClock()
   /// Its last answer about queues, until its next step; kept only in sparse runs.
   var queueReports: (names: [String]?, reports: [QueueReport])?

@@ -36,13 +36,18 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
   case deliveryCount = "delivery count"
   case queueReplies = "queue replies"
   case restoredState = "restored state"
+  // What outlives a process or a master; see `RecoveryGap` and `SuccessionModel`.
+  case recoverableState = "recoverable state"
+  case durableMirror = "durable mirror"
+  case inheritance = "inherited messages"
 
   /// Whether it is checked only under `SimulationSettings.checksSteps`.
   package var isStepCheck: Bool {
     switch self {
     case .monotonicState, .singleVote, .electionRule, .durableBeforeSend, .leaderAppendOnly,
       .commitRule, .followerLog, .applyOrder, .membershipChange, .conservation, .deliveryOrder,
-      .deduplication, .dispatch, .deliveryCount, .queueReplies, .restoredState:
+      .deduplication, .dispatch, .deliveryCount, .queueReplies, .restoredState, .recoverableState,
+      .durableMirror, .inheritance:
       true
     default: false
     }
@@ -50,7 +55,9 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
 
   package var isAboutMirroring: Bool {
     switch self {
-    case .equalMirrors, .emptyJoin, .promotion, .oneMaster, .enqueuedOnce, .matchingAck: true
+    case .equalMirrors, .emptyJoin, .promotion, .oneMaster, .enqueuedOnce, .matchingAck,
+      .durableMirror, .inheritance:
+      true
     default: false
     }
   }
@@ -64,6 +71,9 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
     case .commitSafety: "No two members commit different entries at an index"
     case .durability: "Committed entries are on the disks of a majority"
     case .equalReplicas: "Replicas that have applied the same entries have the same state"
+    case .recoverableState: "A node would recover from its disk what it holds and has confirmed"
+    case .durableMirror: "Masters and mirrors store what they hold and have confirmed"
+    case .inheritance: "A new master has each message of its mirror once, with its expiry"
     case .oneHome: "A classic queue lives on one node"
     case .equalMirrors:
       "A synchronised mirror holds what its master holds, apart from updates in transit"

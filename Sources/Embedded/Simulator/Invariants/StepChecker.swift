@@ -1,3 +1,4 @@
+import Mirroring
 import Broker
 import DequeModule
 import Raft
@@ -29,6 +30,7 @@ struct StepChecker {
   private var lostDisks: [Site: Int] = [:]
   private var replicas: [Site: Replica] = [:]
   private var classicQueues: [Site: ClassicQueueModel] = [:]
+  private var successions: [UInt32: SuccessionModel] = [:]
   /// The model's state wherever some replica has taken a snapshot.
   private var snapshots: [SnapshotKey: QuorumQueueModel] = [:]
 
@@ -64,8 +66,19 @@ struct StepChecker {
       replicas[site]?.applied = index
     case .classicStarted(_, let settings, let contents):
       classicQueues[site] = try ClassicQueueModel(settings: settings, contents: contents)
-    case .classicCommand(_, let command, let outcome):
+      try successions[site.group, default: SuccessionModel()].start(with: contents.ready, on: node)
+    case .classicCommand(let group, let command, let outcome):
       try classicQueues[site]?.check(command, outcome)
+      guard case .publish(let session, let sequence, _, _, _) = command,
+        let message = classicQueues[site]?.enqueued
+      else { return }
+      let id = PublishID(channel: session.number, node: session.node, number: sequence)
+      try successions[group]?.enqueue(message, as: id, on: node)
+    case .multicast(let group, let instructions): successions[group]?.apply(instructions, on: node)
+    case .mirrorEvent(let group, let event):
+      successions[group, default: SuccessionModel()].observe(event, on: node)
+    // The cluster compares it with the node's disk.
+    case .confirmed: break
     }
   }
 
@@ -112,7 +125,8 @@ extension ObservedStep {
     case .memberStarted(let group, _, _), .member(let group, _), .replicaStarted(let group, _, _),
       .quorumCommand(let group, _, _, _), .snapshotTaken(let group, _, _),
       .restored(let group, _, _), .classicStarted(let group, _, _),
-      .classicCommand(let group, _, _):
+      .classicCommand(let group, _, _), .confirmed(let group, _, _), .multicast(let group, _),
+      .mirrorEvent(let group, _):
       group
     }
   }
@@ -121,6 +135,8 @@ extension ObservedStep {
   var summary: String {
     switch self {
     case .memberStarted, .replicaStarted, .classicStarted: "start"
+    case .confirmed: "confirm"
+    case .multicast, .mirrorEvent: "mirroring"
     case .member(_, let step): "term \(step.term.number)"
     case .quorumCommand(_, let index, let command, _):
       "entry \(index.number) (\(String(describing: command).prefix(while: { $0 != "(" })))"

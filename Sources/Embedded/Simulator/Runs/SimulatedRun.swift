@@ -61,7 +61,7 @@ package struct SimulatedRun {
     intervals.answers = .milliseconds(250)
     // Triggers and the checkers of mirrored queues depend on what the monitor sees.
     let hasTrigger = plan.schedule.steps.contains { step in
-      if case .on = step.trigger { step.trigger.milestone == nil } else { false }
+      if case .on = step.trigger { step.trigger.occasion?.nodeEvent == nil } else { false }
     }
     if !hasTrigger, settings.mirroredQueues.isEmpty { intervals.monitor = .seconds(2) }
     return intervals

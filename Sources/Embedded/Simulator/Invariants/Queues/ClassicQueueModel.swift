@@ -5,6 +5,8 @@ struct ClassicQueueModel {
   private var queue: QueueModel
   private let isDurable: Bool
   private var exclusive: ConsumerID?
+  /// The message that the last command added.
+  private(set) var enqueued: QueuedMessage?
 
   /// A queue that starts with the messages that it has recovered, or that it held as a mirror.
   init(settings: PlainSettings, contents: QueueContents) throws(Breach) {
@@ -27,6 +29,7 @@ struct ClassicQueueModel {
 
   mutating func check(_ command: PlainCommand, _ outcome: QueueOutcome) throws(Breach) {
     queue.beginCommand(at: outcome.time)
+    enqueued = nil
     var stored: [UInt64] = []
     var deferred: [QueueEffect] = []
     if case .consume(let id, _, _, let isExclusive) = command, isRefused(isExclusive) {
@@ -40,6 +43,7 @@ struct ClassicQueueModel {
         message.isRecorded = isPersistent && isDurable
         message.returns = outcome.wasBuffered ? 1 : 0
         queue.enqueue(message)
+        enqueued = message
         let confirm = QueueEffect.confirm(id, sequence: sequence)
         if message.isRecorded {
           (stored, deferred) = ([message.number], [confirm])

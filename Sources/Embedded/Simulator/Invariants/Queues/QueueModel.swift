@@ -5,8 +5,8 @@ import Environment
 /// with the broker's queues, so that a bug that is the same on all replicas still shows.
 ///
 /// It is deterministic but for the choice among equally eligible consumers, where it follows the
-/// queue that it checks. It does not specify when `x-expires` is due. Channels, and which messages
-/// a classic queue recovers, are left to the checkers.
+/// queue that it checks. It does not specify when `x-expires` is due. Channels are left to the
+/// checkers.
 struct QueueModel {
   private(set) var now = Instant(nanoseconds: .min)
   var limits: QueueLimits

@@ -1,7 +1,7 @@
 import ArgumentParser
 
 /// An option in the brief help of a command. The parser supplies its default.
-struct CommonOption {
+struct BriefOption {
   /// Such as `--seed N`.
   let label: String
   let summary: String
@@ -14,7 +14,7 @@ struct CommonOption {
   var name: String { String(label.dropFirst(2).prefix { $0 != " " }) }
 
   /// Empty for a command whose complete help fits on one screen.
-  static func all(of command: any ParsableCommand.Type) -> [CommonOption] {
+  static func all(of command: any ParsableCommand.Type) -> [BriefOption] {
     switch command {
     case is Assess.Type: assess
     case is Compare.Type:
@@ -63,6 +63,7 @@ struct CommonOption {
     Self("--like QUEUE", "The queue of the definitions to model"),
     Self("--upgrade-to VERSION", "Also test a rolling upgrade"),
     Self("--scenario LIST", "Scenarios instead of the standard set"), budget, jobs,
+    Self("--net-tick TIME", "Override net_ticktime; 5s keeps the runs short"),
     Self("--resume", "Continue an interrupted assessment"),
   ]
   private static let nightly = [
@@ -72,6 +73,7 @@ struct CommonOption {
     Self("--new", "Start a new night instead of resuming"),
   ]
   private static let explore = [
+    Self("--verify-on VERSION", "Run each finding on this version too"),
     Self("--until-found", "Stop at the first finding"),
     Self("--shrink", "Shrink each finding afterwards"),
   ]

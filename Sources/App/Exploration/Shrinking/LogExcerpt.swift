@@ -1,0 +1,71 @@
+import Environment
+import Store
+import CanonicalJSON
+import Harness
+import Judging
+import Operations
+import Program
+
+/// The lines of a failing run's logs that bear on its finding.
+struct LogExcerpt {
+  private static let linesPerNode = 12
+  private static let timelineLines = 30
+
+  private let run: FailingRun
+  private let queues: [String]
+
+  init(of run: FailingRun, about finding: TrialFinding?) {
+    self.run = run
+    let named = finding?.queues ?? []
+    queues = named.isEmpty ? run.plan.queues.map(\.name) : named
+  }
+
+  var lines: [String] {
+    // A simulated run ends at a broken invariant. What follows it is the shutdown.
+    let timeline = Self.lines(of: run.directory + "/timeline.txt")
+    let shown = timeline.filter { line in
+      let source = line.split(separator: " ", maxSplits: 2).dropFirst().first ?? ""
+      return ["FAULT", "VIOLATION"].contains(source)
+        || run.plan.nodes.contains { $0.description == source }
+    }
+    if run.result.run.timeline.brokerEvents.contains(where: { SimulatorViolation($0.event) != nil })
+    {
+      return shown.suffix(Self.timelineLines)
+    }
+    return run.plan.nodes.flatMap { node in lines(of: node).map { "\(node): \($0)" } }
+  }
+
+  /// Crashes, then what the node logged about the failing queues and its peers.
+  private func lines(of node: NodeID) -> [String] {
+    let crashes = run.result.run.timeline.brokerEvents.map(\.event).filter {
+      $0.node == node && BrokerCrash($0) != nil
+    }
+    var seen: Set<BrokerCrash?> = []
+    let folder = "\(run.directory)/nodes/\(node)/logs"
+    let logs = (Paths.readableEntries(of: folder) ?? []).filter { $0.hasSuffix(".log") }
+    let relevant = logs.flatMap {
+      Self.relevant(in: Self.lines(of: "\(folder)/\($0)"), queues: queues)
+    }
+    return (crashes.filter { seen.insert(BrokerCrash($0)).inserted }.map(\.detail) + relevant)
+      .prefix(Self.linesPerNode).map { Readable.shortened($0, to: 1_000) }
+  }
+
+  /// Lines that differ only in their numbers appear once. Clients' connections, the indented
+  /// terms of crash reports and the final shutdown are left out.
+  static func relevant(in log: [String], queues: [String]) -> [String] {
+    let lastBoot = log.lastIndex { $0.contains("Server startup complete") } ?? 0
+    let end = log[lastBoot...].firstIndex { $0.contains("SIGTERM received") } ?? log.endIndex
+    let topics =
+      queues + ["net_tick_timeout", "not responding", "inconsistent_database", "minority"]
+    var seen: Set<String> = []
+    return log[..<end].filter { line in
+      topics.contains { line.contains($0) } && !line.contains(">   ") && !line.contains("policy")
+        && !line.contains("onnection <") && seen.insert(line.filter { !$0.isNumber }).inserted
+    }
+  }
+
+  private static func lines(of path: String) -> [String] {
+    let bytes = (try? SmallFile.read(path, limit: 16 << 20)) ?? []
+    return String(decoding: bytes, as: UTF8.self).fields(separatedBy: "\n")
+  }
+}

@@ -1,0 +1,116 @@
+import Judging
+import Operations
+
+/// One crash in a RabbitMQ log, read for triage.
+struct CrashReport: Hashable, Sendable {
+  private static let brokerModules = ["ra", "rabbit", "khepri", "gm", "mc", "amqqueue", "osiris"]
+  /// How long after a crash another one can be its consequence, in seconds.
+  private static let aftermath = 5.0
+
+  /// The innermost function of the broker on the stack; its process if the stack has none.
+  let frame: String
+  /// The exit reason, without its deeper terms.
+  let reason: String
+  let entry: String
+  private let crash: BrokerCrash
+  private let node: NodeID?
+  /// The test queues that the entry names.
+  private let queues: [String]
+  /// Seconds since midnight.
+  private let time: Double?
+
+  init?(_ event: BrokerEvent, queues names: [String]) {
+    guard let crash = BrokerCrash(event) else { return nil }
+    self.crash = crash
+    node = event.node
+    entry = event.detail
+    let words = event.detail.split { !$0.isLetter && !$0.isNumber && !".-".contains($0) }
+    queues = names.filter { words.contains($0[...]) }
+    time = event.detail.firstMatch(of: #/\d\d:\d\d:\d\d\.\d+/#)?.output.split(separator: ":")
+      .reduce(0) { $0 * 60 + (Double($1) ?? 0) }
+    let error = event.detail.firstMatch(of: #/(?:exception [a-z]+|with reason): (.+)/#)?.output.1
+    frame = error.flatMap(Self.brokerFrame) ?? String(crash.process.prefix { $0 != ":" })
+    reason = error.map(Self.outline) ?? crash.reason
+  }
+
+  /// The frame without its arity, which not every report has.
+  var function: String { String(frame.prefix { $0 != "/" }) }
+
+  /// The function and the kind of the reason.
+  var identity: String {
+    let words = reason.drop { !$0.isLetter }.prefix { $0.isLetter || "_ ".contains($0) }
+    // The process that crashes logs some errors in words, and its callers log them as atoms.
+    let atoms = [
+      ("no match", "badmatch"), ("no case", "case_clause"), ("bad key", "badkey"),
+      ("bad arg", "badarg"),
+    ]
+    return function + " "
+      + (atoms.first { words.hasPrefix($0.0) }?.1 ?? String(words))
+  }
+
+  func isAt(_ site: String) -> Bool { crash.reason.hasSuffix(" in " + site) }
+
+  /// Whether it came just after `cause`, in a process that depends on the one that crashed there:
+  /// one of the same queue, or on the node whose write-ahead log or segment writer crashed.
+  func follows(_ cause: CrashReport) -> Bool {
+    guard let time, let start = cause.time, time > start, time - start <= Self.aftermath else {
+      return false
+    }
+    if queues.contains(where: cause.queues.contains) { return true }
+    // The state machine does no I/O.
+    return node == cause.node && cause.crash.process.hasPrefix("ra_log_")
+      && !frame.hasPrefix("rabbit_fifo")
+  }
+
+  /// Erlang prints a frame as `{module,function,arity,[…]}` or `module:function/arity`.
+  private static func brokerFrame(in text: Substring) -> String? {
+    let frames =
+      #/
+      \{(\w+),\s*([\w'\/-]+),\s*(\d+),\s*\[\{file
+      | ,\s*\[\{(\w+),\s*(\w+),\s*\[
+      | (?:matching|function|from|in)\s+(\w+):('[^']+'|\w+)(?:\/(\d+))?
+      /#
+    for match in text.matches(of: frames) {
+      let parts = match.output
+      guard let module = parts.1 ?? parts.4 ?? parts.6,
+        let function = parts.2 ?? parts.5 ?? parts.7,
+        brokerModules.contains(where: { module == $0 || module.hasPrefix($0 + "_") })
+      else { continue }
+      return "\(module):\(function)" + ((parts.3 ?? parts.8).map { "/" + $0 } ?? "")
+    }
+    return nil
+  }
+
+  /// The error before its stack trace, to two levels and three elements per level.
+  private static func outline(_ text: Substring) -> String {
+    if text.hasPrefix("no function clause") { return "function_clause" }
+    var term = text
+    if let end = text.firstMatch(
+      of: #/,\s*\[\{[a-z]\w*,\s*[\w'\/-]+,\s*[\d\[]| …| in (?:function|call from|\w+:)|\(/#)
+    {
+      term = text[..<end.range.lowerBound]
+      // The tuples that pair the error with its stack and with the call that met it.
+      while end.output.hasPrefix(","), term.hasPrefix("{"),
+        term.count(where: { $0 == "{" }) > term.count(where: { $0 == "}" })
+      { term = term.dropFirst() }
+    }
+    var (result, open) = ("", [(closer: Character, elements: Int)]())
+    var isHidden: Bool { open.count > 2 || open.contains { $0.elements > 3 } }
+    func close() {
+      guard let last = open.popLast() else { return }
+      if !isHidden { result.append(last.closer) }
+    }
+    for character in term.replacing(#/<<[^>]{20,}(?:>>)?/#, with: "<<_>>") {
+      if "}]".contains(character) {
+        close()
+        continue
+      }
+      let wasHidden = isHidden
+      if "{[".contains(character) { open.append((character == "{" ? "}" : "]", 1)) }
+      if character == ",", !open.isEmpty { open[open.count - 1].elements += 1 }
+      if !wasHidden { result += String(character) + (isHidden ? "_" : "") }
+    }
+    while !open.isEmpty { close() }
+    return result.split(separator: " ").joined(separator: " ")
+  }
+}

@@ -1,0 +1,140 @@
+import Workloads
+import Harness
+import Judging
+import Operations
+
+/// Makes one finding of a crash and the crashes that it caused, and looks each finding up in the
+/// track record. Signatures stay as they are, because nightly stores identify findings by them.
+struct Triage {
+  private let run: RunResult
+  private let plan: TestPlan
+
+  init(_ run: RunResult, plan: TestPlan) {
+    self.run = run
+    self.plan = plan
+  }
+
+  func apply(to findings: [TrialFinding]) -> [TrialFinding] {
+    if run.identity.isOwnBroker || findings.isEmpty { return findings }
+    let names = plan.queues.map(\.name)
+    let reports = run.unexplainedCrashEvents.compactMap { CrashReport($0, queues: names) }
+    return Self.grouping(findings, by: reports).map { finding in
+      func match(_ queues: [String]) -> KnownMatch {
+        KnownMatch(finding, version: run.identity.systemVersion) {
+          holds($0, for: queues, crash: finding.crash)
+        }
+      }
+      var matched = finding
+      matched.stalls = stalls(of: finding.queues)
+      matched.known = match(finding.queues)
+      matched.known?.exclude(queues: finding.queues.filter { match([$0]).bugs.isEmpty })
+      return matched
+    }
+  }
+
+  /// A site may be a library function, so each further broker function behind it is a finding.
+  private static func splitting(_ finding: TrialFinding, by all: [CrashReport]) -> [(
+    finding: TrialFinding, reports: [CrashReport]
+  )] {
+    let reports = all.filter { finding.signature.crashSite.map($0.isAt) == true }
+    var further = Set(reports.map(\.function).filter { $0.contains(":") })
+    if let first = reports.first(where: { further.contains($0.function) }) {
+      further.remove(first.function)
+    }
+    var crash = TrialFinding(finding.signature, detail: finding.detail)
+    crash.signature.guarantee = Guarantee.cleanLogs.rawValue
+    return [(finding, reports.filter { !further.contains($0.function) })]
+      + further.sorted().map { function in (crash, reports.filter { $0.function == function }) }
+  }
+
+  /// A crash is a consequence only if each of its reports is, and no client saw it.
+  static func grouping(_ found: [TrialFinding], by all: [CrashReport]) -> [TrialFinding] {
+    let parts = found.flatMap { splitting($0, by: all) }
+    let (findings, reports) = (parts.map(\.finding), parts.map(\.reports))
+    var roots = Array(findings.indices)
+    for (index, effect) in findings.enumerated() where effect.isOnlyCrash && !reports[index].isEmpty
+    {
+      let cause = findings.indices.first { other in
+        // A channel exits with the error and the stack of the queue that it called.
+        let isCopy =
+          effect.signature.queueType == nil
+          && reports[index].first?.identity == reports[other].first?.identity
+        return roots[other] != index
+          && (isCopy || reports[index].allSatisfy { reports[other].contains(where: $0.follows) })
+      }
+      if let root = cause.map({ roots[$0] }) { roots = roots.map { $0 == index ? root : $0 } }
+    }
+    return findings.indices.filter { roots[$0] == $0 }.map { root in
+      var finding = findings[root]
+      finding.crash = reports[root].first
+      finding.consequences = findings.indices.filter { roots[$0] == root && $0 != root }.map {
+        findings[$0].signature
+      }
+      return finding
+    }
+  }
+
+  private func stalls(of names: [String]) -> Set<LivenessSymptom> {
+    let clauses = run.queues.filter { names.contains($0.description.name) }.compactMap {
+      $0.finding(.progress).flatMap(LivenessSymptom.clause)
+    }
+    return Set(
+      LivenessSymptom.allCases.filter { symptom in
+        clauses.contains { $0.hasPrefix(symptom.rawValue) }
+      })
+  }
+
+  private func holds(_ condition: KnownBug.Condition, for names: [String], crash: CrashReport?)
+    -> Bool
+  {
+    let queues = plan.queues.filter { names.contains($0.name) }
+    let faults = run.faultCourses.filter { $0.began != nil }.compactMap {
+      FaultKind(rawValue: $0.step.name)
+    }
+    switch condition {
+    case .fault(let kind): return faults.contains(kind)
+    case .nodeFailure: return faults.contains { $0.interruptsNode || $0.disconnectsPeers }
+    case .partition: return faults.contains { $0.disconnectsPeers }
+    case .secondPartition: return faults.count { $0.disconnectsPeers } > 1
+    case .leaderChange:
+      let leaders = run.timeline.brokerEvents.map(\.event).filter { $0.kind == .leader }
+      return queues.contains { queue in
+        Set(leaders.filter { $0.queue == queue.id }.compactMap(\.node)).count > 1
+      }
+    case .queueDeletion:
+      return plan.queues.contains {
+        $0.requirements.concern(.queueLifecycle) && crash?.entry.contains($0.name) == true
+      }
+    case .pauseMinority:
+      return plan.cluster.partitionHandling == .pauseMinority
+        && run.setting(EnvironmentSetting.metadataStore)?.hasPrefix("Khepri") != true
+    case .singleActiveConsumer: return queues.contains { $0.deliversToOneConsumer }
+    case .manyConsumers:
+      let consumers = (plan.clients ?? []).map(\.description).filter { $0.role == .consumer }
+      return queues.contains { queue in consumers.count { $0.queue == queue.id } > 32 }
+    case .stall(let symptoms): return !stalls(of: names).isDisjoint(with: symptoms)
+    }
+  }
+}
+
+extension TrialFinding {
+  /// The signature, with the innermost broker frame as its crash site.
+  var title: String {
+    var shown = signature
+    shown.crashSite = crash?.frame ?? signature.crashSite
+    return shown.text
+  }
+
+  /// What happened and whether it is known, as sentences.
+  var explanation: [String] {
+    let caused = consequences.map {
+      ($0.queueType == nil ? "a channel in " : "") + ($0.crashSite ?? "")
+    }
+    return [
+      isOnlyCrash && crash != nil ? nil : detail,
+      crash.map { "\($0.frame) crashed with the reason \($0.reason)." },
+      caused.isEmpty ? nil : "Crashes that followed from it: \(Readable.list(caused)).",
+      known?.text,
+    ].compactMap(\.self)
+  }
+}

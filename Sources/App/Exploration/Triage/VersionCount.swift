@@ -1,0 +1,70 @@
+import CanonicalJSON
+import Execution
+import Judging
+import Planning
+import Scenarios
+
+/// How often the scenario of a finding shows it on one version of RabbitMQ.
+struct VersionCount: Hashable, Sendable {
+  private static let repetitions = 3
+
+  var version: String
+  var reproductions = 0
+  /// The runs that showed the finding or could have.
+  var runs = 0
+  var inconclusive = 0
+  /// Why the first of those was inconclusive.
+  private var reason: String?
+
+  init(version: String, of finding: TrialFinding, in results: [DraftResult]) {
+    self.version = version
+    func recurs(in other: TrialFinding) -> Bool {
+      if finding.isOnlyCrash {
+        return other.crash?.identity == finding.crash?.identity
+          || other.consequences.contains(finding.signature)
+      }
+      if finding.isOnlyStall, !finding.stalls.isEmpty, finding.stalls.isDisjoint(with: other.stalls)
+      {
+        return false
+      }
+      // The function that crashes beside a violation may have another name in another version.
+      return other.signatures.map(\.withoutCrashSite).contains(finding.symptom.withoutCrashSite)
+    }
+    for result in results {
+      if result.findings.contains(where: recurs) {
+        reproductions += 1
+      } else if let doubt = result.inconclusive ?? result.doubt {
+        reason = reason ?? doubt
+        inconclusive += 1
+      }
+    }
+    runs = results.count - inconclusive
+  }
+
+  /// Queue types that the version lacks are left out, and a finding in one of them gets no run.
+  init(of finding: TrialFinding, repeating original: DraftRun, on pool: RunPool, jobs: Int) async {
+    var run = original
+    let kinds = (try? await run.system.availableKinds()) ?? run.draft.kinds
+    run.draft.groups.removeAll { !$0.kinds.allSatisfy(kinds.contains) }
+    let applies = finding.signature.queueType.map(kinds.contains) ?? !run.draft.groups.isEmpty
+    let results = await pool.results(
+      of: Array(repeating: run, count: applies ? Self.repetitions : 0), jobs: jobs)
+    for result in results { await pool.discard(result.directory) }
+    let release = await run.system.rabbitMQRelease()?.map(String.init).joined(separator: ".")
+    self.init(
+      version: run.system.version ?? release ?? "the hosts' version", of: finding, in: results)
+  }
+
+  var text: String {
+    if runs + inconclusive == 0 { return "not run on \(version), which lacks the queue type" }
+    return "\(reproductions) of \(Readable.counted(runs, "run")) on \(version)"
+      + (reason.map { " (\(inconclusive) more inconclusive: \($0))" } ?? "")
+  }
+
+  var json: JSONValue {
+    [
+      "version": .string(version), "reproductions": .count(reproductions), "runs": .count(runs),
+      "inconclusive": .count(inconclusive),
+    ]
+  }
+}

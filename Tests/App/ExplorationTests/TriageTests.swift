@@ -1,0 +1,198 @@
+import Harness
+import Judging
+import Operations
+import Testing
+
+@testable import Exploration
+
+/// Crashes are named, grouped by cause, and matched against the track record.
+@Suite struct TriageTests {
+  private func report(
+    _ error: String, of process: String = "ra_server_proc", queue: String = "a", node: UInt32 = 1,
+    second: Int = 10
+  ) throws -> CrashReport {
+    let detail =
+      "crash-report: 2026-01-01 10:00:\(second).5+00:00 [error] <0.7.0> crasher: "
+      + "initial call: \(process):init/1 registered_name: '%2F_stoat.\(queue)' exception " + error
+    return try #require(
+      CrashReport(
+        BrokerEvent(kind: .logged, node: NodeID(node), detail: detail),
+        queues: ["stoat.a", "stoat.b"]))
+  }
+
+  private func finding(
+    _ guarantee: String = "clean-logs", at site: String? = nil, in type: QueueKind? = .quorum
+  ) -> TrialFinding {
+    TrialFinding(
+      FindingSignature(queueType: type, guarantee: guarantee, crashSite: site), detail: "")
+  }
+
+  @Test(arguments: [
+    (
+      "error: bad key: 7 in function  maps:get/2 … in call from rabbit_fifo:apply/3 (a.erl)",
+      "rabbit_fifo:apply/3", "bad key: 7"
+    ),
+    (
+      "exit: {{badmatch,-1}, [{lists,foldl,3, [{file,\"a\"}]}, {gm,leave,2, [{file,\"b\"}]}]}",
+      "gm:leave/2", "{badmatch,-1}"
+    ),
+    (
+      "error: no function clause matching ra_log:read(1,2) in function  ra_server:go/1",
+      "ra_log:read", "function_clause"
+    ),
+    (
+      "error: {bad_return,{wait,#{a => 1, … in function  gen_statem:loop/11", "ra_server_proc",
+      "{bad_return,{wait,#{_}}}"
+    ),
+    ("exit: {a,b,c,d,{e}} in function  ra:go/1", "ra:go/1", "{a,b,c,_}"),
+  ])
+  func aCrashIsNamedByItsInnermostBrokerFrame(error: String, frame: String, reason: String) throws {
+    let crash = try report(error)
+    #expect(crash.frame == frame)
+    #expect(crash.reason == reason)
+  }
+
+  @Test(
+    arguments: [
+      ("ra_server_proc", "a", 2, 11, 1), ("ra_server_proc", "b", 1, 11, 2),
+      ("ra_server_proc", "a", 1, 30, 2),
+      ("ra_log_wal", "b", 1, 11, 1), ("ra_log_wal", "b", 2, 11, 2),
+    ] as [(String, String, UInt32, Int, Int)])
+  func onlyADependentCrashJustAfterAnotherJoinsIt(
+    process: String, queue: String, node: UInt32, second: Int, count: Int
+  ) throws {
+    let reports = try [
+      report("error: x in function  ra:a/1", of: process),
+      report("error: y in function  ra:b/1", queue: queue, node: node, second: second),
+    ]
+    let grouped = Triage.grouping([finding(at: "ra:b/1"), finding(at: "ra:a/1")], by: reports)
+    #expect(grouped.count == count && grouped.last?.signature.crashSite == "ra:a/1")
+    #expect(grouped.flatMap(\.signatures).count == 2)
+    // A loss is never hidden behind another crash.
+    #expect(
+      Triage.grouping([finding("at-least-once", at: "ra:b/1"), finding(at: "ra:a/1")], by: reports)
+        .count == 2)
+  }
+
+  @Test func aChannelThatExitsWithItsQueuesErrorIsTheSameFinding() throws {
+    let (queue, channel) = (finding(at: "ra:caller/5"), finding(at: "ra:tick", in: nil))
+    let reports = try [
+      report("error: no function clause matching ra:tick(a) in function  ra:caller/5"),
+      report(
+        "exit: {{{function_clause, [{ra,tick, [a], [{file,\"ra\"}]}]}, b}, c}", of: "rabbit_channel"
+      ),
+    ]
+    #expect(reports.map(\.reason) == ["function_clause", "function_clause"])
+    let grouped = Triage.grouping([channel, queue], by: reports)
+    #expect(grouped.map(\.signature) == [queue.signature])
+    let alone = [queue, channel].flatMap { Triage.grouping([$0], by: reports) }
+    #expect(alone[1].repeats(alone[0]))
+  }
+
+  @Test(
+    arguments: [
+      (
+        "4.0.5", [.nodeFailure, .leaderChange, .manyConsumers],
+        ["many-consumers", "uncommitted-tail"]
+      ),
+      ("4.0.5", [.leaderChange], ["uncommitted-tail"]), ("4.0.5", [.nodeFailure], []),
+      ("4.1.0", [.nodeFailure, .manyConsumers], ["many-consumers"]),
+      ("4.1.1", [.nodeFailure, .manyConsumers], []),
+    ] as [(String, [KnownBug.Condition], [String])])
+  func aLossMatchesByVersionAndRun(version: String, met: [KnownBug.Condition], bugs: [String]) {
+    let match = KnownMatch(finding("at-least-once"), version: version, holds: met.contains)
+    #expect(match.bugs.map(\.scenario) == bugs)
+    #expect(
+      match.text.contains("matches #13971, fixed in 4.1.1") == bugs.contains("many-consumers"))
+    #expect(match.text.contains("no known match") == bugs.isEmpty)
+  }
+
+  @Test func anotherReasonInTheSameFunctionIsAnotherFinding() throws {
+    let found = try ["{badmatch,1}", "no match of right hand side value 2", "badarith"].flatMap {
+      Triage.grouping([finding(at: "ra:a/1")], by: [try report("error: \($0) in function  ra:a/1")])
+    }
+    #expect(found.map { $0.repeats(found[0]) } == [true, true, false])
+  }
+
+  @Test func twoCallersOfALibraryFunctionAreTwoFindings() throws {
+    let reports = try [("rabbit_fifo:apply/3", 10), ("ra_server:go/1", 40)].map {
+      try report("error: bad key: 7 in function  maps:get/2 … in call from \($0)", second: $1)
+    }
+    let grouped = Triage.grouping([finding(at: "maps:get/2")], by: reports)
+    #expect(grouped.map(\.crash?.frame) == ["rabbit_fifo:apply/3", "ra_server:go/1"])
+  }
+
+  @Test func aCrashOfTheLogDoesNotExplainOneOfTheStateMachine() throws {
+    let log = try report("error: x in function  ra:a/1", of: "ra_log_wal")
+    #expect(
+      try !report("error: y in function  rabbit_fifo:apply/3", queue: "b", second: 11).follows(log))
+  }
+
+  @Test func aKnownBugDoesNotHideAnUnknownOneOrALoss() {
+    func matched(_ others: [String], isKnown: Bool) -> TrialFinding {
+      var found = finding("replicas-agree")
+      found.others = others
+      found.known = KnownMatch(found, version: "4.1.0") { _ in isKnown }
+      return found
+    }
+    let first = matched([], isKnown: true)
+    let later = [first, matched([], isKnown: false), matched(["at-least-once"], isKnown: true)]
+    #expect(later.map { $0.repeats(first) } == [true, false, false])
+  }
+
+  @Test func anotherStallIsNoReproduction() {
+    var (starved, unconfirmed) = (finding("progress"), finding("progress"))
+    (starved.stalls, unconfirmed.stalls) = ([.starvedConsumer], [.noConfirms])
+    let count = VersionCount(
+      version: "4.3.6", of: starved, in: [result(starved), result(unconfirmed)])
+    #expect([count.reproductions, count.runs] == [1, 2])
+  }
+
+  @Test func aKnownCrashDoesNotExplainALossBesideIt() {
+    let match = KnownMatch(finding("at-least-once", at: "ra_lib:unwrap/1"), version: "4.3.6") { _ in
+      true
+    }
+    #expect(match.text.hasSuffix("at-least-once has no known match."))
+  }
+
+  @Test func aCrashMatchesOnlyByItsSite() {
+    let sites = ["rabbit_channel:handle_deliver0/4", "rabbit_channel:other/1"]
+    let bugs = sites.map { site in
+      KnownMatch(finding(at: site, in: nil), version: "3.10.8") { _ in true }.bugs.map(\.scenario)
+    }
+    #expect(bugs == [["resubscribe"], []])
+  }
+
+  private func result(_ findings: TrialFinding...) -> DraftResult {
+    var result = DraftResult()
+    result.findings = findings
+    return result
+  }
+
+  @Test func anInconclusiveRunDoesNotClearAVersion() {
+    let results = [
+      result(finding("at-least-once", at: "ra:a/1")), result(), DraftResult(error: "no boot"),
+    ]
+    let count = VersionCount(version: "4.2.5", of: finding("at-least-once"), in: results)
+    #expect([count.reproductions, count.runs, count.inconclusive] == [1, 2, 1])
+  }
+
+  @Test func shrinkingKeepsALossALoss() throws {
+    var original = finding("replicas-agree", at: "ra:a/1")
+    original.others = ["at-least-once", "flagged-redelivery"]
+    let target = try ShrinkTarget(choosing: nil, in: result(original))
+    #expect(
+      target.isShown(by: result(finding("at-least-once"))) && target.isShown(by: result(original)))
+    #expect(
+      !target.isShown(
+        by: result(finding("replicas-agree", at: "ra:a/1"), finding("flagged-redelivery"))))
+  }
+
+  @Test func aLogExcerptEndsBeforeTheShutdown() {
+    let log = [
+      "stoat.a: leader in term 2", "stoat.b: leader", "stoat.a: leader in term 3",
+      "SIGTERM received", "stoat.a: stops",
+    ]
+    #expect(LogExcerpt.relevant(in: log, queues: ["stoat.a"]) == [log[0]])
+  }
+}
