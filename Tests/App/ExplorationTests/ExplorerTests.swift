@@ -68,7 +68,7 @@ import Workloads
     ("promotion-duplicates", "inherited messages"),
     ("expiry-lost", "inherited messages"), ("stale-tail", "recoverable state"),
     ("members-not-stored", "recoverable state"),
-    ("acks-not-stored", "recoverable state"), ("letter-forgotten", "at-least-once"),
+    ("acks-not-stored", "recoverable state"), ("letter-forgotten", "dead-letter handover"),
   ])
   func aBugInStorageOrSuccessionIsFound(bug: String, guarantee: String) async throws {
     var search = settings("runs", runs: 300, bugs: [bug])

@@ -15,6 +15,7 @@ private struct Trace {
   var role = RaftRole.follower
   var committed = 0
   var last = Trace.id(2, term: 1)
+  var membership: Membership?
 
   static var recovered: RaftState<[UInt8]> {
     var state = RaftState<[UInt8]>()
@@ -60,7 +61,7 @@ private struct Trace {
     }
     let step = MemberStep(
       message: message, actions: actions, term: Term(term), role: role,
-      committed: LogIndex(committed), last: last)
+      committed: LogIndex(committed), last: last, membership: membership)
     let durable = disk
     try checker.check(step, disk: { durable })
   }
@@ -119,6 +120,18 @@ private struct Trace {
     }
     #expect(asFollower == nil)
     #expect(asLeader == nil)
+  }
+
+  @Test(
+    arguments: [([1, 2, 3, 4], nil), ([1, 2, 3], .membershipChange)] as [([UInt64], Invariant?)])
+  func theMembershipInUseIsTheLastOneWritten(voters: [UInt64], expected: Invariant?) throws {
+    let found = try violated { trace in
+      try trace.lead()
+      try trace.commit(3, on: Trace.matches(3))
+      trace.membership = Membership(voters: voters.map { MemberID($0) })
+      try trace.change(to: [1, 2, 3, 4])
+    }
+    #expect(found == expected)
   }
 
   @Test func termsNeverDecrease() throws {

@@ -95,6 +95,23 @@ import Testing
     #expect(script.cause == cause)
   }
 
+  @Test(arguments: [false, true], [false, true])
+  func aSynchronisedMirrorHasTheBacklog(isCopied: Bool, isRemoved: Bool) {
+    var script = Script()
+    script.mirrors = []
+    script.publish()
+    script.mirrors = [NodeID(2)]
+    script.step(1, .master, holding: [Script.message])
+    script.join()
+    if isRemoved { script.step(1, .master, [.removed(Script.message)]) }
+    let view = ReplicaView(role: .mirror, master: NodeID(1), isSynchronised: true)
+    script.watch.observe([], on: NodeID(2), view: view, at: script.now) {
+      isCopied ? [Script.message] : []
+    }
+    let violated = script.watch.takeViolations().map(\.invariant)
+    #expect(violated == (isCopied || isRemoved ? [] : [.equalMirrors]))
+  }
+
   @Test(arguments: [false, true])
   func aMirrorThatTheConfirmAwaitedHasNoExcuse(isSynchronised: Bool) {
     var script = Script()

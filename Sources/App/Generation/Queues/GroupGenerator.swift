@@ -21,6 +21,7 @@ struct GroupGenerator {
   private let hasClientChoices: Bool
   private let mostConsumers: Int
   private var draws: Draws
+  private var batchDraws: Draws
 
   init(target: GenerationTarget, nodes: Int, survivesNodeLoss: Bool = false, seed: UInt64) {
     var draws = Draws(seed: seed, stream: .groups)
@@ -44,6 +45,7 @@ struct GroupGenerator {
     self.nodes = nodes
     self.survivesNodeLoss = survivesNodeLoss
     self.draws = draws
+    batchDraws = Draws(seed: seed, stream: .batches)
   }
 
   /// The groups of one run. Their rates differ by orders of magnitude, so that one run has both
@@ -87,6 +89,10 @@ struct GroupGenerator {
     let shape = WorkloadShape(of: group, workload: type, nodes: nodes)
     if !arguments.isEmpty, shape.isPaced, draws.percent(40) {
       group.arguments = queueArguments(for: shape, kind: kind, rate: budget.messagesPerSecond)
+    }
+    // Simulated queues are so short that a synchronisation would otherwise take a single batch.
+    if target.isSimulated, kind == .mirrored, batchDraws.percent(70) {
+      group.policy["ha-sync-batch-size"] = .integer(Int64(batchDraws.logarithmic(1, 4)))
     }
     // Slow publishers and queue limits leave fewer messages than workloads usually ask for.
     let drops = !group.arguments.isEmpty || shape.queues.contains { $0.options.messageTTL > .zero }

@@ -52,7 +52,9 @@ extension BrokerNode {
     if case .message(let message)? = input { received = message }
     let step = MemberStep(
       message: received, actions: actions, term: member.term, role: member.role,
-      committed: member.committed, last: member.last)
+      committed: member.committed, last: member.last,
+      membership: actions.contains { if case .write = $0 { true } else { false } }
+        ? member.membership : nil)
     observedSteps.append(.member(group: group, step))
   }
 

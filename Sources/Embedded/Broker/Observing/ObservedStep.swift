@@ -35,10 +35,12 @@ package struct MemberStep: Sendable {
   package var role: RaftRole
   package var committed: LogIndex
   package var last: EntryID
+  /// Nil leaves it unchecked.
+  package var membership: Membership?
 
   package init(
     message: RaftMessage<[UInt8]>?, actions: [RaftAction<[UInt8]>], term: Term, role: RaftRole,
-    committed: LogIndex, last: EntryID
+    committed: LogIndex, last: EntryID, membership: Membership?
   ) {
     self.message = message
     self.actions = actions
@@ -46,6 +48,7 @@ package struct MemberStep: Sendable {
     self.role = role
     self.committed = committed
     self.last = last
+    self.membership = membership
   }
 }
 

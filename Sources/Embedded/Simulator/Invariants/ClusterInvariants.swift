@@ -40,6 +40,7 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
   case recoverableState = "recoverable state"
   case durableMirror = "durable mirror"
   case inheritance = "inherited messages"
+  case deadLetterHandover = "dead-letter handover"
 
   /// Whether it is checked only under `SimulationSettings.checksSteps`.
   package var isStepCheck: Bool {
@@ -47,7 +48,7 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
     case .monotonicState, .singleVote, .electionRule, .durableBeforeSend, .leaderAppendOnly,
       .commitRule, .followerLog, .applyOrder, .membershipChange, .conservation, .deliveryOrder,
       .deduplication, .dispatch, .deliveryCount, .queueReplies, .restoredState, .recoverableState,
-      .durableMirror, .inheritance:
+      .durableMirror, .inheritance, .deadLetterHandover:
       true
     default: false
     }
@@ -74,6 +75,7 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
     case .recoverableState: "A node would recover from its disk what it holds and has confirmed"
     case .durableMirror: "Masters and mirrors store what they hold and have confirmed"
     case .inheritance: "A new master has each message of its mirror once, with its expiry"
+    case .deadLetterHandover: "A queue keeps an at-least-once dead letter until its target has it"
     case .oneHome: "A classic queue lives on one node"
     case .equalMirrors:
       "A synchronised mirror holds what its master holds, apart from updates in transit"
@@ -96,7 +98,7 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
       "A follower acknowledges only matching entries, and truncates only conflicting ones"
     case .applyOrder:
       "Only committed entries are applied, once and in order, and snapshots are of applied state"
-    case .membershipChange: "Membership changes one voter at a time"
+    case .membershipChange: "Membership follows the log, and changes one voter at a time"
     case .conservation:
       "A message leaves a queue only by its own settlement, a purge, its TTL or a limit"
     case .deliveryOrder: "Messages are delivered in order, and requeued to the right position"

@@ -31,6 +31,7 @@ struct StepChecker {
   private var replicas: [Site: Replica] = [:]
   private var classicQueues: [Site: ClassicQueueModel] = [:]
   private var successions: [UInt32: SuccessionModel] = [:]
+  private var deadLetters = DeadLetterLedger()
   /// The model's state wherever some replica has taken a snapshot.
   private var snapshots: [SnapshotKey: QuorumQueueModel] = [:]
 
@@ -55,6 +56,7 @@ struct StepChecker {
         next == index, else: "applied entry \(index.number), not the next committed command")
       replicas[site]?.applied = index
       try replicas[site]?.model.check(command, outcome)
+      try deadLetters.check(command, effects: outcome.effects, in: site.group)
     case .snapshotTaken(_, let index, let contents):
       try checkSnapshot(contents, index: index, at: site)
     case .restored(let group, let index, let contents):
@@ -74,6 +76,7 @@ struct StepChecker {
       else { return }
       let id = PublishID(channel: session.number, node: session.node, number: sequence)
       try successions[group]?.enqueue(message, as: id, on: node)
+      deadLetters.receive(message.payload, in: group)
     case .multicast(let group, let instructions): successions[group]?.apply(instructions, on: node)
     case .mirrorEvent(let group, let event):
       successions[group, default: SuccessionModel()].observe(event, on: node)

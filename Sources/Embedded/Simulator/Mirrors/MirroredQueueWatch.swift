@@ -42,6 +42,8 @@ struct MirroredQueueWatch {
   private(set) var lineage = MasterLineage()
   private(set) var views: [NodeID: ReplicaView] = [:]
   private var pairs: [NodeID: Pair] = [:]
+  /// By master and mirror: what the master held when it admitted the mirror, and still holds.
+  private var backlogs: [NodeID: [NodeID: Set<MessageID>]] = [:]
   private var violations: [Violation] = []
 
   init(_ queue: QueuePlan, receivesMessagesOnce: Bool) {
@@ -67,6 +69,13 @@ struct MirroredQueueWatch {
     contents: () -> [MessageID]
   ) {
     func inherited() -> Set<MessageID> { Self.undoing(events, in: contents()) }
+    var backlog: [NodeID: Set<MessageID>] = [:]
+    let earlier = backlogs.removeValue(forKey: node)
+    for mirror in view.mirrors where view.role == .master {
+      backlog[mirror] = earlier?[mirror] ?? inherited()
+      for case .removed(let message) in events { backlog[mirror]?.remove(message) }
+    }
+    backlogs[node] = backlog
     for event in events {
       switch event {
       case .joined(let count):
@@ -106,6 +115,11 @@ struct MirroredQueueWatch {
     if view.role == .mirror {
       lineage.follow(view.master, on: node, isSynchronised: view.isSynchronised, at: now)
     }
+    if let master = master(ofSynchronised: node),
+      let missing = backlogs[master]?[node]?.subtracting(contents()).min()
+    {
+      fail(.equalMirrors, "\(node) counts as synchronised without message \(missing)", at: now)
+    }
   }
 
   /// What a replica held before the events of a step.
@@ -137,6 +151,7 @@ struct MirroredQueueWatch {
 
   mutating func endProcess(on node: NodeID, at now: Instant) {
     views[node] = nil
+    backlogs[node] = nil
     pairs[node] = nil
     lineage.endTerm(of: node, at: now)
   }

@@ -49,7 +49,7 @@ import Testing
   }
 
   @Test func anAcceptedFindingOfASearchHidesNoOther() async throws {
-    let options = "system: simulated, kinds: quorum, plant-bug: [M1, M20], runs: 1, seed: 1"
+    let options = "system: simulated, kinds: quorum, plant-bug: [M1, M20], runs: 1, seed: 10"
     let accepted = "accepted: [{queue-type: quorum, guarantee: at-least-once, reason: Known.}]"
     try scratch.write("n.yaml", "explore: {budget: 1m, options: {\(options)}}\n\(accepted)")
     let text = try await expectRun("nightly n.yaml -q", exits: 1)

@@ -67,6 +67,9 @@ struct MemberChecker {
     try rule.require(
       step.last == log.last,
       else: "its log ends at \(step.last.label), but its writes end at \(log.last.label)")
+    try Invariant.membershipChange.require(
+      step.membership == nil || step.membership == log.membership(at: log.last.index),
+      else: "uses another membership than the last one in its log")
     if let message = step.message, message.to == id, message.term == step.term,
       case .voteRequest(let request) = message.body, request.kind != .preVote,
       (request.last.term, request.last.index) >= (log.last.term, log.last.index)
