@@ -72,6 +72,26 @@ import Workloads
     #expect(reducer.best.draft.steps.isEmpty && reducer.best.draft.groups == draft.groups)
   }
 
+  @Test func theFirstTrialForACrashDropsOtherQueuesAndAllThatFollowed() throws {
+    var draft = failingCase().draft
+    draft.groups = (0..<4).map { QueueGroup(id: $0, kinds: [.quorum]) }
+    draft.loadExtension = .seconds(90)
+    var seen = ShrinkObservation(
+      steps: draft.steps.indices.map {
+        ShrinkObservation.Step(index: $0, began: .seconds($0 + 1), nodes: [NodeID($0 < 2 ? 2 : 3)])
+      })
+    (seen.isCrash, seen.violationTime, seen.failingGroups) = (true, .milliseconds(2_500), [2])
+    let target = GenerationTarget(
+      profile: .real, kinds: [.quorum], workloads: WorkloadCatalogue.all)
+    let start = ShrinkCase(draft, observation: seen, target: target) { _ in true }
+    var reducer = Reducer(start, seed: 1, mode: .intermittent)
+    let trials = reducer.propose(1)
+    let first = try #require(trials.first).candidate.draft
+    #expect(first.steps.map(\.fault.kind) == [.pause, .resume])
+    #expect(first.groups.map(\.id) == [2])
+    #expect(first.load + first.loadExtension == .milliseconds(7_500))
+  }
+
   @Test func aPinnedDraftHitsTheNodesOfItsRun() {
     let seen = (2..<6).map {
       ShrinkObservation.Step(index: $0, began: .seconds($0 + 1), nodes: [NodeID(3)])

@@ -52,6 +52,11 @@ import Testing
     #expect(crash.reason == reason)
   }
 
+  @Test func aCrashOfAChurnedQueueConcernsItsGroup() throws {
+    let crash = try report("error: x in function  ra:a/1", queue: "b.churn.n2.4")
+    #expect(["stoat.a", "stoat.b"].filter(crash.concerns) == ["stoat.b"])
+  }
+
   @Test(
     arguments: [
       ("ra_server_proc", "a", 2, 11, 1), ("ra_server_proc", "b", 1, 11, 2),
@@ -186,6 +191,15 @@ import Testing
     #expect(
       !target.isShown(
         by: result(finding("replicas-agree", at: "ra:a/1"), finding("flagged-redelivery"))))
+  }
+
+  @Test(arguments: [("badarith", true), ("timeout", false)])
+  func shrinkingKeepsTheReasonOfACrash(reason: String, isShown: Bool) throws {
+    var (original, trial) = (finding(at: "lists:a/1"), finding(at: "lists:a/1"))
+    original.crash = try report("error: badarith in function  lists:a/1")
+    trial.crash = try report("error: \(reason) in function  lists:a/1")
+    let target = try ShrinkTarget(choosing: nil, in: result(original))
+    #expect(target.isShown(by: result(trial)) == isShown)
   }
 
   @Test func aLogExcerptEndsBeforeTheShutdown() {

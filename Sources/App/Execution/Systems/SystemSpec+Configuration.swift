@@ -36,7 +36,7 @@ extension SystemSpec {
       } else {
         try Self.refusePolicies(
           of: plan,
-          because: "the simulator takes only ha-mode, ha-params, ha-sync-mode and ha-promote-*")
+          except: "ha-sync-batch-size", because: "the simulator takes only the ha-* keys")
       }
       try Self.checkArguments(of: plan, on: name)
     }
@@ -53,8 +53,11 @@ extension SystemSpec {
     }
   }
 
-  private static func refusePolicies(of plan: TestPlan, because reason: String) throws {
-    if plan.queues.contains(where: { !$0.policy.isEmpty || !$0.operatorPolicy.isEmpty }) {
+  private static func refusePolicies(
+    of plan: TestPlan, except key: String? = nil, because reason: String
+  ) throws {
+    for queue in plan.queues
+    where queue.policy.entries.contains(where: { $0.key != key }) || !queue.operatorPolicy.isEmpty {
       throw CommandFailure(
         ExitStatus.usage,
         "policies (--policy, --definitions) need RabbitMQ nodes that Stoat starts: \(reason); "

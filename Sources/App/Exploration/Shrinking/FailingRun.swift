@@ -51,6 +51,22 @@ package struct FailingRun: Sendable {
   func observation(of target: ShrinkTarget) -> ShrinkObservation {
     var observation = ShrinkObservation(steps: steps)
     observation.failingKind = target.signature.queueType
+    if let crash = target.crash {
+      // `clean-logs` fails for every queue and for any crash, so it tells neither when nor where.
+      let names = plan.queues.map(\.name)
+      for record in result.run.timeline.brokerEvents {
+        guard let report = CrashReport(record.event, queues: names),
+          report.identity == crash.identity
+        else { continue }
+        let time = record.at - result.run.timeline.loadBegan
+        observation.violationTime = min(time, observation.violationTime ?? time)
+        observation.failingGroups += plan.queues.filter { report.concerns($0.name) }.map {
+          plan.group(of: $0.id).id
+        }
+      }
+      observation.isCrash = true
+      return observation
+    }
     let found = violations(of: target)
     // The witness of a loss is its publish, which precedes the fault that loses it.
     let ends = found.filter { $0.guarantee != .atLeastOnce }.flatMap(\.witnesses).map(\.to)

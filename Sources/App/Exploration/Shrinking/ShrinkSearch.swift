@@ -138,10 +138,12 @@ struct ShrinkSearch {
     }
   }
 
-  /// A drain that stalls proves no loss, so a trial for one need not wait it out. One that makes
-  /// progress is extended.
+  /// A drain that stalls proves no loss and causes no crash, so a trial for either need not wait it
+  /// out. One that makes progress is extended.
   private func impatient(_ draft: ScenarioDraft) -> ScenarioDraft {
-    guard !isSimulated, result.target.signature.isLoss, draft.deadlines == nil else { return draft }
+    guard !isSimulated, result.target.signature.isLoss || result.target.crash != nil,
+      draft.deadlines == nil
+    else { return draft }
     var short = draft
     short.deadlines = Scenario.defaultDeadlines
     short.deadlines?.drain = draft.netTick * 4 + .seconds(15)

@@ -11,6 +11,8 @@ package struct ShrinkTarget: Sendable {
   package let signature: FindingSignature
   /// Whether it is a documented loss, which trials do not list among their findings.
   private let isDocumented: Bool
+  /// Set if the failure is only a crash. Its site may be a library function that many bugs share.
+  let crash: CrashReport?
 
   /// The finding of `run` that `choice` names, by its signature or an unambiguous part of it; the
   /// first one if `choice` is nil.
@@ -25,6 +27,7 @@ package struct ShrinkTarget: Sendable {
     let chosen = try choice.map { try Self.signature(named: $0, in: run) } ?? first
     signature = chosen.isLoss ? chosen.withoutCrashSite : chosen
     isDocumented = !run.findings.contains { $0.shows(chosen) }
+    crash = run.findings.first { $0.isOnlyCrash && $0.signature == chosen }?.crash
   }
 
   /// One signature per finding, and then the documented losses.
@@ -56,7 +59,12 @@ package struct ShrinkTarget: Sendable {
 
   /// The finding that is this failure, if any.
   func finding(among findings: [TrialFinding]) -> TrialFinding? {
-    findings.first { $0.shows(signature) || $0.signatures.contains(where: matches) }
+    findings.first { found in
+      if let crash, let other = found.crash, !found.consequences.contains(signature) {
+        return other.identity == crash.identity
+      }
+      return found.shows(signature) || found.signatures.contains(where: matches)
+    }
   }
 
   private func matches(_ other: FindingSignature) -> Bool {

@@ -16,6 +16,8 @@ struct CrashReport: Hashable, Sendable {
   private let node: NodeID?
   /// The test queues that the entry names.
   private let queues: [String]
+  /// Those whose churned queues it names.
+  private let churned: [String]
   /// Seconds since midnight.
   private let time: Double?
 
@@ -26,6 +28,9 @@ struct CrashReport: Hashable, Sendable {
     entry = event.detail
     let words = event.detail.split { !$0.isLetter && !$0.isNumber && !".-".contains($0) }
     queues = names.filter { words.contains($0[...]) }
+    churned = names.filter { name in
+      words.contains { $0.hasPrefix(name + QueueDescription.churnSuffix) }
+    }
     time = event.detail.firstMatch(of: #/\d\d:\d\d:\d\d\.\d+/#)?.output.split(separator: ":")
       .reduce(0) { $0 * 60 + (Double($1) ?? 0) }
     let error = event.detail.firstMatch(of: #/(?:exception [a-z]+|with reason): (.+)/#)?.output.1
@@ -47,6 +52,8 @@ struct CrashReport: Hashable, Sendable {
     return function + " "
       + (atoms.first { words.hasPrefix($0.0) }?.1 ?? String(words))
   }
+
+  func concerns(_ queue: String) -> Bool { queues.contains(queue) || churned.contains(queue) }
 
   func isAt(_ site: String) -> Bool { crash.reason.hasSuffix(" in " + site) }
 

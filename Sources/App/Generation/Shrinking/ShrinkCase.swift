@@ -17,6 +17,7 @@ package struct ShrinkCase: Shrinkable {
     case gap(FaultID, Duration)
     /// The length of the load after the last step.
     case tail(Duration)
+    case noLoadExtension
     case removeGroup(Int)
     case group(Int, GroupEdit)
     case nodes(Int)
@@ -114,6 +115,7 @@ package struct ShrinkCase: Shrinkable {
         if draft.groups[index].groupSize >= count { draft.groups[index].groupSize = 0 }
         if draft.groups[index].leader.rawValue > count { draft.groups[index].leader = NodeID(1) }
       }
+    case .noLoadExtension: draft.loadExtension = .zero
     case .defaultPartitionHandling: draft.partitionHandling = nil
     case .defaultNetTick: draft.netTick = Scenario.usualNetTick
     case .removeConfLine(let line): draft.rabbitmqConf.removeAll { $0 == line }
@@ -142,7 +144,7 @@ package struct ShrinkCase: Shrinkable {
       if restart.contains(where: { $0.id == entry.id }) {
         found.append(Simplification(.removeStep(entry.id), gain: 8, risk: 0.85))
       } else if ended.isEmpty {
-        let risk = isLate ? faultRisk / 3 : faultRisk
+        let risk = !isLate ? faultRisk : observation.isCrash ? 0.01 : faultRisk / 3
         found.append(Simplification(.removeStep(entry.id), gain: 40, risk: risk))
       } else {
         found.append(Simplification(.removeStep(entry.id), gain: 8, risk: isLate ? 0.3 : 0.6))
@@ -167,7 +169,7 @@ package struct ShrinkCase: Shrinkable {
     for group in draft.groups {
       let isSuspect = suspects.contains(group.id)
       if draft.groups.count > 1 {
-        let risk = isSuspect ? 0.8 / Double(suspects.count) : 0.05
+        let risk = isSuspect ? 0.8 / Double(suspects.count) : observation.isCrash ? 0.02 : 0.05
         found.append(Simplification(.removeGroup(group.id), gain: 15, risk: risk))
       }
       let parameters = target.workload(named: group.workload)?.parameters ?? []
@@ -184,6 +186,12 @@ package struct ShrinkCase: Shrinkable {
 
   private var timeSimplifications: [Simplification<Edit>] {
     var found: [Simplification<Edit>] = []
+    if observation.isCrash, let crash = observation.violationTime, crash < draft.load {
+      let last = steps.entries.compactMap(\.began).filter { $0 <= crash }.max() ?? .zero
+      let needed = (crash - last).inWholeMilliseconds + .seconds(5)
+      found.append(Simplification(.tail(needed), gain: 15, risk: 0.02))
+      found.append(Simplification(.noLoadExtension, gain: 15, risk: 0.01))
+    }
     let tail = draft.load - steps.latestStart
     if tail > .seconds(4) { found.append(Simplification(.tail(.seconds(3)), gain: 4, risk: 0.4)) }
     if tail > .seconds(8) {

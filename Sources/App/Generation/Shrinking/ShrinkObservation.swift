@@ -20,6 +20,8 @@ package struct ShrinkObservation: Sendable {
   package var steps: [Step]
   /// When the first violation was complete, from the start of the load; nil if that is unknown.
   package var violationTime: Duration?
+  /// Whether the failure is a crash at `violationTime`, so that nothing later can matter.
+  package var isCrash = false
   package var failingKind: QueueKind?
   /// The ids of the groups with a failing queue; empty if that is unknown.
   package var failingGroups: [Int] = []
