@@ -34,7 +34,7 @@ struct ShrinkSession {
     let source = try RunSource(path)
     let results = try source.results()
     let original = try source.namingErrors { try FailingRun(results, in: source.directory) }
-    let target = try chooseTarget(in: DraftResult(results))
+    let target = try chooseTarget(in: original.triaged)
     let files = try ShrinkFiles(scenario: output, overwrites: overwrites)
     let shrinker = try makeShrinker()
     let result = try await InterruptWatch.finish(

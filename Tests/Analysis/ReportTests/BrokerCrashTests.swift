@@ -34,6 +34,17 @@ struct BrokerCrashTests {
     #expect(crash.reason == reason)
   }
 
+  @Test func theStateInALongReasonDoesNotSplitAGroup() {
+    var result = SampleResult.compare
+    result.run.timeline.brokerEvents = ["a,", "b,"].map { item in
+      let detail =
+        "crash-report: crasher: initial call: a:b/0 exception error: {bad_return,{stop,["
+        + String(repeating: item, count: 90) + "c]}} in function  c:d/2 (c.erl, line 4)"
+      return BrokerRecord(at: SampleResult.at(20), Self.event(detail))
+    }
+    #expect(result.run.crashGroups.map(\.crash.reason) == ["{bad_return,{stop,[_]}} in c:d/2"])
+  }
+
   @Test func equalCrashesAreOneGroup() {
     var result = SampleResult.compare
     let events = [

@@ -1,3 +1,4 @@
+import CanonicalJSON
 import Evidence
 import Planning
 import Program
@@ -77,6 +78,20 @@ import Workloads
       ? [.mirrored] : [.plain, .quorum]
     search.stopsAtFirstFinding = true
     #expect(try await Explorer(search).run().findings.first?.signature.guarantee == guarantee)
+  }
+
+  @Test func theSummaryHasEveryKeyOfItsFormat() async throws {
+    func keys(_ value: JSONValue?) -> [String] {
+      if case .array(let all)? = value { return keys(all.first) }
+      guard case .object(let members)? = value else { return [] }
+      return members.map(\.name).sorted()
+    }
+    var search = settings("runs", runs: 50, bugs: ["early-answer"])
+    search.stopsAtFirstFinding = true
+    let written = try await Explorer(search).run().json
+    let stored = try JSONValue(parsing: ProjectFiles.text("Tests/Fixtures/explore-1.json"))
+    #expect(keys(written) == keys(stored) && written["version"] == stored["version"])
+    #expect(keys(written["findings"]) == keys(stored["findings"]))
   }
 
   @Test func aPlantedBugIsFoundAndItsRunIsKept() async throws {

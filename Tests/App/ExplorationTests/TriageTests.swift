@@ -55,6 +55,7 @@ import Testing
   @Test func aCrashOfAChurnedQueueConcernsItsGroup() throws {
     let crash = try report("error: x in function  ra:a/1", queue: "b.churn.n2.4")
     #expect(["stoat.a", "stoat.b"].filter(crash.concerns) == ["stoat.b"])
+    #expect(crash.quotedQueue == "'stoat.b.churn.n2.4'")
   }
 
   @Test(
@@ -110,6 +111,14 @@ import Testing
     #expect(
       match.text.contains("matches #13971, fixed in 4.1.1") == bugs.contains("many-consumers"))
     #expect(match.text.contains("no known match") == bugs.isEmpty)
+  }
+
+  @Test(arguments: [("delete_and_terminate", ["restart-during-delete"]), ("other", [])])
+  func aCrashWithoutABrokerFrameMatchesByItsReason(value: String, bugs: [String]) throws {
+    var found = finding(at: "gen_statem:loop/11")
+    found.crash = try report("error: {bad_return,{\(value),a}} in function  gen_statem:loop/11")
+    let match = KnownMatch(found, version: "4.3.6") { _ in true }
+    #expect(match.bugs.map(\.scenario) == bugs)
   }
 
   @Test func anotherReasonInTheSameFunctionIsAnotherFinding() throws {

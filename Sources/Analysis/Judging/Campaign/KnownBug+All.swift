@@ -12,7 +12,19 @@ extension KnownBug {
       title: "A replica crashes if its queue is deleted while its node boots",
       links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
       cause: "Inferred from logs and source.", symptoms: [.cleanLogs], crashSite: "ra_lib:unwrap",
-      conditions: [.nodeFailure, .queueDeletion])
+      conditions: [.nodeFailure, .queueDeletion]),
+    KnownBug(
+      scenario: "restart-during-delete",
+      title: "A replica crashes when it recovers a log that deletes its queue",
+      links: [], versions: "seen on 4.0.5 and 4.3.6", isCauseConfirmed: false,
+      cause: "Inferred from logs.", symptoms: [.cleanLogs], crashSite: "delete_and_terminate",
+      conditions: [.nodeFailure, .queueDeletion]),
+    KnownBug(
+      scenario: "replica-after-delete",
+      title: "A leader crashes when an old replica of a half-deleted queue returns",
+      links: [], versions: "seen on 4.3.6", isCauseConfirmed: false,
+      cause: "Inferred from logs.", symptoms: [.cleanLogs], crashSite: "ra_server:make_rpc_effect",
+      conditions: [.nodeFailure, .queueDeletion]),
   ]
 
   private static let server = "https://github.com/rabbitmq/rabbitmq-server"

@@ -11,7 +11,7 @@ extension BrokerCrash {
   private static let nodeServices: Set<Substring> = ["ets", "dets", "mnesia", "persistent_term"]
 
   private var isOfChannel: Bool { process.hasPrefix("rabbit_channel:") }
-  private var raisingFunction: Substring? { reason.firstMatch(of: #/ in (\w+:\S+)$/#)?.output.1 }
+  var raisingFunction: Substring? { reason.firstMatch(of: #/ in (\w+:\S+)$/#)?.output.1 }
 
   /// Whether a correct broker can crash like this under faults. `report` is the whole log entry.
   func isExplainedByFaults(report: String, hasDamagedDisk: Bool) -> Bool {

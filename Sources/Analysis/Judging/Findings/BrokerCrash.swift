@@ -41,6 +41,47 @@ package struct BrokerCrash: Hashable {
     return Readable.shortened(String(term), to: 120) + site
   }
 
+  /// The error before its stack trace, to two levels and three elements per level.
+  package static func outline(_ text: Substring) -> String {
+    if text.hasPrefix("no function clause") { return "function_clause" }
+    var term = text
+    if let end = text.firstMatch(
+      of: #/,\s*\[\{[a-z]\w*,\s*[\w'\/-]+,\s*[\d\[]| …| in (?:function|call from|\w+:)|\(/#)
+    {
+      term = text[..<end.range.lowerBound]
+      // The tuples that pair the error with its stack and with the call that met it.
+      while end.output.hasPrefix(","), term.hasPrefix("{"),
+        term.count(where: { $0 == "{" }) > term.count(where: { $0 == "}" })
+      { term = term.dropFirst() }
+    }
+    var (result, open) = ("", [(closer: Character, elements: Int)]())
+    var isHidden: Bool { open.count > 2 || open.contains { $0.elements > 3 } }
+    func close() {
+      guard let last = open.popLast() else { return }
+      if !isHidden { result.append(last.closer) }
+    }
+    for character in term.replacing(#/<<[^>]{20,}(?:>>)?/#, with: "<<_>>") {
+      if "}]".contains(character) {
+        close()
+        continue
+      }
+      let wasHidden = isHidden
+      if "{[".contains(character) { open.append((character == "{" ? "}" : "]", 1)) }
+      if character == ",", !open.isEmpty { open[open.count - 1].elements += 1 }
+      if !wasHidden { result += String(character) + (isHidden ? "_" : "") }
+    }
+    while !open.isEmpty { close() }
+    return result.split(separator: " ").joined(separator: " ")
+  }
+
+  /// A reason that had to be shortened holds the state of its process, so equal crashes differ.
+  fileprivate var outlined: BrokerCrash {
+    guard let cut = reason.firstIndex(of: "…") else { return self }
+    var crash = self
+    crash.reason = Self.outline(reason[..<cut]) + (raisingFunction.map { " in " + $0 } ?? "")
+    return crash
+  }
+
   /// Process and reason in one phrase.
   package var text: String { "process \(process), reason \(reason)" }
 }
@@ -73,7 +114,7 @@ extension RunResult {
   package var crashGroups: [CrashGroup] {
     var groups: [CrashGroup] = []
     for record in timeline.brokerEvents {
-      guard let crash = BrokerCrash(record.event) else { continue }
+      guard let crash = BrokerCrash(record.event)?.outlined else { continue }
       let place = groups.firstIndex { $0.crash == crash } ?? groups.count
       if place == groups.count { groups.append(CrashGroup(crash: crash, first: record.at)) }
       groups[place].count += 1

@@ -24,9 +24,7 @@ package struct BugReport {
   private var run: RunResult { result.evidence.result.run }
 
   package var text: String {
-    let found = DraftResult(result.evidence.result).findings
-    let finding = result.target.finding(
-      among: Triage(run, plan: result.evidence.plan).apply(to: found))
+    let finding = result.target.finding(among: result.evidence.triaged.findings)
     let isShared = result.evidence.plan.groups.count > result.draft.groups.count
     let body: [Block] = [
       .section(

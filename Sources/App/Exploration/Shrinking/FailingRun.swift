@@ -25,6 +25,13 @@ package struct FailingRun: Sendable {
     try self.init(ResultsFile.read(text), in: directory)
   }
 
+  /// Its findings, with their crashes and known matches.
+  package var triaged: DraftResult {
+    var found = DraftResult(result)
+    found.findings = Triage(result.run, plan: plan).apply(to: found.findings)
+    return found
+  }
+
   /// The violations of the target's guarantee; none if the simulator found a broken invariant.
   func violations(of target: ShrinkTarget) -> [Finding] {
     let kind = target.signature.queueType

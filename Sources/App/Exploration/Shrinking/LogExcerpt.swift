@@ -13,10 +13,13 @@ struct LogExcerpt {
 
   private let run: FailingRun
   private let queues: [String]
+  /// Set if the finding is only a crash; other crashes are then left out.
+  private let crash: CrashReport?
 
   init(of run: FailingRun, about finding: TrialFinding?) {
     self.run = run
-    let named = finding?.queues ?? []
+    crash = finding?.isOnlyCrash == true ? finding?.crash : nil
+    let named = crash?.quotedQueue.map { [$0] } ?? finding?.queues ?? []
     queues = named.isEmpty ? run.plan.queues.map(\.name) : named
   }
 
@@ -39,14 +42,17 @@ struct LogExcerpt {
   private func lines(of node: NodeID) -> [String] {
     let crashes = run.result.run.timeline.brokerEvents.map(\.event).filter {
       $0.node == node && BrokerCrash($0) != nil
+        && (crash == nil || CrashReport($0, queues: [])?.identity == crash?.identity)
     }
-    var seen: Set<BrokerCrash?> = []
+    var seen: Set<String?> = []
     let folder = "\(run.directory)/nodes/\(node)/logs"
     let logs = (Paths.readableEntries(of: folder) ?? []).filter { $0.hasSuffix(".log") }
     let relevant = logs.flatMap {
       Self.relevant(in: Self.lines(of: "\(folder)/\($0)"), queues: queues)
     }
-    return (crashes.filter { seen.insert(BrokerCrash($0)).inserted }.map(\.detail) + relevant)
+    return
+      (crashes.filter { seen.insert(CrashReport($0, queues: [])?.identity).inserted }.map(\.detail)
+      + relevant)
       .prefix(Self.linesPerNode).map { Readable.shortened($0, to: 1_000) }
   }
 

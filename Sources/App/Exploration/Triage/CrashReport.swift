@@ -35,7 +35,7 @@ struct CrashReport: Hashable, Sendable {
       .reduce(0) { $0 * 60 + (Double($1) ?? 0) }
     let error = event.detail.firstMatch(of: #/(?:exception [a-z]+|with reason): (.+)/#)?.output.1
     frame = error.flatMap(Self.brokerFrame) ?? String(crash.process.prefix { $0 != ":" })
-    reason = error.map(Self.outline) ?? crash.reason
+    reason = error.map(BrokerCrash.outline) ?? crash.reason
   }
 
   /// The frame without its arity, which not every report has.
@@ -51,6 +51,11 @@ struct CrashReport: Hashable, Sendable {
     ]
     return function + " "
       + (atoms.first { words.hasPrefix($0.0) }?.1 ?? String(words))
+  }
+
+  /// The quorum queue whose replica crashed, in quotes as the log names it.
+  var quotedQueue: String? {
+    entry.firstMatch(of: #/registered_name: '%2F_([^']+)'/#).map { "'\($0.output.1)'" }
   }
 
   func concerns(_ queue: String) -> Bool { queues.contains(queue) || churned.contains(queue) }
@@ -86,38 +91,5 @@ struct CrashReport: Hashable, Sendable {
       return "\(module):\(function)" + ((parts.3 ?? parts.8).map { "/" + $0 } ?? "")
     }
     return nil
-  }
-
-  /// The error before its stack trace, to two levels and three elements per level.
-  private static func outline(_ text: Substring) -> String {
-    if text.hasPrefix("no function clause") { return "function_clause" }
-    var term = text
-    if let end = text.firstMatch(
-      of: #/,\s*\[\{[a-z]\w*,\s*[\w'\/-]+,\s*[\d\[]| …| in (?:function|call from|\w+:)|\(/#)
-    {
-      term = text[..<end.range.lowerBound]
-      // The tuples that pair the error with its stack and with the call that met it.
-      while end.output.hasPrefix(","), term.hasPrefix("{"),
-        term.count(where: { $0 == "{" }) > term.count(where: { $0 == "}" })
-      { term = term.dropFirst() }
-    }
-    var (result, open) = ("", [(closer: Character, elements: Int)]())
-    var isHidden: Bool { open.count > 2 || open.contains { $0.elements > 3 } }
-    func close() {
-      guard let last = open.popLast() else { return }
-      if !isHidden { result.append(last.closer) }
-    }
-    for character in term.replacing(#/<<[^>]{20,}(?:>>)?/#, with: "<<_>>") {
-      if "}]".contains(character) {
-        close()
-        continue
-      }
-      let wasHidden = isHidden
-      if "{[".contains(character) { open.append((character == "{" ? "}" : "]", 1)) }
-      if character == ",", !open.isEmpty { open[open.count - 1].elements += 1 }
-      if !wasHidden { result += String(character) + (isHidden ? "_" : "") }
-    }
-    while !open.isEmpty { close() }
-    return result.split(separator: " ").joined(separator: " ")
   }
 }

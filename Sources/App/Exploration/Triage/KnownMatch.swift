@@ -10,7 +10,9 @@ struct KnownMatch: Hashable, Sendable {
   private var unexplained: String?
 
   init(_ finding: TrialFinding, version: String, holds: (KnownBug.Condition) -> Bool) {
-    let sites = [finding.signature.crashSite, finding.crash?.frame].compactMap(\.self)
+    // A bad return value has no broker frame, so only the reason identifies it.
+    let sites = [finding.signature.crashSite, finding.crash?.frame, finding.crash?.reason]
+      .compactMap(\.self)
     let matching = (KnownBug.all + KnownBug.foundBySearch).filter { bug in
       guard bug.affects(version), bug.conditions.allSatisfy(holds) else { return false }
       if let site = bug.crashSite { return sites.contains { $0.contains(site) } }
