@@ -146,7 +146,7 @@ struct Explore: AsyncParsableCommand {
     for finding in summary.findings {
       guard let run = finding.directory, let output = finding.shrunkFile else { continue }
       var session = ShrinkSession(run: run, output: output, system: spec)
-      session.finding = finding.symptom.text
+      session.finding = finding.selector
       session.jobs = jobs
       session.runsDirectory = runsDirectory
       session.isQuiet = quiet

@@ -81,8 +81,10 @@ import Workloads
         ShrinkObservation.Step(index: $0, began: .seconds($0 + 1), nodes: [NodeID($0 < 2 ? 2 : 3)])
       })
     (seen.isCrash, seen.violationTime, seen.failingGroups) = (true, .milliseconds(2_500), [2])
-    let target = GenerationTarget(
+    var target = GenerationTarget(
       profile: .real, kinds: [.quorum], workloads: WorkloadCatalogue.all)
+    // Mnesia would need the final restart.
+    target.usesMnesia = false
     let start = ShrinkCase(draft, observation: seen, target: target) { _ in true }
     var reducer = Reducer(start, seed: 1, mode: .intermittent)
     let trials = reducer.propose(1)

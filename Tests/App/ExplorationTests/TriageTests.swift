@@ -202,13 +202,28 @@ import Testing
         by: result(finding("replicas-agree", at: "ra:a/1"), finding("flagged-redelivery"))))
   }
 
-  @Test(arguments: [("badarith", true), ("timeout", false)])
-  func shrinkingKeepsTheReasonOfACrash(reason: String, isShown: Bool) throws {
-    var (original, trial) = (finding(at: "lists:a/1"), finding(at: "lists:a/1"))
-    original.crash = try report("error: badarith in function  lists:a/1")
-    trial.crash = try report("error: \(reason) in function  lists:a/1")
-    let target = try ShrinkTarget(choosing: nil, in: result(original))
-    #expect(target.isShown(by: result(trial)) == isShown)
+  private func crashes(_ reasons: [String]) throws -> DraftResult {
+    var run = result()
+    run.findings = Triage.grouping(
+      [finding(at: "lists:a/1")],
+      by: try reasons.map { try report("error: \($0) in function  lists:a/1") })
+    return run
+  }
+
+  @Test(arguments: [(["badarith"], true), (["undef"], false), (["undef", "badarith"], true)])
+  func shrinkingKeepsTheReasonOfACrash(reasons: [String], isShown: Bool) throws {
+    let target = try ShrinkTarget(choosing: nil, in: crashes(["badarith"]))
+    #expect(try target.isShown(by: crashes(reasons)) == isShown)
+  }
+
+  @Test func eachOfTwoCrashesAtOneSiteCanBeShrunk() throws {
+    let reasons = ["{bad_return, {stop,1}}", "{bad_return, {wait,1}}"]
+    let run = try crashes(reasons)
+    let shown = try run.findings.map { found in
+      let target = try ShrinkTarget(choosing: found.selector, in: run)
+      return try reasons.filter { try target.isShown(by: crashes([$0])) }
+    }
+    #expect(shown == reasons.map { [$0] })
   }
 
   @Test func aLogExcerptEndsBeforeTheShutdown() {

@@ -15,8 +15,10 @@ package struct TrialFinding: Hashable, Sendable {
   /// The names of the affected queues; empty if only their type is known.
   package var queues: [String] = []
   package var detail: String
-  /// The first crash at the signature's site. `Triage` sets this and the next three.
+  /// The first crash at the signature's site. `Triage` sets this and the next four.
   var crash: CrashReport?
+  /// Of all its crashes, including those that it caused.
+  var crashIdentities: Set<String> = []
   /// The crashes that it caused.
   var consequences: [FindingSignature] = []
   /// The ways in which its queues violated `progress`.
@@ -51,6 +53,9 @@ package struct TrialFinding: Hashable, Sendable {
   var isOnlyCrash: Bool {
     signature.crashSite != nil && signature.guarantee == Guarantee.cleanLogs.rawValue
   }
+
+  /// The value of `--finding` that selects it. Several crashes can share a signature.
+  var selector: String { (isOnlyCrash ? crash?.identity : nil) ?? symptom.text }
 
   var isOnlyStall: Bool { Self.symptoms.contains(signature.guarantee) }
 

@@ -23,8 +23,8 @@ package struct ExploredFinding: Sendable {
   var versions: [VersionCount] = []
 
   package var signature: FindingSignature { first.signature }
-  /// What shrinking has to preserve.
-  package var symptom: FindingSignature { first.symptom }
+  /// Names what shrinking has to preserve.
+  package var selector: String { first.selector }
 }
 
 /// The time since a search started.

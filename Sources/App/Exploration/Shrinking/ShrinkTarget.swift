@@ -24,10 +24,12 @@ package struct ShrinkTarget: Sendable {
         ExitStatus.usage,
         "the run has no finding to shrink\(reason); pass a run that violated a required guarantee")
     }
-    let chosen = try choice.map { try Self.signature(named: $0, in: run) } ?? first
+    let selected = run.findings.first { $0.isOnlyCrash && $0.selector == choice }
+    let chosen =
+      try selected?.signature ?? choice.map { try Self.signature(named: $0, in: run) } ?? first
     signature = chosen.isLoss ? chosen.withoutCrashSite : chosen
     isDocumented = !run.findings.contains { $0.shows(chosen) }
-    crash = run.findings.first { $0.isOnlyCrash && $0.signature == chosen }?.crash
+    crash = (selected ?? run.findings.first { $0.isOnlyCrash && $0.signature == chosen })?.crash
   }
 
   /// One signature per finding, and then the documented losses.
@@ -60,9 +62,7 @@ package struct ShrinkTarget: Sendable {
   /// The finding that is this failure, if any.
   func finding(among findings: [TrialFinding]) -> TrialFinding? {
     findings.first { found in
-      if let crash, let other = found.crash, !found.consequences.contains(signature) {
-        return other.identity == crash.identity
-      }
+      if let crash { return found.crashIdentities.contains(crash.identity) }
       return found.shows(signature) || found.signatures.contains(where: matches)
     }
   }

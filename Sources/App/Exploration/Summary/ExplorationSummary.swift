@@ -116,7 +116,7 @@ extension ExploredFinding {
 
   var shrinkCommand: String? {
     guard let directory, let shrunkFile else { return nil }
-    let choice = sharesRun ? " --finding " + ShellWord.quoted(symptom.text) : ""
+    let choice = sharesRun ? " --finding " + ShellWord.quoted(selector) : ""
     return "\(ProgramName.quoted) shrink \(ShellWord.quoted(directory))\(choice) --output "
       + ShellWord.quoted(shrunkFile)
   }

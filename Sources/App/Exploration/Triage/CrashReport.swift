@@ -41,8 +41,15 @@ struct CrashReport: Hashable, Sendable {
   /// The frame without its arity, which not every report has.
   var function: String { String(frame.prefix { $0 != "/" }) }
 
+  /// The first atom of a callback's bad return value. Its stack has no broker frame.
+  private var returned: Substring? { reason.prefixMatch(of: #/\{bad_return\w*\W+([a-z]\w*)/#)?.1 }
+
+  /// What tells bugs at one site apart; nil if the report does not.
+  var origin: String? { function.contains(":") ? function : returned.map(String.init) }
+
   /// The function and the kind of the reason.
   var identity: String {
+    if let returned { return function + " returned " + returned }
     let words = reason.drop { !$0.isLetter }.prefix { $0.isLetter || "_ ".contains($0) }
     // The process that crashes logs some errors in words, and its callers log them as atoms.
     let atoms = [

@@ -37,14 +37,12 @@ struct Triage {
     finding: TrialFinding, reports: [CrashReport]
   )] {
     let reports = all.filter { finding.signature.crashSite.map($0.isAt) == true }
-    var further = Set(reports.map(\.function).filter { $0.contains(":") })
-    if let first = reports.first(where: { further.contains($0.function) }) {
-      further.remove(first.function)
-    }
+    let origins = reports.compactMap(\.origin)
+    let further = Set(origins).subtracting(origins.prefix(1))
     var crash = TrialFinding(finding.signature, detail: finding.detail)
     crash.signature.guarantee = Guarantee.cleanLogs.rawValue
-    return [(finding, reports.filter { !further.contains($0.function) })]
-      + further.sorted().map { function in (crash, reports.filter { $0.function == function }) }
+    return [(finding, reports.filter { $0.origin.map(further.contains) != true })]
+      + further.sorted().map { origin in (crash, reports.filter { $0.origin == origin }) }
   }
 
   /// A crash is a consequence only if each of its reports is, and no client saw it.
@@ -67,6 +65,8 @@ struct Triage {
     return findings.indices.filter { roots[$0] == $0 }.map { root in
       var finding = findings[root]
       finding.crash = reports[root].first
+      finding.crashIdentities = Set(
+        findings.indices.filter { roots[$0] == root }.flatMap { reports[$0].map(\.identity) })
       finding.consequences = findings.indices.filter { roots[$0] == root && $0 != root }.map {
         findings[$0].signature
       }
