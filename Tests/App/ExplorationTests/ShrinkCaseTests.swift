@@ -94,6 +94,20 @@ import Workloads
     #expect(first.load + first.loadExtension == .milliseconds(7_500))
   }
 
+  @Test(arguments: [(16, 3), (32, nil)] as [(Int64, Int?)])
+  func queuesAreTripledOnlyIfTheClusterCanCarryThem(consumers: Int64, queues: Int?) {
+    var draft = failingCase().draft
+    draft.groups[0].parameters = [
+      .init("consumers-per-node", consumers), .init("publish-interval-ns", 50_000_000),
+    ]
+    let target = GenerationTarget(
+      profile: .real, kinds: [.quorum], workloads: WorkloadCatalogue.all)
+    let start = ShrinkCase(draft, observation: ShrinkObservation(steps: []), target: target) { _ in
+      true
+    }
+    #expect(start.tripled(deadlines: nil)?.draft.groups.first?.queues == queues)
+  }
+
   @Test func aPinnedDraftHitsTheNodesOfItsRun() {
     let seen = (2..<6).map {
       ShrinkObservation.Step(index: $0, began: .seconds($0 + 1), nodes: [NodeID(3)])

@@ -31,6 +31,9 @@ struct ShrinkSearch {
   private var predecessors: [ScenarioDraft] = []
   /// The result that `makeMoreReliable` replaced, which is restored if it failed more often.
   private var fallback: ShrinkResult?
+  /// Whether a repetition has passed, or a trial has failed in another way.
+  private var isIntermittent = false
+  private var hasTripled = false
 
   init(
     _ failing: ShrinkCase, of run: FailingRun, target: ShrinkTarget, pool: RunPool,
@@ -63,6 +66,7 @@ struct ShrinkSearch {
       (result.draft, result.repetitions) = (fallback.draft, fallback.repetitions)
       result.failedRepetitions = fallback.failedRepetitions
     }
+    if !result.isReproduced { result.draft = result.original }
     if isSimulated, result.isReproduced { await recordBest() }
     result.ending = stopReason ?? result.ending
     result.duration = clock.now() - start
@@ -91,27 +95,35 @@ struct ShrinkSearch {
     result.failedRepetitions * other.repetitions > other.failedRepetitions * result.repetitions
   }
 
-  /// An edit can be accepted on a lucky run. Each copy of a queue has its own chance to fail, so
-  /// more queues are tried first, and then the earlier cases.
+  /// An edit can be accepted on a lucky run. More queues are tried first, and then earlier cases.
   private mutating func makeMoreReliable() {
     guard !isSimulated, result.draft != result.original, remaining > finalTime else { return }
     if fallback.map(isMoreReliable) ?? true { fallback = result }
-    var groups = result.draft.groups
-    groups[0].queues = min(3 * groups[0].queues, Scenario.mostQueues)
-    if groups != result.draft.groups, groups.count == 1, reducer.best.affords(groups) {
-      result.draft.groups = groups
-    } else if let earlier = predecessors.popLast() {
-      result.draft = earlier
-    } else {
-      return
-    }
-    (result.repetitions, result.failedRepetitions) = (0, 0)
-    observe(.shrunk(result.draft, trials: result.trials))
+    if !tripleQueues(), let earlier = predecessors.popLast() { replaceResult(with: earlier) }
+  }
+
+  /// At most once. Some of the queues are likely to stall instead, so the drain stays short.
+  @discardableResult
+  private mutating func tripleQueues() -> Bool {
+    guard !isSimulated, !hasTripled,
+      let tripled = reducer.best.tripled(deadlines: impatient(reducer.best.draft).deadlines)
+    else { return false }
+    hasTripled = true
+    reducer.refine(tripled)
+    replaceResult(with: tripled.draft)
+    return true
+  }
+
+  private mutating func replaceResult(with draft: ScenarioDraft) {
+    (result.draft, result.repetitions, result.failedRepetitions) = (draft, 0, 0)
+    observe(.shrunk(draft, trials: result.trials))
   }
 
   private mutating func reduce() async {
     var confirmations = CandidateBatch.Confirmations()
     while stopReason == nil {
+      // A failure that often stays away misleads the search.
+      if isIntermittent, result.target.isPerQueue, remaining > finalTime { tripleQueues() }
       let batches = CandidateBatch.propose(
         pool.size, from: &reducer, sharing: !isSimulated && result.target.isPerQueue)
       if batches.isEmpty { return }
@@ -129,6 +141,9 @@ struct ShrinkSearch {
         ).map {
           (run: index, outcome: $0)
         }
+      }
+      for run in runs where !run.findings.isEmpty && !result.target.isShown(by: run) {
+        isIntermittent = true
       }
       let winner = reducer.record(outcomes.map(\.outcome)).map { outcomes[$0].run }
       for (index, run) in runs.enumerated() where index != winner {
@@ -181,6 +196,7 @@ struct ShrinkSearch {
         if !isSimulated { reducer.recordRepetition(failed: failed) }
       }
       guard failed else {
+        if run.error == nil { isIntermittent = true }
         await pool.discard(run.directory)
         continue
       }

@@ -90,7 +90,9 @@ package struct CandidateBatch: Sendable {
     // If the shared change has lost the failure, the variants were not tested.
     guard let failingGroups else { return trials.prefix(hasBase ? 1 : .max).map { ($0, false) } }
     if trials.count == 1 { return [(trials[0], true)] }
-    let all = zip(trials, draft.groups).map { (trial: $0, failed: failingGroups.contains($1.id)) }
+    var all = zip(trials, draft.groups).map { (trial: $0, failed: failingGroups.contains($1.id)) }
+    // Every variant includes the shared change.
+    if hasBase { all[0].failed = true }
     return all.filter(\.failed) + all.filter { !$0.failed }
   }
 }

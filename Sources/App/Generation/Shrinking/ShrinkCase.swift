@@ -91,6 +91,16 @@ package struct ShrinkCase: Shrinkable {
       && cost.messagesPerSecond <= Double(target.limits.messagesPerSecond) * 3 / 4
   }
 
+  /// The case with three times the queues, each of which has its own chance to fail. Nil if it has
+  /// several groups, or one run could not carry them.
+  package func tripled(deadlines: Deadlines?) -> ShrinkCase? {
+    var result = self
+    result.draft.groups[0].queues *= 3
+    result.draft.deadlines = deadlines
+    let fits = draft.groups.count == 1 && affords(result.draft.groups) && isValid(result.draft)
+    return fits ? result : nil
+  }
+
   private var brokenRules: Int { Survivability.violations(of: draft, on: target).count }
 
   private mutating func apply(_ edit: Edit) {
