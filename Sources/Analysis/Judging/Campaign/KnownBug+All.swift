@@ -16,13 +16,15 @@ extension KnownBug {
     KnownBug(
       scenario: "restart-during-delete",
       title: "A replica crashes when it recovers a log that deletes its queue",
-      links: [], versions: "seen on 4.0.5 and 4.3.6", isCauseConfirmed: false,
+      links: ["https://github.com/rabbitmq/ra/pull/661"], versions: "seen on 4.0.5 and 4.3.6",
+      isCauseConfirmed: false,
       cause: "Inferred from logs.", symptoms: [.cleanLogs], crashSite: "delete_and_terminate",
       conditions: [.nodeFailure, .queueDeletion]),
     KnownBug(
       scenario: "replica-after-delete",
       title: "A leader crashes when an old replica of a half-deleted queue returns",
-      links: [], versions: "seen on 4.3.6", isCauseConfirmed: false,
+      links: ["https://github.com/rabbitmq/ra/issues/513"], versions: "seen on 4.3.6",
+      isCauseConfirmed: false,
       cause: "Inferred from logs.", symptoms: [.cleanLogs], crashSite: "ra_server:make_rpc_effect",
       conditions: [.nodeFailure, .queueDeletion]),
   ]

@@ -19,6 +19,12 @@ extension BrokerNode {
   /// Makes the node collect notices, which the caller must take regularly.
   package mutating func recordMirrorNotices() { mirrored.recordsNotices = true }
 
+  /// Whether the queues, roles or replicas in `mirrorReports` may have changed since the last call.
+  package mutating func takeMirrorChanges() -> Bool {
+    let (declared, existing) = (Int(metadata.catalogue.lastQueue), metadata.catalogue.queues.count)
+    return mirrored.takeChanges(declared: declared, existing: existing)
+  }
+
   /// Removes and returns the collected notices.
   package mutating func takeMirrorNotices() -> [MirrorNotice] {
     var notices: [MirrorNotice] = []

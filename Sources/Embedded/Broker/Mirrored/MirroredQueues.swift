@@ -17,6 +17,9 @@ struct MirroredQueue: Sendable {
   /// The declarations and deletions that wait for the end of a promotion.
   var waitingCounts: [(purpose: CountQuestion.Purpose, question: Question)] = []
   var isDirty = false
+  /// What `takeChanges` saw last.
+  fileprivate var seenStatus: MirrorStatus?
+  fileprivate var seenRoute: MirrorRoute?
 
   init(id: UInt32, group: MirrorGroup) {
     self.id = id
@@ -29,6 +32,7 @@ struct MirroredQueue: Sendable {
 struct MirroredQueues: RandomAccessCollection, Sendable {
   private var all: [MirroredQueue] = []
   private var dirty: [UInt32] = []
+  private var seenCounts = (mirrored: -1, declared: 0, existing: 0)
   var recordsNotices = false
   var notices: [(queue: UInt32, kind: MirrorNotice.Kind)] = []
 
@@ -51,6 +55,21 @@ struct MirroredQueues: RandomAccessCollection, Sendable {
 
   /// Nil for a queue that has never had a master.
   func route(of id: UInt32) -> MirrorRoute? { place(of: id).flatMap { all[$0].route } }
+
+  /// Whether a status, a route or the set of queues has changed since the last call.
+  mutating func takeChanges(declared: Int, existing: Int) -> Bool {
+    var hasChanged = seenCounts != (all.count, declared, existing)
+    seenCounts = (all.count, declared, existing)
+    for place in all.indices
+    where all[place].seenStatus != all[place].group.status
+      || all[place].seenRoute != all[place].route
+    {
+      all[place].seenStatus = all[place].group.status
+      all[place].seenRoute = all[place].route
+      hasChanged = true
+    }
+    return hasChanged
+  }
 
   /// Adds a queue and returns its place.
   mutating func add(_ queue: MirroredQueue) -> Int {

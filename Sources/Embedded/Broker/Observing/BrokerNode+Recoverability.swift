@@ -59,6 +59,12 @@ extension BrokerNode {
     for (offset, entry) in state.entries.enumerated() {
       let index = state.snapshot.last.index + (offset + 1)
       let held = raft.entry(at: index)
+      // The generic comparison of contents goes byte by byte through a protocol.
+      if held?.term == entry.term, case .command(let own)? = held?.content,
+        case .command(let stored) = entry.content, own == stored
+      {
+        continue
+      }
       if held?.term != entry.term || held?.content != entry.content {
         return "another entry \(index.number)"
       }

@@ -43,8 +43,10 @@ final class MirrorWatch {
   /// To be called after every step of a node.
   func observe(_ process: SimulatedProcess, on node: NodeID, at now: Instant) {
     observePeers(of: process, on: node, at: now)
-    let reader = reader
     let notices = process.ask { $0.takeMirrorNotices() }
+    // Most steps change nothing, and reports are expensive.
+    guard process.ask({ $0.takeMirrorChanges() }) || !notices.isEmpty else { return }
+    let reader = reader
     let reports = process.ask { $0.mirrorReports }
     for index in queues.indices {
       let queue = queues[index].queue
