@@ -84,6 +84,7 @@ soak: test-build
 	scripts/soak/heal
 	scripts/soak/hosts
 	scripts/soak/conda-forge
+	scripts/soak/assess
 	scripts/soak/install
 	scripts/soak/kit
 	scripts/soak/broker
@@ -102,6 +103,7 @@ bench: test-build
 	$(STOAT) bench check --crashed 20 --operations 1000000
 	scripts/bench/check --operations 1000000
 	scripts/bench/extension
+	scripts/bench/assess
 	$(STOAT) bench client
 	$(STOAT) bench nightly
 	scripts/bench/ssh

@@ -150,6 +150,7 @@ let targets: [Target] = [
   module(.pure, "Sources/Base/Environment", ["CChecksum"]),
   module(.shell, "Sources/Base/Locks"),
   module(.pure, "Sources/Base/Digests", ["CCrypto"]),
+  module(.pure, "Sources/Base/Encodings"),
   module(.pure, "Sources/Base/Patterns", ["CPCRE"]),
   module(.pure, "Sources/Base/CanonicalJSON", ["Environment"]),
   module(
@@ -165,8 +166,10 @@ let targets: [Target] = [
     .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
   module(
     .pure, "Sources/Core/Configurations",
-    ["Environment", "Patterns", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"],
-    optimized: false),
+    [
+      "Environment", "Encodings", "Patterns", "CanonicalJSON", "YAMLDocuments", "Operations",
+      "Harness",
+    ]),
   module(
     .pure, "Sources/Core/Scenarios",
     ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"], optimized: false),
@@ -203,6 +206,12 @@ let targets: [Target] = [
     [
       "CLibSSL", "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Configurations",
       "AMQP", "Hosts", "LogScans", "Sockets", "Relays", "DiskControl",
+    ], optimized: false),
+  module(
+    .shell, "Sources/Cluster/Management",
+    [
+      "Environment", "Encodings", "Harness", "Hosts", "Sockets", "Systems", nioCore, nioHTTP1,
+      nioPosix,
     ], optimized: false),
   module(
     .shell, "Sources/Cluster/Clients",
@@ -254,14 +263,14 @@ let targets: [Target] = [
   module(
     .pure, "Sources/Analysis/Judging",
     [
-      "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Checkers",
-      "Linearizability", "Statistics", "Scans",
+      "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Configurations",
+      "Checkers", "Linearizability", "Statistics", "Scans",
     ], optimized: false),
   module(
     .shell, "Sources/Analysis/Report",
     [
-      "CZlib", "Environment", "CanonicalJSON", "Operations", "Harness", "Checkers",
-      "Linearizability", "Judging",
+      "CZlib", "Environment", "Encodings", "CanonicalJSON", "Operations", "Harness",
+      "Configurations", "Checkers", "Linearizability", "Judging",
     ], optimized: false),
 
   // App
@@ -309,9 +318,9 @@ let targets: [Target] = [
   module(
     .shell, "Sources/App/Series",
     [
-      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Hosts",
-      "Systems", "Store", "Judging", "Report", "Program", "Planning", "RunFiles", "Healing",
-      "Execution", "Evidence",
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Configurations",
+      "Scenarios", "Hosts", "Systems", "Store", "Judging", "Report", "Program", "Planning",
+      "RunFiles", "Healing", "Execution", "Evidence",
     ], optimized: false),
   module(
     .pure, "Sources/App/Generation", ["Environment", "Operations", "Harness", "Scenarios"],
@@ -344,11 +353,11 @@ let targets: [Target] = [
     .shell, "Sources/App/StoatCLI",
     [
       "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats",
-      "Harness", "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH", "RemoteHosts",
-      "Systems", "Clients", "Broker", "BrokerServer", "EmbeddedCluster", "Store", "Linearizability",
-      "Judging", "Report", "Program", "Installation", "Planning", "RunFiles", "Healing",
-      "Execution", "Evidence", "Series", "Generation", "Exploration", "Nightly", "Benchmarks",
-      "NodeCLI", argumentParser,
+      "Harness", "Configurations", "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH",
+      "RemoteHosts", "Systems", "Management", "Clients", "Broker", "BrokerServer",
+      "EmbeddedCluster", "Store", "Linearizability", "Judging", "Report", "Program", "Installation",
+      "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Series", "Generation",
+      "Exploration", "Nightly", "Benchmarks", "NodeCLI", argumentParser,
     ], optimized: false),
   module(
     .shell, "Sources/App/StoatKit",

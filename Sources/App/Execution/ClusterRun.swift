@@ -136,7 +136,7 @@ package struct ClusterRun: Sendable {
     return "stoat-\(time)-\(String(plan.seed, radix: 16))"
   }
 
-  private func makeDirectory(named name: String) throws -> RunDirectory {
+  func makeDirectory(named name: String) throws -> RunDirectory {
     try RunDirectory.create(
       under: base, name: name, seed: plan.seed,
       unixSeconds: Int(WallClock.unixNanoseconds() / 1_000_000_000))
@@ -164,7 +164,7 @@ package struct ClusterRun: Sendable {
     return (directory, stages)
   }
 
-  private func make(
+  func make(
     in directory: RunDirectory, relayLifetime: Duration
   ) async throws -> any Harness.System {
     let request = SystemRequest(

@@ -59,10 +59,16 @@ package struct PlanOptions: Sendable {
   package private(set) var explicitReplication = ReplicationChoice()
   /// The net tick time that a configuration file sets; nil if none does.
   var configuredNetTick: Duration?
+  /// What is probably a mistake in the configuration files.
+  package internal(set) var configurationWarnings: [String] = []
+  /// Whether the replicas of a Kubernetes manifest set the number of nodes.
+  package var adoptsReplicas = false
   /// Which of configuration, queue settings and traffic differ from the scenario's.
   var changes: [String] = []
   /// The scenario's queue groups. Changes of the workload and the traffic are passed on to them.
   var groups: [GroupOptions] = []
+  /// Whether `groups` stand for those of the user's installation.
+  package internal(set) var testsInstallation = false
   /// What precedes the queue type in the names of the queues.
   var queueNamePrefix = ""
 

@@ -70,7 +70,7 @@ package enum ScenarioFile {
     try readable { () throws(DocumentError) in try PlanOptions(scenario) }
   }
 
-  private static func readable<Value>(_ body: () throws(DocumentError) -> Value) throws -> Value {
+  static func readable<Value>(_ body: () throws(DocumentError) -> Value) throws -> Value {
     do throws(DocumentError) {
       return try body()
     } catch {

@@ -16,6 +16,7 @@ package struct RunManifest: Hashable, Sendable {
   package enum Format: String, Sendable {
     case run = "stoat-manifest"
     case night = "stoat-night-manifest"
+    case assessment = "stoat-assessment-manifest"
   }
 
   /// A file that does not match the manifest.
@@ -64,8 +65,11 @@ package struct RunManifest: Hashable, Sendable {
   }
 
   /// A manifest of `files`, which are relative to the directory.
-  package init(of directory: RunDirectory, files: [String], format: Format) throws {
+  package init(of directory: RunDirectory, files: [String], format: Format, writer: String? = nil)
+    throws
+  {
     self.format = format
+    self.writer = writer
     for path in files {
       digests[Array(path.utf8)] = try FileDigest.text(of: "\(directory.path)/\(path)")
     }

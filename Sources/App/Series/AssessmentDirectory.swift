@@ -1,3 +1,4 @@
+import Configurations
 import Evidence
 import Execution
 import Healing
@@ -26,7 +27,7 @@ struct AssessmentDirectory: Sendable {
     }
   }
 
-  private static let (progressName, lockName) = ("/.progress.json", "/.lock")
+  private static let (progressName, lockName) = ("/" + AssessmentFiles.progressName, "/.lock")
 
   let path: String
   /// As this process found it.
@@ -60,6 +61,14 @@ struct AssessmentDirectory: Sendable {
   func save(elapsed: Duration) throws {
     let now = Progress(digest: progress.digest, elapsed: elapsed)
     try SmallFile.replace(path + Self.progressName, with: now.json.bytes(pretty: true))
+  }
+
+  /// Returns the proposal as not tried.
+  func write(_ proposal: MigrationProposal) throws -> ProposalTrial {
+    let (json, omitted) = proposal.export()
+    try SmallFile.replace("\(path)/\(ProposalTrial.fileName)", with: json.bytes(pretty: true))
+    return ProposalTrial(
+      queues: proposal.queues.count, policies: proposal.policies, omittedBindings: omitted)
   }
 
   func markEnded() {

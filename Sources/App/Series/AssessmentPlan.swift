@@ -1,3 +1,4 @@
+package import Configurations
 package import Planning
 import Harness
 package import Judging
@@ -11,8 +12,12 @@ package struct AssessmentPlan: Sendable {
     package var scenario: AssessedScenario
     /// Nil if the scenario does not apply.
     package var options: PlanOptions?
-    /// Whether the queue starts without mirrors, and gets the assessed policy during the run.
-    var mirrorsLate = false
+    /// The policy that a queue gets during the run, after it has started without mirrors.
+    var lateMirroring: Mirroring?
+    /// The position of its scenario in the assessment.
+    var owner = 0
+    /// Whether it runs on the version to which the user is moving.
+    package var isOnTarget = false
   }
 
   /// The user's options applied to a scenario, given by name or path.
@@ -22,11 +27,22 @@ package struct AssessmentPlan: Sendable {
   let system: SystemSpec
   /// The baseline's options, which hold the configuration of the assessment.
   private var base: PlanOptions
+  private let version: String?
+  private let groups: [ModelledGroup]
+  /// Where the quorum queues run, if not on `system`.
+  private(set) var target: SystemSpec?
+  /// What is known before any run.
+  package var migration = AssessedMigration()
+  package var proposal: MigrationProposal?
 
   /// `chosen` replaces the standard set. `version` is RabbitMQ's; nil if only a run can tell.
-  package init(system: SystemSpec, version: String?, chosen: [String]?, resolve: Resolver) throws {
-    self.system = system
-    base = try resolve(ScenarioLibrary.none.name)
+  package init(
+    system: SystemSpec, version: String?, chosen: [String]?, groups: [ModelledGroup] = [],
+    resolve: Resolver
+  ) throws {
+    (self.system, self.version, self.groups) = (system, version, groups)
+    base = try Self.adapt(resolve(ScenarioLibrary.none.name), to: groups)
+    migration.warnings = base.configurationWarnings
     var bugs = KnownBug.all.filter { bug in
       if system.broker == .simulated { return chosen?.contains(bug.scenario) == true }
       return system.broker != .embedded && (version.map { bug.affects($0) } ?? true)
@@ -60,12 +76,66 @@ package struct AssessmentPlan: Sendable {
     for place in entries.indices {
       let plan = spec(of: entries[place], round: 0)?.plan
       entries[place].scenario.plan = plan
+      entries[place].scenario.testsGroups = entries[place].options?.testsInstallation ?? false
+      entries[place].owner = place
+    }
+  }
+
+  private static func adapt(_ resolved: PlanOptions, to groups: [ModelledGroup]) -> PlanOptions {
+    var options = resolved
+    let name = options.scenario.name
+    if StandardFault.withoutBacklog.contains(name),
+      ScenarioLibrary.named(name)?.yaml == options.scenario.yaml
+    {
+      options.letConsumersKeepUp()
+    }
+    options.test(groups)
+    return options
+  }
+
+  /// Adds the runs of the quorum queues on another version. They come last, so that each version
+  /// can reuse its cluster.
+  package mutating func add(target other: AssessmentPlan) {
+    target = other.system
+    for place in entries.indices where entries[place].scenario.bug?.queueType == .quorum {
+      entries[place].scenario.exclusion =
+        "quorum queues run only on the target version; it applies to those that you use on "
+        + "\(version ?? "the current version")"
+    }
+    var (unpaired, count) = (entries, entries.count)
+    for var entry in other.entries {
+      entry.isOnTarget = true
+      entry.owner =
+        unpaired.firstIndex { $0.scenario.name == entry.scenario.name }.map {
+          unpaired.remove(at: $0).owner
+        } ?? count
+      count = max(count, entry.owner + 1)
+      entries.append(entry)
+    }
+  }
+
+  /// The system on which an entry runs.
+  package func system(of entry: Entry) -> SystemSpec {
+    entry.isOnTarget ? target ?? system : system
+  }
+
+  /// All runs in their order. Each round has the next seed.
+  package func runs(rounds: Int) -> [(entry: Entry, spec: RunSpec)] {
+    (0..<rounds).flatMap { round in
+      entries.compactMap { entry in spec(of: entry, round: round).map { (entry, $0) } }
     }
   }
 
   /// The assessment before any run.
   package func assessment(budget: Duration) -> Assessment {
-    var empty = Assessment(plan: base.plan(), scenarios: entries.map(\.scenario), budget: budget)
+    let scenarios = entries.grouped(by: \.owner).map { sides -> AssessedScenario in
+      let planned = sides.map(\.scenario).filter { $0.plan != nil }
+      var scenario = planned.first ?? sides[sides.count - 1].scenario
+      scenario.targetPlan = planned.dropFirst().first?.plan
+      return scenario
+    }
+    var empty = Assessment(plan: base.plan(), scenarios: scenarios, budget: budget)
+    empty.migration = migration
     empty.systemName = system.ownBrokerName
     empty.isRabbitMQ = empty.systemName == nil
     return empty
@@ -78,8 +148,8 @@ package struct AssessmentPlan: Sendable {
     options.seed = base.seed &+ UInt64(round)
     // The nodes of an attached cluster cannot be polled, and a known bug has its own requirements.
     options.claimsLiveness = system.broker != .attached && entry.scenario.bug == nil
-    var spec = RunSpec(options, withControl: false, system: system)
-    if entry.mirrorsLate { mirrorLate(&spec.plan) }
+    var spec = RunSpec(options, withControl: false, system: system(of: entry))
+    if let policy = entry.lateMirroring { mirrorLate(&spec.plan, with: policy) }
     if system.broker == .attached { Self.targetFirstNode(&spec.plan) }
     return spec
   }
@@ -92,10 +162,7 @@ package struct AssessmentPlan: Sendable {
     }
   }
 
-  private func mirrorLate(_ plan: inout TestPlan) {
-    guard let policy = base.plan().queues.first(where: { $0.kind == .mirrored })?.mirroring else {
-      return
-    }
+  private func mirrorLate(_ plan: inout TestPlan, with policy: Mirroring) {
     var unmirrored = policy
     unmirrored.replicas = 1
     unmirrored.named = []
@@ -116,12 +183,18 @@ package struct AssessmentPlan: Sendable {
         scenario: AssessedScenario(
           name: library.name, title: title ?? library.summary, role: .fault, exclusion: reason))
     }
-    var options = try resolve(name)
+    var options = try Self.adapt(resolve(name), to: groups)
     if title != nil { options.cluster = base.cluster }
     let scenario = AssessedScenario(
       name: options.scenario.name, title: title ?? options.scenario.summary, role: .fault)
-    return Entry(
-      scenario: scenario, options: options, mirrorsLate: library?.name == StandardFault.lateMirror)
+    guard library?.name == StandardFault.lateMirror else {
+      return Entry(scenario: scenario, options: options)
+    }
+    // The step sets one policy for all queues, so only the group with the riskiest one takes part.
+    let mirrored = base.plan().queues.filter { $0.kind == .mirrored }
+    let queue = mirrored.first { $0.mirroring.syncMode == .manual } ?? mirrored.first
+    if let queue { options.keepGroup(GroupPlan.id(inQueueName: queue.name)) }
+    return Entry(scenario: scenario, options: options, lateMirroring: queue?.mirroring)
   }
 
   private func obstacle(to scenario: Scenario, isStandard: Bool) -> String? {
@@ -152,6 +225,13 @@ package struct AssessmentPlan: Sendable {
     }
     if let handling = scenario.partitionHandling, handling != base.cluster.partitionHandling {
       return Self.excluded(bug, because: "it occurs under \(handling.rawValue)")
+    }
+    if bug.conditions.contains(.pauseMinority),
+      system.usesKhepri || version.flatMap(BrokerRelease.init)?.isAtLeast(4, 2) == true
+    {
+      return Self.excluded(
+        bug,
+        because: "the test cluster uses Khepri; an upgraded cluster that kept Mnesia has this bug")
     }
     if let reason = obstacle(to: scenario, isStandard: true) {
       return Self.excluded(bug, because: reason)

@@ -1,3 +1,4 @@
+import Configurations
 import Evidence
 package import Execution
 package import Planning
@@ -21,6 +22,14 @@ package final class AssessmentSeries: Sendable {
   /// For each run, the position of its scenario.
   private let owners: [Int]
   private let planned: Assessment
+  /// For each run, the later run of its scenario and seed on the target version.
+  private let partners: [Int?]
+  private let hasTarget: Bool
+  private let workers: Int
+  private let proposalImport: ProposalImport?
+  private let trial: Lock<ProposalTrial?>
+  /// The runs on the target version whose partners have started, so that they are owed their time.
+  private let owed = Lock<Set<Int>>([])
   private let series: SeriesRunner
   private let budget: Lock<AssessmentBudget>
   private let clock = MonotonicClock()
@@ -34,23 +43,25 @@ package final class AssessmentSeries: Sendable {
     makeRequest: (RunSpec, AssessmentPlan.Entry) throws -> RunRequest
   ) async throws {
     let budget = AssessmentBudget(total, on: plan.system)
-    var requests: [RunRequest] = []
-    var owners: [Int] = []
-    let rounds = addsSeeds ? budget.rounds(of: plan, workers: workers) : 1
-    for round in 0..<rounds {
-      for (owner, entry) in plan.entries.enumerated() {
-        guard let spec = plan.spec(of: entry, round: round) else { continue }
-        requests.append(try makeRequest(spec, entry))
-        owners.append(owner)
+    let runs = plan.runs(rounds: addsSeeds ? budget.rounds(of: plan, workers: workers) : 1)
+    let requests = try runs.map { try makeRequest($0.spec, $0.entry) }
+    let owners = runs.map(\.entry.owner)
+    partners = runs.indices.map { index in
+      runs[(index + 1)...].prefix(plan.entries.count).firstIndex {
+        $0.entry.owner == owners[index] && $0.spec.plan.seed == runs[index].spec.plan.seed
       }
     }
+    hasTarget = plan.target != nil
+    self.workers = workers
     var planned = plan.assessment(budget: total)
     planned.command = command
     // Only the first round counts, so that the budget and the number of workers may change.
-    let firstRound = requests.prefix(Set(owners).count).map {
+    let firstRound = requests.prefix(plan.entries.count { $0.options != nil }).map {
       $0.spec.json.text() + ($0.expectation?.text ?? "")
     }
-    let versions = try await [RunManifest.thisProgram, plan.system.localVersion()].compactMap(
+    let versions = try await [
+      RunManifest.thisProgram, plan.system.localVersion(), plan.target?.localVersion(),
+    ].compactMap(
       \.self)
     let digest = String(FNV1a.hash64((versions + firstRound).joined().utf8), radix: 16)
     let earlier = resumes ? try AssessmentDirectory(resuming: digest, under: runsDirectory) : nil
@@ -58,6 +69,10 @@ package final class AssessmentSeries: Sendable {
     folder =
       try earlier
       ?? AssessmentDirectory(under: runsDirectory, seed: planned.plan.seed, digest: digest)
+    trial = Lock(try plan.proposal.map(folder.write))
+    proposalImport = plan.proposal.map {
+      ProposalImport($0, baseline: planned.plan, on: plan.target ?? plan.system)
+    }
     self.requests = requests
     self.owners = owners
     self.planned = planned
@@ -88,6 +103,17 @@ package final class AssessmentSeries: Sendable {
       budget.withLock { $0.record(plan, took: result.run.identity.duration) }
     }
     return left
+  }
+
+  /// Tries the proposed definitions on a test node; nil if there are none.
+  package func tryProposal(on pool: RunPool) async -> ProposalTrial? {
+    guard var tried = trial.withLock({ $0 }), let survey = planned.migration.survey else {
+      return nil
+    }
+    await proposalImport?.run(&tried, for: survey.targetVersion, on: pool.workers[0])
+    if pool.isStopped { return nil }
+    trial.withLock { [tried] in $0 = tried }
+    return tried
   }
 
   /// Runs the runs that fit; `skipped` hears of a scenario that does not. Returns the exit code of
@@ -130,28 +156,41 @@ package final class AssessmentSeries: Sendable {
 
   /// Only a run tells whether a remote or attached cluster was upgraded before the resumption.
   private var hasMixedVersions: Bool {
-    isResumed && Set(series.outcome.results.map(\.run.identity.system)).count > 1
+    isResumed && Set(series.outcome.results.map(\.run.identity.system)).count > (hasTarget ? 2 : 1)
   }
 
   private func refusal(of index: Int) -> String? {
     if hasMixedVersions { return "the broker's version has changed" }
     let bug = planned.scenarios[owners[index]].bug
     let sofar = series.outcome
-    if let bug, let run = sofar.results.first?.run, !bug.affects(run.identity.systemVersion) {
+    if let bug, !hasTarget, let run = sofar.results.first?.run,
+      !bug.affects(run.identity.systemVersion)
+    {
       return "\(run.identity.system) does not have this bug"
     }
     if sofar.results.isEmpty, sofar.unfinished.count(where: { $0.state == .failed }) >= 2 {
       return "the first two runs failed"
     }
-    let (plan, now) = (requests[index].spec.plan, elapsed)
     let current = budget.withLock { $0 }
-    return current.refusal(of: plan, isBug: bug != nil, elapsed: now)
+    let later = owed.withLock { $0 }.union([partners[index]].compactMap(\.self)).filter {
+      $0 > index
+    }
+    let reserved = later.reduce(Duration.zero) {
+      $0 + current.estimate(requests[$1].spec.plan, isBug: false)
+    }
+    let isOwed = owed.withLock { $0.contains(index) }
+    let reason = current.refusal(
+      of: requests[index].spec.plan, isBug: bug != nil,
+      elapsed: elapsed + (isOwed ? .zero : reserved / workers))
+    if reason == nil { owed.withLock { $0 = later } }
+    return reason
   }
 
   /// What has been found so far. `reason` explains the runs that were stopped or not reached.
   package func assessment(endedBecause reason: String) -> Assessment {
     var found = planned
     found.elapsed = elapsed
+    found.migration.trial = trial.withLock { $0 }
     for (owner, progress) in zip(owners, series.progress(endedBecause: reason)) {
       switch progress {
       case .finished(let result): found.scenarios[owner].results.append(result)
@@ -159,7 +198,7 @@ package final class AssessmentSeries: Sendable {
       }
     }
     // Only a run tells the version of a remote or attached cluster.
-    if let identity = found.results.first?.run.identity {
+    if !hasTarget, let identity = found.results.first?.run.identity {
       let isRabbitMQ = identity.systemName.lowercased() == "rabbitmq"
       found.isRabbitMQ = isRabbitMQ
       found.scenarios.removeAll { scenario in
@@ -170,13 +209,8 @@ package final class AssessmentSeries: Sendable {
     return found
   }
 
-  /// Writes assessment.html and assessment.md.
   package func write(_ assessment: Assessment) throws {
-    let report = AssessmentReport(
-      assessment, links: RunLinks(page: page).paths(to: assessment.results))
-    let folder = RunDirectory(existing: directory)
-    try folder.write(Array(report.html.utf8), to: page)
-    try folder.write(Array(report.markdown.utf8), to: directory + "/assessment.md")
+    try AssessmentFiles(RunDirectory(existing: directory)).write(assessment)
   }
 }
 

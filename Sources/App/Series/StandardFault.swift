@@ -4,6 +4,12 @@ import Harness
 /// A library scenario in the standard set of an assessment.
 struct StandardFault {
   static let lateMirror = "late-mirror"
+  /// The library scenarios in which consumers keep up. The others can lose only queued messages, so
+  /// they need a backlog.
+  static let withoutBacklog = [
+    "none", "kill-leader", "restart-leader", "reset-clients", "slow-links", "cut-clients",
+    "rolling-upgrade",
+  ]
 
   let scenario: String
   /// The fault in plain words.

@@ -1,3 +1,5 @@
+import CanonicalJSON
+import Configurations
 import ArgumentParser
 import Execution
 import Planning
@@ -16,18 +18,23 @@ struct Assess: AsyncParsableCommand {
     commandName: "assess",
     abstract: "Test your RabbitMQ version and configuration; write one report.",
     discussion: """
-      Runs a baseline, a standard set of faults and the known bugs of the version, and writes \
-      assessment.html. By default mirrored and quorum queues run side by side, or classic and \
-      quorum queues on RabbitMQ 4, an attached cluster or the embedded broker. --scenario takes a \
+      Groups the queues in --definitions by their effective settings, and says which can become \
+      quorum queues. Tries the definitions that it proposes on a test node. Then runs the largest \
+      groups, as they are and as quorum queues, through a baseline and a standard set of faults, \
+      adds the known bugs of the version, and writes assessment.html. --scenario takes a \
       comma-separated list and replaces the standard set.
+
+      Without definitions it compares mirrored and quorum queues, or classic and quorum queues on \
+      RabbitMQ 4, an attached cluster or the embedded broker.
 
       Exit codes: 0 complete, with no violation except loss from mirrored or classic queues under \
       faults; 1 another violation, a reproduced bug, or an unmet --expect; 2 no fault was tested, \
-      an applicable scenario did not run, or a run failed or was inconclusive.
+      an applicable scenario did not run, a run or the trial import failed, or a run was \
+      inconclusive.
 
       Example:
-        stoat assess --rabbitmq 3.13.7 --partition-handling pause_minority
-        stoat assess --scenario kill-leader,kill-all --budget 1h
+        stoat assess --definitions definitions.json --dry-run
+        stoat assess --rabbitmq 3.13.7 --target-version 4.2.5
       """)
 
   @OptionGroup(title: "Plan") var plan: PlanArguments
@@ -47,7 +54,36 @@ struct Assess: AsyncParsableCommand {
   @Flag(help: "Continue the last interrupted assessment with these options, if there is one.")
   var resume = false
 
+  @Option(
+    help: """
+      The RabbitMQ version that you are moving to, from stoat rabbitmq install. The quorum queues \
+      run on it. (default: the current version)
+      """)
+  var targetVersion: String?
+
+  @Option(help: "The number of queue groups to test, the largest first; 1 to 10.")
+  var groups = 4
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      Read the definitions from this management API, e.g. https://host:15671. It takes the user \
+      in the URL or else that of the attached cluster, and the TLS options of --attach. (default: \
+      none)
+      """, valueName: "url"))
+  var management: String?
+
+  @Flag(help: "List the queue groups and the planned runs with a time estimate; start nothing.")
+  var dryRun = false
+
+  @Flag(help: "With --dry-run, print JSON that names every queue.")
+  var json = false
+
   func run() async throws {
+    if json, !dryRun {
+      throw CommandFailure(
+        ExitStatus.usage, "--json needs --dry-run; a full assessment writes assessment.json")
+    }
     if output.expect?.lowercased().contains("control:") == true {
       throw CommandFailure(
         ExitStatus.usage,
@@ -55,11 +91,9 @@ struct Assess: AsyncParsableCommand {
     }
     let spec = try system.spec()
     try spec.checkWorkers(jobs)
-    let assessment = try await makePlan(on: spec)
-    // Before the assessment gets a directory.
-    for planned in assessment.entries.compactMap(\.scenario.plan) {
-      try spec.checkConfiguration(of: planned)
-    }
+    let planner = try await AssessmentPlanner(self, on: spec)
+    let assessment = try await planner.plan()
+    if dryRun { return preview(assessment, planner) }
     let prefix = system.reproductionPrefix(for: spec)
     let arguments = ProgramArguments.ofCommand.filter { $0 != "--resume" }
     let words = Reproduction(arguments: arguments, isPlan: true).text
@@ -68,7 +102,10 @@ struct Assess: AsyncParsableCommand {
       workers: jobs, resumes: resume,
       command: "\(prefix)\(ProgramName.quoted) assess \(words)",
       runsDirectory: output.runsDirectory,
-      makeRequest: { try makeRequest($0, for: $1, prefix: prefix) })
+      makeRequest: {
+        try makeRequest(
+          $0, for: $1, prefix: prefix, hasTarget: assessment.entries.contains(where: \.isOnTarget))
+      })
     let plans = series.requests.map(\.spec.plan)
     // A run that cannot have its own files reports that.
     try? RunPool.ensureDescriptors(for: plans, concurrentRuns: jobs)
@@ -76,24 +113,25 @@ struct Assess: AsyncParsableCommand {
     Glibc.exit(try await AssessmentConsole(series, output: output).run(workers: jobs, reuse: reuse))
   }
 
-  private func makePlan(on spec: SystemSpec) async throws -> AssessmentPlan {
-    let available = try await spec.availableKinds()
-    let hasMirrors = available.contains(.mirrored) && spec.broker == .rabbitmq
-    let version = try await spec.localVersion()
-    var arguments = plan
-    arguments.kinds = plan.kinds ?? (hasMirrors ? "mirrored,quorum" : "classic,quorum")
-    let chosen: [String?] = try plan.scenarioNames()
-    return try AssessmentPlan(
-      system: spec, version: version,
-      chosen: plan.schedule == nil ? nil : chosen.compactMap(\.self)
-    ) { scenario in
-      arguments.schedule = scenario
-      return try arguments.options(attachedTo: spec.addresses, available: available)
+  private func preview(_ plan: AssessmentPlan, _ planner: AssessmentPlanner) {
+    let total = budget?.duration ?? AssessmentBudget.standard
+    let estimates = AssessmentBudget(total, on: planner.current.system)
+    let runs = plan.runs(rounds: budget == nil ? 1 : estimates.rounds(of: plan, workers: jobs)).map
+    { entry, spec in
+      (
+        spec.plan, planner.name(of: spec.system),
+        estimates.estimate(spec.plan, isBug: entry.scenario.bug != nil)
+      )
     }
+    let preview = AssessmentPreview(
+      plan.assessment(budget: total), policies: plan.proposal?.policies ?? [], runs: runs,
+      workers: jobs)
+    Terminal.say(
+      json ? String(preview.json.text(pretty: true).dropLast()) : preview.text(Terminal.style))
   }
 
   private func makeRequest(
-    _ spec: RunSpec, for entry: AssessmentPlan.Entry, prefix: String
+    _ spec: RunSpec, for entry: AssessmentPlan.Entry, prefix: String, hasTarget: Bool
   ) throws -> RunRequest {
     var job = RunRequest(spec, reproduce: "")
     // --expect is about the assessed queues, which the run of a known bug does not have.
@@ -101,6 +139,13 @@ struct Assess: AsyncParsableCommand {
       job.expectation = try output.job(
         spec, reproduce: "", scenario: ScenarioExpectation(options, on: spec.system)
       ).expectation
+    }
+    if hasTarget, let terms = job.expectation?.terms {
+      let own = terms.filter {
+        if case .kind(let kind) = $0.subject { (kind == .quorum) == entry.isOnTarget } else { true }
+      }
+      job.expectation = try OutputArguments.expectation(
+        own.isEmpty ? nil : own.map(\.text).joined(separator: " "))
     }
     // No command of compare gives every plan of an assessment.
     job.reproduceFromDirectory = {

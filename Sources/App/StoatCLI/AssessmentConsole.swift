@@ -44,7 +44,10 @@ struct AssessmentConsole: Sendable {
   private func runWithinBudget(on pool: RunPool) async throws -> Int32? {
     try await withThrowingTaskGroup(of: Int32??.self) { group in
       group.addTask {
-        .some(
+        if let trial = await series.tryProposal(on: pool) {
+          Terminal.say(Readable.printable(trial.sentence))
+        }
+        return .some(
           try await series.run(
             on: pool, observe: { console.show($0, of: series.requests) },
             skipped: { Terminal.say(Readable.printable($0)) }))

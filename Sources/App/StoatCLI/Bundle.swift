@@ -5,18 +5,18 @@ import Judging
 import Nightly
 import Store
 
-/// `stoat bundle`: a run or a night in one file, optionally signed.
+/// `stoat bundle`: a run, an assessment or a night in one file, optionally signed.
 struct Bundle: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "bundle",
-    abstract: "Pack a run or a night into one file, optionally signed.",
+    abstract: "Pack a run, assessment or night into one file; sign it.",
     discussion: """
       A bundle is a .tar.gz file with the manifest and the files that it lists. With --sign, \
       ssh-keygen signs the manifest, so stoat verify detects changes by anyone who lacks the \
       private key. The key's owner can still change the files and sign again. stoat check, report \
       and replay read the bundle of a run directly.
 
-      The bundle of a night has its plan, run records, summaries and run directories.
+      The bundle of an assessment or a night has its summaries and all its runs.
 
       Example:
         stoat bundle runs/latest run.tar.gz --sign ~/.ssh/id_ed25519
@@ -24,7 +24,8 @@ struct Bundle: AsyncParsableCommand {
       """)
 
   @Argument(
-    help: "The directory of a run, a night or a store (the latest night).", completion: .directory)
+    help: "The directory of a run, an assessment, a night or a store (the latest night).",
+    completion: .directory)
   var directory: String
 
   @Argument(help: "The file to write; it must not exist. (default: DIRECTORY-NAME.tar.gz)")
@@ -40,26 +41,29 @@ struct Bundle: AsyncParsableCommand {
 
   func run() async throws {
     let night = try NightEvidence(at: Paths.absolute(directory))
-    let run = night?.directory ?? RunDirectory(existing: Paths.absolute(directory))
-    guard night != nil || Paths.isFile(run.plan) else {
+    let assessment = night == nil ? AssessmentFiles(at: directory) : nil
+    let collection = night?.collection ?? assessment?.collection
+    let run = collection?.directory ?? RunDirectory(existing: Paths.absolute(directory))
+    guard collection != nil || Paths.isFile(run.plan) else {
       throw CommandFailure(
         ExitStatus.usage,
-        "\(directory) has no plan.json: it is not a run directory, a night or a store; "
-          + "of an assessment, pass one of the runs in it")
+        "\(directory) has no plan.json: it is not a run directory, an assessment, a night or a "
+          + "store"
+      )
     }
     let target = Paths.absolute(file ?? RunBundle.name(of: run) + RunBundle.suffix)
     if Paths.isFile(target) || Paths.isDirectory(target) {
       throw CommandFailure(ExitStatus.usage, "\(target) exists; choose another file name")
     }
-    try night?.checkDestination(target)
-    let content = try night?.writeManifest()
+    try collection?.checkDestination(target)
+    let content = try night?.writeManifest() ?? assessment?.prepareBundle()
     for warning in content?.warnings ?? [] { Terminal.complain("warning: \(warning)") }
     if let key = sign {
       // Ctrl-C at the passphrase prompt then ends in exit(), which removes the scratch directory.
       try await InterruptWatch.run({ try await ManifestSignature.sign(run, with: key) }, end: {})
     }
     if let content {
-      try night?.pack(content, to: target)
+      try collection?.pack(content, to: target)
     } else {
       let warnings = try RunBundle.pack(run, to: target)
       for warning in warnings { Terminal.complain("warning: \(warning)") }

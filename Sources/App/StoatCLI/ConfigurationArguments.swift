@@ -9,9 +9,9 @@ struct ConfigurationArguments: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
-      A rabbitmq.conf file, or a conf.d directory whose *.conf files are read in name order; may \
-      be repeated. Listeners, paths, secrets and settings that contact other systems are left out \
-      and listed. (default: none)
+      A rabbitmq.conf file, a conf.d directory, Kubernetes manifests or Bitnami Helm values, up to \
+      4 MiB each; may be repeated. Listeners, paths, secrets and settings that contact other \
+      systems are left out and listed. (default: none)
       """, valueName: "path"),
     completion: .file())
   var rabbitmqConf: [String] = []
@@ -23,7 +23,10 @@ struct ConfigurationArguments: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "Exported definitions (JSON), whose policies apply to the test queues. (default: none)",
+      """
+      Exported definitions (JSON, up to 256 MiB), or a manifest that holds them. Their policies \
+      apply to the test queues. (default: none)
+      """,
       valueName: "file"),
     completion: .file())
   var definitions: String?

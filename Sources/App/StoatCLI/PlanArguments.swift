@@ -35,7 +35,7 @@ struct PlanArguments: ParsableArguments {
     completion: .list(["classic", "mirrored", "quorum", "classic,quorum", "mirrored,quorum"]))
   var kinds: String?
 
-  @Option(help: "The number of nodes, 1 to 9. (default: the scenario's, or \(Scenario.usualNodes))")
+  @Option(help: "The number of nodes, 1 to 9. (default: the manifest's, the scenario's, or 3)")
   var nodes: Int?
 
   @Option(
@@ -166,6 +166,7 @@ struct PlanArguments: ParsableArguments {
         ExitStatus.usage, "--kinds needs at least one queue type, each at most once")
     }
     try resolveNodes(&options)
+    options.adoptsReplicas = nodes == nil && !isAttached
     let arguments = try resolveWorkload(&options)
     configuration.queueArguments = arguments + configuration.queueArguments
     try options.configure(configuration)
@@ -191,7 +192,7 @@ struct PlanArguments: ParsableArguments {
   }
 
   /// The kinds that the user names; nil if none are named.
-  private var chosenKinds: [QueueKind]? {
+  var chosenKinds: [QueueKind]? {
     get throws { try kinds?.listItems.map { try Self.queueKind($0) } }
   }
 
@@ -295,6 +296,6 @@ struct PlanArguments: ParsableArguments {
 extension NameSpecification {
   /// The first name is the released one, which nightly stores record.
   static let queueTypes: Self = [
-    .customLong("kinds"), .customLong("queue-types"), .customLong("queue-type"),
+    .customLong("kinds"), .customLong("queue-types"),
   ]
 }

@@ -87,8 +87,14 @@ final class RunConsole: Sendable {
 
   /// Prints what is surprising about the effect of the user's configuration files.
   static func noteConfiguration(of options: PlanOptions) {
+    warn(options.configurationWarnings)
     if let notice = notices.withLock({ $0.addNetTick(of: options) }) { Terminal.complain(notice) }
     if let notice = notices.withLock({ $0.addMirroring(of: options) }) { Terminal.complain(notice) }
+  }
+
+  /// Prints those that have not been printed yet.
+  static func warn(_ warnings: [String]) {
+    for warning in notices.withLock({ $0.add(warnings: warnings) }) { Terminal.complain(warning) }
   }
 
   /// Writes a run's files, and points `latest` to it.

@@ -10,15 +10,15 @@ import Store
 struct Verify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "verify",
-    abstract: "Verify the files, results and signature of a run or a night.",
+    abstract: "Verify a run, assessment or night, and its signature.",
     discussion: """
       Answers three questions: do the files match the digests in the manifest, do the recorded \
       counts and verdicts follow from the plan and the history, and who signed the manifest? If a \
       checker was fixed after the run, both results are shown. Wording, the environment and \
       reports rendered by another version are protected only by the manifest and its signature.
 
-      In a night of stoat nightly, every run is verified in this way, and the run records and \
-      summary.json are compared with the results and the plan.
+      In an assessment or a night, every run is verified in this way, and the summaries are \
+      compared with the results.
 
       Exit codes: 0 verified, 65 a check failed, 2 a check could not be made.
 
@@ -27,7 +27,7 @@ struct Verify: AsyncParsableCommand {
       """)
 
   @Argument(
-    help: "Bundles, or directories of runs, nights or stores (the latest night).",
+    help: "Bundles, or directories of runs, assessments, nights or stores (the latest night).",
     completion: .file())
   var runs: [String]
 
@@ -94,14 +94,17 @@ struct Verify: AsyncParsableCommand {
     _ directory: RunDirectory, isBundle: Bool, signers: AllowedSigners?
   ) async throws -> Bool? {
     let isNight = RunBundle.isNight(directory)
+    let assessment = AssessmentFiles(at: directory.path)
+    let subject = isNight ? "night" : assessment == nil ? "run" : "assessment"
     var points = try await onOwnThread { () throws -> [RunVerification.Point] in
       if isNight { return NightVerification(of: directory, isBundle: isBundle).points }
+      if let assessment { return AssessmentVerification(of: assessment, isBundle: isBundle).points }
       return try RunVerification(of: directory.path, isBundle: isBundle).points
     }
     let signature = await ManifestSignature.check(directory, signers: signers)
     points.append(signature)
     for question in RunVerification.Question.allCases {
-      Terminal.say(heading(question, isNight: isNight))
+      Terminal.say(heading(question, about: subject))
       for point in points where point.question == question {
         Terminal.say("  \(mark(point.status)) \(Readable.printable(point.text))")
       }
@@ -109,11 +112,12 @@ struct Verify: AsyncParsableCommand {
     return RunVerification.isGood(points)
   }
 
-  private static func heading(_ question: RunVerification.Question, isNight: Bool) -> String {
+  private static func heading(_ question: RunVerification.Question, about subject: String) -> String
+  {
     switch question {
     case .files: "Are the files intact?"
-    case .results: "Do the results follow from the \(isNight ? "histories" : "history")?"
-    case .signature: "Who signed the \(isNight ? "night" : "run")?"
+    case .results: "Do the results follow from the \(subject == "run" ? "history" : "histories")?"
+    case .signature: "Who signed the \(subject)?"
     }
   }
 

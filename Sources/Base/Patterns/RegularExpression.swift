@@ -11,7 +11,7 @@ package struct RegularExpression: Hashable, Sendable {
   }
 
   /// Each match compiles the text, so that no value owns C memory.
-  private let text: String
+  let text: String
 
   package init(_ text: String) throws(SyntaxError) {
     pcre2_code_free_8(try Self.compile(text))
@@ -37,7 +37,7 @@ package struct RegularExpression: Hashable, Sendable {
     return result == PCRE2_ERROR_MATCHLIMIT ? nil : result >= 0
   }
 
-  private static func compile(_ text: String) throws(SyntaxError) -> OpaquePointer {
+  static func compile(_ text: String) throws(SyntaxError) -> OpaquePointer {
     var error: Int32 = 0
     var offset = 0
     if let code = pcre2_compile_8(text, text.utf8.count, 0, &error, &offset, nil) { return code }

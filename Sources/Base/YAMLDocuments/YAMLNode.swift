@@ -1,5 +1,5 @@
-/// A node of a YAML document, as it was written. Aliases are never expanded.
-struct YAMLNode {
+/// A node of a YAML document.
+package struct YAMLNode {
   enum Content {
     /// A plain scalar is unquoted and untagged, so it may be a number, a Boolean or null.
     case scalar(String, isPlain: Bool)
@@ -10,8 +10,45 @@ struct YAMLNode {
 
   var content: Content
   /// The line on which the node starts, counted from 1.
-  var line: Int
+  package var line: Int
   var hasAnchor = false
   /// Whether it has a tag other than the default for its content, such as `!!binary`.
   var hasCustomTag = false
+}
+
+extension YAMLNode {
+  /// The documents of another program's file, with aliases and merge keys resolved. The last of two
+  /// equal keys wins, as in Helm.
+  package static func documents(in text: String, file: String) throws(DocumentError) -> [YAMLNode] {
+    do throws(DocumentError) {
+      return try YAMLParser.roots(of: text, file: file, isForeign: true)
+    } catch {
+      throw error.withCause(in: text)
+    }
+  }
+
+  package subscript(key: String) -> YAMLNode? { members.last { $0.name == key }?.value }
+
+  /// The entries of a mapping, except those that are null.
+  package var members: [(name: String, value: YAMLNode)] {
+    guard case .mapping(let pairs) = content else { return [] }
+    return pairs.compactMap { pair in
+      pair.value.isNull ? nil : pair.key.scalar.map { ($0, pair.value) }
+    }
+  }
+
+  package var elements: [YAMLNode] { if case .sequence(let nodes) = content { nodes } else { [] } }
+
+  package var scalar: String? { if case .scalar(let text, _) = content { text } else { nil } }
+
+  /// Whether it is `""`, `[]` or `{}`.
+  package var isEmpty: Bool {
+    if case .mapping(let pairs) = content { return pairs.isEmpty }
+    return scalar?.isEmpty ?? elements.isEmpty
+  }
+
+  private var isNull: Bool {
+    guard case .scalar(let text, isPlain: true) = content else { return false }
+    return ["", "~", "null", "Null", "NULL"].contains(text)
+  }
 }

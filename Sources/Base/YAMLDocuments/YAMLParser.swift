@@ -1,11 +1,11 @@
 import CYAML
 import CanonicalJSON
 
-/// Builds the nodes of a single YAML document from the events of libyaml.
+/// Builds the nodes of YAML documents from the events of libyaml.
 struct YAMLParser {
   private enum Event {
     /// A scalar or an alias, or the start of a sequence or mapping that has no elements yet.
-    case node(YAMLNode)
+    case node(YAMLNode, anchor: String? = nil)
     case documentStart(line: Int)
     /// The start or end of the stream, or the end of a document, sequence or mapping.
     case boundary
@@ -17,12 +17,22 @@ struct YAMLParser {
   private let parser: UnsafeMutablePointer<yaml_parser_t>
   private let input: UnsafeBufferPointer<UInt8>
   private let file: String
-  private var anchors: Set<String> = []
+  /// Whether there may be several documents, and aliases are resolved.
+  private let isForeign: Bool
+  private var anchors: [String: YAMLNode] = [:]
+  /// An alias shares its node, but a chain of them deepens the tree, and a merge copies keys.
+  private var aliasesLeft = 500
 
   /// The root of the document in `text`; nil if there is no document.
   static func root(of text: String, file: String) throws(DocumentError) -> YAMLNode? {
+    try roots(of: text, file: file, isForeign: false).first
+  }
+
+  static func roots(of text: String, file: String, isForeign: Bool) throws(DocumentError)
+    -> [YAMLNode]
+  {
     // libyaml rejects a null pointer, which an empty buffer may have.
-    guard !text.isEmpty else { return nil }
+    guard !text.isEmpty else { return [] }
     let input = UnsafeMutableBufferPointer<UInt8>.allocate(capacity: text.utf8.count)
     defer { input.deallocate() }
     _ = input.initialize(from: text.utf8)
@@ -34,29 +44,37 @@ struct YAMLParser {
     defer { yaml_parser_delete(state) }
     yaml_parser_set_encoding(state, YAML_UTF8_ENCODING)
     yaml_parser_set_input_string(state, input.baseAddress, input.count)
-    var parser = YAMLParser(parser: state, input: UnsafeBufferPointer(input), file: file)
-    return try parser.document()
+    var parser = YAMLParser(
+      parser: state, input: UnsafeBufferPointer(input), file: file, isForeign: isForeign)
+    return try parser.documents()
   }
 
-  private mutating func document() throws(DocumentError) -> YAMLNode? {
+  private mutating func documents() throws(DocumentError) -> [YAMLNode] {
     _ = try nextEvent()
-    guard case .documentStart = try nextEvent() else { return nil }
-    let root = try nextNode(depth: 0)
-    _ = try nextEvent()
-    if case .documentStart(let line) = try nextEvent() {
-      throw invalid("but found another document, expected a single document in the stream", line)
+    var roots: [YAMLNode] = []
+    while case .documentStart(let line) = try nextEvent() {
+      guard isForeign || roots.isEmpty else {
+        throw invalid("but found another document, expected a single document in the stream", line)
+      }
+      if let root = try nextNode(depth: 0) { roots.append(root) }
+      _ = try nextEvent()
     }
-    return root
+    return roots
   }
 
   /// The next node with all its descendants; nil at the end of the enclosing collection.
   private mutating func nextNode(depth: Int) throws(DocumentError) -> YAMLNode? {
-    guard case .node(var node) = try nextEvent() else { return nil }
+    guard case .node(var node, let anchor) = try nextEvent() else { return nil }
     guard depth < Self.depthLimit else {
       throw DocumentError(file: file, line: node.line, problem: YAMLConverter.tooDeep)
     }
     switch node.content {
-    case .scalar, .alias: break
+    case .scalar: break
+    case .alias:
+      guard isForeign, let anchor else { return node }
+      aliasesLeft -= 1
+      guard aliasesLeft >= 0 else { throw invalid("too many aliases", node.line) }
+      return anchors[anchor]
     case .sequence(var elements):
       while let element = try nextNode(depth: depth + 1) { elements.append(element) }
       node.content = .sequence(elements)
@@ -64,10 +82,24 @@ struct YAMLParser {
       while let key = try nextNode(depth: depth + 1), let value = try nextNode(depth: depth + 1) {
         pairs.append((key, value))
       }
-      try rejectDuplicates(among: pairs.map(\.key))
-      node.content = .mapping(pairs)
+      if !isForeign { try rejectDuplicates(among: pairs.map(\.key)) }
+      node.content = .mapping(isForeign ? Self.merging(pairs) : pairs)
     }
+    if let anchor { anchors[anchor] = node }
     return node
+  }
+
+  /// Adds the entries under `<<` that the mapping itself lacks.
+  private static func merging(_ pairs: [(key: YAMLNode, value: YAMLNode)]) -> [(
+    key: YAMLNode, value: YAMLNode
+  )] {
+    guard let source = pairs.last(where: { $0.key.scalar == "<<" })?.value else { return pairs }
+    var merged = pairs.filter { $0.key.scalar != "<<" }
+    var taken = Set(merged.map(\.key.scalar))
+    for case .mapping(let inherited) in ([source] + source.elements).map(\.content) {
+      merged += inherited.filter { taken.insert($0.key.scalar).inserted }
+    }
+    return merged
   }
 
   private func rejectDuplicates(among keys: [YAMLNode]) throws(DocumentError) {
@@ -104,10 +136,11 @@ struct YAMLParser {
       let start = event.data.mapping_start
       return node(.mapping([]), line, anchor: start.anchor, tag: start.tag, defaultTag: "map")
     case YAML_ALIAS_EVENT:
-      guard anchors.contains(String(cString: event.data.alias.anchor)) else {
+      let anchor = String(cString: event.data.alias.anchor)
+      guard anchors[anchor] != nil else {
         throw invalid("found undefined alias", line)
       }
-      return .node(YAMLNode(content: .alias, line: line))
+      return .node(YAMLNode(content: .alias, line: line), anchor: anchor)
     case YAML_DOCUMENT_START_EVENT: return .documentStart(line: line)
     default: return .boundary
     }
@@ -117,12 +150,13 @@ struct YAMLParser {
     _ content: YAMLNode.Content, _ line: Int, anchor: UnsafeMutablePointer<UInt8>?,
     tag: UnsafeMutablePointer<UInt8>?, defaultTag: String
   ) -> Event {
-    if let anchor { anchors.insert(String(cString: anchor)) }
+    let anchor = anchor.map { String(cString: $0) }
+    if let anchor { anchors[anchor] = YAMLNode(content: .alias, line: line) }
     let name = tag.map { String(cString: $0) } ?? "!"
     return .node(
       YAMLNode(
         content: content, line: line, hasAnchor: anchor != nil,
-        hasCustomTag: name != "!" && name != "tag:yaml.org,2002:\(defaultTag)"))
+        hasCustomTag: name != "!" && name != "tag:yaml.org,2002:\(defaultTag)"), anchor: anchor)
   }
 
   /// The error at which libyaml stopped.

@@ -17,6 +17,11 @@ package struct ScenarioGroup: Hashable, Sendable {
   package var replication = ReplicationChoice()
   package var leader = NodeID(1)
   package var minimumConfirmed: Int?
+
+  package init(id: Int, kinds: [QueueKind]) {
+    self.id = id
+    self.kinds = kinds
+  }
 }
 
 extension Scenario {

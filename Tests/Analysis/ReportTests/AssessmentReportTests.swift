@@ -100,6 +100,30 @@ import Testing
     ]
     for (place, (scenario, verdict)) in cases.enumerated() {
       #expect(Self.assessment([scenario]).verdict == verdict, "case \(place)")
+      let junit = JUnitReport(Self.assessment([scenario])).text
+      let shown: Verdict =
+        junit.contains("<failure") ? .invalid : junit.contains("<error") ? .unknown : .valid
+      #expect(shown == verdict, "case \(place)")
+    }
+  }
+
+  @Test func aMoveIsRecommendedOnlyOnEvidence() {
+    let lossy = Self.scenario([Self.result("a", mirrored: .violated)])
+    #expect(Recommendation(Self.assessment([lossy])) == .move)
+    #expect(
+      Recommendation(Self.assessment([Self.scenario([Self.result("a", quorum: .violated)])]))
+        == .wait)
+
+    var half = lossy
+    half.results[0].run.queues.removeLast()
+    half.targetPlan = Self.assessment([]).plan
+    var failedImport = Self.assessment([lossy])
+    failedImport.migration.trial = ProposalTrial(queues: 1, policies: [], omittedBindings: 0)
+    failedImport.migration.trial?.outcome = .failed
+    let open = Self.scenario([Self.result("b", quorum: .unknown("?"))])
+    for assessment in [[], [lossy, half], [lossy, open]].map(Self.assessment) + [failedImport] {
+      #expect(
+        ![.move, .wait].contains(Recommendation(assessment)) && assessment.verdict == .unknown)
     }
   }
 
@@ -168,6 +192,8 @@ import Testing
     ("same-leader-again", "3.8.9", "3.10.0"), ("leader-change-while-down", "4.3.0-rc.1", "4.2.5"),
     ("drain-master", "3.8.9", "3.8.7"), ("consumer-priority", "4.0.5", "3.13.7"),
     ("resubscribe", "3.10.8", "unknown"),
+    ("resubscribe", "3.11.0", "3.11.1"), ("resubscribe", "3.10.0", "3.10.9"),
+    ("reset-peers", "4.2.9", "4.3.0"),
   ])
   func bugsAreSelectedByVersion(scenario: String, affected: String, unaffected: String) throws {
     let bug = try #require(KnownBug.all.first { $0.scenario == scenario })

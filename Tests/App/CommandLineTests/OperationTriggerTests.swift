@@ -28,7 +28,7 @@ import Testing
         steps: [\(((happens ? steps : []) + [awaiting]).joined(separator: ", "))]
         """)
       let run = try await StoatProgram.run(
-        ["run", "--system", "simulated", "--queue-type", kind, "--scenario", "s.yaml"],
+        ["run", "--system", "simulated", "--queue-types", kind, "--scenario", "s.yaml"],
         in: scratch.path)
       #expect(run.ending == .exited(happens ? 0 : 2), "\(run.output)\(run.errors)")
     }

@@ -94,6 +94,9 @@ import Testing
     let verdicts = table.matches(of: #/\| (valid|invalid|unknown) \|/#).map { String($0.1) }
     #expect(verdicts == ["valid", "invalid"])
 
+    try await expectExit(0, of: "bundle \(Self.assessment) whole.tar.gz")
+    try await expectExit(0, of: "verify whole.tar.gz")
+
     // The loss of a mirrored queue under faults does not fail an assessment.
     try await expectExit(
       0,

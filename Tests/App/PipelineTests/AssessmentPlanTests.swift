@@ -53,8 +53,35 @@ import Testing
 
   @Test func aScenarioWithoutItsQueueTypeIsExcluded() throws {
     let scenarios = try plan(version: "4.2.5", kinds: [.plain, .quorum]).entries.map(\.scenario)
-    #expect(scenarios.filter { $0.exclusion != nil }.map(\.name) == ["late-mirror"])
-    #expect(scenarios.allSatisfy { $0.bug == nil })
+    #expect(
+      scenarios.filter { $0.exclusion != nil }.map(\.name) == [
+        "late-mirror", "reset-peers", "cut-while-resuming",
+      ])
+    #expect(scenarios.allSatisfy { $0.bug == nil || $0.plan == nil })
+  }
+
+  @Test func theBugsOfMnesiaAreListedButNotRunOnKhepri() throws {
+    let assessed = try plan(version: "4.2.5") { $0.cluster.partitionHandling = .pauseMinority }
+    let bugs = assessed.entries.map(\.scenario).filter { $0.bug != nil }
+    #expect(bugs.map { $0.exclusion?.contains("Mnesia") } == [true, true])
+  }
+
+  @Test func onlyScenariosThatNeedABacklogHaveOne() throws {
+    let slow = plans(try plan()).prefix(9).filter {
+      $0.workload.settings["hold-ns"] > $0.workload.settings["publish-interval-ns"]
+    }
+    #expect(slow.map(\.name) == ["losing", "pause-leader", "kill-all", "late-mirror"])
+    let own = try plan { $0.set(WorkloadSettings.Entry("hold-ns", 70_000_000)) }
+    #expect(plans(own)[1].workload.settings["hold-ns"] == 70_000_000)
+  }
+
+  @Test func bothVersionsGetTheSameFaults() throws {
+    var both = try plan(kinds: [.mirrored])
+    both.add(target: try plan(version: "4.2.5", kinds: [.quorum]))
+    let scenarios = both.assessment(budget: .zero).scenarios
+    #expect(scenarios.prefix(10).map(\.plans.count) == [2, 2, 2, 2, 2, 2, 2, 2, 1, 0])
+    let steps = scenarios[3].plans.map { $0.schedule.steps.map(\.trigger) }
+    #expect(steps[0].count == 4 && steps[0] == steps[1])
   }
 
   @Test func chosenScenariosReplaceTheStandardSet() throws {

@@ -155,6 +155,8 @@ import Testing
 
   @Test func theTemplateIsValid() async throws {
     let found = try await cells(NightlyFile.template)
+    #expect(try await cells(NightlyFile.template(forRabbitMQ: nil)).count == found.count)
+    #expect(try await cells(NightlyFile.template(forRabbitMQ: "4.0.5")).count == found.count)
     #expect(found.count == 4)
   }
 }

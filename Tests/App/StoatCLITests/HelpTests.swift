@@ -121,7 +121,7 @@ import Testing
     #expect(isCurrent, "run: stoat help --markdown > docs/tables.md")
   }
 
-  @Test(arguments: ["--queue-types", "--queue-type"])
+  @Test(arguments: ["--queue-types"])
   func aliasesGiveTheSamePlan(option: String) async throws {
     let released = try await StoatProgram.run(["plan", "--kinds", "plain", "--load", "77s"])
     let guessed = try await StoatProgram.run(["plan", option, "classic", "--duration", "77s"])

@@ -17,6 +17,10 @@ package struct AssessedScenario: Sendable {
   package var role: Role
   /// The plan of its first run; nil if it is excluded.
   package var plan: TestPlan?
+  /// The same for the quorum queues, if they run apart on the target version.
+  package var targetPlan: TestPlan?
+  /// Whether its queue groups are those of the user's installation.
+  package var testsGroups = false
   /// Why it does not apply to this assessment; nil if it does.
   package var exclusion: String?
   /// Whether the user named it, so that it stays listed whatever the broker turns out to be.
@@ -32,6 +36,35 @@ package struct AssessedScenario: Sendable {
   }
 
   package var bug: KnownBug? { if case .bug(let bug) = role { bug } else { nil } }
+
+  package var plans: [TestPlan] { [plan, targetPlan].compactMap(\.self) }
+
+  /// Whether it has or was to have queues of this type.
+  package func covers(_ kind: QueueKind) -> Bool {
+    !results(of: kind).isEmpty || plans.flatMap(\.queues).contains { $0.kind == kind }
+  }
+
+  package func results(of kind: QueueKind) -> [CompareResult] {
+    results.filter { $0.run.kinds.contains(kind) }
+  }
+
+  /// Whether it applies, and has no result for some queue type.
+  package var isMissing: Bool {
+    exclusion == nil
+      && (results.isEmpty || QueueKind.allCases.contains { covers($0) && results(of: $0).isEmpty })
+  }
+
+  /// The results of one group of the installation; nil if it did not take part.
+  package func narrowed(toGroup id: Int) -> AssessedScenario? {
+    var part = self
+    for index in results.indices {
+      part.results[index].run.queues.removeAll {
+        GroupPlan.id(inQueueName: $0.description.name) != id
+      }
+    }
+    part.results.removeAll(where: \.run.queues.isEmpty)
+    return testsGroups && !part.results.isEmpty ? part : nil
+  }
 
   /// The runs that show the symptoms of its bug.
   package var reproductions: [CompareResult] {
@@ -57,6 +90,7 @@ package struct AssessedScenario: Sendable {
   package func lost(_ kind: QueueKind) -> Int? {
     let total = pooled(kind).count(.lost) ?? 0
     if total > 0 { return total }
+    let results = results(of: kind)
     let isKnown = results.allSatisfy { result in
       let type = QueueTypeResult(kind: kind, queues: result.run.queues(of: kind))
       return RunLosses(result.run, kind) != nil && type.verdict != .unknown
@@ -70,7 +104,7 @@ package struct AssessedScenario: Sendable {
     func rank(_ result: CompareResult) -> (Int, Verdict) {
       (result.run.losses(of: kind)?.total ?? 0, result.verdict)
     }
-    return results.max { rank($0) < rank($1) }
+    return results(of: kind).max { rank($0) < rank($1) }
   }
 
   /// Whether a run violated something that counts. Documented losses do not: they are what an

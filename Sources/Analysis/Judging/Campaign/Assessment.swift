@@ -14,6 +14,7 @@ package struct Assessment: Sendable {
   package var isRabbitMQ = true
   /// Such as `the simulator`; nil if only a run can name the system.
   package var systemName: String?
+  package var migration = AssessedMigration()
 
   package init(plan: TestPlan, scenarios: [AssessedScenario], budget: Duration) {
     self.plan = plan
@@ -23,7 +24,18 @@ package struct Assessment: Sendable {
 
   /// The queue types that are compared.
   package var kinds: [QueueKind] {
-    plan.queues.map(\.kind).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    let queues = plan.queues + (scenarios.first?.targetPlan?.queues ?? [])
+    return QueueKind.allCases.filter(queues.map(\.kind).contains)
+  }
+
+  /// The version on which queues of a type ran; nil if none did.
+  package func version(of kind: QueueKind) -> String? {
+    results.first { $0.run.kinds.contains(kind) }?.run.identity.systemVersion
+  }
+
+  /// The versions that ran: today's, then any target version.
+  package var versions: [String] {
+    kinds.compactMap(version).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
   }
 
   package var results: [CompareResult] { scenarios.flatMap(\.results) }
@@ -41,9 +53,9 @@ package struct Assessment: Sendable {
     results.contains { $0.run.faultCourses.contains(where: \.isProved) }
   }
 
-  /// The scenarios that apply and have no result.
+  /// The scenarios that apply and lack a result.
   package var missing: [AssessedScenario] {
-    scenarios.filter { $0.exclusion == nil && $0.results.isEmpty }
+    scenarios.filter(\.isMissing)
   }
 
   /// The runs that ended with an error.
@@ -64,7 +76,8 @@ package struct Assessment: Sendable {
         || scenario.results.contains { scenario.hasViolation(in: $0.run) }
     }
     if isViolated || !unexpected.isEmpty { return .invalid }
-    let isComplete = hasTestedFault && missing.isEmpty && failed.isEmpty
+    let isComplete =
+      hasTestedFault && missing.isEmpty && failed.isEmpty && migration.trial?.outcome != .failed
     return isComplete && scenarios.allSatisfy(\.inconclusive.isEmpty) ? .valid : .unknown
   }
 

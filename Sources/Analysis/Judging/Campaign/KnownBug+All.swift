@@ -62,7 +62,8 @@ extension KnownBug {
     KnownBug(
       scenario: "remove-during-upgrade",
       title: "Removing a member during the upgrade to 4.x breaks a quorum queue for good",
-      links: ["\(server)/issues/17199"], versions: "upgrades from 3.13; seen with 4.2.5",
+      links: ["\(server)/issues/17504", "\(server)/issues/17199"],
+      versions: "upgrades from 3.13; seen with 4.2.5",
       since: [3, 13], fixedIn: [4], isCauseConfirmed: false,
       cause: """
         The queue keeps the old version of its state machine, which crashes on the commands that \
@@ -126,7 +127,7 @@ extension KnownBug {
     KnownBug(
       scenario: "same-leader-again",
       title: "Quorum queue consumers stall when the same leader is re-elected",
-      links: ["\(server)/commit/9433100ef6"],
+      links: ["\(server)/commit/472bd0dbbc"],
       versions: "seen on 3.8.9; the likely fix is in 3.10.0", fixedIn: [3, 10],
       isCauseConfirmed: false,
       cause: """
@@ -140,8 +141,8 @@ extension KnownBug {
     KnownBug(
       scenario: "reset-peers",
       title: "A connection reset between nodes partitions Mnesia for good under pause_minority",
-      links: ["\(server)/issues/17319"], versions: "with Mnesia, the default before 4.2.0",
-      fixedIn: [4, 2], isCauseConfirmed: false,
+      links: ["\(server)/issues/17319"], versions: "with Mnesia, which 4.3.0 removes",
+      fixedIn: [4, 3], isCauseConfirmed: false,
       cause: """
         Mnesia drops a peer as soon as the connection breaks, but no node pauses for so short an \
         outage. The symptom matches the upstream report.
@@ -150,8 +151,8 @@ extension KnownBug {
     KnownBug(
       scenario: "cut-while-resuming",
       title: "A second partition while a paused node resumes leaves the cluster partitioned",
-      links: ["\(server)/issues/2175"], versions: "with Mnesia, the default before 4.2.0",
-      fixedIn: [4, 2], isCauseConfirmed: false,
+      links: ["\(server)/issues/2175"], versions: "with Mnesia, which 4.3.0 removes",
+      fixedIn: [4, 3], isCauseConfirmed: false,
       cause: """
         A node that is still resuming does not pause again. The symptom matches the upstream report.
         """,
@@ -174,7 +175,7 @@ extension KnownBug {
       scenario: "resubscribe",
       title: "A channel crashes when it consumes from a quorum queue again under the same tag",
       links: ["\(server)/issues/5927"], versions: "from 3.10.0; fixed in 3.10.9 and 3.11.1",
-      since: [3, 10], fixedIn: [3, 10, 9], isCauseConfirmed: false,
+      since: [3, 10], fixedIn: [3, 10, 9], alsoFixedIn: [[3, 11, 1]], isCauseConfirmed: false,
       cause: """
         The channel takes the new subscription's deliveries for out of sequence, and fetches \
         messages in a form that it cannot deliver. The crash matches the upstream report.

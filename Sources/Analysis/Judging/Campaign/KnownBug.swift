@@ -29,6 +29,8 @@ package struct KnownBug: Hashable, Sendable {
   var since: [Int] = []
   /// The first release with the fix; nil if none is known.
   var fixedIn: [Int]?
+  /// The first releases with the fix in later series, if they began without it.
+  var alsoFixedIn: [[Int]] = []
   /// Whether an experiment isolated the cause.
   package var isCauseConfirmed: Bool
   /// The cause and the evidence for it.
@@ -59,7 +61,8 @@ package struct KnownBug: Hashable, Sendable {
     let release = version.prefix { $0.isNumber || $0 == "." }
     let numbers = release.split(separator: ".").compactMap { Int($0) }
     if numbers.isEmpty || numbers.lexicographicallyPrecedes(since) { return false }
-    guard let fixedIn else { return true }
+    guard let fixedIn = alsoFixedIn.first(where: { $0.prefix(2) == numbers.prefix(2) }) ?? fixedIn
+    else { return true }
     return numbers.lexicographicallyPrecedes(fixedIn)
   }
 

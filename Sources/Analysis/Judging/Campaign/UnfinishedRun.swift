@@ -1,7 +1,7 @@
 /// A run that was planned or started, and has no results.
 package struct UnfinishedRun: Hashable, Sendable {
   /// How far it got.
-  package enum State: String, Hashable, Sendable {
+  package enum State: String, Hashable, Sendable, CaseIterable {
     case notStarted = "not started"
     case interrupted
     /// It ended with an error.

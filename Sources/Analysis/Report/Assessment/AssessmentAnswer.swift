@@ -14,7 +14,7 @@ struct AssessmentAnswer {
     var all: [RichText] =
       assessment.verdict == .unknown ? [gaps, losses] : [losses, findings, gaps]
     if !assessment.hasTestedFault { all = [.text("No fault was tested."), findings, gaps] }
-    return all.filter { !$0.isEmpty }
+    return (all + [.text(assessment.migration.trial?.sentence ?? "")]).filter { !$0.isEmpty }
   }
 
   /// The scenarios with faults. A loss in the baseline is among the findings.
@@ -22,13 +22,17 @@ struct AssessmentAnswer {
 
   private var losses: RichText {
     if rows.isEmpty { return "" }
-    let kinds = assessment.kinds
+    let kinds = assessment.kinds.filter { kind in rows.contains { $0.covers(kind) } }
     let clauses: [RichText] = kinds.map { loss(of: $0, isFirst: $0 == kinds.first) }
     return RichText(joining: clauses, separator: "; ") + .text(".")
   }
 
   private func loss(of kind: QueueKind, isFirst: Bool) -> RichText {
-    let name = (isFirst ? Readable.sentence(kind.displayName) : kind.displayName) + " queues"
+    let name =
+      (isFirst ? Readable.sentence(kind.displayName) : kind.displayName) + " queues"
+      + (assessment.versions.count > 1
+        ? assessment.version(of: kind).map { " on " + $0 } ?? "" : "")
+    let rows = rows.filter { $0.covers(kind) }
     let lossy = rows.filter { ($0.lost(kind) ?? 0) > 0 }
     let open = rows.filter { $0.lost(kind) == nil }
     let all = Readable.counted(rows.count, "scenario")
@@ -57,7 +61,7 @@ struct AssessmentAnswer {
     let reproduced = assessment.scenarios.filter { !$0.reproductions.isEmpty }
     if !reproduced.isEmpty {
       let count = Readable.counted(reproduced.count, "known bug")
-      let start: RichText = .text("separate runs reproduced \(count) of this version")
+      let start: RichText = .text("separate runs reproduced \(count) of RabbitMQ")
       clauses.append(start + names(reproduced) { $0.reproductions.first })
     }
     let violated = assessment.scenarios.filter { scenario in

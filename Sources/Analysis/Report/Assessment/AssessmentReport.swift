@@ -1,3 +1,4 @@
+import Configurations
 import Harness
 package import Judging
 import Operations
@@ -19,7 +20,7 @@ package struct AssessmentReport {
   private var title: String {
     if let name = assessment.systemName { return "Assessment of " + name }
     guard let identity = assessment.results.first?.run.identity else { return "Assessment" }
-    let rabbitMQ = "RabbitMQ " + Readable.printable(identity.systemVersion)
+    let rabbitMQ = "RabbitMQ " + Readable.printable(assessment.versions.joined(separator: " to "))
     return "Assessment of " + (assessment.isRabbitMQ ? rabbitMQ : identity.systemText)
   }
 
@@ -41,12 +42,22 @@ package struct AssessmentReport {
     return assessment.isRabbitMQ ? sentences : sentences + [.text(Self.disclaimer)]
   }
 
+  private var headline: String { Recommendation(assessment).headline(for: assessment) }
+
+  /// How far the runs speak for the whole installation.
+  private var coverage: String? {
+    guard let survey = assessment.migration.survey else { return nil }
+    let tested = survey.count(where: assessment.hasTested)
+    return SurveySections(survey: survey).summary
+      + (tested == 0 ? "" : " The runs had the settings of \(Readable.counted(tested, "queue")).")
+  }
+
   private var document: Document {
     let start = assessment.results.first?.run.identity.startText.map { "Started \($0). " } ?? ""
     let footer = "\(start)Budget: \(Readable.setting(assessment.budget)). To repeat it: "
     let sections = AssessmentSections(assessment: assessment, links: links).blocks
     return Document(
-      title, scope: scope, opening: [.banner("", tone, answer)],
+      title, scope: scope, opening: [.banner(headline, tone, answer), .text(coverage)],
       body: sections + [.note(.text(footer) + .code(assessment.command))])
   }
 
@@ -63,10 +74,11 @@ package struct AssessmentReport {
   package func summary(style: TerminalStyle, exitCode: Int32, page: String?) -> String {
     var lines = [style.paint(title, .strong)]
     lines += TextWrapping.lines(scope, width: style.width)
-    lines += TextWrapping.lines(answer.map(\.plainText).joined(separator: " "), width: style.width)
+    lines += TextWrapping.lines(
+      ([headline + "."] + answer.map(\.plainText)).joined(separator: " "), width: style.width)
     let table = AssessmentTable(assessment, links: links).lines(style)
     if !table.isEmpty { lines += [""] + table }
-    if assessment.measured.contains(where: { $0.results.count > 1 }) {
+    if assessment.measured.contains(where: { $0.results.count > max(1, $0.plans.count) }) {
       lines.append("Counts are sums over the runs of each scenario.")
     }
     lines.append("Exit code \(exitCode).")

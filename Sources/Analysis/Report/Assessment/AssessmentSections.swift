@@ -1,3 +1,4 @@
+import Configurations
 import Harness
 import Judging
 import Operations
@@ -17,11 +18,20 @@ struct AssessmentSections {
   var blocks: [Block] {
     let added = AddedGuaranteeTally(runs: assessment.results.map(\.run)).sentences
     let isRabbitMQ = assessment.isRabbitMQ && !assessment.results.isEmpty
-    return [
-      .section("Results by fault", results), .section("Other violated guarantees", violations),
+    let (survey, own) = (assessment.migration.survey, MigrationSections(assessment: assessment))
+    let groups = survey.map { SurveySections(survey: $0).blocks } ?? []
+    return groups + [
+      .section("Warnings about your files", [.list(texts: assessment.migration.warnings)]),
+      .section("Results by group", id: "groups", own.results),
+      .section("Results by fault", id: survey == nil ? nil : "faults", results),
+      .section("Proposed definitions", id: "proposal", own.proposal),
+      .section("Other violated guarantees", violations),
       .section("Added guarantees", [.list(texts: added)]),
-      .section("Moving to quorum queues", isRabbitMQ ? migration : []),
-      .section("Known bugs of this version", isRabbitMQ ? bugs : []),
+      .section(
+        "Moving to quorum queues", isRabbitMQ && survey?.groups.isEmpty != false ? migration : []),
+      .section(
+        "Known bugs of " + (assessment.versions.count > 1 ? "these versions" : "this version"),
+        isRabbitMQ ? bugs : []),
       .section(
         "Scenarios of RabbitMQ bugs",
         !assessment.isRabbitMQ && assessment.scenarios.contains { $0.bug != nil } ? bugs : []),
@@ -31,7 +41,7 @@ struct AssessmentSections {
 
   /// The plans with the assessed queues and clients, which the runs of known bugs do not use.
   private var plans: [TestPlan] {
-    [assessment.plan] + assessment.scenarios.filter { $0.bug == nil }.compactMap(\.plan)
+    [assessment.plan] + assessment.scenarios.filter { $0.bug == nil }.flatMap(\.plans)
   }
 
   private var results: [Block] {
@@ -42,12 +52,13 @@ struct AssessmentSections {
       + "any node. p99 confirm: over the whole run, without publishes that got no confirm. Over "
       + "several seeds, counts are added and the worst time is shown."
     var blocks = [AssessmentTable(assessment, links: links).block, .note(.text(legend))]
-    for scenario in assessment.measured {
-      let names = differences(of: scenario)
+    for alike in assessment.measured.grouped(by: differences) {
+      let names = differences(of: alike[0])
       if names.isEmpty { continue }
-      let text = " differs from the baseline in \(Readable.list(names))."
-      let url = links.url(of: scenario.results.first)
-      blocks.append(.note(.link(scenario.name, to: url) + .text(text)))
+      let text =
+        " \(alike.count == 1 ? "differs" : "differ") from the baseline in \(Readable.list(names))."
+      let scenarios = alike.map { RichText.link($0.name, to: links.url(of: $0.results.first)) }
+      blocks.append(.note(RichText(joining: scenarios, separator: ", ") + .text(text)))
     }
     return blocks
   }
@@ -56,7 +67,10 @@ struct AssessmentSections {
     guard let plan = scenario.plan else { return [] }
     let base = assessment.plan
     let (own, assessed) = (plan.cluster, base.cluster)
-    let (queue, reference) = (plan.queues.first, base.queues.first)
+    let group = base.groups.first { $0.id == plan.groups.first?.id }
+    let (queue, reference) = (
+      plan.queues.first, base.queues.dropFirst(group?.queues.lowerBound ?? 0).first
+    )
     let checks: [(name: String, isSame: Bool)] = [
       ("the number of nodes", own.nodes == assessed.nodes),
       ("partition handling", own.partitionHandling == assessed.partitionHandling),
@@ -110,8 +124,9 @@ struct AssessmentSections {
       ? "Quorum queues support all policy keys and arguments that were tested."
       : "Quorum queues do not support these keys and arguments, and ran without them."
     let scope =
-      "This covers the tested queues; --definitions and --like give them the settings of one of "
-      + "yours. A queue's type cannot be changed: declare a new queue and move the clients to it."
+      "Create a separate policy without them: removing ha-mode from the live policy would unmirror "
+      + "the queues that have not moved. With the queues in --definitions, Stoat writes that "
+      + "policy."
     return [
       .text(intro), .facts(keys.map { ($0, .text(advice.advice(for: $0))) }), .note(.text(scope)),
     ]
@@ -159,14 +174,19 @@ struct AssessmentSections {
 
   private var settings: [Block] {
     var blocks: [Block] = []
-    if let result = assessment.measured.first?.results.first {
+    for result in (assessment.measured.first?.results ?? []).grouped(
+      by: \.run.identity.systemVersion
+    ).map(\.[0]) {
       let known = ConfigurationFacts(result.run.environment)
       let general = known.others.filter { setting in
         Self.settingNames.contains(setting.name)
           && !known.effective.contains { $0.name == setting.name }
       }
       let facts: [Block.Fact] = (general + known.effective).map { ($0.name, .text($0.value)) }
-      blocks.append(.paragraph(.text("In effect during ") + links.span(result) + .text(":")))
+      blocks.append(
+        .paragraph(
+          .text("In effect during ") + links.span(result)
+            + .text(" on \(result.run.identity.systemText):")))
       blocks.append(.facts(facts))
     }
     var omitted: [OmittedSetting] = []
@@ -194,14 +214,15 @@ struct AssessmentSections {
     for scenario in assessment.scenarios {
       if let reason = scenario.exclusion {
         let isLeftOut = assessment.isSelection && !scenario.isChosen
+        let state = scenario.bug == nil ? "not applicable" : "not tested"
         lines.append(
-          "\(scenario.name): \(isLeftOut ? "not selected" : "not applicable") (\(reason))")
+          "\(scenario.name): \(isLeftOut ? "not selected" : state) (\(reason))")
       }
       let failed = scenario.unfinished.filter { $0.state == .failed }
       let others = scenario.unfinished.filter { $0.state != .failed }
       for run in failed { lines.append(.text(run.line)) }
       if let first = others.first {
-        let more = ", and " + Readable.counted(others.count - 1, "more seed")
+        let more = ", and " + Readable.counted(others.count - 1, "more run")
         lines.append(.text(others.count > 1 ? first.line + more : first.line))
       }
       for result in scenario.inconclusive {

@@ -31,11 +31,14 @@ struct AssessmentTable {
         types.map { FigureTable.cell(measure, $0.figure(of: measure)) }
       }
       let latencies = types.map { SummaryTable.latency($0) }
-      return Row(scenario: scenario, cells: [lost, duplicates] + figures + [latencies])
+      let cells = ([lost, duplicates] + figures + [latencies]).map { row in
+        zip(kinds, row).map { scenario.covers($0) ? $1 : TextTable.Cell(text: "–", tone: .faint) }
+      }
+      return Row(scenario: scenario, cells: cells)
     }
   }
 
-  private static func cell(lost: Int?, in type: QueueTypeResult) -> TextTable.Cell {
+  static func cell(lost: Int?, in type: QueueTypeResult) -> TextTable.Cell {
     guard let lost else { return TextTable.Cell(text: "unknown", tone: .doubtful) }
     let allowed = (type.count(.droppedByPolicy) ?? 0) + (type.count(.lostByClientChoice) ?? 0)
     let note = allowed == 0 ? "" : " (+\(Readable.count(allowed)) allowed)"
@@ -47,7 +50,10 @@ struct AssessmentTable {
   private func runs(of row: Row) -> RichText {
     let results = row.scenario.results
     if results.count == 1 { return links.line(results) }
-    let seeds = results.map { RichText.link($0.run.identity.seedText, to: links.url(of: $0)) }
+    let seeds = results.map { result in
+      let version = row.scenario.targetPlan == nil ? "" : " on " + result.run.identity.systemVersion
+      return RichText.link(result.run.identity.seedText + version, to: links.url(of: result))
+    }
     return .text("\(row.scenario.name), seeds ") + RichText(joining: seeds, separator: ", ")
   }
 
@@ -93,6 +99,7 @@ struct AssessmentTable {
       table.assessment thead tr + tr th { font-weight: 400; color: var(--muted); }
       table.assessment thead th { white-space: nowrap; }
       table.assessment tbody th { min-width: 13rem; }
+      table.assessment .number { padding-inline: .35rem; }
       table.assessment td.bad { background: var(--bad-tint); font-weight: 650; }
       table.assessment td.doubtful { background: var(--doubtful-tint); }
       .verdict p { max-width: 60rem; margin: .3rem 0; }

@@ -6,8 +6,6 @@ import Operations
 struct MigrationAdvice {
   /// Each key once, the mirroring policy first.
   private(set) var keys: [String] = []
-  /// What happens to a quorum queue that is given the key.
-  private var reasons: [String: String] = [:]
 
   init(_ plans: [TestPlan]) {
     for plan in plans {
@@ -22,7 +20,6 @@ struct MigrationAdvice {
       }
       for setting in plan.cluster.configuration.omitted where setting.isUnsupportedByQuorum {
         add(setting.key)
-        reasons[setting.key] = setting.reason
       }
     }
   }
@@ -32,28 +29,23 @@ struct MigrationAdvice {
   }
 
   func advice(for key: String) -> String {
-    let reason = reasons[key].map { Readable.sentence($0) + ". " } ?? ""
-    return reason + Self.remedy(for: key)
-  }
-
-  private static func remedy(for key: String) -> String {
     switch String(key.dropFirst(key.hasPrefix("x-") ? 2 : 0)) {
     case "ha-mode":
-      "Remove it. Declare the queue with x-queue-type: quorum, which is always replicated."
+      "Declare the queue with x-queue-type: quorum, which is always replicated."
     case "ha-params":
-      "Remove it. Set the number of replicas with x-quorum-initial-group-size: 3 or 5."
+      "Set the number of replicas with x-quorum-initial-group-size: 3 or 5."
     case "ha-sync-mode", "ha-sync-batch-size":
-      "Remove it. Replicas catch up in the background, without blocking the queue."
+      "Replicas catch up in the background, without blocking the queue."
     case "ha-promote-on-failure", "ha-promote-on-shutdown":
-      "Remove it. Only an up-to-date replica is elected; without a majority the queue waits."
+      "Only an up-to-date replica is elected; without a majority the queue waits."
     case "max-priority":
       "Use one queue per priority. Quorum queues have no priorities before 4.0, and two in 4.0."
     case "queue-mode", "queue-version":
-      "Remove it. Quorum queues have their own storage and write every message to disk."
+      "Quorum queues have their own storage and write every message to disk."
     case "queue-master-locator": "Use queue-leader-locator instead."
     case "overflow":
       "Use reject-publish or drop-head. With reject-publish, publishers must handle the nack."
-    default: "Remove it, or keep the queues that depend on it as classic queues."
+    default: "Keep the queues that depend on it as classic queues."
     }
   }
 }

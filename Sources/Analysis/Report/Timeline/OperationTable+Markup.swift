@@ -1,3 +1,4 @@
+import Encodings
 import CZlib
 import Judging
 

@@ -32,10 +32,11 @@ package enum BundleAccess {
   /// Unpacks and checks a bundle in an empty directory.
   static func unpack(_ path: String, into scratch: String) throws -> RunDirectory {
     let run = try RunBundle.unpack(path, into: scratch)
-    if RunBundle.isNight(run) {
+    if RunBundle.isNight(run) || AssessmentFiles(at: run.path) != nil {
       throw CommandFailure(
         ExitStatus.corrupt,
-        "\(path): a bundle of a night, not of a run; extract it with tar and name one of its runs")
+        "\(path): a bundle of \(RunBundle.isNight(run) ? "a night" : "an assessment"), not of a "
+          + "run; extract it with tar and name one of its runs")
     }
     let problem: String?
     do {

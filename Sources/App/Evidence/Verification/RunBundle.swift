@@ -4,7 +4,7 @@ import Environment
 import Hosts
 package import Store
 
-/// The directory of a run or of a night in one `.tar.gz` file.
+/// The directory of a run, a night or an assessment in one `.tar.gz` file.
 package enum RunBundle {
   package static let suffix = ".tar.gz"
   /// The file that marks the directory of a night, as plan.json marks that of a run.
@@ -25,10 +25,12 @@ package enum RunBundle {
 
   /// The files of a run that a bundle leaves out, or that will not verify.
   package static func warnings(about run: RunDirectory, _ manifest: RunManifest) -> [String] {
-    manifest.differences(in: run, isBundle: false).map { difference in
-      difference.kind == .unlisted
-        ? "\(difference), so it is left out" : "\(difference); the bundle will not verify"
-    }
+    manifest.differences(in: run, isBundle: false).map(warning)
+  }
+
+  static func warning(about difference: RunManifest.Difference) -> String {
+    difference.kind == .unlisted
+      ? "\(difference), so it is left out" : "\(difference); the bundle will not verify"
   }
 
   /// Writes `files`, which are relative to the directory, to `path`, which must not exist.
@@ -72,15 +74,21 @@ package enum RunBundle {
       throw CommandFailure(ExitStatus.corrupt, "\(path): \(fault)")
     }
     // A control run and the runs of a night have plans too, further down.
-    let names = ["plan.json", nightPlanName]
+    let names = ["plan.json", nightPlanName, AssessmentFiles.pageName]
     let plans = members.filter { !$0.isDirectory && names.contains($0.path.lastPathName) }
-    guard let plan = plans.min(by: { $0.path.utf8.count < $1.path.utf8.count }) else {
+    guard
+      let plan = plans.min(by: {
+        $0.path.fields(separatedBy: "/").count < $1.path.fields(separatedBy: "/").count
+      })
+    else {
       throw CommandFailure(ExitStatus.corrupt, "\(path): not a bundle: it contains no plan.json")
     }
     guard let root = plan.path.cut(atLast: "/")?.before else {
       return RunDirectory(existing: scratch)
     }
-    let subject = plan.path.lastPathName == nightPlanName ? "night" : "run"
+    let subject =
+      [nightPlanName: "night", AssessmentFiles.pageName: "assessment"][plan.path.lastPathName]
+      ?? "run"
     for member in members where !member.path.hasBytePrefix(root + "/") {
       if member.isDirectory, plan.path.hasBytePrefix(member.path + "/") { continue }
       throw CommandFailure(

@@ -5,7 +5,7 @@ import Hosts
 import Locks
 
 /// Private temporary directories. Those that remain are removed when the process exits.
-enum ScratchSpace {
+package enum ScratchSpace {
   private struct State: Sendable {
     var directories: [String] = []
     var hasExitHandler = false
@@ -14,7 +14,7 @@ enum ScratchSpace {
   private static let state = Lock(State())
 
   /// Creates an empty directory that only this user can enter.
-  static func make() throws -> String {
+  package static func make() throws -> String {
     let places = [getenv("TMPDIR").map { String(cString: $0) }, "/tmp", "."].compactMap(\.self)
     for place in places where !place.isEmpty {
       var template = Array("\(Paths.absolute(place))/stoat-bundle-XXXXXX".utf8CString)
@@ -35,7 +35,7 @@ enum ScratchSpace {
       .failed, "cannot create a temporary directory; set TMPDIR to a writable directory")
   }
 
-  static func remove(_ path: String) {
+  package static func remove(_ path: String) {
     // After an interrupt, another thread may still be unpacking into it.
     for _ in 0..<10 where access(path, F_OK) == 0 { LocalHost().remove(path) }
     state.withLock { state in state.directories.removeAll { $0 == path } }

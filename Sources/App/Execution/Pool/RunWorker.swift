@@ -1,7 +1,7 @@
 import Healing
-import Planning
+package import Planning
 import Environment
-import Harness
+package import Harness
 import Hosts
 import Judging
 import Locks
@@ -80,6 +80,27 @@ package final class RunWorker: Sendable {
       if settings.scratch != nil || error is RunTimeout { await releaseCluster() }
       throw error
     }
+  }
+
+  /// Boots a local cluster for `body` alone. Its logs stay in a directory with this name.
+  package func withCluster<Value>(
+    of spec: RunSpec, named name: String, _ body: (any Harness.System) async throws -> Value
+  ) async throws -> Value {
+    let factory = try await spec.system.factory(on: nil)
+    let run = ClusterRun(spec, base: settings.runsDirectory, reproduce: "", makeSystem: factory)
+    let system = try await run.make(
+      in: run.makeDirectory(named: name), relayLifetime: RunLength(spec.plans).relayLifetime())
+    let result: Result<Value, any Error>
+    do {
+      guard adopt({ $0.system = system }) else { throw CancellationError() }
+      try await system.start()
+      result = .success(try await body(system))
+    } catch {
+      result = .failure(error)
+    }
+    note(left: await system.stop())
+    _ = adopt { $0.system = nil }
+    return try result.get()
   }
 
   // MARK: Running

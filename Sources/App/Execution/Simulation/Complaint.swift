@@ -42,7 +42,7 @@ package struct Complaint: Hashable, Sendable, CustomStringConvertible {
         self = .invariant(.recoverableState)
       case "sync-not-stored", "early-mirror-confirm": self = .invariant(.durableMirror)
       case "promotion-duplicates", "expiry-lost": self = .invariant(.inheritance)
-      case "letter-forgotten": self = .guarantee(.atLeastOnce)
+      case "letter-forgotten": self = .invariant(.deadLetterHandover)
       default: return nil
       }
     }

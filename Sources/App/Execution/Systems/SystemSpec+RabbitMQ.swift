@@ -110,6 +110,14 @@ extension RabbitMQInstallation {
       return try await find(home: home.map(Paths.absolute), on: HostsAtHand.controller)
     } catch {
       guard home == nil, error.kind == .unavailable else { throw error }
+      let cached = UnpackedRabbitMQ.versions
+      guard cached.isEmpty else {
+        throw SystemFailure(
+          .unavailable,
+          "RabbitMQ is not installed as a system package. Choose one of "
+            + "\(cached.joined(separator: ", ")) "
+            + "with --rabbitmq, or with the option rabbitmq of a nightly file.")
+      }
       throw SystemFailure(
         .unavailable,
         "\(error.description) To try Stoat on its own model of RabbitMQ, run: \(embeddedDemo)")

@@ -21,6 +21,7 @@ struct VersionCount: Hashable, Sendable {
     func recurs(in other: TrialFinding) -> Bool {
       if finding.isOnlyCrash {
         return other.crash?.identity == finding.crash?.identity
+          || finding.crash.map { other.crashIdentities.contains($0.identity) } == true
           || other.consequences.contains(finding.signature)
       }
       if finding.isOnlyStall, !finding.stalls.isEmpty, finding.stalls.isDisjoint(with: other.stalls)

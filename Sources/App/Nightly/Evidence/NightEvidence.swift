@@ -1,5 +1,5 @@
 import CanonicalJSON
-import Evidence
+package import Evidence
 import Program
 import RunFiles
 import Environment
@@ -9,12 +9,6 @@ package import Store
 
 /// The directory of a night that is not running, as `stoat bundle` and `stoat verify` see it.
 package struct NightEvidence: Sendable {
-  /// What a bundle of the night holds.
-  package struct Content: Sendable {
-    /// Relative paths, without the night's manifest and its signature.
-    var files: [String] = []
-    package var warnings: [String] = []
-  }
 
   /// Without symbolic links.
   package let directory: RunDirectory
@@ -55,29 +49,17 @@ package struct NightEvidence: Sendable {
     try? NightStore(existing: night.path + "/../..")
   }
 
-  /// Whether a file in a night's directory is no evidence: derived and temporary files, links to
-  /// runs, and the sockets and data directories that a killed cluster leaves.
-  static func isLeftOut(_ path: String, of night: RunDirectory) -> Bool {
-    let names = path.fields(separatedBy: "/")
-    if path.hasSuffix(".new") || path.hasBytePrefix(".") { return true }
-    guard names.count >= 2, names[0] == "runs" else { return false }
-    if DirectoryEntry("\(night.path)/runs/\(names[1])") == .link { return true }
-    let inner = Array(names.dropFirst(2))
-    if RunManifest.isDerived(inner.joined(separator: "/")) { return true }
-    if inner.count > 3, inner[0] == "nodes", inner[2] == "data" { return true }
-    var status = stat()
-    return stat("\(night.path)/\(path)", &status) == 0 && status.st_mode & S_IFMT != S_IFREG
-  }
+  package var collection: RunCollection { RunCollection(directory, runsIn: "runs/") }
 
   /// Writes the night's manifest, unless the stored one is current. A night changes when it is
   /// resumed, merged or pruned; the signature of an outdated manifest is removed.
-  package func writeManifest() throws -> Content {
+  package func writeManifest() throws -> RunCollection.Content {
     guard !isUnfinished else {
       throw CommandFailure(
         ExitStatus.usage,
         "\(directory.path): the night has not ended; run stoat nightly again to finish it")
     }
-    var content = try self.content()
+    var content = try collection.content()
     let manifest = try RunManifest(of: directory, files: content.files, format: .night)
     let earlier = try RunManifest(in: directory, format: .night)
     if earlier == manifest { return content }
@@ -91,23 +73,6 @@ package struct NightEvidence: Sendable {
     return content
   }
 
-  /// Refuses an absolute path inside the night, where a bundle would invalidate the manifest.
-  package func checkDestination(_ path: String) throws {
-    let folder: String = path.cut(atLast: "/")?.before ?? ""
-    guard let resolved = LocalHost().resolvedPath(folder),
-      (resolved + "/").hasBytePrefix(directory.path + "/")
-    else { return }
-    throw CommandFailure(
-      ExitStatus.usage, "\(path) would be inside the night's directory; name a file outside it")
-  }
-
-  /// Writes the bundle to `path`, which must not exist.
-  package func pack(_ content: Content, to path: String) throws {
-    let own = [RunManifest.name, RunManifest.signatureName]
-    let present = own.filter { Paths.isFile("\(directory.path)/\($0)") }
-    try RunBundle.pack(directory, files: present + content.files, to: path)
-  }
-
   /// A corrupt status is reported by verification.
   private var isUnfinished: Bool {
     let file = directory.path + "/status.json"
@@ -116,26 +81,4 @@ package struct NightEvidence: Sendable {
     return status?.phase == .running
   }
 
-  /// A run with a manifest contributes the same files as to its own bundle.
-  private func content() throws -> Content {
-    var content = Content()
-    var manifests: [String: RunManifest] = [:]
-    for name in Paths.readableEntries(of: directory.path + "/runs") ?? [] {
-      let run = RunDirectory(existing: "\(directory.path)/runs/\(name)")
-      guard DirectoryEntry(run.path) == .directory, let manifest = try RunManifest(in: run) else {
-        continue
-      }
-      manifests[name] = manifest
-      content.warnings += RunBundle.warnings(about: run, manifest).map { "runs/\(name)/\($0)" }
-    }
-    content.files = RunManifest.entries(in: directory).filter { path in
-      let names = path.fields(separatedBy: "/", maxSplits: 2)
-      if names.count == 3, names[0] == "runs", let manifest = manifests[names[1]] {
-        return manifest.covers(names[2])
-      }
-      let isOwn = path == RunManifest.name || path == RunManifest.signatureName
-      return !isOwn && !Self.isLeftOut(path, of: directory)
-    }
-    return content
-  }
 }

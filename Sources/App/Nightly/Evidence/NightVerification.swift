@@ -26,7 +26,7 @@ package struct NightVerification: Sendable {
     self.isBundle = isBundle
     verifyManifest()
     let consistency = NightConsistency(of: directory)
-    verifyRuns(consistency.checkedRuns)
+    points += collection.verifyRuns(consistency.checkedRuns, isBundle: isBundle)
     points += consistency.points
   }
 
@@ -46,9 +46,8 @@ package struct NightVerification: Sendable {
     guard let manifest = stored else {
       return add(.files, .unknown, "the night has no \(RunManifest.name); stoat bundle writes one")
     }
-    let (directory, isBundle) = (self.directory, self.isBundle)
     let differences = manifest.differences(in: directory) { path in
-      !isBundle && NightEvidence.isLeftOut(path, of: directory)
+      !isBundle && collection.isLeftOut(path)
     }
     let pruning = differences.isEmpty ? Pruned.nothing : possiblePruning
     var removed: Set<String> = []
@@ -86,32 +85,5 @@ package struct NightVerification: Sendable {
     return fewest <= later.count ? .runs : .links
   }
 
-  /// Lists only what did not pass, and each note once.
-  private mutating func verifyRuns(_ names: [String]) {
-    var verified = 0
-    var notes: [String: [String]] = [:]
-    for name in names {
-      do {
-        let run = try RunVerification(of: "\(directory.path)/runs/\(name)", isBundle: isBundle)
-        if run.isGood == true { verified += 1 }
-        for point in run.points where point.status != .passed {
-          if point.status == .note {
-            notes[point.text, default: []].append(name)
-          } else {
-            add(point.question, point.status, "runs/\(name): \(point.text)")
-          }
-        }
-      } catch {
-        add(.files, .failed, "runs/\(name): \(CommandFailure(error).message)")
-      }
-    }
-    if verified > 0 {
-      let runs = Readable.counted(verified, "run")
-      add(.results, .passed, "\(runs): the counts and verdicts follow from plan and history")
-    }
-    for (text, runs) in notes.sorted(by: { $0.key < $1.key }) {
-      let subject = runs.count == 1 ? "runs/\(runs[0])" : Readable.counted(runs.count, "run")
-      add(.results, .note, "\(subject): \(text)")
-    }
-  }
+  private var collection: RunCollection { RunCollection(directory, runsIn: "runs/") }
 }

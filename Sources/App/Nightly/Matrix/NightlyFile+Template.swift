@@ -51,3 +51,14 @@ extension NightlyFile {
 
     """
 }
+
+extension NightlyFile {
+  /// The template for a machine without a system package: with this version from the user's cache,
+  /// or else with the embedded broker.
+  package static func template(forRabbitMQ version: String?) -> String {
+    let option =
+      version.map { "rabbitmq: \($0)" }
+      ?? "system: embedded  # a model of RabbitMQ; to test RabbitMQ, see stoat rabbitmq install"
+    return template.replacing("\noptions:\n", with: "\noptions:\n  \(option)\n")
+  }
+}

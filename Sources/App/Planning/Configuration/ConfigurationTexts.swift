@@ -9,7 +9,7 @@ import YAMLDocuments
 /// A `ConfigurationChoice` with the contents of its files.
 struct ConfigurationTexts {
   /// Definitions of clusters with very many queues reach a hundred megabytes.
-  private static let definitionsLimit = 256 << 20
+  static let definitionsLimit = 256 << 20
   private static let confLimit = 4 << 20
 
   let choice: ConfigurationChoice
@@ -18,6 +18,9 @@ struct ConfigurationTexts {
   private(set) var definitions: NamedText?
   /// Lists of names, and the contents of enabled_plugins files.
   private(set) var plugins: [String] = []
+  /// The size of the cluster that a manifest describes.
+  private(set) var replicas: (count: Int, file: String)?
+  private(set) var warnings: [String] = []
   /// The file of the scenario that made the choice; nil for the command line.
   private let scenarioFile: String?
 
@@ -28,8 +31,7 @@ struct ConfigurationTexts {
     for part in choice.conf {
       switch part {
       case .path(let entry):
-        let files = try confFiles(entry)
-        conf += files
+        for file in try confFiles(entry) { try add(conf: file) }
       case .inline(let entry): conf.append(inline(entry))
       }
     }
@@ -39,13 +41,51 @@ struct ConfigurationTexts {
         try isInline ? inline(entry) : read(path(of: entry), for: entry, key: "advanced-config")
     }
     if let entry = choice.definitions {
-      definitions = try read(
+      let file = try read(
         path(of: entry), for: entry, key: "definitions", limit: Self.definitionsLimit)
+      let found = try Self.deployment(in: file)?.definitions ?? [file]
+      guard found.count == 1 else {
+        throw CommandFailure(
+          ExitStatus.corrupt,
+          "\(file.name): found \(found.count) JSON files in its ConfigMaps and Secrets, expected "
+            + "one with definitions"
+        )
+      }
+      definitions = found[0]
     }
     for entry in choice.plugins {
       let list = try pluginList(entry)
       plugins.append(list)
     }
+  }
+
+  private mutating func add(conf file: NamedText) throws {
+    guard let deployment = try Self.deployment(in: file) else { return conf.append(file) }
+    conf += deployment.conf
+    warnings += deployment.warnings
+    if let count = deployment.replicas { replicas = (count, file.name) }
+    if !deployment.definitions.isEmpty, choice.definitions == nil {
+      warnings.append("\(file.name) has definitions; to use them, pass it with --definitions too")
+    }
+    for list in deployment.plugins {
+      do throws(DocumentError) {
+        _ = try NodeFiles(conf: [], advanced: nil, plugins: [list], nodes: Scenario.usualNodes)
+      } catch {
+        throw CommandFailure(ExitStatus.corrupt, "\(file.name): plugins: \(error.problem)")
+      }
+      plugins.append(list)
+    }
+  }
+
+  /// Nil if the file is not a manifest or Helm values.
+  private static func deployment(in file: NamedText) throws -> DeploymentFile? {
+    guard DeploymentFile.recognizes(file) else { return nil }
+    guard file.text.utf8.count <= confLimit else {
+      throw CommandFailure(
+        ExitStatus.corrupt,
+        "\(file.name): too large; the limit for YAML is \(ByteSize.written(confLimit))")
+    }
+    return try ScenarioFile.readable { () throws(DocumentError) in try DeploymentFile(file) }
   }
 
   /// Empty lines make the line numbers in errors those of the scenario.

@@ -43,6 +43,10 @@ package struct PlanNotices: Sendable {
     return notices
   }
 
+  package mutating func add(warnings: [String]) -> [String] {
+    warnings.map { "warning: " + Readable.printable($0) }.filter { sentences.insert($0).inserted }
+  }
+
   /// That the mirrored test queue is safer than the user's own; nil if it is not.
   package mutating func addMirroring(of options: PlanOptions) -> String? {
     guard let name = options.unmirroredModel, options.kinds.contains(.mirrored) else { return nil }

@@ -1,3 +1,4 @@
+import Judging
 import Program
 import Configurations
 import Environment
@@ -19,6 +20,10 @@ extension PlanOptions {
   mutating func configure(_ texts: ConfigurationTexts) throws {
     let own = try ConfigurationTexts(scenarioChoice(), scenarioFile: scenario.file)
     var unchanged = self
+    if adoptsReplicas, let replicas = texts.replicas ?? (scenario.nodes == nil ? own.replicas : nil)
+    {
+      adopt(replicas: replicas.count, of: replicas.file)
+    }
     do throws(DocumentError) {
       try adopt(own: own, given: texts)
     } catch {
@@ -31,6 +36,21 @@ extension PlanOptions {
     let (before, after) = (unchanged.plan(), plan())
     if !before.cluster.hasSameNodes(as: after.cluster) { changes.append("configuration") }
     if before.queues != after.queues { changes.append("queue settings") }
+  }
+
+  private mutating func adopt(replicas: Int, of file: String) {
+    if replicas >= max(1, scenario.fewestNodes), replicas <= 9 {
+      cluster.nodes = replicas
+      if replicas == 1 {
+        configurationWarnings.append(
+          "\(file) has one replica, so no queue is replicated; --nodes overrides it")
+      }
+    } else {
+      configurationWarnings.append(
+        "\(file) has \(Readable.counted(replicas, "replica")), but \(scenario.name) runs on "
+          + "\(cluster.nodes) nodes"
+      )
+    }
   }
 
   /// Applies options that change the clients, and notes whether they did.
@@ -74,6 +94,7 @@ extension PlanOptions {
     if let netTick = resolved.netTick { cluster.netTick = netTick }
     if let size = resolved.groupSize { groupSize = size }
     configuredNetTick = resolved.netTick
+    configurationWarnings += resolved.warnings + resolved.layers.flatMap(\.profile.warnings)
     queueLayers = []
     if resolved.layers.contains(where: \.profile.hasPatterns) {
       for queue in plan().queues {

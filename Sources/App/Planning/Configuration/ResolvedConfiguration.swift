@@ -12,6 +12,7 @@ struct ResolvedConfiguration {
   /// Nil unless a configuration file decides it.
   let netTick: Duration?
   let groupSize: Int?
+  let warnings: [String]
   /// In the order in which they are applied; a source without queue settings has none.
   private(set) var layers: [QueueLayer] = []
 
@@ -26,6 +27,7 @@ struct ResolvedConfiguration {
     let alone = try? NodeFiles(
       conf: given.conf, advanced: given.advanced, plugins: [], nodes: nodes)
     broker = all.configuration
+    warnings = own.warnings + given.warnings + all.warnings
     partitionHandling =
       alone?.partitionHandling ?? scenario.partitionHandling ?? all.partitionHandling
     netTick = alone?.netTick ?? (scenario.netTick == nil ? all.netTick : nil)

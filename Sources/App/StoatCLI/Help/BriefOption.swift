@@ -60,8 +60,8 @@ struct BriefOption {
   private static let compare = [Self("--seeds RANGE", "One run per seed, e.g. 1..10"), noControl]
   private static let assess = [
     rabbitmq, conf, Self("--definitions FILE", "Your exported definitions"),
-    Self("--like QUEUE", "The queue of the definitions to model"),
-    Self("--upgrade-to VERSION", "Also test a rolling upgrade"),
+    Self("--dry-run", "List your queues and the runs; start nothing"),
+    Self("--target-version VERSION", "The version for the quorum queues"),
     Self("--scenario LIST", "Scenarios instead of the standard set"), budget, jobs,
     Self("--net-tick TIME", "Override net_ticktime; 5s keeps the runs short"),
     Self("--resume", "Continue an interrupted assessment"),

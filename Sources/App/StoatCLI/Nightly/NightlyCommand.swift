@@ -1,3 +1,6 @@
+import Execution
+import Systems
+import Installation
 import ArgumentParser
 import Program
 import Environment
@@ -80,7 +83,7 @@ struct NightlyCommand: AsyncParsableCommand {
 
   func run() async throws {
     try checkOptions()
-    if printsTemplate { return Terminal.say(String(NightlyFile.template.dropLast())) }
+    if printsTemplate { return Terminal.say(String(await Self.template().dropLast())) }
     if rebuild { return try rebuildStore() }
     let code: Int32
     if merge {
@@ -89,6 +92,12 @@ struct NightlyCommand: AsyncParsableCommand {
       code = try await runNight()
     }
     if code != 0 { throw ExitCode(code) }
+  }
+
+  /// Without a system package it names the newest installed version, or else the embedded broker.
+  private static func template() async -> String {
+    if (try? await RabbitMQInstallation.local(home: nil)) != nil { return NightlyFile.template }
+    return NightlyFile.template(forRabbitMQ: UnpackedRabbitMQ.versions.last)
   }
 
   private var console: NightConsole { NightConsole(store: store, isQuiet: quiet) }

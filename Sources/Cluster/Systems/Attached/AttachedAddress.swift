@@ -106,7 +106,7 @@ package struct AttachedAddress: Hashable, Sendable {
   }
 
   /// The TLS settings for this address: those of `options`, and where they have none, the query's.
-  func tlsSettings(preferring options: TLSSettings) -> TLSSettings {
+  package func tlsSettings(preferring options: TLSSettings) -> TLSSettings {
     // A certificate and its key belong together.
     let identity = options.certificate == nil ? tls : options
     return TLSSettings(

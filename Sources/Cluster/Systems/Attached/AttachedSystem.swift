@@ -2,7 +2,7 @@ package import Environment
 package import Hosts
 package import Harness
 import Relays
-import Sockets
+package import Sockets
 package import Operations
 
 /// A cluster that already runs, and that belongs to somebody else.
@@ -122,7 +122,7 @@ package final class AttachedSystem: RelayedSystem, Sendable {
   }
 
   /// Where a node is, as `host` finds it.
-  private static func target(
+  package static func target(
     _ address: AttachedAddress, from host: any Host
   ) async throws(SystemFailure) -> TCPEndpoint {
     if let numeric = TCPEndpoint("\(address.host):\(address.port)") { return numeric }

@@ -14,13 +14,13 @@ struct EffectiveQueue: Hashable, Sendable {
   ]
 
   /// The Erlang expression that asks for these queues. It leaves out those that the node lacks.
-  static func expression(for names: [String]) -> String {
+  static func expression(for names: [String], in vhost: String = "/") -> String {
     """
     \(EscapedLines.prelude)
     Word = fun(V) when is_list(V) -> lists:join(",", [Show(E) || E <- V]); (V) -> Show(V) end,
     Field = fun(array, V) -> [E || {_, E} <- V]; (_, V) -> V end,
     Pairs = fun(D) when is_map(D) -> maps:to_list(D); (D) when is_list(D) -> D; (_) -> [] end,
-    iolist_to_binary([case rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, N)) of
+    iolist_to_binary([case rabbit_amqqueue:lookup(rabbit_misc:r(\(vhost.erlangBinary), queue, N)) of
       {ok, Q} -> [Line("queue"),
         [Line(["policy ", K, "=", Word(V)])
           || {K, V} <- lists:sort(Pairs(rabbit_policy:effective_definition(Q)))],

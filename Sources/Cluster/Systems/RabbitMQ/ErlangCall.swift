@@ -47,7 +47,7 @@ struct ErlangCall: Sendable {
   }
 
   /// What the node runs.
-  private func installation(of node: NodeID) -> RabbitMQInstallation {
+  func installation(of node: NodeID) -> RabbitMQInstallation {
     let host = hosts[layout.places.sitePlace(of: node)]
     return upgraded.contains(node) ? host.next ?? host.installation : host.installation
   }

@@ -1,3 +1,4 @@
+import Configurations
 import Harness
 
 /// The Erlang expressions of operator actions, for RabbitMQ 3.8 and later. A command yields no line
@@ -85,14 +86,19 @@ enum OperatorCommand {
     """
   }
 
-  /// What `rabbitmqctl forget_cluster_node` does.
-  static func forget(_ node: String) -> String {
-    command(
+  /// What `rabbitmqctl forget_cluster_node` does. Before 4.2.6 it removes the node from the cluster
+  /// first and from its quorum queues afterwards.
+  static func forget(_ node: String, on version: String) -> String {
+    let shrinksFirst = BrokerRelease(version)?.isAtLeast(4, 2, 6) ?? true
+    return command(
       """
-      _ = rabbit_quorum_queue:shrink_all('\(node)'),
-      case Has(rabbit_db_cluster, forget_member, 2) of
+      Shrink = fun() -> case [{Queue, Why} || {{_, _, _, Queue}, {error, _, Why}}
+          <- rabbit_quorum_queue:shrink_all('\(node)'), Why =/= last_node] of
+        [] -> ok; Failed -> {failed_to_shrink, Failed} end end,
+      Forget = fun() -> case Has(rabbit_db_cluster, forget_member, 2) of
         true -> rabbit_db_cluster:forget_member('\(node)', false);
-        false -> rabbit_mnesia:forget_cluster_node('\(node)', false) end
+        false -> rabbit_mnesia:forget_cluster_node('\(node)', false) end end,
+      \(shrinksFirst ? "Shrunk = Shrink(), ok = Forget(), Shrunk" : "ok = Forget(), Shrink()")
       """)
   }
 

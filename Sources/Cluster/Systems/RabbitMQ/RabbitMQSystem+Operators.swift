@@ -62,7 +62,8 @@ extension RabbitMQSystem: NodeReplacement {
   /// Does nothing if `peer` has already forgotten the node.
   package func forget(_ node: NodeID, via peer: NodeID) async throws(SystemFailure) {
     guard try await clusterMembers(via: peer).contains(node) else { return }
-    let command = OperatorCommand.forget(layout.erlangName(of: node))
+    let command = OperatorCommand.forget(
+      layout.erlangName(of: node), on: call.installation(of: peer).version)
     try await perform(command, on: peer, "the removal of \(node) from the cluster")
   }
 

@@ -34,8 +34,10 @@ struct ConfFile: Sendable {
       if code.isEmpty { continue }
       let number = index
       let quoted = Self.quotedValue(of: row, continuedBy: rows[index...])
-      if quoted == nil, TemplateMarker.occurs(in: code) {
-        throw DocumentError(file: file.name, line: number, problem: TemplateMarker.problem)
+      if quoted == nil, TemplateMarker.occurs(in: code) || code.hasBytePrefix("$"),
+        let problem = TemplateMarker.problem(in: code)
+      {
+        throw DocumentError(file: file.name, line: number, problem: problem)
       }
       if code.spaceSeparatedWords.first == "include", !code.contains(byte: "=") {
         hasIncludes = true
@@ -46,6 +48,11 @@ struct ConfFile: Sendable {
       let value = parts?.after.trimmingSpace ?? ""
       if let problem = Self.problem(of: code, key: key, value: value) {
         throw DocumentError(file: file.name, line: number, problem: problem)
+      }
+      if quoted == nil, value.hasBytePrefix("'''") {
+        throw DocumentError(
+          file: file.name, line: number, path: key,
+          problem: "missing closing ''' at the end of a line")
       }
       lines.append(ConfLine(key: key, value: quoted?.text ?? value, file: file.name, line: number))
       index += quoted?.extraRows ?? 0
@@ -63,6 +70,7 @@ struct ConfFile: Sendable {
     if code.hasBytePrefix("{") {
       return "expected `key = value`, found JSON; pass a definitions file with --definitions"
     }
+    if code.hasBytePrefix("```") { return "found a Markdown code fence; remove the lines with ```" }
     if ["%", ";", "//"].contains(where: { code.hasBytePrefix($0) }) {
       return "expected `key = value`; comments in rabbitmq.conf start with #"
     }
@@ -83,19 +91,22 @@ struct ConfFile: Sendable {
     (row.cut(atFirst: "#")?.before ?? row).trimmingSpace
   }
 
-  /// The value of `row` if it is in single quotes, which may enclose `#` and line ends.
+  /// The value of `row` if it is in `'` or `'''`, which may enclose `#` and line ends.
   private static func quotedValue(
     of row: String, continuedBy following: ArraySlice<String>
   ) -> (text: String, extraRows: Int)? {
-    guard let parts = row.cut(atFirst: "="), isKey(parts.before.trimmingSpace),
-      var rest = parts.after.trimmingSpace.removingBytePrefix("'")
-    else { return nil }
+    guard let parts = row.cut(atFirst: "="), isKey(parts.before.trimmingSpace) else { return nil }
+    let quote = parts.after.trimmingSpace.hasBytePrefix("'''") ? "'''" : "'"
+    guard var rest = parts.after.trimmingSpace.removingBytePrefix(quote) else { return nil }
     var pieces: [String] = []
     var remaining = following
     while true {
-      if let end = rest.cut(atFirst: "'") {
-        guard withoutComment(end.after).isEmpty else { return nil }
-        return ((pieces + [end.before]).joined(separator: "\n"), pieces.count)
+      if let end = rest.firstRange(of: quote) {
+        guard withoutComment(String(rest[end.upperBound...])).isEmpty else { return nil }
+        var rows = (pieces + [String(rest[..<end.lowerBound])])[...]
+        while quote != "'", rows.first == "" { rows.removeFirst() }
+        while quote != "'", rows.last == "" { rows.removeLast() }
+        return (rows.joined(separator: "\n"), pieces.count)
       }
       guard let next = remaining.popFirst() else { return nil }
       pieces.append(rest)

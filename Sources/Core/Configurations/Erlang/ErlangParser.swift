@@ -66,7 +66,7 @@ struct ErlangParser {
     let items = try elements(before: "}", depth: depth)
     // `{{ name }}` is valid Erlang, but no setting has this form.
     if items.count == 1, case .tuple(let inner) = items[0], inner.count == 1 {
-      throw scanner.error(TemplateMarker.problem)
+      throw scanner.error("found a template placeholder; pass the rendered file")
     }
     return .tuple(items)
   }

@@ -43,9 +43,17 @@ struct ErlangScanner {
     let rows = file.content.textLines.prefix(line)
     let place = max(1, rows.count)
     for (index, row) in rows.enumerated() where !row.trimmingSpace.hasBytePrefix("%") {
-      let isPlaceholder = TemplateMarker.hasShellVariable(row) || row.firstRange(of: "{{ ") != nil
-      if TemplateMarker.hasStatement(row) || (index + 1 == place && isPlaceholder) {
-        return DocumentError(file: file.name, line: index + 1, problem: TemplateMarker.problem)
+      // Text in quotes causes no syntax error, and may be a secret.
+      let pieces = row.fields(separatedBy: "\"", omittingEmpty: false)
+      let code = pieces.indices.filter { $0 % 2 == 0 }.map { pieces[$0] }.joined()
+      let isPlaceholder =
+        code.contains(byte: "$")
+        || TemplateMarker.enclosed(in: code, "{{", "}}")?.contains(byte: ",") == false
+        || code.contains("{{ ")
+      if TemplateMarker.hasStatement(row) || (index + 1 == place && isPlaceholder),
+        let problem = TemplateMarker.problem(in: code)
+      {
+        return DocumentError(file: file.name, line: index + 1, problem: problem)
       }
     }
     let ending = position < scalars.count ? "" : ", found the end of the text"

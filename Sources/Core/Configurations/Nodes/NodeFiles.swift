@@ -11,6 +11,8 @@ package struct NodeFiles: Sendable {
   /// The `default_policies.operator.*` lines, which are not passed to nodes.
   package private(set) var defaultOperatorPolicies: [ConfSetting] = []
 
+  /// What is accepted but probably a mistake.
+  package private(set) var warnings: [String] = []
   private var cluster = ClusterSettings()
   private let nodes: Int
 
@@ -43,6 +45,8 @@ package struct NodeFiles: Sendable {
       }
       let parsed = try ConfFile(file)
       lines.add(parsed.lines)
+      if parsed.lines.isEmpty { warnings.append("\(file.name) has no settings") }
+      warnings += parsed.lines.compactMap(KeySpelling.warning)
       if parsed.hasIncludes { omit(.conf, "include", .include) }
     }
     if let advanced { termFiles.append(advanced) }
@@ -70,10 +74,14 @@ package struct NodeFiles: Sendable {
         omit(.conf, key, reason)
         continue
       }
-      if TemplateMarker.hasShellVariable(written.value) {
-        throw written.error(TemplateMarker.problem)
-      }
       let resolved = lines.substituting(in: written) { rules.reason(for: $0) == nil }
+      let value = (resolved ?? written).value
+      if value.contains(byte: "$"), let name = TemplateMarker.placeholder(in: value) {
+        let problem =
+          "cannot resolve the template placeholder \(name); write the value in its place"
+        if isPlanned || TemplateMarker.hasShellVariable(value) { throw written.error(problem) }
+        warnings.append(written.error(problem).description)
+      }
       guard let line = resolved else {
         // Without one of these, the run would test a different cluster.
         if isPlanned { throw written.error("cannot resolve $(...); write the value in its place") }
@@ -88,6 +96,10 @@ package struct NodeFiles: Sendable {
         omit(.conf, key, reason)
       } else {
         configuration.settings.append(line.setting)
+        if line.value.hasBytePrefix("\"") {
+          warnings.append(
+            line.error("RabbitMQ takes double quotes as part of the value").description)
+        }
       }
     }
     try cluster.checkConf()
@@ -98,6 +110,8 @@ package struct NodeFiles: Sendable {
     for file in files {
       let parsed = try AdvancedFile(file)
       for entry in parsed.entries { latest[entry.name] = entry }
+      if parsed.entries.isEmpty { warnings.append("\(file.name) has no settings") }
+      warnings += parsed.entries.compactMap(KeySpelling.warning)
       if parsed.hasIncludes { omit(.advanced, "include", .include) }
     }
     for name in latest.keys.sorted() {

@@ -5,11 +5,10 @@ import YAMLDocuments
 
 /// A definitions export of a cluster or of one virtual host.
 ///
-/// Only policies and queue arguments are read. Of the rest, which may hold secrets, only the number
-/// of entries leaves this type.
+/// Users and parameters may hold secrets, so they are only counted.
 struct DefinitionsFile {
   /// A value and its place in the file.
-  private struct Item {
+  struct Item {
     let value: JSONValue
     let path: [String]
 
@@ -37,15 +36,19 @@ struct DefinitionsFile {
 
     /// The export of one virtual host does not name it.
     var vhost: String { self["vhost"]?.string ?? "/" }
+    var defaultQueueType: String? {
+      (self["default_queue_type"] ?? self["metadata"]?["default_queue_type"])?.string
+    }
   }
 
-  /// The queue that `--like` names.
   struct Queue {
     var name: String
     var vhost: String
     var target: NamedPolicy.Target
     var arguments: QueueSettings
     var omitted: [OmittedSetting]
+    /// Which of `non-durable`, `auto_delete` and `exclusive` it is.
+    var flags: [String] { omitted.filter { $0.source == .definitions }.map(\.key) }
   }
 
   private static let unusedSections = [
@@ -60,6 +63,8 @@ struct DefinitionsFile {
 
   private let source: NamedText
   private let root: Item
+  /// By virtual host.
+  private var defaultQueueTypes: [String: String] = [:]
 
   init(_ source: NamedText) throws(DocumentError) {
     self.source = source
@@ -74,6 +79,24 @@ struct DefinitionsFile {
         problem: "not a definitions export: expected an object with \"policies\" or \"queues\", "
           + "as `rabbitmqctl export_definitions` writes it")
     }
+    for vhost in (try? section("vhosts")) ?? [] {
+      defaultQueueTypes[vhost["name"]?.string ?? "/"] = vhost.defaultQueueType
+    }
+  }
+
+  var release: BrokerRelease? {
+    (root["rabbitmq_version"] ?? root["rabbit_version"])?.string.flatMap(BrokerRelease.init)
+  }
+
+  var isOfOneVhost: Bool {
+    guard case .array(let queues)? = root["queues"]?.value else { return false }
+    return !queues.isEmpty && queues.allSatisfy { $0["vhost"] == nil }
+  }
+
+  var isEmpty: Bool {
+    ["queues", "policies", "operator_policies", "parameters"].allSatisfy {
+      root[$0]?.value ?? [] == []
+    }
   }
 
   private static func parse(_ source: NamedText) throws(DocumentError) -> JSONValue {
@@ -83,19 +106,23 @@ struct DefinitionsFile {
       guard case .syntax(let line, let column, let problem) = error else {
         throw DocumentError(file: source.name, line: nil, problem: "invalid JSON")
       }
+      let row = source.text.textLines.dropFirst(line - 1).first ?? ""
+      let rest = String(decoding: row.utf8.dropFirst(max(0, column - 2)).prefix(200), as: UTF8.self)
       throw DocumentError(
-        file: source.name, line: line, problem: "invalid JSON at column \(column): \(problem)")
+        file: source.name, line: line,
+        problem: TemplateMarker.problem(in: rest.cut(atFirst: ",")?.before ?? rest)
+          ?? "invalid JSON at column \(column): \(problem)")
     }
   }
 
-  private func failure(at path: [String], _ problem: String) -> DocumentError {
+  func failure(at path: [String], _ problem: String) -> DocumentError {
     let steps = path.map { Int($0) == nil ? "." + $0 : "[\($0)]" }
     return DocumentError(
       file: source.name, line: JSONValue.line(of: path, in: source.text),
       path: String(steps.joined().dropFirst()), problem: problem)
   }
 
-  private func section(_ name: String) throws(DocumentError) -> [Item] {
+  func section(_ name: String) throws(DocumentError) -> [Item] {
     guard let item = root[name] else { return [] }
     guard case .array(let elements) = item.value else {
       if item.members?.isEmpty == true { return [] }
@@ -138,18 +165,32 @@ struct DefinitionsFile {
 
   /// The policies or the operator policies of a virtual host.
   func policies(ofOperator: Bool, in vhost: String) throws(DocumentError) -> [NamedPolicy] {
-    var found: [NamedPolicy] = []
-    for item in try policyItems(ofOperator: ofOperator) where item.vhost == vhost {
-      let name = item["name"]?.string ?? "without a name"
-      let label = (ofOperator ? "operator policy " : "policy ") + name
-      found.append(try policy(item["value"] ?? item, label: label))
-    }
-    return found
+    try policies(ofOperator: ofOperator) { $0 == vhost }[vhost] ?? []
   }
 
-  private func policy(_ item: Item, label: String) throws(DocumentError) -> NamedPolicy {
+  /// The same of several, by virtual host.
+  func policies(ofOperator: Bool, where isWanted: (String) -> Bool) throws(DocumentError)
+    -> [String: [NamedPolicy]]
+  {
+    var byVhost: [String: [NamedPolicy]] = [:]
+    for item in try policyItems(ofOperator: ofOperator) where isWanted(item.vhost) {
+      let name = item["name"]?.string ?? "without a name"
+      byVhost[item.vhost, default: []].append(
+        try policy(item["value"] ?? item, name: name, ofOperator: ofOperator))
+    }
+    return byVhost
+  }
+
+  private func policy(_ item: Item, name: String, ofOperator: Bool) throws(DocumentError)
+    -> NamedPolicy
+  {
     guard let text = item["pattern"]?.string else {
       throw failure(at: item.path + ["pattern"], "expected a regular expression as a string")
+    }
+    if TemplateMarker.occurs(in: text) || TemplateMarker.hasShellVariable(text),
+      let problem = TemplateMarker.problem(in: text)
+    {
+      throw failure(at: item.path + ["pattern"], problem)
     }
     guard let members = item["definition"]?.members else {
       throw failure(at: item.path + ["definition"], "expected an object of policy keys")
@@ -176,7 +217,8 @@ struct DefinitionsFile {
     let definition = try settings(targets.isEmpty ? [] : members, at: path, in: .policy)
     if let problem = MirroringKeys(definition).problem { throw failure(at: path, problem) }
     return NamedPolicy(
-      label: label, pattern: pattern, targets: targets, priority: priority, definition: definition)
+      name: name, isOperatorPolicy: ofOperator, pattern: pattern, targets: targets,
+      priority: priority, definition: definition)
   }
 
   // MARK: - Queues
@@ -213,7 +255,7 @@ struct DefinitionsFile {
     return try queue(first.item, name: first.name)
   }
 
-  private func queue(_ item: Item, name: String) throws(DocumentError) -> Queue {
+  func queue(_ item: Item, name: String) throws(DocumentError) -> Queue {
     var omitted: [OmittedSetting] = []
     for (flag, value) in [("durable", false), ("auto_delete", true), ("exclusive", true)]
     where item[flag]?.value == JSONValue.bool(value) {
@@ -223,8 +265,11 @@ struct DefinitionsFile {
           reason: "test queues must outlive connections and restarts, as quorum queues always do"))
     }
     var type = item["arguments"]?["x-queue-type"]?.string ?? item["type"]?.string
-    // The default queue type applies only to queues that could be quorum queues.
-    if type == nil, omitted.isEmpty { type = try defaultQueueType(of: item.vhost) }
+    // The default queue type applies only to queues that could be quorum queues. A node's own
+    // export names the type of each queue that is not classic.
+    if type == nil, omitted.isEmpty, root["rabbitmq_version"] == nil {
+      type = defaultQueueTypes[item.vhost] ?? root.defaultQueueType
+    }
     var target = NamedPolicy.Target.classic
     if type == "quorum" || type == "rabbit_quorum_queue" { target = .quorum }
     if type == "stream" || type == "rabbit_stream_queue" { target = .stream }
@@ -243,11 +288,6 @@ struct DefinitionsFile {
     let arguments = try settings(known, at: item.path + ["arguments"], in: .argument)
     return Queue(
       name: name, vhost: item.vhost, target: target, arguments: arguments, omitted: omitted)
-  }
-
-  private func defaultQueueType(of vhost: String) throws(DocumentError) -> String? {
-    let item = try section("vhosts").first { $0["name"]?.string == vhost } ?? root
-    return (item["default_queue_type"] ?? item["metadata"]?["default_queue_type"])?.string
   }
 
   // MARK: - The rest

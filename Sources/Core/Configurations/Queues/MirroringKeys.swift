@@ -15,12 +15,8 @@ struct MirroringKeys {
 
   /// The keys of both, merged as RabbitMQ does: the larger number of mirrors wins.
   init(_ policy: QueueSettings, operatorPolicy: QueueSettings) {
-    var merged = policy.overridden(by: operatorPolicy)
-    if MirroringKeys(policy).rank > MirroringKeys(operatorPolicy).rank {
-      merged["ha-mode"] = policy["ha-mode"]
-      merged["ha-params"] = policy["ha-params"]
-    }
-    self.policy = merged
+    self.policy = QueueSetup(policy: policy, operatorPolicy: operatorPolicy).effectivePolicy(
+      on: .assumed)
   }
 
   private var mode: String? { policy["ha-mode"]?.string }
@@ -35,11 +31,8 @@ struct MirroringKeys {
     return distinct
   }
 
-  private var rank: (Int, Int64) {
-    if mode == "all" { return (3, 0) }
-    if let count { return (2, count) }
-    return (nodeNames.isEmpty ? 0 : 1, Int64(nodeNames.count))
-  }
+  /// Whether the keys ask for more than one replica.
+  var replicates: Bool { mode == "all" || (mode != nil && count ?? Int64(nodeNames.count) > 1) }
 
   /// Whether `ha-params` is set although `ha-mode` takes none.
   var hasUnusedParameters: Bool { mode == "all" && policy["ha-params"] != nil }

@@ -21,25 +21,42 @@ struct NamedPolicy: Sendable {
     }
   }
 
-  /// For example `policy ha-all` or `operator policy limits`.
-  var label: String
+  var name: String
+  var isOperatorPolicy: Bool
   var source = OmittedSetting.Source.definitions
   var pattern: PolicyPattern
   var targets = Target.allCases
   var priority: Int64 = 0
   var definition = QueueSettings()
 
-  /// Whether RabbitMQ considers the policy for such a queue, given the keys that it has.
-  func isApplicable(to target: Target) -> Bool {
-    definition.entries.allSatisfy { entry in
-      guard let key = QueueKey.named(entry.key, in: .policy) else { return true }
-      switch target {
-      case .classic:
-        return !key.disqualifiesPolicy || key.scope == .classic || key.scope == .mirrored
-      case .quorum: return !key.disqualifiesPolicy || key.scope == .quorum
-      case .stream:
-        return key.scope == .stream || key.omission != nil || key.name == "max-length-bytes"
-      }
+  /// For example `policy ha-all` or `operator policy limits`.
+  var label: String { (isOperatorPolicy ? "operator policy " : "policy ") + name }
+
+  /// A key because of which RabbitMQ ignores the whole policy for such a queue; nil if it applies.
+  func disqualifyingKey(for target: Target, on release: BrokerRelease) -> String? {
+    definition.entries.first { Self.disqualifies($0.key, for: target, on: release) }?.key
+  }
+
+  /// Follows `capabilities/0` of the queue types in 3.10.8, 3.12.13, 3.13.7, 4.2.5 and 4.3.6.
+  private static func disqualifies(_ name: String, for target: Target, on release: BrokerRelease)
+    -> Bool
+  {
+    guard let key = QueueKey.named(name, in: .policy) else {
+      return target == .quorum && !release.isAtLeast(3, 9)
+    }
+    switch (target, name) {
+    case (.classic, _) where !release.isAtLeast(3, 9): return false
+    case (.classic, "queue-leader-locator"): return !release.isAtLeast(4)
+    case (.classic, "max-in-memory-length"), (.classic, "max-in-memory-bytes"):
+      return release.isAtLeast(3, 12)
+    case (.classic, _):
+      return key.disqualifiesPolicy && key.scope != .classic && key.scope != .mirrored
+    case (.quorum, "message-ttl"): return !release.isAtLeast(3, 10)
+    case (.quorum, _): return key.disqualifiesPolicy && key.scope != .quorum
+    case (.stream, "max-length-bytes"), (.stream, "consumer-timeout"): return false
+    case (.stream, _):
+      return key.scope == .all
+        ? key.omission == nil : key.disqualifiesPolicy && key.scope != .stream
     }
   }
 }
@@ -67,7 +84,10 @@ extension NamedPolicy {
       do throws(QueueValueProblem) {
         let index = policies.firstIndex { $0.label == label } ?? policies.count
         if index == policies.count {
-          policies.append(NamedPolicy(label: label, source: .conf, pattern: try PolicyPattern("")))
+          policies.append(
+            NamedPolicy(
+              name: parts[2], isOperatorPolicy: true, source: .conf, pattern: try PolicyPattern(""))
+          )
         }
         if field != "vhost_pattern" {
           try policies[index].set(field, to: setting.value)

@@ -13,10 +13,14 @@ package enum PlannedPolicy {
   /// A regular expression that matches `name` and nothing else, except the queues that are
   /// churned with it as their template.
   package static func pattern(of name: String) -> String {
-    let special = #"\.^$|()[]{}*+?-#"#
-    let escaped: String = name.map { special.contains($0) ? "\\\($0)" : "\($0)" }.joined()
+    let escaped = escaped(name)
     let churned = name.hasSuffix(QueueDescription.churnSuffix) ? #"(\.n[0-9]+\.[0-9]+)?"# : ""
     return "^\(escaped)\(churned)$"
+  }
+
+  static func escaped(_ name: String) -> String {
+    let special = #"\.^$|()[]{}*+?-#"#.unicodeScalars
+    return name.unicodeScalars.map { special.contains($0) ? "\\\($0)" : "\($0)" }.joined()
   }
 
   /// The whole policy of a queue: its own keys and, for a mirrored queue, those of its mirroring.

@@ -3,9 +3,11 @@ import Patterns
 
 /// The pattern of a policy: a regular expression that is searched for in a queue name.
 struct PolicyPattern: Sendable {
-  private let expression: RegularExpression
+  let text: String
+  let expression: RegularExpression
 
   init(_ text: String) throws(QueueValueProblem) {
+    self.text = text
     do throws(RegularExpression.SyntaxError) {
       expression = try RegularExpression(text)
     } catch {

@@ -12,11 +12,12 @@ struct PolicySelection {
   /// If RabbitMQ would ignore every matching policy because of its keys, the best of them is chosen
   /// anyway, so that the queue types are compared under the same limits.
   mutating func choose(
-    among policies: [NamedPolicy], for name: String, _ target: NamedPolicy.Target
+    among policies: [NamedPolicy], for name: String, _ target: NamedPolicy.Target,
+    on release: BrokerRelease
   ) -> QueueSettings {
     let matches = policies.matching(name, target)
     guard !matches.isEmpty else { return QueueSettings() }
-    let index = matches.firstIndex { $0.isApplicable(to: target) } ?? 0
+    let index = matches.firstIndex { $0.disqualifyingKey(for: target, on: release) == nil } ?? 0
     matched += matches.map(\.label)
     chosen.append(matches[index].label)
     for skipped in matches[..<index] where target == .quorum {

@@ -34,6 +34,11 @@ struct QueueAssignment {
       queue.options.singleActiveConsumer = true
     }
     declared["x-single-active-consumer"] = nil
+    if (declared["x-dead-letter-strategy"] ?? own["dead-letter-strategy"])
+      == .string("at-least-once")
+    {
+      queue.options.deadLettersSurely = true
+    }
     if let size = declared["x-quorum-initial-group-size"]?.integer {
       queue.groupSize = Int(min(size, Int64(nodes)))
     }
@@ -113,7 +118,12 @@ struct QueueAssignment {
     case "expires" where Duration.milliseconds(value.integer ?? 0) < load + Self.idleMargin:
       return "it could delete a test queue, with its messages, during the run"
     case "dead-letter-strategy" where value == .string("at-least-once"):
-      return "without your dead-letter exchange, the queue would hold dead letters forever"
+      let setup = QueueSetup(arguments: arguments, policy: policy, operatorPolicy: operatorPolicy)
+      let settings = setup.effectiveSettings(of: .quorum, on: .assumed)
+      guard settings["dead-letter-exchange"] != nil,
+        settings["overflow"] == .string("reject-publish")
+      else { return "RabbitMQ ignores it without a dead-letter exchange and reject-publish" }
+      return deadLettersReturn ? "dead letters would return to a test queue" : nil
     case "dead-letter-exchange" where deadLettersReturn,
       "dead-letter-routing-key" where deadLettersReturn:
       return "dead letters would return to a test queue"

@@ -15,7 +15,7 @@ struct QueueKey: Sendable {
     case bytes, text, flag
     /// A number of replicas or a list of node names.
     case replicas
-    /// Stoat never passes the key on, so its value is not read.
+    /// No test queue gets the key, so its value is not validated.
     case unread
   }
 
@@ -52,8 +52,19 @@ struct QueueKey: Sendable {
 
   /// The key with exactly this name in a policy, or among arguments.
   static func named(_ name: String, in place: Place) -> QueueKey? {
-    all.first { $0.isAllowed(in: place) && $0.spelling(in: place) == name }
+    (place == .argument ? arguments : policyKeys)[name]
   }
+
+  private static let (arguments, policyKeys) = (index(of: .argument), index(of: .policy))
+
+  private static func index(of place: Place) -> [String: QueueKey] {
+    Dictionary(
+      uniqueKeysWithValues: all.filter { $0.isAllowed(in: place) }.map {
+        ($0.spelling(in: place), $0)
+      })
+  }
+
+  var needsPlugin: Bool { omission == Self.plugin }
 
   func isAllowed(in wanted: Place) -> Bool { place == .both || place == wanted }
 
@@ -126,8 +137,9 @@ extension QueueKey.Form {
 
   /// The value with the type that RabbitMQ expects; nil if the key does not take it.
   func value(of json: JSONValue) -> QueueSettings.Value? {
-    if case .unread = self { return .bool(true) }
-    guard let given = try? QueueSettings.Value(JSONReader(json, path: "")) else { return nil }
+    let given = try? QueueSettings.Value(JSONReader(json, path: ""))
+    if case .unread = self { return given ?? .bool(true) }
+    guard let given else { return nil }
     if case .list(let names) = given {
       guard case .replicas = self, !names.isEmpty, names.allSatisfy({ $0.string != nil }) else {
         return nil

@@ -22,12 +22,12 @@ package struct QueueRequest: Sendable {
 
 /// A user's policies and queue arguments, validated and ready to be given to test queues.
 ///
-/// Definitions are never imported into a node: Stoat resolves their policies itself.
+/// The user's definitions are never imported into a node: Stoat resolves their policies itself.
 package struct QueueProfile: Sendable {
   /// The most unused policies that are listed by name.
   private static let listedPolicies = 20
   /// The backtracking steps that all patterns together may take for one queue name.
-  private static let patternBudget = 1 << 19
+  static let patternBudget = 1 << 19
 
   /// The policies that compete for each test queue by its name; none with `--like`.
   private var policies: [NamedPolicy] = []
@@ -38,6 +38,10 @@ package struct QueueProfile: Sendable {
   private var arguments = QueueSettings()
   private var omitted: [OmittedSetting] = []
   private var definitionsName = ""
+  private var release = BrokerRelease.assumed
+  /// What quorum queues get instead, after a migration.
+  private var migrated: QueueSetup?
+  package private(set) var warnings: [String] = []
   /// The queue that `--like` names, if it is a classic queue without mirrors.
   package private(set) var unmirroredModel: String?
 
@@ -45,6 +49,14 @@ package struct QueueProfile: Sendable {
 
   /// A profile that changes nothing.
   package init() {}
+
+  init(today: QueueSetup, migrated: QueueSetup) {
+    (policy, operatorPolicy, arguments) = (today.policy, today.operatorPolicy, today.arguments)
+    self.migrated = migrated
+  }
+
+  /// Forgets the policies that test queues would get by their names.
+  package mutating func removePatterns() { (policies, operatorPolicies) = ([], []) }
 
   package init(_ request: QueueRequest) throws(DocumentError) {
     policy = try QueueSettings(options: request.policies, in: .policy)
@@ -61,6 +73,8 @@ package struct QueueProfile: Sendable {
     if let source = request.definitions {
       let file = try DefinitionsFile(source)
       definitionsName = source.name
+      release = file.release ?? release
+      if file.isEmpty { warnings.append("\(source.name) has no queues and no policies") }
       if let like = request.like { model = try file.queue(like) }
       if let model { vhost = model.vhost } else { vhost = try file.defaultVhost() }
       policies = try file.policies(ofOperator: false, in: vhost)
@@ -104,11 +118,14 @@ package struct QueueProfile: Sendable {
   /// Takes the arguments of a queue and the policies that RabbitMQ applies to it.
   private mutating func adopt(_ model: DefinitionsFile.Queue) {
     let effective = [policies, operatorPolicies].map { (candidates: [NamedPolicy]) in
-      candidates.matching(model.name, model.target).first { $0.isApplicable(to: model.target) }
+      PolicyChoice(
+        among: candidates.matching(model.name, model.target), for: model.target, on: release)
     }
-    let others = policies.count + operatorPolicies.count - effective.count(where: { $0 != nil })
-    policy = (effective[0]?.definition ?? QueueSettings()).overridden(by: policy)
-    operatorPolicy = (effective[1]?.definition ?? QueueSettings()).overridden(by: operatorPolicy)
+    warnings += effective.flatMap(\.warnings).map { "\(model.name): \($0)" }
+    let others =
+      policies.count + operatorPolicies.count - effective.count(where: { $0.policy != nil })
+    policy = effective[0].definition.overridden(by: policy)
+    operatorPolicy = effective[1].definition.overridden(by: operatorPolicy)
     arguments = model.arguments.overridden(by: arguments)
     policies = []
     operatorPolicies = []
@@ -138,11 +155,14 @@ package struct QueueProfile: Sendable {
     for index in queues.indices where !deadLetterQueues.contains(queues[index].id) {
       let name = queues[index].name
       let target: NamedPolicy.Target = queues[index].kind == .quorum ? .quorum : .classic
-      let own = selection.choose(among: policies, for: name, target)
-      let operators = selection.choose(among: operatorPolicies, for: name, target)
+      let own = selection.choose(among: policies, for: name, target, on: release)
+      let operators = selection.choose(among: operatorPolicies, for: name, target, on: release)
+      let setup =
+        (target == .quorum ? migrated : nil)
+        ?? QueueSetup(arguments: arguments, policy: policy, operatorPolicy: operatorPolicy)
       let assignment = QueueAssignment(
-        policy: own.overridden(by: policy),
-        operatorPolicy: operators.overridden(by: operatorPolicy), arguments: arguments,
+        policy: own.overridden(by: setup.policy),
+        operatorPolicy: operators.overridden(by: setup.operatorPolicy), arguments: setup.arguments,
         nodes: nodes, load: load, planHasMirroredQueue: hasMirroredQueue,
         hasSingleMessage: hasSingleMessage)
       result += assignment.apply(to: &queues[index])

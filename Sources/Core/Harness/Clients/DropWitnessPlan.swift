@@ -9,13 +9,17 @@ package struct DropWitnessPlan: Sendable {
   private let plan: TestPlan
   private var lanes: [QueueID: Int] = [:]
 
-  /// Nil if no queue that must keep its messages has a dropping policy.
+  /// Nil if no queue needs a witness.
   package init?(_ plan: TestPlan) {
     self.plan = plan
     let dropping = Set(plan.queueAllowances.filter(\.policy.canDrop).map(\.queue))
     let targets = Set(plan.queues.compactMap(\.options.deadLetters))
-    for queue in plan.queues where dropping.contains(queue.id) && queue.options.deadLetters == nil {
-      guard queue.requirements.concern(.atLeastOnce) || targets.contains(queue.id) else { continue }
+    for queue in plan.queues where queue.options.deadLetters == nil {
+      let keepsMessages = queue.requirements.concern(.atLeastOnce) || targets.contains(queue.id)
+      // With at-least-once dead-lettering, a queue holds dead letters until a target takes them.
+      guard (keepsMessages && dropping.contains(queue.id)) || queue.options.deadLettersSurely else {
+        continue
+      }
       let group = queue.options.fanOut
       lanes[queue.id] =
         group == nil ? 0 : plan.queues.count { $0.options.fanOut == group && $0.id < queue.id }

@@ -137,7 +137,7 @@ extension ScenarioLibrary {
       - {at: 5s, fault: isolate, target: n1}
       - {after: 18s, fault: heal}
       - {when: node boots, from: step 1, within: 29s, fault: isolate, target: n1, optional: true}
-      - {after: 30s, fault: heal, optional: true}
+      - {after: 26500ms, fault: heal, optional: true}
     """,
     """
     name: reset-peers

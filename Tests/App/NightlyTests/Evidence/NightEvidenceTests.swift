@@ -50,7 +50,7 @@ struct NightEvidenceTests {
   }
 
   @discardableResult
-  private func writeManifest() throws -> NightEvidence.Content {
+  private func writeManifest() throws -> RunCollection.Content {
     let found = try NightEvidence(at: store.path)
     let evidence = try #require(found)
     return try evidence.writeManifest()
@@ -81,7 +81,7 @@ struct NightEvidenceTests {
     #expect(texts(.failed) == [])
 
     let bundle = scratch.file("night.tar.gz")
-    try NightEvidence(at: path)?.pack(content, to: bundle)
+    try NightEvidence(at: path)?.collection.pack(content, to: bundle)
     let points = try await RunBundle.withContent(of: bundle) {
       NightVerification(of: $0, isBundle: true).points
     }

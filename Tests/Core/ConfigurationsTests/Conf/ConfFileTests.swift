@@ -46,11 +46,11 @@ import YAMLDocuments
   @Test(arguments: [
     ("default_pass hunter", "no `=`"), ("default pass = hunter", "invalid key"),
     ("hunter==", "missing value"), ("default_pass = #hunter", "missing value"),
-    ("default_pass = {{ hunter }}", "template"), ("{% if hunter %}", "template"),
-    ("<%= hunter %>", "template"), ("heartbeat = ${hunter}", "template"),
+    ("default_pass = hunter{{ name }}", "{{ name }}"), ("{% if name == 'hunter' %}", "template"),
+    ("<%= name %>hunter", "<%= name %>"), ("heartbeat = ${NAME:-hunter}", "${NAME"),
     ("; hunter", "start with #"), ("{\"hunter\": 1}", "--definitions"),
     ("ERLANG_COOKIE=hunter", "rabbitmq-env.conf"), ("net_ticktime = hunter", "whole number"),
-    ("net_ticktime = $(hunter)", "cannot resolve"),
+    ("net_ticktime = hunter$(NAME)", "cannot resolve the template placeholder $(NAME)"),
     ("cluster_partition_handling = hunter", "pause_minority"),
     ("cluster_partition_handling = pause_if_all_down", "nodes.1"),
   ])

@@ -117,6 +117,13 @@ import YAMLDocuments
     #expect(result.omitted.isEmpty == (option == "expires=1h"))
   }
 
+  @Test func atLeastOnceDeadLetteringIsKept() throws {
+    let result = try ProfiledQueues(
+      policy: ["dead-letter-exchange=d,dead-letter-strategy=at-least-once"],
+      arguments: ["overflow=reject-publish"])
+    #expect(result.queues.map(\.options.deadLettersSurely) == [false, false, true])
+  }
+
   @Test func aQueueTTLMustOutlastTheLoad() throws {
     #expect(try ProfiledQueues(policy: ["expires=1h"], load: .seconds(7_200)).omitted.count == 1)
   }

@@ -173,6 +173,12 @@ struct ReplaceNode: FaultAction {
           if !remaining.contains(node) { return peer }
           reason = "\(peer) still lists it"
         } catch {
+          // The node is gone but a queue still has it as a member, which a retry would hide.
+          if error.kind == .failed,
+            (try? await broker.clusterMembers(via: peer))?.contains(node) == false
+          {
+            throw error
+          }
           reason = error.description
         }
       }

@@ -25,4 +25,16 @@ package enum Base64 {
     }
     return text
   }
+  /// Ignores white space and padding; nil if `text` has any other character outside the alphabet.
+  package static func decode(_ text: String) -> [UInt8]? {
+    var (bytes, word, bits) = ([UInt8](), 0, 0)
+    for digit in text.utf8 where !" \t\r\n=".utf8.contains(digit) {
+      guard let value = digits.firstIndex(of: digit) else { return nil }
+      (word, bits) = ((word << 6 | value) & 0xFFFF, bits + 6)
+      guard bits >= 8 else { continue }
+      bits -= 8
+      bytes.append(UInt8(truncatingIfNeeded: word >> bits))
+    }
+    return bytes
+  }
 }

@@ -1,0 +1,79 @@
+import Configurations
+import Harness
+import Judging
+import Operations
+
+/// What the runs and the test node showed about the user's own queues.
+struct MigrationSections {
+  private static let mostPolicies = 20
+
+  let assessment: Assessment
+
+  /// A row per group and queue type, over all scenarios with faults.
+  var results: [Block] {
+    var rows: [[RichText]] = []
+    for group in assessment.migration.survey?.groups ?? [] where group.untestedBecause == nil {
+      let scenarios = assessment.measured.filter { $0.role == .fault }.compactMap {
+        $0.narrowed(toGroup: group.id)
+      }
+      for kind in assessment.kinds {
+        let tested = scenarios.filter { !$0.results(of: kind).isEmpty }
+        guard var all = tested.first else { continue }
+        all.results = tested.flatMap(\.results)
+        let pooled = all.pooled(kind)
+        rows.append([
+          .text(
+            "\(group.id): \(group.members.first?.queues.first ?? "")\(group.count > 1 ? ", …" : "")"
+          ), .text(kind.displayName),
+          .text(pooled.count(.confirmed).map(Readable.count) ?? "unknown"),
+          RichText(AssessmentTable.cell(lost: all.lost(kind), in: pooled)),
+          RichText(SummaryTable.duplicates(pooled)),
+          .text(tested.filter { $0.lost(kind) ?? 0 > 0 }.map(\.name).joined(separator: ", ")),
+        ])
+      }
+    }
+    let columns: [DataTable.Column] = [
+      "group", "tested as", .figure("confirmed"), .figure("lost"), .figure("duplicates"),
+      .text("lost in"),
+    ]
+    return [.table(DataTable("Messages in all scenarios with faults", columns, rows: rows))]
+  }
+
+  var proposal: [Block] {
+    guard let trial = assessment.migration.trial else { return [] }
+    let rows = trial.policies.prefix(Self.mostPolicies).map {
+      [
+        $0.name, $0.vhost, Readable.shortened($0.pattern, to: 80), "\($0.priority)",
+        $0.definition.text,
+      ]
+    }
+    let caption =
+      rows.count < trial.policies.count
+      ? "The first \(rows.count) of \(trial.policies.count) new policies" : "New policies"
+    let omitted =
+      "It lacks \(Readable.counted(trial.omittedBindings, "binding")) from exchanges that need a "
+      + "plugin or are not in the export."
+    return [
+      .paragraph(
+        .link(ProposalTrial.fileName, to: ProposalTrial.fileName)
+          + .text(
+            " declares \(Readable.counted(trial.queues, "quorum queue")) with their bindings. "
+              + "Its policies are new and apply to "
+              + "none of your existing queues, which keep their mirrors until RabbitMQ 4.0. "
+              + trial.sentence)
+      ),
+      .list(texts: trial.details.dropFirst() + (trial.omittedBindings > 0 ? [omitted] : [])),
+      .table(
+        DataTable(
+          caption,
+          ["name", "virtual host", .text("pattern"), .figure("priority"), .text("definition")],
+          texts: rows)),
+      .note(
+        .text(
+          "An import skips a queue that exists, so drain and delete the classic queue first. "
+            + "Clients "
+            + "must then declare it as a quorum queue, and must not use global prefetch. The file "
+            + "has no users, permissions, parameters or operator policies.")),
+    ]
+  }
+}

@@ -1,0 +1,79 @@
+import Configurations
+import Harness
+import Judging
+import Operations
+
+/// Whether the runs of an assessment support a move to quorum queues.
+enum Recommendation: Hashable {
+  case move
+  /// Quorum queues violated a guarantee, or showed a known bug.
+  case wait
+  case none(because: String)
+
+  init(_ assessment: Assessment) {
+    let scenarios = assessment.scenarios.filter { $0.covers(.quorum) }
+    let findings = scenarios.flatMap { $0.results(of: .quorum) }.map {
+      RunFindings($0, for: .assessment)
+    }
+    let hasFailed = findings.flatMap(\.findings).contains {
+      !$0.isExpected && [nil, .quorum].contains($0.signature.queueType)
+    }
+    let hasFault = scenarios.flatMap { $0.results(of: .quorum) }.contains {
+      $0.run.faultCourses.contains(where: \.isProved)
+    }
+    let hasError = scenarios.flatMap(\.unfinished).contains { $0.state == .failed }
+    if !assessment.isRabbitMQ {
+      self = .none(because: "RabbitMQ was not tested")
+    } else if hasFailed
+      || scenarios.contains(where: { !$0.reproductions.isEmpty || $0.lost(.quorum) ?? 0 > 0 })
+    {
+      self = .wait
+    } else if !hasFault {
+      self = .none(because: "no fault was tested on quorum queues")
+    } else if hasError || findings.contains(where: { $0.doubt != nil })
+      || scenarios.contains(where: { $0.lost(.quorum) == nil })
+    {
+      self = .none(because: "the results are incomplete")
+    } else if assessment.migration.trial?.outcome == .failed {
+      self = .none(because: "the proposed definitions failed")
+    } else {
+      self = .move
+    }
+  }
+
+  func headline(for assessment: Assessment) -> String {
+    let version = Readable.printable(assessment.version(of: .quorum) ?? "")
+    switch self {
+    case .none(let reason): return "No recommendation: " + reason
+    case .wait:
+      return "Recommendation: review the failures of quorum queues on \(version) before you move"
+    case .move:
+      let lead =
+        assessment.isSelection ? "Recommendation from the selected scenarios: " : "Recommendation: "
+      let survey = assessment.migration.survey
+      let ready = survey?.count { $0.readiness == .unchanged && assessment.hasTested($0) } ?? 0
+      let untested = (survey?.count { $0.readiness == .unchanged } ?? 0) - ready
+      let open = survey?.count { $0.readiness == .needsChanges || $0.readiness == .blocked } ?? 0
+      var clauses = [
+        ready == 0
+          ? "use quorum queues on \(version) with the tested settings"
+          : "move \(Readable.counted(ready, "queue")) to quorum queues on \(version)"
+      ]
+      if open > 0 {
+        clauses.append("\(Readable.counted(open, "queue needs", "queues need")) work first")
+      }
+      if untested > 0, ready > 0 {
+        clauses.append("\(Readable.counted(untested, "is", "are")) untested")
+      }
+      return lead + clauses.joined(separator: "; ")
+    }
+  }
+}
+
+extension Assessment {
+  /// Whether queues with the settings of a group met a fault.
+  func hasTested(_ group: QueueSurvey.Group) -> Bool {
+    group.untestedBecause == nil
+      && measured.contains { $0.role == .fault && $0.narrowed(toGroup: group.id) != nil }
+  }
+}

@@ -1,0 +1,102 @@
+import Configurations
+import Harness
+import Judging
+
+/// The groups of an installation's queues, those that need work first.
+struct SurveySections {
+  /// Per section; the JSON has all.
+  private static let mostGroups = 40
+
+  let survey: QueueSurvey
+
+  var summary: String {
+    let counts: [(QueueSurvey.Readiness, String)] = [
+      (.unchanged, "can move unchanged"), (.needsChanges, "can move after changes"),
+      (.blocked, "cannot move"), (.notNeeded, "need not move"),
+    ]
+    let parts = counts.compactMap { readiness, text -> String? in
+      let count = survey.count { $0.readiness == readiness }
+      return count == 0 ? nil : "\(Readable.count(count)) \(text)"
+    }
+    if parts.isEmpty { return "The definitions have no queues." }
+    return
+      "Of \(Readable.counted(survey.count, "queue")) in "
+      + "\(Readable.counted(survey.groups.count, "group")), \(Readable.list(parts)). "
+      + "\(Readable.counted(survey.count { !$0.isReplicated }, "is", "are")) not replicated today."
+  }
+
+  var blocks: [Block] {
+    [
+      .section("Queues that need work", id: "work", list([.blocked, .needsChanges])),
+      .section("Queues that can move unchanged", id: "unchanged", list([.unchanged])),
+      .section("Quorum queues and streams", list([.notNeeded])),
+      .section("What else changes", [.list(notes)]),
+    ]
+  }
+
+  /// Most groups have the same notes, so each stands once.
+  private var notes: [RichText] {
+    let all = survey.groups.flatMap { group in
+      group.concerns.filter { $0.severity == .note }.map { (note: $0, group: group.id) }
+    }
+    return all.grouped(by: \.note).prefix(Self.mostGroups).map { alike in
+      let groups = Self.first(alike.map { "\($0.group)" }, of: alike.count, limit: Self.mostGroups)
+      return .strong("Group\(alike.count == 1 ? "" : "s") \(groups)")
+        + .text(" (\(alike[0].note.key)): \(alike[0].note.text)")
+    }
+  }
+
+  private func list(_ wanted: [QueueSurvey.Readiness]) -> [Block] {
+    let groups = survey.groups.filter { wanted.contains($0.readiness) }
+    let items = groups.prefix(Self.mostGroups).map { group -> [RichText] in
+      let state =
+        group.type == .mirrored && !group.isReplicated
+        ? "no mirror, so not replicated" : group.isReplicated ? "replicated" : "not replicated"
+      let noun = group.type == .stream ? "stream" : group.type.rawValue + " queue"
+      let title =
+        "Group \(group.id): \(Readable.counted(group.count, noun)), \(state)"
+      let policies = Set(
+        group.members.flatMap { [$0.policy, $0.operatorPolicy] }.compactMap(\.self)
+      ).sorted()
+      let source =
+        policies.isEmpty ? "no policy" : "policies: " + Self.first(policies, of: policies.count)
+      let settings = group.settings.isEmpty ? "defaults" : group.settings.text
+      let concerns = group.concerns.filter { $0.severity != .note }.map { concern -> RichText in
+        let line =
+          RichText.strong(Readable.sentence(concern.severity.rawValue))
+          + .text(" (\(concern.key)): \(concern.text)")
+        return line.toned(concern.severity == .blocker ? .bad : .plain)
+      }
+      return [
+        .strong(title) + .text(" (\(group.examples))"), .text("Settings: \(settings) (\(source))"),
+      ] + concerns
+        + [group.untestedBecause].compactMap {
+          $0.map { RichText.text("Not tested: \($0).").toned(.faint) }
+        }
+    }
+    let rest = groups.count - items.count
+    return [
+      .items(items),
+      .text(rest == 0 ? nil : "The JSON has \(Readable.counted(rest, "smaller group")) too."),
+    ]
+  }
+
+  fileprivate static func first(_ names: [String], of count: Int, limit: Int = 3) -> String {
+    names.prefix(limit).joined(separator: ", ")
+      + (count > limit ? " and \(Readable.count(count - limit)) more" : "")
+  }
+}
+
+extension QueueSurvey.Group {
+  /// The first names, as `--like` takes them.
+  var examples: String {
+    let names = members.prefix(3).flatMap { members in
+      members.queues.prefix(3).map { members.vhost == "/" ? $0 : "\($0)@\(members.vhost)" }
+    }
+    return SurveySections.first(names, of: count)
+  }
+}
+
+extension QueueSettings {
+  var text: String { entries.map { "\($0.key)=\($0.value)" }.joined(separator: ", ") }
+}

@@ -1,0 +1,38 @@
+package import Configurations
+import Environment
+package import Scenarios
+import YAMLDocuments
+
+/// The files of the command line, as far as they describe the user's queues.
+package struct InstallationFiles {
+  package static let definitionsLimit = ConfigurationTexts.definitionsLimit
+
+  private let texts: ConfigurationTexts
+
+  package init(_ choice: ConfigurationChoice) throws { texts = try ConfigurationTexts(choice) }
+
+  /// Nil without definitions. `name` replaces that of their file in messages.
+  package func inventory(named name: String?, fallback: BrokerRelease?, target: BrokerRelease?)
+    throws -> QueueInventory?
+  {
+    guard var definitions = texts.definitions else { return nil }
+    definitions.name = name ?? definitions.name
+    let clock = MonotonicClock()
+    // Planning reports what is wrong with these files.
+    let nodes = try? NodeFiles(
+      conf: texts.conf, advanced: nil, plugins: [], nodes: Scenario.usualNodes)
+    return try ScenarioFile.readable { () throws(DocumentError) in
+      try QueueInventory(
+        definitions, fallback: fallback, target: target,
+        defaults: nodes?.defaultOperatorPolicies ?? [], now: clock.now)
+    }
+  }
+
+  /// The queue that `--like` names, if it is a classic queue without mirrors.
+  package var unmirroredModel: String? {
+    guard texts.choice.like != nil else { return nil }
+    var options = PlanOptions()
+    try? options.configure(texts)
+    return options.unmirroredModel
+  }
+}

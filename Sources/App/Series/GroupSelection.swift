@@ -1,0 +1,52 @@
+package import Configurations
+import Execution
+import Harness
+package import Operations
+package import Planning
+import Program
+
+/// The largest groups of an installation that a system can test.
+package struct GroupSelection {
+  /// On a system that refuses most settings, no more groups than this are tried.
+  private static let mostAttempts = 100
+
+  package private(set) var groups: [ModelledGroup] = []
+  /// With the reason for each group that is not tested.
+  package private(set) var survey: QueueSurvey
+
+  /// Each group runs as it is today and as a quorum queue, as far as `kinds` has these types.
+  package init(of inventory: QueueInventory, limit: Int, kinds: [QueueKind], on system: SystemSpec)
+  {
+    survey = inventory.survey
+    var attempts = 0
+    for (index, group) in survey.groups.enumerated() where group.untestedBecause == nil {
+      attempts += 1
+      guard groups.count < limit, attempts <= Self.mostAttempts else {
+        survey.groups[index].untestedBecause = "it is not among the largest; raise --groups"
+        continue
+      }
+      let today: [QueueKind] =
+        group.type == .quorum
+        ? [] : group.type == .mirrored && kinds.contains(.mirrored) ? [.mirrored] : [.plain]
+      let modelled = ModelledGroup(
+        id: group.id, kinds: (today + [.quorum]).filter(kinds.contains),
+        profile: inventory.profile(of: group))
+      survey.groups[index].untestedBecause = Self.obstacle(to: modelled, on: system)
+      if survey.groups[index].untestedBecause == nil { groups.append(modelled) }
+    }
+  }
+
+  package var kinds: [QueueKind] { QueueKind.allCases.filter(groups.flatMap(\.kinds).contains) }
+
+  private static func obstacle(to group: ModelledGroup, on system: SystemSpec) -> String? {
+    if group.kinds.isEmpty { return "--queue-types excludes it" }
+    var options = PlanOptions()
+    options.test([group])
+    do {
+      try system.checkConfiguration(of: options.plan())
+      return nil
+    } catch {
+      return CommandFailure(error).message
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package import CanonicalJSON
+
+/// Something that stands in the way of a move to quorum queues, or that the move changes.
+package struct MigrationConcern: Hashable, Sendable, JSONRecord {
+  /// What it takes to resolve.
+  package enum Severity: String, Sendable, CaseIterable {
+    /// Quorum queues lack the feature.
+    case blocker
+    /// A declaration, a policy or a client must change.
+    case change
+    case note
+  }
+
+  package let severity: Severity
+  /// The setting or property, such as `max-priority` or `auto-delete`.
+  package let key: String
+  package let text: String
+
+  init(_ severity: Severity, _ key: String, _ text: String) {
+    self.severity = severity
+    self.key = key
+    self.text = text
+  }
+
+  package static let codec = JSONCodec<Self>.object { field in
+    try Self(
+      field("severity", \.severity, .choice), field("key", \.key, .string),
+      field("text", \.text, .string))
+  }
+}

@@ -1,0 +1,115 @@
+import CanonicalJSON
+import Foundation
+import Hosts
+import RunFiles
+import Store
+import TestSupport
+import Testing
+
+/// `stoat assess` from a definitions export to a verified bundle.
+@Suite struct InstallationAssessmentTests {
+  private static let example = ProjectFiles.root + "/docs/examples/definitions.json"
+  private let scratch: ScratchDirectory
+
+  init() throws { scratch = try ScratchDirectory() }
+
+  @discardableResult
+  private func stoat(_ line: String, exit code: Int32 = 0) async throws -> CommandResult {
+    let arguments = line.split(separator: " ").map { $0 == "EXAMPLE" ? Self.example : String($0) }
+    let result = try await StoatProgram.run(arguments, in: scratch.path, timeout: .seconds(300))
+    #expect(result.ending == .exited(code), "\(line): \(result.output)\(result.errors)")
+    return result
+  }
+
+  private func baselines(_ options: String) async throws -> [String] {
+    let plan = try await stoat(
+      "assess --dry-run --json --scenario none --definitions EXAMPLE " + options)
+    return try JSONReader(JSONValue(parsing: plan.output), path: "").member("runs").array().map {
+      run in
+      ["broker", "queue_types", "groups"].compactMap { run.value[$0]?.text() }.joined().filter {
+        !"\" \n".contains($0)
+      }
+    }
+  }
+
+  private func directory() throws -> String {
+    "runs/" + (try #require(LocalHost().directoryEntries(scratch.file("runs")).first))
+  }
+
+  @Test func aDryRunNeedsNoInstalledVersionAndWritesNothing() async throws {
+    #expect(
+      try await baselines("--rabbitmq 3.13.7 --target-version 4.2.5") == [
+        "3.13.7[classic,mirrored][1,2,3]", "4.2.5[quorum][1,2,3,4]",
+      ])
+    #expect(
+      try await baselines("--rabbitmq 3.13.7 --like invoices") == ["3.13.7[classic,quorum][]"])
+    #expect(LocalHost().directoryEntries(scratch.path) == [])
+  }
+
+  @Test func policiesResolveAsOnRabbitMQ() async throws {
+    let command = Command(
+      ProjectFiles.root + "/scripts/test/policies", [StoatProgram.path("stoat")],
+      environment: ["PATH": "/usr/bin:/bin"])
+    let result = try await LocalHost().run(command, timeout: .seconds(600))
+    #expect(
+      result.succeeded && result.output.contains("effective policies: 200 of 200"),
+      "\(result.output)\(result.errors)")
+  }
+
+  /// No run fits the budget. A headers exchange refuses this `x-match`.
+  @Test(arguments: [("direct", "verified"), ("headers", "failed")])
+  func theProposalIsImported(exchange: String, outcome: String) async throws {
+    try scratch.write(
+      "d.json",
+      """
+      {"queues": [{"name": "a \\"é\\"", "vhost": "v"}],
+       "policies": [{"name": "p", "vhost": "v", "pattern": "", "definition": {"ha-mode": "all"}}],
+       "bindings": [{"source": "amq.\(exchange)", "vhost": "v", "destination": "a \\"é\\"",
+         "destination_type": "queue", "routing_key": "", "arguments": {"x-match": "some"}}]}
+      """)
+    try await stoat("assess --definitions d.json --scenario none --load 1h", exit: 2)
+    let record = try JSONValue(
+      parsing: SmallFile.read(scratch.file(directory() + "/assessment.json")))
+    #expect(record["migration"]?["proposal"]?["outcome"] == .string(outcome))
+  }
+
+  @Test func aChangedPageOrARemovedRunFailsEvenWithANewManifest() async throws {
+    try await stoat("assess --system simulated --definitions EXAMPLE --scenario losing -q")
+    let folder = try directory()
+    try await stoat("bundle \(folder) a.tar.gz")
+    #expect(try await stoat("verify a.tar.gz").output.contains("assessment.html: identical"))
+
+    let run = RunDirectory(existing: scratch.file(folder))
+    let writer = try RunManifest(in: run, format: .assessment)?.writer
+    func verifyWithNewManifest() async throws -> String {
+      try await stoat("verify \(folder)", exit: 65)
+      let files = RunManifest.files(in: run).filter { !$0.hasPrefix("latest") }
+      try RunManifest(of: run, files: files, format: .assessment, writer: writer).write(to: run)
+      return try await stoat("verify \(folder)", exit: 65).output
+    }
+    try scratch.write(folder + "/assessment.html", "Nothing was lost.")
+    #expect(try await verifyWithNewManifest().contains("✗ assessment.html: differs"))
+    for name in LocalHost().directoryEntries(run.path) where name.contains("losing") {
+      LocalHost().remove("\(run.path)/\(name)")
+    }
+    #expect(try await verifyWithNewManifest().contains("✗ assessment.json"))
+  }
+
+  @Test func theFirstVersionOfTheRecordVerifies() async throws {
+    let result = try await StoatProgram.run([
+      "verify", ProjectFiles.root + "/Tests/Fixtures/assessment-1.tar.gz",
+    ])
+    #expect(result.succeeded && result.output.contains("the verdict follows"), "\(result.output)")
+  }
+
+  @Test(arguments: [
+    ("assess --json", "--dry-run"), ("assess --groups 0", "1 to 10"),
+    ("assess --target-version new", "4.2.5"),
+    ("assess --management amqp://a:Quince@127.0.0.1", "http"),
+    ("compare --queue-type quorum", "--queue-types"),
+  ])
+  func badOptionsAreRefused(line: String, hint: String) async throws {
+    let errors = try await stoat(line, exit: 64).errors
+    #expect(errors.contains(hint) && !errors.contains("Quince"))
+  }
+}
