@@ -85,6 +85,7 @@ soak: test-build
 	scripts/soak/hosts
 	scripts/soak/conda-forge
 	scripts/soak/assess
+	scripts/soak/applications
 	scripts/soak/install
 	scripts/soak/kit
 	scripts/soak/broker
@@ -104,6 +105,7 @@ bench: test-build
 	scripts/bench/check --operations 1000000
 	scripts/bench/extension
 	scripts/bench/assess
+	scripts/bench/proxy
 	$(STOAT) bench client
 	$(STOAT) bench nightly
 	scripts/bench/ssh

@@ -173,6 +173,8 @@ let targets: [Target] = [
   module(
     .pure, "Sources/Core/Scenarios",
     ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"], optimized: false),
+  module(
+    .pure, "Sources/Core/Applications", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
   module(.procedure, "Sources/Core/Running", ["Environment", "Locks", "Operations", "Harness"]),
 
   // The extension points
@@ -213,6 +215,12 @@ let targets: [Target] = [
       "Environment", "Encodings", "Harness", "Hosts", "Sockets", "Systems", nioCore, nioHTTP1,
       nioPosix,
     ], optimized: false),
+  module(
+    .shell, "Sources/Cluster/RecordingProxy",
+    [
+      "Environment", "Locks", "Operations", "Harness", "Applications", "AMQP", "Hosts", deque,
+      nioCore, nioPosix,
+    ]),
   module(
     .shell, "Sources/Cluster/Clients",
     [
@@ -264,13 +272,13 @@ let targets: [Target] = [
     .pure, "Sources/Analysis/Judging",
     [
       "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Configurations",
-      "Checkers", "Linearizability", "Statistics", "Scans",
+      "Applications", "Checkers", "Linearizability", "Statistics", "Scans",
     ], optimized: false),
   module(
     .shell, "Sources/Analysis/Report",
     [
       "CZlib", "Environment", "Encodings", "CanonicalJSON", "Operations", "Harness",
-      "Configurations", "Checkers", "Linearizability", "Judging",
+      "Configurations", "Applications", "Checkers", "Linearizability", "Judging",
     ], optimized: false),
 
   // App
@@ -290,8 +298,9 @@ let targets: [Target] = [
   module(
     .shell, "Sources/App/RunFiles",
     [
-      "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Hosts",
-      "RemoteHosts", "Store", "Linearizability", "Judging", "Program", "Planning",
+      "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
+      "Applications", "Hosts", "RemoteHosts", "Store", "Linearizability", "Judging", "Program",
+      "Planning",
     ], optimized: false),
   module(
     .shell, "Sources/App/Healing",
@@ -303,10 +312,10 @@ let targets: [Target] = [
     .shell, "Sources/App/Execution",
     [
       "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats",
-      "Harness", "Configurations", "Scenarios", "Running", "Workloads", "Checkers", "Sessions",
-      "Hosts", "LogScans", "RemoteHosts", "Systems", "Clients", "Broker", "BrokerServer",
-      "EmbeddedCluster", "Simulator", "Store", "Judging", "Program", "Installation", "Planning",
-      "RunFiles", "Healing", nioCore, nioPosix,
+      "Harness", "Configurations", "Scenarios", "Applications", "Running", "Workloads", "Checkers",
+      "Sessions", "Hosts", "LogScans", "RemoteHosts", "Systems", "RecordingProxy", "Clients",
+      "Broker", "BrokerServer", "EmbeddedCluster", "Simulator", "Store", "Judging", "Program",
+      "Installation", "Planning", "RunFiles", "Healing", nioCore, nioPosix,
     ], optimized: false),
   module(
     .shell, "Sources/App/Evidence",
@@ -336,9 +345,9 @@ let targets: [Target] = [
     .shell, "Sources/App/Nightly",
     [
       "CScripts", "CSQLite", "Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments",
-      "Operations", "Harness", "Scenarios", "Hosts", "RemoteHosts", "Systems", "Store", "Judging",
-      "Report", "Program", "Installation", "Planning", "RunFiles", "Healing", "Execution",
-      "Evidence", "Series", "Exploration", nioCore, nioHTTP1, nioPosix,
+      "Operations", "Harness", "Scenarios", "Applications", "Hosts", "RemoteHosts", "Systems",
+      "Store", "Judging", "Report", "Program", "Installation", "Planning", "RunFiles", "Healing",
+      "Execution", "Evidence", "Series", "Exploration", nioCore, nioHTTP1, nioPosix,
     ], exclude: ["Assets"], optimized: false),
   module(
     .shell, "Sources/App/Benchmarks",
@@ -438,6 +447,12 @@ let targets: [Target] = [
     "Tests/Cluster/RelaysTests", ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays"],
     optimized: true),
   tests(
+    "Tests/Cluster/RecordingProxyTests",
+    [
+      "Environment", "Locks", "Operations", "Harness", "Applications", "AMQP", "RecordingProxy",
+      "Judging", "Planning",
+    ]),
+  tests(
     "Tests/Cluster/FaultyDiskTests",
     ["CLinux", "Environment", "Hosts", "DiskControl", "TestSupport"], optimized: true),
   tests(
@@ -497,7 +512,8 @@ let targets: [Target] = [
     "Tests/Analysis/ReportTests",
     [
       "CZlib", "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
-      "Checkers", "Linearizability", "Scans", "Judging", "Report", "TestSupport", "Stories",
+      "Applications", "Checkers", "Linearizability", "Scans", "Judging", "Report", "TestSupport",
+      "Stories",
     ]),
   tests(
     "Tests/App/PipelineTests",

@@ -5,7 +5,11 @@ import Operations
 extension Ledger {
   /// Takes the messages that a policy or client choice explains out of the losses in `tallies`.
   mutating func allowDrops(_ tallies: inout [Tally]) {
-    guard var log = drops else { return }
+    guard var log = drops else {
+      let explained = criteria.explainedLosses
+      if !explained.isEmpty { allow(&tallies) { _, message in explained[message] } }
+      return
+    }
     log.finish()
     for place in queues.indices {
       let allowances = routes[place].compactMap { criteria.allowance(of: queues[$0].totals.queue) }
@@ -16,16 +20,34 @@ extension Ledger {
     let analysis = DropAnalysis(
       subjects.map { missingMessage($0) }, log: log, index: index, routes: routes,
       criteria: criteria)
+    allow(&tallies) { number, _ in
+      analysis.exemptions[number].map {
+        ExemptionCount($0, count: 1, hasEvidence: analysis.proven.contains(number))
+      }
+    }
+  }
+
+  /// `explain` gets each missing message with its position among all of them.
+  private mutating func allow(
+    _ tallies: inout [Tally], by explain: (Int, MessageID) -> ExemptionCount?
+  ) {
     var allowed: Set<MessageID> = []
-    for (number, subject) in subjects.enumerated() {
-      guard let exemption = analysis.exemptions[number] else { continue }
+    for (number, subject) in tallies.flatMap({ $0.lost + $0.dropped + $0.lostLetters }).enumerated()
+    {
+      guard let explained = explain(number, subject.message) else { continue }
+      let exemption = explained.exemption
       allowed.insert(subject.message)
       let passage = self.passage(of: subject.message, at: subject.slot)
       let place = Int(passage.published.queue)
       let before = Self.fate(of: passage, in: self)
       queues[place].totals[before] -= 1
       queues[place].totals[exemption.fate] += 1
-      queues[place].drops.add(exemption, hasEvidence: analysis.proven.contains(number))
+      queues[place].drops.add(exemption, hasEvidence: explained.hasEvidence)
+      if exemption.fate == .droppedByPolicy {
+        queues[place].totals.allowsPolicyDrops = true
+      } else {
+        queues[place].totals.allowsClientLosses = true
+      }
       if passage.isSeen { queues[place].totals.droppedAfterDelivery += 1 }
     }
     for place in tallies.indices {

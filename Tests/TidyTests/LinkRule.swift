@@ -23,6 +23,7 @@ extension SourceText {
   /// What scripts/install copies to share/doc/stoat.
   private static let packaged = [
     "README.md", "CONTRIBUTING.md", "docs", "scripts/matrices", "Examples/PromptDelivery",
+    "Examples/Orders",
   ]
 
   fileprivate var isManualPage: Bool {

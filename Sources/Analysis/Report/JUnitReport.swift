@@ -1,3 +1,4 @@
+import Applications
 import Environment
 import Harness
 package import Judging
@@ -97,7 +98,16 @@ private struct Suite {
       return deciding
         + others.map { JUnitCase($0, of: queue, in: run, suite: name).skipping("not required") }
     }
-    let cases = judged + [JUnitCase(wholeOf: run, suite: name)]
+    var cases = judged + [JUnitCase(wholeOf: run, suite: name)]
+    if let failures = run.judgement.application?.findings(.invalid) {
+      let lines = failures.map { "\($0.clause): \($0.example)" }
+      cases.append(
+        JUnitCase(
+          className: name, name: "application",
+          state: failures.first.map {
+            .failed(kind: $0.kind.rawValue, message: $0.clause, lines: lines)
+          } ?? .passed))
+    }
     self.cases = isExpected ? cases.map(\.expected) : cases
   }
 

@@ -1,3 +1,4 @@
+import Applications
 import Environment
 import Harness
 import Judging
@@ -172,10 +173,11 @@ struct PlainSummary {
     if let control = result.control, control.verdict > run.verdict {
       return (", ", "because of the control run: \(clause(control.problems))")
     }
-    let broken = run.violations.filter(\.isRequired).map { violation in
+    var broken = run.violations.filter(\.isRequired).map { violation in
       let promise = violation.finding.guarantee.facts.promise
       return "\(run.label(of: violation.queue)) violated “\(promise)”"
     }
+    broken += run.judgement.application?.findings(.invalid).prefix(3).map(\.clause) ?? []
     if !broken.isEmpty { return (", because ", Readable.list(broken)) }
     if run.verdict == .valid { return ("; ", "everything that was required held") }
     return (": ", clause(run.problems))

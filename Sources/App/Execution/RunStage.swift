@@ -40,6 +40,46 @@ struct RunStage: Sendable {
     if description.name == "rabbitmq" {
       try plan.checkDeliveryLimits(onRabbitMQ: description.version)
     }
+    let machine = machine
+    let figures = machine.figures()
+    let load: RunExecutor.MachineWatch = {
+      SelfWatch.machine(since: figures, now: machine.figures())
+    }
+    var stage = self
+    let (outcome, ending): (RunOutcome, RunRecorder.Ending)
+    if plan.application == nil {
+      (outcome, ending) = try await runWorkload(
+        on: system, &description, loop: loop, start: (clock, origin), machine: load, watch: watch)
+    } else {
+      let header = HistoryHeader(
+        name: plan.name, seed: plan.seed, system: "\(description.name) \(description.version)",
+        originUnixNanoseconds: origin, nodes: plan.nodes, queues: [], clients: [])
+      (stage.plan, outcome, ending) = try await ApplicationRun(
+        plan: plan.asRequested, directory: directory, header: header
+      )
+      .execute(on: system, loop: loop, clock: clock, machine: load, watch: watch)
+    }
+    description.settings += outcome.effectiveSettings
+    let watch = await SelfWatch(
+      loopLag: outcome.largestLag, system: system, before: figures, after: machine.figures())
+    var warnings = outcome.warnings.map { RunWarning(.other, $0) }
+    warnings += (ending.trouble.map { [RunWarning(.historyWrite, $0)] } ?? [])
+    do throws(StoreError) {
+      let records = RunRecords(directory: directory)
+      try records.write(description, surroundings, watch: watch)
+      try records.write(ending.faults)
+    } catch {
+      warnings.append(RunWarning(.historyWrite, error.description))
+    }
+    return FinishedStage(stage: stage, description: description, watch: watch, warnings: warnings)
+  }
+
+  private func runWorkload(
+    on system: any Harness.System, _ description: inout SystemDescription, loop: any EventLoop,
+    start: (clock: MonotonicClock, origin: Int64), machine: @escaping RunExecutor.MachineWatch,
+    watch: @escaping @Sendable (RunSignal) -> Void
+  ) async throws -> (RunOutcome, RunRecorder.Ending) {
+    let (clock, origin) = start
     let queueDefaults = QueueDefaults.suiting(description)
     if let limit = queueDefaults.deliveryLimit {
       description.settings.append(Setting("x-delivery-limit, unless the plan sets one", "\(limit)"))
@@ -47,15 +87,13 @@ struct RunStage: Sendable {
     let connect = connect(
       to: system, clock: clock, nonce: UInt64(bitPattern: origin) ^ plan.seed,
       queueDefaults: queueDefaults)
-    let machine = machine
-    let figures = machine.figures()
     var executor = RunExecutor(
       plan: plan, system: system, clock: clock,
       makePool: { clients, queues, sink in
         ClientHost(
           loop: loop, clock: clock, clients: clients, queues: queues, connect: connect, sink: sink)
       },
-      machine: { SelfWatch.machine(since: figures, now: machine.figures()) }, watch: watch)
+      machine: machine, watch: watch)
     var clients = try plan.requireClients()
     if let version = RequeuePolicy.rabbitMQVersion(of: "\(description.name) \(description.version)")
     {
@@ -75,21 +113,7 @@ struct RunStage: Sendable {
       _ = await close(recorder)
       throw error
     }
-    description.settings += outcome.effectiveSettings
-    let ending = await close(recorder)
-    let watch = await SelfWatch(
-      loopLag: outcome.largestLag, system: system, before: figures, after: machine.figures())
-    var warnings = outcome.warnings.map { RunWarning(.other, $0) }
-    warnings += (ending.trouble.map { [RunWarning(.historyWrite, $0)] } ?? [])
-    do throws(StoreError) {
-      let records = RunRecords(directory: directory)
-      try records.write(description, surroundings, watch: watch)
-      try records.write(ending.faults)
-    } catch {
-      warnings.append(RunWarning(.historyWrite, error.description))
-    }
-    return FinishedStage(
-      stage: self, description: description, watch: watch, warnings: warnings)
+    return (outcome, await close(recorder))
   }
 
   /// Waits for the disk on a thread that may.
@@ -147,7 +171,7 @@ struct FinishedStage: Sendable {
 }
 
 /// The history of a run as a file.
-private struct HistorySink: EventSink {
+struct HistorySink: EventSink {
   private let writer: HistoryWriter
 
   init(path: String, header: HistoryHeader) throws(StoreError) {

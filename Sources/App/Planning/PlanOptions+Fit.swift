@@ -9,6 +9,7 @@ extension PlanOptions {
   /// Throws if the scenario cannot be carried out with these nodes, queues and times, or if
   /// something is required that no queue can be judged by.
   package func checkFit() throws {
+    try checkApplications()
     try checkWorkload()
     try checkPartitionHandling()
     let plan = plan()
@@ -32,7 +33,7 @@ extension PlanOptions {
       throw CommandFailure(ExitStatus.corrupt, error.description)
     }
     try checkLoad(of: plan)
-    for change in requirementChanges { try check(change, of: plan) }
+    for change in requirementChanges where applications.isEmpty { try check(change, of: plan) }
   }
 
   /// Throws if the parameters of the workload contradict each other or exceed a limit together: as

@@ -34,6 +34,8 @@ package struct PlanOptions: Sendable {
   package private(set) var workload: any Workload.Type = QueueWorkload.self
   /// Its parameters that differ from its defaults.
   package private(set) var parameters: [WorkloadSettings.Entry] = []
+  /// Shell commands that run in place of the workload, on the last of `kinds`.
+  package var applications: [String] = []
   /// How the clients differ from the workload's own.
   package var traffic = Traffic()
   /// The rate, size and prefetch that were chosen; they override `parameters`.
@@ -116,6 +118,7 @@ package struct PlanOptions: Sendable {
     if let deadlines = scenario.deadlines { self.deadlines = deadlines }
     if let bound = scenario.unavailabilityBound { unavailabilityBound = bound }
     claimsLiveness = scenario.claimsLiveness
+    applications = scenario.applications
     kinds = scenario.groupKinds(among: kinds)
     groups = try GroupOptions.all(of: scenario)
     if let found = try scenario.workload(among: WorkloadCatalogue.all) {
@@ -160,6 +163,10 @@ package struct PlanOptions: Sendable {
 
   /// The plan of the faulted run.
   package func plan() -> TestPlan {
+    applications.isEmpty ? workloadPlan() : adoptingApplications(in: workloadPlan())
+  }
+
+  private func workloadPlan() -> TestPlan {
     var resolved = plan(of: scenario, name: scenario.name, load: load)
     if load == nil { resolved.extendLoadForProgress() }
     guard claimsLiveness else { return resolved }

@@ -27,7 +27,7 @@ package struct ScenarioExpectation: Sendable {
   /// Nil if the scenario expects nothing.
   package init?(_ options: PlanOptions, on system: SystemSpec) throws {
     let scenario = options.scenario
-    guard scenario.expectation != nil else { return nil }
+    guard scenario.expectation != nil, options.applications.isEmpty else { return nil }
     expectation = try options.expectation.map { try Expectation(parsing: $0) }
     source = "scenario \(scenario.name)"
     differences = options.changes

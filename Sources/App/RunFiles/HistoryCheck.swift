@@ -1,3 +1,5 @@
+import CanonicalJSON
+import Applications
 import Planning
 import Program
 import Environment
@@ -48,6 +50,7 @@ package struct HistoryCheck {
       plan.seed == header.seed, plan.name == header.name,
       plan.queues.map(\.name) == header.queues.map(\.name)
     else { return nil }
+    if plan.application != nil { return plan }
     let hasLimit = plan.queues.contains { !$0.declaredDeliveryLimits.isEmpty }
     return plan.queueAllowances.isEmpty && !hasLimit ? nil : plan
   }
@@ -100,9 +103,11 @@ package struct HistoryCheck {
     if self.plan != nil, let spec = try? RunSpec(in: RunDirectory(existing: path)) {
       plan.criteria.enablesKhepri = spec.system.usesKhepri
     }
+    let attribution = plan.application == nil ? nil : try attributeLosses(under: plan)
     var judge = try HistoryJudge(
       plan: plan, isPlanKnown: self.plan != nil, requirementsIfCalm: requirementsIfCalm,
-      header: reader.header, imported: reader.imported, checkers: checkers)
+      header: reader.header, imported: reader.imported, checkers: checkers, attribution: attribution
+    )
     if !measuresLatency { judge.omitLatency() }
     let ending = try feed(&judge)
     return judge.conclude(truncation: ending.isComplete ? nil : "\(reader.path): \(ending)")
@@ -116,5 +121,31 @@ package struct HistoryCheck {
       { events in judge.observe(events) })
     judge.join(second)
     return ending
+  }
+}
+
+extension HistoryCheck {
+  /// A first pass over the history of an application, with the files that the proxy wrote beside
+  /// it.
+  fileprivate func attributeLosses(under plan: TestPlan) throws -> ApplicationLosses {
+    let directory = reader.path.cut(atLast: "/")?.before ?? "."
+    let text = try Paths.text(of: "\(directory)/\(ApplicationRecord.path)")
+    var trails: MessageTrails
+    do throws(JSONError) {
+      trails = try MessageTrails(
+        header: reader.header,
+        record: ApplicationRecord(JSONReader(JSONValue(parsing: text), path: "record")))
+    } catch {
+      throw PlanError(description: "\(directory)/\(ApplicationRecord.path): \(error.description)")
+    }
+    _ = try reader.forEach { trails.observe($0) }
+    let file = try OpenFile.reading("\(directory)/\(PublishFacts.path)")
+    let piece = PublishFacts.size << 16
+    for offset in stride(from: 0, to: try file.length, by: piece) {
+      var bytes: [UInt8] = []
+      try file.read(at: offset, count: piece, into: &bytes)
+      trails.add(publishes: bytes)
+    }
+    return ApplicationLosses(trails, plan: plan)
   }
 }

@@ -62,7 +62,7 @@ extension CompareResult {
   package mutating func setOrigin(plan: TestPlan?, control controlPlan: TestPlan?, spec: RunSpec?) {
     let hosts: [String] = spec?.system.hosts?.inventory.hosts.map { $0.name } ?? []
     run.origin = plan.map {
-      RunOrigin(plan: $0, seedlessDigest: spec?.seedlessDigest, hosts: hosts)
+      RunOrigin(plan: $0.asRequested, seedlessDigest: spec?.seedlessDigest, hosts: hosts)
     }
     control?.origin = controlPlan.map { RunOrigin(plan: $0, hosts: hosts) }
   }

@@ -202,6 +202,11 @@ package struct AssessmentPlan: Sendable {
     if let kind = aimed.kinds.first(where: { !base.kinds.contains($0) }) {
       return "it needs \(kind.displayName) queues"
     }
+    if !base.applications.isEmpty,
+      scenario.steps.contains(where: { $0.fault.kind == .setMirroring })
+    {
+      return "Stoat does not change the policy of an application's queues"
+    }
     let isAboutClients = scenario.steps.allSatisfy(\.fault.kind.needsOnlyClientLinks)
     if system.broker == .attached, !isAboutClients {
       return "on an attached cluster Stoat can disturb only its own connections"

@@ -176,7 +176,8 @@ package final class SeriesRunner: Sendable {
     let known = state.withLock { $0.results }
     let index = requests.indices.first { index in
       known[index] == nil && requests[index].spec.plan.seed == result.run.identity.seed
-        && (try? requests[index].adapted())?.spec.plan.digest == result.run.identity.planDigest
+        && (try? requests[index].adapted())?.spec.plan.digest == result.run.origin?.plan.digest
+          ?? result.run.identity.planDigest
     }
     guard let index else { return nil }
     start(index, in: result.run.identity.directory)

@@ -89,6 +89,7 @@ struct Assess: AsyncParsableCommand {
         ExitStatus.usage,
         "--expect cannot use control: in an assessment, whose baseline is a run of its own")
     }
+    plan.applications.consent(isDryRun: dryRun)
     let spec = try system.spec()
     try spec.checkWorkers(jobs)
     let planner = try await AssessmentPlanner(self, on: spec)

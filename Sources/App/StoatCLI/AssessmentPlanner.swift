@@ -86,7 +86,9 @@ struct AssessmentPlanner {
     let inventory = try inventory(in: files, named: download?.name, warnings: &warnings)
     var (survey, groups) = (inventory?.survey, [ModelledGroup]())
     var kinds = try arguments.chosenKinds ?? defaultKinds(for: files, warnings: &warnings)
-    if let inventory, arguments.brokerConfiguration.like == nil {
+    if try arguments.hasApplications, arguments.brokerConfiguration.like == nil {
+      arguments.brokerConfiguration.definitions = nil
+    } else if let inventory, arguments.brokerConfiguration.like == nil {
       let selection = GroupSelection(
         of: inventory, limit: command.groups, kinds: try arguments.chosenKinds ?? current.available,
         on: current.system)
@@ -131,7 +133,14 @@ struct AssessmentPlanner {
         return try arguments.options(attachedTo: side.system.addresses, available: side.available)
       }
     }
-    guard let target else { return try part(kinds, on: current) }
+    // An application has one queue type per run.
+    let runsApart = try kinds.count > 1 && arguments.hasApplications
+    guard !runsApart || (kinds.count == 2 && kinds.contains(.quorum)) else {
+      throw Self.usage("with --app, --queue-types takes quorum and at most one other type")
+    }
+    guard let target = target ?? (runsApart ? current : nil) else {
+      return try part(kinds, on: current)
+    }
     guard kinds.contains(.quorum) else {
       throw Self.usage("--target-version needs quorum in --queue-types")
     }

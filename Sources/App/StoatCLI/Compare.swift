@@ -65,6 +65,7 @@ struct Compare: AsyncParsableCommand {
   private static let mostRuns = 100_000
 
   func run() async throws {
+    plan.applications.consent()
     let spec = try system.spec()
     if oneCluster, spec.broker != .rabbitmq || spec.hosts != nil {
       throw CommandFailure(
@@ -76,6 +77,9 @@ struct Compare: AsyncParsableCommand {
         "--expect cannot use control: with --one-cluster, because not every run has a control")
     }
     let jobs = try await makeJobs(on: spec)
+    for job in jobs where job.spec.plan.application != nil {
+      try spec.checkConfiguration(of: job.spec.plan)
+    }
     let console = RunConsole(output)
     if jobs.count == 1 { Glibc.exit(try await console.run(jobs[0]).exitCode) }
     Glibc.exit(try await console.run(jobs, sharingCluster: oneCluster, budget: budget?.duration))
@@ -96,16 +100,19 @@ struct Compare: AsyncParsableCommand {
     let kinds = try await spec.availableKinds()
     // Each scenario is read once: it may come from a pipe.
     let templates = try schedules.map {
-      try RunTemplate(self, scenario: $0, seed: seeds[0], on: spec, available: kinds)
+      try RunTemplate.all(self, scenario: $0, seed: seeds[0], on: spec, available: kinds)
     }
     let command = system.reproductionPrefix(for: spec) + "\(ProgramName.quoted) compare "
     var all: [RunRequest] = []
     for seed in seeds {
       var round: [RunRequest] = []
-      for (schedule, template) in zip(schedules, templates) {
-        let name = schedule ?? template.options.scenario.name
+      for (schedule, templates) in zip(schedules, templates) {
+        let name = schedule ?? templates[0].options.scenario.name
         let again = count == 1 ? Reproduction(arguments: words) : reproduction(name, seed)
-        round.append(try template.job(seed: seed, reproduce: command + again.text))
+        round += try templates.map {
+          try $0.job(
+            seed: seed, reproduce: command + again.text + (templates.count > 1 ? $0.selector : ""))
+        }
       }
       for _ in 0..<repetitions { all += round }
     }
@@ -157,7 +164,10 @@ struct Test: AsyncParsableCommand {
   @OptionGroup(title: "System") var system: SystemArguments
   @OptionGroup(title: "Output") var output: OutputArguments
 
+  @OptionGroup(title: "Application") var applications: ApplicationArguments
+
   func run() async throws {
+    applications.consent()
     let spec = try RunSpec(plan: PlanFile.read(planFile), system: system.spec())
     let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
     let job = try output.job(
@@ -197,6 +207,11 @@ struct Plan: AsyncParsableCommand {
     var system = SystemSpec(.rabbitmq)
     system.version = rabbitmq
     let options = try plan.options(attachedTo: [], available: try await system.availableKinds())
+    guard options.applications.isEmpty || (options.kinds.count == 1 && !control) else {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "the plan of an application has one queue type and no control: pass --queue-types TYPE")
+    }
     let resolved = control ? options.controlPlan() : options.plan()
     RunConsole.warn(about: resolved)
     Terminal.say(resolved.canonicalText)

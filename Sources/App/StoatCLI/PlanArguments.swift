@@ -136,6 +136,7 @@ struct PlanArguments: ParsableArguments {
 
   @OptionGroup(title: "Configuration") var brokerConfiguration: ConfigurationArguments
   @OptionGroup(title: "Traffic") var traffic: TrafficArguments
+  @OptionGroup(title: "Application") var applications: ApplicationArguments
 
   private static let workloads = WorkloadCatalogue.all.map { $0.name }
 
@@ -185,6 +186,7 @@ struct PlanArguments: ParsableArguments {
           ExitStatus.usage, "\(other.1.rawValue) is named twice by --require and --not-require")
       }
     }
+    try applyApplications(to: &options)
     RunConsole.noteConfiguration(of: options)
     try options.checkFit()
     RunConsole.note(options.plan())

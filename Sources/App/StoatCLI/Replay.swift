@@ -40,7 +40,10 @@ struct Replay: AsyncParsableCommand {
   @Option(help: "Additional guarantees that must hold: NAME or TYPE:NAME. (default: none)")
   var require: [String] = []
 
+  @OptionGroup(title: "Application") var applications: ApplicationArguments
+
   func run() async throws {
+    applications.consent()
     let changes = try PlanArguments.changes("--require", require, isRequired: true)
     let source = try RunSource(directory)
     let before = try source.namingErrors { try ReportAgain.read(source.directory) }
@@ -77,7 +80,7 @@ struct Replay: AsyncParsableCommand {
       plan: PlanFile.read(path),
       control: noControl || !Paths.isFile(control.plan) ? nil : PlanFile.read(control.path),
       system: Self.makeSystem(of: run, stored: stored?.system, options: system))
-    if stored?.plan == spec.plan { spec.seedlessDigest = stored?.seedlessDigest }
+    if stored?.plan == spec.plan.asRequested { spec.seedlessDigest = stored?.seedlessDigest }
     spec.summary = stored?.summary
     return spec
   }

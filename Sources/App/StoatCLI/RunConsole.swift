@@ -1,3 +1,4 @@
+import Operations
 import Store
 import Evidence
 import Execution
@@ -161,6 +162,7 @@ final class RunConsole: Sendable {
     func name(_ index: Int) -> String {
       let plan = requests[index].spec.plan
       return "run \(index + 1) of \(requests.count): \(plan.schedule.name), seed \(plan.seed)"
+        + (plan.application.map { ", \($0.kind.displayName)" } ?? "")
     }
     switch event {
     case .finished(let index, let outcome):
@@ -182,6 +184,8 @@ final class RunConsole: Sendable {
       if output.verbose {
         Terminal.say(
           RunReport(result, files: ResultFiles(result).written).text(Terminal.style))
+      } else if result.run.judgement.application != nil {
+        Terminal.say(TerminalSummary(result, style: Terminal.style).text + "\n")
       }
     case .failed(let index, let failure): Terminal.complain("\(name(index)): \(failure.message)")
     case .budgetSpent(let index):

@@ -1,3 +1,4 @@
+import Judging
 import Execution
 import Planning
 import Operations
@@ -33,5 +34,38 @@ struct RunTemplate: Sendable {
     return try output.job(
       RunSpec(seeded, withControl: withControl, system: system), reproduce: reproduce,
       scenario: ScenarioExpectation(seeded, on: system))
+  }
+}
+
+extension RunTemplate {
+  /// One for all queue types, or one for each if an application runs.
+  static func all(
+    _ command: Compare, scenario: String?, seed: UInt64, on system: SystemSpec,
+    available: [QueueKind]
+  ) throws -> [RunTemplate] {
+    let whole = try RunTemplate(
+      command, scenario: scenario, seed: seed, on: system, available: available)
+    guard !whole.options.applications.isEmpty, whole.options.kinds.count > 1 else { return [whole] }
+    return try whole.options.kinds.map { kind in
+      var single = command
+      single.plan.kinds = kind.displayName
+      if let text = command.output.expect, let terms = try? Expectation(parsing: text).terms {
+        let own = terms.filter {
+          if case .kind(let named) = $0.subject {
+            named == kind || !whole.options.kinds.contains(named)
+          } else {
+            true
+          }
+        }
+        single.output.expect = own.isEmpty ? nil : own.map(\.text).joined(separator: " ")
+      }
+      return try RunTemplate(
+        single, scenario: scenario, seed: seed, on: system, available: available)
+    }
+  }
+
+  /// The option that selects the run of an application among those of its command.
+  var selector: String {
+    options.applications.isEmpty ? "" : " --queue-types " + options.kinds[0].displayName
   }
 }

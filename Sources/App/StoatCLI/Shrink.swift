@@ -1,3 +1,4 @@
+import Program
 import ArgumentParser
 import Planning
 import Judging
@@ -64,6 +65,11 @@ struct Shrink: AsyncParsableCommand {
     let source = try RunSource(directory)
     let spec = try source.namingErrors {
       let run = try ReportAgain.read(source.directory).run
+      guard run.judgement.application == nil else {
+        throw CommandFailure(
+          ExitStatus.usage,
+          "shrink cannot reduce a run with --app: remove steps from its scenario by hand")
+      }
       let stored = try RunSpec(in: RunDirectory(existing: source.directory))
       return try Replay.makeSystem(of: run, stored: stored?.system, options: system)
     }

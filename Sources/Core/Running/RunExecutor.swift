@@ -49,7 +49,7 @@ package struct RunExecutor: Sendable {
     self.machine = machine
     self.polling = polling
     self.watch = watch
-    if system.guest == nil { witnesses = DropWitnessPlan(plan) }
+    if system.guest == nil, plan.application == nil { witnesses = DropWitnessPlan(plan) }
   }
 
   /// The header of the run's history.
@@ -86,7 +86,7 @@ package struct RunExecutor: Sendable {
       default: break
       }
     }
-    let effective = try await declare(through: pool)
+    let effective = plan.application == nil ? try await declare(through: pool) : []
     try await pool.enter(.setup)
     try await pool.start()
     let phases = RunPhases(

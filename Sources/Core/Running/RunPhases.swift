@@ -1,20 +1,6 @@
 import Environment
 import Harness
-import Locks
 import Operations
-
-/// The first setting that a node rejected during a fault, such as an upgrade.
-private final class FirstRejection: Sendable {
-  private let failure = Lock<SystemFailure?>(nil)
-
-  func record(_ found: SystemFailure) { failure.withLock { $0 = $0 ?? found } }
-
-  /// Swift 6.3.1 crashes when it inlines this into an async loop.
-  @inline(never)
-  func check() throws {
-    if let found = failure.withLock({ $0 }) { throw found }
-  }
-}
 
 /// Takes a run through its phases; every wait has a deadline of the plan.
 struct RunPhases: Sendable {
@@ -29,7 +15,15 @@ struct RunPhases: Sendable {
   private let rejection = FirstRejection()
   private let diskFaults = DiskFaultLedger()
   private let lost = LostNodes()
-  private var plan: TestPlan { executor.plan }
+  private var application: (any ApplicationPool)? {
+    executor.plan.application == nil ? nil : pool as? any ApplicationPool
+  }
+  private var plan: TestPlan {
+    guard let application else { return executor.plan }
+    var plan = executor.plan
+    plan.queues = application.queues
+    return plan
+  }
   private var clock: any RunClock { executor.clock }
 
   init(
@@ -136,7 +130,8 @@ struct RunPhases: Sendable {
     let pool = pool
     let rejection = rejection
     let context = FaultContext(
-      system: executor.system, clock: clock, queues: plan.queues, seed: plan.seed,
+      system: executor.system, clock: clock, queues: application?.faultTargets ?? plan.queues,
+      seed: plan.seed,
       evidenceWithin: plan.cluster.netTick * 2, report: { pool.observe($0) }, clients: clients,
       diskFaults: diskFaults, lost: lost)
     let injector = FaultInjector(
@@ -213,6 +208,9 @@ struct RunPhases: Sendable {
 
   /// Where `progress` is checked, a publisher without confirms is a finding and not waited for.
   private var reasonToExtendLoad: String? {
+    if let application, traffic.isScheduleDone {
+      return recovery.pendingObservation(at: clock.now()) == nil ? nil : application.pendingRecovery
+    }
     guard plan.checksProgress, traffic.isScheduleDone else {
       return traffic.pendingReason(without: lost.all)
     }

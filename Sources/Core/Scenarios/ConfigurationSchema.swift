@@ -13,6 +13,7 @@ enum ConfigurationSchema {
     JSONMember("queue-arg", map("An alias of queue-args.")),
     JSONMember("plugins", words("Plugins to enable: names, or an enabled_plugins file.")),
     JSONMember("plugin", words("An alias of plugins.")),
+    JSONMember("app", words("Shell commands to run in place of the workload; needs --allow-apps.")),
   ]
 
   private static let conf: JSONValue = [

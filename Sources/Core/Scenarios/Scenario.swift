@@ -53,6 +53,8 @@ package struct Scenario: Hashable, Sendable {
   package var traffic: TrafficChoice?
   /// Whether it has mirrored queues by default on the embedded broker too.
   package var includesMirrored = false
+  /// Shell commands that run in place of the workload.
+  package var applications: [String] = []
   /// The guarantees that it requires, or does not require, unlike by default.
   package var requirements: [RequirementChange] = []
   /// Whether violations of the liveness guarantees count although they are not required.

@@ -55,7 +55,7 @@ struct ScenarioReader {
       "name", "summary", "nodes", "partition-handling", "net-tick", "mirroring", "group-size",
       "queues", "workload", "tail", "load", "extend-load", "steps", "expect", "traffic",
       "include-mirrored", "require", "not-require", "claim-liveness", "groups", "deadlines",
-      "simulator",
+      "simulator", "app",
     ] + ConfigurationReader.members
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
@@ -95,6 +95,11 @@ struct ScenarioReader {
     }
     for entry in try root.optional("not-require")?.array() ?? [] {
       scenario.requirements.append(try Self.requirement(entry, isRequired: false))
+    }
+    if let given = try root.optional("app") {
+      for command in (try? given.array()) ?? [given] {
+        scenario.applications.append(try command.string())
+      }
     }
     scenario.claimsLiveness = try root.optional("claim-liveness")?.bool() ?? false
     if let given = try root.optional("deadlines") { try scenario.readDeadlines(given) }

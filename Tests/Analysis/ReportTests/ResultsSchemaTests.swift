@@ -1,3 +1,4 @@
+import Applications
 import CanonicalJSON
 import Harness
 @testable import Judging
@@ -35,6 +36,10 @@ import Testing
     let times = LatencyPercentiles(
       count: 1, p50: time, p90: time, p95: time, p99: time, p999: time, max: time)
     result.run.queues[0].latency = QueueLatency(confirm: times, endToEnd: times)
+    var findings: [ApplicationFinding] = []
+    findings.add(.deliveredTwice, of: 0, "message 0.1")
+    result.run.judgement.application = ApplicationResult(
+      programs: [ApplicationRecord.Program("worker")], findings: findings)
     result.run.judgement.traffic = [
       FaultTraffic(
         fault: FaultID(0), name: "isolate",

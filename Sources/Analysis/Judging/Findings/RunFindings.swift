@@ -1,3 +1,4 @@
+import Applications
 package import Harness
 import Operations
 
@@ -41,6 +42,12 @@ package struct RunFindings: Hashable, Sendable {
     for (var violation, queues) in SignedViolation.all(in: run, perQueue: perQueue) {
       violation.exemption = excuses.exemption(of: violation.signature, by: queues)
       violations.append(violation)
+    }
+    for finding in run.judgement.application?.findings(.invalid) ?? [] {
+      violations.append(
+        SignedViolation(
+          run.signature(of: finding.kind), queue: nil,
+          detail: Readable.printable("\(finding.clause) (\(finding.example))")))
     }
     doubt = excuses.brokenCluster ?? RunDoubt(about: run, isExcused: excuses.accepts)
     if purpose == .search { crashes = SignedViolation.unexplainedCrashes(in: run) }
@@ -120,10 +127,16 @@ extension ExpectationTerm {
 }
 
 extension RunResult {
+  fileprivate func signature(of kind: ApplicationFinding.Kind) -> FindingSignature {
+    FindingSignature(
+      queueType: origin?.plan.application?.kind ?? kinds.last, guarantee: kind.signature)
+  }
 
   /// The required and claimed guarantees that held for a queue of a type and are in doubt for none.
   fileprivate var heldSignatures: [FindingSignature] {
-    var found: [FindingSignature] = []
+    var found =
+      judgement.application == nil
+      ? [] : ApplicationFinding.Kind.allCases.filter { $0.verdict == .invalid }.map(signature)
     let guarantees = self.guarantees
     for type in queueTypes {
       for guarantee in guarantees {

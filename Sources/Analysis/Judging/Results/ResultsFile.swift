@@ -76,6 +76,8 @@ package enum ResultsFile {
       var judgement = RunJudgement(
         queues: queues, schedule: schedule, timeline: timeline, warnings: warnings)
       judgement.traffic = traffic
+      judgement.application = try field(
+        "application", \.judgement.application, .optional(.record), omitting: nil)
       return RunResult(
         identity: identity, cluster: cluster, environment: environment, judgement: judgement,
         reproduce: reproduce)

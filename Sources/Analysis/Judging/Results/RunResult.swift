@@ -203,6 +203,12 @@ package struct EnvironmentSetting: Hashable, Sendable {
       EnvironmentSetting("load phase, planned", Readable.setting(plan.load)),
       EnvironmentSetting("deadline of confirms", Readable.setting(plan.deadlines.confirm)),
     ]
+    if let commands = plan.application?.commands {
+      settings = [
+        EnvironmentSetting("workload", "the application: " + commands.joined(separator: "; ")),
+        settings[1],
+      ]
+    }
     if !plan.groups.isEmpty {
       settings[0].value = Readable.counted(plan.groups.count, "queue group")
       return settings + groups(of: plan) + ConfigurationFacts.settings(of: plan)

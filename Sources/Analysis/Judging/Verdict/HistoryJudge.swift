@@ -1,3 +1,4 @@
+package import Applications
 import Checkers
 import Environment
 package import Harness
@@ -19,6 +20,7 @@ package struct HistoryJudge: Sendable {
   private let header: HistoryHeader
   private let imported: JepsenImport?
   private var suite: CheckerSuite
+  private let attribution: ApplicationLosses?
   private var timeline = RunTimeline()
   private var traffic: FaultTrafficTracker
   private var destroyed: DestroyedQueues
@@ -43,7 +45,7 @@ package struct HistoryJudge: Sendable {
   package init(
     plan: TestPlan, isPlanKnown: Bool = true, requirementsIfCalm: [Requirements]? = nil,
     header: HistoryHeader, imported: JepsenImport? = nil,
-    checkers: [any Checker.Type] = CheckerSuite.all
+    checkers: [any Checker.Type] = CheckerSuite.all, attribution: ApplicationLosses? = nil
   ) throws(UnplannedQueue) {
     try Self.requireQueues(of: header, in: plan)
     var plan = plan
@@ -57,6 +59,8 @@ package struct HistoryJudge: Sendable {
       plan.criteria.datesLosses = !plan.schedule.steps.isEmpty
     }
     plan.criteria.allowances = plan.queueAllowances
+    plan.criteria.explainedLosses = attribution?.explained ?? [:]
+    self.attribution = attribution
     plan.criteria.singleActiveQueues = plan.queues.filter(\.options.singleActiveConsumer).map(\.id)
     let liveness = isPlanKnown ? LivenessPlan(plan) : nil
     plan.criteria.liveness = liveness
@@ -65,13 +69,20 @@ package struct HistoryJudge: Sendable {
     self.requirementsIfCalm = requirementsIfCalm
     self.header = header
     self.imported = imported
-    traffic = FaultTrafficTracker(header: header, mayHaveFaults: imported?.hasFaults ?? true)
+    traffic = FaultTrafficTracker(
+      header: header, mayHaveFaults: imported?.hasFaults ?? true,
+      isApplication: plan.application != nil)
     destroyed = DestroyedQueues(plan)
     if ImportedKnowledge(header) == nil { latency = LatencyTracker(header: header) }
     healedSteps = Dictionary(
       PlannedSchedule(plan.schedule).steps.compactMap { step in step.ends.map { (step.id, $0) } },
       uniquingKeysWith: { first, _ in first })
-    suite = CheckerSuite(header: header, criteria: plan.criteria, checkers: checkers)
+    // The other checkers rely on how Stoat's own clients behave.
+    let judged = ApplicationPlan.guarantees
+    suite = CheckerSuite(
+      header: header, criteria: plan.criteria,
+      checkers: plan.application == nil
+        ? checkers : checkers.filter { $0.guarantees.contains(where: judged.contains) })
   }
 
   /// Throws if the plan lacks a queue of the history, or calls it otherwise.
@@ -133,6 +144,9 @@ package struct HistoryJudge: Sendable {
     let answers = report.answers.map { answer in
       var answer = answer
       answer.report = adapt(destroyed.excusing(answer.report))
+      if self.plan.application != nil {
+        answer.report.findings.removeAll { !ApplicationPlan.guarantees.contains($0.guarantee) }
+      }
       return answer
     }
     let plan = demands
@@ -153,6 +167,7 @@ package struct HistoryJudge: Sendable {
     if isPlanKnown { run.warnings += disagreements }
     run.requireGroupMinimums(of: plan)
     run.require(traffic.conclude(), untouched: traffic.untouchedQueues)
+    run.application = attribution.map(ApplicationResult.init)
     return Judged(
       run: run, plan: plan, isPlanKnown: isPlanKnown, header: header, imported: imported,
       length: last - .zero, answers: answers, ownFindings: report.findings)

@@ -21,6 +21,8 @@ package struct RunJudgement: Hashable, Sendable {
   package var warnings: [RunWarning]
   /// What clients tried while each fault was in force.
   package var traffic: [FaultTraffic] = []
+  /// Nil if Stoat's own clients ran.
+  package var application: ApplicationResult?
 
   /// What was found.
   package init(
@@ -35,13 +37,14 @@ package struct RunJudgement: Hashable, Sendable {
 
   /// The worst of the queues' verdicts, and never valid while `doubts` is not empty.
   package var verdict: Verdict {
-    let judged = queues.map(\.verdict).max() ?? .unknown
+    let judged = max(queues.map(\.verdict).max() ?? .unknown, application?.verdict ?? .valid)
     return doubts.isEmpty ? judged : max(judged, .unknown)
   }
 
   /// Why the run as a whole cannot be called valid, apart from what was found about its queues.
   package var doubts: [String] {
     if queues.isEmpty { return ["no queue was checked"] + shortcomings }
+    if application != nil { return applicationDoubts + shortcomings }
     let isIdle = queues.allSatisfy(\.required.isEmpty)
     return (isIdle ? ["the plan requires nothing of any queue"] : []) + shortcomings
   }

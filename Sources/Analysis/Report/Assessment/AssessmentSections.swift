@@ -1,3 +1,4 @@
+import Applications
 import Configurations
 import Harness
 import Judging
@@ -21,6 +22,7 @@ struct AssessmentSections {
     let (survey, own) = (assessment.migration.survey, MigrationSections(assessment: assessment))
     let groups = survey.map { SurveySections(survey: $0).blocks } ?? []
     return groups + [
+      .section("The application", [.list(application)]),
       .section("Warnings about your files", [.list(texts: assessment.migration.warnings)]),
       .section("Results by group", id: "groups", own.results),
       .section("Results by fault", id: survey == nil ? nil : "faults", results),
@@ -42,6 +44,15 @@ struct AssessmentSections {
   /// The plans with the assessed queues and clients, which the runs of known bugs do not use.
   private var plans: [TestPlan] {
     [assessment.plan] + assessment.scenarios.filter { $0.bug == nil }.flatMap(\.plans)
+  }
+
+  private var application: [RichText] {
+    assessment.results.flatMap { result in
+      let types = Readable.list(result.run.kinds.map(\.displayName))
+      return (result.run.judgement.application?.findings(.invalid) ?? []).map {
+        links.span(result) + .text(", \(types) queues: \($0.clause). \($0.kind.words.remedy)")
+      }
+    }
   }
 
   private var results: [Block] {

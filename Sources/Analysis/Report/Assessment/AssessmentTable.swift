@@ -51,7 +51,9 @@ struct AssessmentTable {
     let results = row.scenario.results
     if results.count == 1 { return links.line(results) }
     let seeds = results.map { result in
-      let version = row.scenario.targetPlan == nil ? "" : " on " + result.run.identity.systemVersion
+      let version =
+        row.scenario.targetPlan == nil
+        ? "" : " (\(result.run.kinds.contains(.quorum) ? "quorum" : "today"))"
       return RichText.link(result.run.identity.seedText + version, to: links.url(of: result))
     }
     return .text("\(row.scenario.name), seeds ") + RichText(joining: seeds, separator: ", ")

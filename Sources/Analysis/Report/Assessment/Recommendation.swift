@@ -45,6 +45,9 @@ enum Recommendation: Hashable {
     let version = Readable.printable(assessment.version(of: .quorum) ?? "")
     switch self {
     case .none(let reason): return "No recommendation: " + reason
+    case .wait
+    where assessment.results.contains { $0.run.judgement.application?.verdict == .invalid }:
+      return "Recommendation: fix the application before you move"
     case .wait:
       return "Recommendation: review the failures of quorum queues on \(version) before you move"
     case .move:

@@ -55,7 +55,10 @@ package struct RunReport {
       }
     }
     let opening = Block.text(PlainSummary(result).text)
-    return Document(run.titleLine, opening: [opening], body: results + closing).text(style) + "\n"
+    return Document(
+      run.titleLine, opening: [opening] + (ApplicationSection(run)?.blocks ?? []),
+      body: results + closing
+    ).text(style) + "\n"
   }
 
   private var document: Document {
@@ -123,6 +126,7 @@ package struct RunReport {
       .page(
         [.banner("\(verdict.symbol) \(Readable.sentence(verdict.rawValue))", verdict.tone, answer)],
         otherwise: [.banner("Verdict: \(verdict.rawValue)", verdict.tone, answer)]),
+      .section("The application", ApplicationSection(run)?.blocks ?? []),
       overview(summary), .note(.text(summary.notTested ?? "")),
       .page(
         details,

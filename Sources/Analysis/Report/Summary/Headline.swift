@@ -1,3 +1,4 @@
+import Applications
 import Harness
 import Judging
 import Operations
@@ -22,6 +23,7 @@ struct Headline {
     var clauses = invariant.map { [$0] } ?? []
     if !lossy.isEmpty { clauses.append(losses(of: lossy)) }
     clauses += alwaysReported
+    clauses += run.judgement.application?.findings(.invalid).prefix(3).map(\.clause) ?? []
     let isFirst = clauses.isEmpty
     let other = violations.first { violation in
       !violation.isAlwaysReported && (isFirst || violation.isRequired)

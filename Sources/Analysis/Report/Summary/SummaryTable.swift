@@ -11,8 +11,10 @@ struct SummaryTable {
   let types: [QueueTypeResult]
 
   var table: TextTable {
-    var rows = [count("confirmed", .confirmed), count("nacked", .nacked)]
-    rows.append(row("lost", tone: .strong, lost))
+    var rows = [count("confirmed", .confirmed)]
+    if run.judgement.application == nil { rows.append(count("nacked", .nacked)) }
+    rows.append(
+      row(run.judgement.application == nil ? "lost" : "lost by the broker", tone: .strong, lost))
     for kind in MeasureCatalogue.lossKinds where types.contains(where: { $0.hasAny(kind) }) {
       rows.append(row("  - " + kind.label) { FigureTable.cell(kind, $0.figure(of: kind)) })
     }
@@ -24,13 +26,16 @@ struct SummaryTable {
       rows.append(count(MeasureCatalogue.measure(name).label, name))
     }
     rows.append(row("duplicate deliveries", Self.duplicates))
-    rows.append(count("out of order", .outOfOrder))
-    rows.append(row("linearizable", Self.linearizable))
+    if run.judgement.application == nil {
+      rows += [count("out of order", .outOfOrder), row("linearizable", Self.linearizable)]
+    }
     for name in MeasureCatalogue.keyFigures {
       let scope = name == .longestUnavailability ? ", cluster-wide" : ""
-      rows.append(count(name.label + scope, name))
+      if run.judgement.application == nil { rows.append(count(name.label + scope, name)) }
     }
-    rows.append(row("slowest recovery") { TextTable.Cell(text: Readable.figure($0.recovery)) })
+    if run.judgement.application == nil {
+      rows.append(row("slowest recovery") { TextTable.Cell(text: Readable.figure($0.recovery)) })
+    }
     if types.contains(where: { $0.latency?.confirm != nil }) {
       rows.append(row("confirm latency, p99", Self.latency))
     }
@@ -126,7 +131,12 @@ extension RunResult {
 extension CompareResult {
   /// `Verdict: invalid (mirrored: invalid, quorum: valid)`.
   var verdictLine: String {
-    let parts = run.queueTypes.map { "\($0.kind.displayName): \(run.verdictCell(of: $0).text)" }
+    var parts = run.queueTypes.map { "\($0.kind.displayName): \(run.verdictCell(of: $0).text)" }
+    if let application = run.judgement.application {
+      parts.insert(
+        "application: \(max(application.verdict, run.doubts.isEmpty ? .valid : .unknown).rawValue)",
+        at: 0)
+    }
     return "Verdict: \(verdict.rawValue)"
       + (parts.isEmpty ? "" : " (\(parts.joined(separator: ", ")))")
   }

@@ -28,7 +28,10 @@ package struct TerminalSummary {
     self.result = result
     self.style = style
     self.footer = footer
-    rowLimit = Self.maximumRows - reserved
+    // The findings about an application are never shortened.
+    rowLimit =
+      Self.maximumRows - reserved
+      + (ApplicationSection(result.run)?.lines(SummaryLayout(style: style)).count ?? 0)
     summary = RunSummary(result)
     violations = all.filter { !$0.isAboutLogs }
     logs = all.first { $0.isAboutLogs }
@@ -98,7 +101,10 @@ package struct TerminalSummary {
     findings += layout.list(summary.untested.map(\.rawValue), title: "Not tested", tone: .faint)
     var closing = layout.paragraph(result.verdictLine, tone: result.verdict.tone)
     closing += footer.lines(of: result, layout)
-    let all: [[String]] = [opening, layout.lines(of: summary.table), findings, closing]
+    let all: [[String]] = [
+      opening, layout.lines(of: summary.table), findings,
+      ApplicationSection(run)?.lines(layout) ?? [], closing,
+    ]
     return all.filter { !$0.isEmpty }
   }
 

@@ -49,10 +49,14 @@ package struct FaultTrafficTracker: Sendable {
   private var watched = FaultsInForce<[Counter]>()
   private var finished: [FaultTraffic] = []
   private var isOver = false
+  /// An application's clients, whose interruption tests it even between two messages.
+  private var interruptible = NumberedTable<QueueID>()
+  private let isApplication: Bool
   /// False if the history is known to have no fault, so that only `untouchedQueues` matters.
   private let mayHaveFaults: Bool
 
-  package init(header: HistoryHeader, mayHaveFaults: Bool = true) {
+  package init(header: HistoryHeader, mayHaveFaults: Bool = true, isApplication: Bool = false) {
+    self.isApplication = isApplication
     self.mayHaveFaults = mayHaveFaults
     queues = header.queues.map(\.id)
     nodes = header.nodes
@@ -61,6 +65,7 @@ package struct FaultTrafficTracker: Sendable {
       queueCounters[queue.rawValue] = place * (nodes.count + 1)
     }
     for client in header.clients {
+      if isApplication { interruptible[client.id.rawValue] = client.queue }
       clientNodes[client.id.rawValue] = nodePlaces[client.node] ?? nodes.count
     }
     counters = Array(repeating: Counter(), count: header.queues.count * (header.nodes.count + 1))
@@ -86,6 +91,11 @@ package struct FaultTrafficTracker: Sendable {
     case .settled(let settlement): settle(settlement, at: timed.at)
     case .sessionOpened(let opening):
       sessionNodes[opening.session.rawValue] = nodePlaces[opening.node] ?? nodes.count
+      if let queue = interruptible[opening.client.rawValue],
+        let counter = counter(queue, nodePlaces[opening.node])
+      {
+        settlements[opening.session.rawValue] = LastSettlement(at: timed.at, counter: counter)
+      }
     case .sessionLost(let session, _): lose(session, at: timed.at)
     case .fault(let fault): observe(fault, at: timed.at, ends: ends)
     case .phase(.drain), .phase(.done):
@@ -174,7 +184,9 @@ extension FaultTrafficTracker {
   }
 
   private mutating func lose(_ session: SessionID, at instant: Instant) {
-    if let last = settlements[session.rawValue], instant - last.at <= Self.aftermath {
+    if let last = settlements[session.rawValue],
+      isApplication || instant - last.at <= Self.aftermath
+    {
       counters[last.counter].lostSettlements += 1
     }
     settlements[session.rawValue] = nil

@@ -17,7 +17,7 @@ struct ResultFacts {
   /// The keys of a run that follow from its plan and history.
   private static let runKeys = [
     "verdict", "seed", "plan_digest", "history_sha256", "cluster", "schedule", "queues", "phases",
-    "faults", "traffic", "broker_events", "omitted_broker_events",
+    "faults", "traffic", "broker_events", "omitted_broker_events", "application",
   ]
   private static let proseKeys: Set<String> = ["text", "reason", "detail", "target", "occasion"]
   /// For lists whose order does not matter: the key that identifies an element.

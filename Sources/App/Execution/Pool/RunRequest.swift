@@ -19,6 +19,7 @@ package struct RunRequest: Sendable {
 
   package init(_ spec: RunSpec, reproduce: String) {
     self.spec = spec
+    self.spec.plan = spec.plan.asRequested
     self.reproduce = reproduce
   }
 

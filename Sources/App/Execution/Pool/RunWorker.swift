@@ -162,8 +162,13 @@ package final class RunWorker: Sendable {
       return try await onOwnThread { try directory.run(reproduce: reproduce) }
     }
     try await spec.system.check(spec.plan, on: hosts)
+    if let control = spec.control { try spec.system.checkApplication(of: control) }
     let factory = try await spec.system.factory(on: hosts, for: spec.plan)
-    let cluster = settings.reuse.serves(spec.system) ? state.withLock { $0.shared } : nil
+    // An application's exchanges and processes go only with its cluster.
+    if spec.plan.application != nil { await state.withLock { $0.shared }.takeDown() }
+    let cluster =
+      settings.reuse.serves(spec.system) && spec.plan.application == nil
+      ? state.withLock { $0.shared } : nil
     var run = ClusterRun(spec, base: settings.runsDirectory, reproduce: request.reproduce) {
       let system = try await factory($0)
       // A shared cluster stops its own system.

@@ -143,7 +143,7 @@ actor SharedCluster {
     await takeDown()
   }
 
-  private func takeDown() async {
+  func takeDown() async {
     let rest = await standing?.system.stop() ?? []
     left += rest
     standing = nil

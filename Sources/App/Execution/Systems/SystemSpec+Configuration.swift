@@ -9,6 +9,7 @@ extension SystemSpec {
   /// Throws if the plan has node settings, policies or queue arguments that the broker cannot take,
   /// or that are not safe to run: a stored plan may have been edited.
   package func checkConfiguration(of plan: TestPlan) throws {
+    try checkApplication(of: plan)
     do throws(DocumentError) {
       try plan.cluster.configuration.checkSafety()
     } catch {

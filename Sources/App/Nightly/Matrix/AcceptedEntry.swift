@@ -1,3 +1,4 @@
+import Applications
 import CanonicalJSON
 import Environment
 import Harness
@@ -9,7 +10,9 @@ import YAMLDocuments
 struct AcceptedEntry {
   /// Any other key is an option of the cell.
   static let keys = ["queue-type", "guarantee", "crash", "finding", "reason", "expires"]
-  static let guarantees = Guarantee.allCases.map(\.rawValue) + [FindingSignature.expectation]
+  static let guarantees =
+    Guarantee.allCases.map(\.rawValue) + [FindingSignature.expectation]
+    + ApplicationFinding.Kind.allCases.filter { $0.verdict == .invalid }.map(\.signature)
 
   private(set) var finding = AcceptedFinding(reason: "")
   private(set) var options: [MatrixValue] = []

@@ -23,6 +23,7 @@ package struct MatrixOption: Hashable, Sendable {
     case "seed": "all cells run the same seeds: set seeds at the top level of the file"
     case "repeat": "a night runs each seed once: set seeds at the top level of the file"
     case "runs-directory": "runs go to the store: pass --store to stoat nightly"
+    case "allow-apps": "a file cannot allow its own commands: pass --allow-apps to stoat nightly"
     case "one-cluster": "stoat nightly reuses healthy clusters by itself: remove it"
     case "check-liveness": "stoat nightly always checks liveness: remove it"
     case "quiet", "verbose": "it affects only the terminal: remove it"
@@ -40,12 +41,12 @@ extension MatrixOption {
         "scenario", "mirrors", "sync-mode", "promote-on-failure", "promote-on-shutdown", "queues",
         "load", "rate", "size", "producers", "consumers", "prefetch", "runs-directory", "expect",
         "repeat", "seeds",
-      ]) + options(.repeatable, ["set"])
+      ]) + options(.repeatable, ["set", "app"])
     + options(
       .flag,
       [
         "resend", "no-resend", "auto-ack", "no-auto-ack", "transient", "no-transient", "verbose",
-        "no-control", "check-liveness", "one-cluster",
+        "no-control", "check-liveness", "one-cluster", "allow-apps",
       ]) + shared
 
   package static let ofExplore =

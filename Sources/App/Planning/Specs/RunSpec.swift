@@ -26,7 +26,9 @@ package struct RunSpec: Hashable, Sendable, JSONRecord {
 
   package init(_ options: PlanOptions, withControl: Bool, system: SystemSpec) {
     self.init(
-      plan: options.plan(), control: withControl ? options.controlPlan() : nil, system: system)
+      plan: options.plan(),
+      control: withControl && options.applications.isEmpty ? options.controlPlan() : nil,
+      system: system)
     var seedless = options
     seedless.seed = 0
     // Nightly cells are identified by this digest, and keep their history across releases.

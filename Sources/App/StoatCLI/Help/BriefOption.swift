@@ -57,7 +57,10 @@ struct BriefOption {
   private static let noControl = Self("--no-control", "Skip the control run, which has no faults")
   private static let runsDirectory = Self("--runs-directory DIR", "Where runs are stored")
 
-  private static let compare = [Self("--seeds RANGE", "One run per seed, e.g. 1..10"), noControl]
+  private static let compare = [
+    Self("--seeds RANGE", "One run per seed, e.g. 1..10"),
+    Self("--app COMMAND", "Run your own program instead of a workload"),
+  ]
   private static let assess = [
     rabbitmq, conf, Self("--definitions FILE", "Your exported definitions"),
     Self("--dry-run", "List your queues and the runs; start nothing"),

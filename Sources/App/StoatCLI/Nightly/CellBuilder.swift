@@ -30,8 +30,8 @@ struct CellBuilder {
     }
   }
 
-  /// The cell, without its label; throws if it cannot run.
-  mutating func cell(of combination: MatrixCombination) async throws -> RunnableCell {
+  /// The cell without its label, or one per queue type for an application; throws if it cannot run.
+  mutating func cells(of combination: MatrixCombination) async throws -> [RunnableCell] {
     var command = try Compare.ofCell(combination.arguments)
     let system = try command.system.spec()
     if system.broker == .attached, command.system.system.lowercased() == "embedded" {
@@ -44,14 +44,31 @@ struct CellBuilder {
     command.checkLiveness = system.broker != .attached
     let flags: [String] = command.checkLiveness ? ["--check-liveness"] : []
     let available = try await kinds(of: system)
-    let template = try RunTemplate(
+    let templates = try RunTemplate.all(
       command, scenario: command.plan.schedule, seed: seeds[0], on: system, available: available)
     let words = QueueOptionSecrets.hidden(in: combination.arguments) + flags
     let prefix = command.system.reproductionPrefix(for: system) + "\(ProgramName.quoted) compare "
+    var cells: [RunnableCell] = []
+    for template in templates {
+      var settings = combination.settings
+      if templates.count > 1 {
+        settings.removeAll { $0.name == "kinds" }
+        settings.append(Cell.Setting("kinds", template.options.kinds[0].displayName))
+      }
+      cells.append(
+        try await cell(of: template, on: system, settings: settings, prefix: prefix, words: words))
+    }
+    return cells
+  }
+
+  private mutating func cell(
+    of template: RunTemplate, on system: SystemSpec, settings: [Cell.Setting], prefix: String,
+    words: [String]
+  ) async throws -> RunnableCell {
     let makeJob: @Sendable (UInt64) throws -> RunRequest = { seed in
       var again = Reproduction(arguments: words, isPlan: true)
       again.add("--seed", "\(seed)")
-      return try template.job(seed: seed, reproduce: prefix + again.text)
+      return try template.job(seed: seed, reproduce: prefix + again.text + template.selector)
     }
     let jobs = try seeds.map { try makeJob($0) }
     let plan = jobs[0].spec.plan
@@ -61,8 +78,8 @@ struct CellBuilder {
       try await system.checkInstallation(for: plan)
       checked.insert(installation)
     }
-    var settings = combination.settings
-    if combination["scenario"] == nil {
+    var settings = settings
+    if !settings.contains(where: { $0.name == "scenario" }) {
       settings.append(Cell.Setting("scenario", template.options.scenario.name))
     }
     let id = CellID(of: jobs[0].spec, settings: settings, expectation: jobs[0].expectation?.text)

@@ -20,8 +20,7 @@ struct ResolvedMatrix {
     var failures: [CellFailure] = []
     for combination in combinations {
       do {
-        let cell = try await builder.cell(of: combination)
-        if ids.insert(cell.cell.id).inserted { cells.append(cell) }
+        cells += try await builder.cells(of: combination).filter { ids.insert($0.cell.id).inserted }
         runnable.insert(combination.settingsBesidesScenario)
       } catch {
         let cause = combination.hasStrayURI ? Self.withoutPasswords(error) : CommandFailure(error)
@@ -102,7 +101,7 @@ private struct CellFailure {
     let options = combination.values.filter { $0.name != "scenario" && $0.name != "system" }
     for value in options + combination.values.filter({ $0.name == "scenario" }) {
       do {
-        _ = try await builder.cell(of: combination.removing(value.name))
+        _ = try await builder.cells(of: combination.removing(value.name))
         return value
       } catch {
         let message = Passwords.hidden(in: CommandFailure(error).message)

@@ -79,9 +79,13 @@ struct NightlyCommand: AsyncParsableCommand {
   @Flag(help: "Merge the stores of shards into --store; by default those that --slurm made.")
   var merge = false
 
+  @Flag(help: "Allow the commands under app, in the file and its scenarios, to run.")
+  var allowApps = false
+
   @OptionGroup(title: "Slurm") var cluster: SlurmArguments
 
   func run() async throws {
+    ApplicationConsent.grant(all: allowApps || dryRun)
     try checkOptions()
     if printsTemplate { return Terminal.say(String(await Self.template().dropLast())) }
     if rebuild { return try rebuildStore() }
@@ -172,6 +176,7 @@ struct NightlyCommand: AsyncParsableCommand {
   /// The options that each shard of a Slurm job inherits.
   private var shardArguments: [String] {
     var words: [String] = quiet ? ["--quiet"] : []
+    if allowApps { words.append("--allow-apps") }
     if let jobs { words += ["--jobs", "\(jobs)"] }
     if let budget { words += ["--budget", "\(budget.duration.nanoseconds)ns"] }
     return words

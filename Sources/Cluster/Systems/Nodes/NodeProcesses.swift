@@ -17,7 +17,7 @@ package final class NodeProcesses: Sendable {
   let bootDeadline: Duration
   let state: Lock<State>
   private let hosts: [any Host]
-  let token: String
+  package let token: String
 
   /// What changes while the run lasts.
   struct State {

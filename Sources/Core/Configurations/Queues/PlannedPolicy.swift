@@ -11,8 +11,9 @@ package enum PlannedPolicy {
   package static let mirroringKeys = MirroringKeys.names.sorted()
 
   /// A regular expression that matches `name` and nothing else, except the queues that are
-  /// churned with it as their template.
+  /// churned with it as their template. The template of an application matches every queue.
   package static func pattern(of name: String) -> String {
+    if name == ApplicationPlan.templateName { return "^" }
     let escaped = escaped(name)
     let churned = name.hasSuffix(QueueDescription.churnSuffix) ? #"(\.n[0-9]+\.[0-9]+)?"# : ""
     return "^\(escaped)\(churned)$"

@@ -62,6 +62,8 @@ public struct Criteria: Hashable, Sendable {
   package var unlimitedQueues: [QueueID] = []
   /// Whether the plan has faults, which can excuse only the losses after them. Not stored either.
   package var datesLosses = false
+  /// The confirmed messages whose loss an application's own choices explain.
+  package var explainedLosses: [MessageID: ExemptionCount] = [:]
   package var rules = RulesVersion.current
 
   /// Criteria.

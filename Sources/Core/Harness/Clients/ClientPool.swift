@@ -32,6 +32,16 @@ package protocol ClientPool: Sendable {
   func snapshot() async throws -> Snapshot
 }
 
+/// Clients that declare their own queues and recover by their own rules.
+package protocol ApplicationPool: ClientPool {
+  /// The queues that they have declared so far, by id.
+  var queues: [QueuePlan] { get }
+  /// Those that still exist, the busiest first: faults aim at its leader.
+  var faultTargets: [QueuePlan] { get }
+  /// A program that has not recovered from a failure; nil if all have.
+  var pendingRecovery: String? { get }
+}
+
 /// What a run is at, for progress lines and for waiting.
 package struct Snapshot: Hashable, Sendable {
   /// When it was taken.
@@ -65,6 +75,13 @@ package struct Snapshot: Hashable, Sendable {
     unansweredPublishes = interpreter.unansweredPublishes
     withoutSession = interpreter.clientsWithoutSession
     refusal = interpreter.refusal
+  }
+  /// What an application is at, with all its queues counted as one.
+  package init(phase: Phase, published: Int, confirmed: Int, delivered: Int, now: Instant) {
+    (self.now, self.phase, progress) = (now, phase, Progress(queues: 1))
+    progress.queues[0] = Progress.Queue(
+      invoked: published, confirmed: confirmed, delivered: delivered)
+    (holdings, unansweredPublishes, withoutSession, largestLag) = ([], 0, [], .zero)
   }
 }
 

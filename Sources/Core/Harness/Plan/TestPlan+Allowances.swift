@@ -7,7 +7,9 @@ extension TestPlan {
 
   /// What the checkers allow, for each queue with a dropping policy or a relevant client choice.
   package var queueAllowances: [QueueAllowance] {
-    queues.map { allowance(of: $0) }.filter {
+    // An application chooses per message, so its losses are explained one by one.
+    if application != nil { return [] }
+    return queues.map { allowance(of: $0) }.filter {
       $0.canLose || $0.resendsUnconfirmed || $0.policy.rejectsPublishes
     }
   }

@@ -27,6 +27,8 @@ public struct TestPlan: Hashable, Sendable {
   /// The queue groups; empty if `leader`, `workload` and `traffic` apply to all queues. Otherwise
   /// those three repeat the first group's.
   package var groups: [GroupPlan] = []
+  /// The programs that run in place of the workload; nil if Stoat's own clients run.
+  package var application: ApplicationPlan?
   /// The faults; times count from the beginning of the load phase.
   public var schedule: FaultSchedule
   /// The length of the load phase.

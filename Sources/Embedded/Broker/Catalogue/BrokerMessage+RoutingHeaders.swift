@@ -6,12 +6,6 @@ import AMQPServer
 /// Queues store `BCC`, because a dead letter is routed by it again. It is removed on the way to a
 /// client.
 extension BrokerMessage {
-  /// The routing keys in `CC` and `BCC`.
-  var additionalRoutingKeys: [String] {
-    guard let headers = properties.headers else { return [] }
-    return headers.routingKeys(in: "CC") + headers.routingKeys(in: "BCC")
-  }
-
   /// The message as clients see it.
   var withoutBCC: BrokerMessage {
     guard properties.headers?["BCC"] != nil else { return self }
@@ -30,13 +24,5 @@ extension BrokerMessage {
         ReplyCode.preconditionFailed,
         "invalid message: {unacceptable_type_in_header,\"\(entry.name)\",\(entry.value.typeName)}")
     }
-  }
-}
-
-extension FieldTable {
-  /// The strings in an array header. Other elements are skipped, as in RabbitMQ.
-  func routingKeys(in header: String) -> [String] {
-    guard case .array(let values)? = self[header] else { return [] }
-    return values.compactMap(\.text)
   }
 }

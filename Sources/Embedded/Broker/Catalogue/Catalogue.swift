@@ -41,16 +41,9 @@ struct Catalogue: Sendable {
     var isTransient: Bool { !declaration.durable || owner != nil }
   }
 
-  struct Binding: Hashable, Sendable {
-    var key: String
-    var arguments: FieldTable
-    var target: Target
-  }
+  typealias Binding = RoutingBinding
 
-  enum Target: Hashable, Sendable {
-    case queue(UInt32)
-    case exchange(String)
-  }
+  typealias Target = BindingTarget
 
   struct Exchange: Hashable, Sendable {
     var declaration: ExchangeDeclaration

@@ -42,11 +42,11 @@ package enum Frame: Hashable, Sendable {
 }
 
 /// The type octets of frames.
-enum FrameType {
-  static let method: UInt8 = 1
-  static let header: UInt8 = 2
-  static let body: UInt8 = 3
-  static let heartbeat: UInt8 = 8
+package enum FrameType {
+  package static let method: UInt8 = 1
+  package static let header: UInt8 = 2
+  package static let body: UInt8 = 3
+  package static let heartbeat: UInt8 = 8
 }
 
 /// The eight bytes with which a client opens its connection.

@@ -1,0 +1,49 @@
+import Environment
+import Harness
+import Operations
+import Program
+import Scenarios
+
+extension PlanOptions {
+  /// Replaces the workload's queues with the template of an application's.
+  func adoptingApplications(in workload: TestPlan) -> TestPlan {
+    guard let kind = kinds.last, var template = workload.queues.first(where: { $0.kind == kind })
+    else { return workload }
+    var plan = workload
+    template.id = QueueID(0)
+    (plan.queues, plan.groups, plan.traffic) = ([template], [], Traffic())
+    plan.application = ApplicationPlan(commands: applications, kind: kind)
+    plan.criteria.minimumConfirmed = ApplicationPlan.fewestMessages
+    // A program may never have many publishes unconfirmed, so such a step runs at its bound.
+    for (index, step) in plan.schedule.steps.enumerated() {
+      guard case .on(.unconfirmed(_, 1...), _, let bound) = step.trigger else { continue }
+      (plan.schedule.steps[index].trigger, plan.schedule.steps[index].armedFrom) = (.at(bound), nil)
+    }
+    // The load goes on while a program has yet to recover.
+    let observation = LivenessPlan(plan).progressDeadline + LivenessPlan.margin
+    if load == nil {
+      plan.loadExtension = max(plan.loadExtension, cluster.bootDeadline + observation * 2)
+    }
+    return plan.asRequested
+  }
+
+  func checkApplications() throws {
+    if applications.isEmpty { return }
+    guard applications.count <= ApplicationPlan.mostPrograms,
+      !applications.contains(where: \.trimmingSpace.isEmpty)
+    else {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "--app takes at most \(ApplicationPlan.mostPrograms) commands, none of them empty")
+    }
+    guard groups.isEmpty else {
+      throw CommandFailure(ExitStatus.usage, "--app cannot run a scenario with groups")
+    }
+    for change in requirementChanges
+    where change.isRequired && !ApplicationPlan.guarantees.contains(change.guarantee) {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "--require \(change.guarantee.rawValue) needs Stoat's own clients: remove it or --app")
+    }
+  }
+}

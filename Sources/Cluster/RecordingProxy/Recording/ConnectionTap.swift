@@ -1,0 +1,163 @@
+import Harness
+import AMQP
+import Applications
+import Environment
+import Operations
+
+/// Turns the bytes of one connection into history events, and into the bytes to pass on.
+///
+/// After bytes that are not AMQP 0-9-1, both directions pass unread, so that the broker answers as
+/// it would without the proxy.
+struct ConnectionTap {
+  private let program: Int
+  private let node: NodeID
+  private var fromClient = FrameSplitter()
+  private var fromBroker = FrameSplitter()
+  private var channels: [UInt16: ChannelTap] = [:]
+  private var expectedHeader = ProtocolHeader.bytes[...]
+  private var frameMax = FrameSplitter().frameMax
+  private var isOpen = false
+  private var isOpaque = false
+  private var heartbeat = Duration.seconds(Int32.max)
+  private var lastFromBroker = Instant.zero
+  private var brokerError: String?
+
+  init(program: Int, node: NodeID) { (self.program, self.node) = (program, node) }
+
+  mutating func pass(_ bytes: [UInt8], isFromClient: Bool, _ run: inout Recording) -> [UInt8] {
+    var splitter =
+      isFromClient
+      ? exchange(&fromClient, with: FrameSplitter()) : exchange(&fromBroker, with: FrameSplitter())
+    if isOpaque { return splitter.rest + bytes }
+    var output = WireWriter(capacity: bytes.count + bytes.count / 4)
+    if !isFromClient { lastFromBroker = run.now }
+    var input = bytes
+    if isFromClient, !expectedHeader.isEmpty {
+      let start = bytes.prefix(expectedHeader.count)
+      guard expectedHeader.starts(with: start) else {
+        giveUp("it did not begin with the header of AMQP 0-9-1", &run)
+        return bytes
+      }
+      output.octets(start)
+      input.removeFirst(start.count)
+      expectedHeader.removeFirst(start.count)
+    }
+    splitter.frameMax = frameMax
+    do throws(WireError) {
+      try splitter.split(input) { bytes, frame in
+        if !take(bytes, frame, isFromClient: isFromClient, &output, &run) {
+          output.octets(bytes[frame.range])
+        }
+      }
+    } catch {
+      giveUp("\(isFromClient ? "it" : "the broker") sent \(error.description)", &run)
+      return output.bytes + splitter.rest
+    }
+    if isFromClient { fromClient = splitter } else { fromBroker = splitter }
+    return output.bytes
+  }
+
+  /// Returns whether it has written a replacement for the frame.
+  private mutating func take(
+    _ bytes: [UInt8], _ frame: FrameSplitter.Slice, isFromClient: Bool, _ output: inout WireWriter,
+    _ run: inout Recording
+  ) -> Bool {
+    if isOpaque { return false }
+    let number = frame.channel
+    do throws(WireError) {
+      switch (frame.type, isFromClient) {
+      case (FrameType.body, true):
+        channels[number]?.publisher.take(body: bytes[frame.payload], &run)
+      case (FrameType.body, false):
+        channels[number]?.consumer.take(bodyBytes: frame.payload.count, &run)
+      case (FrameType.header, true):
+        let header = try RawContentHeader(bytes, frame)
+        let room = frameMax - frame.range.count
+        let ids = channels[number]?.publisher.take(header, room: room, &run) ?? []
+        if !ids.isEmpty { header.write(adding: ids, to: &output) }
+        return !ids.isEmpty
+      case (FrameType.header, false):
+        let header = try RawContentHeader(bytes, frame)
+        let ids = header.writeWithoutIDs(to: &output)
+        if channels[number]?.consumer.take(header, ids: ids, &run) == false {
+          channels[number]?.publisher.takeReturn(of: ids, &run)
+        }
+        return true
+      // Login frames are not decoded, and so never reach a finding.
+      case (FrameType.method, _) where !bytes[frame.payload].starts(with: [0, 10, 0, 11]):
+        var reader = WireReader(bytes, in: frame.payload)
+        let method = try Method(from: &reader)
+        if isFromClient, case .queue(.declare(let queue)) = method,
+          let quorum = run.topology.rewritten(queue)
+        {
+          try output.method(.queue(.declare(quorum)), channel: number, frameMax: frameMax)
+          take(.queue(.declare(quorum)), on: number, isFromClient: true, &run)
+          return true
+        }
+        take(method, on: number, isFromClient: isFromClient, &run)
+      default: break
+      }
+    } catch {
+      giveUp("\(isFromClient ? "it" : "the broker") sent \(error.description)", &run)
+    }
+    return false
+  }
+
+  private mutating func take(
+    _ method: Method, on number: UInt16, isFromClient: Bool, _ run: inout Recording
+  ) {
+    switch method {
+    case .connection(.tuneOk(let limits)):
+      frameMax = limits.frameMax == 0 ? 128 << 20 : min(Int(limits.frameMax), 128 << 20)
+      if limits.heartbeat > 0 { heartbeat = .seconds(limits.heartbeat) }
+    case .connection(.openOk) where !isOpen:
+      isOpen = true
+      run.programs[program].connections += 1
+      run.programs[program].connectedAt = run.now
+    case .connection(.close) where isFromClient:
+      for number in Array(channels.keys) where brokerError == nil {
+        channels[number]?.isClosing = true
+      }
+    case .connection(.close(let notice)):
+      run.note(notice, of: program)
+      brokerError = "the broker closed the connection: \(notice.replyText)"
+    case .channel(.open), .channel(.closeOk):
+      channels[number]?.close(because: "the channel was closed", &run)
+      channels[number] = method == .channel(.open) ? ChannelTap(program: program, node: node) : nil
+    default:
+      if isFromClient {
+        channels[number]?.takeFromClient(method, &run)
+      } else {
+        channels[number]?.takeFromBroker(method, &run)
+      }
+    }
+  }
+
+  private mutating func giveUp(_ reason: String, _ run: inout Recording) {
+    run.findings.add(.malformedFrames, of: min(program, run.programs.count - 2), reason)
+    // Its deliveries can no longer be seen, so they must not count as lost.
+    for number in Array(channels.keys) {
+      for case .consuming(let queue?) in channels[number]?.consumer.roles(at: run.now) ?? [] {
+        channels[number]?.consumer.purge(run.topology.queues[Int(queue.rawValue)].plan.name, &run)
+      }
+    }
+    close(byClient: true, &run)
+  }
+
+  /// A client that drops its own connection may have finished, unless the broker has gone silent.
+  mutating func close(byClient: Bool, _ run: inout Recording) {
+    let reason =
+      brokerError
+      ?? (byClient ? "the program closed its connection" : "its connection to \(node) was lost")
+    for (_, var channel) in channels.sorted(by: { $0.key < $1.key }) {
+      let isFailure = !byClient || brokerError != nil || run.now - lastFromBroker > heartbeat
+      let mayHaveTimedOut = run.lastFault != nil && run.now - lastFromBroker > .seconds(1)
+      if isFailure || mayHaveTimedOut {
+        channel.interrupt(because: reason, isCertain: isFailure, &run)
+      }
+      channel.close(because: reason, &run)
+    }
+    if isOpen { run.programs[program].connections -= 1 }
+    (channels, isOpen, isOpaque) = ([:], false, true)
+  }
+}

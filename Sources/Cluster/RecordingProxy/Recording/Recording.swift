@@ -1,0 +1,159 @@
+import AMQP
+import Applications
+import Environment
+import Harness
+import Operations
+
+/// What all connections of a run share: the numbering of the history, the topology and the
+/// findings. It keeps nothing per message.
+struct Recording {
+  /// A client of the history: one use of one queue by a program through a node.
+  struct Client: Hashable {
+    enum Use { case publish, consume, consumeAutomatically }
+
+    let program: Int
+    let node: NodeID
+    let queue: QueueID
+    let use: Use
+  }
+
+  /// Publishes to an exchange without bindings. Its later bindings tell what they were for.
+  struct EarlyPublishes {
+    let program: Int
+    let exchange: String
+    /// Whether they are transient broadcasts, which need no subscriber.
+    let isOptional: Bool
+    let example: String
+    var count = 1
+  }
+
+  var early: [EarlyPublishes] = []
+  /// When the last fault event happened.
+  var lastFault: Instant?
+  /// The time of the bytes that are being processed.
+  var now = Instant.zero
+  var phase = Phase.setup
+  var topology: Topology
+  /// Stoat's drain is the last.
+  var programs: [ProgramWatch]
+  var findings: [ApplicationFinding] = []
+  var sink: @Sendable (TimedEvent) -> Void
+  /// Entries of apps/publishes.bin that have yet to be written.
+  var publishes: [UInt8] = []
+  private(set) var clients: [Client] = []
+  private var ids: [Client: ClientID] = [:]
+  private var sequences: [UInt32] = []
+  private var nextOperation: UInt32 = 0
+  private var nextSession: UInt32 = 0
+
+  init(commands: [String], topology: Topology, sink: @escaping @Sendable (TimedEvent) -> Void) {
+    (self.topology, self.sink, programs) = (
+      topology, sink, (commands + [""]).map(ProgramWatch.init)
+    )
+  }
+
+  var record: ApplicationRecord {
+    var record = ApplicationRecord()
+    (record.programs, record.findings) = (programs.dropLast().map(\.summary), findings)
+    for publishes in early {
+      let route = topology.route(key: "", headers: nil, through: publishes.exchange)
+      let isHarmless = !route.isExpected && (route.isTemporary || publishes.isOptional)
+      record.findings.add(
+        isHarmless ? .notFollowed : .unroutable, of: publishes.program, count: publishes.count,
+        publishes.example)
+    }
+    record.owners = clients.map(\.program)
+    record.automaticClients = clients.indices.filter { clients[$0].use == .consumeAutomatically }
+      .map { UInt32($0) }
+    return record
+  }
+
+  var clientDescriptions: [ClientDescription] {
+    clients.enumerated().map {
+      ClientDescription(
+        id: ClientID(UInt32($0)), role: $1.use == .publish ? .publisher : .consumer, node: $1.node,
+        queue: $1.queue)
+    }
+  }
+
+  func emit(_ event: Event) { sink(TimedEvent(at: now, event)) }
+
+  /// Ignores what the drain does, and what programs do while Stoat stops them.
+  mutating func note(
+    _ kind: ApplicationFinding.Kind, of program: Int, _ example: @autoclosure () -> String
+  ) {
+    if phase < .recovery { findings.add(kind, of: program, "at \(now.inSeconds), \(example())") }
+  }
+
+  /// A channel has one session for each client that it serves.
+  struct Session: Hashable {
+    let id: SessionID
+    let client: ClientID
+    let queue: QueueID
+    let use: Client.Use
+  }
+
+  mutating func open(_ client: Client) -> Session {
+    let id = ids[client] ?? ClientID(UInt32(clients.count))
+    if ids.updateValue(id, forKey: client) == nil {
+      clients.append(client)
+      sequences.append(0)
+    }
+    defer { nextSession += 1 }
+    programs[client.program].isWorking = true
+    emit(
+      .sessionOpened(SessionOpening(session: SessionID(nextSession), client: id, node: client.node))
+    )
+    return Session(id: SessionID(nextSession), client: id, queue: client.queue, use: client.use)
+  }
+
+  mutating func invoke(_ action: Action, on session: Session, sequence: UInt64 = 0) -> OperationID {
+    let operation = OperationID(nextOperation)
+    nextOperation += 1
+    emit(
+      .invoked(
+        Invocation(
+          operation: operation, client: session.client, queue: session.queue, action: action)))
+    emit(.written(Written(operation: operation, session: session.id, sequence: sequence)))
+    return operation
+  }
+
+  mutating func newMessage(of session: Session) -> MessageID {
+    defer { sequences[Int(session.client.rawValue)] += 1 }
+    topology.queues[Int(session.queue.rawValue)].published += 1
+    return MessageID(client: session.client, sequence: sequences[Int(session.client.rawValue)])
+  }
+
+  /// Nil for an ID that the proxy did not give.
+  func queue(of message: MessageID) -> QueueID? {
+    let index = Int(message.client.rawValue)
+    return index < clients.count && message.sequence < sequences[index] ? clients[index].queue : nil
+  }
+}
+
+/// The open sessions of one channel.
+struct ChannelSessions {
+  let program: Int
+  let node: NodeID
+  private var open: [Recording.Session] = []
+
+  init(program: Int, node: NodeID) { (self.program, self.node) = (program, node) }
+
+  mutating func session(of queue: QueueID, _ use: Recording.Client.Use, _ run: inout Recording)
+    -> Recording.Session
+  {
+    if let known = open.first(where: { $0.queue == queue && $0.use == use }) { return known }
+    open.append(run.open(Recording.Client(program: program, node: node, queue: queue, use: use)))
+    return open[open.count - 1]
+  }
+
+  mutating func close(
+    because reason: String, _ run: Recording,
+    where isAffected: (Recording.Session) -> Bool = { _ in true }
+  ) {
+    for session in open where isAffected(session) {
+      run.emit(.sessionLost(session.id, reason: SessionLoss(reason)))
+    }
+    open.removeAll(where: isAffected)
+  }
+}

@@ -1,0 +1,52 @@
+package import CanonicalJSON
+package import Operations
+
+/// The user's own programs, which replace the workload of a plan.
+///
+/// They declare their own queues. Before the run, the plan has one template queue with the policy
+/// and the claims for all of them; the stored plan.json has the queues that they declared.
+package struct ApplicationPlan: Hashable, Sendable, JSONRecord {
+  package static let templateName = "stoat.application"
+  package static let mostPrograms = 16
+  /// The fewest messages on which a pass may rest.
+  package static let fewestMessages = 10
+  /// What a recording can show about the broker.
+  package static let guarantees: [Guarantee] = [
+    .atLeastOnce, .eventualDrain, .cleanLogs, .clusterRecovers,
+  ]
+
+  /// Shell commands.
+  package let commands: [String]
+  /// The type that their durable queues get.
+  package let kind: QueueKind
+
+  package init(commands: [String], kind: QueueKind) {
+    self.commands = commands
+    self.kind = kind
+  }
+
+  package static let codec = JSONCodec<Self>.object(
+    StoredFormat("stoat-application-plan"), isStrict: true
+  ) { field in
+    let commands = JSONCodec.list(.string).requiring("1 to \(mostPrograms) commands") {
+      (1...mostPrograms).contains($0.count)
+    }
+    return try Self(
+      commands: field("commands", \.commands, commands), kind: field("kind", \.kind, .choice))
+  }
+}
+
+extension TestPlan {
+  /// The plan as it was before an application declared its queues.
+  package var asRequested: TestPlan {
+    guard let application, var template = queues.first else { return self }
+    (template.name, template.kind, template.options) = (
+      ApplicationPlan.templateName, application.kind, QueueOptions()
+    )
+    template.requirements = Requirements(
+      claimed: ApplicationPlan.guarantees.filter(template.requirements.concern))
+    var plan = self
+    plan.queues = [template]
+    return plan
+  }
+}

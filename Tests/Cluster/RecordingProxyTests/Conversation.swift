@@ -1,0 +1,138 @@
+import AMQP
+import Applications
+import Environment
+import Harness
+import Judging
+import Locks
+import Operations
+import Planning
+@testable import RecordingProxy
+
+/// Plays both ends of one program's connections through the tap, and judges the recording.
+final class Conversation {
+  private final class Log: Sendable {
+    let events = Lock<[TimedEvent]>([])
+  }
+
+  var run: Recording
+  var tap = ConnectionTap(program: 0, node: NodeID(1))
+  private var plan: TestPlan
+  private let log = Log()
+  private var deliveryTag: UInt64 = 0
+
+  /// Connects, and declares the durable queue `q`.
+  init(_ kind: QueueKind = .quorum, confirms: Bool = true, arguments: FieldTable = [:]) throws {
+    var options = PlanOptions()
+    (options.kinds, options.applications) = ([kind], ["program"])
+    plan = options.plan()
+    let topology = Topology(template: plan.queues[0], capacity: 3, defaultDeliveryLimit: 0)
+    run = Recording(commands: ["program"], topology: topology) { [log] event in
+      log.events.withLock { $0.append(event) }
+    }
+    run.emit(.phase(.load))
+    try connect(confirms: confirms)
+    try change(.queue(.declare(QueueDeclaration(queue: "q", durable: true, arguments: arguments))))
+  }
+
+  static func frame(_ method: Method) throws -> [UInt8] {
+    var writer = WireWriter()
+    try writer.method(method, channel: 1, frameMax: 131_072)
+    return writer.bytes
+  }
+
+  /// The frames that follow a publish or a delivery.
+  static func content(_ body: String, _ properties: BasicProperties = .persistent) throws -> [UInt8]
+  {
+    var writer = WireWriter()
+    let method = Method.basic(.publish(exchange: "", routingKey: "", mandatory: false))
+    try writer.content(
+      method, properties: properties, body: Array(body.utf8), channel: 1, frameMax: 131_072)
+    return Array(writer.bytes.dropFirst(try frame(method).count))
+  }
+
+  func wait(_ seconds: Int) { run.now = run.now + .seconds(seconds) }
+
+  @discardableResult
+  func client(_ method: Method) throws -> [UInt8] {
+    tap.pass(try Self.frame(method), isFromClient: true, &run)
+  }
+
+  func broker(_ method: Method) throws {
+    _ = tap.pass(try Self.frame(method), isFromClient: false, &run)
+  }
+
+  func change(_ method: Method) throws {
+    try client(method)
+    try broker(.queue(.bindOk))
+  }
+
+  func connect(confirms: Bool = true) throws {
+    wait(1)
+    (tap, deliveryTag) = (ConnectionTap(program: 0, node: NodeID(1)), 0)
+    _ = tap.pass(ProtocolHeader.bytes, isFromClient: true, &run)
+    try broker(.connection(.openOk))
+    try client(.channel(.open))
+    if confirms { try client(.confirm(.select(noWait: true))) }
+  }
+
+  func loseConnection() { tap.close(byClient: false, &run) }
+
+  /// Returns the content as the broker gets it. It passes byte by byte.
+  @discardableResult
+  func publish(
+    _ body: String, to exchange: String = "", key: String = "q",
+    _ properties: BasicProperties = .persistent
+  ) throws -> [UInt8] {
+    try client(.basic(.publish(exchange: exchange, routingKey: key, mandatory: false)))
+    return try Self.content(body, properties).flatMap { tap.pass([$0], isFromClient: true, &run) }
+  }
+
+  func confirmAll() throws { try broker(.basic(.ack(deliveryTag: 0, multiple: true))) }
+
+  func subscribe(noAck: Bool = false) throws {
+    try client(.basic(.consume(ConsumeRequest(queue: "q", consumerTag: "c", noAck: noAck))))
+    try broker(.basic(.consumeOk(consumerTag: "c")))
+  }
+
+  /// Returns the content as the program gets it.
+  @discardableResult
+  func deliver(_ content: [UInt8], acks: Bool = true) throws -> [UInt8] {
+    deliveryTag += 1
+    try broker(
+      .basic(
+        .deliver(
+          DeliverArguments(
+            consumerTag: "c", deliveryTag: deliveryTag, redelivered: false, exchange: "",
+            routingKey: "q"))))
+    let received = tap.pass(content, isFromClient: false, &run)
+    if acks { try client(.basic(.ack(deliveryTag: deliveryTag, multiple: false))) }
+    return received
+  }
+
+  /// The count of each finding about the program, and under `broker` the broker's losses.
+  func findings(isDrained: Bool = true) throws -> [String: Int] {
+    wait(5)
+    run.emit(.phase(.recovery))
+    tap.close(byClient: true, &run)
+    run.emit(.phase(.drain))
+    plan.queues = run.topology.queues.map(\.plan)
+    for queue in plan.queues where isDrained {
+      run.emit(.broker(BrokerEvent(kind: .drained, queue: queue.id)))
+    }
+    run.emit(.phase(.done))
+    let header = HistoryHeader(
+      name: "test", seed: 1, system: "test", originUnixNanoseconds: 0, nodes: plan.nodes,
+      queues: plan.queueDescriptions, clients: run.clientDescriptions)
+    let events = log.events.withLock { $0 }
+    var trails = MessageTrails(header: header, record: run.record)
+    for event in events { trails.observe(event) }
+    trails.add(publishes: run.publishes)
+    let attribution = ApplicationLosses(trails, plan: plan)
+    var judge = try HistoryJudge(plan: plan, header: header, attribution: attribution)
+    judge.observe(events.span)
+    let lost = judge.conclude().run.queues.compactMap { $0.count(.lost) }.reduce(0, +)
+    return Dictionary(
+      uniqueKeysWithValues: attribution.findings.map { ($0.kind.rawValue, $0.count) }
+        + (lost > 0 ? [("broker", lost)] : []))
+  }
+}

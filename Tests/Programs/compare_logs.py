@@ -1,0 +1,88 @@
+#!/usr/bin/python3
+"""Runs real clients under faults, and compares Stoat's findings with the clients' own logs.
+
+    Tests/Programs/compare_logs.py STOAT pika|celery|java [OPTION OF STOAT COMPARE...]
+"""
+
+import json
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections import Counter
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+PUBLISH, CONSUME = "Examples/Orders/publish.py", "Examples/Orders/consume.py"
+LAST_NODE = "AMQP_URL=${AMQP_URLS##*,} "
+PYTHON = "PYTHONPATH=Tests/Programs /usr/bin/python3 -B -m "
+CELERY = [PYTHON + "tasks", PYTHON + "celery -A tasks worker --concurrency 1"]
+JARS = ":".join(f"/usr/share/java/{name}.jar" for name in ("amqp-client", "slf4j-api"))
+JAVA = f"java -XX:TieredStopAtLevel=1 -cp {JARS} Tests/Programs/Orders.java "
+LOSSES = ("lost-without-confirms", "never-resent", "lost-in-flight")
+HARMLESS = {"delivered-twice", "closed", "not-followed", "returned"}
+# The queue type, the commands, and the findings that each program must have.
+CASES = {
+    "pika": [
+        (
+            "mirrored",
+            [PUBLISH, LAST_NODE + PUBLISH + " --confirm", CONSUME],
+            {(0, "lost-without-confirms"), (2, "lost-in-flight"), (2, "unknown-handling")},
+        ),
+        ("quorum", [PUBLISH + " --confirm", CONSUME + " --ack"], set()),
+    ],
+    "celery": [
+        ("mirrored", CELERY, {(0, "lost-without-confirms")}),
+        ("quorum", ["CAREFUL=1 " + CELERY[0], CELERY[1]], {(1, "refused")}),
+        ("quorum", ["CAREFUL=1 " + command for command in CELERY], set()),
+    ],
+    "java": [
+        (
+            "quorum",
+            [JAVA + mode for mode in ("publish careless", "consume careless", "consume careful")],
+            {(0, "never-resent"), (1, "never-reconnected")},
+        ),
+        ("quorum", [JAVA + "publish careful", JAVA + "consume careful"], set()),
+    ],
+}
+
+
+def check(run, expected):
+    application = json.loads((run / "results.json").read_text())["run"]["application"]
+    found = {(each["program"], each["kind"]): each["count"] for each in application["findings"]}
+    log = "".join(path.read_text() for path in run.glob("apps/*.log"))
+    sent, handled = (
+        Counter((pid, int(number)) for pid, number in re.findall(verb + r" (\d+)-(\d+)", log))
+        for verb in ("sent", "handled")
+    )
+    # Stoat's drain takes what comes after the last handled message of a publisher.
+    last = dict(sorted(handled))
+    missing = sum(number < last.get(pid, 0) for pid, number in sent.keys() - handled.keys())
+    repeated = sum(count > 1 for count in handled.values())
+    lost = sum(count for (_, kind), count in found.items() if kind in LOSSES)
+    twice = sum(count for (_, kind), count in found.items() if kind == "delivered-twice")
+    print(f"logs: {len(sent)} sent, {missing} missing, {repeated} handled twice")
+    print(f"Stoat: {lost} lost, {twice} delivered twice; {found}", flush=True)
+    assert {key for key in found if key[1] not in HARMLESS} == expected
+    assert len(sent) > 50
+    # A careless program can write to a closed socket, or discard what it has read, at a failure.
+    unseen = 2 * sum(each["recoveries"] for each in application["programs"]) if expected else 0
+    assert lost <= missing <= lost + unseen
+    assert repeated <= twice
+
+
+def main(stoat, client, *options):
+    for kind, commands, expected in CASES[client]:
+        runs = Path(tempfile.mkdtemp(prefix="stoat-apps-"))
+        command = [Path(stoat).resolve(), "compare", "--scenario", "Examples/Orders/crash.yaml"]
+        command += ["--quiet", "--queue-types", kind, "--runs-directory", runs, *options]
+        command += [word for each in commands for word in ("--app", each)]
+        status = subprocess.run(command, cwd=ROOT, check=False).returncode
+        check(next(runs.glob("*-crash-*")), expected)
+        assert status == (1 if expected else 0)
+        shutil.rmtree(runs)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
