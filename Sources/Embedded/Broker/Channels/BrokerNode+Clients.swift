@@ -104,13 +104,14 @@ extension BrokerNode {
 
   /// Takes messages out of the backlogs of a client's channels; more follow when these are heard.
   private mutating func hand(_ limit: Int, to place: Int, _ replies: inout [BrokerReply]) {
-    var left = limit
+    var (left, bytes) = (limit, 0)
     for (channel, number) in clients[place].channels {
       guard let session = sessions.place(of: number) else { continue }
       var done: [DeliveryHandle] = []
-      while left > 0, let waiting = sessions[session].takeNext() {
+      while left > 0, bytes < Client.batchBytes, let waiting = sessions[session].takeNext() {
         left -= 1
         guard let delivery = BrokerDelivery(waiting) else { continue }
+        bytes += delivery.message.body.count
         if waiting.noAck { done.append(delivery.handle) }
         replies.append(.delivered(channel, consumer: waiting.consumer, delivery))
       }

@@ -4,6 +4,8 @@ import AMQPServer
 struct Client: Sendable {
   /// How many messages go to a connection before it is asked whether it takes more.
   static let batch = 64
+  /// A batch also ends once its bodies have this many bytes.
+  static let batchBytes = 4 << 20
   /// How many bytes of its publishes may wait for queues. Then it is not read until half of them
   /// are done with, as RabbitMQ's flow control does.
   static let mostWaiting = 16 << 20
