@@ -122,6 +122,28 @@ import Testing
     #expect(try talk.findings() == ["unknown-outcome": 1])
   }
 
+  @Test func aMessageOfADeletedQueueIsNotTheBrokersLoss() throws {
+    let talk = try Conversation()
+    try talk.publish("a")
+    try talk.confirmAll()
+    talk.wait(1)
+    try talk.change(.queue(.delete(queue: "q")))
+    #expect(try talk.findings() == ["unknown-outcome": 1])
+  }
+
+  @Test func aDeliveryThatWasCutOffIsNoDuplicate() throws {
+    let talk = try Conversation()
+    let message = try talk.publish("a long body")
+    try talk.confirmAll()
+    try talk.subscribe()
+    try talk.deliver(Array(message.dropLast(5)), acks: false)
+    talk.loseConnection()
+    try talk.connect()
+    try talk.subscribe()
+    try talk.deliver(message)
+    #expect(try talk.findings() == [:])
+  }
+
   @Test func aCommitConfirmsAndARollbackWithdraws() throws {
     let talk = try Conversation(confirms: false)
     try talk.client(.tx(.select))
