@@ -86,6 +86,8 @@ soak: test-build
 	scripts/soak/conda-forge
 	scripts/soak/assess
 	scripts/soak/applications
+	scripts/soak/attached
+	scripts/soak/machines
 	scripts/soak/install
 	scripts/soak/kit
 	scripts/soak/broker

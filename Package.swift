@@ -212,7 +212,8 @@ let targets: [Target] = [
   module(
     .shell, "Sources/Cluster/Management",
     [
-      "Environment", "Encodings", "Harness", "Hosts", "Sockets", "Systems", nioCore, nioHTTP1,
+      "Environment", "Encodings", "Harness", "Hosts", "Sockets", "Systems", "CanonicalJSON",
+      "Locks", "Operations", "SSH", "YAMLDocuments", "Configurations", nioCore, nioHTTP1,
       nioPosix,
     ], optimized: false),
   module(
@@ -293,7 +294,7 @@ let targets: [Target] = [
     [
       "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats", "Harness",
       "Configurations", "Scenarios", "Workloads", "Checkers", "Hosts", "Relays", "SSH",
-      "RemoteHosts", "Systems", "Clients", "Store", "Judging", "Program",
+      "RemoteHosts", "Systems", "Clients", "Store", "Judging", "Program", "Management",
     ], optimized: false),
   module(
     .shell, "Sources/App/RunFiles",
@@ -306,7 +307,7 @@ let targets: [Target] = [
     .shell, "Sources/App/Healing",
     [
       "Environment", "CanonicalJSON", "Harness", "Hosts", "Relays", "RemoteHosts", "Systems",
-      "Store", "Judging", "Program", "Planning",
+      "Store", "Judging", "Program", "Planning", "Management",
     ], optimized: false),
   module(
     .shell, "Sources/App/Execution",
@@ -315,7 +316,7 @@ let targets: [Target] = [
       "Harness", "Configurations", "Scenarios", "Applications", "Running", "Workloads", "Checkers",
       "Sessions", "Hosts", "LogScans", "RemoteHosts", "Systems", "RecordingProxy", "Clients",
       "Broker", "BrokerServer", "EmbeddedCluster", "Simulator", "Store", "Judging", "Program",
-      "Installation", "Planning", "RunFiles", "Healing", nioCore, nioPosix,
+      "Installation", "Planning", "RunFiles", "Healing", "Management", nioCore, nioPosix,
     ], optimized: false),
   module(
     .shell, "Sources/App/Evidence",
@@ -329,7 +330,7 @@ let targets: [Target] = [
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Configurations",
       "Scenarios", "Hosts", "Systems", "Store", "Judging", "Report", "Program", "Planning",
-      "RunFiles", "Healing", "Execution", "Evidence",
+      "RunFiles", "Healing", "Execution", "Evidence", "Management",
     ], optimized: false),
   module(
     .pure, "Sources/App/Generation", ["Environment", "Operations", "Harness", "Scenarios"],
@@ -542,7 +543,8 @@ let targets: [Target] = [
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Running",
       "Workloads", "AMQP", "Hosts", "Sockets", "Systems", "EmbeddedCluster", "Store", "Judging",
-      "Program", "Planning", "Healing", "Execution", "Evidence", "Series", "TestSupport", nioCore,
+      "Program", "Planning", "Healing", "Execution", "Evidence", "Series", "TestSupport", "SSH",
+      "YAMLDocuments", "Management", nioCore,
       nioPosix,
     ]),
   tests(

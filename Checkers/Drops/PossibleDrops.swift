@@ -73,6 +73,6 @@ extension QueueAllowance {
   func canExpire(within stay: Duration, isDisturbed: Bool) -> Bool {
     guard let ttl = policy.messageTTL else { return false }
     let tolerance = ttl / 100 + Duration.milliseconds(isDisturbed ? 1_000 : 2)
-    return stay + tolerance >= ttl
+    return stay + tolerance + (isDisturbed ? clockSkew : .zero) >= ttl
   }
 }

@@ -14,6 +14,7 @@ struct MetadataHazards: Sendable {
   private var isDataDestroyed = false
   /// Whether nodes were stopped or separated.
   private(set) var hadNodeFailure = false
+  private(set) var hadClockFault = false
   /// The nodes that never return, so that their clients cannot audit.
   private(set) var goneNodes: Set<NodeID> = []
 
@@ -23,6 +24,7 @@ struct MetadataHazards: Sendable {
       let kind = FaultKind(rawValue: fault.name)
       firstFault = firstFault ?? event.at
       if kind?.stopsOrSeparatesNodes != false { hadNodeFailure = true }
+      if kind?.form.tries == [.clocks] { hadClockFault = true }
       if kind?.isPermanent == true { goneNodes.formUnion(fault.nodes) }
       if kind?.destroysData == true { isDataDestroyed = true }
       if kind?.maySplitCluster != false {

@@ -203,7 +203,9 @@ package struct QueueLifecycle: Checker {
     -> Exemption?
   {
     let age = queue.audited - (queue.published[message] ?? queue.began)
-    if allowance.canExpire(within: age, isDisturbed: hazards.hadNodeFailure) {
+    if allowance.canExpire(
+      within: age, isDisturbed: hazards.hadNodeFailure || hazards.hadClockFault)
+    {
       return .messageTTL
     }
     if allowance.policy.dropsHead, queue.successors(of: message) >= (allowance.capacity ?? .max) {

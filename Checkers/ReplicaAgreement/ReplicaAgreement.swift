@@ -67,7 +67,11 @@ package struct ReplicaAgreement: Checker {
     switch event.kind {
     // The protocol alone says nothing of replicas.
     case .drained:
-      if event.passive == nil { queues[place].attempt = .proved(ReplicaCounts(event.emptiness)) }
+      // Nor does the management API.
+      let lacksReplicas = event.emptiness.map { $0.replicas.isEmpty && !$0.queues.isEmpty } == true
+      if event.passive == nil, !lacksReplicas {
+        queues[place].attempt = .proved(ReplicaCounts(event.emptiness))
+      }
     case .undrained:
       queues[place].attempt = .failed(
         at: at, isQuiet: isQuiet(place, at: at), counts: ReplicaCounts(event.emptiness),

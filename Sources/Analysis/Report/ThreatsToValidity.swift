@@ -15,7 +15,8 @@ struct ThreatsToValidity {
 
   /// One sentence or two a threat.
   var items: [String] {
-    (run.isAttached ? [attached] : [netTick, relays]) + kills + disks
+    (run.isAttached ? [attached] + (run.isDisrupted ? [netTick] : []) : [netTick, relays]) + kills
+      + disks
       + [clients] + (run.isAttached ? [] : [machines]) + backlog + [sample]
       + (control == nil ? [noControl] : [])
       + [untried]
@@ -30,7 +31,13 @@ struct ThreatsToValidity {
   }
 
   private var attached: String {
-    "**Attached cluster.** Stoat did not start the cluster and does not know its settings, "
+    if run.isDisrupted {
+      return
+        "**Attached cluster.** Stoat did not start the cluster. It injected the faults as the "
+        + "faults file says, and took the partition handling from there. The management API "
+        + "shows no logs and no contents of replicas, and blocks until a partition is detected."
+    }
+    return "**Attached cluster.** Stoat did not start the cluster and does not know its settings, "
       + "machines, load or network. Faults affect only client connections, through a TCP proxy."
   }
 
@@ -77,7 +84,7 @@ struct ThreatsToValidity {
     guard hosts.count > 1 else {
       let place = hosts.first.map { "All nodes were on \($0) and share" }
       return "**One machine.** \(place ?? "All nodes and all clients share") its CPUs, disk and "
-        + "clock. Timings differ from those of separate machines, and there is no clock skew."
+        + "clock. Timings differ from those of separate machines, and only clock faults cause skew."
     }
     return "**Remote hosts.** The nodes ran on \(Readable.list(hosts)), and the clients on the "
       + "controller. Stoat does not know whether the hosts share hardware or have clock skew; all "
@@ -129,13 +136,13 @@ struct ThreatsToValidity {
     let missing = Trouble.allCases.filter {
       !tried.contains($0) && !(wasPartitioned && $0 == .partitions)
     }.map(\.rawValue)
-    let never = ["clock changes"]
+
     let spans = run.faultSpans.filter(\.isProved)
     let isOverlapping = spans.indices.contains { place in
       spans[..<place].contains { $0.overlaps(spans[place].from, spans[place].from) }
     }
     let together = isOverlapping ? [] : ["several faults at once"]
     return "**Faults not tested:** "
-      + "\((missing + never + together).joined(separator: ", "))."
+      + "\((missing + together).joined(separator: ", "))."
   }
 }

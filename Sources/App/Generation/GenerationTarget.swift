@@ -21,7 +21,9 @@ package struct GenerationTarget: Sendable {
   /// At least one workload.
   package var workloads: [any Workload.Type]
   /// The faults that may be injected. Those that end them need not be listed.
-  package var faults = FaultKind.allCases.filter { $0 != .upgrade && $0 != .enableFeatureFlags }
+  package var faults = FaultKind.allCases.filter {
+    $0 != .upgrade && $0 != .enableFeatureFlags && !$0.has(.needsRabbitMQ)
+  }
   /// Whether Stoat can observe leaders, elections and boots; false for an attached cluster.
   package var hasMilestones = true
   /// Whether links can lose packets.

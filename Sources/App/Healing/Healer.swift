@@ -2,6 +2,8 @@ import CanonicalJSON
 import Environment
 package import Hosts
 import Judging
+package import Management
+import Store
 import Systems
 
 /// Takes back what a run changed on its hosts, from its undo journal: restores links, ends the
@@ -87,6 +89,17 @@ package struct Healer: Sendable {
     }
   }
 
+  /// Whether the journal of the run in this directory is still needed to restore an attached
+  /// cluster.
+  package static func hasUnrestoredCluster(in directory: String) -> Bool {
+    let lines = (try? JournalFile.read(RunDirectory(existing: directory).undo).lines) ?? []
+    return !Healer(lines: lines, path: directory, hosts: []).changes.outstanding.isEmpty
+  }
+
+  private var changes: [ClusterUndo] {
+    undos.compactMap { if case .cluster(let undo) = $0 { undo } else { nil } }
+  }
+
   /// What `heal` did and what it could not do.
   package struct Outcome: Hashable, Sendable {
     /// One sentence a thing that was taken back.
@@ -96,7 +109,11 @@ package struct Healer: Sendable {
   }
 
   /// Takes everything back, host by host, on each in the order links, processes, relays, mounts.
-  package func heal() async -> Outcome {
+  /// An attached cluster needs `attached`, with the path of the journal in which to record its
+  /// repair.
+  package func heal(attached: (access: ClusterAccess, journal: String, name: String?)? = nil) async
+    -> Outcome
+  {
     var outcome = Outcome()
     for host in hosts {
       let own = undos.filter { $0.host == host.name }
@@ -106,6 +123,24 @@ package struct Healer: Sendable {
     for undo in undos where !hosts.contains(where: { $0.name == undo.host }) {
       outcome.left.append(
         "\(undo.what) was skipped: it is on the host \(undo.host); add --hosts or --host")
+    }
+
+    guard let first = changes.outstanding.first else { return outcome }
+    guard let attached else {
+      outcome.left.append(
+        "\(Undo.cluster(first).what) is not restored: run stoat heal with the --attach-file and "
+          + "--faults of the run"
+      )
+      return outcome
+    }
+    do {
+      let journal = UndoLog(try JournalFile(attached.journal))
+      let repair = try await ClusterRepair.run(
+        changes, on: attached.access, journal: journal, confirmed: attached.name)
+      outcome.done += repair.done
+      outcome.left += repair.left
+    } catch {
+      outcome.left.append("\(error)")
     }
     return outcome
   }
@@ -123,6 +158,7 @@ extension Undo {
     case .removeFilter(let table, _): "the nftables table inet \(table)"
     case .removeDisorder: "the netem packet fault"
     case .unmount(let path, _): "the mount at \(path)"
+    case .cluster(let undo): "the attached cluster \(undo.cluster)"
     }
   }
 }

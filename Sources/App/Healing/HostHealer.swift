@@ -102,7 +102,8 @@ struct HostHealer {
       switch undo {
       case .healRelay(let socket, _), .endRelay(let socket, _):
         if !sockets.contains(socket) { sockets.append(socket) }
-      case .endMarked, .continueProcess, .endProcess, .removeFilter, .removeDisorder, .unmount:
+      case .endMarked, .continueProcess, .endProcess, .removeFilter, .removeDisorder, .unmount,
+        .cluster:
         break
       }
     }
@@ -135,6 +136,7 @@ struct HostHealer {
     // A stopped process does not see SIGTERM until it goes on.
     try await host.signal(process, SIGCONT)
     if try await host.end(process, grace: Self.grace) {
+      await FakeClock.removeSharedMemory(of: process, on: host)
       outcome.done.append("stopped \(what) (\(number(process)))")
     } else {
       outcome.left.append("\(what) (\(number(process))) is still running after SIGKILL")

@@ -26,8 +26,9 @@ package final class UndoLog: UndoJournal {
 }
 
 extension Undo {
-  /// The version of the lines that are written; a line without one is of the first.
-  package static let formatVersion = 1
+  /// The newest version of a line, which adds `attached-cluster`. Other lines stay at 1, as is a
+  /// line without a version.
+  package static let formatVersion = 2
 
   /// The undo as a line of `undo.jsonl`.
   var json: JSONValue {
@@ -45,6 +46,13 @@ extension Undo {
     case .removeDisorder(let host): Self.json("remove-disorder", host, [])
     case .unmount(let path, let host):
       Self.json("unmount", host, [JSONMember("path", .string(path))])
+    case .cluster(let undo):
+      [
+        "version": 2, "undo": "attached-cluster", "token": .string(undo.token),
+        "cluster": .string(undo.cluster),
+        "action": .string(undo.action.rawValue), "target": .string(undo.target),
+        "stage": .string(undo.stage.rawValue),
+      ]
     }
   }
 
@@ -64,13 +72,29 @@ extension Undo {
     case "remove-filter": self = try .removeFilter(table: Self.table(reader), host: host)
     case "remove-disorder": self = .removeDisorder(host: host)
     case "unmount": self = try .unmount(path: reader.string("path"), host: host)
+    case "attached-cluster":
+      self = try .cluster(
+        ClusterUndo(
+          token: Self.runID(reader), cluster: reader.string("cluster"),
+          action: reader.choice("action"),
+          target: reader.string("target"), stage: reader.choice("stage")))
     default:
       throw try reader.member("undo")
         .mismatch(
           expected:
             "end-marked, continue-process, end-process, heal-relay, end-relay, remove-filter, "
-            + "remove-disorder or unmount")
+            + "remove-disorder, unmount or attached-cluster")
     }
+  }
+
+  /// Queues whose names end with it are deleted.
+  private static func runID(_ reader: JSONReader) throws(JSONError) -> String {
+    let token = try reader.string("token")
+    let parts = token.fields(separatedBy: "-")
+    if PacketFilter.isTable(token), parts.count == 3, parts[0] == "stoat", Int64(parts[1]) != nil {
+      return token
+    }
+    throw try reader.member("token").mismatch(expected: "a run ID")
   }
 
   /// The name of a table, which is told to a shell.
@@ -92,7 +116,7 @@ extension Undo {
   private static func json(_ undo: String, _ host: String, _ rest: [JSONMember]) -> JSONValue {
     .object(
       [
-        JSONMember("version", .integer(Int64(formatVersion))),
+        JSONMember("version", 1),
         JSONMember("undo", .string(undo)), JSONMember("host", .string(host)),
       ] + rest)
   }

@@ -30,12 +30,7 @@ package final class InstallSession: Sendable {
     let cache = UnpackedRabbitMQ.cache
     self.cache = cache
     staging = cache + "/installing"
-    var variables = ["PATH": "/usr/local/bin:/usr/bin:/bin"]
-    let text = LocalHost().readText("/proc/self/environ", limit: 1 << 23) ?? ""
-    for entry in text.fields(separatedBy: "\0") {
-      if let parts = entry.cut(atFirst: "=") { variables[parts.before] = parts.after }
-    }
-    environment = variables
+    environment = ["PATH": "/usr/local/bin:/usr/bin:/bin"].merging(LocalHost.environment) { $1 }
   }
 
   /// Marks the programs that run for this cache, so that those of a killed session are found too.

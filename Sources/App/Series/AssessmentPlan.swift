@@ -146,11 +146,11 @@ package struct AssessmentPlan: Sendable {
     guard var options = entry.options else { return nil }
     if round > 0, entry.scenario.role == .baseline { return nil }
     options.seed = base.seed &+ UInt64(round)
-    // The nodes of an attached cluster cannot be polled, and a known bug has its own requirements.
-    options.claimsLiveness = system.broker != .attached && entry.scenario.bug == nil
+    // A known bug has its own requirements.
+    options.claimsLiveness = system.isObservable && entry.scenario.bug == nil
     var spec = RunSpec(options, withControl: false, system: system(of: entry))
     if let policy = entry.lateMirroring { mirrorLate(&spec.plan, with: policy) }
-    if system.broker == .attached { Self.targetFirstNode(&spec.plan) }
+    if !system.isObservable { Self.targetFirstNode(&spec.plan) }
     return spec
   }
 
@@ -208,7 +208,12 @@ package struct AssessmentPlan: Sendable {
       return "Stoat does not change the policy of an application's queues"
     }
     let isAboutClients = scenario.steps.allSatisfy(\.fault.kind.needsOnlyClientLinks)
-    if system.broker == .attached, !isAboutClients {
+    if let obstacle = system.disruption?.obstacle(
+      to: scenario.resolve(seed: base.seed, netTick: base.cluster.netTick).0.steps)
+    {
+      return obstacle.reason
+    }
+    if !system.isObservable, !isAboutClients {
       return "on an attached cluster Stoat can disturb only its own connections"
     }
     if isStandard, base.cluster.nodes < scenario.fewestNodes {

@@ -1,16 +1,17 @@
+import CanonicalJSON
 import Configurations
+import Environment
 import Evidence
 package import Execution
-package import Planning
-import Program
-import RunFiles
-import CanonicalJSON
-import Environment
 import Harness
 import Hosts
 package import Judging
 import Locks
+import Management
+package import Planning
+import Program
 import Report
+import RunFiles
 import Store
 import Systems
 
@@ -217,7 +218,7 @@ package final class AssessmentSeries: Sendable {
 extension SystemSpec {
   /// The version of the RabbitMQ that runs start on this machine; nil for any other system.
   package func localVersion() async throws -> String? {
-    guard broker == .rabbitmq, hosts == nil else { return nil }
+    guard broker == .rabbitmq, hosts == nil else { return disruption?.survey.version }
     return try await RabbitMQInstallation.local(home: resolvedHome()).version
   }
 }

@@ -90,11 +90,15 @@ struct Assess: AsyncParsableCommand {
         "--expect cannot use control: in an assessment, whose baseline is a run of its own")
     }
     plan.applications.consent(isDryRun: dryRun)
-    let spec = try system.spec()
+    let spec = try await system.spec(isDryRun: dryRun)
     try spec.checkWorkers(jobs)
     let planner = try await AssessmentPlanner(self, on: spec)
     let assessment = try await planner.plan()
-    if dryRun { return preview(assessment, planner) }
+    if dryRun {
+      preview(assessment, planner)
+      if !json { try await FaultPreview.show([], on: spec) }
+      return
+    }
     let prefix = system.reproductionPrefix(for: spec)
     let arguments = ProgramArguments.ofCommand.filter { $0 != "--resume" }
     let words = Reproduction(arguments: arguments, isPlan: true).text

@@ -34,7 +34,7 @@ struct AssessmentPlanner {
         let lacksMirrors = version.flatMap(BrokerRelease.init)?.isAtLeast(4) == true
         available = lacksMirrors ? [.plain, .quorum] : QueueKind.allCases
       }
-      if system.broker == .attached { available = [.plain, .quorum] }
+      if !system.isObservable { available = [.plain, .quorum] }
     }
 
     var release: BrokerRelease? { version.flatMap(BrokerRelease.init) }
@@ -65,6 +65,7 @@ struct AssessmentPlanner {
     }
     var (today, later) = (system, system)
     today.usesKhepri = false
+    later.disruption = nil
     (later.broker, later.addresses, later.version, later.home) = (.rabbitmq, [], version, nil)
     current = try await Side(today, isDryRun: command.dryRun)
     target = try await Side(later, isDryRun: command.dryRun)
@@ -130,7 +131,7 @@ struct AssessmentPlanner {
         system: side.system, version: side.version, chosen: chosen, groups: groups
       ) { scenario in
         arguments.schedule = scenario
-        return try arguments.options(attachedTo: side.system.addresses, available: side.available)
+        return try arguments.options(on: side.system, available: side.available)
       }
     }
     // An application has one queue type per run.
@@ -151,7 +152,9 @@ struct AssessmentPlanner {
   }
 
   private func defaultKinds(for files: InstallationFiles, warnings: inout [String]) -> [QueueKind] {
-    guard current.available.contains(.mirrored), current.system.broker == .rabbitmq else {
+    guard current.available.contains(.mirrored),
+      current.system.broker == .rabbitmq || current.system.disruption != nil
+    else {
       return [.plain, .quorum]
     }
     guard command.plan.mirrors == nil, let name = files.unmirroredModel else {

@@ -72,7 +72,7 @@ struct BenchClient: AsyncParsableCommand {
   }
 
   private func makeSystem() async throws -> any Harness.System {
-    let system = try system.spec()
+    let system = try await system.spec()
     guard system.hosts == nil else {
       throw CommandFailure(
         ExitStatus.usage, "this benchmark runs only on this machine: remove --hosts and --host")

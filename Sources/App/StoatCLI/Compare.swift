@@ -61,12 +61,15 @@ struct Compare: AsyncParsableCommand {
   @Option(help: "Start no new runs after this duration, e.g. 6h. (default: no limit)")
   var budget: TimeSpan?
 
+  @Flag(help: "Print the steps, and every command that --faults can run; change nothing.")
+  var dryRun = false
+
   private static let mostSeeds = 10_000
   private static let mostRuns = 100_000
 
   func run() async throws {
-    plan.applications.consent()
-    let spec = try system.spec()
+    plan.applications.consent(isDryRun: dryRun)
+    let spec = try await system.spec(isDryRun: dryRun)
     if oneCluster, spec.broker != .rabbitmq || spec.hosts != nil {
       throw CommandFailure(
         ExitStatus.usage, "--one-cluster requires a RabbitMQ that Stoat starts on this machine")
@@ -80,6 +83,7 @@ struct Compare: AsyncParsableCommand {
     for job in jobs where job.spec.plan.application != nil {
       try spec.checkConfiguration(of: job.spec.plan)
     }
+    if dryRun { return try await FaultPreview.show(jobs.map(\.spec.plan), on: spec) }
     let console = RunConsole(output)
     if jobs.count == 1 { Glibc.exit(try await console.run(jobs[0]).exitCode) }
     Glibc.exit(try await console.run(jobs, sharingCluster: oneCluster, budget: budget?.duration))
@@ -168,7 +172,7 @@ struct Test: AsyncParsableCommand {
 
   func run() async throws {
     applications.consent()
-    let spec = try RunSpec(plan: PlanFile.read(planFile), system: system.spec())
+    let spec = try await RunSpec(plan: PlanFile.read(planFile), system: system.spec())
     let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
     let job = try output.job(
       spec,
@@ -206,7 +210,7 @@ struct Plan: AsyncParsableCommand {
   func run() async throws {
     var system = SystemSpec(.rabbitmq)
     system.version = rabbitmq
-    let options = try plan.options(attachedTo: [], available: try await system.availableKinds())
+    let options = try plan.options(on: system, available: try await system.availableKinds())
     guard options.applications.isEmpty || (options.kinds.count == 1 && !control) else {
       throw CommandFailure(
         ExitStatus.usage,

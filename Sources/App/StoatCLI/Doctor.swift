@@ -1,11 +1,12 @@
 import ArgumentParser
+import Environment
 import Execution
+import Hosts
 import Installation
+import Management
+import Operations
 import Planning
 import Program
-import Environment
-import Hosts
-import Operations
 import RemoteHosts
 import Systems
 
@@ -38,7 +39,19 @@ struct Doctor: AsyncParsableCommand {
   @Flag(help: "Print the JSON Schema of the --hosts file.")
   var hostsSchema = false
 
+  @Option(
+    help: ArgumentHelp(
+      "Print a template for the --faults file: systemd. (default: none)", valueName: "manager"),
+    completion: .list(["systemd"]))
+  var initFaults: String?
+
   func run() async throws {
+    if let initFaults {
+      return Terminal.say(
+        try known("service manager", initFaults.lowercased(), among: ["systemd"]) {
+          $0 == "systemd" ? FaultsFile.systemdTemplate : nil
+        })
+    }
     if hostsSchema { return Terminal.say(String(InventorySchema.text.dropLast())) }
     if initHosts { return Terminal.say(HostInventory.example) }
     if let spec = try hosts.spec() {
@@ -58,6 +71,12 @@ struct Doctor: AsyncParsableCommand {
       if let warning = finding.warning { Terminal.say("warning  \(warning)") }
     }
     Terminal.say(await fuse())
+    do throws(SystemFailure) {
+      _ = try await FakeClock.library(on: HostsAtHand.controller)
+      Terminal.say("ok       libfaketime is installed: clock faults can be tested")
+    } catch {
+      Terminal.say("warning  \(error)")
+    }
     if !findings.allSatisfy(\.isGood) { throw ExitCode(ExitStatus.unavailable) }
   }
 

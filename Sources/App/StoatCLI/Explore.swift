@@ -1,11 +1,13 @@
-import Execution
 import ArgumentParser
+import CanonicalJSON
+import Execution
+import Exploration
+import Generation
+import Glibc
+import Harness
+import Judging
 import Planning
 import Program
-import CanonicalJSON
-import Exploration
-import Glibc
-import Judging
 
 /// `stoat explore`: generated scenarios within a time budget.
 struct Explore: AsyncParsableCommand {
@@ -71,11 +73,18 @@ struct Explore: AsyncParsableCommand {
   @Flag(name: .shortAndLong, help: "Do not show progress.")
   var quiet = false
 
+  @Flag(help: "Print the possible faults, and every command that --faults can run; change nothing.")
+  var dryRun = false
+
   @OptionGroup(title: "Search space") var space: SearchSpaceArguments
   @OptionGroup(title: "System") var system: SystemArguments
 
   func run() async throws {
     let settings = try await searchSettings()
+    if dryRun {
+      Terminal.say("Faults: " + settings.target.faults.map(\.rawValue).joined(separator: ", "))
+      return try await FaultPreview.show([], on: settings.system)
+    }
     QuickBuild.warn(about: "explore")
     let console = ExplorationConsole(isQuiet: quiet)
     let explorer = Explorer(settings) { console.show($0) }
@@ -94,7 +103,7 @@ struct Explore: AsyncParsableCommand {
   /// Checks the options and the system, without starting a node.
   func searchSettings() async throws -> SearchSettings {
     try checkOptions()
-    let spec = try system.spec()
+    let spec = try await system.spec(isDryRun: dryRun)
     var settings = try await space.searchSettings(on: spec)
     settings.seed = seed.value
     settings.jobs = try workers(on: spec)

@@ -1,13 +1,14 @@
-import Planning
 import ArgumentParser
-import Healing
-import Program
 import CanonicalJSON
 import Glibc
+import Healing
 import Hosts
-import RemoteHosts
 import Judging
+import Management
 import Nightly
+import Planning
+import Program
+import RemoteHosts
 import Running
 import Store
 
@@ -25,9 +26,14 @@ struct Heal: AsyncParsableCommand {
       the hosts' own run directories are cleaned up too, so this works from any machine. Hosts \
       that an active run uses are rejected.
 
+      With --attach-file and --faults, it restores an attached cluster: it ends partitions, \
+      resumes and starts nodes, restarts the smaller side of a split brain, and deletes the run's \
+      queues and policies.
+
       Example:
         stoat heal
         stoat heal --hosts hosts.yaml --purge
+        stoat heal --attach-file brokers --faults faults.yaml
       """)
 
   @Argument(help: "Run directories. (default: all under --runs-directory)")
@@ -42,12 +48,22 @@ struct Heal: AsyncParsableCommand {
   @Flag(help: "Also remove stoat-node from remote hosts.")
   var purge = false
 
+  @Option(
+    help: ArgumentHelp(
+      "The attached cluster's name; needed to restart nodes for a run that is over a day old. "
+        + "(default: none)",
+      valueName: "name"))
+  var disrupt: String?
+
   @OptionGroup(title: "Hosts") var hosts: HostArguments
+  @OptionGroup(title: "Attached cluster") var attached: AttachArguments
 
   func run() async throws {
-    let reached = try await hosts.spec()?.reach(isAlone: !force)
+    let cluster = try await attached.access(
+      to: attached.faults == nil ? [] : attached.addresses(), login: hosts)
+    let reached = try await hosts.spec(hasFaultsFile: cluster != nil)?.reach(isAlone: !force)
     do {
-      try await heal(reached?.hosts ?? [])
+      try await heal(reached?.hosts ?? [], cluster)
       if purge {
         for host in reached?.hosts ?? [] { try await host.leaveNothing() }
       }
@@ -58,7 +74,7 @@ struct Heal: AsyncParsableCommand {
     await reached?.close()
   }
 
-  private func heal(_ others: [ReachedHost]) async throws {
+  private func heal(_ others: [ReachedHost], _ cluster: ClusterAccess?) async throws {
     let names = directories.isEmpty ? try runs() : LatestLink.distinct(directories)
     let hosts = [HostsAtHand.controller] + others.map { $0.host as any Host }
     var left: [String] = []
@@ -73,7 +89,8 @@ struct Heal: AsyncParsableCommand {
       }
       for healer in await Self.healers(name, hosts, &unreadable) {
         for note in healer.notes { Terminal.complain("\(name): \(note)") }
-        let outcome = await healer.heal()
+        let outcome = await healer.heal(
+          attached: cluster.map { ($0, RunDirectory(existing: name).undo, disrupt) })
         for line in outcome.done { Terminal.say(Terminal.printable("\(name): \(line)")) }
         healed += outcome.done.count
         left += outcome.left.map { "\(name): \($0)" }

@@ -66,9 +66,14 @@ struct HostArguments: ParsableArguments {
     }
   }
 
-  /// The hosts and how to log in to them; nil if none are named.
-  func spec() throws -> HostsSpec? {
-    guard let named = try inventory() else { return nil }
+  /// The hosts and how to log in to them; nil if none are named. A faults file uses the login
+  /// options too.
+  func spec(hasFaultsFile: Bool = false) throws -> HostsSpec? {
+    if hasFaultsFile, hosts == nil, host == nil { return nil }
+    return try inventory().map(login)
+  }
+
+  func login(to named: HostInventory = HostInventory(hosts: [])) throws -> HostsSpec {
     do throws(SystemFailure) {
       _ = try SSHConfig(file: sshConfig).readFile()
     } catch {

@@ -92,7 +92,8 @@ struct HostsReview {
       column.cells += [
         review.isRootAllowed ? "yes" : "no",
         review.isRootAllowed && review.hasFilter ? "yes" : "no",
-        review.canShapePackets ? "yes" : "no netem",
+        review.canShapePackets
+          ? "yes" : review.isRootAllowed && review.hasFilter ? "only loss" : "no netem",
       ]
       let hasFUSE = await checkFUSE(on: host)
       column.cells.append(hasFUSE ? "yes" : "no FUSE")

@@ -1,9 +1,10 @@
 import ArgumentParser
-import Planning
-import Program
 import Environment
 import Harness
+import Management
 import Operations
+import Planning
+import Program
 import Scenarios
 import Systems
 import Workloads
@@ -19,7 +20,7 @@ struct PlanArguments: ParsableArguments {
     help: """
       A name from stoat scenarios, a YAML file, or - for standard input; in compare and assess, \
       also a comma-separated list. (default: the standard set in assess, random faults in \
-      simulate, none on an attached cluster, otherwise losing)
+      simulate, none on an attached cluster without --faults, otherwise losing)
       """,
     completion: .custom { _, _, _ in ScenarioFile.offers })
   var schedule: String?
@@ -142,26 +143,28 @@ struct PlanArguments: ParsableArguments {
 
   /// The options as the campaign takes them; throws for values that cannot be.
   ///
-  /// On a cluster at `addresses`, which belongs to somebody else, what cannot be done there is not
+  /// On an attached cluster, what cannot be done there is not
   /// asked for unless the user does. `available` are the kinds that the broker has; those of
   /// `optIn` run only if the user or the scenario asks for them.
   func options(
-    attachedTo addresses: [AttachedAddress], available: [QueueKind] = QueueKind.allCases,
+    on system: SystemSpec, available: [QueueKind] = QueueKind.allCases,
     optIn: [QueueKind] = []
   ) throws -> PlanOptions {
-    let isAttached = !addresses.isEmpty
-    let usual = isAttached ? ScenarioLibrary.none : ScenarioLibrary.losing
+    let isAttached = system.broker == .attached
+    let usual =
+      system.isObservable
+      ? system.disruption?.defaultScenario ?? ScenarioLibrary.losing : ScenarioLibrary.none
     let chosen = try chosenKinds
     var configuration = try brokerConfiguration.choice(scenario: schedule)
     let scenario = try ScenarioFile.find(schedule ?? usual.name)
     let kinds =
       chosen
       ?? ScenarioFile.defaultKinds(
-        of: scenario, available: isAttached ? [.plain, .quorum] : available, optIn: optIn)
+        of: scenario, available: system.isObservable ? available : [.plain, .quorum], optIn: optIn)
     var options = try ScenarioFile.options(of: scenario, aimedAtOneOf: kinds)
     options.seed = seed.value
     options.kinds = kinds
-    if isAttached { options.cluster.nodes = addresses.count }
+    if isAttached { options.cluster.nodes = system.addresses.count }
     guard !options.kinds.isEmpty, Set(options.kinds).count == options.kinds.count else {
       throw CommandFailure(
         ExitStatus.usage, "--kinds needs at least one queue type, each at most once")
@@ -172,6 +175,7 @@ struct PlanArguments: ParsableArguments {
     configuration.queueArguments = arguments + configuration.queueArguments
     try options.configure(configuration)
     try resolveCluster(&options)
+    if let disruption = system.disruption { try adopt(disruption, in: &options) }
     try resolveReplication(&options)
     let assigned = settings.flatMap(\.choices)
     try options.changeTraffic { try traffic.apply(to: &$0, settings: assigned) }
@@ -235,6 +239,28 @@ struct PlanArguments: ParsableArguments {
     if let bootDeadline {
       options.cluster.bootDeadline = try Self.atLeastOneSecond("--boot-deadline", bootDeadline)
     }
+  }
+
+  /// An attached cluster keeps its own net tick and partition handling.
+  private func adopt(_ disruption: Disruption, in options: inout PlanOptions) throws {
+    let (tick, handling) = (disruption.survey.netTick, disruption.file.partitionHandling)
+    if netTick?.duration ?? tick != tick
+      || (partitionHandling != nil && options.cluster.partitionHandling != handling)
+    {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "remove --net-tick and --partition-handling: the cluster has \(tick.written), and its "
+          + "faults file says \(handling.rawValue)"
+      )
+    }
+    if let written = options.scenario.partitionHandling, written != handling {
+      RunConsole.warn([
+        "the scenario \(options.scenario.name) is written for \(written.rawValue), but runs "
+          + "under the cluster's \(handling.rawValue)"
+      ])
+    }
+    options.setNetTick(tick)
+    options.cluster.partitionHandling = handling
   }
 
   private static func atLeastOneSecond(_ option: String, _ time: TimeSpan) throws -> Duration {

@@ -47,7 +47,10 @@ struct Replay: AsyncParsableCommand {
     let changes = try PlanArguments.changes("--require", require, isRequired: true)
     let source = try RunSource(directory)
     let before = try source.namingErrors { try ReportAgain.read(source.directory) }
-    var spec = try source.namingErrors { try makeSpec(of: before.run, in: source.directory) }
+    let chosen = try await system.spec()
+    var spec = try source.namingErrors {
+      try makeSpec(of: before.run, in: source.directory, on: chosen)
+    }
     for change in changes { try Self.apply(change, to: &spec) }
     var reproduce = before.run.reproduce
     if !changes.isEmpty {
@@ -73,7 +76,8 @@ struct Replay: AsyncParsableCommand {
       "--require \(change.guarantee.rawValue): no queue of the run can be checked for it")
   }
 
-  private func makeSpec(of run: RunResult, in path: String) throws -> RunSpec {
+  private func makeSpec(of run: RunResult, in path: String, on system: SystemSpec) throws -> RunSpec
+  {
     let stored = try RunSpec(in: RunDirectory(existing: path))
     let control = RunDirectory(existing: path + "/control")
     var spec = try RunSpec(
@@ -89,9 +93,9 @@ struct Replay: AsyncParsableCommand {
   /// same facts in its environment. Hosts, addresses and paths are never taken from the run: its
   /// directory may come from somebody else.
   static func makeSystem(
-    of run: RunResult, stored: SystemSpec?, options: SystemArguments
+    of run: RunResult, stored: SystemSpec?, options: SystemSpec
   ) throws -> SystemSpec {
-    var chosen = try options.spec()
+    var chosen = options
     let isChosen =
       chosen.broker == .attached || chosen.version != nil || chosen.home != nil
       || ProgramArguments.has("--system") || (chosen.hosts != nil && run.isAttached)

@@ -19,7 +19,7 @@ struct RunTemplate: Sendable {
     arguments.schedule = scenario
     arguments.seed = Seed(value: seed)
     var chosen = try arguments.options(
-      attachedTo: system.addresses, available: available, optIn: system.optInKinds)
+      on: system, available: available, optIn: system.optInKinds)
     chosen.claimsLiveness = command.checkLiveness
     options = chosen
     self.system = system

@@ -1,14 +1,16 @@
 import ArgumentParser
 import Broker
-import Execution
-import Planning
-import Program
 import Clients
+import Execution
 import Exploration
 import Generation
 import Harness
+import Management
 import Operations
+import Planning
+import Program
 import Scenarios
+import Systems
 import Workloads
 
 /// The options that fix what `stoat explore` would otherwise vary.
@@ -84,10 +86,12 @@ struct SearchSpaceArguments: ParsableArguments {
     probe.cluster.netTick += .seconds(1)
     try probe.configure(choice)
     let handling = base.cluster.partitionHandling
-    if partitionHandling != nil || probe.cluster.partitionHandling == handling {
+    if partitionHandling != nil || system.disruption != nil
+      || probe.cluster.partitionHandling == handling
+    {
       target.partitionModes = [handling]
     }
-    if netTick != nil || probe.cluster.netTick == base.cluster.netTick {
+    if netTick != nil || system.disruption != nil || probe.cluster.netTick == base.cluster.netTick {
       target.netTick = base.cluster.netTick
     }
 
@@ -116,7 +120,7 @@ struct SearchSpaceArguments: ParsableArguments {
     arguments.notRequire = notRequire
     arguments.brokerConfiguration = brokerConfiguration
     let available = try await system.availableKinds()
-    return try arguments.options(attachedTo: system.addresses, available: available)
+    return try arguments.options(on: system, available: available)
   }
 
   /// The queue types in which these planted bugs can show; nil for all.
@@ -139,14 +143,31 @@ struct SearchSpaceArguments: ParsableArguments {
       target.partitionModes = [.ignore]
     }
     // RabbitMQ 4.0 both removed mirrored queues and introduced the default limit.
-    if system.broker == .rabbitmq, let kinds = try? await system.availableKinds() {
+    if system.broker == .rabbitmq || system.disruption != nil,
+      let kinds = try? await system.availableKinds()
+    {
       target.hasDefaultDeliveryLimit = !kinds.contains(.mirrored)
     }
     if system.broker == .rabbitmq, system.upgradeTo != nil { target.faults.append(.upgrade) }
+    if system.broker == .rabbitmq {
+      target.faults.append(.corruptFile)
+      if system.hosts == nil, (try? await FakeClock.library(on: HostsAtHand.controller)) != nil {
+        target.faults += [.clockJump, .clockStrobe]
+      } else {
+        Terminal.complain("clock faults are left out: they need local nodes and libfaketime")
+      }
+    }
     switch system.broker {
     case .simulated: break
     case .attached:
       target.faults = [.cutClients, .resetClients, .heal]
+      if let file = system.disruption?.file {
+        // A generated scenario ends a split brain with a kill.
+        let canRejoin = !target.usesMnesia || file.obstacle(to: .kill) == nil
+        target.faults = FaultKind.allCases.filter {
+          file.obstacle(to: $0) == nil && (canRejoin || !$0.disconnectsPeers)
+        }
+      }
       target.hasMilestones = false
       target.partitionModes = [.ignore]
     case .rabbitmq, .embedded:

@@ -63,6 +63,7 @@ struct Shrink: AsyncParsableCommand {
 
   func run() async throws {
     let source = try RunSource(directory)
+    let chosen = try await system.spec()
     let spec = try source.namingErrors {
       let run = try ReportAgain.read(source.directory).run
       guard run.judgement.application == nil else {
@@ -71,7 +72,7 @@ struct Shrink: AsyncParsableCommand {
           "shrink cannot reduce a run with --app: remove steps from its scenario by hand")
       }
       let stored = try RunSpec(in: RunDirectory(existing: source.directory))
-      return try Replay.makeSystem(of: run, stored: stored?.system, options: system)
+      return try Replay.makeSystem(of: run, stored: stored?.system, options: chosen)
     }
     QuickBuild.warn(about: "shrink")
     var session = ShrinkSession(run: directory, output: output, system: spec)

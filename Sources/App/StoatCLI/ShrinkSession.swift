@@ -124,6 +124,9 @@ struct ShrinkSession {
     case .embedded, .simulated: words += ["--system", system.broker.rawValue]
     case .attached: words += ["--attach-file", "URI_FILE"]
     }
+    if system.disruption != nil {
+      words += ["--faults", "FAULTS_FILE", "--disrupt", "CLUSTER_NAME"]
+    }
     for bug in system.plantedBugs { words += ["--plant-bug", bug] }
     if system.broker == .rabbitmq {
       if let version = system.version { words += ["--rabbitmq", version] }

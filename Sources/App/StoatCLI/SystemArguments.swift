@@ -1,11 +1,12 @@
 import ArgumentParser
 import Broker
 import BrokerServer
-import Installation
-import Planning
-import Program
 import Clients
 import Environment
+import Installation
+import Management
+import Planning
+import Program
 import Systems
 
 /// The options that choose and configure the system under test.
@@ -24,38 +25,15 @@ struct SystemArguments: ParsableArguments {
   @Option(help: "Plant a bug in the embedded broker; may be repeated. (default: none)")
   var plantBug: [String] = []
 
-  @Option(
-    help: """
-      Test an existing cluster, given as the comma-separated AMQP URIs of its nodes. Faults affect \
-      only Stoat's own connections. Put URIs with passwords in --attach-file or in the environment \
-      variable STOAT_ATTACH. (default: STOAT_ATTACH if set, otherwise start a new cluster)
-      """)
-  var attach: String?
+  @OptionGroup var attached: AttachArguments
 
   @Option(
-    help: """
-      Read the URIs for --attach from this file, or - for standard input. Blank lines and # \
-      comments are allowed. (default: none)
-      """,
-    completion: .file())
-  var attachFile: String?
+    help: ArgumentHelp(
+      "Allow --faults on the cluster that has this name. (default: none)", valueName: "name"))
+  var disrupt: String?
 
-  @Option(
-    help: "CA certificates in PEM format, for amqps://. (default: the system trust store)",
-    completion: .file())
-  var attachCA: String?
-
-  @Option(
-    help: "A client certificate in PEM format, for amqps://. (default: none)", completion: .file())
-  var attachCertificate: String?
-
-  @Option(
-    help: "The client's private key in PEM format. (default: read from the certificate file)",
-    completion: .file())
-  var attachKey: String?
-
-  @Option(help: "The name to verify in the brokers' certificates. (default: the host in the URI)")
-  var attachName: String?
+  @Flag(help: "Allow --faults although the cluster has other clients or messages.")
+  var allowInUse = false
 
   @Option(
     help: "The client library: stoat, or rabbitmq-c as an independent implementation.",
@@ -105,8 +83,9 @@ struct SystemArguments: ParsableArguments {
   @OptionGroup var hosts: HostArguments
 
   /// The system that these options and the environment describe.
-  func spec() throws -> SystemSpec {
-    let addresses = try AttachedBrokers.find(option: attach, file: attachFile)?.addresses() ?? []
+  /// With `--faults`, it reads the cluster's settings.
+  func spec(isDryRun: Bool = false) async throws -> SystemSpec {
+    let addresses = try attached.addresses()
     var spec = SystemSpec(.attached)
     if addresses.isEmpty {
       spec.broker = try known("system", system.lowercased(), among: Self.systems) {
@@ -115,7 +94,7 @@ struct SystemArguments: ParsableArguments {
       spec.cuts = try known("partition method", cuts.lowercased())
     }
     spec.client = try known("client", client.lowercased())
-    spec.hosts = try hosts.spec()
+    spec.hosts = try hosts.spec(hasFaultsFile: attached.faults != nil)
     spec.netOctet = netOctet
     spec.keepsData = keepData
     spec.keepsRemoteFiles = keepRemote
@@ -127,8 +106,19 @@ struct SystemArguments: ParsableArguments {
       PlantedBugs.allNames.first { $0.lowercased() == bug.lowercased() } ?? bug
     }
     spec.addresses = addresses
-    spec.tls = TLSSettings(
-      authorities: attachCA, certificate: attachCertificate, key: attachKey, serverName: attachName)
+    spec.tls = attached.tls
+    guard let access = try await attached.access(to: addresses, login: hosts) else {
+      if disrupt == nil, !allowInUse { return spec }
+      throw CommandFailure(ExitStatus.usage, "--disrupt and --allow-in-use need --faults")
+    }
+    let survey = try await ClusterSurvey(of: access)
+    let consent = ManagedSystem.Consent(clusterName: disrupt, allowsInUse: allowInUse)
+    if let refusal = consent.refusal(of: survey), !isDryRun || disrupt != nil {
+      throw CommandFailure(ExitStatus.usage, refusal)
+    }
+    spec.disruption = Disruption(
+      file: access.file, login: try hosts.login(), consent: consent, survey: survey)
+    spec.usesKhepri = survey.usesKhepri
     return spec
   }
 
@@ -142,7 +132,9 @@ struct SystemArguments: ParsableArguments {
 
   /// What has to be in the environment so that a command does the same again, passwords left out.
   func reproductionPrefix(for spec: SystemSpec) -> String {
-    guard spec.broker == .attached, attach == nil, attachFile == nil else { return "" }
+    guard spec.broker == .attached, attached.attach == nil, attached.attachFile == nil else {
+      return ""
+    }
     let uris = spec.addresses.map { $0.uri(login: "USER:PASSWORD@") }
     return "\(AttachedBrokers.variable)=\(uris.joined(separator: ",")) "
   }

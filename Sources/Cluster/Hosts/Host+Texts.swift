@@ -1,8 +1,11 @@
 package import Environment
 
-extension Host {
+extension CommandHost {
   /// Where something is, for messages: ` on h1`, or nothing for the controller's own machine.
   package var onName: String { name == HostName.controller ? "" : " on \(name)" }
+}
+
+extension Host {
 
   /// How many bytes a file has; nil if there is none.
   package func size(of path: String) async throws(SystemFailure) -> Int? {

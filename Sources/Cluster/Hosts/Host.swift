@@ -11,14 +11,10 @@ package import Environment
 /// Nothing is done twice for one call, and no call returns as if something were done that is not
 /// known to be. Where nobody knows, `run`, `spawn`, `signal` and `exchange` throw, and say so: who
 /// makes them again has to look first.
-package protocol Host: Sendable {
-  /// The name by which undos and messages know the host; `HostName.controller` for the machine of
-  /// the controller.
-  var name: String { get }
+package protocol Host: CommandHost {
   /// What it is.
   func facts() async throws(SystemFailure) -> HostFacts
-  /// Runs a command to its end, at most for `timeout`; being killed then is a result.
-  func run(_ command: Command, timeout: Duration) async throws(SystemFailure) -> CommandResult
+
   /// Starts a daemon and returns at once; throws `unavailable` if there is no such program.
   func spawn(_ daemon: Daemon) async throws(SystemFailure) -> ProcessIdentity
   /// Sends a signal, never to a later process with the same number; false if it is over.
@@ -70,6 +66,16 @@ package protocol Host: Sendable {
   func claim(
     _ address: String, port: Int, whenFree others: [Int]
   ) async throws(SystemFailure) -> AddressClaim
+}
+
+/// A machine that runs short commands.
+package protocol CommandHost: Sendable {
+  /// The name by which undos and messages know the host; `HostName.controller` for the machine of
+  /// the controller.
+  var name: String { get }
+
+  /// Runs a command to its end, at most for `timeout`; being killed then is a result.
+  func run(_ command: Command, timeout: Duration) async throws(SystemFailure) -> CommandResult
 }
 
 /// What hosts are called.

@@ -19,6 +19,8 @@ package enum Undo: Hashable, Sendable {
   case removeDisorder(host: String = HostName.controller)
   /// Unmount the fault-injecting file system at this path.
   case unmount(path: String, host: String = HostName.controller)
+  /// Restore a part of an attached cluster.
+  case cluster(ClusterUndo)
 
   /// The name of the host that it is about.
   package var host: String {
@@ -27,6 +29,7 @@ package enum Undo: Hashable, Sendable {
       .removeFilter(_, let host), .removeDisorder(let host), .unmount(_, let host):
       host
     case .continueProcess(let process, _), .endProcess(let process, _): process.host
+    case .cluster: HostName.controller
     }
   }
 }

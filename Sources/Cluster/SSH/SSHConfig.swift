@@ -13,14 +13,9 @@ package struct SSHConfig: Sendable {
   /// For `${NAME}`, and for finding and running OpenSSH's programs.
   let environment: [String: String]
 
-  private static let processEnvironment: [String: String] = {
-    var variables = ["PATH": "/usr/bin:/bin"]
-    let text = LocalHost().readText("/proc/self/environ", limit: 1 << 23) ?? ""
-    for entry in text.fields(separatedBy: "\0") {
-      if let parts = entry.cut(atFirst: "=") { variables[parts.before] = parts.after }
-    }
-    return variables
-  }()
+  private static let processEnvironment = ["PATH": "/usr/bin:/bin"].merging(LocalHost.environment) {
+    $1
+  }
 
   /// By default the home directory is the user's, and the environment is that of this process.
   package init(file: String? = nil, home: String? = nil, environment: [String: String]? = nil) {

@@ -113,6 +113,8 @@ package final class SSHSession: Sendable {
     await via?.close()
   }
 
+  package var isOver: Bool { over.value != nil }
+
   /// Waits until the session is over, and says why.
   package func ending() async -> String {
     await over.wait()

@@ -214,7 +214,9 @@ extension NodeState {
     guard let processes = system as? any ProcessFaults else { return NodeState() }
     var state = NodeState()
     do throws(SystemFailure) {
-      state.hasProcess = try await processes.incarnation(of: node) != nil
+      if !(system is any DelayedInspection) {
+        state.hasProcess = try await processes.incarnation(of: node) != nil
+      }
     } catch {
       // Whether it runs is not known then, which is what nil says.
     }

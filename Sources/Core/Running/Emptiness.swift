@@ -19,6 +19,25 @@ package struct Emptiness: Hashable, Sendable {
     zip(seen, isStranded).allSatisfy { $0.0.isEmptyEverywhere || $0.1 }
   }
 
+  /// Checks a node's counts, which may be stale, against those that it gives over AMQP now.
+  mutating func refresh(with counts: [PassiveQueueCount?], from node: NodeID) {
+    for (index, count) in counts.enumerated() {
+      guard let place = seen[index].queues.firstIndex(where: { $0.seenBy == node }) else {
+        continue
+      }
+      let stale = seen[index].queues[place].ready
+      seen[index].queues[place].ready =
+        if case .counted(let ready, _) = count { stale.map { max($0, ready) } } else { nil }
+    }
+  }
+
+  /// Stops waiting for the queues that no node knows.
+  mutating func abandonDeletedQueues() {
+    for index in seen.indices where seen[index].unasked.isEmpty && seen[index].queues.isEmpty {
+      isStranded[index] = true
+    }
+  }
+
   /// By queue id: the most messages that a node counted; nil if none could count them.
   var backlogs: [Int?] {
     seen.map { evidence in
@@ -98,6 +117,16 @@ package struct Emptiness: Hashable, Sendable {
     } else {
       for node in nodes {
         views.append(try? await system.queueStates(queues.map(\.name), on: node))
+      }
+    }
+    if system is any DelayedInspection {
+      // Its replicas cannot be counted.
+      views = views.map {
+        $0?.map {
+          QueueState(
+            name: $0.name, leader: $0.leader, replicas: [], ready: $0.ready,
+            unacknowledged: $0.unacknowledged)
+        }
       }
     }
     return Emptiness(queues: queues, nodes: nodes, views: views, lost: lost)

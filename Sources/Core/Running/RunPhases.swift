@@ -132,7 +132,8 @@ struct RunPhases: Sendable {
     let context = FaultContext(
       system: executor.system, clock: clock, queues: application?.faultTargets ?? plan.queues,
       seed: plan.seed,
-      evidenceWithin: plan.cluster.netTick * 2, report: { pool.observe($0) }, clients: clients,
+      evidenceWithin: plan.cluster.netTick * 2 + (executor.system.statisticsDelay ?? .zero) * 5,
+      report: { pool.observe($0) }, clients: clients,
       diskFaults: diskFaults, lost: lost)
     let injector = FaultInjector(
       context: context, occasions: occasions,
@@ -208,6 +209,7 @@ struct RunPhases: Sendable {
 
   /// Where `progress` is checked, a publisher without confirms is a finding and not waited for.
   private var reasonToExtendLoad: String? {
+    if traffic.isScheduleDone, !diskFaults.refusing.isEmpty { return nil }
     if let application, traffic.isScheduleDone {
       return recovery.pendingObservation(at: clock.now()) == nil ? nil : application.pendingRecovery
     }
@@ -281,59 +283,22 @@ struct RunPhases: Sendable {
     }
   }
 
-  /// Waits for the proof that all queues are empty, twice in a row, in a healthy cluster. A drain
-  /// that has stopped making progress ends before its deadline.
   private func drain() async throws {
-    // Where nobody can ask past the protocol what the queues hold, the protocol is asked.
     guard let inspected = executor.system as? any QueueInspection else {
-      return try await PassiveDrain(
-        plan: plan, pool: pool, clock: clock, tellWaiting: tellWaiting
-      ).run()
+      return try await PassiveDrain(plan: plan, pool: pool, clock: clock, tellWaiting: tellWaiting)
+        .run()
     }
-    var limit = DrainDeadline(plan, from: clock.now())
-    // What the look before found, if the cluster was well then.
-    var last: Emptiness?
-    var stall = DrainStall(recovery)
     defer { executor.watch(.waiting(nil)) }
-    while true {
-      let health = await lookAtCluster()
-      let emptiness = await Emptiness.ask(
-        inspected, queues: plan.queueDescriptions, without: lost.all)
-      let isProved = health.complaints.isEmpty && emptiness.allProved
-      if isProved, last?.allProved == true { return conclude(emptiness, before: last, health) }
-      limit.observe(emptiness.backlogs, at: clock.now())
-      let deadline = limit.deadline
-      let diagnosis = stall.observe(emptiness, health, at: clock.now())
-      if diagnosis != nil || deadline.hasPassed(at: clock.now()) {
-        conclude(emptiness, before: last, health, diagnosis: diagnosis)
-        return
-      }
-      last = health.complaints.isEmpty ? emptiness : nil
-      if let queue = plan.queueDescriptions.first(where: { !emptiness.isProved($0.id) }) {
-        let found = emptiness.event(for: queue.id, health, before: nil).detail
-        tellWaiting(for: "\(queue.name): \(found)", until: deadline)
-      } else if !health.complaints.isEmpty {
-        tellWaiting(for: health.complaints.joined(separator: "; "), until: deadline)
-      }
-      try await clock.sleep(for: RunExecutor.pollInterval)
-    }
+    try await InspectedDrain(
+      system: inspected, plan: plan, pool: pool, clock: clock, recovery: recovery, lost: lost,
+      tellWaiting: tellWaiting,
+      lookAtCluster: lookAtCluster
+    ).run()
   }
 
   private func tellWaiting(for reason: String, until deadline: Deadline) {
     let left = deadline.remaining(at: clock.now())
     executor.watch(.waiting(Waiting(reason: reason, left: left)))
-  }
-
-  /// What two looks in a row found empty is proved so; of the rest the history says what stood in
-  /// the way, and whether not everybody could be asked.
-  private func conclude(
-    _ emptiness: Emptiness, before: Emptiness?, _ health: ClusterHealth, diagnosis: String? = nil
-  ) {
-    for queue in plan.queueDescriptions {
-      var event = emptiness.event(for: queue.id, health, before: before)
-      if let diagnosis, event.kind == .undrained { event.detail += "; " + diagnosis }
-      pool.observe(.broker(event))
-    }
   }
 
   /// Puts what the nodes' logs say about trouble into the history.

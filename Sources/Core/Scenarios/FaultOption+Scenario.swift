@@ -4,8 +4,6 @@ import Harness
 
 /// How the options of faults are written in scenarios.
 extension FaultOption {
-  /// The longest delay; beyond it a node could not be stopped in time.
-  private static let longestDuration = Duration.seconds(60)
 
   /// The option's entry in the schema of a step.
   var schema: JSONValue {
@@ -25,8 +23,9 @@ extension FaultOption {
     switch defaultValue {
     case .duration:
       let duration = try reader.time()
-      guard duration <= Self.longestDuration else {
-        throw reader.mismatch(expected: "at most \(Self.longestDuration.written)")
+      guard range.contains(duration) else {
+        let least = range.lowerBound == .zero ? "at most" : "\(range.lowerBound.written) to"
+        throw reader.mismatch(expected: "\(least) \(range.upperBound.written)")
       }
       return .duration(duration)
     case .choice: return .choice(try choice(reader))

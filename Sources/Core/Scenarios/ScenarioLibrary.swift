@@ -3,7 +3,10 @@ import Environment
 /// The scenarios that everybody has, by name.
 package enum ScenarioLibrary {
   /// The scenarios in the order in which help lists them.
-  package static let all = general + bugReproductions.map(read)
+  package static let all = portable + machineFaults.map(read)
+
+  /// What `scenario: all` means in a nightly file.
+  package static let portable = general + bugReproductions.map(read)
 
   /// The scenarios that a correct broker survives, each with its expected outcome.
   package static let general: [Scenario] =

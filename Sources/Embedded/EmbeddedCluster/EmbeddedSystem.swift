@@ -81,7 +81,7 @@ package final class EmbeddedSystem: MountedSystem, Sendable {
       layout: network.layout, plan: plan, credentials: .drawn(), plantedBugs: options.plantedBugs)
     relays = network.relays
     filter = network.filter(options.cluster, token: token, clock: clock)
-    disorder = network.disorder(options.cluster, journal: journal)
+    disorder = network.disorder(options.cluster, token: token, journal: journal, clock: clock)
     processes = NodeProcesses(
       programs: configuration.programs(on: hosts), hosts: network.hosts, token: token,
       journal: journal, bootDeadline: plan.bootDeadline, clock: clock)
@@ -126,6 +126,7 @@ package final class EmbeddedSystem: MountedSystem, Sendable {
     }
     try await startRelays(in: processes)
     try await filter?.start(journal: processes.journal)
+    try await disorder?.start()
     try await disks.mount(in: processes)
     for node in nodes { try await processes.start(node) }
     try await processes.forEachNode { (node) async throws(SystemFailure) in

@@ -4,8 +4,10 @@ import Operations
 import Systems
 
 /// The real system with an injector that only pretends: it says yes and does nothing.
-struct DoNothingSystem: QueueAdministration, HostFaults, LinkFaults {
+struct DoNothingSystem: QueueAdministration, HostFaults, LinkFaults, ClockFaults, FileCorruption {
   let real: RabbitMQSystem
+  /// Whether kills and starts happen all the same.
+  var killsNodes = false
 
   var nodes: [NodeID] { real.nodes }
   var credentials: Credentials { real.credentials }
@@ -15,12 +17,18 @@ struct DoNothingSystem: QueueAdministration, HostFaults, LinkFaults {
   func open(_ ways: [LinkWay]) {}
   func smooth(_ ways: [LinkWay]) {}
   func resetClients(of nodes: [NodeID]) {}
-  func kill(_ node: NodeID) {}
+  func kill(_ node: NodeID) async throws(SystemFailure) {
+    if killsNodes { try await real.kill(node) }
+  }
+  func setClock(of node: NodeID, to skew: ClockSkew) {}
+  func corrupt(_ file: String, of node: NodeID, by damage: FileDamage, seed: UInt64) {}
   func killHost(_ node: NodeID) {}
   func shutDown(_ node: NodeID) {}
   func suspend(_ node: NodeID) {}
   func resume(_ node: NodeID) {}
-  func launch(_ node: NodeID) {}
+  func launch(_ node: NodeID) async throws(SystemFailure) {
+    if killsNodes { try await real.launch(node) }
+  }
   func awaitBoot(_ node: NodeID, onRetry: @Sendable (String) -> Void) {}
   func setMirroring(_ mirroring: Mirroring, of queues: [QueuePlan]) {}
   func synchronise(_ queue: QueuePlan) {}
@@ -36,6 +44,20 @@ struct DoNothingSystem: QueueAdministration, HostFaults, LinkFaults {
   ) async throws(SystemFailure) -> [QueueState] {
     try await real.queueStates(names, on: node)
   }
+  func clockOffset(of node: NodeID) async throws(SystemFailure) -> Duration {
+    try await real.clockOffset(of: node)
+  }
+
+  func dataFiles(_ roles: [DataFileRole], of node: NodeID) async throws(SystemFailure) -> [String] {
+    try await real.dataFiles(roles, of: node)
+  }
+
+  func fingerprint(of file: String, on node: NodeID) async throws(SystemFailure) -> (
+    size: Int, checksum: UInt32
+  ) {
+    try await real.fingerprint(of: file, on: node)
+  }
+
   func clusterView(of node: NodeID) async throws(SystemFailure) -> ClusterView {
     try await real.clusterView(of: node)
   }

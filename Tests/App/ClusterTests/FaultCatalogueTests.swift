@@ -26,7 +26,7 @@ import Workloads
     bandwidth: 50_000, stallEvery: .seconds(1), stallFor: .milliseconds(200))
 
   /// Faults, each with its delay in seconds after the previous one.
-  private typealias Faults = [(after: Int, fault: Fault)]
+  typealias Faults = [(after: Int, fault: Fault)]
 
   /// One run each, on the same cluster. Each ends with a boot: a run waits for its last fault and
   /// for a healthy cluster, so no schedule has to guess how long a boot takes.
@@ -54,7 +54,7 @@ import Workloads
     (4, .stop(n3)), (8, .start(.sameAs(FaultID(21)))),
   ]
 
-  private static func plan(_ name: String, _ steps: [FaultStep], load: Duration) -> TestPlan {
+  static func plan(_ name: String, _ steps: [FaultStep], load: Duration) -> TestPlan {
     let mirroring = Mirroring(replicas: 2, syncMode: .manual, promoteOnFailure: .always)
     let cluster = ClusterPlan(
       nodes: 3, partitionHandling: .ignore, netTick: .seconds(5), bootDeadline: .seconds(120))
@@ -74,7 +74,7 @@ import Workloads
       deadlines: deadlines, criteria: PlanOptions().criteria)
   }
 
-  private static func steps(of faults: Faults) -> [FaultStep] {
+  static func steps(of faults: Faults) -> [FaultStep] {
     var at = Duration.zero
     return faults.enumerated().map { index, next in
       at += .seconds(next.after)
@@ -83,7 +83,7 @@ import Workloads
   }
 
   /// The last thing that was seen of each fault of a run on `system`.
-  private static func run(
+  static func run(
     _ plan: TestPlan, on system: any Harness.System, in scratch: ScratchDirectory
   ) async throws -> [FaultEvent] {
     let directory = RunDirectory(existing: scratch.path)

@@ -182,7 +182,7 @@ import Testing
         == .endMarked(token: "t", host: "local"))
   }
 
-  @Test(arguments: ["2", "0", "\"1\""])
+  @Test(arguments: ["3", "0", "\"1\""])
   func aLineOfAnotherVersionIsRefusedAndSaysSo(version: String) async throws {
     let one = host(HostName.controller)
     let process = try await start("n1", on: one)
@@ -191,9 +191,9 @@ import Testing
       hosts: [one])
     #expect(healer.problems.count == 1)
     #expect(healer.problems.first?.hasPrefix("undo.jsonl:1.version: found") == true)
-    if version == "2" {
+    if version == "3" {
       #expect(
-        healer.problems.first?.contains("at most 1, the newest version") == true)
+        healer.problems.first?.contains("at most 2, the newest version") == true)
     }
     #expect(await healer.heal() == Healer.Outcome())
     #expect(one.running == [process])

@@ -197,15 +197,15 @@ import Testing
     expectNothingLeft(on: servers)
   }
 
-  /// No kernel is asked to lose packets where there are only relays.
+  /// No kernel is asked to duplicate packets where there are only relays.
   @Test func packetFaultsAreRefusedBeforeAnythingStarts() async throws {
     let schedule = try scratch.write(
       "loss.yaml",
       """
       name: loss
-      summary: Some packets are lost.
+      summary: Some packets come twice.
       steps:
-        - {at: 2s, fault: slow-links, target: n1, conditions: {loss: 2%}}
+        - {at: 2s, fault: slow-links, target: n1, conditions: {doubles: 2%}}
         - {after: 5s, fault: heal}
       """)
     let result = try await StoatProgram.run(["compare", "--schedule", schedule], in: scratch.path)

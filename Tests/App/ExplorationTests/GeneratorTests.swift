@@ -12,6 +12,7 @@ import Workloads
     var target = GenerationTarget(
       profile: profile, kinds: QueueKind.allCases, workloads: WorkloadCatalogue.all)
     target.tunesBroker = profile == .real
+    if profile == .real { target.faults += [.corruptFile, .clockJump, .clockStrobe] }
     return target
   }
 

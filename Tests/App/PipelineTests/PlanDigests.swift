@@ -183,7 +183,10 @@ struct PlanDigests {
     "consumer-priority": 0x9b8d6ec2b1a9ee3e,
     "full-queue-failover": 0x40d59f0561091903,
     "drain-master": 0x94a52ca9331ddd4b,
-    "cut-while-resuming": 0xa83ba5320b209bb7,
+    "cut-while-resuming": 0xca3eb0b2e498ae2a,
     "reset-peers": 0x9a07a221ea6ab364,
+    "clock-skew": 0x5aa548ff1026eadc,
+    "corrupt-one": 0x52fc4587d8255b30,
+    "packet-loss": 0xddd630f55cac6aff,
   ]
 }

@@ -47,7 +47,9 @@ import Testing
     // A new property needs a key, or it is lost when a spec is stored.
     let keys = try JSONReader(system.json, path: "system").members().count
     let tlsKeys = Mirror(reflecting: system.tls).children.count
-    #expect(keys == Mirror(reflecting: system).children.count - 1 + tlsKeys)
+    // The commands of a faults file are left out on purpose.
+    let stored = Mirror(reflecting: system).children.count { $0.label != "disruption" }
+    #expect(keys == stored - 1 + tlsKeys)
   }
 
   @Test func credentialsAreNotStored() throws {

@@ -18,7 +18,8 @@ import Testing
   }
 
   @Test func everyReproductionBelongsToABug() {
-    let reproductions = ScenarioLibrary.all.dropFirst(ScenarioLibrary.general.count).map(\.name)
+    let reproductions = ScenarioLibrary.portable.dropFirst(ScenarioLibrary.general.count).map(
+      \.name)
     #expect(Set(reproductions).isSubset(of: KnownBug.all.map(\.scenario)))
   }
 }

@@ -38,7 +38,7 @@ extension ParsableCommand {
 /// The spec that `stoat compare` makes of these arguments.
 func specOfCompare(_ arguments: [String]) async throws -> RunSpec {
   let command = try Compare.ofCell(arguments)
-  let system = try command.system.spec()
+  let system = try await command.system.spec()
   let (seed, kinds) = (command.plan.seed.value, try await system.availableKinds())
   let template = try RunTemplate(
     command, scenario: command.plan.schedule, seed: seed, on: system, available: kinds)

@@ -6,6 +6,15 @@ import Testing
 @Suite struct ReleasedAPITests {
   private let queue = QueueDescription(id: QueueID(0), name: "jobs", kind: .quorum)
 
+  /// A new case would break a `switch` without a `default`.
+  @Test func faultsKeepTheirReleasedCases() {
+    #expect(FaultKind.allCases.count == 36 && FaultKind(rawValue: "clock-jump") == nil)
+    var step = FaultStep(id: FaultID(0), at: .zero, fault: .kill(.all))
+    #expect(step.fault.kind.endedBy == .start)
+    step.fault = .transferLeader(.quorum, .random)
+    #expect(step.fault == .transferLeader(.quorum, .random) && step.faultName == "transfer-leader")
+  }
+
   @Test(arguments: [
     (Outcome.ok(.confirmed), Verdict.valid, 0), (.info(.nacked), .invalid, 3),
     (.info(.timeout), .unknown, 0),

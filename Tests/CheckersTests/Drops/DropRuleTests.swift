@@ -54,6 +54,17 @@ extension Story {
     #expect(totals[.lostByClientChoice] == (fate == .lostByClientChoice ? 1 : 0))
   }
 
+  /// A jump shortens the TTL by its own size, and only once a fault has begun.
+  @Test(arguments: [(5, true, Fate.droppedByPolicy), (2, true, .lost), (5, false, .lost)])
+  func aClockJumpExplainsNoMoreThanItsOffset(offset: Int, hasJumped: Bool, fate: Fate) throws {
+    var (story, allowance) = (Story(), ttl)
+    allowance.clockSkew = .seconds(offset)
+    story.publish()
+    if hasJumped { story.fault(0, "clock-jump", .began) }
+    story.pass(1)
+    try expect(fate, story, allowance)
+  }
+
   @Test(arguments: [(1, 0, Fate.lost), (6, 0, .droppedByPolicy), (1, 60, .lost)])
   func aTTLNeedsTime(beforeNext: Int, beforeEnd: Int, fate: Fate) throws {
     var story = Story()

@@ -46,9 +46,9 @@ import Testing
     #expect(
       ends[.heal] == [
         .isolate, .bridge, .ring, .oneWay, .oneWayStream, .cutClients, .slowLinks, .slowDisk,
-        .diskFull, .diskError, .memoryAlarm, .diskAlarm, .cutLink,
+        .diskFull, .diskError, .memoryAlarm, .diskAlarm, .cutLink, .clockJump, .clockStrobe,
       ])
-    #expect(ends[.start] == [.kill, .killHost, .stop, .powerLoss, .wipe])
+    #expect(ends[.start] == [.kill, .killHost, .stop, .powerLoss, .wipe, .corruptFile])
     #expect(ends[.revive] == [.drain])
     #expect(ends[.resume] == [.pause])
     #expect(FaultKind.allCases.filter(\.isRestoring) == [.heal, .start, .resume, .revive])

@@ -27,6 +27,9 @@ import Testing
     .memoryAlarm(.all), .diskAlarm(.half), .wipe(.trigger), .addMember(.random),
     .removeMember(.random), .replaceNode(.random), .drain(.random), .revive(.all),
     .enableFeatureFlags, .killForever(.minority), .resetLinks(.all),
+    .clockJump(.all, FaultOptions().setting(.offset, to: Duration.seconds(3_600))),
+    .clockStrobe(.random, FaultOptions().setting(.direction, to: ClockDirection.backward)),
+    .corruptFile(.random, FaultOptions().setting(.files, to: [DataFileRole.snapshot])),
     .cutLink(.list([.node(NodeID(1)), .node(NodeID(2))])),
   ]
   private static let triggers: [Trigger] = [
@@ -45,6 +48,21 @@ import Testing
       return FaultStep(id: FaultID(UInt32(index)), trigger: trigger, fault: fault)
     }
     return plan
+  }
+
+  @Test func healedClockJumpsDoNotAddUp() {
+    let ahead = Fault.clockJump(.all, FaultOptions())
+    let behind = Fault.clockStrobe(
+      .all, FaultOptions().setting(.direction, to: ClockDirection.backward))
+    let rows: [([Fault], Int)] = [
+      ([ahead, .heal(nil), ahead], 120), ([ahead, ahead], 240), ([ahead, .heal(nil), behind], 240),
+    ]
+    for (faults, seconds) in rows {
+      let steps = faults.enumerated().map {
+        FaultStep(id: FaultID(UInt32($0)), at: .seconds($0), fault: $1)
+      }
+      #expect(FaultSchedule(name: "", steps: steps).clockSpread == .seconds(seconds))
+    }
   }
 
   @Test func everyKindIsThere() {

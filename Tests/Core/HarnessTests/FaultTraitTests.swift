@@ -8,7 +8,9 @@ import Testing
 
   @Test func traitsOfProcesses() {
     let crashes: Set<FaultKind> = [.kill, .killHost, .powerLoss]
-    let interruptions = crashes.union([.stop, .restart, .pause, .upgrade, .wipe, .killForever])
+    let interruptions = crashes.union([
+      .stop, .restart, .pause, .upgrade, .wipe, .corruptFile, .killForever,
+    ])
     #expect(kinds(\.isCrash) == crashes)
     #expect(kinds(\.startsNode) == [.start, .restart, .upgrade, .replaceNode])
     #expect(kinds(\.interruptsNode) == interruptions)
@@ -19,10 +21,11 @@ import Testing
   }
 
   @Test func traitsOfData() {
-    #expect(kinds(\.erasesData) == [.wipe, .replaceNode])
-    #expect(kinds(\.leavesBlankNode) == [.wipe])
-    #expect(kinds(\.damagesDisk) == [.wipe, .diskFull, .diskError])
-    #expect(kinds(\.removesReplica) == [.wipe, .replaceNode, .removeMember, .killForever])
+    #expect(kinds(\.erasesData) == [.wipe, .corruptFile, .replaceNode])
+    #expect(kinds(\.leavesBlankNode) == [.wipe, .corruptFile])
+    #expect(kinds(\.damagesDisk) == [.wipe, .corruptFile, .diskFull, .diskError])
+    #expect(
+      kinds(\.removesReplica) == [.wipe, .corruptFile, .replaceNode, .removeMember, .killForever])
   }
 
   @Test func traitsOfConnections() {
@@ -32,7 +35,9 @@ import Testing
     #expect(kinds(\.disconnectsPeers) == partitions)
     #expect(
       kinds(\.maySplitCluster)
-        == partitions.union([.slowLinks, .slowDisk, .diskFull, .diskError, .wipe, .replaceNode]))
+        == partitions.union([
+          .slowLinks, .slowDisk, .diskFull, .diskError, .wipe, .corruptFile, .replaceNode,
+        ]))
     #expect(
       kinds { $0.has(.resemblesPartition) } == [.killHost, .killForever, .powerLoss, .resume])
     #expect(kinds(\.needsOnlyClientLinks) == [.cutClients, .resetClients, .heal])

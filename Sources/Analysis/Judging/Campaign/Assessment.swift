@@ -87,6 +87,7 @@ package struct Assessment: Sendable {
     guard tick >= .seconds(10) else { return nil }
     return "With a net tick time of \(Readable.setting(tick)), the faults of the standard "
       + "scenarios last \(Int(tick / Duration.seconds(5))) times as long, so fewer runs fit the "
-      + "budget. Raise --budget, or pass --net-tick 5s, which also shortens outages."
+      + "budget. Raise --budget, or on nodes that Stoat starts pass --net-tick 5s, which also "
+      + "shortens outages."
   }
 }

@@ -116,6 +116,9 @@ extension RunResult {
     environment.contains { $0.name == EnvironmentSetting.attachedTo }
   }
 
+  /// Whether it was attached with a faults file, so that its net tick is known.
+  package var isDisrupted: Bool { environment.contains { $0.name == "disrupted cluster" } }
+
   /// The hosts of the nodes, each once, in the order of the nodes; empty if all nodes were on the
   /// controller's machine.
   package var hosts: [String] {

@@ -28,7 +28,7 @@ package struct AssessmentReport {
   private var scope: String {
     let cluster = assessment.plan.cluster
     var parts = [Readable.counted(cluster.nodes, "node")]
-    if assessment.results.first?.run.isAttached != true {
+    if assessment.results.first.map({ !$0.run.isAttached || $0.run.isDisrupted }) != false {
       parts.append("partition handling \(cluster.partitionHandling.rawValue)")
       parts.append("net tick \(Readable.setting(cluster.netTick))")
     }

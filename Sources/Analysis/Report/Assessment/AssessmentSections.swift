@@ -251,7 +251,8 @@ struct AssessmentSections {
     var texts = [
       "Disk faults, power failures, resource alarms, membership changes, streams, and protocols "
         + "other than AMQP 0-9-1.",
-      "Your hardware and network. Outages and latencies are those of the test machines, with "
+      (assessment.results.first?.run.isAttached == true ? "Other" : "Your")
+        + " hardware and network. Outages and latencies are those of the test machines, with "
         + "clients that do not fail over to another node.",
       "Rare failures. A few runs without a loss do not show that none can occur; a larger "
         + "--budget adds seeds.",

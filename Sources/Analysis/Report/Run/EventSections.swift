@@ -48,7 +48,7 @@ struct EventSections {
     facts += (identity.digests + run.lengths).map { ($0.name, $0.value) }
     facts.append(("nodes", "\(run.cluster.nodes)"))
     // Those of an attached cluster are not known.
-    if !run.isAttached {
+    if !run.isAttached || run.isDisrupted {
       facts.append(("partition handling", run.cluster.partitionHandling.rawValue))
       facts.append(("net tick time", Readable.setting(run.cluster.netTick)))
     }

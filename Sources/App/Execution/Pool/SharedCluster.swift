@@ -163,6 +163,8 @@ extension RunSpec {
   package func hasSameCluster(as other: RunSpec) -> Bool {
     system == other.system && plan.cluster.hasSameNodes(as: other.plan.cluster)
       && plan.schedule.needsFaultFileSystem == other.plan.schedule.needsFaultFileSystem
+      && plan.schedule.changesClocks == other.plan.schedule.changesClocks
+      && plan.schedule.disordersPackets == other.plan.schedule.disordersPackets
   }
 }
 

@@ -1,8 +1,10 @@
+import Clients
+import Environment
+package import Harness
+import Management
+package import Operations
 package import Planning
 import Program
-import Clients
-package import Harness
-package import Operations
 import RemoteHosts
 import Systems
 import Workloads
@@ -11,6 +13,7 @@ extension SystemSpec {
   /// The queue types of the broker, as far as this machine can tell: all of them for a RabbitMQ
   /// that is not installed here. With an upgrade, only those that both versions have.
   package func availableKinds() async throws -> [QueueKind] {
+    if let disruption { return disruption.kinds }
     if [.embedded, .simulated].contains(broker) { return QueueKind.allCases }
     let first: RabbitMQInstallation? =
       if let home = try await resolvedHome() {
@@ -36,7 +39,7 @@ extension SystemSpec {
   /// The numbers of the RabbitMQ version that the nodes start with; nil for another broker, or if
   /// it is not installed on this machine.
   package func rabbitMQRelease() async -> [Int]? {
-    guard broker == .rabbitmq else { return nil }
+    guard broker == .rabbitmq else { return disruption?.survey.release }
     return (try? await RabbitMQInstallation.local(home: resolvedHome()))?.release
   }
 
@@ -50,24 +53,38 @@ extension SystemSpec {
     try checkOptions(for: plan)
     try await checkFUSE(for: plan, on: hosts)
     guard plan.schedule.disordersPackets else { return }
+    if plan.schedule.onlyLosesPackets, broker != .attached {
+      guard await Self.lacksNetem(hosts) else { return }
+      for host in hosts?.hosts.map(\.host) ?? [HostsAtHand.controller] {
+        try await RandomLoss.check(host)
+      }
+      return
+    }
     guard let hosts else { throw Self.needsNetem }
     for host in hosts.hosts {
       try await PacketDisorder.check(host.host, mixing: plan.schedule.mixesDuplicatingNetems)
     }
   }
 
+  /// On this machine, netem would have to take over the whole loopback device.
+  static func lacksNetem(_ hosts: ReachedHosts?) async -> Bool {
+    for host in hosts?.hosts ?? []
+    where (try? await PacketDisorder.check(host.host, mixing: false)) == nil { return true }
+    return hosts == nil
+  }
+
   /// Throws if the broker cannot carry out the plan or one of its faults. It contacts no host.
   package func checkSupport(of plan: TestPlan) throws {
     if broker == .simulated { return try checkSimulator(for: plan) }
     try checkOptions(for: plan)
-    if plan.schedule.disordersPackets, hosts == nil { throw Self.needsNetem }
+    if !plan.schedule.onlyLosesPackets, hosts == nil { throw Self.needsNetem }
     for step in plan.schedule.steps {
       let kind = step.fault.kind
       if broker == .embedded, kind == .upgrade {
         throw CommandFailure(
           ExitStatus.usage, "step \(step.id) upgrades nodes, which the embedded broker cannot do")
       }
-      if broker == .attached { try Self.checkAttached(step, allowing: Self.clientFaults) }
+      if !isObservable { try Self.checkAttached(step, allowing: Self.clientFaults) }
     }
   }
 
@@ -83,6 +100,12 @@ extension SystemSpec {
     }
     _ = try await local.factory(on: nil, for: plan)
     if hosts == nil { try await checkFUSE(for: plan, on: nil) }
+    if hosts == nil, plan.schedule.disordersPackets {
+      try await RandomLoss.check(HostsAtHand.controller)
+    }
+    if hosts == nil, plan.schedule.changesClocks {
+      _ = try await FakeClock.library(on: HostsAtHand.controller)
+    }
   }
 
   /// Throws if the plan has disk faults and a host of its nodes cannot mount the file system.
@@ -119,6 +142,15 @@ extension SystemSpec {
 
   /// Throws if the plan has a fault that does not apply to the embedded broker, real or simulated.
   package func checkEmbeddedFaults(of plan: TestPlan) throws {
+    if broker == .embedded || broker == .simulated,
+      let step = plan.schedule.steps.first(where: { $0.fault.kind.has(.needsRabbitMQ) })
+    {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "step \(step.id) is \(step.fault.name), which the embedded broker does not support: "
+          + "remove the step, or test RabbitMQ"
+      )
+    }
     guard broker == .embedded || broker == .simulated,
       let step = plan.schedule.steps.first(where: { $0.fault.kind == .enableFeatureFlags })
     else { return }
@@ -130,7 +162,7 @@ extension SystemSpec {
 
   private static let needsNetem = CommandFailure(
     ExitStatus.unavailable,
-    "the scenario drops, duplicates or reorders packets, which needs hosts with netem: give a "
+    "the scenario duplicates or reorders packets, which needs hosts with netem: give a "
       + "host for each node with --hosts or --host")
 
   static let attachedWithHosts = CommandFailure(
@@ -194,12 +226,28 @@ extension SystemSpec {
       throw CommandFailure(
         ExitStatus.usage,
         "step \(step.id) is \(step.fault.name), but on an attached cluster Stoat can disturb only "
-          + "its own connections")
+          + "its own connections, unless you pass --faults")
     }
   }
 
+  private static func check(_ plan: TestPlan, fits disruption: Disruption) throws {
+    var problem = disruption.obstacle(to: plan.schedule.steps).map { "step \($0): \($1)" }
+    let (survey, handling) = (disruption.survey, disruption.file.partitionHandling)
+    if plan.cluster.netTick != survey.netTick || plan.cluster.partitionHandling != handling {
+      problem =
+        "the plan is for a net tick of \(plan.cluster.netTick.written) under "
+        + "\(plan.cluster.partitionHandling.rawValue), but the cluster has "
+        + "\(survey.netTick.written) and its faults file says \(handling.rawValue)"
+    } else if plan.queues.contains(where: { !disruption.kinds.contains($0.kind) }) {
+      problem =
+        "this RabbitMQ \(survey.version) has no mirrored queues: use --queue-types classic,quorum"
+    }
+    if let problem { throw CommandFailure(ExitStatus.usage, problem) }
+  }
+
   private func checkAttached(_ plan: TestPlan) throws {
-    for step in plan.schedule.steps {
+    if let disruption { try Self.check(plan, fits: disruption) }
+    for step in plan.schedule.steps where disruption == nil {
       try Self.checkAttached(step, allowing: Self.clientFaults + Self.toleratedWhenAttached)
     }
     guard plan.cluster.nodes == addresses.count else {
@@ -208,11 +256,21 @@ extension SystemSpec {
         "the plan has \(plan.cluster.nodes) nodes, but there are \(addresses.count) broker "
           + "addresses: give one per node")
     }
-    guard !plan.queues.contains(where: { $0.kind == .mirrored }) else {
+    guard disruption != nil || !plan.queues.contains(where: { $0.kind == .mirrored }) else {
       throw CommandFailure(
         ExitStatus.usage,
         "mirroring is set by a cluster policy, which Stoat cannot read or change over AMQP: use "
-          + "--kinds classic,quorum (your policies may mirror the classic queues)")
+          + "--kinds classic,quorum (your policies may mirror the classic queues), or --faults")
+    }
+  }
+}
+
+extension FaultSchedule {
+  /// Whether no step duplicates or reorders packets, which only netem can.
+  fileprivate var onlyLosesPackets: Bool {
+    steps.allSatisfy { step in
+      guard case .slowLinks(_, let conditions) = step.fault else { return true }
+      return conditions.packets == PacketConditions(lost: conditions.packets.lost)
     }
   }
 }

@@ -20,7 +20,7 @@ extension SystemSpec {
     case .attached:
       let reason = "Stoat cannot configure an attached cluster over AMQP"
       try Self.refuseNodeSettings(of: plan, because: reason)
-      try Self.refusePolicies(of: plan, because: reason)
+      if disruption == nil { try Self.refusePolicies(of: plan, because: reason) }
       try Self.refuseDeadLettering(of: plan)
     case .embedded, .simulated:
       let name = broker == .embedded ? "the embedded broker" : "the simulated broker"
@@ -84,8 +84,14 @@ extension SystemSpec {
 
   /// On the user's own cluster the exchange may exist, and pass test messages to real consumers.
   private static func refuseDeadLettering(of plan: TestPlan) throws {
-    let key = "x-dead-letter-exchange"
-    guard plan.queues.contains(where: { $0.options.arguments[key] != nil }) else { return }
+    let keys = plan.queues.flatMap {
+      $0.options.arguments.entries + $0.policy.entries + $0.operatorPolicy.entries
+    }.map(\.key)
+    guard
+      let key = keys.first(where: {
+        $0.hasSuffix("dead-letter-exchange") || $0.hasPrefix("federation-")
+      })
+    else { return }
     throw CommandFailure(
       ExitStatus.usage,
       "\(key) could route test messages to real queues of the attached cluster: remove it, or use "

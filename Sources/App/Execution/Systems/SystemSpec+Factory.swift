@@ -1,11 +1,12 @@
-package import Planning
-import Program
 import Broker
 import BrokerServer
 import EmbeddedCluster
 package import Harness
 import Hosts
+import Management
 import Operations
+package import Planning
+import Program
 package import RemoteHosts
 import Systems
 
@@ -20,15 +21,16 @@ extension SystemSpec {
   ) async throws -> SystemFactory {
     switch broker {
     case .rabbitmq: return try await rabbitMQ(options(on: hosts, for: plan), on: hosts, for: plan)
-    case .embedded: return try embedded(options(on: hosts, for: plan), on: hosts, for: plan)
-    case .attached: return try attached(on: hosts)
+    case .embedded: return try await embedded(options(on: hosts, for: plan), on: hosts, for: plan)
+    case .attached: return try attached(on: hosts, for: plan)
     case .simulated:
       throw CommandFailure(
         ExitStatus.usage, "this command needs real nodes: use --system rabbitmq or embedded")
     }
   }
 
-  private func options(on hosts: ReachedHosts?, for plan: TestPlan?) throws -> ClusterOptions {
+  private func options(on hosts: ReachedHosts?, for plan: TestPlan?) async throws -> ClusterOptions
+  {
     if let netOctet, !NodeLayout.octets.contains(netOctet) {
       throw CommandFailure(ExitStatus.usage, "--net-octet takes 1 to 254, not \(netOctet)")
     }
@@ -40,6 +42,8 @@ extension SystemSpec {
     }
     options.cutsPackets = cuts == .nft
     options.disordersPackets = plan?.schedule.disordersPackets ?? false
+    if options.disordersPackets { options.lacksNetem = await Self.lacksNetem(hosts) }
+    options.fakesClocks = plan?.schedule.changesClocks ?? false
     options.mountsDisks = plan?.schedule.needsFaultFileSystem ?? false
     options.keepsDistantFiles = keepsRemoteFiles
     options.usesKhepri = usesKhepri
@@ -74,14 +78,14 @@ extension SystemSpec {
     }
   }
 
-  private func attached(on hosts: ReachedHosts?) throws -> SystemFactory {
+  private func attached(on hosts: ReachedHosts?, for plan: TestPlan?) throws -> SystemFactory {
     guard hosts == nil else { throw Self.attachedWithHosts }
     let program = try Paths.nodeExecutable()
     let given = [
       ("--attach-ca", tls.authorities), ("--attach-certificate", tls.certificate),
       ("--attach-key", tls.key), ("--attach-name", tls.serverName),
     ].first { $0.1 != nil }
-    if let given, !addresses.contains(where: \.isEncrypted) {
+    if let given, disruption == nil, !addresses.contains(where: \.isEncrypted) {
       throw CommandFailure(
         ExitStatus.usage, "\(given.0) applies only to amqps:// addresses, and none was given")
     }
@@ -93,6 +97,11 @@ extension SystemSpec {
         addresses, from: HostsAtHand.controller, directory: request.directory,
         journal: request.journal, token: request.token, options: options)
       do {
+        if let disruption, let plan {
+          return try await ManagedSystem(
+            system, access: access(by: disruption), consent: disruption.consent, plan: plan,
+            journal: request.journal, token: request.token)
+        }
         try await system.checkMembership()
       } catch {
         _ = await system.stop()

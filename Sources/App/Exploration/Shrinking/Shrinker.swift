@@ -48,7 +48,7 @@ package final class Shrinker: Sendable {
       profile: system.generationProfile, kinds: draft.kinds,
       workloads: WorkloadCatalogue.all)
     let usesKhepri = await system.startsWithKhepri()
-    cluster.usesMnesia = system.broker == .rabbitmq && !usesKhepri
+    cluster.usesMnesia = (system.broker == .rabbitmq || system.disruption != nil) && !usesKhepri
     let start = ShrinkCase(
       draft, observation: original.observation(of: target), target: cluster,
       isValid: { (try? $0.check()) != nil })

@@ -98,6 +98,12 @@ struct FaultDraws {
     } else if kind == .diskError {
       let choices: [[DiskOperation]] = [[.write], [.sync], [.write, .sync]]
       options = options.setting(.operations, to: draws.pick(choices))
+    } else if kind == .corruptFile {
+      options = options.setting(.damage, to: draws.pick(FileDamage.allCases))
+    } else if kind.form.tries == [.clocks] {
+      // A jump delays the expiry of messages, which must stay within the deadline of `progress`.
+      options = options.setting(.offset, to: Duration.milliseconds(draws.logarithmic(500, 15_000)))
+        .setting(.direction, to: draws.pick(ClockDirection.allCases))
     }
     return kind.form.fault(aim, parameter, options: options)
   }
@@ -113,6 +119,7 @@ struct FaultDraws {
     if case .slowLinks(_, let conditions) = fault {
       least = 500 + 4 * conditions.delay.inMilliseconds + 2 * conditions.stallEvery.inMilliseconds
     }
+    if fault.kind == .clockStrobe { least = 3_000 }
     let brief = draws.logarithmic(least, 500)
     let election = draws.uniform(500, 3_000)
     let detection = draws.uniform(netTick * 3 / 4, netTick * 3)

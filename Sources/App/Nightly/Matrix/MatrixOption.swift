@@ -24,6 +24,7 @@ package struct MatrixOption: Hashable, Sendable {
     case "repeat": "a night runs each seed once: set seeds at the top level of the file"
     case "runs-directory": "runs go to the store: pass --store to stoat nightly"
     case "allow-apps": "a file cannot allow its own commands: pass --allow-apps to stoat nightly"
+    case "dry-run": "pass --dry-run to stoat nightly"
     case "one-cluster": "stoat nightly reuses healthy clusters by itself: remove it"
     case "check-liveness": "stoat nightly always checks liveness: remove it"
     case "quiet", "verbose": "it affects only the terminal: remove it"
@@ -60,7 +61,7 @@ extension MatrixOption {
       [
         "seed", "kinds", "nodes", "partition-handling", "net-tick", "group-size", "workload",
         "boot-deadline", "like", "system", "attach", "attach-name", "client", "rabbitmq",
-        "upgrade-to", "net-octet", "cuts", "host", "budget",
+        "upgrade-to", "net-octet", "cuts", "host", "budget", "disrupt",
       ])
     + options(
       .repeatable, ["require", "not-require", "policy", "queue-arg", "plugin", "plant-bug"])
@@ -69,8 +70,14 @@ extension MatrixOption {
       .single, isPath: true,
       [
         "advanced-config", "definitions", "attach-file", "attach-ca", "attach-certificate",
-        "attach-key", "rabbitmq-home", "hosts", "ssh-config",
-      ]) + options(.flag, ["khepri", "keep-data", "keep-remote", "accept-new-host-keys", "quiet"])
+        "attach-key", "rabbitmq-home", "hosts", "ssh-config", "faults",
+      ])
+    + options(
+      .flag,
+      [
+        "khepri", "keep-data", "keep-remote", "accept-new-host-keys", "quiet", "allow-in-use",
+        "dry-run",
+      ])
 
   private static func options(_ form: Form, isPath: Bool = false, _ names: [String]) -> [Self] {
     names.map { MatrixOption($0, form, isPath: isPath) }

@@ -98,7 +98,7 @@ package struct MatrixValue: Sendable {
         let name = ScenarioLibrary.named(written)?.name ?? written.trimmingSpace
         return [with([name], isOptional: isOptional)]
       }
-      let library = ScenarioLibrary.all.map(\.name).filter { $0 != ScenarioLibrary.none.name }
+      let library = ScenarioLibrary.portable.map(\.name).filter { $0 != ScenarioLibrary.none.name }
       return library.map { with([$0], isOptional: true) }
     }
   }

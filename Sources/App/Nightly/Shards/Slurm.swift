@@ -15,7 +15,7 @@ package struct Slurm: Sendable {
   /// Finds the commands in `PATH`. Every job gets `options` and, as usual, the environment, which
   /// is that of this process by default.
   package init(options: [String], environment: [String: String]? = nil) throws {
-    let environment = environment ?? Self.processEnvironment()
+    let environment = environment ?? LocalHost.environment
     func find(_ name: String) throws -> String {
       let paths = (environment["PATH"] ?? "").fields(separatedBy: ":").map { "\($0)/\(name)" }
       guard let path = paths.first(where: { LocalHost().isExecutable($0) }) else {
@@ -66,14 +66,4 @@ package struct Slurm: Sendable {
     return result.output
   }
 
-  private static func processEnvironment() -> [String: String] {
-    var environment: [String: String] = [:]
-    let text = LocalHost().readText("/proc/self/environ", limit: 1 << 24) ?? ""
-    for entry in text.utf8.split(separator: 0) {
-      guard let equals = entry.firstIndex(of: UInt8(ascii: "=")) else { continue }
-      let name = String(decoding: entry[..<equals], as: UTF8.self)
-      environment[name] = String(decoding: entry[equals...].dropFirst(), as: UTF8.self)
-    }
-    return environment
-  }
 }

@@ -1,6 +1,7 @@
-import Program
 import Glibc
+import Healing
 import Judging
+import Program
 import Store
 
 /// Applies a store's retention. It removes only directories that the store's records name, and
@@ -47,7 +48,9 @@ enum Pruning {
     }
     for name in present where named.contains(name) && !kept.contains(name) {
       let path = "\(runs)/\(name)"
-      guard DirectoryEntry(path) == .directory else { continue }
+      guard DirectoryEntry(path) == .directory, !Healer.hasUnrestoredCluster(in: path) else {
+        continue
+      }
       outcome.nights.insert(id)
       if !DirectoryEntry.remove(path) { outcome.remaining.append(path) }
     }

@@ -49,6 +49,8 @@ package struct SystemSpec: Hashable, Sendable {
   /// spec has to supply them again.
   package var addresses: [AttachedAddress] = []
   package var tls = TLSSettings()
+  /// Nil if faults affect only Stoat's own connections to an attached cluster.
+  package var disruption: Disruption?
 
   package init(_ broker: Broker) {
     self.broker = broker

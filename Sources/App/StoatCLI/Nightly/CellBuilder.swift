@@ -14,6 +14,8 @@ struct CellBuilder {
   private struct Installation: Hashable {
     var system: SystemSpec
     var kinds: [QueueKind]
+    var changesClocks: Bool
+    var disordersPackets: Bool
   }
 
   /// Fault times depend on the seed, so each cell is checked with several.
@@ -33,15 +35,14 @@ struct CellBuilder {
   /// The cell without its label, or one per queue type for an application; throws if it cannot run.
   mutating func cells(of combination: MatrixCombination) async throws -> [RunnableCell] {
     var command = try Compare.ofCell(combination.arguments)
-    let system = try command.system.spec()
+    let system = try await command.system.spec()
     if system.broker == .attached, command.system.system.lowercased() == "embedded" {
       throw CommandFailure(
         ExitStatus.usage,
         "--system embedded conflicts with an attached cluster: remove attach and attach-file, and "
           + "unset \(AttachedBrokers.variable)")
     }
-    // The nodes of an attached cluster cannot be polled.
-    command.checkLiveness = system.broker != .attached
+    command.checkLiveness = system.isObservable
     let flags: [String] = command.checkLiveness ? ["--check-liveness"] : []
     let available = try await kinds(of: system)
     let templates = try RunTemplate.all(
@@ -73,7 +74,9 @@ struct CellBuilder {
     let jobs = try seeds.map { try makeJob($0) }
     let plan = jobs[0].spec.plan
     try system.checkSupport(of: plan)
-    let installation = Installation(system: system, kinds: template.options.kinds)
+    let installation = Installation(
+      system: system, kinds: template.options.kinds, changesClocks: plan.schedule.changesClocks,
+      disordersPackets: plan.schedule.disordersPackets)
     if !checked.contains(installation) {
       try await system.checkInstallation(for: plan)
       checked.insert(installation)

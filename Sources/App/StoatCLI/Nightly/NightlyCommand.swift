@@ -1,12 +1,14 @@
-import Execution
-import Systems
-import Installation
 import ArgumentParser
-import Program
+import Configurations
 import Environment
+import Execution
 import Hosts
+import Installation
 import Judging
 import Nightly
+import Planning
+import Program
+import Systems
 
 /// `stoat nightly`: runs, resumes, merges or republishes a night.
 struct NightlyCommand: AsyncParsableCommand {
@@ -132,6 +134,10 @@ struct NightlyCommand: AsyncParsableCommand {
       Terminal.say(choice.announcement + "\n" + text)
       if let budget = file.explore?.budget {
         Terminal.say("Before these runs, stoat explore searches for \(Readable.setting(budget)).")
+      }
+      let specs = try matrix.cells.map { try $0.job(1).spec }.filter { $0.system.disruption != nil }
+      for group in specs.grouped(by: \.system) {
+        try await FaultPreview.show(group.map(\.plan), on: group[0].system)
       }
       return 0
     }

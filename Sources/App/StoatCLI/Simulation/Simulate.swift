@@ -150,7 +150,7 @@ struct Simulate: AsyncParsableCommand {
       arguments.kinds = QueueKind.mirrored.rawValue
     }
     var options = try arguments.options(
-      attachedTo: [], available: QueueKind.allCases,
+      on: SystemSpec(.simulated), available: QueueKind.allCases,
       optIn: compare || hasMirroringBug ? [] : [.mirrored])
     if compare { options.comparePolicies() }
     // A guarantee that is not required by default could not report its bug.

@@ -18,11 +18,7 @@ final class ProgramProcesses: Sendable {
   /// Runs a shell command in the current directory, with Stoat's environment and `variables`.
   func start(_ command: String, variables: [String: String], output: String) throws {
     var environment = variables.merging([RunMark.variable: token]) { own, _ in own }
-    for entry in (host.readText("/proc/self/environ") ?? "").fields(separatedBy: "\0") {
-      if let (name, value) = entry.cut(atFirst: "="), environment[name] == nil {
-        environment[name] = value
-      }
-    }
+    environment.merge(LocalHost.environment) { own, _ in own }
     let process = try host.spawn(
       Daemon(
         "/bin/sh", ["-c", command], environment: environment, workingDirectory: ".", output: output)

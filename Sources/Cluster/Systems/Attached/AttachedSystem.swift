@@ -1,9 +1,11 @@
+import AMQP
 package import Environment
-package import Hosts
 package import Harness
+package import Hosts
+import Locks
+package import Operations
 import Relays
 package import Sockets
-package import Operations
 
 /// A cluster that already runs, and that belongs to somebody else.
 ///
@@ -119,6 +121,34 @@ package final class AttachedSystem: RelayedSystem, Sendable {
       nodes: zip(targets, places).map { MembershipProbe.Node(endpoint: $0.0, name: $0.1) },
       credentials: credentials, queue: "stoat.membership.\(token)", expiry: Self.queueExpiry)
     try await onOwnThread { () throws(SystemFailure) in try probe.run() }
+  }
+
+  /// Runs `body` while an exclusive queue exists, which lives on the node that accepts the
+  /// connection.
+  package func withExclusiveQueue<Value>(
+    _ name: String, on node: NodeID, _ body: () async throws(SystemFailure) -> Value
+  ) async throws(SystemFailure) -> Value {
+    let index = Int(node.rawValue) - 1
+    let session = Lock(BlockingSession(to: targets[index], named: places[index], credentials))
+    let result: Result<Value, SystemFailure>
+    do throws(SystemFailure) {
+      let declaration = QueueDeclaration(
+        queue: name, exclusive: true, arguments: ["x-queue-type": "classic"])
+      let outcome = try await onOwnThread { () throws(SystemFailure) in
+        try session.withLock { (session) throws(SystemFailure) in
+          try session.perform(.declare(declaration))
+        }
+      }
+      guard case .ok = outcome else {
+        throw SystemFailure(
+          .unavailable, "cannot declare \(name) at \(places[index]): check the user's permissions")
+      }
+      result = .success(try await body())
+    } catch {
+      result = .failure(error)
+    }
+    await onOwnThread { session.withLock { $0.stop() } }
+    return try result.get()
   }
 
   /// Where a node is, as `host` finds it.

@@ -72,8 +72,22 @@ extension ClusterNetwork {
   }
 
   /// What kernels do to packets between nodes, if anything is to be done.
-  package func disorder(_ options: ClusterOptions, journal: any UndoJournal) -> PacketDisorder? {
-    options.disordersPackets ? PacketDisorder(packetSites, journal: journal) : nil
+  package func disorder(
+    _ options: ClusterOptions, token: String, journal: any UndoJournal, clock: any RunClock
+  )
+    -> PacketDisorder?
+  {
+    guard options.disordersPackets else { return nil }
+    guard options.lacksNetem else { return PacketDisorder(packetSites, journal: journal) }
+    let local = layout.nodes.map { node in
+      var site = PacketFilter.Site(
+        node: node, host: hosts[0], address: NodeLayout.ownAddress, ports: [])
+      site.loopback = layout
+      return site
+    }
+    return PacketDisorder(
+      [], journal: journal,
+      randomLoss: RandomLoss(packetSites.isEmpty ? local : packetSites, token: token, clock: clock))
   }
 }
 
@@ -86,7 +100,8 @@ extension ClusterNetwork.Request {
       nodes: nodes, places: places, controller: controller,
       nodeExecutable: options.nodeExecutable, directory: directory, token: token,
       octet: options.netOctet, hasPortMapper: hasPortMapper, relayLifetime: options.relayLifetime,
-      needsOwnHosts: options.cutsPackets || options.disordersPackets)
+      needsOwnHosts: options.cutsPackets
+        || (options.disordersPackets && !(options.lacksNetem && places.allSatisfy(\.isController))))
   }
 
   fileprivate func check() throws(SystemFailure) {

@@ -19,6 +19,10 @@ package struct ClusterOptions: Sendable {
   package var cutsPackets = false
   /// Whether kernels lose, double or reorder packets between nodes; that needs the same.
   package var disordersPackets = false
+  /// Whether nftables drops those packets instead, which also works on one machine.
+  package var lacksNetem = false
+  /// Whether the nodes get their wall clock from libfaketime.
+  package var fakesClocks = false
   /// Whether the data directories are on the fault-injecting file system, which needs FUSE.
   package var mountsDisks = false
   /// Whether RabbitMQ is told to keep its metadata in Khepri, as it does by itself since 4.3.

@@ -8,7 +8,11 @@ struct FilterRules {
   let beginning: String
 
   /// The rules of `site` for what the other sites send there.
-  init(of site: PacketFilter.Site, among sites: [PacketFilter.Site], table: String) {
+  /// With a `lease`, they match only for that long after their last change.
+  init(
+    of site: PacketFilter.Site, among sites: [PacketFilter.Site], table: String,
+    lease: Duration? = nil
+  ) {
     let others = sites.filter { $0.node != site.node }
     var lines = ["table inet \(table)", "delete table inet \(table)", "table inet \(table) {"]
     for other in others {
@@ -17,17 +21,52 @@ struct FilterRules {
       lines.append("  counter dropped_\(name) { }")
       lines.append("  chain from_\(name) { counter name passed_\(name); }")
     }
+    if lease != nil { lines.append("  set lease { type ipv4_addr; flags timeout; }") }
     lines.append("  chain arriving {")
     lines.append("    type filter hook input priority -10; policy accept;")
     for other in others {
+      if let layout = site.loopback {
+        // What the other node sends to the proxy, and what the proxy passes on from its answers.
+        lines.append(
+          "    ip daddr \(layout.peerAddress(from: other.node, to: site.node)) jump "
+            + "from_\(other.node)"
+        )
+        lines.append(
+          "    ip saddr \(layout.peerAddress(from: site.node, to: other.node)) jump "
+            + "from_\(other.node)"
+        )
+        continue
+      }
       // Over connections that the other node began, and over those that this one did.
       for ports in ["dport { \(Self.list(site.ports)) }", "sport { \(Self.list(other.ports)) }"] {
         lines.append(
-          "    ip saddr \(other.address) ip daddr \(site.address) tcp \(ports) "
+          "    ip saddr \(other.address) ip daddr \(lease == nil ? site.address : "@lease") tcp "
+            + "\(ports) "
             + "jump from_\(other.node)")
       }
     }
-    beginning = (lines + ["  }", "}", ""]).joined(separator: "\n")
+    beginning =
+      (lines + ["  }", "}", ""]).joined(separator: "\n")
+      + Self.renewing(lease, of: site, table: table)
+  }
+
+  static func renewing(_ lease: Duration?, of site: PacketFilter.Site, table: String) -> String {
+    guard let lease else { return "" }
+    return """
+      flush set inet \(table) lease
+      add element inet \(table) lease { \(site.address) timeout \(lease.components.seconds)s }
+
+      """
+  }
+
+  /// The chain of one sender when it loses so many packets of a thousand.
+  static func losing(_ share: Int, from sender: LinkEnd, table: String) -> String {
+    guard case .node(let node) = sender, share < 1_000 else {
+      return replacing(sender, isCut: true, table: table)
+    }
+    return replacing(sender, isCut: false, table: table)
+      + "insert rule inet \(table) from_\(node) numgen random mod 1000 < \(share) counter name "
+      + "dropped_\(node) drop\n"
   }
 
   private static func list(_ ports: [Int]) -> String {
@@ -86,7 +125,7 @@ enum FilterCommand {
   }
 
   /// Runs nft as root and returns what it printed.
-  func run(on host: any Host, table: String) async throws(SystemFailure) -> String {
+  func run(on host: any CommandHost, table: String) async throws(SystemFailure) -> String {
     let root = "nft=nft; [ \"$(id -u)\" = 0 ] || nft='sudo -n nft'\n"
     let command = Command(
       "/bin/sh", ["-c", root + script, table], environment: ["PATH": Self.path], input: input)
@@ -103,9 +142,11 @@ enum FilterCommand {
 struct FilterReading {
   private var counters: [Substring: Int] = [:]
   private var dropping: Set<Substring> = []
+  private var packets: [Substring: Int] = [:]
+  private var hasExpired = false
 
   /// Reads the answer to `list table`.
-  init(_ text: some StringProtocol, on host: any Host) throws(SystemFailure) {
+  init(_ text: some StringProtocol, on host: any CommandHost) throws(SystemFailure) {
     var name = Substring()
     for line in String(text).split(whereSeparator: \.isNewline) {
       let words = line.split { $0 == " " || $0 == "\t" }
@@ -113,6 +154,9 @@ struct FilterReading {
         name = words[1]
       } else if words.count == 4, words[0] == "packets", words[2] == "bytes" {
         counters[name] = Int(words[3])
+        packets[name] = Int(words[1])
+      } else if words.first == "set" || words.first == "elements" {
+        hasExpired = words.first == "set"
       } else if words.last == "drop" {
         dropping.insert(name)
       }
@@ -124,7 +168,7 @@ struct FilterReading {
 
   /// Reads what was before a change and what is afterwards.
   static func pair(
-    _ output: String, on host: any Host
+    _ output: String, on host: any CommandHost
   ) throws(SystemFailure) -> (before: FilterReading, after: FilterReading) {
     let lines = output.split(separator: "\n", omittingEmptySubsequences: false)
     let place = lines.firstIndex { $0 == FilterCommand.separator } ?? lines.endIndex
@@ -139,6 +183,7 @@ struct FilterReading {
     guard case .node(let node) = sender else { return PacketTally() }
     return PacketTally(
       passed: counters["passed_\(node)"] ?? 0, dropped: counters["dropped_\(node)"] ?? 0,
-      isCut: dropping.contains("from_\(node)"))
+      isCut: dropping.contains("from_\(node)") && !hasExpired,
+      droppedPackets: packets["dropped_\(node)"] ?? 0)
   }
 }

@@ -96,9 +96,18 @@ package final class NodeProcesses: Sendable {
   package func start(_ node: NodeID) async throws(SystemFailure) {
     let program = try program(of: node)
     state.withLock { _ = $0.takenDown.remove(node) }
+    await removeLeftovers(of: node)
     try await start(program.daemon, as: "\(node)", on: program.host) { (state, identity) in
       state.nodes[node] = identity
     }
+  }
+
+  /// For the node's last process, which has ended.
+  private func removeLeftovers(of node: NodeID) async {
+    guard let program = try? program(of: node), program.daemon.environment["LD_PRELOAD"] != nil,
+      let process = state.withLock({ $0.nodes[node] })
+    else { return }
+    await FakeClock.removeSharedMemory(of: process, on: program.host)
   }
 
   /// Throws once the run is being stopped.
@@ -193,6 +202,7 @@ extension NodeProcesses {
         group.addTask { _ = try? await host.end(identity, grace: Self.nodeGrace) }
       }
     }
+    for node in nodes { await removeLeftovers(of: node) }
     for auxiliary in running.auxiliaries {
       _ = try? await auxiliary.host.end(auxiliary.identity, grace: Self.auxiliaryGrace)
     }

@@ -16,15 +16,25 @@ package final class PacketDisorder: Sendable {
   private let bands = Lock(NetemBands())
   /// The root qdiscs stay after the last heal.
   private let wasUsed = Lock(false)
+  /// Stands in for netem where there is none.
+  let randomLoss: RandomLoss?
 
   /// Nothing is done yet.
-  init(_ sites: [PacketFilter.Site], journal: any UndoJournal) {
+  init(_ sites: [PacketFilter.Site], journal: any UndoJournal, randomLoss: RandomLoss? = nil) {
     self.sites = sites
     self.journal = journal
+    self.randomLoss = randomLoss
+  }
+
+  package var method: String { randomLoss == nil ? "by netem" : "by nftables" }
+
+  package func start() async throws(SystemFailure) {
+    try await randomLoss?.filter.start(journal: journal)
   }
 
   /// Takes back whatever was done; a sentence for each host where that is not possible.
   func stop() async -> [String] {
+    if let randomLoss { return await randomLoss.filter.stop() }
     guard wasUsed.withLock({ $0 }) else { return [] }
     return await atOnce(sites) { (site) async throws(SystemFailure) in
       _ = try await Self.remove(on: site.host)
@@ -45,7 +55,7 @@ package final class PacketDisorder: Sendable {
   package static func note(in directory: String) -> String { "\(directory)/netem" }
 
   /// Takes back what a run has done on a host; false if there was nothing.
-  package static func remove(on host: any Host) async throws(SystemFailure) -> Bool {
+  package static func remove(on host: any CommandHost) async throws(SystemFailure) -> Bool {
     try await TrafficCommand.remove.run(on: host).contains("removed")
   }
 
@@ -66,7 +76,7 @@ package final class PacketDisorder: Sendable {
     do throws(SystemFailure) {
       try await forEachSender(of: ways) { [self] (site, paths) async throws(SystemFailure) in
         try journal.add(.removeDisorder(host: site.host.name))
-        try await site.host.write("", to: Self.note(in: site.directory), mode: 0o644)
+        try await site.write("", toNote: Self.note(in:))
         let command = TrafficCommand.shape(paths, conditions, nodes: sites.count)
         _ = try await command.run(on: site.host)
       }
@@ -78,6 +88,7 @@ package final class PacketDisorder: Sendable {
 
   /// Ends the conditions of those of these ways that have some.
   func smooth(_ ways: [LinkWay]) async throws(SystemFailure) {
+    try await randomLoss?.end(on: ways)
     let own = ways.filter(has)
     var after = bands.withLock { $0 }
     after.release(own)

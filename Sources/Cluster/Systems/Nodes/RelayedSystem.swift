@@ -58,7 +58,12 @@ extension RelayedSystem {
   package func shape(
     _ ways: [LinkWay], _ conditions: LinkConditions
   ) async throws(SystemFailure) {
-    if conditions.packets.isHarmful {
+    if let loss = disorder?.randomLoss {
+      try await smooth(ways)
+      if conditions.packets.isHarmful { try await loss.lose(conditions.packets.lost, of: ways) }
+      // The proxies add any delay or limit.
+      if conditions == LinkConditions(packets: conditions.packets) { return }
+    } else if conditions.packets.isHarmful {
       guard let disorder else {
         throw SystemFailure(
           .unavailable, "the TCP proxy cannot drop, duplicate or reorder packets")
@@ -146,7 +151,19 @@ extension RelayedSystem {
       zip(filtered.map(\.direction), tallies), uniquingKeysWith: { $1 })
     var start = LinkProbe()
     for way in disordered { start.add(disorders[way] ?? DisorderTally()) }
-    return try await evidence(ways.map(\.direction)).reduce(into: start) { probe, evidence in
+    let flows = try await evidence(ways.map(\.direction))
+    if let loss = disorder?.randomLoss {
+      let lossy = ways.filter(loss.has)
+      for (way, tally) in try await zip(lossy, loss.filter.tallies(of: lossy)) where tally.isCut {
+        start.lostPackets += tally.droppedPackets
+        if flows.contains(where: { $0.direction == way.direction && $0.flow.shape != nil }) {
+          continue
+        }
+        start.shaped += 1
+        start.silent += tally.passed + tally.dropped == 0 ? 1 : 0
+      }
+    }
+    return flows.reduce(into: start) { probe, evidence in
       if let tally = packets[evidence.direction] {
         probe.add(evidence, tally)
       } else {

@@ -92,7 +92,7 @@ enum TrafficCommand {
   }
 
   /// Runs tc as root and returns what it printed.
-  func run(on host: any Host) async throws(SystemFailure) -> String {
+  func run(on host: any CommandHost) async throws(SystemFailure) -> String {
     let root = "root=; [ \"$(id -u)\" = 0 ] || root='sudo -n'\ntc=\"$root tc\"\n"
     let command = Command(
       "/bin/sh", ["-c", root + script], environment: ["PATH": Self.path])

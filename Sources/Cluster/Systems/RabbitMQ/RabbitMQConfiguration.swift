@@ -10,6 +10,8 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
   package var plan: ClusterPlan
   /// What is in files that only this user may read.
   package var secrets: RabbitMQSecrets
+  /// The path of libfaketime per host; empty without clock faults.
+  var clockLibraries: [String] = []
 
   /// The same with words in place of the secrets: what a run tells of its configuration.
   var withoutSecrets: RabbitMQConfiguration {
@@ -195,6 +197,10 @@ extension RabbitMQConfiguration {
           workingDirectory: data, output: places.outputFile(of: node)),
         directories: [places.configDirectory(of: node), places.logDirectory(of: node), data],
         log: layout.logFile(of: node), service: places.service(of: node))
+      guard !clockLibraries.isEmpty else { return }
+      let variables = FakeClock.environment(
+        library: clockLibraries[places.sitePlace(of: node)], file: places.clockFile(of: node))
+      programs[node]?.daemon.environment.merge(variables) { $1 }
     }
   }
 }

@@ -1,4 +1,5 @@
 package import Harness
+import Locks
 import LogScans
 package import Operations
 
@@ -7,7 +8,9 @@ extension RabbitMQSystem: LogFiles {
   package func logLines(of node: NodeID, limit: Int) async -> LogReading? {
     await processes.logLines(
       of: node, matching: LogPattern.rabbitMQ, limit: limit,
-      time: { RabbitMQLogTime.unixNanoseconds(of: $0) })
+      time: { [isSkewed = clocks.withLock { $0[node]?.wasSkewed == true }] in
+        isSkewed ? nil : RabbitMQLogTime.unixNanoseconds(of: $0)
+      })
   }
 }
 

@@ -21,12 +21,14 @@ extension RabbitMQSystem {
     }.check()
     try await startRelays(in: processes)
     try await filter?.start(journal: processes.journal)
+    try await disorder?.start()
     try await disks.mount(in: processes)
     for node in nodes { try await processes.start(node) }
     try await awaitFirstBoot()
     try await awaitCluster(within: plan.bootDeadline, log: layout.keptLogFile)
     try await checkSettings()
     try await checkAlarms()
+    if options.fakesClocks { try await calibrateClocks() }
     if options.usesKhepri { try await moveToKhepri() }
   }
 
@@ -66,6 +68,7 @@ extension RabbitMQSystem {
     for file in configuration.files(of: node) {
       try await host.write(file.text, to: "\(config)/\(file.name)", mode: 0o600)
     }
+    if options.fakesClocks { try await setClock(of: node, to: ClockSkew()) }
     // Erlang refuses a cookie that others may read.
     try await host.write(
       configuration.secrets.cookie, to: "\(config)/.erlang.cookie", mode: 0o400)

@@ -40,6 +40,7 @@ package final class RabbitMQSystem: MountedSystem, Sendable {
   let call: ErlangCall
   /// What the nodes reported after their first boot; nil before.
   let reportedSettings = Lock<NodeSettings?>(nil)
+  let clocks = Lock<[NodeID: FakeClock]>([:])
   private let end: ClusterEnd
 
   /// A system that is not started yet; its addresses are its own from now on, until `stop`.
@@ -56,13 +57,18 @@ package final class RabbitMQSystem: MountedSystem, Sendable {
     let hosts = Array(hosts.prefix(max(1, plan.nodes)))
     try RabbitMQHost.checkVersions(of: hosts)
     let places = hosts.map(\.place)
+    var clockLibraries: [String] = []
+    for place in places where options.fakesClocks {
+      clockLibraries.append(try await FakeClock.library(on: place.host))
+    }
     let network = try await ClusterNetwork(
       ClusterNetwork.Request(
         nodes: plan.nodes, places: places, controller: controller, directory: directory,
         token: token, hasPortMapper: true, options: options),
       clock: clock)
     let layout = RabbitMQLayout(network.layout)
-    let configuration = RabbitMQConfiguration(layout: layout, plan: plan, secrets: .drawn())
+    var configuration = RabbitMQConfiguration(layout: layout, plan: plan, secrets: .drawn())
+    configuration.clockLibraries = clockLibraries
     self.hosts = hosts
     self.layout = layout
     self.configuration = configuration
@@ -71,7 +77,7 @@ package final class RabbitMQSystem: MountedSystem, Sendable {
     self.clock = clock
     relays = network.relays
     filter = network.filter(options, token: token, clock: clock)
-    disorder = network.disorder(options, journal: journal)
+    disorder = network.disorder(options, token: token, journal: journal, clock: clock)
     processes = NodeProcesses(
       programs: configuration.programs(on: hosts), hosts: network.hosts, token: token,
       journal: journal, bootDeadline: plan.bootDeadline, clock: clock)
@@ -130,9 +136,10 @@ package final class RabbitMQSystem: MountedSystem, Sendable {
     }
     settings += disks.settings
     if filter != nil { settings.append(Setting("cuts between nodes", "by nftables")) }
-    if disorder != nil {
-      settings.append(Setting("disorder of packets between nodes", "by netem"))
+    if let disorder {
+      settings.append(Setting("disorder of packets between nodes", disorder.method))
     }
+    if options.fakesClocks { settings.append(Setting("wall clocks", "from libfaketime")) }
     if hosts.contains(where: { !$0.place.isController }) {
       for node in nodes {
         let name = hosts[layout.places.sitePlace(of: node)].place.host.name

@@ -16,6 +16,8 @@ package struct QueueAllowance: Hashable, Sendable {
   package var partitionsStopNodes = false
   /// How long the broker may take to notice a failed node.
   package var detectionTime = Duration.seconds(10)
+  /// By how much clock faults can make a message seem older than it is.
+  package var clockSkew = Duration.zero
 
   package init(queue: QueueID, policy: DropPolicy = DropPolicy()) {
     self.queue = queue

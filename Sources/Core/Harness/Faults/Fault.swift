@@ -1,7 +1,7 @@
-public import Operations
+package import Operations
 
 /// What a fault does. Each has a name, which plans, histories and reports use.
-public enum Fault: Hashable, Sendable {
+package enum Fault: Hashable, Sendable {
   /// Cut links between nodes until they are healed; the clients of each node keep theirs.
   case partition(Partition)
   /// Cut the links between the target and its clients in both directions.
@@ -67,15 +67,21 @@ public enum Fault: Hashable, Sendable {
   case resetLinks(FaultTarget)
   /// Cut the link between the two nodes of the target, in both directions.
   case cutLink(FaultTarget)
+  /// Move the target's wall clock until it is healed.
+  case clockJump(FaultTarget, FaultOptions)
+  /// Move the target's wall clock back and forth until it is healed.
+  case clockStrobe(FaultTarget, FaultOptions)
+  /// Kill the target and damage some of its files.
+  case corruptFile(FaultTarget, FaultOptions)
 
   /// The name in plans, histories and reports.
-  public var name: String { kind.rawValue }
+  package var name: String { kind.rawValue }
 
   /// What kind of fault it is.
-  public var kind: FaultKind { parts.kind }
+  package var kind: FaultKind { parts.kind }
 
   /// What it is aimed at; nil for a fault that concerns the whole cluster.
-  public var target: FaultTarget? { parts.target }
+  package var target: FaultTarget? { parts.target }
 
   /// What it takes besides a target.
   package var parameter: FaultParameter? { parts.parameter }
@@ -83,7 +89,9 @@ public enum Fault: Hashable, Sendable {
   /// The values of the options that its row declares.
   package var options: FaultOptions {
     switch self {
-    case .powerLoss(_, let options), .slowDisk(_, let options), .diskError(_, let options): options
+    case .powerLoss(_, let options), .slowDisk(_, let options), .diskError(_, let options),
+      .clockJump(_, let options), .clockStrobe(_, let options), .corruptFile(_, let options):
+      options
     default: FaultOptions()
     }
   }
@@ -127,6 +135,9 @@ public enum Fault: Hashable, Sendable {
     case .killForever(let target): (.killForever, target, nil)
     case .resetLinks(let target): (.resetLinks, target, nil)
     case .cutLink(let target): (.cutLink, target, nil)
+    case .clockJump(let target, _): (.clockJump, target, nil)
+    case .clockStrobe(let target, _): (.clockStrobe, target, nil)
+    case .corruptFile(let target, _): (.corruptFile, target, nil)
     }
   }
 }

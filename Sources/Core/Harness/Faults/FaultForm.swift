@@ -73,6 +73,8 @@ package enum Trouble: String, Hashable, Sendable, CaseIterable {
   case alarms = "resource alarms"
   /// Membership changes, maintenance mode and feature flags.
   case operatorActions = "operator actions"
+  /// A wall clock is wrong.
+  case clocks = "clock changes"
 }
 
 /// What a fault takes besides a target.

@@ -12,7 +12,7 @@ import Operations
 ///   ReachedMilestone+Log.swift;
 /// - for a category, `Trouble`;
 /// - for a recovery step, `Restoration` and `MeasureCatalogue`.
-public enum FaultKind: String, Hashable, Sendable, CaseIterable {
+package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   /// A set of nodes is cut off from the others.
   case isolate
   /// Two halves and a node that sees both.
@@ -85,6 +85,12 @@ public enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case resetLinks = "reset-links"
   /// One link is cut.
   case cutLink = "cut-link"
+  /// A wall clock jumps.
+  case clockJump = "clock-jump"
+  /// A wall clock jumps back and forth.
+  case clockStrobe = "clock-strobe"
+  /// A node's files are damaged.
+  case corruptFile = "corrupt-file"
 }
 
 extension FaultKind {
@@ -128,17 +134,20 @@ extension FaultKind {
     case .killForever: .killForever
     case .resetLinks: .resetLinks
     case .cutLink: .cutLink
+    case .clockJump: .clockJump
+    case .clockStrobe: .clockStrobe
+    case .corruptFile: .corruptFile
     }
   }
 
   /// Whether it is there to end another fault, rather than to do harm.
-  public var isRestoring: Bool { form.isRestoring }
+  package var isRestoring: Bool { form.isRestoring }
 
   /// Whether it stays in force: until another step ends it, or permanently.
-  public var lasts: Bool { endedBy != nil || isPermanent }
+  package var lasts: Bool { endedBy != nil || isPermanent }
 
   /// What ends it; nil if it is over at once or permanent.
-  public var endedBy: FaultKind? { form.endedBy }
+  package var endedBy: FaultKind? { form.endedBy }
 
 }
 
@@ -155,9 +164,9 @@ extension FaultKind {
     case .oneWayStream: "Blocks only the outgoing direction, which packet filtering cannot do"
     case .cutClients: "Partitions the target from its clients"
     case .slowLinks:
-      "Applies `conditions`: `delay`, `jitter`, `bytes-per-second`, or `stall-every` with "
+      "Applies `conditions`: `delay`, `jitter`, `loss`, `bytes-per-second`, or `stall-every` with "
         + "`stall-for`"
-    case .heal: "Ends all network faults, disk faults and alarms, or those of one `step`"
+    case .heal: "Ends all network, disk and clock faults and alarms, or those of one `step`"
     case .resetClients: "Resets the target's client connections"
     case .kill: "Sends SIGKILL to all targets at once; data already in the kernel is still sent"
     case .killHost:
@@ -191,6 +200,11 @@ extension FaultKind {
         + "step fails"
     case .resetLinks: "Resets the target's connections to other nodes"
     case .cutLink: "Partitions two nodes from each other, such as `[n1, n3]`"
+    case .clockJump: "Moves the wall clock by `offset`; `direction` is `forward` or `backward`"
+    case .clockStrobe: "Makes and reverts that jump in turn, one change per `period`"
+    case .corruptFile:
+      "Kills the target and does `damage` (`flip`, `truncate`) to `files` (`log`, `segment`, "
+        + "`snapshot`)"
     }
   }
 }
@@ -293,4 +307,18 @@ extension FaultForm {
   fileprivate static let cutLink: Self =
     .aimed(.pair, nodes: 2, endedBy: .heal, tries: .partitions) { .cutLink($0) }
     .with(.undoneAutomatically)
+  fileprivate static let clockJump: Self =
+    .configurable(endedBy: .heal, tries: .clocks) { .clockJump($0, $1) }
+    .option(.offset).option(.direction)
+    .with(.needsRabbitMQ, .undoneAutomatically, .irreversible)
+  fileprivate static let clockStrobe: Self =
+    .configurable(endedBy: .heal, tries: .clocks) { .clockStrobe($0, $1) }
+    .option(.offset).option(.direction).option(.period)
+    .with(.needsRabbitMQ, .undoneAutomatically, .irreversible)
+  fileprivate static let corruptFile: Self =
+    .configurable(endedBy: .start, tries: .kills, .diskFaults) { .corruptFile($0, $1) }
+    .option(.files).option(.damage)
+    .with(
+      .needsRabbitMQ, .killsProcess, .damagesDisk, .destroysData, .undoneAutomatically,
+      .irreversible)
 }

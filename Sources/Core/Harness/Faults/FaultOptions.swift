@@ -53,6 +53,8 @@ package struct FaultOption: Hashable, Sendable {
   package let defaultValue: FaultOptionValue
   /// The allowed names; empty for a duration.
   package let choices: [String]
+  /// The allowed values of a duration. With a longer delay, a node could not be stopped in time.
+  package var range = Duration.zero ... .seconds(60)
 
   /// The options of all faults, each once.
   package static let all: [FaultOption] = FaultKind.allCases.flatMap(\.form.options)
@@ -77,10 +79,13 @@ public struct FaultOptionKey<Value: Sendable>: Sendable {
 }
 
 extension FaultOptionKey where Value == Duration {
-  static func duration(_ name: String, default value: Duration, _ summary: String) -> Self {
+  static func duration(
+    _ name: String, default value: Duration,
+    in range: ClosedRange<Duration> = .zero ... .seconds(60), _ summary: String
+  ) -> Self {
     Self(
       option: FaultOption(
-        name: name, summary: summary, defaultValue: .duration(value), choices: []),
+        name: name, summary: summary, defaultValue: .duration(value), choices: [], range: range),
       defaultValue: value, encode: { .duration($0) },
       decode: { stored in
         guard case .duration(let duration) = stored else { return nil }

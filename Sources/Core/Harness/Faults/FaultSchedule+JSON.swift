@@ -139,7 +139,9 @@ extension FaultOption {
       }
     } read: { reader in
       switch defaultValue {
-      case .duration: try .duration(reader.duration())
+      case .duration:
+        try .duration(
+          reader.duration(in: range.lowerBound...max(range.upperBound, .seconds(86_400))))
       case .choice: try .choice(name.read(reader))
       case .choices: try .choices(names.read(reader))
       }

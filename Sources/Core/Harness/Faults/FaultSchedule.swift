@@ -53,14 +53,14 @@ public struct FaultStep: Hashable, Sendable {
   /// When it begins.
   public var trigger: Trigger
   /// What it does.
-  public var fault: Fault
+  package var fault: Fault
   /// Whether it is skipped if its trigger never fires or it does not apply when it is due.
   public var isOptional = false
   /// From when on its trigger counts; nil for the start of the load, and for a fixed time.
   public var armedFrom: TriggerStart?
 
   /// A step of a schedule.
-  public init(
+  package init(
     id: FaultID, trigger: Trigger, fault: Fault, isOptional: Bool = false,
     armedFrom: TriggerStart? = nil
   ) {
@@ -72,8 +72,14 @@ public struct FaultStep: Hashable, Sendable {
   }
 
   /// A step at a time from the beginning of the load phase.
-  public init(id: FaultID, at: Duration, fault: Fault) {
+  package init(id: FaultID, at: Duration, fault: Fault) {
     self.init(id: id, trigger: .at(at), fault: fault)
+  }
+
+  /// For StoatKit, whose own `fault` hides that name.
+  package var plannedFault: Fault {
+    get { fault }
+    set { fault = newValue }
   }
 
   /// The earlier steps that it refers to. If one of them is skipped, so is this step.

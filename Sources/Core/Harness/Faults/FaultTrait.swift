@@ -18,6 +18,8 @@ package enum FaultTrait: Hashable, Sendable {
   case stopsReplicas
   /// It needs the fault-injecting file system.
   case needsFileSystem
+  /// The embedded broker and the simulator do not have it.
+  case needsRabbitMQ
   /// Nothing ends it.
   case permanent
   /// The target's data is erased, or never available again.

@@ -36,6 +36,7 @@ extension TestPlan {
     allowance.resendsUnconfirmed = traffic.resendsUnconfirmed
     allowance.partitionsStopNodes = cluster.partitionHandling != .ignore
     allowance.detectionTime = cluster.netTick * 2
+    allowance.clockSkew = schedule.clockSpread
     return allowance
   }
 

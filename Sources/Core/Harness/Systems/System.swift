@@ -115,6 +115,13 @@ package protocol QueueInspection: System {
   func clusterView(of node: NodeID) async throws(SystemFailure) -> ClusterView
 }
 
+/// A system that is seen only through its management API: counts come late, and neither processes
+/// nor the contents of replicas are visible.
+package protocol DelayedInspection: QueueInspection {
+  /// How old a count can be.
+  var statisticsDelay: Duration { get }
+}
+
 /// A system whose queues can be deleted, so that one cluster serves run after run.
 package protocol QueueRemoval: System {
   /// Deletes these queues with all that they hold.

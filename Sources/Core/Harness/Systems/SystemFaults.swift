@@ -149,6 +149,8 @@ package struct LinkProbe: Hashable, Sendable {
   package var lostPackets = 0
   /// How many pieces waited because a limit of bytes a second was reached.
   package var waitedChunks = 0
+  /// How many of the links the nodes report as down; nil where traffic is counted instead.
+  package var reportedDown: Int?
 
   /// Nothing was seen.
   package init() {}

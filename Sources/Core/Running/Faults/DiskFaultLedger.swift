@@ -11,6 +11,9 @@ final class DiskFaultLedger: Sendable {
     var exposed: [NodeID] = []
     /// Nodes that a step keeps down or is starting, with the latest such step.
     var owners: [NodeID: FaultStep] = [:]
+    var corrupted: [NodeID] = []
+    /// The corrupted nodes that did not boot.
+    var refusing: [NodeID] = []
   }
 
   private let state = Lock(State())
@@ -20,6 +23,22 @@ final class DiskFaultLedger: Sendable {
       state.inForce.append((step: step, nodes: nodes, conditions: conditions))
       guard conditions.causesErrors else { return }
       for node in nodes where !state.exposed.contains(node) { state.exposed.append(node) }
+    }
+  }
+
+  var corrupted: [NodeID] { state.withLock { $0.corrupted } }
+  var refusing: [NodeID] { state.withLock { $0.refusing } }
+
+  func noteCorruption(of node: NodeID) {
+    state.withLock { if !$0.corrupted.contains(node) { $0.corrupted.append(node) } }
+  }
+
+  func noteRefusal(of node: NodeID) { state.withLock { $0.refusing.append(node) } }
+
+  func noteReplacement(of node: NodeID) {
+    state.withLock { state in
+      state.corrupted.removeAll { $0 == node }
+      state.refusing.removeAll { $0 == node }
     }
   }
 

@@ -48,6 +48,7 @@ extension FaultStep {
   func action(in context: FaultContext) -> any FaultAction {
     let lists = [
       linkAction, processAction, diskAction, queueAction, membershipAction, operatorAction,
+      clockAction,
     ]
     let actions = lists.compactMap { $0(context) }
     precondition(actions.count == 1, "\(fault.name) needs exactly one action")

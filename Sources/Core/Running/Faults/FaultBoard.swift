@@ -66,6 +66,15 @@ final class FaultBoard: Sendable {
   }
   private let state = Lock(State())
 
+  /// Whether the step's link fault has not been healed.
+  func isInForce(_ step: FaultID) -> Bool {
+    state.withLock { $0.inForce.contains { $0.step == step } }
+  }
+
+  func isCut(_ way: LinkWay) -> Bool {
+    state.withLock { $0.inForce.contains { $0.fault.isCut && $0.ways.contains(way) } }
+  }
+
   /// Notes that a step which `heal` ends is about to act.
   func beginHealable(_ step: FaultID) { state.withLock { $0.healable.append(step) } }
 

@@ -23,8 +23,9 @@ struct FaultCleanup {
     let stopped = await targets { $0.isUndoneAutomatically && $0.stopsNode }
     await SetMaintenance.undoAll(in: context, &self)
     await attempt("start \(stopped)") { [self] () async throws(SystemFailure) in
-      try await bringBack(stopped)
+      try await bringBack(stopped.filter { !context.diskFaults.refusing.contains($0) })
     }
+    await CorruptFiles.undoAll(in: context, &self)
     await RaiseAlarm.undoAll(in: context, &self)
     let wiped = await targets(where: \.leavesBlankNode)
     await ChangeMembership.undoAll(in: context, wiped: wiped, catchUp: catchUp, &self)
@@ -57,6 +58,6 @@ struct FaultCleanup {
     }
     // Waiting for the boot also joins a blank node that found no peer when it started.
     let running = await context.runningNodes()
-    try await context.awaitBoot(of: nodes.filter { running.contains($0) }, processes)
+    _ = try await context.awaitBootOrRefusal(of: nodes.filter { running.contains($0) }, processes)
   }
 }

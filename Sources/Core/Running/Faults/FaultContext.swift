@@ -23,6 +23,7 @@ struct FaultContext: Sendable {
   let board = FaultBoard()
   let changes = OperatorChanges()
   let ledger = StepLedger()
+  let clocks = ClockLedger()
   /// The optional step or repair that this copy carries out. Its link and disk faults are verified
   /// by the state of the links and disks, whether or not traffic has hit them yet.
   var optionalStep: FaultID?

@@ -78,7 +78,7 @@ import Testing
   @Test func allIsEveryLibraryScenarioWithFaults() throws {
     let file = try MatrixFiles.file("matrix: {scenario: all, exclude: [{scenario: losing}]}")
     let values = try file.combinations(options: MatrixFiles.options).compactMap { $0["scenario"] }
-    let expected = ScenarioLibrary.all.map(\.name).filter { $0 != "none" && $0 != "losing" }
+    let expected = ScenarioLibrary.portable.map(\.name).filter { $0 != "none" && $0 != "losing" }
     #expect(values.map(\.shown) == expected)
     #expect(values.allSatisfy { $0.isOptional })
   }

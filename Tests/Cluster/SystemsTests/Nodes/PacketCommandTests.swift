@@ -57,7 +57,9 @@ import Testing
     let pair = try FilterReading.pair("\(before)\n----\n\(after)", on: LocalHost())
     let way = LinkEnd.node(NodeID(2))
     #expect(pair.before.tally(from: way) == PacketTally(passed: 165, dropped: 0, isCut: false))
-    #expect(pair.after.tally(from: way) == PacketTally(passed: 165, dropped: 212, isCut: true))
+    #expect(
+      pair.after.tally(from: way)
+        == PacketTally(passed: 165, dropped: 212, isCut: true, droppedPackets: 4))
     #expect(throws: SystemFailure.self) { try FilterReading("", on: LocalHost()) }
   }
 

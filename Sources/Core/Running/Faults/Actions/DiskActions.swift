@@ -9,6 +9,7 @@ extension FaultStep {
       PowerLoss(context: context, step: self, unsynced: options[.unsynced])
     case .slowDisk, .diskFull, .diskError: DegradeDisks(context: context, step: self)
     case .wipe: Wipe(context: context)
+    case .corruptFile: CorruptFiles(context: context, step: self)
     default: nil
     }
   }
@@ -72,6 +73,7 @@ private struct Wipe: FaultAction {
     for (node, process) in zip(nodes, processes) {
       let before = try await erasure.dataEntries(of: node)
       try await erasure.eraseData(of: node)
+      context.diskFaults.noteReplacement(of: node)
       let after = try await erasure.dataEntries(of: node)
       let now = try await erasure.incarnation(of: node)
       isProved = isProved && now == nil && before > 0 && after == 0

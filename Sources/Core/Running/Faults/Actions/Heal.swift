@@ -59,13 +59,17 @@ struct Heal: FaultAction {
     let links: any LinkFaults = try context.capability("cutting links")
     let (open, smooth) = (release.open, release.smooth)
     let before = (cut: try await links.probe(open), slow: try await links.probe(smooth))
-    try await links.open(open)
+    // Probes over SSH take long enough for another step to cut some of these links again.
+    let stillOpen: @Sendable () -> [LinkWay] = {
+      links.dropsPackets ? open.filter { !context.board.isCut($0) } : open
+    }
+    try await links.open(stillOpen())
     try await links.smooth(smooth)
     for shaped in release.shape { try await links.shape([shaped.way], shaped.conditions) }
     let wasHarmed = before.cut.stalled + before.slow.shaped > 0
     return {
       await context.repeatUntilEvidence { () async throws(SystemFailure) in
-        let (cut, slow) = (try await links.probe(open), try await links.probe(smooth))
+        let (cut, slow) = (try await links.probe(stillOpen()), try await links.probe(smooth))
         let passed = cut.passedBytes + slow.passedBytes
         let connections = cut.connections + slow.connections
         let isShown = context.optionalStep != nil || (wasHarmed && (passed > 0 || connections == 0))

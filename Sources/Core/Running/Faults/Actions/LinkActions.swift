@@ -39,13 +39,14 @@ private struct CutLinks: FaultAction {
     try context.board.take(ways, .cut(onlyStream: onlyStream), by: step.id)
     try await links.cut(ways, onlyStream: onlyStream)
     if context.optionalStep != nil {
-      return { await look(links, ways, wanted: "stalled") { $0.stalled == $0.ways } }
+      return { await look(links, ways, wanted: "stalled", of: step.id) { $0.stalled == $0.ways } }
     }
     let isAlone = onlyStream || links.dropsPackets
     let back = isAlone ? [] : ways.map(\.reversed).filter { !ways.contains($0) }
     return {
-      await look(links, ways + back, wanted: "stalled") { probe in
-        probe.stalled == probe.ways && probe.passedBytes == 0 && probe.heldBytes > 0
+      await look(links, ways + back, wanted: "stalled", of: step.id) { probe in
+        probe.stalled == probe.ways && probe.passedBytes == 0
+          && (probe.heldBytes > 0 || probe.reportedDown == probe.ways)
       }
     }
   }
@@ -182,12 +183,15 @@ private struct ResetLinks: FaultAction {
 
 extension FaultAction {
   fileprivate func look(
-    _ links: any LinkFaults, _ ways: [LinkWay], wanted: String,
+    _ links: any LinkFaults, _ ways: [LinkWay], wanted: String, of cut: FaultID? = nil,
     until isSeen: @Sendable (LinkProbe) -> Bool
   ) async -> Sighting {
     await context.repeatUntilEvidence { () async throws(SystemFailure) in
+      // After its heal, what a packet filter shows belongs to a later cut.
+      let isOver = links.dropsPackets && cut.map(context.board.isInForce) == false
       let probe = try await links.probe(ways)
-      return Sighting(isSeen(probe), "\(probe.words) (wanted: \(wanted))", probe.evidence)
+      return Sighting(
+        isSeen(probe) && !isOver, "\(probe.words) (wanted: \(wanted))", probe.evidence)
     }
   }
 }

@@ -27,6 +27,9 @@ extension LinkProbe {
 
   /// What was seen, for people.
   var words: String {
+    if let reportedDown {
+      return "the nodes report \(reportedDown) of \(ways) directed links as down"
+    }
     var parts = [
       "\(stalled) of \(ways) directed links stalled", "\(heldBytes) bytes held",
       "\(passedBytes) bytes passed since",

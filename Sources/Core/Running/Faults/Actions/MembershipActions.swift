@@ -118,6 +118,7 @@ struct ReplaceNode: FaultAction {
     try await members.set(node, in: names, isMember: false)
     let peer = try await forget(node, broker)
     try await broker.reset(node)
+    context.diskFaults.noteReplacement(of: node)
     try await broker.launch(node)
     try await context.awaitBoot(of: [node], broker)
     try await members.set(node, in: names, isMember: true)

@@ -107,8 +107,8 @@ private struct Start: FaultAction {
     let launched = try await processes.launchStopped(among: nodes)
     // A repair also verifies the nodes that an interrupted step has launched.
     let isIdle = launched == 0 && context.optionalStep == nil
-    try await context.awaitBoot(of: nodes, processes)
-    return { await probe.lookForLife(isNew: isIdle) }
+    let refusing = try await context.awaitBootOrRefusal(of: nodes, processes)
+    return { await probe.lookForLife(isNew: isIdle, refusing: refusing) }
   }
 }
 

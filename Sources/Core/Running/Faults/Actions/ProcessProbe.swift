@@ -56,7 +56,7 @@ struct ProcessProbe: Sendable {
   }
 
   /// Whether the nodes run and serve clients; with `isNew`, as other processes than before.
-  func lookForLife(isNew: Bool) async -> Sighting {
+  func lookForLife(isNew: Bool, refusing: [NodeID] = []) async -> Sighting {
     var isProved = true
     var seen: [String] = []
     var evidence = FaultEvidence()
@@ -64,6 +64,10 @@ struct ProcessProbe: Sendable {
       let now = try? await processes.incarnation(of: node)
       let serves = await processes.acceptsClients(node)
       evidence.add(node, before, now, serves)
+      if refusing.contains(node) {
+        seen.append("\(node) does not boot from its corrupted files")
+        continue
+      }
       isProved = isProved && now != nil && (!isNew || now != before) && serves
       let replaced = before.map { now == before ? ", as before" : " after \($0)" } ?? ""
       seen.append(

@@ -1,12 +1,12 @@
-import Operations
+package import Operations
 
 /// Chooses the nodes to restart after partitions that outlast their heal.
-enum SplitBrain {
+package enum SplitBrain {
   /// The nodes without which no node of `running` reports a partition from another.
   ///
   /// Successive partitions can leave more than two sides, and the sides can overlap, so the
   /// smallest reported side is removed until none is left.
-  static func losers(among running: [NodeID], partitions: [NodeID: [NodeID]]) -> [NodeID] {
+  package static func losers(among running: [NodeID], partitions: [NodeID: [NodeID]]) -> [NodeID] {
     var survivors = running
     while true {
       let sides: [[NodeID]] = survivors.map { node in

@@ -1,0 +1,30 @@
+import Environment
+import Execution
+import Harness
+import Management
+import Planning
+
+/// What `--dry-run` prints about faults.
+enum FaultPreview {
+  /// Throws if a plan cannot run.
+  static func show(_ plans: [TestPlan], on system: SystemSpec) async throws {
+    var lines: [String] = []
+    for plan in plans {
+      try system.checkSupport(of: plan)
+      lines.append("\(plan.name), seed \(plan.seed), \(plan.load.written) of load:")
+      for step in plan.schedule.steps {
+        let time = (step.trigger.occasion == nil ? "at " : "by ") + step.trigger.latest.written
+        let target = step.fault.target.map { " (\($0.words))" } ?? ""
+        let means = system.disruption.map { "; uses " + $0.file.means(of: step.fault.kind) } ?? ""
+        lines.append("  \(step.id)  \(time): \(step.fault.name)\(target)\(means)")
+      }
+      if system.disruption != nil {
+        lines.append("  A partition ends by itself after \(plan.partitionLease.written) (LEASE).")
+      }
+    }
+    if let disruption = system.disruption {
+      lines += try await [""] + system.access(by: disruption).commandListing(disruption.survey)
+    }
+    for line in lines { Terminal.say(Terminal.printable(line)) }
+  }
+}

@@ -1,0 +1,186 @@
+public import Harness
+public import Operations
+
+/// What a fault does. Like `FaultKind`, it gains no cases.
+public enum Fault: Hashable, Sendable {
+  /// Cut links between nodes until they are healed; the clients of each node keep theirs.
+  case partition(Partition)
+  /// Cut the links between the target and its clients in both directions.
+  case cutClients(FaultTarget)
+  /// Make every link between the target and the other nodes worse.
+  case slowLinks(FaultTarget, LinkConditions)
+  /// Undo the link fault, disk fault or alarm of an earlier step, or of all steps.
+  case heal(FaultID?)
+  /// Reset every client connection of the target, at both ends.
+  case resetClients(FaultTarget)
+  /// SIGKILL the target's process: what it had handed to the kernel is still sent.
+  case kill(FaultTarget)
+  /// SIGKILL, with nothing of it on the network any more, as when a host loses power.
+  case killHost(FaultTarget)
+  /// Ask the target's process to end, and wait until it has.
+  case stop(FaultTarget)
+  /// Start the target's process again and wait until it serves clients.
+  case start(FaultTarget)
+  /// Stop, then start.
+  case restart(FaultTarget)
+  /// Start the target with the next version of its program on the same data: nodes that run are
+  /// stopped and started one after another, nodes that do not are started together.
+  case upgrade(FaultTarget)
+  /// SIGSTOP the target's process.
+  case pause(FaultTarget)
+  /// SIGCONT the target's process.
+  case resume(FaultTarget)
+  /// Set the mirroring policy of the mirrored queues.
+  case setMirroring(Mirroring)
+  /// Ask for the synchronisation of the mirrors of the mirrored queues.
+  case synchronise
+  /// Make the target lead the queues of a kind.
+  case transferLeader(QueueKind, FaultTarget)
+  /// Kill the target, then drop or tear the data that it had not synced.
+  case powerLoss(FaultTarget, FaultOptions)
+  /// Delay the target's syncs, and optionally its writes.
+  case slowDisk(FaultTarget, FaultOptions)
+  /// Fail the target's writes with ENOSPC.
+  case diskFull(FaultTarget)
+  /// Fail the target's disk operations with EIO.
+  case diskError(FaultTarget, FaultOptions)
+  /// Raise a memory alarm on the target.
+  case memoryAlarm(FaultTarget)
+  /// Raise a free disk space alarm on the target.
+  case diskAlarm(FaultTarget)
+  /// Kill the target and erase its data directory.
+  case wipe(FaultTarget)
+  /// Add a replica of every quorum queue on the target.
+  case addMember(FaultTarget)
+  /// Remove the target's replica of every quorum queue.
+  case removeMember(FaultTarget)
+  /// Replace the target with an empty node of the same name.
+  case replaceNode(FaultTarget)
+  /// Put the target into maintenance mode.
+  case drain(FaultTarget)
+  /// Take the target out of maintenance mode.
+  case revive(FaultTarget)
+  /// Enable all stable feature flags.
+  case enableFeatureFlags
+  /// Kill the target and leave it down, even during recovery.
+  case killForever(FaultTarget)
+  /// Reset the connections between the target and its peers, at both ends.
+  case resetLinks(FaultTarget)
+  /// Cut the link between the two nodes of the target, in both directions.
+  case cutLink(FaultTarget)
+
+  /// The name in plans, histories and reports.
+  public var name: String { planned.name }
+
+  /// What kind of fault it is.
+  public var kind: FaultKind {
+    guard let kind = FaultKind(rawValue: name) else { preconditionFailure("each fault has a kind") }
+    return kind
+  }
+
+  /// What it is aimed at; nil for a fault that concerns the whole cluster.
+  public var target: FaultTarget? { planned.target }
+
+  fileprivate var planned: Harness.Fault {
+    switch self {
+    case .partition(let partition): .partition(partition)
+    case .cutClients(let target): .cutClients(target)
+    case .slowLinks(let target, let conditions): .slowLinks(target, conditions)
+    case .heal(let step): .heal(step)
+    case .resetClients(let target): .resetClients(target)
+    case .kill(let target): .kill(target)
+    case .killHost(let target): .killHost(target)
+    case .stop(let target): .stop(target)
+    case .start(let target): .start(target)
+    case .restart(let target): .restart(target)
+    case .upgrade(let target): .upgrade(target)
+    case .pause(let target): .pause(target)
+    case .resume(let target): .resume(target)
+    case .setMirroring(let mirroring): .setMirroring(mirroring)
+    case .synchronise: .synchronise
+    case .transferLeader(let kind, let target): .transferLeader(kind, target)
+    case .powerLoss(let target, let options): .powerLoss(target, options)
+    case .slowDisk(let target, let options): .slowDisk(target, options)
+    case .diskFull(let target): .diskFull(target)
+    case .diskError(let target, let options): .diskError(target, options)
+    case .memoryAlarm(let target): .memoryAlarm(target)
+    case .diskAlarm(let target): .diskAlarm(target)
+    case .wipe(let target): .wipe(target)
+    case .addMember(let target): .addMember(target)
+    case .removeMember(let target): .removeMember(target)
+    case .replaceNode(let target): .replaceNode(target)
+    case .drain(let target): .drain(target)
+    case .revive(let target): .revive(target)
+    case .enableFeatureFlags: .enableFeatureFlags
+    case .killForever(let target): .killForever(target)
+    case .resetLinks(let target): .resetLinks(target)
+    case .cutLink(let target): .cutLink(target)
+    }
+  }
+
+  fileprivate init(_ planned: Harness.Fault) {
+    switch planned {
+    case .partition(let partition): self = .partition(partition)
+    case .cutClients(let target): self = .cutClients(target)
+    case .slowLinks(let target, let conditions): self = .slowLinks(target, conditions)
+    case .heal(let step): self = .heal(step)
+    case .resetClients(let target): self = .resetClients(target)
+    case .kill(let target): self = .kill(target)
+    case .killHost(let target): self = .killHost(target)
+    case .stop(let target): self = .stop(target)
+    case .start(let target): self = .start(target)
+    case .restart(let target): self = .restart(target)
+    case .upgrade(let target): self = .upgrade(target)
+    case .pause(let target): self = .pause(target)
+    case .resume(let target): self = .resume(target)
+    case .setMirroring(let mirroring): self = .setMirroring(mirroring)
+    case .synchronise: self = .synchronise
+    case .transferLeader(let kind, let target): self = .transferLeader(kind, target)
+    case .powerLoss(let target, let options): self = .powerLoss(target, options)
+    case .slowDisk(let target, let options): self = .slowDisk(target, options)
+    case .diskFull(let target): self = .diskFull(target)
+    case .diskError(let target, let options): self = .diskError(target, options)
+    case .memoryAlarm(let target): self = .memoryAlarm(target)
+    case .diskAlarm(let target): self = .diskAlarm(target)
+    case .wipe(let target): self = .wipe(target)
+    case .addMember(let target): self = .addMember(target)
+    case .removeMember(let target): self = .removeMember(target)
+    case .replaceNode(let target): self = .replaceNode(target)
+    case .drain(let target): self = .drain(target)
+    case .revive(let target): self = .revive(target)
+    case .enableFeatureFlags: self = .enableFeatureFlags
+    case .killForever(let target): self = .killForever(target)
+    case .resetLinks(let target): self = .resetLinks(target)
+    case .cutLink(let target): self = .cutLink(target)
+    case .clockJump(let target, _), .clockStrobe(let target, _):
+      self = .slowLinks(target, LinkConditions())
+    case .corruptFile(let target, _): self = .wipe(target)
+    }
+  }
+}
+
+extension FaultStep {
+  /// What it does. `corrupt-file` appears as `wipe`, and a clock fault as `slowLinks` without
+  /// conditions; `faultName` tells them apart.
+  public var fault: Fault {
+    get { Fault(plannedFault) }
+    set { plannedFault = newValue.planned }
+  }
+
+  /// The name of its fault in plans, histories and reports.
+  public var faultName: String { plannedFault.name }
+
+  /// A step of a schedule.
+  public init(
+    id: FaultID, trigger: Trigger, fault: Fault, isOptional: Bool = false,
+    armedFrom: TriggerStart? = nil
+  ) {
+    self.init(
+      id: id, trigger: trigger, fault: fault.planned, isOptional: isOptional, armedFrom: armedFrom)
+  }
+
+  /// A step at a time from the beginning of the load phase.
+  public init(id: FaultID, at: Duration, fault: Fault) {
+    self.init(id: id, at: at, fault: fault.planned)
+  }
+}

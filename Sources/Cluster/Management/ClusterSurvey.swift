@@ -1,0 +1,139 @@
+import CanonicalJSON
+package import Environment
+import Operations
+
+/// What an attached cluster reports about itself before a run is planned.
+package struct ClusterSurvey: Hashable, Sendable {
+  private static let advice = "if a run was killed, stoat heal restores the cluster"
+
+  /// Per node: without a configured `cluster_name`, each may give its own.
+  package private(set) var names: [String] = []
+  package let version: String
+  package let netTick: Duration
+  package let usesKhepri: Bool
+  /// Per node: the port of the Erlang distribution.
+  let peerPorts: [Int]
+
+  /// Only reads. Throws if the faults file does not describe this cluster.
+  package init(of access: ClusterAccess) async throws(SystemFailure) {
+    for id in access.ids { names.append(try await Self.clusterName(at: id, access)) }
+    let tags = try await access.get("whoami")["tags"]
+    guard
+      tags?.rows.contains("administrator") == true
+        || tags?.string?.fields(separatedBy: ",").contains("administrator") == true
+    else {
+      throw SystemFailure(
+        .unavailable,
+        "the management user needs the administrator tag, to see all clients and to set policies")
+    }
+    if let complaint = await access.complaint(about: access.views(timeout: .seconds(15))) {
+      throw SystemFailure(.unavailable, "the cluster is not healthy: \(complaint); \(Self.advice)")
+    }
+    var rows: [JSONValue] = []
+    _ = try await eventually(within: ClusterAccess.statisticsDelay) {
+      () async throws(SystemFailure) in
+      rows = try await access.get("nodes?columns=name,net_ticktime").rows
+      return rows.contains { $0["net_ticktime"]?.number != nil }
+    }
+    if let unlisted = rows.first(where: { access.id(named: $0["name"]) == nil })?["name"]?.string {
+      throw SystemFailure(
+        .rejected,
+        "the cluster also has the node \(unlisted): add it to the faults file and the URIs")
+    }
+    let overview = try await access.get("overview")
+    let listeners = overview["listeners"]?.rows.filter {
+      $0["protocol"] == "clustering" || $0["protocol"] == "clustering/ssl"
+    }
+    peerPorts = access.ids.map { id in
+      listeners?.first { access.id(named: $0["node"]) == id }?["port"]?.number ?? 25_672
+    }
+    guard let seconds = rows.compactMap({ $0["net_ticktime"]?.number }).max(),
+      (1...86_400).contains(seconds)
+    else {
+      throw SystemFailure(
+        .unavailable,
+        "the management API reports no node statistics, which show the net tick and partitions: "
+          + "set management_agent.disable_metrics_collector and management.disable_stats to false"
+      )
+    }
+    netTick = .seconds(seconds)
+    version = overview["rabbitmq_version"]?.string ?? "unknown"
+    usesKhepri = try await access.get("feature-flags").rows.contains {
+      $0["name"] == "khepri_db" && $0["state"] == "enabled"
+    }
+  }
+
+  package var release: [Int] {
+    version.fields(separatedBy: ".").compactMap { Int($0.prefix(while: \.isNumber)) }
+  }
+
+  package var hasMirroredQueues: Bool { release.lexicographicallyPrecedes([4]) && !usesKhepri }
+
+  private static func clusterName(at id: NodeID, _ access: ClusterAccess)
+    async throws(SystemFailure) -> String
+  {
+    let (name, overview): (String, JSONValue)
+    name = access[id].entry.name
+    do throws(SystemFailure) {
+      overview = try await access.get(
+        "overview?disable_stats=true", from: id, timeout: .seconds(15))
+    } catch {
+      throw SystemFailure(.unavailable, "\(name): \(error); \(advice)")
+    }
+    guard access.id(named: overview["node"]) == id, let cluster = overview["cluster_name"]?.string
+    else {
+      throw SystemFailure(
+        .rejected,
+        "\(access[id].api.name) is that of "
+          + "\(overview["node"]?.string ?? "no node that this user may see"), not of \(name): "
+          + "give each node its own URL in the faults file"
+      )
+    }
+    return cluster
+  }
+}
+
+extension ClusterAccess {
+  /// Throws if there are connections, or messages in queues that are not the run's own. Call it
+  /// while the run has no connections.
+  func checkUnused(token: String) async throws(SystemFailure) {
+    func otherQueues() async throws(SystemFailure) -> [JSONValue] {
+      try await get("queues?\(Self.directly)", timeout: .seconds(120)).rows.filter {
+        $0["name"]?.string?.hasSuffix(token) != true
+      }
+    }
+    var queues = try await otherQueues()
+    if queues.allSatisfy({ $0["messages"] == 0 }),
+      queues.contains(where: { $0["type"] != "classic" })
+    {
+      try? await Task.sleep(for: Self.statisticsDelay)
+      queues = try await otherQueues()
+    }
+    var connections: [JSONValue] = []
+    // Stoat's own connections of a moment ago may still be listed.
+    _ = try await eventually(within: .seconds(2)) { () async throws(SystemFailure) in
+      connections = try await get("connections?disable_stats=true").rows
+      return connections.isEmpty
+    }
+    var uses: [String] = []
+    if let example = connections.first {
+      uses.append(
+        "other client connections (\(connections.count), such as "
+          + "\(example["name"]?.string ?? "one without a name"))"
+      )
+    }
+    // A queue without a count may hold anything.
+    let filled = queues.filter { $0["messages"] != 0 }.compactMap { $0["name"]?.string }
+    if let example = filled.first {
+      let hint =
+        example.hasPrefix("stoat.") ? ", which stoat heal removes if a killed run left it" : ""
+      uses.append("other queues that are not empty (\(filled.count), such as \(example)\(hint))")
+    }
+    if uses.isEmpty { return }
+    throw SystemFailure(
+      .unavailable,
+      "the cluster is in use: it has \(uses.joined(separator: " and ")). Faults would interrupt "
+        + "its clients and can lose their messages; to accept that, pass --allow-in-use"
+    )
+  }
+}

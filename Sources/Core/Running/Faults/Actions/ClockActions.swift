@@ -1,0 +1,93 @@
+import Environment
+import Harness
+import Locks
+import Operations
+
+extension FaultStep {
+  func clockAction(in context: FaultContext) -> (any FaultAction)? {
+    fault.clockSkew.map { SkewClocks(context: context, step: id, skew: $0) }
+  }
+}
+
+/// The clock faults in force.
+final class ClockLedger: Sendable {
+  fileprivate let faults = Lock<[(step: FaultID, nodes: [NodeID], skew: ClockSkew)]>([])
+  fileprivate let isBusy = Lock(false)
+
+  fileprivate func skew(of node: NodeID) -> ClockSkew {
+    faults.withLock {
+      $0.filter { $0.nodes.contains(node) }.reduce(ClockSkew()) { $0.combined(with: $1.skew) }
+    }
+  }
+}
+
+/// Verified once each node has shown every offset that its clock should have. The figures are in
+/// nanoseconds.
+private struct SkewClocks: FaultAction {
+  let context: FaultContext
+  let step: FaultID
+  let skew: ClockSkew
+  let requirement = NodeRequirement.serving
+
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let clocks: any ClockFaults = try context.capability("clock faults")
+    context.board.registerUndo(for: step) { () async throws(SystemFailure) -> Proof in
+      context.clocks.faults.withLock { $0.removeAll { $0.step == step } }
+      try await apply(to: nodes, clocks)
+      return {
+        // A node that is down or paused reads no clock, and another heal may have followed.
+        await look(
+          at: context.runningNodes().filter(nodes.contains), clocks,
+          expecting: context.clocks.skew(of:))
+      }
+    }
+    context.clocks.faults.withLock { $0.append((step, nodes, skew)) }
+    try await apply(to: nodes, clocks)
+    return {
+      await look(at: nodes, clocks) { node in
+        // After its heal, a correct clock is no evidence of the fault.
+        context.clocks.faults.withLock { $0.contains { $0.step == step } }
+          ? context.clocks.skew(of: node) : skew
+      }
+    }
+  }
+
+  private func apply(to nodes: [NodeID], _ clocks: any ClockFaults) async throws(SystemFailure) {
+    while context.clocks.isBusy.withLock({ exchange(&$0, with: true) }) {
+      if Task.isCancelled { throw SystemFailure(.failed, "the run was cancelled") }
+      try? await context.clock.sleep(for: .milliseconds(5))
+    }
+    defer { context.clocks.isBusy.withLock { $0 = false } }
+    for node in nodes { try await clocks.setClock(of: node, to: context.clocks.skew(of: node)) }
+  }
+
+  private func look(at nodes: [NodeID], _ clocks: any ClockFaults, expecting: (NodeID) -> ClockSkew)
+    async -> Sighting
+  {
+    let tolerance = min(skew.magnitude / 3, .seconds(1))
+    var readings: [[Duration]] = nodes.map { _ in [] }
+    return await context.repeatUntilEvidence { () async throws(SystemFailure) in
+      var (isProved, words, figures) = (true, [String](), [FaultFigure]())
+      for (index, node) in nodes.enumerated() {
+        let latest = try await clocks.clockOffset(of: node)
+        readings[index].append(latest)
+        for wanted in expecting(node).offsets {
+          let match = readings[index].last { max($0 - wanted, wanted - $0) < tolerance }
+          let seen = (match ?? latest).nanoseconds
+          isProved = isProved && match != nil
+          words.append(
+            "the clock of \(node) is off by \(seen / 1_000_000) ms (wanted: "
+              + "\(wanted.nanoseconds / 1_000_000) ms)"
+          )
+          figures += [
+            FaultFigure(.expected, wanted.nanoseconds, of: node),
+            FaultFigure(.after, seen, of: node),
+          ]
+        }
+      }
+      return Sighting(
+        isProved, nodes.isEmpty ? "no target is running" : words.joined(separator: "; "),
+        FaultEvidence(figures: figures))
+    }
+  }
+}

@@ -1,0 +1,114 @@
+import Environment
+import Harness
+import Operations
+
+/// Kills the nodes that still run and damages their files. The evidence is each file's size
+/// (`before`, `after`) and the number of files whose checksum has changed (`affected`).
+struct CorruptFiles: FaultAction {
+  let context: FaultContext
+  let step: FaultStep
+
+  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
+    cluster.obstacle(toLosing: targets)
+  }
+
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+    let system: any FileCorruption = try context.capability("corrupting files")
+    let (roles, damage) = (step.fault.options[.files], step.fault.options[.damage])
+    try await context.together(nodes) { (node) async throws(SystemFailure) in
+      try await system.kill(node)
+    }
+    var draws = SeededGenerator(
+      seed: context.seed, stream: 0x636F_7272, index: UInt64(step.id.rawValue))
+    var (isProved, words, figures) = (true, [String](), [FaultFigure]())
+    for node in nodes {
+      guard try await system.incarnation(of: node) == nil else {
+        return {
+          Sighting(false, "\(node) still runs, so its files change anyway", FaultEvidence())
+        }
+      }
+      let files = try await system.dataFiles(roles, of: node)
+      if files.isEmpty {
+        words.append(
+          "\(node) has no \(roles.map(\.rawValue).joined(separator: " or ")) file with data yet")
+      }
+      var changed = 0
+      for file in files {
+        let before = try await system.fingerprint(of: file, on: node)
+        try await system.corrupt(file, of: node, by: damage, seed: draws.next())
+        let after = try await system.fingerprint(of: file, on: node)
+        if after != before {
+          changed += 1
+          context.diskFaults.noteCorruption(of: node)
+        }
+        words.append(
+          "\(node): \(file) \(after == before ? "is unchanged" : "has changed"), \(before.size) "
+            + "bytes before, \(after.size) after"
+        )
+        figures += [
+          FaultFigure(.before, Int64(before.size), of: node),
+          FaultFigure(.after, Int64(after.size), of: node),
+        ]
+      }
+      figures.append(FaultFigure(.affected, Int64(changed), of: node))
+      isProved = isProved && changed > 0 && changed == files.count
+    }
+    let seen = Sighting(isProved, words.joined(separator: "; "), FaultEvidence(figures: figures))
+    return { seen }
+  }
+
+  /// Replaces the corrupted nodes that do not work, as an operator would, if the others are a
+  /// majority.
+  static func undoAll(in context: FaultContext, _ cleanup: inout FaultCleanup) async {
+    let corrupted = context.diskFaults.corrupted.filter { !context.lost.contains($0) }
+    guard let system = context.system as? any NodeReplacement,
+      (corrupted.count + context.lost.all.count) * 2 < system.nodes.count
+    else { return }
+    for node in corrupted {
+      let seen = await context.repeatUntilEvidence { () async throws(SystemFailure) in
+        let defect = try await defect(of: node, system, queues: context.queues)
+        return Sighting(defect == nil, defect ?? "", FaultEvidence())
+      }
+      if seen.isProved { continue }
+      let detail = "it is replaced with an empty node, because after the corruption \(seen.words)"
+      context.report(.broker(BrokerEvent(kind: .bootRetried, node: node, detail: detail)))
+      await cleanup.attempt("replace \(node)") { () async throws(SystemFailure) in
+        _ = try await ReplaceNode(context: context).inject(on: [node])
+      }
+    }
+  }
+
+  private static func defect(of node: NodeID, _ system: any NodeReplacement, queues: [QueuePlan])
+    async throws(SystemFailure) -> String?
+  {
+    guard await system.acceptsClients(node) else { return "it serves no clients" }
+    for state in try await system.queueStates(
+      queues.filter { $0.kind == .quorum }.map(\.name), on: node)
+    {
+      guard let own = state.replicas.first(where: { $0.node == node }) else { continue }
+      if !own.online || own.depth == nil { return "its replica of \(state.name) is down" }
+      if !own.synchronised
+        || !state.replicas.contains(where: { $0.node != node && $0.depth == own.depth })
+      {
+        return "its replica of \(state.name) differs from the others"
+      }
+    }
+    return nil
+  }
+}
+
+extension FaultContext {
+  /// Waits for nodes to boot, and returns the corrupted ones that refuse to, which they may.
+  func awaitBootOrRefusal(of nodes: [NodeID], _ processes: any ProcessFaults)
+    async throws(SystemFailure) -> [NodeID]
+  {
+    let corrupted = nodes.filter(diskFaults.corrupted.contains)
+    try await awaitBoot(of: nodes.filter { !corrupted.contains($0) }, processes)
+    var refusing: [NodeID] = []
+    for node in corrupted where (try? await awaitBoot(of: [node], processes)) == nil {
+      refusing.append(node)
+      diskFaults.noteRefusal(of: node)
+    }
+    return refusing
+  }
+}
