@@ -44,6 +44,59 @@ private struct GeneralRun {
     case .set: return try check(NumberSet(initial: numbers))
     case .fifo: return try check(FIFO(initial: numbers))
     case .kv: return try check(KeyValueStore(initial: initial.text))
+    case .counter:
+      return try tally(CounterChecker(initial: Int128(initial.number ?? 0), calls: history.calls))
+    case .setFull: return try tally(SetFullChecker(initial: numbers, history: history))
+    }
+  }
+
+  private mutating func tally(_ unnamed: some InvariantChecker) throws(GeneralHistoryError)
+    -> GeneralOutcome
+  {
+    let keys = try splitter.split(for: unnamed)
+    let checker = unnamed.naming(ValueNames(splitter.coder.terms))
+    var outcome = summary(of: keys)
+    var violation: CounterexampleReport?
+    var undecided: UndecidedReason?
+    for key in keys {
+      let result = isOver() ? nil : checker.check(key)
+      for (index, tally) in (result?.tallies ?? []).enumerated() {
+        if index == outcome.tallies.count { outcome.tallies.append(ModelTally(name: tally.name)) }
+        outcome.tallies[index].merge(tally, key: key.name)
+      }
+      if let found = result?.violation {
+        violation = violation ?? found
+        if let name = key.name { outcome.invalidKeys.append(name) }
+      } else if result?.isTested == true {
+        outcome.verdict = .linearizable
+      } else if result == nil || name == .setFull {
+        undecided = result == nil ? .outOfTime : .nothingStable
+        if let name = key.name { outcome.undecidedKeys.append(name) }
+      }
+    }
+    if let undecided { outcome.verdict = .unknown(undecided) }
+    if let violation { outcome.verdict = .notLinearizable(violation) }
+    addInputNotes(to: &outcome)
+    return outcome
+  }
+
+  private func summary<O>(of keys: [KeyHistory<O>]) -> GeneralOutcome {
+    GeneralOutcome(
+      model: name, verdict: .unknown(.nothingObserved),
+      operations: keys.reduce(0) { $0 + $1.operations.count },
+      inDoubt: keys.reduce(0) { sum, key in sum + key.operations.count { $0.to == nil } },
+      functions: FunctionCount.counts(of: history), isOrderInDoubt: history.isOrderInDoubt,
+      parts: keys.count, format: history.formatName, nemesisEntries: history.nemesisEntries)
+  }
+
+  private func addInputNotes(to outcome: inout GeneralOutcome) {
+    if history.isOneLine, case .notLinearizable = outcome.verdict {
+      outcome.notes.append("the file is a single line, so \"line N\" means its Nth entry")
+    }
+    if splitter.hasGuessedKeys {
+      outcome.notes.append(
+        "keys were guessed from values of the form [key value]; if these are plain values, "
+          + "pass --keys none")
     }
   }
 
@@ -53,12 +106,8 @@ private struct GeneralRun {
     let keys = try splitter.split(for: unnamed).filter { !$0.operations.isEmpty }
     let model = unnamed.naming(ValueNames(splitter.coder.terms))
     let schedule = KeySchedule(model: model, keys: keys, maximumBytes: maximumBytes, isOver: isOver)
-    var outcome = GeneralOutcome(
-      model: name, verdict: validVerdict(model, keys),
-      operations: keys.reduce(0) { $0 + $1.operations.count },
-      inDoubt: keys.reduce(0) { sum, key in sum + key.operations.count { $0.to == nil } },
-      functions: FunctionCount.counts(of: history), isOrderInDoubt: history.isOrderInDoubt,
-      parts: keys.count, format: history.formatName, nemesisEntries: history.nemesisEntries)
+    var outcome = summary(of: keys)
+    outcome.verdict = validVerdict(model, keys)
     // The counterexamples of a key-value store are expensive, so only the first is looked for.
     let verdicts = schedule.verdicts(on: executor, stopsEarly: name == .kv)
     var first: (key: KeyHistory<M.Operation>, example: Counterexample<M>)?
@@ -83,17 +132,10 @@ private struct GeneralRun {
       if let note = noteOnInitialValue(first.example, first.key, schedule) {
         outcome.notes.append(note)
       }
-      if history.isOneLine {
-        outcome.notes.append("the file is a single line, so \"line N\" means its Nth entry")
-      }
     } else if let undecided {
       outcome.verdict = .unknown(undecided)
     }
-    if splitter.hasGuessedKeys {
-      outcome.notes.append(
-        "keys were guessed from values of the form [key value]; if these are plain values, "
-          + "pass --keys none")
-    }
+    addInputNotes(to: &outcome)
     if let warning = warning(model, keys) { outcome.notes.append(warning) }
     return outcome
   }

@@ -33,8 +33,9 @@ extension GeneralHistory {
   /// The model that has all functions of the history.
   ///
   /// `register` is chosen over `cas-register`, whose verdict is the same, and `mutex` over
-  /// `owner-mutex`, which is stricter. Throws if no model fits or unrelated ones do.
-  package func inferredModel() throws(GeneralHistoryError) -> ModelName {
+  /// `owner-mutex`, which is stricter. Adds and reads are a `counter` if the reads return
+  /// integers, and otherwise a `set`. Throws if no model fits or unrelated ones do.
+  package func inferredModel(keys: KeyMode = .auto) throws(GeneralHistoryError) -> ModelName {
     var fitting = ModelName.allCases
     for (index, function) in functions.enumerated() {
       fitting.removeAll { !$0.functions.contains(function.name) }
@@ -44,21 +45,32 @@ extension GeneralHistory {
         GeneralHistoryError(line: function.firstLine, .noModel(function.name, after: earlier)))
     }
     if fitting.contains(.register) { fitting.removeAll { $0 == .casRegister } }
-    fitting.removeAll { $0 == .ownerMutex }
+    fitting.removeAll { $0 == .ownerMutex || $0.invariant != nil }
     guard fitting.count == 1 else {
       throw GeneralHistoryError(
         line: functions.first?.firstLine ?? 1,
         .severalModels(fitting, functions: functions.map(\.name)))
     }
-    return fitting[0]
+    return fitting[0] == .set && readsIntegers(keys: keys) ? .counter : fitting[0]
   }
 
-  /// Whether it has no queue function and begins with a transaction or another model's function.
+  /// Whether the first read that returned a value other than nil returned an integer.
+  private func readsIntegers(keys: KeyMode) -> Bool {
+    let used = functions.compactMap { RecordedFunction(rawValue: $0.name) }
+    let hasTuples = (try? KeyLayout(of: self, functions: used, mode: keys)) == .tuple
+    for call in calls where call.outcome.isReturned && used[Int(call.function)] == .read {
+      let value = hasTuples ? terms.halves(of: call.result)?.1 : call.result
+      if let value, value != JepsenTerm.none { return terms.counterValue(value) != nil }
+    }
+    return false
+  }
+
+  /// Whether it has no queue function, but has a transaction or another model's function.
   package var isClearlyNotQueue: Bool {
     let queueFunctions: [String] = ModelName.fifo.functions + ["drain"]
-    guard let first = functions.first?.name else { return false }
     if functions.contains(where: { queueFunctions.contains($0.name) }) { return false }
-    return first == "txn" || ModelName.allCases.contains { $0.functions.contains(first) }
+    let known: [String] = ModelName.allCases.flatMap(\.functions) + ["txn"]
+    return functions.contains { known.contains($0.name) }
   }
 
   /// The name of its syntax.

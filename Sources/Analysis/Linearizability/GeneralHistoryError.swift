@@ -113,10 +113,9 @@ extension GeneralHistoryError.Problem {
   private static func advice(on function: String) -> String {
     if function == "txn" { return "; Stoat does not check transactions, Elle does" }
     let models = ModelName.allCases.filter { $0.functions.contains(function) }
-    guard models.isEmpty else {
-      return "; :\(function) belongs to \(models.map(\.rawValue).joined(separator: " and "))"
-    }
-    return "; if it is another name for a model's function, use --map \(cut(function))=FUNCTION"
+    let owners = models.map(\.rawValue).joined(separator: ", ")
+    return (models.isEmpty ? "" : "; :\(function) belongs to \(owners)")
+      + "; if it is another name for a model's function, use --map \(cut(function))=FUNCTION"
   }
 
   private static func list(_ functions: [String]) -> String {

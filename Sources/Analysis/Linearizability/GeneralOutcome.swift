@@ -1,6 +1,6 @@
 /// What came of the check of a history.
 package struct GeneralOutcome: Hashable, Sendable {
-  /// Whether there is an order.
+  /// Whether there is an order or, for a model with an invariant, whether that holds.
   package enum Verdict: Hashable, Sendable {
     /// There is one.
     case linearizable
@@ -38,6 +38,8 @@ package struct GeneralOutcome: Hashable, Sendable {
   package var undecidedKeys: [String] = []
   /// Warnings, and advice on reading the verdict.
   package var notes: [String] = []
+  /// What a model with an invariant counted, over all keys.
+  package var tallies: [ModelTally] = []
 
   /// What is to be said where the time was over before the file was read.
   package static func unread(_ model: ModelName?) -> GeneralOutcome {
@@ -104,6 +106,7 @@ extension UndecidedReason {
       "the history has only one operation, so there is no order to check"
     case .nothingObserved:
       "no successful operation observed a key after it was changed, so nothing was tested"
+    case .nothingStable: "no element is stable: no final read contains an added element"
     case .nothingChanged:
       "no operation that changes the state succeeded or is indeterminate, so nothing was tested"
     }

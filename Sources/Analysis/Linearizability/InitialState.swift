@@ -1,6 +1,6 @@
 /// What a thing is like before the first operation of a history; a model reads of it what it has.
 package struct InitialState: Hashable, Sendable {
-  /// Of a register; nil for no value.
+  /// Of a register or counter; nil for no value.
   var number: Int64?
   /// Of a register whose value is not an integer, in EDN.
   var spelling: String?
@@ -33,7 +33,10 @@ package struct InitialState: Hashable, Sendable {
     case .mutex:
       guard ["held", "free"].contains(text.lowercased()) else { return nil }
       isHeld = text.lowercased() == "held"
-    case .set, .fifo:
+    case .counter:
+      guard let number = Int64(text) else { return nil }
+      self.number = number
+    case .set, .setFull, .fifo:
       guard let open = text.first, let closing = ["[": "]", "(": ")", "{": "}"][open],
         text.count > 1, text.hasSuffix(closing)
       else { return nil }
@@ -52,7 +55,8 @@ package struct InitialState: Hashable, Sendable {
       "an integer or nil, or another EDN scalar such as :a or '\"a\"'"
     case .mutex: "held or free"
     case .ownerMutex: "only free"
-    case .set, .fifo: "integers in brackets, such as [1 2 3]"
+    case .counter: "an integer"
+    case .set, .setFull, .fifo: "integers in brackets, such as [1 2 3]"
     case .kv: "a string, the initial value of every key"
     }
   }

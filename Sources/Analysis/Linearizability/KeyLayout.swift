@@ -67,6 +67,14 @@ enum KeyLayout: Hashable, Sendable {
 }
 
 extension JepsenTerms {
+  /// An integer of at most 96 bits, so that no sum over a history overflows.
+  func counterValue(_ term: JepsenTerm) -> Int128? {
+    if case .integer(let number) = term { return Int128(number) }
+    let text = edn(term)
+    let number = Int128(text.dropLast(text.last == "N" ? 1 : 0))
+    return number.flatMap { $0.magnitude >> 96 == 0 ? $0 : nil }
+  }
+
   /// The elements of a vector or list of two.
   func halves(of term: JepsenTerm) -> (JepsenTerm, JepsenTerm)? {
     guard case .sequence(let start, let count) = term, count == 2 else { return nil }

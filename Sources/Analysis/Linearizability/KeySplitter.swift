@@ -69,7 +69,7 @@ struct KeySplitter {
   }
 
   /// The keys in the order of their first use.
-  mutating func split<M: RecordedModel>(
+  mutating func split<M: CallDecoder>(
     for model: M
   ) throws(GeneralHistoryError) -> [KeyHistory<M.Operation>] {
     var keys: [KeyHistory<M.Operation>] = []
@@ -140,7 +140,7 @@ struct KeySplitter {
     return Unwrapped(key: key, argument: argument, result: completed.1)
   }
 
-  private mutating func operation<M: RecordedModel>(
+  private mutating func operation<M: CallDecoder>(
     _ call: RecordedCall, _ function: RecordedFunction, _ parts: Unwrapped, key: String?, _ model: M
   ) throws(GeneralHistoryError) -> M.Operation {
     let isReturned = call.outcome.isReturned
@@ -156,6 +156,10 @@ struct KeySplitter {
       value = CallValue.none
     } else if function == .read, name == .set {
       value = coder.list(term)
+    } else if function == .read, name == .setFull {
+      value = term == JepsenTerm.none ? .list([]) : coder.list(term)
+    } else if name == .counter, term != JepsenTerm.none {
+      value = history.terms.counterValue(term).map { .integer($0) }
     } else if function == .dequeue, !enqueuesKeywords, isKeyword(term) {
       value = nil
     } else {

@@ -24,6 +24,8 @@ package enum UndecidedReason: Hashable, Sendable {
   case nothingChanged
   /// No key was read successfully after a change.
   case nothingObserved
+  /// A set has no stable element.
+  case nothingStable
 }
 
 /// Decides about any thing that has a model; its parts are judged one by one.

@@ -14,6 +14,19 @@ package enum ModelName: String, Hashable, Sendable, CaseIterable {
   case fifo
   /// Texts by key; all are empty at first. Keys are judged one by one.
   case kv
+  /// An integer that is added to and read; initially 0.
+  case counter
+  /// A set whose reads may be stale; initially empty.
+  case setFull = "set-full"
+
+  /// What is checked instead of linearizability, if anything.
+  package var invariant: String? {
+    switch self {
+    case .counter: "each read lies within the bounds set by acknowledged and attempted adds"
+    case .setFull: "no element is lost or duplicated; stale and unexpected ones are only counted"
+    default: nil
+    }
+  }
 
   /// What can be done to it, without colons.
   package var functions: [String] {
@@ -21,7 +34,7 @@ package enum ModelName: String, Hashable, Sendable, CaseIterable {
     case .register: ["read", "write"]
     case .casRegister: ["read", "write", "cas"]
     case .mutex, .ownerMutex: ["acquire", "release"]
-    case .set: ["add", "read"]
+    case .set, .setFull, .counter: ["add", "read"]
     case .fifo: ["enqueue", "dequeue"]
     case .kv: ["get", "put", "append"]
     }

@@ -1,8 +1,22 @@
-/// A model whose operations can be read from histories and described in counterexamples.
-protocol RecordedModel: Model {
+/// Converts the calls of a history to operations.
+protocol CallDecoder {
+  associatedtype Operation: Sendable
+
   /// The operation of a call; nil if its function cannot have that value.
   func operation(_ said: RecordedWords) -> Operation?
 
+  /// The operation when its result is unknown; nil if it then has no effect.
+  func unfinished(_ operation: Operation) -> Operation?
+
+  /// The same model, spelling its values with `names`.
+  func naming(_ names: ValueNames) -> Self
+
+  /// Whether this is a register's read of nil, which Knossos accepts in every state.
+  func isReadOfNil(_ operation: Operation) -> Bool
+}
+
+/// A model whose operations can be read from histories and described in counterexamples.
+protocol RecordedModel: Model, CallDecoder {
   /// The operation and its result: `write 3`, `ok`.
   func words(for operation: Operation) -> (operation: String, result: String)
 
@@ -11,12 +25,6 @@ protocol RecordedModel: Model {
 
   /// Sentences that name the cause of a counterexample.
   func causes(of evidence: CauseEvidence<Self>) -> [String]
-
-  /// The same model, spelling its values with `names`.
-  func naming(_ names: ValueNames) -> Self
-
-  /// Whether this is a register's read of nil, which Knossos accepts in every state.
-  func isReadOfNil(_ operation: Operation) -> Bool
 
   /// An initially empty register, changed to start with the value that `operation` found.
   func startingWithValue(foundBy operation: Operation) -> Self?
@@ -27,11 +35,13 @@ protocol RecordedModel: Model {
   ) -> String?
 }
 
-extension RecordedModel {
+extension CallDecoder {
   func naming(_ names: ValueNames) -> Self { self }
 
   func isReadOfNil(_ operation: Operation) -> Bool { false }
+}
 
+extension RecordedModel {
   func startingWithValue(foundBy operation: Operation) -> Self? { nil }
 
   func warning(
@@ -53,6 +63,8 @@ enum RecordedFunction: String, Hashable, Sendable {
 enum CallValue: Hashable, Sendable {
   case none
   case scalar(Int64)
+  /// A value of a counter, which is never a code.
+  case integer(Int128)
   case pair(Int64, Int64)
   case list([Int64])
   case text(String)

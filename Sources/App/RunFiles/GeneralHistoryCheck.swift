@@ -62,7 +62,7 @@ package struct GeneralHistoryCheck: Sendable {
       guard let (history, bytes) = try read(path, until: deadline) else {
         return GeneralLine(file: path, outcome: .unread(model))
       }
-      let chosen = try model ?? history.inferredModel()
+      let chosen = try model ?? history.inferredModel(keys: options.keys)
       return try check(history, bytes: bytes, at: path, against: chosen, until: deadline)
     } catch let error as GeneralHistoryError {
       throw failure(error, at: path)
@@ -77,7 +77,7 @@ package struct GeneralHistoryCheck: Sendable {
     guard let (history, bytes) = try? read(path, until: deadline), history.isClearlyNotQueue
     else { return nil }
     do {
-      let chosen = try history.inferredModel()
+      let chosen = try history.inferredModel(keys: options.keys)
       return try check(history, bytes: bytes, at: path, against: chosen, until: deadline)
     } catch let error as GeneralHistoryError {
       throw GeneralHistoryFailure(path: path, error: error)

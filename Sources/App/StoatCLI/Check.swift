@@ -47,7 +47,8 @@ struct Check: AsyncParsableCommand {
       Several inputs are checked in \
       parallel and reported in the order given. --checker general checks the linearizability of \
       any object that has a model, key by key if values are [key value]. It is the default with \
-      --model, and for Jepsen history files that are not about a queue.
+      --model, and for Jepsen history files that are not about a queue. The models counter and \
+      set-full check weaker properties, as Jepsen's checkers of those names do.
 
       Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 65 truncated or unrecognized \
       input, 70 write error. Unlike stoat compare, check exits with 1 even if the scenario expects \

@@ -24,7 +24,8 @@ struct GeneralArguments: ParsableArguments {
   @Option(
     help: """
       The initial state: an EDN scalar or nil for registers, held or free for locks, [1 2 3] for \
-      sets and queues, a string for the keys of kv. (default: nil, free or empty)
+      sets and queues, a string for the keys of kv, an integer for counter. (default: nil, free, \
+      empty or 0)
       """)
   var initial: String?
 
@@ -35,7 +36,7 @@ struct GeneralArguments: ParsableArguments {
       """)
   var keys: String?
 
-  @Flag(help: "Let a register's read of nil match any value, as Knossos does.")
+  @Flag(help: "Let a register's or counter's read of nil match any value, as Knossos does.")
   var nilMatchesAny = false
 
   @Option(
@@ -68,9 +69,10 @@ struct GeneralArguments: ParsableArguments {
         WrittenName.choice($0, of: ModelName.self)
       }
       _ = try GeneralHistoryCheck.initialState(initial, of: named)
-      guard !nilMatchesAny || named == .register || named == .casRegister else {
+      guard !nilMatchesAny || named == .register || named == .casRegister || named == .counter
+      else {
         throw CommandFailure(
-          ExitStatus.usage, "--nil-matches-any applies only to register and cas-register")
+          ExitStatus.usage, "--nil-matches-any applies only to register, cas-register and counter")
       }
       chosen = named
     }

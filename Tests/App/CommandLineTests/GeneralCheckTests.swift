@@ -104,6 +104,10 @@ import TestSupport
     (["read"], 65 as Int32, "fits register and set"),
     (["txn"], 65, "does not check transactions"),
     (["write", "fetch"], 65, "use --map fetch=FUNCTION"),
+    (["insert", "read"], 65, "no model has :insert"),
+    (["insert", "select"], 65, "--map insert="),
+    (["push", "dequeue"], 65, "--map push="),
+    (["add", "get"], 65, "--map get="),
     (["enqueue", "read"], 65, ":read is not a queue operation"),
   ]) func aRefusalWithoutOptionsNamesItsCause(
     functions: [String], status: Int32, message: String
@@ -115,6 +119,34 @@ import TestSupport
     let result = try await StoatProgram.run(["check", path])
     #expect(result.ending == .exited(status), "\(result.errors)")
     #expect(result.errors.contains(message), "\(result.errors)")
+  }
+
+  /// Each history adds 4 and then reads the given values.
+  @Test(
+    arguments: [
+      (["4"], "", 0, "counter: valid"),
+      (["5"], "--json", 1, "\"out-of-bounds\":1"),
+      (["5"], "--explain", 1, "counter is violated"),
+      (["5", "nil"], "--model counter --initial 1 --nil-matches-any", 0, "counter: valid"),
+      (["[]", "[4]"], "", 1, "--model set-full"),
+      (["[]", "[4]"], "--model set-full", 0, "stale: 4"),
+      (["[4]", "[]"], "--model set-full --explain", 1, "set-full.svg"),
+      (["[4 4]"], "--model set-full --json", 1, "\"duplicated\":1"),
+      ([], "--model set-full", 2, "1 never-read"),
+    ] as [([String], String, Int32, String)])
+  func countersAndSetsAreChecked(
+    reads: [String], options: String, status: Int32, text: String
+  ) async throws {
+    var lines = ["invoke", "ok"].map { "{:process 0, :type :\($0), :f :add, :value 4}" }
+    for value in reads {
+      lines.append("{:process 1, :type :invoke, :f :read, :value nil}")
+      lines.append("{:process 1, :type :ok, :f :read, :value \(value)}")
+    }
+    let path = try scratch.write("adds.edn", lines.joined(separator: "\n"))
+    let flags: [String] = options.split(separator: " ").map { String($0) }
+    let result = try await StoatProgram.run(["check", path] + flags)
+    #expect(result.ending == .exited(status), "\(result.errors)")
+    #expect(result.output.contains(text), "\(result.output)")
   }
 
   @Test func explanationsAreDrawn() async throws {
@@ -181,7 +213,7 @@ import TestSupport
     (["--map", "publish=push"], "unknown function \"push\""),
     (["--map", "a=read,a=write"], "both read and write"),
     (["--keys", "some"], "unknown key mode"),
-    (["--model", "set", "--nil-matches-any"], "only to register and cas-register"),
+    (["--model", "set", "--nil-matches-any"], "only to register, cas-register and counter"),
     (["--checker", "general", "--model", "stack"], "unknown model \"stack\""),
     (["--checker", "general", "--checker", "ledger", "--model", "kv"], "cannot be combined"),
     (["--checker", "ledger", "--model", "kv"], "apply only to --checker general"),

@@ -13,7 +13,7 @@ package import Linearizability
 ///      "model-inferred":false,"invalid-keys":[],"undecided-keys":[],"notes":[]}
 ///
 /// Members come in this order; the operations are those of the smallest window, with the lines of
-/// the file on which they begin and end.
+/// the file on which they begin and end. `counter` and `set-full` add their tallies to "counts".
 package struct GeneralLine: Hashable, Sendable {
   /// The file, as it was given.
   package var file: String
@@ -57,11 +57,7 @@ package struct GeneralLine: Hashable, Sendable {
       "checker": "general",
       "model": modelJSON,
       "verdict": .string(verdict.rawValue),
-      "counts": [
-        "operations": .integer(Int64(outcome.operations)),
-        "in-doubt": .integer(Int64(outcome.inDoubt)),
-        "parts": .integer(Int64(outcome.parts)),
-      ],
+      "counts": countsJSON,
       "functions": .array(
         outcome.functions.map { count in
           [
@@ -75,8 +71,25 @@ package struct GeneralLine: Hashable, Sendable {
       "model-inferred": .bool(outcome.isModelInferred),
       "invalid-keys": strings(outcome.invalidKeys),
       "undecided-keys": strings(outcome.undecidedKeys),
-      "notes": strings(outcome.notes),
+      "notes": strings(notes),
     ]
+  }
+
+  private var countsJSON: JSONValue {
+    var counts = [("operations", outcome.operations), ("in-doubt", outcome.inDoubt)]
+    counts += [("parts", outcome.parts)] + outcome.tallies.map { ($0.name, $0.count) }
+    return .object(counts.map { JSONMember($0.0, .integer(Int64($0.1))) })
+  }
+
+  private var notes: [String] {
+    var lines: [String] = outcome.tallies.filter { !$0.examples.isEmpty }.map { tally in
+      let rest = tally.count > tally.examples.count ? ", …" : ""
+      return "\(tally.name): \(tally.examples.joined(separator: ", "))\(rest)"
+    }
+    if outcome.isModelInferred, outcome.model == .set, verdict == .invalid {
+      lines.append("if reads may be stale, use --model set-full, which tells stale from lost")
+    }
+    return lines + outcome.notes
   }
 
   private var modelJSON: JSONValue {
@@ -107,14 +120,18 @@ package struct GeneralLine: Hashable, Sendable {
       let hint = name == .mutex ? "; --model owner-mutex also checks who releases" : ""
       lines.append("model \(name.rawValue) inferred from the history's functions\(hint)")
     }
+    let invariant: String? = outcome.model?.invariant
+    if let invariant { lines.append("checked instead of linearizability: \(invariant)") }
+    let tallies: [String] = outcome.tallies.map { "\(Readable.count($0.count)) \($0.name)" }
+    if !tallies.isEmpty { lines.append(tallies.joined(separator: ", ")) }
     if outcome.isOrderInDoubt { lines.append(Self.doubtOfOrder) }
     if outcome.parts > 1 {
-      lines += Self.list(outcome.invalidKeys, "not linearizable")
+      lines += Self.list(outcome.invalidKeys, invariant == nil ? "not linearizable" : "invalid")
       lines += Self.list(outcome.undecidedKeys, "undecided")
     }
     if let reason { lines.append(reason) }
     lines += counterexample?.causes ?? []
-    lines += outcome.notes
+    lines += notes
     return lines.map { Readable.printable($0) }.joined(separator: "\n  ")
   }
 

@@ -22,6 +22,11 @@ extension IntervalDiagram {
     omittedRows = example.omittedRows + example.rows.count - shown.count
     lanes = Self.lanes(shown, over: lines)
     notes = Self.notes(example, omitted: omittedRows)
+    if let invariant = model.invariant {
+      title = "\(model.rawValue) is violated\(part)"
+      meaning = "Guarantee: \(invariant)."
+      notes = [notes[0], "Other operations are not drawn; this model has no minimal history."]
+    }
   }
 
   /// The last rows, and the one that cannot be placed.

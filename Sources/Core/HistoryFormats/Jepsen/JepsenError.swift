@@ -66,8 +66,7 @@ extension JepsenError.Problem {
         + "a string or a keyword, and a batch a vector, list or set of values"
     case .notOfQueue(let function):
       ":\(function) is not a queue operation; expected :enqueue, :dequeue or :drain (rename it "
-        + "with an option such as --map publish=enqueue, or use --checker general for other "
-        + "models)"
+        + "with --map \(function)=FUNCTION, or use --checker general for other models)"
     case .tooLong: "the history exceeds the limit of \(Int32.max - 1) operations"
     }
   }

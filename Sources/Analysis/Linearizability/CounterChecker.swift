@@ -1,0 +1,69 @@
+/// Jepsen's `counter` checker, extended to negative deltas.
+///
+/// A read must include every add acknowledged before its invocation, and may include any other add
+/// that was invoked before its completion and did not fail.
+struct CounterChecker: InvariantChecker {
+  enum Operation: Equatable {
+    case add(Int128)
+    /// Nil means that the counter does not exist, which counts as 0.
+    case read(Int128?)
+  }
+
+  /// The sums of the positive and the negative deltas up to a position in the history.
+  private typealias Sums = (position: Int64, positive: Int128, negative: Int128)
+
+  let initial: Int128
+  let calls: [RecordedCall]
+
+  func operation(_ said: RecordedWords) -> Operation? {
+    let isAdd = said.function == .add
+    guard case .integer(let value) = said.value else { return isAdd ? nil : .read(nil) }
+    return isAdd ? .add(value) : .read(value)
+  }
+
+  func unfinished(_ operation: Operation) -> Operation? {
+    if case .add = operation { operation } else { nil }
+  }
+
+  func isReadOfNil(_ operation: Operation) -> Bool { operation == .read(nil) }
+
+  func check(_ key: KeyHistory<Operation>) -> InvariantResult {
+    let (attempted, acknowledged) = (sums(key) { $0.from }, sums(key) { $0.to })
+    var result = InvariantResult(tallies: [ModelTally(name: "out-of-bounds")])
+    for read in key.operations {
+      guard case .read(let value) = read.operation, let to = read.to else { continue }
+      let certain = acknowledged[acknowledged.prefixLength { $0.position < read.from } - 1]
+      let possible = attempted[attempted.prefixLength { $0.position <= to } - 1]
+      let lower = initial + certain.positive + possible.negative
+      let upper = initial + certain.negative + possible.positive
+      if possible.position != .min { result.isTested = true }
+      if (lower...upper).contains(value ?? 0) { continue }
+      let (call, text) = (calls[read.number], value.map { String($0) } ?? "nil")
+      result.tallies[0].add("\(text) on line \(call.endLine)")
+      guard result.violation == nil else { continue }
+      result.violation = CounterexampleReport(
+        violation: "Process \(call.process) read \(text) on line \(call.endLine), but the counter "
+          + "must be \(lower == upper ? "" : "between \(lower) and ")\(upper)."
+          + (value == nil ? " A read of nil counts as 0; --nil-matches-any skips it." : ""),
+        key: key.name, rows: [call.row("read", result: text, isWrong: true)])
+    }
+    return result
+  }
+
+  /// Prefix sums of the adds that have a `position`, starting with the empty sum.
+  private func sums(
+    _ key: KeyHistory<Operation>, position: (ConcurrentOperation<Operation>) -> Int64?
+  ) -> [Sums] {
+    var sums: [Sums] = [(.min, 0, 0)]
+    for add in key.operations {
+      guard case .add(let delta) = add.operation, let position = position(add) else { continue }
+      sums.append((position, max(delta, 0), min(delta, 0)))
+    }
+    sums.sort { $0.position < $1.position }
+    for index in sums.indices.dropFirst() {
+      sums[index].positive += sums[index - 1].positive
+      sums[index].negative += sums[index - 1].negative
+    }
+    return sums
+  }
+}
