@@ -23,7 +23,6 @@ extension Ledger {
     let session = try sessions.place(of: receipt.session)
     queues[queue].totals.deliveries += 1
     queues[queue].exercise.challenge()
-    queues[queue].wasConsumed = true
     join(session, queue)
     let published = messages.slot(of: receipt.message)
     if !receipt.defects.isEmpty { countCorrupt(receipt, from: queue, at: at) }

@@ -7,7 +7,6 @@ extension Ledger {
     let queue = try index.place(of: invocation.queue)
     guard case .publish(let message) = invocation.action else {
       let epoch = queues[queue].proofs(before: at)
-      queues[queue].wasConsumed = true
       if invocation.action == .take || invocation.action == .drain {
         queues[queue].mayHideDeliveries = true
       }

@@ -25,8 +25,6 @@ struct QueueLedger: Sendable {
   var doubt = TakenInDoubt()
   /// How many live sessions get messages from it, or ask for them.
   var consumers = 0
-  /// Whether anybody ever did.
-  var wasConsumed = false
   /// Whether something may have been sent to somebody who did not note it: by a client that takes,
   /// or because a first delivery and the next one came at the same instant.
   var mayHideDeliveries = false

@@ -67,11 +67,6 @@ package struct QueueOperations: Sendable {
       + strays.count * MemoryLayout<Stray>.stride
   }
 
-  /// How many dequeues returned a value or found the queue empty.
-  package var answeredDequeues: Int {
-    values.count { $0.taker >= 0 } + strays.count + empties.count
-  }
-
   /// The publish of a value; nil if it was never published.
   func publisher(of value: Int32) -> Int32? {
     let rank = values[Int(value)].published

@@ -18,9 +18,6 @@ public struct VacuityGuard: Sendable {
     minimumConfirmed = criteria.minimumConfirmed
   }
 
-  /// Whether any fault has begun so far.
-  package var hasFaults: Bool { !faults.isEmpty }
-
   /// Takes the next event; call it for every event of the history.
   @inlinable @inline(__always)
   public mutating func observe(_ event: Event) {

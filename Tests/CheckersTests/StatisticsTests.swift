@@ -63,13 +63,13 @@ import Testing
   /// R: quantile(x, type = 7).
   @Test func quantilesInterpolate() {
     let values = [10.0, 1, 9, 2, 8, 3, 7, 4, 6, 5]
-    #expect(Quantile.median(values) == 5.5)
+    #expect(Quantile.of(values, 0.5) == 5.5)
     #expect(Quantile.of(values, 0.25) == 3.25)
     #expect(Quantile.of(values, 0.75) == 7.75)
     #expect(Quantile.of(values, 0) == 1)
     #expect(Quantile.of(values, 1) == 10)
-    #expect(Quantile.median([4.0]) == 4)
-    #expect(Quantile.median([]) == nil)
+    #expect(Quantile.of([4.0], 0.5) == 4)
+    #expect(Quantile.of([Double](), 0.5) == nil)
     #expect(Quantile.of([.seconds(3), .seconds(1)], 0.5) == Duration.seconds(2))
     #expect(Quantile.of([Duration](), 0.5) == nil)
   }

@@ -8,11 +8,6 @@ package enum Quantile {
     ofSorted(values.sorted(), p)
   }
 
-  /// The median; nil if there are no values.
-  package static func median(_ values: [Double]) -> Double? {
-    of(values, 0.5)
-  }
-
   /// The quantile `p` (0...1) of durations; nil if there are none.
   package static func of(_ values: [Duration], _ p: Double) -> Duration? {
     let sorted = values.sorted()

@@ -145,22 +145,6 @@ package struct NetworkTopology: Hashable, Sendable {
     links.contains { $0.direction.from == end || $0.direction.to == end }
   }
 
-  /// Both directions between `side` and everything else, each once: what a partition cuts.
-  ///
-  /// Clients stay on the side that names them: `["n1", "c.n1"]` isolates n1 together with its
-  /// clients, `["n1"]` cuts them off as well.
-  package func directions(severing side: [String]) -> [Direction] {
-    var found: [Direction] = []
-    for link in links {
-      let way = link.direction
-      guard side.contains(way.from) != side.contains(way.to) else { continue }
-      for direction in [way, way.reversed] where !found.contains(direction) {
-        found.append(direction)
-      }
-    }
-    return found
-  }
-
   private static func check(run: UInt8, nodes: [Node], ports: Ports) throws(RelayError) {
     guard run >= 1 && run <= 254 && nodes.count <= 100 else {
       throw RelayError(

@@ -173,15 +173,6 @@ import Testing
     #expect(lookup.kind == .epmd(answering: 4000))
   }
 
-  @Test func aSideIsSeveredInBothDirections() throws {
-    let topology = try cluster(4369)
-    #expect(
-      topology.directions(severing: ["n1", "c.n1"]).map(\.description)
-        == ["n1→n2", "n2→n1", "n1→n3", "n3→n1"])
-    #expect(topology.directions(severing: ["n1"]).contains(Direction(from: "c.n1", to: "n1")))
-    #expect(topology.directions(severing: []).isEmpty)
-  }
-
   @Test func portsThatClashAreRefused() {
     let node = NetworkTopology.Node(name: "n1", peerPort: 4000, clientPort: 1)
     let error = #expect(throws: RelayError.self) {

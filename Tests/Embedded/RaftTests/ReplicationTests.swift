@@ -163,7 +163,7 @@ struct ReplicationTests {
     let membership = Membership(voters: [MemberID(1)])
     state.apply(.snapshot(RaftSnapshot(last: id, membership: membership, state: [7])))
     #expect(state.entries.map(\.content) == [.noOperation])
-    #expect(state.holds(id) && state.last == EntryID(term: Term(2), index: LogIndex(4)))
+    #expect(state.snapshot.last == id && state.last == EntryID(term: Term(2), index: LogIndex(4)))
     let node = RaftNode(
       id: MemberID(1), recovered: state, generator: SeededGenerator(seed: 1), at: .zero)
     #expect(node.term == Term(2) && node.committed == id.index && node.membership == membership)

@@ -256,7 +256,7 @@ import Testing
         + "inaccessible")
     let codes: [(Refusal, UInt16, Bool)] = [
       (.locked(queue), 405, false), (.inUse(queue), 406, false), (.notEmpty(queue), 406, false),
-      (.timedOut(queue), 404, false), (.exclusiveConsumer(queue), 403, false),
+      (.exclusiveConsumer(queue), 403, false),
       (.reservedName("amq.x", kind: "queue"), 403, false),
       (.internalExchange(.exchange("x", in: "/")), 403, false),
       (.missingVirtualHost("v"), 530, true), (.deletesQuorumQueueIfUnused(queue), 540, true),

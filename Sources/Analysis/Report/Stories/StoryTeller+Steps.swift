@@ -63,12 +63,8 @@ extension StoryTeller {
     }
   }
 
-  func label(of queue: QueueID) -> String { words.label(queue) }
-
   /// `client 4 on n2`.
   func text(_ party: Party) -> String { words.text(party) }
-
-  func client(_ party: Party) -> String { words.client(party) }
 
   func node(_ party: Party) -> String { words.node(party) }
 }

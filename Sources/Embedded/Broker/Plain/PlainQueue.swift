@@ -114,8 +114,6 @@ package struct PlainQueue: Sendable {
 extension PlainQueue {
   /// How many messages wait.
   package var readyCount: Int { ready.count }
-  /// How many bytes the payloads of waiting messages have.
-  package var readyBytes: Int { ready.bytes }
   /// How many bytes the payloads of all messages have, those of consumers included.
   package var bytes: Int { ready.bytes + consumers.heldBytes }
   /// How many messages consumers hold.

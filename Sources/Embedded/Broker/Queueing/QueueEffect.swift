@@ -38,12 +38,6 @@ package enum QueueEffect: Hashable, Sendable {
   case unused
   /// A message is gone. It changes nothing; every replica may note it.
   case dropped(number: UInt64, DropReason)
-
-  /// Whether followers must leave it to the leader.
-  package var isForLeader: Bool {
-    if case .dropped = self { return false }
-    return true
-  }
 }
 
 /// A message that somebody holds, under the number by which he will settle it.

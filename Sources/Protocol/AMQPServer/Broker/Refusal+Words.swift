@@ -30,12 +30,6 @@ extension Refusal {
       "home node '\(node)' of durable \(queue) is down or inaccessible")
   }
 
-  /// A queue whose node or majority did not answer in time (404).
-  package static func timedOut(_ queue: ResourceName) -> Refusal {
-    Refusal(
-      ReplyCode.notFound, "failed to perform operation on \(queue) due to timeout")
-  }
-
   /// A virtual host that does not exist (530).
   package static func missingVirtualHost(_ name: String) -> Refusal {
     Refusal(ReplyCode.notAllowed, "vhost \(name) not found")

@@ -96,7 +96,7 @@ struct QuorumSettlingTests {
     bench.publish(1, 2)
     bench.consume(first)
     let effects = bench.perform(.discard(first, 1...1))
-    #expect(effects.map(\.isForLeader) == [false, true])
+    #expect(effects.count == 2 && effects.first == .dropped(number: 1, .rejected))
     guard case .deadLetter(let letter) = effects.last else {
       Issue.record("\(effects)")
       return
