@@ -13,11 +13,6 @@ package struct Register: Model {
   /// Spells values in counterexamples.
   var names = ValueNames()
 
-  /// A register with a value.
-  package init(initial: Int64? = nil) {
-    self.initial = initial
-  }
-
   /// A read returns what was written last.
   package func step(_ state: Int64?, _ operation: Operation) -> Successors<Int64?> {
     switch operation {
@@ -53,11 +48,6 @@ package struct CASRegister: Model {
   package var initial: Int64?
   /// Spells values in counterexamples.
   var names = ValueNames()
-
-  /// A register with a value.
-  package init(initial: Int64? = nil) {
-    self.initial = initial
-  }
 
   /// A read returns what was written last; a compare-and-set succeeds where the value is the same.
   package func step(_ state: Int64?, _ operation: Operation) -> Successors<Int64?> {

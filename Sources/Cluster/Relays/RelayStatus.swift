@@ -11,18 +11,6 @@ package struct FlowStatus: Hashable, Sendable {
   package var held: UInt64
   /// What the direction's shape did to this flow; nil for one without a shape.
   package var shape: ShapeStatus?
-
-  /// A flow as the relay sees it.
-  package init(
-    isStalled: Bool, forwarded: UInt64, forwardedSinceStall: UInt64, held: UInt64,
-    shape: ShapeStatus? = nil
-  ) {
-    self.isStalled = isStalled
-    self.forwarded = forwarded
-    self.forwardedSinceStall = forwardedSinceStall
-    self.held = held
-    self.shape = shape
-  }
 }
 
 /// One link as the relay sees it.

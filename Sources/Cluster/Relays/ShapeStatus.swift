@@ -12,22 +12,9 @@ package struct ShapeStatus: Hashable, Sendable {
   /// second, never more bytes than `age` allows.
   package var tally: HoldTally
   /// Whether the direction stands still now, for one of the shape's stalls.
-  package var standsStill: Bool
+  package var standsStill = false
   /// Stalls that are over.
-  package var stalls: UInt64
+  package var stalls: UInt64 = 0
   /// How long they lasted together.
-  package var stoodStill: Duration
-
-  /// What a shape did.
-  package init(
-    shape: LinkShape, age: Duration, tally: HoldTally, standsStill: Bool = false,
-    stalls: UInt64 = 0, stoodStill: Duration = .zero
-  ) {
-    self.shape = shape
-    self.age = age
-    self.tally = tally
-    self.standsStill = standsStill
-    self.stalls = stalls
-    self.stoodStill = stoodStill
-  }
+  package var stoodStill = Duration.zero
 }

@@ -60,12 +60,6 @@ package struct MirrorCandidate: Hashable, Sendable {
   package var node: UInt32
   /// Whether it held all of the master's messages.
   package var isSynchronised: Bool
-
-  /// A candidate.
-  package init(node: UInt32, isSynchronised: Bool) {
-    self.node = node
-    self.isSynchronised = isSynchronised
-  }
 }
 
 /// Bugs that a group has on purpose, to test the checkers.

@@ -1,7 +1,7 @@
-import Broker
 import Operations
 import Testing
 
+@testable import Broker
 @testable import Simulator
 
 @Suite struct ClusterInvariantsTests {

@@ -1,7 +1,7 @@
-import Broker
 import Raft
 import Testing
 
+@testable import Broker
 @testable import Simulator
 
 /// Hand-made steps of member 1 of three, whose log holds the founding entry and one of term 1.

@@ -35,9 +35,6 @@ package struct GuaranteeMatrix: Hashable, Sendable {
   package private(set) var guarantees = Guarantee.allCases
   private var cells: [Place: MatrixCell] = [:]
 
-  /// A matrix without runs.
-  package init() {}
-
   /// Counts what one run found about its queues of one kind.
   package mutating func add(_ entry: MatrixEntry) {
     let label = entry.column ?? entry.fault ?? Self.noFault

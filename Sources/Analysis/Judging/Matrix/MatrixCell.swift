@@ -37,9 +37,6 @@ package struct MatrixCell: Hashable, Sendable {
   /// A violation of the first run that has one; nil if none has.
   package internal(set) var witness: MatrixWitness?
 
-  /// A cell without runs.
-  package init() {}
-
   /// How many runs there were.
   package var runs: Int { held + violated + unknown + notExercised }
 

@@ -11,26 +11,13 @@ package struct MatrixEntry: Hashable, Sendable {
   package var fault: String?
   /// The label of its column, if that is not `fault`.
   var column: String?
-  /// Whether some of what happened may not be known, so that nothing counts as held.
-  package var isPartial: Bool
   /// For each fault of the run, restoring ones included, whether its effect was proved.
   package var faultsProved: [Bool]
+  /// Whether some of what happened may not be known, so that nothing counts as held.
+  package var isPartial = false
   /// What the checkers found about queues of this kind; findings about several queues are taken
   /// together.
   package var findings: [Finding]
-
-  /// An entry.
-  package init(
-    run: String, kind: QueueKind, fault: String?, faultsProved: [Bool], isPartial: Bool = false,
-    findings: [Finding]
-  ) {
-    self.run = run
-    self.kind = kind
-    self.fault = fault
-    self.faultsProved = faultsProved
-    self.isPartial = isPartial
-    self.findings = findings
-  }
 
   /// Whether the run was what its class says: all its faults took effect, or a control had none.
   var isExercised: Bool {

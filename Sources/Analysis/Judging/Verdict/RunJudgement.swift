@@ -18,22 +18,11 @@ package struct RunJudgement: Hashable, Sendable {
   /// Phases, faults and broker events.
   package var timeline: RunTimeline
   /// What went wrong with the run itself.
-  package var warnings: [RunWarning]
+  package var warnings: [RunWarning] = []
   /// What clients tried while each fault was in force.
   package var traffic: [FaultTraffic] = []
   /// Nil if Stoat's own clients ran.
   package var application: ApplicationResult?
-
-  /// What was found.
-  package init(
-    queues: [QueueResult], schedule: PlannedSchedule, timeline: RunTimeline,
-    warnings: [RunWarning] = []
-  ) {
-    self.queues = queues
-    self.schedule = schedule
-    self.timeline = timeline
-    self.warnings = warnings
-  }
 
   /// The worst of the queues' verdicts, and never valid while `doubts` is not empty.
   package var verdict: Verdict {

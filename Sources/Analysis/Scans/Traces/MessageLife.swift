@@ -70,11 +70,4 @@ package struct Party: Hashable, Sendable {
   package var client: ClientID?
   /// The node; nil if the history does not say.
   package var node: NodeID?
-
-  /// A session and who is at its ends.
-  package init(session: SessionID, client: ClientID? = nil, node: NodeID? = nil) {
-    self.session = session
-    self.client = client
-    self.node = node
-  }
 }

@@ -28,8 +28,6 @@ package struct FindingTracker {
 
   private var entries: [Key: Entry] = [:]
 
-  package init() {}
-
   /// The open findings after the last night added, in the order of its summary.
   package var open: [TrackedFinding] { Self.ordered(entries.values.map(\.finding)) }
 

@@ -7,15 +7,9 @@ package struct Greeting: Hashable, Sendable {
   private static let magic = Array("\0stoat-node agent\0".utf8)
 
   /// The version of the protocol.
-  package var protocolVersion: UInt8
-  /// The version of the program.
+  package var protocolVersion = Greeting.ownProtocol
+  /// The version of the program; only its first 255 bytes are said.
   package var program: String
-
-  /// A greeting; only the first 255 bytes of a program's version are said.
-  package init(protocolVersion: UInt8 = Greeting.ownProtocol, program: String) {
-    self.protocolVersion = protocolVersion
-    self.program = program
-  }
 
   /// The greeting in bytes.
   package var bytes: [UInt8] {

@@ -68,8 +68,6 @@ struct Catalogue: Sendable {
   var lastQueue = Catalogue.firstQueue
   var appliedChanges = AppliedChanges()
 
-  init() {}
-
   func node(named name: String) -> UInt32? {
     nodes.firstIndex { $0.name == name }.map { UInt32($0) }
   }

@@ -49,12 +49,6 @@ struct ChannelSession: Sendable {
   /// How many messages the client has not settled.
   var held = 0
 
-  init(id: SessionID, client: ClientLink?, channel: ChannelID) {
-    self.id = id
-    self.client = client
-    self.channel = channel
-  }
-
   func link(to queue: UInt32) -> Int? {
     links.firstIndex { $0.queue == queue }
   }

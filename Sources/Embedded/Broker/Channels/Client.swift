@@ -28,12 +28,6 @@ struct Client: Sendable {
   /// Whether queues take less than it publishes, so that it is not read.
   var isHeldUp = false
 
-  init(link: ClientLink, identity: SessionID, connection: ServerConnection) {
-    self.link = link
-    self.identity = identity
-    self.connection = connection
-  }
-
   /// Adds something to say; confirms of neighbours become one.
   mutating func add(_ reply: BrokerReply) {
     if case .settled(let channel, let range, let isAccepted) = reply,

@@ -20,10 +20,6 @@ struct Peer: Sendable {
   /// What it will be told at the end of the turn.
   var outgoing: [PeerMessage] = []
 
-  init(name: String) {
-    self.name = name
-  }
-
   /// Whether both sides know each other.
   var isUp: Bool { isConnected && hello != nil }
 }

@@ -24,12 +24,6 @@ struct QueueReplica: HostedQueue {
   /// Bytes of the log since the last snapshot.
   var loggedBytes = 0
 
-  init(id: UInt32, raft: ByteRaftNode, queue: QuorumQueue) {
-    self.id = id
-    self.raft = raft
-    self.queue = queue
-  }
-
   /// The bytes of messages, log and snapshot. A message in the log shares its payload with the
   /// queue, while the snapshot is a copy.
   var footprint: Int { max(queue.bytes, raft.logBytes) + raft.snapshot.state.count }

@@ -35,14 +35,6 @@ package struct ContentMark: Hashable, Sendable {
   package var applied: Int
   /// Equal for replicas with equal contents at the same index.
   package var digest: UInt64
-
-  /// What the replica of `queue` holds at `applied`.
-  package init(group: UInt32, queue: String, applied: Int, digest: UInt64) {
-    self.group = group
-    self.queue = queue
-    self.applied = applied
-    self.digest = digest
-  }
 }
 
 extension BrokerNode {

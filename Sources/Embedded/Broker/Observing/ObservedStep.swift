@@ -37,19 +37,6 @@ package struct MemberStep: Sendable {
   package var last: EntryID
   /// Nil leaves it unchecked.
   package var membership: Membership?
-
-  package init(
-    message: RaftMessage<[UInt8]>?, actions: [RaftAction<[UInt8]>], term: Term, role: RaftRole,
-    committed: LogIndex, last: EntryID, membership: Membership?
-  ) {
-    self.message = message
-    self.actions = actions
-    self.term = term
-    self.role = role
-    self.committed = committed
-    self.last = last
-    self.membership = membership
-  }
 }
 
 /// What one command did to a queue.

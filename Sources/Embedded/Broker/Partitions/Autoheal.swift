@@ -7,13 +7,6 @@ package struct AutohealReport: Hashable, Sendable {
   package var reachable: [UInt32]
   /// Those of them that it is partitioned from.
   package var partitioned: [UInt32]
-
-  package init(node: UInt32, clients: UInt32, reachable: [UInt32], partitioned: [UInt32]) {
-    self.node = node
-    self.clients = clients
-    self.reachable = reachable
-    self.partitioned = partitioned
-  }
 }
 
 /// The choice of the side that survives a partition.

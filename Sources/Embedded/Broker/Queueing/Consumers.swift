@@ -17,10 +17,6 @@ struct Consumers: Sendable {
   var keepsFormerActive = false
   var formerActive: ConsumerID?
 
-  init(hasSingleActive: Bool) {
-    self.hasSingleActive = hasSingleActive
-  }
-
   /// How many messages they hold.
   var heldCount: Int { members.reduce(0) { $0 + $1.held.count } }
   /// How many bytes the payloads of these messages have.

@@ -10,12 +10,6 @@ package struct ChannelID: Hashable, Sendable {
   /// Counts the channels that the connection opened, from 1.
   package var generation: UInt32
 
-  /// A channel.
-  package init(number: UInt16, generation: UInt32) {
-    self.number = number
-    self.generation = generation
-  }
-
   /// The connection itself.
   package static let connection = ChannelID(number: 0, generation: 0)
 }
@@ -40,13 +34,6 @@ package struct BrokerRequest: Sendable {
   package var number: UInt64
   /// What.
   package var command: BrokerCommand
-
-  /// A request.
-  package init(channel: ChannelID, number: UInt64, command: BrokerCommand) {
-    self.channel = channel
-    self.number = number
-    self.command = command
-  }
 }
 
 /// The commands; in the arguments of AMQP's methods `noWait` means nothing here.

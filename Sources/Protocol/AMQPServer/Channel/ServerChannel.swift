@@ -77,12 +77,6 @@ struct ServerChannel: Sendable {
   /// What a message costs beside its body, for the bounds.
   static let messageOverhead = 512
 
-  init(id: ChannelID, client: ClientIdentity, bounds: ServerConfiguration) {
-    self.id = id
-    self.client = client
-    self.bounds = bounds
-  }
-
   var number: UInt16 { id.number }
 
   /// Whether the broker was asked to end the channel.
