@@ -398,6 +398,7 @@ let targets: [Target] = [
   module(
     .pure, "Tests/Support/Stories",
     ["Environment", "Operations", "Harness", "Checkers", "Judging"]),
+  module(.pure, "Tests/Support/MemoryHistories", ["Operations", "HistoryFormats"]),
   module(.pure, "Tests/Support/Mutations", ["Environment", "Operations", "Harness", "Checkers"]),
   module(
     .procedure, "Tests/Support/VirtualWorld",
@@ -412,7 +413,10 @@ let targets: [Target] = [
   tests("Tests/Base/CanonicalJSONTests", ["CanonicalJSON"]),
   tests(
     "Tests/Core/HistoryFormatsTests",
-    ["Environment", "Digests", "CanonicalJSON", "Operations", "HistoryFormats", "TestSupport"],
+    [
+      "Environment", "Digests", "CanonicalJSON", "Operations", "HistoryFormats", "TestSupport",
+      "MemoryHistories",
+    ],
     exclude: ["FirstFormat"], optimized: true),
   tests("Tests/Core/HarnessTests", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
   tests(
@@ -435,7 +439,7 @@ let targets: [Target] = [
     "Tests/CheckersTests",
     [
       "Environment", "Operations", "HistoryFormats", "Harness", "Running", "Checkers",
-      "Linearizability", "Scans", "Judging", "Stories", "Mutations",
+      "Linearizability", "Scans", "Judging", "Stories", "Mutations", "MemoryHistories",
     ], exclude: ["Cases", "Truth"], optimized: true),
   tests("Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP"], optimized: true),
   tests("Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"], optimized: true),
@@ -523,6 +527,7 @@ let targets: [Target] = [
       "HistoryFormats", "Harness", "Scenarios", "Workloads", "Checkers", "Hosts", "RemoteHosts",
       "Systems", "Clients", "Store", "Linearizability", "Judging", "Report", "Program",
       "Installation", "Planning", "RunFiles", "Execution", "Evidence", "Series", "TestSupport",
+      "MemoryHistories",
     ]),
   tests(
     "Tests/App/ExplorationTests",

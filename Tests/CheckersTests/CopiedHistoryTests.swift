@@ -2,6 +2,7 @@ import Checkers
 import Harness
 @testable import Judging
 import HistoryFormats
+import MemoryHistories
 import Operations
 import Testing
 

@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import HistoryFormats
+import MemoryHistories
 import Operations
 import Testing
 

@@ -3,6 +3,7 @@ import Harness
 @testable import Judging
 @testable import Stories
 import HistoryFormats
+import MemoryHistories
 import Operations
 import Testing
 

@@ -1,6 +1,7 @@
 import Checkers
 import Harness
 import HistoryFormats
+import MemoryHistories
 import Operations
 import Testing
 

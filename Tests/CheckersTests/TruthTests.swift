@@ -4,6 +4,7 @@ import Foundation
 import Harness
 @testable import Judging
 import HistoryFormats
+import MemoryHistories
 import Operations
 import Testing
 

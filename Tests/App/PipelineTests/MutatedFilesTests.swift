@@ -4,6 +4,7 @@ import Glibc
 import HistoryFormats
 import Judging
 import Linearizability
+import MemoryHistories
 import Operations
 import Store
 import Testing

@@ -6,6 +6,7 @@ import Harness
 @testable import Scans
 @testable import Stories
 import HistoryFormats
+import MemoryHistories
 import Mutations
 import Operations
 import Testing

@@ -1,5 +1,6 @@
 import Digests
 import Environment
+import MemoryHistories
 import Testing
 
 @testable import HistoryFormats

@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Environment
+import MemoryHistories
 import Testing
 
 @testable import HistoryFormats

@@ -1,6 +1,7 @@
 import CanonicalJSON
 import Environment
 import Glibc
+import MemoryHistories
 import Testing
 
 @testable import HistoryFormats

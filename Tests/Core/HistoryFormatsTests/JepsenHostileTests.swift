@@ -1,4 +1,5 @@
 import Environment
+import MemoryHistories
 import Testing
 
 @testable import HistoryFormats

@@ -1,3 +1,4 @@
+import MemoryHistories
 import Testing
 
 @testable import HistoryFormats

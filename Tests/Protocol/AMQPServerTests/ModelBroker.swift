@@ -236,3 +236,13 @@ struct ModelBroker {
     }
   }
 }
+
+extension BrokerCommand {
+  /// Whether the broker has to answer.
+  fileprivate var isQuestion: Bool {
+    switch self {
+    case .deliveries, .openChannel, .publish, .settle: false
+    default: true
+    }
+  }
+}

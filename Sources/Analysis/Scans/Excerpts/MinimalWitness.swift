@@ -31,14 +31,6 @@ package struct MinimalWitness: Hashable, Sendable {
   package var removedEvents: Int
   /// How often the checker judged a part of the history on the way.
   package var runs: Int
-
-  /// Whether the checker has found the violation in `history` alone.
-  package var isVerified: Bool {
-    if case .alone = evidence { true } else { false }
-  }
-
-  /// Whether, besides, every message and operation that is left is needed.
-  package var isMinimal: Bool { evidence == .alone(isMinimal: true) }
 }
 
 extension Excerpt {

@@ -45,11 +45,6 @@ package struct SuiteReport: Hashable, Sendable {
       answer.failure.map { Failure(checker: answer.checker, reason: $0) }
     }
   }
-  /// Everything in one report.
-  package var checkerReport: CheckerReport {
-    CheckerReport(
-      findings: findings, measures: measures, totals: totals, availability: availability)
-  }
 
   /// What was found about a guarantee for a queue, the worst of it; nil if no checker judged it.
   package func finding(_ guarantee: Guarantee, of queue: QueueID) -> Finding? {

@@ -9,24 +9,6 @@ package protocol HistorySource {
   ) throws(HistoryError)
 }
 
-/// The bytes of a history in memory.
-package struct HistoryBytes: HistorySource {
-  private let bytes: [UInt8]
-
-  /// A source of `bytes`.
-  package init(_ bytes: [UInt8]) {
-    self.bytes = bytes
-  }
-
-  /// Reads up to `count` bytes from `offset`.
-  package mutating func read(
-    at offset: Int, count: Int, into buffer: inout [UInt8]
-  ) throws(HistoryError) {
-    buffer.removeAll(keepingCapacity: true)
-    buffer.append(contentsOf: bytes.dropFirst(offset).prefix(count))
-  }
-}
-
 /// Reads a binary history block by block, in memory of one block.
 package struct HistoryDecoder<Source: HistorySource> {
   /// What the numbers of the history stand for.
@@ -140,17 +122,3 @@ package struct HistoryDecoder<Source: HistorySource> {
 }
 
 extension HistoryDecoder: Sendable where Source: Sendable {}
-
-extension History {
-  /// The whole history in the bytes of a binary file, and how the reading ended.
-  package static func decode(
-    _ bytes: [UInt8]
-  ) throws -> (history: History, ending: HistoryEnding) {
-    var decoder = try HistoryDecoder(HistoryBytes(bytes))
-    var events: [TimedEvent] = []
-    let ending = try decoder.forEachBatch { batch in
-      events += batch.events
-    }
-    return (History(header: decoder.header, events: events), ending)
-  }
-}

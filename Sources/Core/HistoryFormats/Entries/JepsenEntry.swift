@@ -58,13 +58,4 @@ package struct JepsenEntries: Sendable {
 
   /// No entries.
   package init() {}
-
-  /// Reads a whole file.
-  package init(parsing bytes: [UInt8]) throws(JepsenError) {
-    var reader = JepsenEntryReader()
-    var output = JepsenEntries()
-    try reader.receive(bytes[...], into: &output)
-    try reader.finish(into: &output)
-    self = output
-  }
 }

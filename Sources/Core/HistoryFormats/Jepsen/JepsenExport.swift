@@ -174,15 +174,6 @@ package struct JepsenExport: Sendable {
   }
 }
 
-extension History {
-  /// The Jepsen history of one queue; see `JepsenExport`.
-  package func jepsen(of queue: QueueID) throws(JepsenError) -> JepsenHistory {
-    var export = JepsenExport(queue: queue, of: header)
-    for event in events { export.observe(event) }
-    return try export.finish()
-  }
-}
-
 extension JepsenValue {
   /// What a drain returned that took this alone.
   fileprivate static func drained(_ value: JepsenValue) -> JepsenValue {

@@ -61,21 +61,6 @@ package struct JepsenHistory: Sendable {
   /// The place of an operation among those that were given.
   func givenPlace(_ place: Int) -> Int { givenPlaces.isEmpty ? place : givenPlaces[place] }
 
-  /// Reads the history in a file's bytes.
-  package init(parsing bytes: UnsafeRawBufferPointer) throws(JepsenError) {
-    var parts = JepsenParts()
-    try parts.receive(bytes)
-    self = try parts.finish()
-  }
-
-  /// Reads the history in a file's bytes.
-  package init(parsing bytes: [UInt8]) throws(JepsenError) {
-    let result = bytes.withUnsafeBytes { bytes in
-      Result { () throws(JepsenError) in try JepsenHistory(parsing: bytes) }
-    }
-    self = try result.get()
-  }
-
   /// The operation that ends what begins at `place`; nil if nothing does.
   package func end(of place: Int) -> JepsenOperation? {
     partners[place] == Self.noPartner ? nil : operations[Int(partners[place])]

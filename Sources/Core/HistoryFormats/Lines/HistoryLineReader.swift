@@ -227,21 +227,3 @@ package struct HistoryLineReader: Sendable {
     return "column \(column): \(problem)"
   }
 }
-
-extension History {
-  /// The whole history in the bytes of a JSONL file.
-  package static func decode(lines bytes: [UInt8]) throws -> History {
-    var reader = HistoryLineReader()
-    var events: [TimedEvent] = []
-    let append = { (batch: inout EventBatch) in
-      events += batch.events
-    }
-    try reader.receive(bytes[...], append)
-    let ending = try reader.finish(append)
-    if let problem = ending.problem {
-      throw HistoryError.line(reader.lines + 1, problem: problem)
-    }
-    guard let header = reader.header else { throw HistoryError.noHeader }
-    return History(header: header, events: events)
-  }
-}

@@ -84,14 +84,6 @@ package enum BrokerCommand: Sendable {
   case cancel(consumer: UInt32)
   /// Question: at most so many messages unacknowledged on the whole channel; 0 for no limit.
   case limitChannel(prefetch: UInt16)
-
-  /// Whether the broker has to answer.
-  package var isQuestion: Bool {
-    switch self {
-    case .deliveries, .openChannel, .publish, .settle: false
-    default: true
-    }
-  }
 }
 
 /// A message to route.
