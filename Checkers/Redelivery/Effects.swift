@@ -136,11 +136,6 @@ extension DeliveryLog {
 extension [Int64] {
   /// The place of the first instant after another one, of instants in order.
   fileprivate func place(after instant: Int64) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if self[middle] > instant { high = middle } else { low = middle + 1 }
-    }
-    return low
+    firstPlace { $0 <= instant }
   }
 }

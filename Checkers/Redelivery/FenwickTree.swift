@@ -1,3 +1,5 @@
+import Environment
+
 /// Sums and maxima over prefixes of an array whose elements change, each in O(log n).
 ///
 /// Fenwick, "A new data structure for cumulative frequency tables", Software: Practice and
@@ -36,10 +38,5 @@ struct FenwickTree<Value: Sendable>: Sendable {
 
 /// The place of the first element of a sorted array that is not lower than a value.
 func lowerBound(_ values: [Int64], _ value: Int64) -> Int {
-  var (low, high) = (0, values.count)
-  while low < high {
-    let middle = (low + high) / 2
-    if values[middle] < value { low = middle + 1 } else { high = middle }
-  }
-  return low
+  values.firstPlace { $0 < value }
 }

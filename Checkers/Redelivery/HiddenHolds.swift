@@ -1,3 +1,4 @@
+import Environment
 import Operations
 
 /// How many messages of a queue may at an instant be held by somebody who was never seen to get
@@ -33,11 +34,7 @@ struct HiddenHolds: Sendable {
 
   /// How many are possible at an instant.
   func most(at instant: Int64) -> Int {
-    var (low, high) = (0, times.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if times[middle] <= instant { low = middle + 1 } else { high = middle }
-    }
+    let low = times.firstPlace { $0 <= instant }
     return low == 0 ? 0 : most[low - 1]
   }
 }

@@ -1,3 +1,4 @@
+import Environment
 import Harness
 
 /// A delivery that its consumer has not settled.
@@ -60,11 +61,7 @@ struct HeldTags: Sendable {
 
   /// Settles one delivery; nil if none with the tag is held.
   mutating func take(_ tag: UInt64) -> HeldTag? {
-    var (low, high) = (head, entries.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if entries[middle].tag < tag { low = middle + 1 } else { high = middle }
-    }
+    var low = entries.firstPlace(in: head..<entries.count) { $0.tag < tag }
     while low < entries.count, entries[low].tag == tag, entries[low].isSettled { low += 1 }
     guard low < entries.count, entries[low].tag == tag else { return nil }
     entries[low].isSettled = true

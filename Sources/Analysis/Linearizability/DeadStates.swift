@@ -1,3 +1,5 @@
+import Environment
+
 /// The states of a model that no read of a history can observe, now or after further updates.
 ///
 /// In a dead state every read-only operation of the history fails and every other one succeeds. A
@@ -33,11 +35,7 @@ extension KeyValueStore {
   }
 
   private static func isPrefix(_ prefix: String, ofAnyOf sorted: [String]) -> Bool {
-    var (low, high) = (0, sorted.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if sorted[middle] < prefix { low = middle + 1 } else { high = middle }
-    }
+    let low = sorted.firstPlace { $0 < prefix }
     guard low < sorted.count else { return false }
     // `hasPrefix` is faster, but treats CR LF as one character.
     if prefix.utf8.last == 0x0D { return sorted[low].utf8.starts(with: prefix.utf8) }

@@ -1,3 +1,5 @@
+import Environment
+
 /// Decides about a first-in-first-out queue without a search, as far as its numbers differ.
 ///
 /// Henzinger, Sezgin and Vafeiadis (2013): if no number is enqueued twice there is an order unless
@@ -103,11 +105,7 @@ struct QueueDecision {
       }
     }
     return empties.contains { empty in
-      var (low, high) = (0, spans.count)
-      while low < high {
-        let middle = (low + high) / 2
-        if spans[middle].from < empty.from { low = middle + 1 } else { high = middle }
-      }
+      let low = spans.firstPlace { $0.from < empty.from }
       // What began to be there before the dequeue, and is there until after it.
       return low > 0 && spans[low - 1].to > empty.to
     }

@@ -1,3 +1,5 @@
+import Environment
+
 /// Decides about one text to which others are appended, without a search, as far as it can be told
 /// from what was got which texts it is made of; one that is only put is a register.
 struct StoreDecision {
@@ -126,15 +128,7 @@ struct StoreDecision {
 
   /// The only text with which the rest can begin.
   private static func append(in appends: [Append], at rest: ArraySlice<UInt8>) -> Int? {
-    var (low, high) = (0, appends.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if rest.lexicographicallyPrecedes(appends[middle].text) {
-        high = middle
-      } else {
-        low = middle + 1
-      }
-    }
+    let low = appends.firstPlace { !rest.lexicographicallyPrecedes($0.text) }
     return low > 0 && rest.starts(with: appends[low - 1].text) ? low - 1 : nil
   }
 

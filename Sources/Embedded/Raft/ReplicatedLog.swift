@@ -1,3 +1,5 @@
+import Environment
+
 /// The entries after `base`, as one member has them in memory.
 struct ReplicatedLog<Command: Sendable & Equatable>: Equatable, Sendable {
   /// What is asked for all the time, apart from the entries: code that knows the type is several
@@ -46,7 +48,7 @@ struct ReplicatedLog<Command: Sendable & Equatable>: Equatable, Sendable {
     var stop = min(marks.count, start + count)
     if stop > start + 1, marks[stop - 1].end - end(at: index) > bytes {
       let limit = end(at: index) + bytes
-      stop = max(start + 1, marks.firstPlace(in: start..<stop) { $0.end > limit })
+      stop = max(start + 1, marks.firstPlace(in: start..<stop) { $0.end <= limit })
     }
     if start == stop { return [] }
     return start == 0 && stop == entries.count ? entries : Array(entries[start..<stop])
@@ -62,7 +64,7 @@ struct ReplicatedLog<Command: Sendable & Equatable>: Equatable, Sendable {
     let offset = index - base.index
     guard offset > 0, offset <= marks.count else { return base.index }
     let term = marks[offset - 1].term
-    return base.index + marks.firstPlace(in: 0..<offset) { $0.term >= term }
+    return base.index + marks.firstPlace(in: 0..<offset) { $0.term < term }
   }
 
   mutating func append(_ entry: LogEntry<Command>) {
@@ -101,17 +103,5 @@ struct ReplicatedLog<Command: Sendable & Equatable>: Equatable, Sendable {
   private func end(at index: LogIndex) -> Int {
     let offset = index - base.index
     return offset == 0 ? baseEnd : marks[offset - 1].end
-  }
-}
-
-extension Array {
-  /// The first place in `range` whose element is `past`, if all after it are too; else its end.
-  fileprivate func firstPlace(in range: Range<Int>, where past: (Element) -> Bool) -> Int {
-    var (low, high) = (range.lowerBound, range.upperBound)
-    while low < high {
-      let middle = (low + high) / 2
-      if past(self[middle]) { high = middle } else { low = middle + 1 }
-    }
-    return low
   }
 }

@@ -1,7 +1,7 @@
 import Environment
 
 /// Draws a chart as SVG: a few paths and labels, however many bins there are.
-struct ChartDrawing {
+struct ChartDrawing: LaidOutDrawing {
   let chart: Chart
   let layout: ChartLayout
   private let lanes: [[Chart.Band]]
@@ -15,18 +15,7 @@ struct ChartDrawing {
 
   /// The SVG element.
   var markup: Markup {
-    let height = PathData.number(self.height)
-    let width = PathData.number(layout.width)
-    return .tag(
-      "svg",
-      [
-        "xmlns": "http://www.w3.org/2000/svg", "class": "chart \(layout.name)", "role": "img",
-        "viewBox": "0 0 \(width) \(height)", "aria-labelledby": "\(id)-title \(id)-desc",
-        "font-size": PathData.number(layout.fontSize),
-      ],
-      .tag("title", ["id": "\(id)-title"], Markup(chart.title)),
-      .tag("desc", ["id": "\(id)-desc"], Markup(chart.description)),
-      content)
+    svg(id, height: height, title: Markup(chart.title), words: Markup(chart.description), content)
   }
 
   /// Everything that is drawn, without the element around it.
@@ -169,17 +158,6 @@ struct ChartDrawing {
       if right + width <= next { return text(name, right + 4, y, "band") }
     }
     return Markup()
-  }
-
-  func text(
-    _ label: String, _ x: Double, _ y: Double, _ style: String, anchor: String? = nil
-  ) -> Markup {
-    .tag(
-      "text",
-      [
-        "class": style, "x": PathData.number(x), "y": PathData.number(y), "text-anchor": anchor,
-      ],
-      Markup(label))
   }
 
   /// What happened to a message, on one line; names stand where there is room.

@@ -3,7 +3,7 @@ import Judging
 import Operations
 
 /// The outcomes of all publishes, as one bar of a hundred per cent per queue type.
-struct FateBar {
+struct FateBar: LaidOutDrawing {
   private static let rowHeight = 26.0
   private static let barHeight = 18.0
   /// Even a single lost message is visible.
@@ -33,18 +33,9 @@ struct FateBar {
   var markup: Markup {
     let rows = self.rows
     if rows.isEmpty { return Markup() }
-    let id = "fates-\(layout.name)"
-    let height = PathData.number(Self.rowHeight * Double(rows.count))
-    return .tag(
-      "svg",
-      [
-        "xmlns": "http://www.w3.org/2000/svg", "class": "chart \(layout.name)", "role": "img",
-        "viewBox": "0 0 \(PathData.number(layout.width)) \(height)",
-        "aria-labelledby": "\(id)-title \(id)-desc",
-        "font-size": PathData.number(layout.fontSize),
-      ],
-      .tag("title", ["id": "\(id)-title"], "Outcomes of publishes by queue type"),
-      .tag("desc", ["id": "\(id)-desc"], Markup(caption)),
+    return svg(
+      "fates-\(layout.name)", height: Self.rowHeight * Double(rows.count),
+      title: "Outcomes of publishes by queue type", words: Markup(caption),
       Markup(
         joining: rows.enumerated().map { place, type in
           row(type, top: Self.rowHeight * Double(place))
@@ -93,14 +84,5 @@ struct FateBar {
       left += width
     }
     return markup
-  }
-
-  private func text(
-    _ label: String, _ x: Double, _ y: Double, _ style: String, anchor: String? = nil
-  ) -> Markup {
-    .tag(
-      "text",
-      ["class": style, "x": PathData.number(x), "y": PathData.number(y), "text-anchor": anchor],
-      Markup(label))
   }
 }

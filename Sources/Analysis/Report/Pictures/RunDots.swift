@@ -5,7 +5,7 @@ import Operations
 /// What each run lost, a dot a run: a row for each schedule and kind of queue.
 ///
 /// Runs that cannot tell what was lost are left out and counted beside the row.
-struct RunDots {
+struct RunDots: LaidOutDrawing {
   private static let radius = 4.0
   private static let rowGap = 10.0
   /// The most dots that stand above each other; more of them cover each other.
@@ -61,18 +61,9 @@ struct RunDots {
       content += .tag("path", ["d": "M\(x) 22V\(PathData.number(bottom))"])
       content += text(tick.label, place(of: tick.value), bottom + 14, "tick", anchor: "middle")
     }
-    let height = PathData.number(bottom + 20)
-    let id = "dots-\(layout.name)"
-    return .tag(
-      "svg",
-      [
-        "xmlns": "http://www.w3.org/2000/svg", "class": "chart \(layout.name)", "role": "img",
-        "viewBox": "0 0 \(PathData.number(layout.width)) \(height)",
-        "aria-labelledby": "\(id)-title \(id)-desc",
-        "font-size": PathData.number(layout.fontSize),
-      ],
-      .tag("title", ["id": "\(id)-title"], "Lost messages, one dot per run"),
-      .tag("desc", ["id": "\(id)-desc"], Markup(whole: words)), content)
+    return svg(
+      "dots-\(layout.name)", height: bottom + 20, title: "Lost messages, one dot per run",
+      words: Markup(whole: words), content)
   }
 
   private var words: String {
@@ -122,14 +113,5 @@ struct RunDots {
         base - 1, "gutter", anchor: "end")
     }
     return (markup, Double(levels) * step)
-  }
-
-  private func text(
-    _ label: String, _ x: Double, _ y: Double, _ style: String, anchor: String? = nil
-  ) -> Markup {
-    .tag(
-      "text",
-      ["class": style, "x": PathData.number(x), "y": PathData.number(y), "text-anchor": anchor],
-      Markup(label))
   }
 }

@@ -1,3 +1,5 @@
+import Environment
+
 /// The delivery tags that a session has not settled, each with a number of whoever
 /// keeps them.
 package struct HeldTags: Sendable {
@@ -20,11 +22,7 @@ package struct HeldTags: Sendable {
 
   /// Removes one tag; its number.
   package mutating func remove(_ tag: UInt64) -> Int? {
-    var (low, high) = (first, tags.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if tags[middle].tag < tag { low = middle + 1 } else { high = middle }
-    }
+    let low = tags.firstPlace(in: first..<tags.count) { $0.tag < tag }
     guard low < tags.count, tags[low].tag == tag, tags[low].value >= 0 else { return nil }
     let value = tags[low].value
     tags[low].value = -1

@@ -1,3 +1,5 @@
+import Environment
+
 /// Where the lines of a history can have been that nothing numbers and whose times contradict their
 /// order: each from the earlier to the later of its place in the file and its place by time.
 ///
@@ -15,12 +17,7 @@ package struct LineReaches: Sendable {
     guard zip(known, known.dropFirst()).contains(where: { $0 > $1 }) else { return nil }
     let sorted = known.sorted()
     func count(_ isBelow: (Int64) -> Bool) -> Int64 {
-      var (low, high) = (0, sorted.count)
-      while low < high {
-        let middle = (low + high) / 2
-        if isBelow(sorted[middle]) { low = middle + 1 } else { high = middle }
-      }
-      return Int64(low)
+      Int64(sorted.firstPlace(notBefore: isBelow))
     }
     earliest = times.enumerated().map { place, time in
       time.map { time in min(Int64(place), count { $0 < time }) } ?? Int64(place)

@@ -1,5 +1,6 @@
 import AMQP
 import AMQPServer
+import Environment
 
 /// What all nodes agree on beside the contents of queues: nodes, users, policies, exchanges,
 /// bindings and queues.

@@ -1,5 +1,6 @@
 import AMQPServer
 import DequeModule
+import Environment
 
 /// A node's client connections, sorted by link.
 struct Clients: RandomAccessCollection, Sendable {

@@ -1,3 +1,5 @@
+import Environment
+
 /// Where a record that is needed lies in the journal: 16 bytes for each.
 struct RecordPlace: Hashable, Sendable {
   /// A batch is never split, so with several large snapshots a file can pass 4 GiB.

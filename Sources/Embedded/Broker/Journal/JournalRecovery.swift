@@ -1,3 +1,5 @@
+import Environment
+
 /// Reads the files of a journal, one at a time in the order of their numbers.
 ///
 ///     var recovery = JournalRecovery()

@@ -1,3 +1,4 @@
+import Environment
 import Patterns
 
 /// The one policy that applies to a queue or an exchange.

@@ -1,4 +1,5 @@
 import DequeModule
+import Environment
 
 /// Who takes messages from a queue: consumers and getters, what they hold, and whose turn it is.
 struct Consumers: Sendable {

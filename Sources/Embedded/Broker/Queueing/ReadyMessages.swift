@@ -1,4 +1,5 @@
 import DequeModule
+import Environment
 
 /// What waits in a queue: first what came back to its head, then the rest in order.
 struct ReadyMessages: Sendable {

@@ -94,11 +94,7 @@ final class SimulatedNode {
 
   /// The connection with a client that has this number; nil if it is gone.
   func client(_ link: ClientLink) -> SimulatedConnection? {
-    var (low, high) = (0, clients.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if clients[middle].link.number < link.number { low = middle + 1 } else { high = middle }
-    }
+    let low = clients.firstPlace { $0.link.number < link.number }
     return low < clients.count && clients[low].link == link ? clients[low] : nil
   }
 }

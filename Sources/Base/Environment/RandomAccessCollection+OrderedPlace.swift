@@ -1,8 +1,10 @@
 extension RandomAccessCollection where Index == Int {
   /// The place of the first element that is not before something, in a collection that is ordered.
-  @inline(__always)
-  func firstPlace(notBefore isBefore: (Element) -> Bool) -> Int {
-    var (low, high) = (startIndex, endIndex)
+  @inlinable @inline(__always)
+  package func firstPlace(
+    in range: Range<Int>? = nil, notBefore isBefore: (Element) -> Bool
+  ) -> Int {
+    var (low, high) = (range?.lowerBound ?? startIndex, range?.upperBound ?? endIndex)
     while low < high {
       let middle = (low + high) / 2
       if isBefore(self[middle]) { low = middle + 1 } else { high = middle }
