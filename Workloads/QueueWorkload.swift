@@ -22,8 +22,13 @@ public struct QueueWorkload: Workload {
         "pause after a basic.get that found the queue empty"),
       WorkloadParameter(
         "hold-ns", 80_000_000, in: 0...3_600_000_000_000,
-        "consumer processing time per message"),
+        "consumer processing time per message"), unroutable,
     ]
+
+  private static let unroutable = WorkloadParameter(
+    "unroutable-every", 0, in: 0...1_000,
+    "every nth publish is unroutable, as on a channel with other destinations; 0 for none"
+  ).omittedAtDefault()
 
   private let seed: UInt64
   private let settings: WorkloadSettings
@@ -55,6 +60,9 @@ public struct QueueWorkload: Workload {
         }
       }
     }
-    return roster.clients
+    var clients = roster.clients
+    let every = UInt32(settings.value(of: Self.unroutable))
+    for index in clients.indices { clients[index].unroutableEvery = every }
+    return clients
   }
 }

@@ -4,7 +4,13 @@ public import Harness
 /// All workloads, by name.
 public enum WorkloadCatalogue {
   /// The built-in workloads, then those that this program adds.
-  public static var all: [any Workload.Type] { builtIn + Extensions.installed.workloads }
+  public static var all: [any Workload.Type] {
+    let added = Extensions.installed.workloads
+    return builtIn + later.filter { own in !added.contains { $0.name == own.name } } + added
+  }
+
+  /// Those added since StoatKit was released. A program's own workload may have the same name.
+  private static let later: [any Workload.Type] = [RoutingWorkload.self]
 
   /// In the order in which help lists them.
   package static let builtIn: [any Workload.Type] = [

@@ -130,9 +130,7 @@ package struct ClusterRecovery: Checker {
 
   /// Khepri is the default from 4.2 on, and only Mnesia reports partitions.
   private func usesKhepri(_ condition: ClusterCondition) -> Bool {
-    if condition.hasReportedPartition { return false }
-    guard let version = RequeuePolicy.rabbitMQVersion(of: header.system) else { return false }
-    return criteria.enablesKhepri || (version.major, version.minor ?? 0) >= (4, 2)
+    !condition.hasReportedPartition && criteria.usesKhepri(on: header.system)
   }
 
   /// Why the cluster need not recover by itself; nil if it must.
@@ -158,5 +156,12 @@ package struct ClusterRecovery: Checker {
       || faults.includes { $0.maySplitCluster || $0.has(.resemblesPartition) }
     if healsItself || !mayBePartitioned { return nil }
     return "\(cluster.partitionHandling.rawValue) does not promise to end this partition"
+  }
+}
+
+extension Criteria {
+  func usesKhepri(on system: String) -> Bool {
+    guard let version = RequeuePolicy.rabbitMQVersion(of: system) else { return false }
+    return enablesKhepri || (version.major, version.minor ?? 0) >= (4, 2)
   }
 }

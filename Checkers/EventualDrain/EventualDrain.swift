@@ -112,7 +112,8 @@ package struct EventualDrain: Checker {
     guard settlement.kind.isFinal, let queue = sources?[settlement.session] else { return }
     queues[queue].removals += 1
     let most = queues[queue].published > 0 ? queues[queue].published : published
-    queues[queue].lastRemoval = queues[queue].removals <= most ? now : nil
+    let isProgress = queues[queue].removals <= most || index.header.queues[queue].isStream
+    queues[queue].lastRemoval = isProgress ? now : nil
   }
 
   private func wasShrinking(_ queue: QueueState, at end: Instant) -> Bool {
@@ -154,7 +155,7 @@ package struct EventualDrain: Checker {
     case nil: doubt = "the queue was never checked for remaining messages"
     case .proved(let isDoubtful):
       if isDoubtful { doubt = "the recorded counts do not confirm that the queue was empty" }
-      if queue.refutations > 0 {
+      if queue.refutations > 0, !description.isStream {
         doubt =
           "the queue was reported empty, but \(queue.refutations, "earlier message") arrived "
           + "afterwards"
@@ -196,7 +197,8 @@ package struct EventualDrain: Checker {
   ) -> Witness {
     Witness(
       from: at, to: at,
-      text: "\(description.name) was not confirmed empty by \(at.text)"
+      text: "\(description.name) was not "
+        + "\(description.isStream ? "read to its end" : "confirmed empty") by \(at.text)"
         + "\(detail.isEmpty ? "" : ": \(detail)")")
   }
 }

@@ -37,6 +37,8 @@ package struct Orphans: Checker {
   /// By number: what each session has not settled; nil for one that is lost.
   private var sessions: [HeldTags?] = []
   private var lastLoss: Instant?
+  /// They hold no message of a queue, however often they are lost.
+  private var streamSessions: Set<SessionID> = []
 
   /// A checker for one history.
   package init(header: HistoryHeader, criteria: Criteria) {
@@ -53,8 +55,12 @@ package struct Orphans: Checker {
     if let arrival = try activity.observe(event) { try receive(arrival) }
     switch event.event {
     case .settled(let settlement): try settle(settlement)
+    case .sessionOpened(let opening):
+      let index = activity.index
+      let queue = index.client(opening.client).flatMap { try? index.place(of: $0.queue) }
+      if let queue, index.header.queues[queue].isStream { streamSessions.insert(opening.session) }
     case .sessionLost(let session, _):
-      lastLoss = event.at
+      if streamSessions.remove(session) == nil { lastLoss = event.at }
       try lose(session)
     case .broker(let found): try learn(found, at: event.at)
     default: break

@@ -16,7 +16,7 @@ struct ProgressMonitor: Sendable {
   }
 
   private struct Client: Sendable {
-    let description: ClientDescription
+    var description: ClientDescription
     var queue: Int
     var session: SessionID?
     var publisher = PublisherProgress()
@@ -156,6 +156,7 @@ struct ProgressMonitor: Sendable {
     if missing > 0 { sessionPlaces.append(contentsOf: repeatElement(nil, count: missing)) }
     let client = try place(of: opening.client)
     sessionPlaces[number] = client
+    clients[client].description.node = opening.node
     setSession(opening.session, of: client)
   }
 
@@ -255,7 +256,7 @@ struct ProgressMonitor: Sendable {
       queue.deliversToOneConsumer
       && (queue.isHeld || queue.healthyNodes.count < index.header.nodes.count)
     clients[place].consumer.sample(
-      isOwed: isHealthy && !mayWait, deliveries: queue.deliveries, at: now)
+      isOwed: isHealthy && !mayWait, deliveries: queue.offers, at: now)
     guard isHealthy, !clients[place].isReported, let stall = stall(of: clients[place], at: now)
     else { return }
     clients[place].isReported = true
@@ -280,10 +281,11 @@ struct ProgressMonitor: Sendable {
     guard let idle = client.consumer.idle,
       let starved = queues[client.queue].starvation(of: idle, at: now, deadline: deadline)
     else { return nil }
-    let others = queues[client.queue].deliveries - idle.deliveries
+    let others = queues[client.queue].offers - idle.deliveries
+    let meanwhile = queues[client.queue].plan.kind == .stream ? "appended" : "other consumers"
     return makeStall(
       starved.symptom, client,
-      "was subscribed, held no message and received none (other consumers: \(others))",
+      "was subscribed, held no message and received none (\(meanwhile): \(others))",
       from: starved.start, to: now)
   }
 

@@ -39,6 +39,9 @@ struct QueueProgress: Sendable {
 
   var backlog: Int { confirmed - firstDeliveries }
 
+  /// What an idle consumer could have received. Every reader of a stream is owed every message.
+  var offers: Int { plan.kind == .stream ? confirmed : deliveries }
+
   mutating func confirm(publishedAt: Instant, at now: Instant, calmSince: Instant) {
     confirmed += 1
     guard !canDrop, publishedAt > lastDelivery, publishedAt >= calmSince else { return }
@@ -54,7 +57,10 @@ struct QueueProgress: Sendable {
   }
 
   /// The nodes counted ready messages, which have been there since the last delivery.
-  mutating func countReady() { undeliveredSince = lastDelivery }
+  mutating func countReady() {
+    // The count of a stream is what its slowest readers lack.
+    if plan.kind != .stream { undeliveredSince = lastDelivery }
+  }
 
   mutating func restartClock() {
     undelivered = 0
@@ -72,6 +78,10 @@ struct QueueProgress: Sendable {
     if let undeliveredSince {
       let start = max(idle.since, undeliveredSince)
       if now - start >= deadline { return (.noDeliveries, start) }
+    }
+    if plan.kind == .stream {
+      let isStarved = confirmed - idle.deliveries >= 100 && now - idle.since >= deadline
+      return isStarved ? (.starvedConsumer, idle.since) : nil
     }
     // Round-robin dispatch cannot pass over a consumer that often.
     guard !deliversToOneConsumer, !hasUnlimitedConsumer, let backlogSince,

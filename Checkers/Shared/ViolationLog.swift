@@ -22,6 +22,13 @@ public struct ViolationLog: Sendable {
     if let witness, hasRoom { witnesses.append(witness) }
   }
 
+  /// Like `add`, but the witnesses always include the one that begins last. An exemption that ends
+  /// at some time can then be checked against them.
+  mutating func addKeepingLatest(_ witness: Witness) {
+    if !hasRoom, let last = witnesses.last, last.from < witness.from { witnesses.removeLast() }
+    add(witness)
+  }
+
   /// Counts the violations of another log after those of this one.
   mutating func add(_ other: ViolationLog) {
     count += other.count

@@ -9,7 +9,10 @@ import Testing
 @Suite struct CheckerSuiteTests {
   @Test func everyGuaranteeHasExactlyOneChecker() {
     let judged = CheckerSuite.all.flatMap { $0.guarantees }
-    #expect(judged.count == Guarantee.allCases.count)
+    let repeated = Guarantee.allCases.filter { one in judged.count { $0 == one } > 1 }
+    #expect(
+      repeated == [.atLeastOnce, .integrity, .channelOrder], "streams have their own checker")
+    #expect(judged.count == Guarantee.allCases.count + repeated.count)
     #expect(Set(judged) == Set(Guarantee.allCases))
   }
 
@@ -20,6 +23,7 @@ import Testing
         "prefetch",
         "availability", "log-patterns", "redelivery", "replica-agreement", "promotion",
         "orphans", "single-active", "queue-lifecycle", "cluster-recovery", "progress",
+        "stream-log", "binding-routes",
       ])
     let found = try CheckerSuite.choices(named: ["availability", "ledger", "ledger"])
     #expect(found.map(\.name) == ["availability", "ledger"])

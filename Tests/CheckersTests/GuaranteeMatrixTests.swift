@@ -176,7 +176,7 @@ import Testing
         witness: draws.index(of: 2) == 0 ? "witness \(number)" : nil)
     }
     return MatrixEntry(
-      run: "run \(number)", kind: QueueKind.allCases[draws.index(of: 3)], fault: fault,
+      run: "run \(number)", kind: QueueKind.defaults[draws.index(of: 3)], fault: fault,
       faultsProved: fault == nil ? [] : [true, isProved], findings: findings)
   }
 
@@ -186,7 +186,7 @@ import Testing
       let entries = (0..<draws.index(of: 40)).map { randomEntry(&draws, number: $0) }
       var matrix = GuaranteeMatrix()
       for entry in entries { matrix.add(entry) }
-      for kind in QueueKind.allCases {
+      for kind in QueueKind.defaults {
         for guarantee in Guarantee.allCases {
           for fault in [nil, "isolate", "kill", "pause"] {
             let mine = entries.filter { entry in

@@ -88,6 +88,6 @@ import Workloads
 
   @Test(arguments: names) func automaticAcksNeedConsumersThatOnlyAck(name: String) throws {
     let made = try layout(name) { $0.acknowledgesAutomatically = true }
-    #expect((made.problem != nil) == ["requeue", "dead-letter", "lock"].contains(name))
+    #expect((made.problem != nil) == ["requeue", "dead-letter", "lock", "routing"].contains(name))
   }
 }

@@ -9,7 +9,7 @@ import Testing
 @Suite struct WorkloadTests {
   private static let nodes = (1...3).map { NodeID($0) }
 
-  private static let kinds = QueueKind.allCases.enumerated().map { index, kind in
+  private static let kinds = QueueKind.defaults.enumerated().map { index, kind in
     QueuePlan(
       id: QueueID(UInt32(index)), name: kind.rawValue, kind: kind,
       mirroring: Mirroring(replicas: 0, syncMode: .automatic, promoteOnFailure: .always),
@@ -119,7 +119,7 @@ import Testing
       #expect(Self.supplies(LinearizableWorkload.self, of: queue) == getters)
     }
     let queues = Self.queues(PushPollWorkload.self)
-    #expect(queues.map(\.kind) == QueueKind.allCases + QueueKind.allCases)
+    #expect(queues.map(\.kind) == QueueKind.defaults + QueueKind.defaults)
     for queue in queues {
       let expected = queue.name.hasSuffix(".polled") ? getters : consumers
       #expect(Self.supplies(PushPollWorkload.self, of: queue) == expected)
@@ -148,7 +148,7 @@ import Testing
       let ofQuorum: [Guarantee] = marks + (polls ? [.linearizableBag] : [])
       for queue in Self.queues(workload) {
         let control = workload.requirements(of: queue, isFaulted: false)
-        let own: [Guarantee] = queue.description.isChurnTemplate ? [.queueLifecycle] : []
+        let own = [Guarantee.queueLifecycle, .routing].filter { $0.applies(to: queue.description) }
         #expect(control.required == usual + own)
         #expect(control.claimed == always + marks + calm)
         let faulted = workload.requirements(of: queue, isFaulted: true)

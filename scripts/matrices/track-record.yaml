@@ -32,3 +32,16 @@ matrix:
     - {scenario: full-queue-failover, queue-types: mirrored, rabbitmq: 3.12.13}
     - {scenario: resubscribe, queue-types: quorum, rabbitmq: 3.10.8}
     - {scenario: resubscribe, queue-types: quorum, rabbitmq: 3.12.13}
+    - {scenario: stream-resend, queue-types: stream, rabbitmq: 3.13.7}
+    - {scenario: stream-resend, queue-types: stream, rabbitmq: 4.0.5}
+    - {scenario: stream-election, queue-types: stream, rabbitmq: 3.9.9}
+    - {scenario: stream-election, queue-types: stream, rabbitmq: 3.10.8}
+    - {scenario: stream-replica-removed, queue-types: stream, rabbitmq: 3.13.7}
+    - {scenario: stream-replica-removed, queue-types: stream, rabbitmq: 4.0.5}
+    - {scenario: stream-leader-removed, queue-types: stream, rabbitmq: 4.3.6}
+    - {scenario: sibling-unbind, queue-types: quorum, rabbitmq: 4.0.5, khepri: true}
+    - {scenario: sibling-unbind, queue-types: quorum, rabbitmq: 4.3.6}
+    - {scenario: exclusive-partition, queue-types: quorum, rabbitmq: 4.0.5, khepri: true}
+    - {scenario: exclusive-partition, queue-types: quorum, rabbitmq: 4.3.6}
+    - {scenario: stream-sequence-gap, queue-types: stream, rabbitmq: 4.3.6}
+    - {scenario: stream-lost-listener, queue-types: stream, rabbitmq: 4.3.6}

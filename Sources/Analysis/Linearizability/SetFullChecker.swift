@@ -4,7 +4,7 @@
 /// in Jepsen, adding an element again does not discard what is known about it.
 struct SetFullChecker: InvariantChecker {
   typealias Operation = NumberSet.Operation
-  private typealias Read = (number: Int, from: Int64, to: Int64, values: [Int64])
+  private typealias Read = (number: Int, from: Int64, to: Int64, elements: [Int64])
 
   /// Reads are identified by rank: 0 is the one that was invoked last.
   private struct Timeline {
@@ -90,10 +90,10 @@ struct SetFullChecker: InvariantChecker {
       }
     }
     for (rank, read) in reads.enumerated() {
-      for (index, value) in read.values.enumerated() {
+      for (index, value) in read.elements.enumerated() {
         update(value) {
           // The values of a read are sorted.
-          if index > 0, read.values[index - 1] == value { $0.duplicatedIn = rank }
+          if index > 0, read.elements[index - 1] == value { $0.duplicatedIn = rank }
           if read.to < $0.possible { $0.isUnexpected = true }
           guard read.to >= $0.attempted else { return }
           $0.lastPresent = $0.lastPresent ?? rank
@@ -109,7 +109,7 @@ struct SetFullChecker: InvariantChecker {
   /// Describes a read that lacks or repeats an element.
   private func report(_ element: Timeline, _ read: Read, key: String?) -> CounterexampleReport {
     let (name, call) = (names.text(element.value), history.calls[read.number])
-    let copies = read.values.count { $0 == element.value }
+    let copies = read.elements.count { $0 == element.value }
     let result = copies == 0 ? "lacks \(name)" : "has \(copies) copies of \(name)"
     var rows = [call.row("read", result: result, isWrong: true)]
     var text =

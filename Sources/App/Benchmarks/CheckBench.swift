@@ -154,6 +154,7 @@ package struct CheckBench {
     let (history, _) = try HistoryFile.open(path).readAll()
     let criteria = Criteria(minimumConfirmed: 1, unavailabilityBound: .seconds(60))
     return CheckerSuite.all.map { checker in
+      let history = checker == StreamChecker.self ? history.asStream : history
       let time = median {
         let report = CheckerSuite.check(history, criteria: criteria, checkers: [checker])
         precondition(report.failures.isEmpty, "the history is well formed")

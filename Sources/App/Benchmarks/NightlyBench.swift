@@ -101,7 +101,7 @@ package struct NightlyBench {
     if loses {
       outcome.findings = [RunFinding(loss, detail: "\(spread + 1) confirmed messages lost")]
     }
-    for kind in QueueKind.allCases {
+    for kind in QueueKind.defaults {
       for guarantee in Guarantee.allCases.prefix(10) {
         let signature = FindingSignature(queueType: kind, guarantee: guarantee.rawValue)
         if !loses || signature != loss { outcome.held.append(signature) }

@@ -134,7 +134,7 @@ struct RunStage: Sendable {
           name: name, credentials: system.credentials, deadlines: plan.deadlines,
           body: MessageBody(nonce: nonce), queueDefaults: queueDefaults,
           traffic: plan.traffic(of: queue)),
-        report: report)
+        report: report, locate: { system.endpoint(of: $0) })
       return guest.map { GuestSession(session, as: $0) } ?? session
     }
   }

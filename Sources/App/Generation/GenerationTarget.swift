@@ -76,14 +76,15 @@ package struct GenerationTarget: Sendable {
   /// Whether queues of this type accept the arguments that the workload declares by default.
   /// At-least-once dead-lettering came with the message TTL.
   package func supports(_ workload: any Workload.Type, on kind: QueueKind) -> Bool {
-    if hasMessageTTL(kind) { return true }
+    if kind != .stream, hasMessageTTL(kind) { return true }
     let shape = WorkloadShape(of: QueueGroup(id: 0, kinds: [kind]), workload: workload, nodes: 1)
+    if kind == .stream { return shape.suitsStream }
     return shape.queues.allSatisfy { queue in
       queue.options.messageTTL == .zero && !queue.options.deadLettersSurely
     }
   }
 
-  private func isAtLeast(_ version: [Int]) -> Bool {
+  func isAtLeast(_ version: [Int]) -> Bool {
     release?.lexicographicallyPrecedes(version) != true
   }
 

@@ -45,7 +45,9 @@ package struct DistantRuns: Sendable {
       ]
     }
     if found[0] != nil, PacketFilter.isTable(mark) {
-      undos += [mark, RandomLoss.table(of: mark)].map { .removeFilter(table: $0, host: host.name) }
+      undos += [mark, RandomLoss.table(of: mark), StreamLinks.table(of: mark)].map {
+        .removeFilter(table: $0, host: host.name)
+      }
     }
     if found[1] != nil { undos.append(.removeDisorder(host: host.name)) }
     for path in try await DiskMounts.mountPoints(under: run, on: host) {

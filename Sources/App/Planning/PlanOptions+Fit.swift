@@ -9,6 +9,10 @@ extension PlanOptions {
   /// Throws if the scenario cannot be carried out with these nodes, queues and times, or if
   /// something is required that no queue can be judged by.
   package func checkFit() throws {
+    if !applications.isEmpty, kinds.contains(.stream) {
+      throw CommandFailure(
+        ExitStatus.usage, "--app cannot run on streams: remove stream from --queue-types")
+    }
     try checkApplications()
     try checkWorkload()
     try checkPartitionHandling()
@@ -20,14 +24,14 @@ extension PlanOptions {
         "the scenario \(scenario.name) needs at least \(scenario.fewestNodes) nodes, "
           + "not \(cluster.nodes)")
     }
-    for kind in scenario.kinds
-    where !kinds.contains(kind) && !scenario.groupKinds(among: [kind]).isEmpty {
+    let needed = scenario.neededKinds(hasStreams: plan.hasStreams)
+    for kind in needed where !kinds.contains(kind) && !scenario.groupKinds(among: [kind]).isEmpty {
       throw CommandFailure(
         ExitStatus.usage,
         "the scenario \(scenario.name) targets a \(kind.displayName) queue: "
           + "add \(kind.displayName) to --kinds")
     }
-    for kind in scenario.kinds where scenario.groupKinds(among: [kind]).isEmpty {
+    for kind in needed where scenario.groupKinds(among: [kind]).isEmpty {
       let problem = "a step targets a \(kind.displayName) queue, but no group has that type"
       let error = DocumentError(key: "groups", of: scenario, problem: problem)
       throw CommandFailure(ExitStatus.corrupt, error.description)

@@ -17,7 +17,7 @@ package struct PlanOptions: Sendable {
   /// The faults.
   package let scenario: Scenario
   /// The queue kinds, each once.
-  package var kinds = QueueKind.allCases
+  package var kinds = QueueKind.defaults
   /// The cluster.
   package var cluster = ClusterPlan(
     nodes: Scenario.usualNodes, partitionHandling: .ignore, netTick: Scenario.usualNetTick,
@@ -119,7 +119,7 @@ package struct PlanOptions: Sendable {
     if let bound = scenario.unavailabilityBound { unavailabilityBound = bound }
     claimsLiveness = scenario.claimsLiveness
     applications = scenario.applications
-    kinds = scenario.groupKinds(among: kinds)
+    kinds = scenario.groupKinds(among: scenario.namesStreams ? QueueKind.allCases : kinds)
     groups = try GroupOptions.all(of: scenario)
     if let found = try scenario.workload(among: WorkloadCatalogue.all) {
       workload = found.type
@@ -279,7 +279,8 @@ package struct PlanOptions: Sendable {
           QueuePlan(
             id: QueueID(UInt32(chosen.count)),
             name: "stoat.\(name).\(queueNamePrefix)\(kind.rawValue)\(suffix)",
-            kind: kind, mirroring: policies[index / queuesOfKind], groupSize: groupSize,
+            kind: kind, mirroring: policies[index / queuesOfKind],
+            groupSize: kind == .stream ? 0 : groupSize,
             required: []))
       }
     }
@@ -291,6 +292,15 @@ package struct PlanOptions: Sendable {
   private func require(of plan: inout TestPlan, isFaulted: Bool) {
     for (place, queue) in plan.queues.enumerated() {
       plan.queues[place].requirements = workload.requirements(of: queue, isFaulted: isFaulted)
+      // A history without its plan names no workload.
+      if queue.description.isRoutingTemplate {
+        plan.queues[place].requirements.set(.routing, isRequired: true)
+      }
+      guard queue.kind == .stream else { continue }
+      // A workload states what it expects of a queue.
+      let own = plan.queues[place].required.filter { $0.applies(to: queue.description) }
+      plan.queues[place].requirements = .usual(of: .stream, isFaulted: isFaulted)
+      for guarantee in own { plan.queues[place].requirements.set(guarantee, isRequired: true) }
     }
     plan.adaptRequirements()
     for change in scenario.requirements + requirementChanges { plan.queues.apply(change) }

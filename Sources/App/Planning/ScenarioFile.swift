@@ -44,6 +44,8 @@ package enum ScenarioFile {
   package static func defaultKinds(
     of scenario: Scenario, available: [QueueKind], optIn: [QueueKind]
   ) -> [QueueKind] {
+    // A system without streams refuses a scenario that asks for them.
+    let available = available.filter { $0 != .stream } + (scenario.namesStreams ? [.stream] : [])
     if !scenario.groups.isEmpty {
       let kinds = scenario.groupKinds(among: available)
       return kinds.isEmpty ? available : kinds

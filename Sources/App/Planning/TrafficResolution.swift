@@ -22,6 +22,8 @@ extension PlanOptions {
     if let resend = choice.resend { traffic.resendsUnconfirmed = resend }
     if let autoAck = choice.autoAck { traffic.acknowledgesAutomatically = autoAck }
     if let transient = choice.transient { traffic.isTransient = transient }
+    if let failover = choice.failover { traffic.failsOver = failover }
+    if let stays = choice.stayConnected { traffic.staysCancelled = stays }
     if let bursts = choice.bursts { traffic.bursts = bursts }
   }
 

@@ -43,8 +43,16 @@ package struct AssessmentPlan: Sendable {
     (self.system, self.version, self.groups) = (system, version, groups)
     base = try Self.adapt(resolve(ScenarioLibrary.none.name), to: groups)
     migration.warnings = base.configurationWarnings
+    let requested = base.plan()
     var bugs = KnownBug.all.filter { bug in
       if system.broker == .simulated { return chosen?.contains(bug.scenario) == true }
+      // Streams and routing are assessed only on request.
+      let isRequested =
+        bug.queueType == .stream
+        ? requested.hasStreams
+        : !bug.symptoms.contains(.routing)
+          || requested.queueDescriptions.contains(where: \.isRoutingTemplate)
+      guard isRequested || chosen?.contains(bug.scenario) == true else { return false }
       return system.broker != .embedded && (version.map { bug.affects($0) } ?? true)
     }
     var list: [Entry] = []
@@ -199,7 +207,9 @@ package struct AssessmentPlan: Sendable {
 
   private func obstacle(to scenario: Scenario, isStandard: Bool) -> String? {
     let aimed = (try? scenario.aimed(atOneOf: base.kinds)) ?? scenario
-    if let kind = aimed.kinds.first(where: { !base.kinds.contains($0) }) {
+    if let kind = aimed.neededKinds(hasStreams: base.kinds.contains(.stream)).first(where: {
+      !base.kinds.contains($0)
+    }) {
       return "it needs \(kind.displayName) queues"
     }
     if !base.applications.isEmpty,
@@ -235,6 +245,9 @@ package struct AssessmentPlan: Sendable {
     }
     if let handling = scenario.partitionHandling, handling != base.cluster.partitionHandling {
       return Self.excluded(bug, because: "it occurs under \(handling.rawValue)")
+    }
+    if bug.conditions.contains(.khepri), !system.usesKhepri {
+      return Self.excluded(bug, because: "it needs --khepri")
     }
     if bug.conditions.contains(.pauseMinority),
       system.usesKhepri || version.flatMap(BrokerRelease.init)?.isAtLeast(4, 2) == true

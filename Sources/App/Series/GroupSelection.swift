@@ -14,12 +14,16 @@ package struct GroupSelection {
   /// With the reason for each group that is not tested.
   package private(set) var survey: QueueSurvey
 
-  /// Each group runs as it is today and as a quorum queue, as far as `kinds` has these types.
+  /// Each group runs as it is today, as a quorum queue and as a stream, if `kinds` has the type.
   package init(of inventory: QueueInventory, limit: Int, kinds: [QueueKind], on system: SystemSpec)
   {
     survey = inventory.survey
     var attempts = 0
     for (index, group) in survey.groups.enumerated() where group.untestedBecause == nil {
+      if group.type == .stream, !kinds.contains(.stream) {
+        survey.groups[index].untestedBecause = "streams run only if --queue-types includes stream"
+        continue
+      }
       attempts += 1
       guard groups.count < limit, attempts <= Self.mostAttempts else {
         survey.groups[index].untestedBecause = "it is not among the largest; raise --groups"
@@ -29,7 +33,9 @@ package struct GroupSelection {
         group.type == .quorum
         ? [] : group.type == .mirrored && kinds.contains(.mirrored) ? [.mirrored] : [.plain]
       let modelled = ModelledGroup(
-        id: group.id, kinds: (today + [.quorum]).filter(kinds.contains),
+        id: group.id,
+        kinds: (group.type == .stream ? [.stream] : today + [.quorum, .stream]).filter(
+          kinds.contains),
         profile: inventory.profile(of: group))
       survey.groups[index].untestedBecause = Self.obstacle(to: modelled, on: system)
       if survey.groups[index].untestedBecause == nil { groups.append(modelled) }

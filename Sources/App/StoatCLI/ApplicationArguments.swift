@@ -40,6 +40,7 @@ extension PlanArguments {
       workload, queues, settings.first, brokerConfiguration.queueArg.first, traffic.rate,
       traffic.size, traffic.producers,
       traffic.consumers, traffic.prefetch, traffic.resend, traffic.autoAck, traffic.transient,
+      traffic.failover, traffic.stayConnected,
     ]
     guard !options.applications.isEmpty, choices.contains(where: { $0 != nil }) else { return }
     throw CommandFailure(

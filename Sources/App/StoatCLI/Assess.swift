@@ -147,7 +147,7 @@ struct Assess: AsyncParsableCommand {
     }
     if hasTarget, let terms = job.expectation?.terms {
       let own = terms.filter {
-        if case .kind(let kind) = $0.subject { (kind == .quorum) == entry.isOnTarget } else { true }
+        if case .kind(let kind) = $0.subject { kind.usesMajority == entry.isOnTarget } else { true }
       }
       job.expectation = try OutputArguments.expectation(
         own.isEmpty ? nil : own.map(\.text).joined(separator: " "))

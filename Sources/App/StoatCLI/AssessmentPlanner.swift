@@ -91,7 +91,8 @@ struct AssessmentPlanner {
       arguments.brokerConfiguration.definitions = nil
     } else if let inventory, arguments.brokerConfiguration.like == nil {
       let selection = GroupSelection(
-        of: inventory, limit: command.groups, kinds: try arguments.chosenKinds ?? current.available,
+        of: inventory, limit: command.groups,
+        kinds: try arguments.chosenKinds ?? current.available.filter { $0 != .stream },
         on: current.system)
       (survey, groups) = (selection.survey, selection.groups)
       if !groups.isEmpty { kinds = selection.kinds }
@@ -145,9 +146,9 @@ struct AssessmentPlanner {
     guard kinds.contains(.quorum) else {
       throw Self.usage("--target-version needs quorum in --queue-types")
     }
-    if kinds == [.quorum] { return try part(kinds, on: target) }
-    var plan = try part(kinds.filter { $0 != .quorum }, on: current)
-    plan.add(target: try part([.quorum], on: target))
+    if kinds.allSatisfy(\.usesMajority) { return try part(kinds, on: target) }
+    var plan = try part(kinds.filter { !$0.usesMajority }, on: current)
+    plan.add(target: try part(kinds.filter(\.usesMajority), on: target))
     return plan
   }
 

@@ -83,7 +83,20 @@ struct Export: ParsableCommand {
       }
       Terminal.complain(problem)
     }
-    for (output, queue) in try targets(reader.header.queues) {
+    let targets = try targets(reader.header.queues)
+    for queue in targets.compactMap(\.queue) {
+      if queue.isStream {
+        throw CommandFailure(
+          ExitStatus.usage,
+          "Jepsen's queue format cannot hold the stream \(queue.name): export JSONL, or choose "
+            + "another --queue"
+        )
+      }
+      if queue.isRoutingTemplate {
+        Terminal.complain("the EDN of \(queue.name) omits its bindings and routed messages")
+      }
+    }
+    for (output, queue) in targets {
       if let queue {
         _ = try HistoryFile.export(reader, of: queue.id, toJepsen: output)
         // On standard output the name would become the last line of the history.

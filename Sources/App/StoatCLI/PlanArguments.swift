@@ -29,11 +29,13 @@ struct PlanArguments: ParsableArguments {
     name: .queueTypes,
     help: ArgumentHelp(
       """
-      Comma-separated queue types: classic, mirrored, quorum. (default: all three; \
+      Comma-separated queue types: classic, mirrored, quorum, stream. (default: the first three; \
       classic,quorum on RabbitMQ 4 and on an attached cluster, and on the embedded broker and in \
       simulate unless the scenario asks for mirrored queues; mirrored,quorum when assessing 3.x)
       """, valueName: "types"),
-    completion: .list(["classic", "mirrored", "quorum", "classic,quorum", "mirrored,quorum"]))
+    completion: .list([
+      "classic", "mirrored", "quorum", "stream", "classic,quorum", "mirrored,quorum",
+    ]))
   var kinds: String?
 
   @Option(help: "The number of nodes, 1 to 9. (default: the manifest's, the scenario's, or 3)")

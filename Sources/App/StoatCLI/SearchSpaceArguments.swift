@@ -19,8 +19,8 @@ struct SearchSpaceArguments: ParsableArguments {
     name: .queueTypes,
     help: ArgumentHelp(
       """
-      Comma-separated queue types: classic, mirrored, quorum. (default: all that the system has, \
-      or those that a planted bug affects)
+      Comma-separated queue types: classic, mirrored, quorum, stream. (default: all that the \
+      system has except streams, or those that a planted bug affects)
       """, valueName: "types"))
   var kinds: String?
 
@@ -68,6 +68,10 @@ struct SearchSpaceArguments: ParsableArguments {
     var target = GenerationTarget(
       profile: system.generationProfile, kinds: base.kinds,
       workloads: workload == nil ? WorkloadCatalogue.all : [base.workload])
+    let keepsMessages = !plan.queueAllowances.contains { $0.canLose || $0.retention != nil }
+    if workload == nil, system.broker != .rabbitmq || system.client != .stoat || !keepsMessages {
+      target.workloads.removeAll { $0 is any BindingWorkload.Type }
+    }
     await Self.restrict(&target, to: system)
     try Self.requireSupportedWorkload(in: target)
     let configuresNodes = !choice.conf.isEmpty || choice.advancedConfig != nil

@@ -49,6 +49,16 @@ struct TrafficArguments: ParsableArguments {
   @Flag(inversion: .prefixedNo, help: "Publish transient messages (delivery mode 1).")
   var transient: Bool?
 
+  @Flag(
+    inversion: .prefixedNo,
+    help: "Reconnect to the next node, as with a host list or a load balancer.")
+  var failover: Bool?
+
+  @Flag(
+    inversion: .prefixedNo,
+    help: "A consumer that the broker cancels idles on its open channel until the drain.")
+  var stayConnected: Bool?
+
   /// Applies these options. `settings` are the values of `--set`, which must not contradict them.
   func apply(to options: inout PlanOptions, settings: [ParameterChoice] = []) throws {
     var choice = TrafficChoice()
@@ -64,6 +74,8 @@ struct TrafficArguments: ParsableArguments {
     choice.resend = resend
     choice.autoAck = autoAck
     choice.transient = transient
+    choice.failover = failover
+    choice.stayConnected = stayConnected
     if let conflict = choice.conflict(with: settings) {
       throw CommandFailure(
         ExitStatus.usage,

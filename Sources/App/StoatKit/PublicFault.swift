@@ -79,82 +79,83 @@ public enum Fault: Hashable, Sendable {
   }
 
   /// What it is aimed at; nil for a fault that concerns the whole cluster.
-  public var target: FaultTarget? { planned.target }
+  public var target: FaultTarget? { planned.target?.released }
 
   fileprivate var planned: Harness.Fault {
     switch self {
-    case .partition(let partition): .partition(partition)
-    case .cutClients(let target): .cutClients(target)
-    case .slowLinks(let target, let conditions): .slowLinks(target, conditions)
+    case .partition(let partition): .partition(partition.map(\.planned))
+    case .cutClients(let target): .cutClients(target.planned)
+    case .slowLinks(let target, let conditions): .slowLinks(target.planned, conditions)
     case .heal(let step): .heal(step)
-    case .resetClients(let target): .resetClients(target)
-    case .kill(let target): .kill(target)
-    case .killHost(let target): .killHost(target)
-    case .stop(let target): .stop(target)
-    case .start(let target): .start(target)
-    case .restart(let target): .restart(target)
-    case .upgrade(let target): .upgrade(target)
-    case .pause(let target): .pause(target)
-    case .resume(let target): .resume(target)
+    case .resetClients(let target): .resetClients(target.planned)
+    case .kill(let target): .kill(target.planned)
+    case .killHost(let target): .killHost(target.planned)
+    case .stop(let target): .stop(target.planned)
+    case .start(let target): .start(target.planned)
+    case .restart(let target): .restart(target.planned)
+    case .upgrade(let target): .upgrade(target.planned)
+    case .pause(let target): .pause(target.planned)
+    case .resume(let target): .resume(target.planned)
     case .setMirroring(let mirroring): .setMirroring(mirroring)
     case .synchronise: .synchronise
-    case .transferLeader(let kind, let target): .transferLeader(kind, target)
-    case .powerLoss(let target, let options): .powerLoss(target, options)
-    case .slowDisk(let target, let options): .slowDisk(target, options)
-    case .diskFull(let target): .diskFull(target)
-    case .diskError(let target, let options): .diskError(target, options)
-    case .memoryAlarm(let target): .memoryAlarm(target)
-    case .diskAlarm(let target): .diskAlarm(target)
-    case .wipe(let target): .wipe(target)
-    case .addMember(let target): .addMember(target)
-    case .removeMember(let target): .removeMember(target)
-    case .replaceNode(let target): .replaceNode(target)
-    case .drain(let target): .drain(target)
-    case .revive(let target): .revive(target)
+    case .transferLeader(let kind, let target): .transferLeader(kind.planned, target.planned)
+    case .powerLoss(let target, let options): .powerLoss(target.planned, options)
+    case .slowDisk(let target, let options): .slowDisk(target.planned, options)
+    case .diskFull(let target): .diskFull(target.planned)
+    case .diskError(let target, let options): .diskError(target.planned, options)
+    case .memoryAlarm(let target): .memoryAlarm(target.planned)
+    case .diskAlarm(let target): .diskAlarm(target.planned)
+    case .wipe(let target): .wipe(target.planned)
+    case .addMember(let target): .addMember(target.planned)
+    case .removeMember(let target): .removeMember(target.planned)
+    case .replaceNode(let target): .replaceNode(target.planned)
+    case .drain(let target): .drain(target.planned)
+    case .revive(let target): .revive(target.planned)
     case .enableFeatureFlags: .enableFeatureFlags
-    case .killForever(let target): .killForever(target)
-    case .resetLinks(let target): .resetLinks(target)
-    case .cutLink(let target): .cutLink(target)
+    case .killForever(let target): .killForever(target.planned)
+    case .resetLinks(let target): .resetLinks(target.planned)
+    case .cutLink(let target): .cutLink(target.planned)
     }
   }
 
   fileprivate init(_ planned: Harness.Fault) {
     switch planned {
-    case .partition(let partition): self = .partition(partition)
-    case .cutClients(let target): self = .cutClients(target)
-    case .slowLinks(let target, let conditions): self = .slowLinks(target, conditions)
+    case .partition(let partition): self = .partition(partition.map(QueueKind.init))
+    case .cutClients(let target): self = .cutClients(target.released)
+    case .slowLinks(let target, let conditions): self = .slowLinks(target.released, conditions)
     case .heal(let step): self = .heal(step)
-    case .resetClients(let target): self = .resetClients(target)
-    case .kill(let target): self = .kill(target)
-    case .killHost(let target): self = .killHost(target)
-    case .stop(let target): self = .stop(target)
-    case .start(let target): self = .start(target)
-    case .restart(let target): self = .restart(target)
-    case .upgrade(let target): self = .upgrade(target)
-    case .pause(let target): self = .pause(target)
-    case .resume(let target): self = .resume(target)
+    case .resetClients(let target): self = .resetClients(target.released)
+    case .kill(let target): self = .kill(target.released)
+    case .killHost(let target): self = .killHost(target.released)
+    case .stop(let target): self = .stop(target.released)
+    case .start(let target): self = .start(target.released)
+    case .restart(let target): self = .restart(target.released)
+    case .upgrade(let target): self = .upgrade(target.released)
+    case .pause(let target): self = .pause(target.released)
+    case .resume(let target): self = .resume(target.released)
     case .setMirroring(let mirroring): self = .setMirroring(mirroring)
     case .synchronise: self = .synchronise
-    case .transferLeader(let kind, let target): self = .transferLeader(kind, target)
-    case .powerLoss(let target, let options): self = .powerLoss(target, options)
-    case .slowDisk(let target, let options): self = .slowDisk(target, options)
-    case .diskFull(let target): self = .diskFull(target)
-    case .diskError(let target, let options): self = .diskError(target, options)
-    case .memoryAlarm(let target): self = .memoryAlarm(target)
-    case .diskAlarm(let target): self = .diskAlarm(target)
-    case .wipe(let target): self = .wipe(target)
-    case .addMember(let target): self = .addMember(target)
-    case .removeMember(let target): self = .removeMember(target)
-    case .replaceNode(let target): self = .replaceNode(target)
-    case .drain(let target): self = .drain(target)
-    case .revive(let target): self = .revive(target)
+    case .transferLeader(let kind, let target):
+      self = .transferLeader(QueueKind(kind), target.released)
+    case .powerLoss(let target, let options): self = .powerLoss(target.released, options)
+    case .slowDisk(let target, let options): self = .slowDisk(target.released, options)
+    case .diskFull(let target): self = .diskFull(target.released)
+    case .diskError(let target, let options): self = .diskError(target.released, options)
+    case .memoryAlarm(let target): self = .memoryAlarm(target.released)
+    case .diskAlarm(let target): self = .diskAlarm(target.released)
+    case .wipe(let target): self = .wipe(target.released)
+    case .addMember(let target): self = .addMember(target.released)
+    case .removeMember(let target): self = .removeMember(target.released)
+    case .replaceNode(let target): self = .replaceNode(target.released)
+    case .drain(let target): self = .drain(target.released)
+    case .revive(let target): self = .revive(target.released)
     case .enableFeatureFlags: self = .enableFeatureFlags
-    case .killForever(let target): self = .killForever(target)
-    case .resetLinks(let target): self = .resetLinks(target)
-    case .cutLink(let target): self = .cutLink(target)
+    case .killForever(let target): self = .killForever(target.released)
+    case .resetLinks(let target): self = .resetLinks(target.released)
+    case .cutLink(let target): self = .cutLink(target.released)
     case .clockJump(let target, _), .clockStrobe(let target, _):
-      self = .slowLinks(target, LinkConditions())
-    case .corruptFile(let target, _): self = .wipe(target)
+      self = .slowLinks(target.released, LinkConditions())
+    case .corruptFile(let target, _): self = .wipe(target.released)
     }
   }
 }
@@ -176,11 +177,20 @@ extension FaultStep {
     armedFrom: TriggerStart? = nil
   ) {
     self.init(
-      id: id, trigger: trigger, fault: fault.planned, isOptional: isOptional, armedFrom: armedFrom)
+      id: id, trigger: trigger.map(\.planned), fault: fault.planned, isOptional: isOptional,
+      armedFrom: armedFrom)
   }
 
   /// A step at a time from the beginning of the load phase.
   public init(id: FaultID, at: Duration, fault: Fault) {
     self.init(id: id, at: at, fault: fault.planned)
   }
+}
+
+extension FaultTarget {
+  fileprivate var planned: Harness.FaultTarget { map(\.planned) }
+}
+
+extension Harness.FaultTarget {
+  fileprivate var released: FaultTarget { map(StoatKit.QueueKind.init) }
 }

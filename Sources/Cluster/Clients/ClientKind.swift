@@ -1,6 +1,7 @@
 package import Environment
 package import Harness
 package import NIOCore
+package import Operations
 package import Sessions
 
 /// Which client library speaks to the brokers.
@@ -16,15 +17,19 @@ package enum ClientKind: String, Hashable, Sendable, CaseIterable {
   /// A session to `endpoint`, to be started; it is used on `loop` only and reports there.
   package func session(
     loop: any EventLoop, endpoint: Endpoint, clock: MonotonicClock, settings: SessionSettings,
-    report: @escaping (SessionEvent) -> Void
+    report: @escaping (SessionEvent) -> Void, locate: ((NodeID) -> Endpoint)? = nil
   ) -> any BrokerSession {
     switch self {
     case .stoat:
-      AMQPSession(
+      let session = AMQPSession(
         loop: loop, endpoint: endpoint, clock: clock, settings: settings, report: report)
+      session.shell.locate = locate
+      return session
     case .rabbitMQC:
-      RabbitMQSession(
+      let session = RabbitMQSession(
         loop: loop, endpoint: endpoint, clock: clock, settings: settings, report: report)
+      session.shell.locate = locate
+      return session
     }
   }
 

@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import NIOCore
+import Operations
 import Sessions
 
 /// A session as a value, which a shell on an event loop feeds.
@@ -29,6 +30,8 @@ final class SessionShell<Machine: ShelledMachine> {
   let loop: any EventLoop
   let clock: MonotonicClock
   var machine: Machine
+  var failover: Failover?
+  var locate: ((NodeID) -> Endpoint)?
   fileprivate var batch = CommandBatch()
   fileprivate var timer: Scheduled<Void>?
   fileprivate var inputs: [Machine.Input] = []
@@ -39,6 +42,9 @@ final class SessionShell<Machine: ShelledMachine> {
     self.loop = loop
     self.clock = clock
   }
+
+  /// Where a client that fails over connects next; nil for any other.
+  func nextEndpoint() -> Endpoint? { failover.flatMap { locate?($0.next()) } }
 }
 
 /// A broker session over a transport: what is the same for all of them.

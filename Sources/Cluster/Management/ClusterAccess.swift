@@ -81,7 +81,10 @@ package struct ClusterAccess: Sendable {
 
   func filter(_ survey: ClusterSurvey, table: String, lease: Duration) -> PacketFilter {
     let sites = zip(nodes, survey.peerPorts).map {
-      PacketFilter.Site(node: $0.entry.id, host: $0.shell, address: $0.address, ports: [$1])
+      var site = PacketFilter.Site(
+        node: $0.entry.id, host: $0.shell, address: $0.address, ports: [$1])
+      site.includesStreams = true
+      return site
     }
     return PacketFilter(sites, token: table, clock: MonotonicClock(), lease: lease)
   }

@@ -38,14 +38,22 @@ public struct HistoryHeader: Hashable, Sendable {
   }
 }
 
-/// How a queue is replicated.
-public enum QueueKind: String, Hashable, Sendable, CaseIterable {
+/// How a queue is replicated. StoatKit has the public type of this name, which gains no cases.
+package enum QueueKind: String, Hashable, Sendable, CaseIterable {
   /// A durable classic queue that lives on one node.
   case plain
   /// A classic queue with a master and mirrors.
   case mirrored
   /// A queue replicated by Raft.
   case quorum
+  /// A replicated log, which readers do not consume.
+  case stream
+
+  /// The types of a run that names none. Streams run only on request.
+  package static let defaults: [QueueKind] = [.plain, .mirrored, .quorum]
+
+  /// Whether it has members, a majority of which confirms a message.
+  package var usesMajority: Bool { self == .quorum || self == .stream }
 
   /// RabbitMQ's name for the queue type, for text that users read. Flags and files use `rawValue`.
   package var displayName: String { self == .plain ? "classic" : rawValue }
@@ -58,14 +66,23 @@ public struct QueueDescription: Hashable, Sendable {
   /// Its name in the broker.
   public var name: String
   /// How it is replicated.
-  public var kind: QueueKind
+  package var kind: QueueKind
   /// Where its messages go that expire or are discarded; nil if they are dropped.
   public var deadLetters: QueueID?
   /// Whether it has a single active consumer. Only a JSONL header can say so; a run's plan does.
   public var singleActiveConsumer = false
 
+  /// For StoatKit, whose own `kind` hides that name.
+  package var type: QueueKind {
+    get { kind }
+    set { kind = newValue }
+  }
+
+  /// Whether it is a stream. Every reader of a stream receives every message.
+  public var isStream: Bool { kind == .stream }
+
   /// A queue.
-  public init(id: QueueID, name: String, kind: QueueKind, deadLetters: QueueID? = nil) {
+  package init(id: QueueID, name: String, kind: QueueKind, deadLetters: QueueID? = nil) {
     self.id = id
     self.name = name
     self.kind = kind

@@ -51,6 +51,8 @@ public enum Doubt: Hashable, Sendable {
 public struct Receipt: Hashable, Sendable {
   /// The session that received it and to which the delivery tag belongs.
   public var session: SessionID
+  /// `offset` plus one, or zero. It fills the padding before `tag`, so events do not grow.
+  @usableFromInline package var position: UInt32
   /// The channel's delivery tag, from 1.
   public var tag: UInt64
   /// The message, `foreign` if the body was not one of this run's.
@@ -61,12 +63,19 @@ public struct Receipt: Hashable, Sendable {
   /// have none.
   public var defects: MessageDefects
 
+  /// The message's offset in its stream; nil for a queue, and above 2^32 - 2.
+  public var offset: Int? {
+    get { position == 0 ? nil : Int(position) - 1 }
+    set { position = newValue.flatMap { UInt32(exactly: $0 &+ 1) } ?? 0 }
+  }
+
   /// A received message.
   @inlinable public init(
     session: SessionID, tag: UInt64, message: MessageID, redelivered: Bool,
     defects: MessageDefects = []
   ) {
     self.session = session
+    position = 0
     self.tag = tag
     self.message = message
     self.redelivered = redelivered

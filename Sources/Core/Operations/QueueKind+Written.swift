@@ -4,7 +4,7 @@ extension QueueKind {
   /// Every name that input may use, with its queue type. RabbitMQ calls a plain queue classic.
   package static let writtenNames: [(name: String, kind: QueueKind)] = [
     ("plain", .plain), ("mirrored", .mirrored), ("quorum", .quorum), ("classic", .plain),
-    ("classic-mirrored", .mirrored),
+    ("classic-mirrored", .mirrored), ("stream", .stream),
   ]
 
   /// The queue type with this name or alias, in any letter case.

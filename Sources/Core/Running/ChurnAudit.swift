@@ -12,7 +12,8 @@ struct ChurnAudit: Sendable {
   /// Returns when all queues are audited, or when none was finished for as long as a publish and
   /// another operation may take. The checker reports what was left.
   func wait() async throws {
-    guard plan.queueDescriptions.contains(where: \.isChurnTemplate) else { return }
+    guard plan.queueDescriptions.contains(where: { $0.isChurnTemplate || $0.isRoutingTemplate })
+    else { return }
     let patience = plan.deadlines.confirm + plan.deadlines.operation
     var deadline = Deadline(after: patience, from: clock.now())
     var left = Int.max
@@ -22,7 +23,7 @@ struct ChurnAudit: Sendable {
       if unaudited < left { deadline = Deadline(after: patience, from: clock.now()) }
       left = unaudited
       if left == 0 || deadline.hasPassed(at: clock.now()) { return }
-      let reason = "churned queues left to audit: \(left)"
+      let reason = "queues left to audit: \(left)"
       watch(.waiting(Waiting(reason: reason, left: deadline.remaining(at: clock.now()))))
       try await clock.sleep(for: RunExecutor.pollInterval)
     }

@@ -31,6 +31,23 @@ package struct Emptiness: Hashable, Sendable {
     }
   }
 
+  /// A stream is never empty. It counts as drained when the clients on its replicas have finished,
+  /// so its counts become what those have left. Returns them.
+  mutating func countUnread(of stream: QueueID, _ laggards: [StreamLaggard]) -> [StreamLaggard] {
+    let index = Int(stream.rawValue)
+    // Only a node with a replica serves readers. The management API gives no list here.
+    let members =
+      seen[index].replicas.isEmpty
+      ? seen[index].queues.map(\.seenBy) : seen[index].replicas.map(\.replica)
+    let awaited = laggards.filter { members.contains($0.node) }
+    seen[index].replicas = []
+    for place in seen[index].queues.indices {
+      seen[index].queues[place].ready = awaited.reduce(0) { $0 + $1.remaining }
+      seen[index].queues[place].unacknowledged = 0
+    }
+    return awaited
+  }
+
   /// Stops waiting for the queues that no node knows.
   mutating func abandonDeletedQueues() {
     for index in seen.indices where seen[index].unasked.isEmpty && seen[index].queues.isEmpty {
@@ -138,7 +155,7 @@ extension QueueState {
   fileprivate func isStranded(_ kind: QueueKind, without lost: [NodeID]) -> Bool {
     let remaining = replicas.count { !lost.contains($0.node) }
     guard leader == nil, remaining < replicas.count else { return false }
-    return kind == .quorum ? remaining * 2 <= replicas.count : remaining == 0
+    return kind.usesMajority ? remaining * 2 <= replicas.count : remaining == 0
   }
 }
 

@@ -27,6 +27,14 @@ struct InspectedDrain {
         emptiness.refresh(
           with: try await pool.count(queues, on: node, within: .seconds(5)), from: node)
       }
+      var laggards: [QueueID: String] = [:]
+      for stream in queues where stream.isStream {
+        let all = try await pool.snapshot().holdings[Int(stream.id.rawValue)].laggards
+        let awaited = emptiness.countUnread(of: stream.id, all).prefix(5).map(\.text)
+        if !awaited.isEmpty {
+          laggards[stream.id] = (awaited + health.complaints).joined(separator: "; ")
+        }
+      }
       // Replacing a corrupted node deletes its classic queues.
       if plan.schedule.steps.contains(where: { $0.fault.kind == .corruptFile }) {
         emptiness.abandonDeletedQueues()
@@ -38,11 +46,11 @@ struct InspectedDrain {
       let deadline = limit.deadline
       let diagnosis = stall.observe(emptiness, health, at: clock.now())
       if diagnosis != nil || deadline.hasPassed(at: clock.now()) {
-        return conclude(emptiness, before: last, health, diagnosis: diagnosis)
+        return conclude(emptiness, before: last, health, diagnosis: diagnosis, laggards: laggards)
       }
       last = health.isWell ? emptiness : nil
       if let queue = queues.first(where: { !emptiness.isProved($0.id) }) {
-        let found = emptiness.event(for: queue.id, health, before: nil).detail
+        let found = laggards[queue.id] ?? emptiness.event(for: queue.id, health, before: nil).detail
         tellWaiting("\(queue.name): \(found)", deadline)
       } else if !health.isWell {
         tellWaiting(health.complaints.joined(separator: "; "), deadline)
@@ -53,12 +61,15 @@ struct InspectedDrain {
 
   /// Records for each queue that it is empty, or what stood in the way.
   private func conclude(
-    _ emptiness: Emptiness, before: Emptiness?, _ health: ClusterHealth, diagnosis: String? = nil
+    _ emptiness: Emptiness, before: Emptiness?, _ health: ClusterHealth, diagnosis: String? = nil,
+    laggards: [QueueID: String] = [:]
   ) {
 
     for queue in plan.queueDescriptions {
       var event = emptiness.event(for: queue.id, health, before: before)
 
+      event.detail = laggards[queue.id] ?? event.detail
+      if queue.isStream, event.kind == .drained { event.detail = "all readers reached the end" }
       if let diagnosis, event.kind == .undrained { event.detail += "; " + diagnosis }
       pool.observe(.broker(event))
     }

@@ -165,6 +165,7 @@ extension QueuePlan {
     switch kind {
     case .plain: 1
     case .mirrored: mirroring.replicas(among: nodes)
+    case .stream: nodes
     case .quorum: groupSize == 0 ? nodes : min(nodes, groupSize)
     }
   }

@@ -63,9 +63,16 @@ struct RunPhases: Sendable {
     try await syncDisks()
     try await pool.enter(.load)
     warnings += try await load()
+    if plan.hasStreams,
+      plan.schedule.steps.contains(where: { $0.fault.kind.form.tries.contains(.partitions) }),
+      let reason = await (executor.system as? any StreamReplication)?.obstacleToCuttingStreams()
+    {
+      warnings.append("the partitions count as partial for stream replication: \(reason)")
+    }
     try await awaitAnswers()
     if let complaint = try await awaitHealth() { warnings.append(complaint) }
     try await pool.enter(.drain)
+    if let time = plan.routeSettlingTime { try await clock.sleep(for: time + .seconds(2)) }
     try await drain()
     try await awaitWitnesses()
     try await ChurnAudit(plan: plan, pool: pool, clock: clock, watch: executor.watch).wait()
@@ -105,7 +112,8 @@ struct RunPhases: Sendable {
 
   /// A witness that is late does not fail the run; the drops that it misses lack evidence.
   private func awaitWitnesses() async throws {
-    guard executor.witnesses != nil else { return }
+    guard executor.witnesses != nil || plan.queueDescriptions.contains(where: \.isRoutingTemplate)
+    else { return }
     let deadline = Deadline(after: plan.deadlines.open, from: clock.now())
     while try await pool.snapshot().busyWitnesses > 0, !deadline.hasPassed(at: clock.now()) {
       try await clock.sleep(for: .milliseconds(50))

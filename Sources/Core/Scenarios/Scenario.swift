@@ -106,6 +106,17 @@ extension Scenario {
     return QueueKind.allCases.filter { used.contains($0) }
   }
 
+  /// Whether a group or a step asks for a stream.
+  package var namesStreams: Bool { (kinds + groups.flatMap(\.kinds)).contains(.stream) }
+
+  /// The queue types that a run must have. For a change of membership, a stream will do.
+  package func neededKinds(hasStreams: Bool) -> [QueueKind] {
+    let namesQuorum = steps.contains {
+      $0.kinds.dropFirst($0.fault.kind.form.queues.count).contains(.quorum)
+    }
+    return kinds.filter { $0 != .quorum || namesQuorum || !hasStreams }
+  }
+
   /// The fewest nodes with which all its steps can be carried out.
   package var fewestNodes: Int {
     steps.map(\.fewestNodes).reduce(max(1, groupSize ?? 1, mirroring?.replicas ?? 1)) {

@@ -79,6 +79,8 @@ extension TrafficChoice {
     resend = traffic.resendsUnconfirmed
     autoAck = traffic.acknowledgesAutomatically
     transient = traffic.isTransient
+    failover = traffic.failsOver
+    stayConnected = traffic.staysCancelled
     bursts = traffic.bursts
   }
 }

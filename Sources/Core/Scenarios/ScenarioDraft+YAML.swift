@@ -108,6 +108,8 @@ extension QueueGroup {
     keys.add("resend", flag: traffic.resendsUnconfirmed)
     keys.add("auto-ack", flag: traffic.acknowledgesAutomatically)
     keys.add("transient", flag: traffic.isTransient)
+    keys.add("failover", flag: traffic.failsOver)
+    keys.add("stay-connected", flag: traffic.staysCancelled)
     if let bursts = traffic.bursts {
       var times = ScenarioKeys()
       times.add("interval", time: bursts.interval)

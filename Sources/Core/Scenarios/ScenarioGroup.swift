@@ -113,13 +113,13 @@ struct GroupReader {
   }
 
   private func kinds(_ entry: JSONReader) throws(JSONError) -> [QueueKind] {
-    guard let types = try entry.optional("types") else { return QueueKind.allCases }
+    guard let types = try entry.optional("types") else { return QueueKind.defaults }
     var items = [types]
     if case .array = types.value { items = try types.array() }
     var kinds: [QueueKind] = []
     for item in items {
       guard let kind = QueueKind(written: try item.string()), !kinds.contains(kind) else {
-        throw item.mismatch(expected: "classic, mirrored or quorum, each at most once")
+        throw item.mismatch(expected: "classic, mirrored, quorum or stream, each at most once")
       }
       kinds.append(kind)
     }

@@ -3,7 +3,7 @@ import Environment
 /// The scenarios that everybody has, by name.
 package enum ScenarioLibrary {
   /// The scenarios in the order in which help lists them.
-  package static let all = portable + machineFaults.map(read)
+  package static let all = portable + (machineFaults + streamAndRoutingBugs).map(read)
 
   /// What `scenario: all` means in a nightly file.
   package static let portable = general + bugReproductions.map(read)

@@ -30,7 +30,7 @@ extension Scenario {
   /// The same scenario aimed at a queue of one of these kinds, the most replicated one; throws if a
   /// step makes no sense for it.
   package func aimed(atOneOf kinds: [QueueKind]) throws(DocumentError) -> Scenario {
-    let order: [QueueKind] = [.mirrored, .quorum, .plain]
+    let order: [QueueKind] = [.mirrored, .quorum, .stream, .plain]
     guard let aim = order.first(where: groupKinds(among: kinds).contains), aim != .mirrored else {
       return self
     }

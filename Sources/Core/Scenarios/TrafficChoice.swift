@@ -10,6 +10,8 @@ package struct TrafficChoice: Hashable, Sendable {
   package var resend: Bool?
   package var autoAck: Bool?
   package var transient: Bool?
+  package var failover: Bool?
+  package var stayConnected: Bool?
   package var bursts: Bursts?
 
   package static let producerCounts = 1...Traffic.maximumClients
@@ -21,7 +23,7 @@ package struct TrafficChoice: Hashable, Sendable {
   package init(_ reader: JSONReader) throws(JSONError) {
     try reader.rejectUnknownMembers(allowed: [
       "rate", "size", "producers", "consumers", "prefetch", "resend", "auto-ack", "transient",
-      "bursts",
+      "failover", "stay-connected", "bursts",
     ])
     parameters.rate = try reader.optional("rate")?
       .parsed(by: TrafficParameters.rate(written:), expected: TrafficParameters.rateForms)
@@ -34,6 +36,8 @@ package struct TrafficChoice: Hashable, Sendable {
     resend = try reader.optional("resend")?.bool()
     autoAck = try reader.optional("auto-ack")?.bool()
     transient = try reader.optional("transient")?.bool()
+    failover = try reader.optional("failover")?.bool()
+    stayConnected = try reader.optional("stay-connected")?.bool()
     if let given = try reader.optional("bursts") { bursts = try Self.readBursts(given) }
   }
 
@@ -85,6 +89,8 @@ package struct TrafficChoice: Hashable, Sendable {
       "resend": flag("Publish a message again until it is confirmed."),
       "auto-ack": flag("Consume with automatic acknowledgements."),
       "transient": flag("Publish transient messages (delivery mode 1)."),
+      "failover": flag("Reconnect to the next node, as with a host list or a load balancer."),
+      "stay-connected": flag("A consumer that the broker cancels idles on its open channel."),
       "bursts": burstSchema,
     ],
   ]

@@ -44,5 +44,6 @@ extension SessionReceipt {
       defects.insert(.properties)
     }
     self.init(tag: tag, message: message, redelivered: redelivered, defects: defects)
+    offset = properties.headers?["x-stream-offset"]?.integer.map { Int($0) }
   }
 }

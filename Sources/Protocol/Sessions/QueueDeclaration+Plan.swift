@@ -34,6 +34,11 @@ extension QueueDeclaration {
       if queue.groupSize > 0 {
         arguments["x-quorum-initial-group-size"] = .int32(Int32(queue.groupSize))
       }
+    } else if queue.kind == .stream {
+      arguments["x-queue-type"] = "stream"
+      if queue.groupSize > 0 {
+        arguments["x-initial-cluster-size"] = .int32(Int32(queue.groupSize))
+      }
     } else if defaults.namesClassicType {
       arguments["x-queue-type"] = "classic"
     }
@@ -53,7 +58,7 @@ extension QueueDeclaration {
 }
 
 extension FieldValue {
-  fileprivate init(argument: QueueSettings.Value) {
+  init(argument: QueueSettings.Value) {
     switch argument {
     case .integer(let number): self = .int64(number)
     case .string(let text): self = .longString(LongString(text))

@@ -63,6 +63,9 @@ package struct SessionTranslation: Sendable {
         properties: MessageProperties.of(message, isTransient: body.isTransient),
         body: body.encode(message, bytes: bytes))
       commands.append(.init(token: UInt64(operation.rawValue), .publish(publication)))
+    case .route(let operation, let routing):
+      let request = routing.operation(body: body, defaults: queueDefaults)
+      commands.append(.init(token: UInt64(operation.rawValue), request))
     case .count(let operation, let queue):
       counting.insert(UInt64(operation.rawValue))
       let declaration = QueueDeclaration(queue: queue, passive: true)

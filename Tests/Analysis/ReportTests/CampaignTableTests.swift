@@ -60,7 +60,7 @@ struct CampaignTableTests {
     var result = SampleResult.compare
     result.run.queues[1].measures.append(
       Measure(.droppedUnacknowledged, queue: QueueID(1), .count(20)))
-    let cell = "| **117** (97 never delivered; 20 requeued, then disappeared) |"
+    let cell = "| **117** (97 never delivered; 20 delivered, then gone) |"
     #expect(CampaignTable([result]).text.contains(cell))
   }
 

@@ -110,7 +110,7 @@ import Testing
       Measure(.droppedUnacknowledged, queue: QueueID(0), .count(20)),
     ]
     let found = line(all(.held, but: .violated), measures)
-    #expect(found.plainText.contains("lost 20 (20 requeued, then disappeared)"))
+    #expect(found.plainText.contains("lost 20 (20 delivered, then gone)"))
     #expect(found.counts.contains(CheckLine.Count(name: "lost", value: 0)))
   }
 

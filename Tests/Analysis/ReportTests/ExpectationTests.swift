@@ -82,7 +82,7 @@ struct ExpectationTests {
     (
       "mirored:lost>0",
       "invalid expectation \"mirored:lost>0\": unknown subject \"mirored\" "
-        + "(did you mean \"mirrored\"?); known: plain, mirrored, quorum, run, control"
+        + "(did you mean \"mirrored\"?); known: plain, mirrored, quorum, stream, run, control"
     ),
     (
       "run:vaild",

@@ -53,8 +53,8 @@ import Testing
   @Test func sentencesCountTheViolations() {
     #expect(
       Guarantee.atLeastOnce.violationSentence(2, undelivered: false)
-        == "2 confirmed messages were lost: never delivered, or requeued and then never "
-        + "redelivered.")
+        == "2 confirmed messages were lost: never delivered, or gone after a delivery that did "
+        + "not consume them.")
     #expect(
       Guarantee.noResurrection.violationSentence(1, undelivered: true)
         == "1 message was redelivered after its ack had taken effect.")

@@ -16,7 +16,7 @@ struct QueuePictureTests {
   }
 
   /// The ledger counts in another way, and has to come to the same.
-  @Test(arguments: QueueKind.allCases)
+  @Test(arguments: QueueKind.defaults)
   func itCountsWhatTheLedgerCounts(kind: QueueKind) throws {
     let picture = try Self.picture(kind)
     let confirmed = try #require(picture.queue.count(.confirmed))
@@ -79,7 +79,7 @@ struct QueuePictureTests {
     let queue = try #require(result.run.queues.first)
     let picture = try #require(QueuePicture(of: queue, in: result.run, traces))
     #expect(queue.losses?.total == 3 && picture.missing.count == 3 && picture.isLost)
-    #expect(picture.headline?.contains("2 requeued, then disappeared") == true)
+    #expect(picture.headline?.contains("2 delivered, then gone") == true)
     let bar = try ParsedXML(FateBar(run: result.run, layout: .wide).markup.source)
     #expect(bar.all("desc").map(\.text) == ["quorum: 1 delivered (not lost) and 3 lost."])
   }

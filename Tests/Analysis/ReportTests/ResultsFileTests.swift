@@ -133,8 +133,8 @@ struct ResultsFileTests {
     ),
     (
       "\"kind\": \"quorum\"", "\"kind\": \"quorun\"",
-      "results.control.queues[2].kind: found \"quorun\", expected one of plain, mirrored, quorum "
-        + "(did you mean \"quorum\"?)"
+      "results.control.queues[2].kind: found \"quorun\", expected one of plain, mirrored, quorum, "
+        + "stream (did you mean \"quorum\"?)"
     ),
     ("{", "", "line 1, column 9: ',' after the end of the value"),
   ])

@@ -50,7 +50,7 @@ struct SyntheticRun {
 
   private static func header(seed: UInt64) -> HistoryHeader {
     let nodes = [NodeID(1), NodeID(2), NodeID(3)]
-    let queues = QueueKind.allCases.enumerated().map { place, kind in
+    let queues = QueueKind.defaults.enumerated().map { place, kind in
       QueueDescription(id: QueueID(UInt32(place)), name: "stoat.losing.\(kind)", kind: kind)
     }
     var clients: [ClientDescription] = []
@@ -116,7 +116,7 @@ struct SyntheticRun {
     case .mirrored:
       if (10.8..<16.5).contains(at) { return isFirst ? 16.5 : 16.9 }
       return (28.0..<33.2).contains(at) ? 33.2 : at
-    case .quorum:
+    case .quorum, .stream:
       if isFirst { return Self.cut.contains(at) ? 25.1 : at }
       return (10.8..<13.2).contains(at) ? 13.2 : at
     }

@@ -15,6 +15,7 @@ struct UnexplainedCrashTests {
       ("ra_log_wal", "{badmatch,{error,enospc}}", "ra_log_wal", false, false),
       ("rabbit_channel", "function_clause", "rabbit_channel", false, true),
       ("rabbit_channel", "{badmatch,{error,nodedown}}", "rabbit_quorum_queue", false, false),
+      ("rabbit_channel", "{coordinator_unavailable,q}", "rabbit_queue_type", false, false),
       ("rabbit_reader", "badarg", "rabbit_reader", false, false),
     ] as [(String, String, String, Bool, Bool)])
   func crash(

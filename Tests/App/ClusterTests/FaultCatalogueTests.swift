@@ -63,7 +63,7 @@ import Workloads
     deadlines.drain = .seconds(1)
     return TestPlan(
       name: name, seed: 5, cluster: cluster, leader: NodeID(1),
-      queues: QueueKind.allCases.enumerated().map { index, kind in
+      queues: QueueKind.defaults.enumerated().map { index, kind in
         QueuePlan(
           id: QueueID(UInt32(index)), name: "\(name).\(kind.rawValue)", kind: kind,
           mirroring: mirroring, groupSize: 0, required: [])

@@ -52,10 +52,10 @@ import Testing
     Case(
       description: "a message that was given back and is gone is lost",
       command: ["report", "--expect", "mirrored:lost=0"], runs: ["dropped"], codes: [1],
-      has: ["1 requeued, then disappeared"]),
+      has: ["1 delivered, then gone"]),
     Case(
       description: "and the headline says so", command: ["report"], runs: ["dropped"], codes: [0],
-      has: ["lost 1 of 150", "requeued, then disappeared"], lacks: ["lost none of 150"]),
+      has: ["lost 1 of 150", "delivered, then gone"], lacks: ["lost none of 150"]),
     Case(
       description: "sure losses count over many runs",
       command: ["report", "--format", "matrix"], runs: ["clean-faulted", "lost-unproved"],

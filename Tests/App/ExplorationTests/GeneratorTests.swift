@@ -10,7 +10,7 @@ import Workloads
 @Suite struct GeneratorTests {
   private static func target(_ profile: GenerationTarget.Profile) -> GenerationTarget {
     var target = GenerationTarget(
-      profile: profile, kinds: QueueKind.allCases, workloads: WorkloadCatalogue.all)
+      profile: profile, kinds: QueueKind.defaults, workloads: WorkloadCatalogue.all)
     target.tunesBroker = profile == .real
     if profile == .real { target.faults += [.corruptFile, .clockJump, .clockStrobe] }
     return target
@@ -24,6 +24,16 @@ import Workloads
   private static func generate(for target: GenerationTarget, count: UInt64) -> [ScenarioDraft] {
     let generator = ScenarioGenerator(target: target)
     return (0..<count).map { generator.draft(seed: $0) }
+  }
+
+  @Test func draftsWithStreamsAreValid() {
+    var target = Self.target(.real)
+    target.kinds = [.stream, .quorum]
+    let drafts = Self.generate(for: target, count: 100)
+    for draft in drafts { expectValid(draft, on: target) }
+    let streams = drafts.flatMap(\.groups).filter { $0.kinds == [.stream] }
+    #expect(Set(streams.map(\.workload)).isSuperset(of: ["queue", "consumer-churn", "routing"]))
+    #expect(streams.contains { $0.traffic.failsOver && !$0.arguments.isEmpty })
   }
 
   private func drafts(_ profile: GenerationTarget.Profile) -> [ScenarioDraft] {
@@ -66,7 +76,7 @@ import Workloads
     #expect(Set(steps.compactMap(\.trigger.milestone)) == Set(Milestone.allCases))
     #expect(Set(steps.compactMap(\.trigger.occasion?.operation)) == Set(BrokerOperation.allCases))
     #expect(Set(groups.map(\.workload)) == Set(WorkloadCatalogue.all.map { $0.name }))
-    #expect(Set(groups.flatMap(\.kinds)) == Set(QueueKind.allCases))
+    #expect(Set(groups.flatMap(\.kinds)) == Set(QueueKind.defaults))
     let arguments = groups.flatMap(\.arguments.entries).map(\.key)
     #expect(Set(arguments) == Set(target.queueArguments.map { "x-" + $0 }))
     #expect(Set(all.compactMap(\.partitionHandling)) == Set(target.partitionModes))

@@ -8,7 +8,7 @@ import Testing
 @Suite(.serialized, SharedBroker()) struct AttachedLiarTests {
   @Test func liesAreFoundOnAClusterOfOthers() async throws {
     let broker = try #require(SharedBroker.current)
-    let lies = LyingBrokerTests.areAll ? Lie.allCases : LyingBrokerTests.attached
+    let lies = LyingBrokerTests.areAll ? Lie.ofQueues : LyingBrokerTests.attached
     // Each trial has its own proxy and queues, and mostly waits.
     let concurrency = LyingBrokerTests.areAll ? 1 : 4
     try await withThrowingTaskGroup(of: Void.self) { group in

@@ -17,8 +17,8 @@ import Testing
   @Test func theTableIsTrue() throws {
     let page = try ProjectFiles.text("docs/data/broker-lies.csv")
     let rows = Self.rows(page)
-    #expect(rows.map { $0[0] } == Lie.allCases.map { $0.rawValue })
-    for (row, lie) in zip(rows, Lie.allCases) {
+    #expect(rows.map { $0[0] } == Lie.ofQueues.map { $0.rawValue })
+    for (row, lie) in zip(rows, Lie.ofQueues) {
       try #require(row.count == 5, "\(row)")
       #expect(!row[1].isEmpty && row[2] == lie.guarantee.rawValue, "\(lie)")
       #expect(row[3] == (LyingBrokerTests.attached.contains(lie) ? "CI" : "soak"), "\(lie)")

@@ -59,7 +59,7 @@ struct LieTrial {
   ) async throws -> LieTrial {
     defer { withExtendedLifetime(scratch) {} }
     let (directory, plan) = (scratch.file("own"), settings.plan)
-    if LyingBrokerTests.areAll {
+    if LyingBrokerTests.areAll || plan.hasStreams {
       let real = try await LoneBroker.system(in: scratch)
       return try await proxied(broker, before: real, .rabbitmq, plan: plan, directory: directory)
     }
@@ -158,6 +158,8 @@ struct LieSettings {
   var drain = Duration.seconds(30)
   /// Further options of an attached run.
   var options: [String] = []
+  var kinds: [QueueKind] = [.plain, .quorum]
+  var queueArguments: QueueSettings = [:]
   /// How long the load is, in seconds.
   static let load = 5
 
@@ -170,14 +172,16 @@ struct LieSettings {
   var plan: TestPlan {
     var options = PlanOptions()
     options.seed = seed
-    options.kinds = [.plain, .quorum]
+    options.kinds = kinds
     options.cluster.nodes = 1
     options.load = .seconds(Self.load)
     // What is not empty by then never is.
     options.deadlines.drain = drain
     options.use(workload)
     for (name, value) in parameters { options.set(WorkloadSettings.Entry(name, value)) }
-    return options.plan()
+    var plan = options.plan()
+    for index in plan.queues.indices { plan.queues[index].options.arguments = queueArguments }
+    return plan
   }
 
   /// Consumers that have several messages in hand.

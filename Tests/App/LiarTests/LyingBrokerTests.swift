@@ -22,7 +22,7 @@ import Testing
 
   @Test func liesAreFoundOnAClusterOfOurOwn() async throws {
     // `orphansAreFound` tells that one.
-    for lie in Self.areAll ? Lie.allCases : Self.own where lie != .ignoresAcks {
+    for lie in Self.areAll ? Lie.ofQueues : Self.own where lie != .ignoresAcks {
       let trial = try await LieTrial.own(
         LyingBroker(lie, period: lie.period), settings: lie.settings, in: ScratchDirectory())
       expectFound(lie, in: trial)

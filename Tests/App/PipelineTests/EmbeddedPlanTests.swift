@@ -15,7 +15,7 @@ import Testing
     var mirrored: [String] = []
     for scenario in ScenarioLibrary.all {
       let kinds = ScenarioFile.defaultKinds(
-        of: scenario, available: QueueKind.allCases, optIn: system.optInKinds)
+        of: scenario, available: QueueKind.defaults, optIn: system.optInKinds)
       #expect(kinds.contains(.plain) && kinds.contains(.quorum))
       if kinds.contains(.mirrored) { mirrored.append(scenario.name) }
     }

@@ -29,7 +29,7 @@ import YAMLDocuments
     #expect(control.queues.allSatisfy { !$0.required.contains(.clusterRecovers) })
   }
 
-  @Test(arguments: ["progres", "stream:progress"]) func anUnknownNameIsRefused(name: String) {
+  @Test(arguments: ["progres", "steam:progress"]) func anUnknownNameIsRefused(name: String) {
     #expect(throws: DocumentError.self) { try options(requiring: name) }
   }
 

@@ -126,6 +126,11 @@ struct PlanDigests {
       0x527c3fa69246e148, 0x25f2407df75e9002, 0xa766cbaa689473aa, 0x90d7463a531a77bb,
       0xc7515a80847bd137, 0x136c4c06c66e43e9,
     ],
+    "routing": [
+      0x33f099d6dfca0b24, 0x2b49332185f85d21, 0xf03db49fb8de40e0, 0xbd76a7fdf0870ed5,
+      0x3bf09cfd499155b9, 0x68743e338b5ec05, 0xa14545fbadc8054b, 0xc92b28f92861b894,
+      0x35b957cc5c733a9e, 0x5842a3a253e3d548,
+    ],
     "queue-churn": [
       0xdf84057b277bc22a, 0xaf38766cd22e93ab, 0x6e3009d764508b3e, 0xe3a247b50ee002c3,
       0x6375db42140ff56b, 0xc2ac04153ca66057, 0x76c340ecc9ad4035, 0x33026b54adae7fba,
@@ -188,5 +193,13 @@ struct PlanDigests {
     "clock-skew": 0x5aa548ff1026eadc,
     "corrupt-one": 0x52fc4587d8255b30,
     "packet-loss": 0xddd630f55cac6aff,
+    "stream-resend": 0x175c2a030a635213,
+    "stream-sequence-gap": 0x95576d01ff0e5e31,
+    "stream-lost-listener": 0x675bbb417a595dd4,
+    "stream-election": 0x5f9fe5ad6e0e2f43,
+    "stream-replica-removed": 0xce11ae518d1aebad,
+    "sibling-unbind": 0xa95baee5ec660518,
+    "exclusive-partition": 0x7a9ff809c386a5fd,
+    "stream-leader-removed": 0xed5b2505a03dbfcb,
   ]
 }

@@ -83,7 +83,7 @@ struct QueueGroupTests {
   }
 
   @Test(arguments: [
-    ("  - {types: stream}", "", "scenario.groups[0].types"),
+    ("  - {types: steam}", "", "scenario.groups[0].types"),
     ("  - {leader: n4}", "", "scenario.groups[0].leader"),
     ("  - {id: 1}\n  - {types: quorum}", "", "scenario.groups[1]"),
     ("  - {}\n  - {workload: quue}", "", "scenario.groups[1].workload.name"),

@@ -21,7 +21,7 @@ struct RandomRun {
   init(seed: UInt64, isControl: Bool = false) {
     var draws = SeededGenerator(seed: seed, stream: isControl ? 0xC0 : 0xFA)
     isIdle = draws.chance(Ratio(1, in: 12))
-    let kinds = QueueKind.allCases.shuffled(using: &draws).prefix(1 + draws.index(of: 2))
+    let kinds = QueueKind.defaults.shuffled(using: &draws).prefix(1 + draws.index(of: 2))
     let name = isControl ? "control" : "random"
     let queues = kinds.enumerated().map { place, kind in
       QueueDescription(id: QueueID(UInt32(place)), name: "q.\(kind.rawValue)", kind: kind)

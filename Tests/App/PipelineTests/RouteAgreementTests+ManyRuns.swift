@@ -18,7 +18,7 @@ extension RouteAgreementTests {
       }
     }
     var lost = 0
-    for kind in QueueKind.allCases {
+    for kind in QueueKind.defaults {
       for cohort in summary.cohorts { lost += losses(kind, cohort.results, documents) }
       for label in summary.matrix.columns { cells(kind, under: label, summary) }
     }

@@ -31,7 +31,9 @@ import Testing
     guard Sample.isComplete else { return }
     // The temptations were there: everything was put to the test, but for a bound on silence that
     // is longer than these histories; `stallPublishes` breaks it. They churn no queues either.
-    let untested: [Guarantee] = [.boundedUnavailability, .queueLifecycle]
+    let untested: [Guarantee] = [
+      .boundedUnavailability, .queueLifecycle, .stableOffsets, .noSkips, .routing,
+    ]
     for guarantee in CheckerSuite.all.flatMap({ $0.guarantees })
     where !Guarantee.alwaysReported.contains(guarantee) && !untested.contains(guarantee) {
       #expect(held[guarantee, default: 0] > Int(count) / 20, "\(guarantee): \(held)")

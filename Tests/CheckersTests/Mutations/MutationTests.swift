@@ -57,6 +57,7 @@ import Testing
       broken
         == Set(Guarantee.allCases).subtracting([
           .clusterRecovers, .progress, .singleActive, .queueLifecycle,
+          .stableOffsets, .noSkips, .routing,
         ]))
   }
 

@@ -55,7 +55,7 @@ import Testing
     try tree.file("four/home/plugins/rabbit-4.0.5/ebin/rabbit_mirror_queue_misc.beam", "")
     #expect(try await tree.find(home: "four/home").kinds == [.plain, .quorum])
     try tree.file("four/home/plugins/rabbit-4.0.5/ebin/rabbit_mirror_queue_slave.beam", "")
-    #expect(try await tree.find(home: "four/home").kinds == QueueKind.allCases)
+    #expect(try await tree.find(home: "four/home").kinds == QueueKind.defaults)
   }
 
   /// Before 3.9 the server itself is an archive.
@@ -67,7 +67,7 @@ import Testing
     #expect(found.version == "3.8.9" && found.kinds == [.plain, .quorum])
     try tree.file(
       "old/plugins/rabbit-3.8.9.ez", "PK rabbit-3.8.9/ebin/rabbit_mirror_queue_slave.beam")
-    #expect(try await tree.find(home: "old").kinds == QueueKind.allCases)
+    #expect(try await tree.find(home: "old").kinds == QueueKind.defaults)
   }
 
   @Test(arguments: [

@@ -67,7 +67,7 @@ import Testing
   }
 
   @Test func everyPhraseIsWrittenAndReadByTheSameForm() throws {
-    for kind in QueueKind.allCases {
+    for kind in QueueKind.defaults {
       #expect(try comesBack(FaultTarget.leader(kind)))
       #expect(try comesBack(FaultTarget.mirror(kind)))
       #expect(try comesBack(FaultTarget.oldestMirror(kind)))

@@ -44,7 +44,7 @@ import Testing
 
   /// Brokers that fail by themselves are like those that somebody made fail.
   @Test func whatIsClaimedOfCalmIsDroppedWithoutIt() {
-    for kind in QueueKind.allCases {
+    for kind in QueueKind.defaults {
       var queue = Self.queue(0, kind)
       queue.requirements = .usual(of: kind, isFaulted: false)
       queue.claimed.append(.integrity)

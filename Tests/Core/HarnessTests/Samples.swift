@@ -9,7 +9,7 @@ enum Samples {
     cluster: ClusterPlan(
       nodes: 3, partitionHandling: .ignore, netTick: .seconds(5), bootDeadline: .seconds(60)),
     leader: NodeID(1),
-    queues: QueueKind.allCases.enumerated().map { index, kind in
+    queues: QueueKind.defaults.enumerated().map { index, kind in
       QueuePlan(
         id: QueueID(UInt32(index)), name: "q.\(kind.rawValue)", kind: kind,
         mirroring: Mirroring(replicas: 0, syncMode: .automatic, promoteOnFailure: .always),

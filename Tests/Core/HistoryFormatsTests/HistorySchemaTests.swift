@@ -26,6 +26,16 @@ import Testing
     history.header.queues[0].singleActiveConsumer = true
     let drop = BrokerEvent(.dropped(MessageID(rawValue: 7)), on: NodeID(1), of: QueueID(0))
     history.events.insert(TimedEvent(at: history.events[0].at, .broker(drop)), at: 0)
+    var bind = ChurnOperation(number: 0, function: .probe, stage: .ok)
+    bind.routing = RoutingOperation(.bind, subject: 1)
+    var read = Receipt(session: SessionID(0), tag: 1, message: .foreign, redelivered: false)
+    read.offset = 0
+    for event: Event in [
+      .broker(BrokerEvent(kind: .queueOperation, evidence: .churn(bind))),
+      .delivered(Delivery(queue: QueueID(0), receipt: read)),
+    ] {
+      history.events.insert(TimedEvent(at: history.events[0].at, event), at: 0)
+    }
     for value in try values(history.linesWithEnd) {
       #expect(try validator.accepts(value), "\(value.text())")
       written.formUnion(try validator.properties(of: value))

@@ -13,7 +13,7 @@ import VirtualWorld
   private static let other = Mirroring(replicas: 2, syncMode: .manual, promoteOnFailure: .always)
 
   private func last(
-    of faults: [Fault], kinds: [QueueKind] = QueueKind.allCases,
+    of faults: [Fault], kinds: [QueueKind] = QueueKind.defaults,
     _ change: (inout Script) -> Void = { _ in }
   ) throws -> FaultEvent {
     let plan = RunSamples.plan(

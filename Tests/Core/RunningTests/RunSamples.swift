@@ -12,7 +12,7 @@ enum RunSamples {
 
   /// A plan of one queue of each kind, or of these, with a publish every 100 ms a publisher.
   static func plan(
-    _ faults: [(at: Duration, fault: Fault)] = [], kinds: [QueueKind] = QueueKind.allCases,
+    _ faults: [(at: Duration, fault: Fault)] = [], kinds: [QueueKind] = QueueKind.defaults,
     nodes: Int = 3, load: Duration = .seconds(30), handling: PartitionHandling = .ignore
   ) -> TestPlan {
     plan(
@@ -22,7 +22,7 @@ enum RunSamples {
   }
 
   static func plan(
-    steps: [FaultStep], kinds: [QueueKind] = QueueKind.allCases, nodes: Int = 3,
+    steps: [FaultStep], kinds: [QueueKind] = QueueKind.defaults, nodes: Int = 3,
     load: Duration = .seconds(30), handling: PartitionHandling = .ignore
   ) -> TestPlan {
     var settings = WorkloadSettings(defaultsOf: QueueWorkload.parameters)

@@ -135,7 +135,7 @@ import YAMLDocuments
     func aims(_ kinds: [QueueKind]) throws -> [FaultTarget?] {
       try scenario.aimed(atOneOf: kinds).steps.map(\.fault.target)
     }
-    #expect(try aims(QueueKind.allCases) == [.leader(.mirrored), .leader(.quorum)])
+    #expect(try aims(QueueKind.defaults) == [.leader(.mirrored), .leader(.quorum)])
     #expect(try aims([.plain, .quorum]) == [.leader(.quorum), .leader(.quorum)])
     #expect(try aims([.plain]) == [.leader(.plain), .leader(.quorum)])
     #expect(scenario.kinds == [.mirrored, .quorum])

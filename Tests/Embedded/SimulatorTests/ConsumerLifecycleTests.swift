@@ -10,7 +10,7 @@ import Workloads
   private func run(
     _ workload: any Workload.Type, _ chosen: [WorkloadSettings.Entry]
   ) throws -> (history: History, findings: [Finding]) {
-    var plan = SimulationSamples.plan(kinds: QueueKind.allCases, load: .seconds(6))
+    var plan = SimulationSamples.plan(kinds: QueueKind.defaults, load: .seconds(6))
     let pace = WorkloadSettings.Entry("publish-interval-ns", 100_000_000)
     let settings = WorkloadSettings(workload.parameters, choosing: [pace] + chosen)
     plan.workload = WorkloadPlan(name: workload.name, settings: settings)

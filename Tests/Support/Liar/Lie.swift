@@ -76,6 +76,17 @@ package enum Lie: String, Hashable, Sendable, CaseIterable {
   case unflagsReturned = "unflags-returned"
   /// Does not hear acknowledgements, so that the messages stay in the queue.
   case ignoresAcks = "ignores-acks"
+  /// Delivers a stream's message under the offset before its own.
+  case shiftsOffset = "shifts-offset"
+  /// Acknowledges a bind, and binds a key that nobody uses.
+  case ignoresBind = "ignores-bind"
+  /// Acknowledges an unbind, and keeps the binding.
+  case ignoresUnbind = "ignores-unbind"
+
+  /// Those that need neither a stream nor bindings.
+  package static let ofQueues = allCases.filter {
+    ![.stableOffsets, .routing].contains($0.guarantee)
+  }
 
   /// The guarantee by which it is found.
   package var guarantee: Guarantee {
@@ -96,6 +107,8 @@ package enum Lie: String, Hashable, Sendable, CaseIterable {
     case .resurrects, .takesAckAsNack: .noResurrection
     case .forgetsDeadLetter: .deadLetters
     case .ignoresAcks: .eventualDrain
+    case .shiftsOffset: .stableOffsets
+    case .ignoresBind, .ignoresUnbind: .routing
     }
   }
 }

@@ -94,6 +94,11 @@ extension LyingBroker {
     if lies(.cutsBody) { content.body.removeLast(min(1, content.body.count)) }
     if lies(.extendsBody) { content.body.append(0) }
     if lies(.changesMode) { content.properties.deliveryMode = 1 }
+    if let offset = content.properties.headers?["x-stream-offset"]?.integer, offset > 0,
+      lies(.shiftsOffset)
+    {
+      content.properties.headers?["x-stream-offset"] = .int64(offset - 1)
+    }
     if lies(.dropsHeaders) { content.properties.headers = nil }
     if lies(.swapsIdentifier) { content.properties.messageID = "0.0.0" }
     if content.isFlagged, lies(.unflagsReturned) { content = content.flagged(false) }

@@ -93,6 +93,12 @@ package struct LyingBroker {
       if let content = try line.publishing.receive(piece) {
         try publish(content, channel: channel, on: &line)
       }
+    case .method(let channel, .queue(.bind(var binding))):
+      if lies(.ignoresBind) { binding.routingKey = "unused" }
+      try line.tellBroker(.method(channel: channel, .queue(.bind(binding))))
+    case .method(let channel, .queue(.unbind(var binding))):
+      if lies(.ignoresUnbind) { binding.routingKey = "unused" }
+      try line.tellBroker(.method(channel: channel, .queue(.unbind(binding))))
     case .method, .heartbeat: try line.tellBroker(frame)
     }
   }

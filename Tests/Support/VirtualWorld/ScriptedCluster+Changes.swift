@@ -15,7 +15,7 @@ extension ScriptedCluster {
       case .mirrored:
         plan.mirroring.replicas == 0
           ? nodes : [leader] + others.prefix(max(0, plan.mirroring.replicas - 1))
-      case .quorum: [leader] + others.prefix(max(0, plan.groupSize - 1))
+      case .quorum, .stream: [leader] + others.prefix(max(0, plan.groupSize - 1))
       }
     queues.append(ScriptedQueue(name: plan.name, kind: plan.kind, members: members))
   }

@@ -157,7 +157,7 @@ final class ScriptedCluster {
     switch queue.kind {
     case .plain: break
     case .mirrored: reconsiderMirrors(queue)
-    case .quorum: reconsiderQuorum(queue)
+    case .quorum, .stream: reconsiderQuorum(queue)
     }
     for copy in queue.copies { confirm(queue, copy) }
   }
@@ -224,7 +224,7 @@ final class ScriptedCluster {
       switch queue.kind {
       case .plain: true
       case .mirrored: copy.members.allSatisfy { !isCut(leader, $0) }
-      case .quorum: majority(of: queue, around: leader)
+      case .quorum, .stream: majority(of: queue, around: leader)
       }
     guard isReplicated else { return }
     let pending = copy.pending

@@ -3,10 +3,16 @@ import Operations
 
 extension KnownBug {
   /// The most harmful first. An entry states only what runs or upstream sources show.
-  package static let all = losses + stalls + partitions + crashes
+  package static let all = losses + stalls + partitions + crashes + streams + routing
 
   /// Their scenarios are in docs/reports, and not in the library.
   package static let foundBySearch = [
+    KnownBug(
+      scenario: "exclusive-deleted-on-node-up",
+      title: "A live exclusive queue is deleted, and crashes when it is declared again",
+      links: [], versions: "seen on 4.3.6", since: [4, 2], isCauseConfirmed: false,
+      cause: "Inferred from logs and source.", symptoms: [.cleanLogs],
+      crashSite: "rabbit_classic_queue_index_v2:init", conditions: [.nodeFailure]),
     KnownBug(
       scenario: "delete-during-boot",
       title: "A replica crashes if its queue is deleted while its node boots",
@@ -157,6 +163,80 @@ extension KnownBug {
         A node that is still resuming does not pause again. The symptom matches the upstream report.
         """,
       symptoms: [.clusterRecovers], conditions: [.pauseMinority, .secondPartition]),
+  ]
+
+  private static let streams = [
+    KnownBug(
+      scenario: "stream-lost-listener", queueType: .stream,
+      title: "Stream clients hang at the first leader change after a partition",
+      links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
+      cause:
+        "The coordinator forgets the channels of a node that it cannot reach, so it does not "
+        + "tell them about later elections.",
+      symptoms: [.eventualDrain, .progress],
+      conditions: [.nodeFailure, .stall([.noConfirms, .noDeliveries, .starvedConsumer])]),
+    KnownBug(
+      scenario: "stream-sequence-gap", queueType: .stream,
+      title: "A stream confirms messages that a partition dropped",
+      links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
+      cause:
+        "A channel resends only to a new leader, which takes the messages for duplicates, "
+        + "because later ones were stored in the meantime.",
+      symptoms: [.atLeastOnce], conditions: [.partition]),
+    KnownBug(
+      scenario: "stream-resend", queueType: .stream,
+      title: "A stream drops confirmed messages as duplicates after a leader change",
+      links: ["\(server)/pull/12236"], versions: "seen on 3.13.7; fixed in 4.0.0", since: [3, 9],
+      fixedIn: [4], isCauseConfirmed: false,
+      cause:
+        "A channel resends under its confirm numbers, which are ahead of the stream's own "
+        + "sequence if it also publishes elsewhere. The versions match the upstream fix.",
+      symptoms: [.atLeastOnce], conditions: [.nodeFailure]),
+    KnownBug(
+      scenario: "stream-election", queueType: .stream,
+      title: "Stream readers receive nothing after a leader change",
+      links: ["\(server)/issues/4133"], versions: "seen on 3.9.9; fixed in 3.9.14", since: [3, 9],
+      fixedIn: [3, 9, 14], isCauseConfirmed: false,
+      cause:
+        "An election restarts every replica, and readers are not attached again. The symptom "
+        + "matches the upstream report.",
+      symptoms: [.eventualDrain, .progress], conditions: [.nodeFailure]),
+    KnownBug(
+      scenario: "stream-replica-removed", queueType: .stream,
+      title: "A stream reader hangs without a cancel when its replica is deleted",
+      links: ["\(server)/pull/11915"], versions: "seen on 3.13.7; fixed in 4.0.0", since: [3, 9],
+      fixedIn: [4], isCauseConfirmed: false,
+      cause:
+        "The coordinator does not tell the reader's channel. The symptom matches the upstream fix.",
+      symptoms: [.progress], conditions: [.fault(.removeMember)]),
+    KnownBug(
+      scenario: "stream-leader-removed", queueType: .stream,
+      title: "A stream reader hangs without a cancel when the leader's replica is deleted",
+      links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
+      cause:
+        "The coordinator's eval_listener reports a deleted member only if it is not the writer.",
+      symptoms: [.progress], conditions: [.fault(.removeMember), .leaderChange]),
+  ]
+
+  private static let routing = [
+    KnownBug(
+      scenario: "sibling-unbind",
+      title: "An unbind also disables a binding that differs only in its arguments",
+      links: ["\(server)/issues/14533"], versions: "with Khepri; fixed in 4.2.0", since: [3, 13],
+      fixedIn: [4, 2], isCauseConfirmed: false,
+      cause:
+        "Khepri's routing index has one entry for both. The symptom matches the upstream report.",
+      symptoms: [.routing], conditions: [.khepri]),
+    KnownBug(
+      scenario: "exclusive-partition",
+      title: "A partition deletes an exclusive queue and its bindings under a connected consumer",
+      links: ["\(server)/pull/14573"], versions: "with Khepri; fixed in 4.2.0", since: [3, 13],
+      fixedIn: [4, 2], isCauseConfirmed: false,
+      cause:
+        "The majority deletes the transient queues of a node that it cannot reach. The symptom "
+        + "matches the upstream fix.",
+      symptoms: [.routing], conditions: [.khepri, .partition]),
+
   ]
 
   private static let crashes = [

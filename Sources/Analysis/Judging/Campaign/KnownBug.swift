@@ -11,6 +11,8 @@ package struct KnownBug: Hashable, Sendable {
     case partition, secondPartition, leaderChange, singleActiveConsumer, queueDeletion
     /// With Mnesia; Khepri ignores the setting.
     case pauseMinority
+    /// The metadata is in Khepri.
+    case khepri
     /// The queue had more than 32.
     case manyConsumers
     /// `progress` was violated in one of these ways.

@@ -181,6 +181,8 @@ struct RunConfiguration: Hashable, Sendable {
       Setting("producers", value: traffic.producers.map { "\($0)" } ?? "default", .schedule),
       Setting("consumers", value: traffic.consumers.map { "\($0)" } ?? "default", .schedule),
       Setting("resend", text: traffic.resendsUnconfirmed ? "resend" : "no resend", .schedule),
+      Setting("failover", text: traffic.failsOver ? "failover" : "no failover", .schedule),
+      Setting("after a cancel", value: traffic.staysCancelled ? "stay" : "resubscribe", .schedule),
       Setting("acks", text: acks, .schedule), Setting("delivery mode", text: mode, .schedule),
     ]
   }

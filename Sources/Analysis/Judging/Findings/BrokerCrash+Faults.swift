@@ -25,6 +25,8 @@ extension BrokerCrash {
     let atoms = reason.split { !$0.isLetter && $0 != "_" }
     if atoms.contains(where: { Self.faultAtoms.contains($0) }) { return true }
     guard isOfChannel else { return hasDamagedDisk }
+    // The stream coordinator has no majority. If it never answers again, the drain fails.
+    if atoms.contains("coordinator_unavailable") { return true }
     // A channel also exits with the error of a queue that it calls or is linked to.
     return atoms.contains("error") || module.hasPrefix("gen")
   }

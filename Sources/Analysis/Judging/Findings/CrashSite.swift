@@ -18,6 +18,7 @@ extension BrokerCrash {
     "rabbit_channel", "rabbit_reader", "rabbit_writer", "rabbit_khepri", "khepri",
   ]
   private static let quorumModules = ["ra", "rabbit_fifo", "rabbit_quorum_queue"]
+  private static let streamModules = ["osiris", "rabbit_stream"]
   private static let mirroringModules = ["gm", "rabbit_mirror_queue"]
   /// Mirrored queues run these too.
   private static let classicModules = [
@@ -38,8 +39,9 @@ extension BrokerCrash {
       }
     }
     if involves(Self.sharedModules) { return nil }
+    if involves(Self.streamModules) { return kind == .stream ? site : nil }
     if involves(Self.quorumModules) { return kind == .quorum ? site : nil }
     if involves(Self.mirroringModules) { return kind == .mirrored ? site : nil }
-    return involves(Self.classicModules) && kind != .quorum ? site : nil
+    return involves(Self.classicModules) && !kind.usesMajority ? site : nil
   }
 }

@@ -12,6 +12,8 @@ struct DocumentedLosses {
   /// The classic queues of the embedded broker sync before they confirm.
   private let includesClassic: Bool
   private let includesSplits: Bool
+  /// The end of the last power loss; nil unless a majority of the nodes has had one.
+  private let powerLostAt: Instant?
 
   init(_ run: RunResult, includesSplits: Bool) {
     let began = run.timeline.faults.filter { $0.event.stage == .began }
@@ -29,10 +31,38 @@ struct DocumentedLosses {
     }
     includesClassic = !run.identity.isOwnBroker
     self.includesSplits = includesSplits
+    let outages = run.timeline.faults.filter {
+      $0.event.name == FaultKind.powerLoss.rawValue
+        && [.proved, .unproved, .superseded].contains($0.event.stage)
+    }
+    let hitMajority = Set(outages.flatMap(\.event.nodes)).count * 2 > run.cluster.nodes
+    powerLostAt = hitMajority ? outages.last?.at : nil
+  }
+
+  /// A reader that was ahead of a truncated log waits until the log has reached its offset again.
+  /// One that hangs for another reason fails the drain.
+  private func includesStalledReaders(of stream: QueueResult) -> Bool {
+    let symptoms = [LivenessSymptom.starvedConsumer, .noDeliveries].map(\.rawValue)
+    guard let powerLostAt, let stalls = stream.finding(.progress)?.witnesses,
+      stream.count(.droppedUnacknowledged) ?? 0 > 0, include(.atLeastOnce, of: stream)
+    else { return false }
+    return stalls.allSatisfy {
+      $0.from >= powerLostAt && symptoms.contains(where: $0.text.hasPrefix)
+    }
   }
 
   /// Whether every violation of a guarantee by a queue is documented.
   func include(_ guarantee: Guarantee, of queue: QueueResult) -> Bool {
+    if queue.kind == .stream {
+      if guarantee == .progress { return includesStalledReaders(of: queue) }
+      // Streams confirm without a sync. The witnesses include the last message to be published.
+      guard let powerLostAt, let witnesses = queue.finding(guarantee)?.witnesses,
+        [.atLeastOnce, .stableOffsets, .noSkips, .routing].contains(guarantee)
+      else { return false }
+      return witnesses.allSatisfy {
+        $0.message != nil && $0.from <= powerLostAt && $0.to >= powerLostAt
+      }
+    }
     guard let failedFrom, queue.kind == .mirrored || (queue.kind == .plain && includesClassic),
       let finding = queue.finding(guarantee), finding.witnesses.allSatisfy({ $0.to >= failedFrom })
     else { return false }
@@ -47,8 +77,9 @@ extension QueueResult {
     switch guarantee {
     case .atLeastOnce, .deadLetters: true
     case .exactlyOnceEffect: (count(.effectsAfterSettledAck) ?? 0) == 0
-    // The other witnesses are about queues that vanished or came back.
-    case .queueLifecycle: finding(guarantee)?.witnesses.allSatisfy { $0.message != nil } ?? false
+    // The other witnesses are about queues that vanished or came back, or about wrong routes.
+    case .queueLifecycle, .routing:
+      finding(guarantee)?.witnesses.allSatisfy { $0.message != nil } ?? false
     default: false
     }
   }

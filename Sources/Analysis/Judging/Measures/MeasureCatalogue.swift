@@ -98,9 +98,9 @@ package enum MeasureCatalogue {
       .resurrected, concern: .grave, shown: .whenAny,
       meaning: "delivered again after it was acked and the queue was confirmed empty"),
     ReportedMeasure(
-      .droppedUnacknowledged, "requeued, then disappeared", concern: .grave, shown: .whenAny,
-      meaning: "confirmed and delivered, never acked, and gone when the queue was confirmed "
-        + "empty"),
+      .droppedUnacknowledged, "delivered, then gone", concern: .grave, shown: .whenAny,
+      meaning: "confirmed and delivered, but then missing from a stream, or from a queue that "
+        + "never got an ack"),
     ReportedMeasure(
       .lostDeadLetter, "missing from the dead-letter queue", concern: .grave, shown: .whenAny,
       meaning: "rejected by a consumer and never received as a dead letter"),

@@ -48,6 +48,8 @@ package struct ConfigurationFacts: Hashable, Sendable {
       traffic.resendsUnconfirmed ? "unconfirmed messages are resent" : nil,
       traffic.acknowledgesAutomatically ? "automatic acks" : nil,
       traffic.isTransient ? "transient messages" : nil,
+      traffic.failsOver ? "failover to the next node" : nil,
+      traffic.staysCancelled ? "cancelled consumers stay connected" : nil,
     ]
     let words = choices.compactMap(\.self).joined(separator: ", ")
     return words.isEmpty ? [] : [EnvironmentSetting("client choices", words)]

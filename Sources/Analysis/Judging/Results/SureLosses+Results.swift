@@ -3,11 +3,11 @@ package import Operations
 
 extension SureLosses {
   /// Of what the losses consist, where that is not that nobody ever got them: `10 never delivered;
-  /// 2 requeued, then disappeared`; empty if there is nothing to say.
+  /// 2 delivered, then gone`; empty if there is nothing to say.
   package var kinds: String {
     if total == undelivered { return "" }
     let parts = [
-      (undelivered, "never delivered"), (givenBack, "requeued, then disappeared"),
+      (undelivered, "never delivered"), (givenBack, "delivered, then gone"),
       (deadLetters, "missing from the dead-letter queue"),
     ]
     return parts.filter { $0.0 > 0 }.map { "\(Readable.count($0.0)) \($0.1)" }

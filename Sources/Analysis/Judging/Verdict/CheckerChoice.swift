@@ -1,3 +1,4 @@
+import Checkers
 import Environment
 package import Harness
 
@@ -21,7 +22,12 @@ extension CheckerChoice {
 extension CheckerSuite {
   /// Every checker, by its own name.
   package static var choices: [CheckerChoice] {
-    all.map { CheckerChoice(name: $0.name, checkers: [$0], guarantees: $0.guarantees) }
+    // The stream checker keeps the ledger of a stream.
+    all.map {
+      CheckerChoice(
+        name: $0.name, checkers: $0 == Ledger.self ? [$0, StreamChecker.self] : [$0],
+        guarantees: $0.guarantees)
+    }
   }
 
   /// The names that can be asked for.

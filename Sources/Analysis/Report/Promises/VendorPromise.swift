@@ -46,6 +46,11 @@ struct VendorPromise {
         + "for good",
       page: "quorum-queues#data-safety"),
     VendorPromise(
+      guarantee: .atLeastOnce, kind: .stream,
+      words:
+        "a majority has a confirmed message, but has not synced it, so a power failure can lose it",
+      page: "streams#data-safety"),
+    VendorPromise(
       guarantee: .flaggedRedelivery, kind: nil,
       words: "what is delivered again is marked as redelivered, and a first delivery is not",
       page: "confirms#automatic-requeueing"),
@@ -61,7 +66,8 @@ extension RunResult {
   /// known.
   var vendorPromises: [Block] {
     let rows = VendorPromise.all(of: identity.systemName).flatMap { promise in
-      queueTypes.filter { promise.kind ?? $0.kind == $0.kind }.map { type -> [RichText] in
+      queueTypes.filter { promise.kind.map { [$0] }?.contains($0.kind) ?? ($0.kind != .stream) }.map
+      { type -> [RichText] in
         let finding = type.finding(promise.guarantee)
         let address = promise.address(version: identity.systemVersion)
         return [

@@ -174,7 +174,8 @@ extension ExcerptSelector {
   /// Whether what was learnt of the broker may be needed.
   func isNeeded(_ event: BrokerEvent) -> Bool {
     switch event.kind {
-    case .drained, .undrained, .emptied: event.queue.map { related.contains($0) } ?? true
+    case .drained, .undrained, .emptied:
+      guarantee != .routing && event.queue.map { related.contains($0) } ?? true
     case .leader, .nodeDown, .nodeState, .partitioned, .bootRetried: true
     case .logged: rules.keeps.contains(.logs)
     case .unsynchronised, .synchronised: guarantee == .replicasAgree

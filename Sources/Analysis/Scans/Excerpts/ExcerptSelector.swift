@@ -77,7 +77,7 @@ package struct ExcerptSelector: Sendable {
     self.guarantee = guarantee
     self.queue = queue
     self.witness = witness
-    rules = guarantee.facts.excerpt
+    rules = guarantee.excerptRules(of: queue, in: header)
     related = Self.related(to: queue, in: header)
     namedMessages = messages.union(witness.message.map { [$0] } ?? [])
     namedOperations = Set(witness.operations)

@@ -35,7 +35,7 @@ package struct WitnessReduction {
   }
 
   mutating func run() -> MinimalWitness {
-    switch excerpt.guarantee.facts.excerpt.reducibility {
+    switch excerpt.guarantee.excerptRules(of: excerpt.queue, in: excerpt.header).reducibility {
     case .nothing(let reason): return unproved(reason)
     case .allMessages, .messages: break
     }

@@ -14,7 +14,7 @@ package struct DestroyedQueues: Sendable {
   private static let excused: [Guarantee] = [
     .atLeastOnce, .deadLetters, .exactlyOnceEffect, .linearizableFIFO, .linearizableBag,
     .emptyWhileReady, .requeuePosition, .eventualDrain, .boundedUnavailability, .progress,
-    .replicasAgree, .noOrphans,
+    .replicasAgree, .noOrphans, .stableOffsets, .noSkips, .routing,
   ]
 
   private let queues: [QueuePlan]
@@ -103,7 +103,7 @@ package struct DestroyedQueues: Sendable {
     erased.formUnion(fault.nodes)
     for queue in queues where destructions[queue.id] == nil {
       copies[queue.id]?.subtract(fault.nodes)
-      let isQuorum = queue.kind == .quorum
+      let isQuorum = queue.kind.usesMajority
       guard isQuorum ? mayLackMajority(queue) : copies[queue.id]?.isEmpty == true else { continue }
       let reason =
         "after fault \(fault.fault) (\(fault.name)), \(queue.name) "

@@ -91,6 +91,7 @@ package struct FaultTrafficTracker: Sendable {
     case .settled(let settlement): settle(settlement, at: timed.at)
     case .sessionOpened(let opening):
       sessionNodes[opening.session.rawValue] = nodePlaces[opening.node] ?? nodes.count
+      clientNodes[opening.client.rawValue] = nodePlaces[opening.node] ?? nodes.count
       if let queue = interruptible[opening.client.rawValue],
         let counter = counter(queue, nodePlaces[opening.node])
       {

@@ -2,6 +2,20 @@ import Harness
 import Operations
 
 extension CheckerReport {
+  /// Removes what a checker of queues concluded about the contents of streams.
+  mutating func omitQueueRules(for streams: [QueueDescription]) {
+    for stream in streams {
+      findings.removeAll {
+        $0.queue == stream.id
+          && (!$0.guarantee.applies(to: stream)
+            || Guarantee.ofStreamContents.contains($0.guarantee))
+      }
+      if findings.contains(where: { $0.queue == stream.id }) { continue }
+      measures.removeAll { $0.queue == stream.id }
+      totals.removeAll { $0.queue == stream.id }
+    }
+  }
+
   /// What counts of an added checker's report: its findings, without its measures, which could
   /// take the place of built-in ones. Throws if a finding is not the checker's to make, or could
   /// not be read back from results.json.

@@ -20,6 +20,7 @@ package struct CheckerSuite: Sendable {
     Prefetch.self, Availability.self, LogPatterns.self,
     Redelivery.self, ReplicaAgreement.self, Promotion.self, Orphans.self, SingleActive.self,
     QueueLifecycle.self, ClusterRecovery.self, ProgressChecker.self,
+    StreamChecker.self, RoutingChecker.self,
   ]
 
   /// The names of all checkers, as on the command line.
@@ -117,6 +118,9 @@ package struct CheckerSuite: Sendable {
       let own = type(of: running.checker).guarantees
       if own.contains(where: { $0.added != nil }) {
         found = try found.confined(to: own, queues: header.queues, witnessLimit: witnessLimit)
+      }
+      if !(running.checker is StreamChecker) {
+        found.omitQueueRules(for: header.queues.filter(\.isStream))
       }
       report.answers.append(
         SuiteReport.Answer(checker: type(of: running.checker).name, report: found))

@@ -164,6 +164,7 @@ extension RunSpec {
     system == other.system && plan.cluster.hasSameNodes(as: other.plan.cluster)
       && plan.schedule.needsFaultFileSystem == other.plan.schedule.needsFaultFileSystem
       && plan.schedule.changesClocks == other.plan.schedule.changesClocks
+      && plan.hasStreams == other.plan.hasStreams
       && plan.schedule.disordersPackets == other.plan.schedule.disordersPackets
   }
 }

@@ -16,6 +16,8 @@ final class GuestSession: BrokerSession {
   func start() { base.start() }
   func stop() { base.stop() }
 
+  func follow(_ failover: Failover) { base.follow(failover) }
+
   func submit(_ command: SessionCommand) {
     base.submit(guest.own(command))
   }
@@ -29,6 +31,8 @@ extension GuestQueues {
   private func expiring(_ planned: QueuePlan) -> QueuePlan {
     var queue = planned
     queue.name += suffix
+    // A stream cannot expire; the management API deletes it.
+    if queue.kind == .stream { return queue }
     queue.options.expiry = expiry
     // The user's own x-expires must not keep the queue on the cluster for longer.
     let given = queue.options.arguments["x-expires"]?.integer ?? 0
@@ -58,6 +62,7 @@ extension GuestQueues {
     case .subscribe(let operation, var subscription):
       subscription.queue += suffix
       return .subscribe(operation, subscription)
+    case .route: preconditionFailure("the routing workload is refused on an attached cluster")
     case .settle, .cancel, .closeChannel, .closeConnection, .drop: return command
     }
   }

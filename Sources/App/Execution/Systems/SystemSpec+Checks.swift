@@ -14,7 +14,7 @@ extension SystemSpec {
   /// that is not installed here. With an upgrade, only those that both versions have.
   package func availableKinds() async throws -> [QueueKind] {
     if let disruption { return disruption.kinds }
-    if [.embedded, .simulated].contains(broker) { return QueueKind.allCases }
+    if [.embedded, .simulated].contains(broker) { return QueueKind.defaults }
     let first: RabbitMQInstallation? =
       if let home = try await resolvedHome() {
         try await RabbitMQInstallation.local(home: home)
@@ -142,6 +142,10 @@ extension SystemSpec {
 
   /// Throws if the plan has a fault that does not apply to the embedded broker, real or simulated.
   package func checkEmbeddedFaults(of plan: TestPlan) throws {
+    if broker == .embedded || broker == .simulated, plan.hasStreams {
+      throw CommandFailure(
+        ExitStatus.usage, "the embedded broker has no streams: test RabbitMQ 3.9 or later")
+    }
     if broker == .embedded || broker == .simulated,
       let step = plan.schedule.steps.first(where: { $0.fault.kind.has(.needsRabbitMQ) })
     {
@@ -172,6 +176,12 @@ extension SystemSpec {
     try checkConfiguration(of: plan)
     try checkEmbeddedFaults(of: plan)
     if broker == .attached { try checkAttached(plan) }
+    if plan.queueDescriptions.contains(where: \.isRoutingTemplate),
+      client != .stoat || broker == .attached
+    {
+      throw CommandFailure(
+        ExitStatus.usage, "the workload routing needs --client stoat, and nodes that Stoat starts")
+    }
     if client != .stoat, plan.clients?.contains(where: { $0.connectionOwner != nil }) == true {
       throw CommandFailure(
         ExitStatus.usage,
@@ -238,9 +248,10 @@ extension SystemSpec {
         "the plan is for a net tick of \(plan.cluster.netTick.written) under "
         + "\(plan.cluster.partitionHandling.rawValue), but the cluster has "
         + "\(survey.netTick.written) and its faults file says \(handling.rawValue)"
-    } else if plan.queues.contains(where: { !disruption.kinds.contains($0.kind) }) {
+    } else if let queue = plan.queues.first(where: { !disruption.kinds.contains($0.kind) }) {
       problem =
-        "this RabbitMQ \(survey.version) has no mirrored queues: use --queue-types classic,quorum"
+        "this RabbitMQ \(survey.version) has no \(queue.kind.rawValue) queues: use "
+        + "--queue-types classic,quorum"
     }
     if let problem { throw CommandFailure(ExitStatus.usage, problem) }
   }
@@ -249,6 +260,13 @@ extension SystemSpec {
     if let disruption { try Self.check(plan, fits: disruption) }
     for step in plan.schedule.steps where disruption == nil {
       try Self.checkAttached(step, allowing: Self.clientFaults + Self.toleratedWhenAttached)
+    }
+    if plan.hasStreams, disruption == nil {
+      throw CommandFailure(
+        ExitStatus.usage,
+        "streams do not expire, so on an attached cluster Stoat needs the management API to "
+          + "remove them: add --faults"
+      )
     }
     guard plan.cluster.nodes == addresses.count else {
       throw CommandFailure(

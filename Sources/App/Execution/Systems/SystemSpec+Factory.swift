@@ -47,6 +47,7 @@ extension SystemSpec {
     options.mountsDisks = plan?.schedule.needsFaultFileSystem ?? false
     options.keepsDistantFiles = keepsRemoteFiles
     options.usesKhepri = usesKhepri
+    options.hasStreams = plan?.hasStreams ?? false
     return options
   }
 

@@ -132,11 +132,14 @@ extension RabbitMQInstallation {
   fileprivate func checkQueueTypes(of plan: TestPlan) throws {
     try plan.checkDeliveryLimits(onRabbitMQ: version)
     guard let missing = plan.queues.first(where: { !kinds.contains($0.kind) })?.kind else { return }
+    if missing == .stream {
+      throw CommandFailure(ExitStatus.usage, "RabbitMQ \(version) has no streams: use 3.9 or later")
+    }
     let end = RabbitMQFeatures.endOfMirrors
     throw CommandFailure(
       ExitStatus.usage,
       "RabbitMQ \(version) has no \(missing.rawValue) queues, which were removed in \(end): use "
-        + "--kinds \(kinds.map(\.displayName).joined(separator: ",")), or a version before \(end)")
+        + "--kinds classic,quorum, or a version before \(end)")
   }
 }
 

@@ -105,6 +105,7 @@ struct Triage {
       return plan.queues.contains {
         $0.requirements.concern(.queueLifecycle) && crash?.entry.contains($0.name) == true
       }
+    case .khepri: return run.setting(EnvironmentSetting.metadataStore)?.hasPrefix("Khepri") == true
     case .pauseMinority:
       return plan.cluster.partitionHandling == .pauseMinority
         && run.setting(EnvironmentSetting.metadataStore)?.hasPrefix("Khepri") != true

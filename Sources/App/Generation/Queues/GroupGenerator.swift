@@ -29,7 +29,7 @@ struct GroupGenerator {
     for kind in target.kinds {
       // On a real cluster, a mirrored queue that hangs delays every other group.
       let chance = kind == .mirrored && !target.isSimulated ? 25 : 50
-      if kind == .quorum {
+      if kind == .quorum || (kind == .stream && !survivesNodeLoss) {
         kinds.append((kind, target.isSimulated ? 4 : 8))
       } else if !survivesNodeLoss, draws.percent(chance) {
         kinds.append((kind, kind == .mirrored && target.isSimulated ? 8 : 2))
@@ -87,7 +87,7 @@ struct GroupGenerator {
     drawPlacement(of: &group, kind: kind)
     drawClients(of: &group, workload: type, budget: budget)
     let shape = WorkloadShape(of: group, workload: type, nodes: nodes)
-    if !arguments.isEmpty, shape.isPaced, draws.percent(40) {
+    if !arguments.isEmpty, shape.isPaced, !shape.hasRouters, draws.percent(40) {
       group.arguments = queueArguments(for: shape, kind: kind, rate: budget.messagesPerSecond)
     }
     // Simulated queues are so short that a synchronisation would otherwise take a single batch.
@@ -99,9 +99,12 @@ struct GroupGenerator {
     if type.minimumConfirmed > 10 { group.minimumConfirmed = drops ? 1 : 10 }
     if hasClientChoices, shape.isPaced, shape.queues.count == 1 {
       group.traffic.resendsUnconfirmed = draws.percent(25)
-      group.traffic.acknowledgesAutomatically = !shape.needsManualAcks && draws.percent(12)
-      group.traffic.isTransient = draws.percent(12)
+      group.traffic.acknowledgesAutomatically =
+        !shape.needsManualAcks && !shape.hasRouters && kind != .stream && draws.percent(12)
+      group.traffic.isTransient = !shape.hasRouters && draws.percent(12)
     }
+    // The first group keeps clients on every node, so that faults of any node meet traffic.
+    if target.profile == .real, id > 0 { group.traffic.failsOver = batchDraws.percent(25) }
     return group
   }
 
@@ -138,6 +141,8 @@ struct GroupGenerator {
     let width = max(1, shape.queues.count)
     var load = self.load(
       rate: max(1, budget.messagesPerSecond / width), clients: budget.connections / width)
+    // Every reader of a stream costs as much as all consumers of a queue.
+    if group.kinds == [.stream] { load.consumers = min(nodes, load.consumers) }
     if shape.hasSingleActiveConsumer { load.consumers = max(2, load.consumers) }
     // Parameters count clients per node, so fewer than one per node is a traffic choice.
     if load.publishers < nodes, parameters.allowsTraffic(for: [ParameterDraws.publisherCount]) {
@@ -152,6 +157,7 @@ struct GroupGenerator {
     }
     if hasBursts, shape.isPaced { group.traffic.bursts = bursts(for: load, width: width) }
     parameters.drawPace(for: load, allowsClosedLoop: !hasBursts, &draws)
+    if group.kinds == [.stream] { parameters.adaptToStream(&draws) }
     group.parameters = parameters.entries
   }
 
@@ -192,6 +198,12 @@ struct GroupGenerator {
     let options = shape.queues.map(\.options)
     var settings = QueueSettings()
     let length = draws.logarithmic(2, max(8, rate * 8))
+    if kind == .stream {
+      // Retention that overtakes every reader would leave the run inconclusive.
+      settings["x-max-age"] = .string("\(draws.uniform(60, 100))s")
+      settings["x-stream-max-segment-size-bytes"] = .integer(Int64(length * 1_024))
+      return settings
+    }
     if arguments.contains("max-length") {
       settings["x-max-length"] = .integer(Int64(length))
     } else if arguments.contains("max-length-bytes") {

@@ -16,6 +16,7 @@ struct ParameterDraws {
   static let consumerCounts = ["consumers-per-node", "getters-per-node", "contenders-per-node"]
   /// Pauses of loops that run whether or not there are messages.
   private static let loopPauses = ["get-pause-ns", "lifetime-ns", "churn-interval-ns"]
+  private static let unroutable = "unroutable-every"
   private static let discardShare = "discarded-per-mille"
   private static let closedLoop = ["window", "think-time-ns"]
   /// In milliseconds; well below the deadline of `progress`.
@@ -51,13 +52,23 @@ struct ParameterDraws {
 
   /// Draws counts, shares and switches, which may decide how many queues the workload has.
   mutating func drawCounts(_ draws: inout Draws) {
-    let others = [Self.publisherCount] + Self.consumerCounts + Self.closedLoop
+    let others = [Self.publisherCount, Self.unroutable] + Self.consumerCounts + Self.closedLoop
     for parameter in declared where !others.contains(parameter.name) {
       if parameter.name.hasSuffix("-ns") || parameter.name.hasSuffix("-bytes") { continue }
       if draws.percent(20), parameter.name != Self.discardShare { continue }
       let drawn = count(for: parameter, &draws)
       set(parameter.name, to: drawn)
     }
+  }
+
+  /// Streams have no basic.get and no requeues, and keep a sequence number per publishing channel.
+  mutating func adaptToStream(_ draws: inout Draws) {
+    for name in [
+      "getters-per-node", "nacked-per-mille", "requeued-per-mille", "rejected-per-mille",
+    ] {
+      set(name, to: 0)
+    }
+    if draws.percent(30) { set(Self.unroutable, to: draws.logarithmic(4, 50)) }
   }
 
   mutating func setPublishers(perNode publishers: Int) {
@@ -107,6 +118,10 @@ struct ParameterDraws {
     }
     // Recent versions of RabbitMQ refuse transient queues that are not exclusive.
     if parameter.name == "durability", !target.isSimulated { return draws.pick([0, 2]) }
+    if parameter.name == "transient-type", target.isAtLeast([4, 3]), !target.isSimulated {
+      return 0
+    }
+    if parameter.name == "durable-per-node" { return 1 }
     // Even a run with few messages has to produce dead letters.
     if parameter.name == Self.discardShare { return draws.uniform(200, 600) }
     // A client keeps half of its churned queues for the audit, rounded down.
@@ -133,6 +148,9 @@ struct ParameterDraws {
     if Self.loopPauses.contains(parameter.name) {
       let least = min(max(matching / 2, defaultValue / 8), Self.longestTime)
       return draws.logarithmic(least, min(least * 16, Self.longestTime))
+    }
+    if ["bind-interval-ns", "route-interval-ns"].contains(parameter.name) {
+      return draws.logarithmic(defaultValue * 2, defaultValue * 8)
     }
     if parameter.name == "hold-ns" { return hold(matching: matching, load: load, &draws) }
     if defaultValue == 0, draws.percent(50) { return 0 }

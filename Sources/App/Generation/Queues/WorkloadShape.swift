@@ -29,6 +29,10 @@ struct WorkloadShape {
   /// Whether the workload sends a stream of messages, of which a queue limit may drop some.
   var isPaced: Bool { value(of: TrafficParameters.intervalName) != nil }
 
+  var suitsStream: Bool { isPaced && queues.allSatisfy(clients.suit(stream:)) }
+
+  var hasRouters: Bool { queues.contains(where: \.description.isRoutingTemplate) }
+
   /// Whether its consumers requeue, reject or discard messages.
   var needsManualAcks: Bool {
     clients.contains { client in

@@ -14,7 +14,7 @@ package enum GroupEdit: Hashable, Sendable {
   case removePolicyKey(String)
   case removeOperatorPolicyKey(String)
   case defaultMirroring, defaultGroupSize, defaultLeader
-  case noResend, noAutoAck, noTransient, noBursts
+  case noResend, noAutoAck, noTransient, noBursts, noFailover, noStayConnected
 
   func apply(to group: inout QueueGroup) {
     switch self {
@@ -41,6 +41,8 @@ package enum GroupEdit: Hashable, Sendable {
     case .noAutoAck: group.traffic.acknowledgesAutomatically = false
     case .noTransient: group.traffic.isTransient = false
     case .noBursts: group.traffic.bursts = nil
+    case .noFailover: group.traffic.failsOver = false
+    case .noStayConnected: group.traffic.staysCancelled = false
     }
   }
 
@@ -78,6 +80,8 @@ package enum GroupEdit: Hashable, Sendable {
     if group.traffic.resendsUnconfirmed { add(.noResend) }
     if group.traffic.acknowledgesAutomatically { add(.noAutoAck) }
     if group.traffic.isTransient { add(.noTransient) }
+    if group.traffic.failsOver { add(.noFailover) }
+    if group.traffic.staysCancelled { add(.noStayConnected) }
     if group.traffic.bursts != nil { add(.noBursts, risk: 0.6) }
     return found
   }

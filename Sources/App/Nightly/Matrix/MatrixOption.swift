@@ -47,6 +47,7 @@ extension MatrixOption {
       .flag,
       [
         "resend", "no-resend", "auto-ack", "no-auto-ack", "transient", "no-transient", "verbose",
+        "failover", "no-failover", "stay-connected", "no-stay-connected",
         "no-control", "check-liveness", "one-cluster", "allow-apps",
       ]) + shared
 

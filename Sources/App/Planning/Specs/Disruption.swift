@@ -23,6 +23,7 @@ package struct Disruption: Hashable, Sendable {
 
   package var kinds: [QueueKind] {
     QueueKind.allCases.filter { $0 != .mirrored || survey.hasMirroredQueues }
+      .filter { $0 != .stream || !survey.release.lexicographicallyPrecedes([3, 9]) }
   }
 
   /// The partition that is named after the cluster's strategy; nil for `ignore`.

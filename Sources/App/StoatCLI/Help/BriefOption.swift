@@ -40,7 +40,7 @@ struct BriefOption {
   private static let scenario = Self(
     "--scenario NAME", "Faults: a name from stoat scenarios, or a file")
   private static let queueTypes = Self(
-    "--queue-types LIST", "classic, mirrored, quorum (also --kinds)")
+    "--queue-types LIST", "classic, mirrored, quorum, stream (also --kinds)")
   private static let system = Self("--system NAME", "rabbitmq, embedded or simulated")
   private static let rabbitmq = Self("--rabbitmq VERSION", "A version from stoat rabbitmq install")
   private static let conf = Self("--rabbitmq-conf PATH", "Your rabbitmq.conf or conf.d")

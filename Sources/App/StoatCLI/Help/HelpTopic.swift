@@ -63,9 +63,16 @@ enum HelpTopic: String, CaseIterable {
           rows: all.map { [$0.name, $0.summary] })
       ]
         + all.map { workload in
-          Table(
+          let shared =
+            workload == QueueWorkload.self
+            ? [] : workload.parameters.filter(QueueWorkload.parameters.contains)
+          let names = shared.map { Self.assignment(of: $0).prefix { $0 != "=" } }.joined(
+            separator: ", ")
+          return Table(
             title: "Parameters of \(workload.name)", columns: ["Default", "Meaning"],
-            rows: workload.parameters.map { [Self.assignment(of: $0), $0.help] })
+            rows: workload.parameters.filter { !shared.contains($0) }.map {
+              [Self.assignment(of: $0), $0.help]
+            } + (shared.isEmpty ? [] : [["as in queue", names]]))
         }
     case .exitCodes: return [Self.commonExitCodes, Self.exitCodesByCommand]
     }

@@ -11,7 +11,7 @@ package import Sessions
 /// that are submitted in one turn of the loop leave in one write.
 package final class AMQPSession: BrokerSession, ShelledSession {
   let shell: SessionShell<SessionDriver>
-  private let endpoint: Endpoint
+  private var endpoint: Endpoint
   /// By lane.
   private var reports: [(SessionEvent) -> Void]
   private var channel: (any Channel)?
@@ -27,6 +27,8 @@ package final class AMQPSession: BrokerSession, ShelledSession {
     self.endpoint = endpoint
     reports = [report]
   }
+
+  package func follow(_ failover: Failover) { shell.failover = failover }
 
   /// Begins to connect.
   package func start() {
@@ -77,6 +79,7 @@ package final class AMQPSession: BrokerSession, ShelledSession {
   }
 
   private func connect() {
+    endpoint = shell.nextEndpoint() ?? endpoint
     transport += 1
     let attempt = transport
     let bound = NIOLoopBound(self, eventLoop: shell.loop)

@@ -47,6 +47,7 @@ extension RabbitMQMachine {
       subscribe(operation, subscription, until: now + timeout)
     case .cancel(let operation, let tag):
       admit(operation, .cancel(consumerTag: tag), until: now + timeout)
+    case .route: preconditionFailure("the routing workload is refused with rabbitmq-c")
     case .closeChannel: closeChannel(at: now)
     case .closeConnection: closeConnection()
     case .drop: drop(at: now)

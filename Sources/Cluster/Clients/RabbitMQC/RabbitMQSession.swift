@@ -34,6 +34,8 @@ package final class RabbitMQSession: BrokerSession, ShelledSession {
     self.report = report
   }
 
+  package func follow(_ failover: Failover) { shell.failover = failover }
+
   /// Begins to connect.
   package func start() {
     feed(.start)
@@ -87,7 +89,7 @@ package final class RabbitMQSession: BrokerSession, ShelledSession {
     let attempt = attempt
     let loop = shell.loop
     let bound = NIOLoopBound(self, eventLoop: loop)
-    line = Line.open(endpoint, settings.configuration) {
+    line = Line.open(shell.nextEndpoint() ?? endpoint, settings.configuration) {
       loop.execute { bound.value.takeReports(of: attempt) }
     }
     if line == nil {

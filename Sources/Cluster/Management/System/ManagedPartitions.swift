@@ -18,7 +18,7 @@ final class ManagedPartitions: Sendable {
 
   private let commands: NodeCommands
   private let processes: ManagedNodes
-  private let filter: PacketFilter?
+  let filter: PacketFilter?
   private let lease: Duration
   private let state = Lock(State())
   private var access: ClusterAccess { commands.access }

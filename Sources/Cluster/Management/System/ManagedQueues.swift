@@ -26,9 +26,9 @@ struct ManagedQueues: Sendable {
     let expiry = QueueSettings.Value.integer(Self.expiry.nanoseconds / 1_000_000)
     for queue in queues {
       var policy = PlannedPolicy.policy(of: queue, nodeName)
-      if !release.lexicographicallyPrecedes(queue.kind == .quorum ? [3, 10] : [4]) {
+      if !release.lexicographicallyPrecedes(queue.kind.usesMajority ? [3, 10] : [4]) {
         policy["queue-leader-locator"] = .string("client-local")
-      } else if queue.kind != .quorum {
+      } else if !queue.kind.usesMajority {
         policy["queue-master-locator"] = .string("client-local")
       }
       var definitions = [("policies", policy)]

@@ -325,3 +325,9 @@ extension ManagedSystem: DelayedInspection, QueueAdministration, EffectiveSettin
     throw SystemFailure(.unavailable, "the management API cannot move a single leader")
   }
 }
+
+extension ManagedSystem: StreamReplication {
+  package func obstacleToCuttingStreams() async -> String? {
+    partitions.filter == nil ? "Stoat cannot verify that your isolate command cuts it" : nil
+  }
+}

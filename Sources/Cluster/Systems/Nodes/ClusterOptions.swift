@@ -23,6 +23,8 @@ package struct ClusterOptions: Sendable {
   package var lacksNetem = false
   /// Whether the nodes get their wall clock from libfaketime.
   package var fakesClocks = false
+  /// Whether partitions must cut stream replication too.
+  package var hasStreams = false
   /// Whether the data directories are on the fault-injecting file system, which needs FUSE.
   package var mountsDisks = false
   /// Whether RabbitMQ is told to keep its metadata in Khepri, as it does by itself since 4.3.

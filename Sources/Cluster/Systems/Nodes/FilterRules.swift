@@ -27,18 +27,17 @@ struct FilterRules {
     for other in others {
       if let layout = site.loopback {
         // What the other node sends to the proxy, and what the proxy passes on from its answers.
-        lines.append(
-          "    ip daddr \(layout.peerAddress(from: other.node, to: site.node)) jump "
-            + "from_\(other.node)"
-        )
-        lines.append(
-          "    ip saddr \(layout.peerAddress(from: site.node, to: other.node)) jump "
-            + "from_\(other.node)"
-        )
+        for (end, from, to) in [("d", other.node, site.node), ("s", site.node, other.node)] {
+          let ports = site.includesStreams ? " tcp \(end)port \(Self.list(site))" : ""
+          lines.append(
+            "    ip \(end)addr \(layout.peerAddress(from: from, to: to))\(ports) jump "
+              + "from_\(other.node)"
+          )
+        }
         continue
       }
       // Over connections that the other node began, and over those that this one did.
-      for ports in ["dport { \(Self.list(site.ports)) }", "sport { \(Self.list(other.ports)) }"] {
+      for ports in ["dport { \(Self.list(site)) }", "sport { \(Self.list(other)) }"] {
         lines.append(
           "    ip saddr \(other.address) ip daddr \(lease == nil ? site.address : "@lease") tcp "
             + "\(ports) "
@@ -69,8 +68,10 @@ struct FilterRules {
       + "dropped_\(node) drop\n"
   }
 
-  private static func list(_ ports: [Int]) -> String {
-    ports.map(String.init).joined(separator: ", ")
+  private static func list(_ site: PacketFilter.Site) -> String {
+    let streams = "\(StreamLinks.ports.lowerBound)-\(StreamLinks.ports.upperBound)"
+    return (site.ports.map(String.init) + (site.includesStreams ? [streams] : [])).joined(
+      separator: ", ")
   }
 
   /// What replaces the chain of one sender.
@@ -144,6 +145,7 @@ struct FilterReading {
   private var dropping: Set<Substring> = []
   private var packets: [Substring: Int] = [:]
   private var hasExpired = false
+  private(set) var hasCounted = false
 
   /// Reads the answer to `list table`.
   init(_ text: some StringProtocol, on host: any CommandHost) throws(SystemFailure) {
@@ -155,6 +157,7 @@ struct FilterReading {
       } else if words.count == 4, words[0] == "packets", words[2] == "bytes" {
         counters[name] = Int(words[3])
         packets[name] = Int(words[1])
+        if words[1] != "0" { hasCounted = true }
       } else if words.first == "set" || words.first == "elements" {
         hasExpired = words.first == "set"
       } else if words.last == "drop" {

@@ -22,6 +22,8 @@ package final class PacketFilter: Sendable {
     var directory: String?
     /// Set if all nodes are on this machine, where the proxy's addresses tell their links apart.
     var loopback: NodeLayout?
+    /// Whether the ports of stream replication are among its ports.
+    package var includesStreams = false
 
     package init(
       node: NodeID, host: any CommandHost, address: String, ports: [Int], directory: String? = nil
@@ -49,6 +51,10 @@ package final class PacketFilter: Sendable {
   /// Changes reach the hosts in the order in which they were requested.
   private let turns = Lock((next: 0, waiting: [Int]()))
   private let counted = Lock<[LinkWay: PacketTally]>([:])
+  private let matched = Lock(false)
+
+  /// Whether `tallies` has found that a rule ever matched a packet.
+  var hasMatched: Bool { matched.withLock { $0 } }
 
   /// The filter of the run with this token; nothing is done yet.
   init(
@@ -220,6 +226,9 @@ package final class PacketFilter: Sendable {
     var readings: [LinkEnd: FilterReading] = [:]
     for (site, result) in zip(told, results) { readings[.node(site.node)] = try result.get() }
     let earlier = counted.withLock { $0 }
+    if told.contains(where: { readings[.node($0.node)]?.hasCounted == true }) {
+      matched.withLock { $0 = true }
+    }
     return ways.map { way in
       let now = readings[way.to]?.tally(from: way.from) ?? PacketTally()
       let then = earlier[way] ?? PacketTally()

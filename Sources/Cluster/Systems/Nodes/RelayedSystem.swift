@@ -14,6 +14,8 @@ package protocol RelayedSystem: PeerResets, LinkWatch {
   var filter: PacketFilter? { get }
   /// What the kernels do to packets; nil where they do nothing.
   var disorder: PacketDisorder? { get }
+  /// Nil without streams.
+  var streamLinks: StreamLinks? { get }
 }
 
 /// How many bytes had passed each direction when it was restored last.
@@ -36,11 +38,19 @@ extension RelayedSystem {
   /// No kernel is asked for anything.
   package var disorder: PacketDisorder? { nil }
 
+  package var streamLinks: StreamLinks? { nil }
+
   /// Whether there is a filter.
   package var dropsPackets: Bool { filter != nil }
 
   /// Cuts the ways at one moment.
   package func cut(_ ways: [LinkWay], onlyStream: Bool) async throws(SystemFailure) {
+    async let replication: Void? = streamLinks?.cut(ways)
+    try await cutPeers(ways, onlyStream: onlyStream)
+    do { try await replication } catch { throw SystemFailure(.failed, "\(error)") }
+  }
+
+  private func cutPeers(_ ways: [LinkWay], onlyStream: Bool) async throws(SystemFailure) {
     if let filter, ways.allSatisfy(filter.has) {
       guard !onlyStream else {
         throw SystemFailure(
@@ -77,6 +87,7 @@ extension RelayedSystem {
 
   /// Ends the cuts of these ways.
   package func open(_ ways: [LinkWay]) async throws(SystemFailure) {
+    try await streamLinks?.open(ways)
     var ways = ways
     if let filter {
       try await filter.open(ways.filter(filter.has))
@@ -163,13 +174,15 @@ extension RelayedSystem {
         start.silent += tally.passed + tally.dropped == 0 ? 1 : 0
       }
     }
-    return flows.reduce(into: start) { probe, evidence in
+    var probe = flows.reduce(into: start) { probe, evidence in
       if let tally = packets[evidence.direction] {
         probe.add(evidence, tally)
       } else {
         probe.add(evidence, passedBefore: passedBefore.before(evidence.direction))
       }
     }
+    try await streamLinks?.add(to: &probe, about: ways)
+    return probe
   }
 
   private func evidence(

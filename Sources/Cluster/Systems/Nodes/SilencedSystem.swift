@@ -30,6 +30,7 @@ extension SilencedSystem {
       try await relay.silence(node.description)
     }
     silenced.insert(node)
+    try await streamLinks?.setSilent(node, true)
     try await kill(node)
   }
 
@@ -52,6 +53,7 @@ extension SilencedSystem {
   func endSilence(of node: NodeID) async throws(SystemFailure) {
     guard silenced.remove(node) else { return }
     do throws(SystemFailure) {
+      try await streamLinks?.setSilent(node, false)
       try await relays.change(around: node.description) { (relay) async throws(RelayError) in
         try await relay.revive(node.description)
       }

@@ -31,12 +31,17 @@ enum OperatorCommand {
     Listed = fun(Q1) -> case amqqueue:get_type_state(Q1) of
       #{nodes := Map} when is_map(Map) -> lists:usort(maps:keys(Map));
       #{nodes := List} -> lists:usort(List) end end,
-    Actual = fun(Q2) ->
+    IsStream = fun(Q3) -> amqqueue:get_type(Q3) =:= rabbit_stream_queue end,
+    Replicas = fun(Q4) ->
+      case catch rabbit_stream_coordinator:members(maps:get(name, amqqueue:get_type_state(Q4))) of
+        {ok, Roles} -> lists:sort(maps:keys(Roles)); _ -> unknown end end,
+    Voters = fun(Q2) ->
       {Server, _} = amqqueue:get_pid(Q2),
       {Here, There} = lists:partition(fun(N1) -> N1 =:= node() end, Listed(Q2)),
       lists:foldl(fun(N2, unknown) -> case catch ra:members({Server, N2}, \(queryTimeout)) of
           {ok, Ids, _} -> lists:usort([N3 || {_, N3} <- Ids]); _ -> unknown end;
         (_, Known) -> Known end, unknown, Here ++ There) end,
+    Actual = fun(Q5) -> case IsStream(Q5) of true -> Replicas(Q5); false -> Voters(Q5) end end,
     """
 
   private static func command(_ body: String) -> String {
@@ -63,13 +68,21 @@ enum OperatorCommand {
       """
       Q = Lookup(Name), Members = Actual(Q),
       IsStale = is_list(Members) andalso lists:member('\(node)', Listed(Q) -- Members),
-      _ = IsStale andalso rabbit_quorum_queue:delete_member(<<"/">>, Name, '\(node)'),
-      rabbit_quorum_queue:add_member(<<"/">>, Name, '\(node)', \(memberTimeout))
+      _ = IsStale andalso not IsStream(Q)
+        andalso rabbit_quorum_queue:delete_member(<<"/">>, Name, '\(node)'),
+      case IsStream(Q) of true -> rabbit_stream_queue:add_replica(<<"/">>, Name, '\(node)');
+        false -> rabbit_quorum_queue:add_member(<<"/">>, Name, '\(node)', \(memberTimeout)) end
       """)
   }
 
   static func removeMember(_ node: String, from queues: [String]) -> String {
-    forEach(queues, "rabbit_quorum_queue:delete_member(<<\"/\">>, Name, '\(node)')")
+    forEach(
+      queues,
+      """
+      case IsStream(Lookup(Name)) of
+        true -> rabbit_stream_queue:delete_replica(<<"/">>, Name, '\(node)');
+        false -> rabbit_quorum_queue:delete_member(<<"/">>, Name, '\(node)') end
+      """)
   }
 
   /// One line per queue: `members NODE...`, or `unknown` if no leader answers or a change has

@@ -88,6 +88,18 @@ struct QueueQuery {
         not erlang:function_exported(rabbit_fifo, F, 1)])
     """
 
+  /// A stream's replica runs if the node's own copy of the coordinator knows a live process for it.
+  private static let stream = """
+    Stream = fun(I, Q) ->
+      #{name := Id, nodes := Hosts} = amqqueue:get_type_state(Q),
+      Find = {rabbit_stream_coordinator, query_local_pid, [Id, Me]},
+      Runs = case catch ra:local_query({rabbit_stream_coordinator, Me}, Find, Limit) of
+        {ok, {_, {ok, P}}, _} -> (catch is_process_alive(P)) =:= true;
+        _ -> false end,
+      [Head(I, case Pids([amqqueue:get_pid(Q)]) of [W1] -> node(W1); [] -> none end),
+       [Text("r ~w ~s 1~n", [I, N5]) || N5 <- Hosts], [Text("l ~w - - -~n", [I]) || Runs]] end,
+    """
+
   /// The Erlang expression.
   ///
   /// A classic queue's record names its master and mirrors; while its home cannot be reached, only
@@ -147,9 +159,11 @@ struct QueueQuery {
             _ -> {not_known, Text("l ~w - - -~n", [I])} end end,
         [Head(I, case Leader of {_, N1} -> N1; not_known -> none; undefined -> none; N2 -> N2 end),
          [Text("r ~w ~s 1~n", [I, N3]) || N3 <- Members], Local] end,
+      \(Self.stream)
       Ask = fun({I, Name}) ->
         case rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, Name)) of
           {ok, Q} -> case amqqueue:get_type(Q) of
+            rabbit_stream_queue -> Stream(I, Q);
             rabbit_quorum_queue -> Quorum(I, Q); _ -> Classic(I, Q) end;
           _ -> case catch mnesia:dirty_read(
               rabbit_durable_queue, rabbit_misc:r(<<"/">>, queue, Name)) of

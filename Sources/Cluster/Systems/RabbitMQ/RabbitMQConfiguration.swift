@@ -12,6 +12,8 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
   package var secrets: RabbitMQSecrets
   /// The path of libfaketime per host; empty without clock faults.
   var clockLibraries: [String] = []
+  /// See `StreamLinks.names`; empty without streams.
+  var machineNames: [Setting] = []
 
   /// The same with words in place of the secrets: what a run tells of its configuration.
   var withoutSecrets: RabbitMQConfiguration {
@@ -53,6 +55,11 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
         other == node
         ? address(of: node) : layout.places.peerAddress(from: node, to: other)
       lines.append("{host,\(Self.erlangTuple(address)),[\"\(other)\"]}.")
+    }
+    for host in machineNames.dropFirst(layout.places.sitePlace(of: node)).prefix(1) {
+      // An entry replaces an earlier one with the same address.
+      let own = host.value == address(of: node) ? "\"\(node)\"," : ""
+      lines.append("{host,\(Self.erlangTuple(host.value)),[\(own)\"\(host.name)\"]}.")
     }
     return lines.map { $0 + "\n" }.joined()
   }

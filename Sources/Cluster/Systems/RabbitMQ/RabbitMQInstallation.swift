@@ -1,6 +1,7 @@
+import Configurations
 package import Environment
-package import Hosts
 import Harness
+package import Hosts
 package import Operations
 
 /// A RabbitMQ on a host and the Erlang that runs it; found without starting a node.
@@ -88,7 +89,8 @@ private struct InstallationSearch {
     return RabbitMQInstallation(
       serverScript: script, version: version, erlangRoot: erlang.root,
       erlangVersion: erlang.version, erlCall: erlang.erlCall, epmd: erlang.epmd,
-      kinds: QueueKind.allCases.filter { $0 != .mirrored || hasMirrors },
+      kinds: QueueKind.allCases.filter { $0 != .mirrored || hasMirrors }
+        .filter { $0 != .stream || BrokerRelease(version)?.isAtLeast(3, 9) != false },
       packages: try await (host.text(of: packages) ?? "").textLines)
   }
 

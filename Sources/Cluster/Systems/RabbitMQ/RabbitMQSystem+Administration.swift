@@ -56,8 +56,8 @@ extension RabbitMQSystem: QueueAdministration {
   ) async throws(SystemFailure) {
     let target = "'\(layout.erlangName(of: node))'"
     let move =
-      queue.kind == .quorum
-      ? "rabbit_quorum_queue:transfer_leadership(Q, \(target))"
+      queue.kind.usesMajority
+      ? "rabbit_\(queue.kind.rawValue)_queue:transfer_leadership(Q, \(target))"
       : "rabbit_mirror_queue_misc:transfer_leadership(Q, \(target))"
     let expression = """
       {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, \(queue.name.erlangBinary))),

@@ -18,13 +18,18 @@ extension RabbitMQSystem: FileCorruption {
     -> [String]
   {
     let script = #"""
-      find . -type f -size +64c \( -path '*/quorum/*' -o -path '*/msg_stores/*' \) \
-        -printf '%s %P\n' | sort -rn | cut -d ' ' -f 2-
+      find . -type f -size +64c \( -path '*/quorum/*' -o -path '*/msg_stores/*' \
+        -o -path '*/stream/*' \) -printf '%s %P\n' | sort -rn | cut -d ' ' -f 2-
       """#
     let paths = try await runInData(of: node, script).textLines
-    return roles.flatMap(Self.formats(of:)).compactMap { endings in
-      paths.first { endings.contains(where: $0.hasSuffix) }
+    let isOfStream: (String) -> Bool = { $0.fields(separatedBy: "/").contains("stream") }
+    let files = roles.flatMap(Self.formats(of:)).compactMap { endings in
+      paths.first { !isOfStream($0) && endings.contains(where: $0.hasSuffix) }
     }
+    // A stream's segments are its log.
+    return files
+      + paths.filter { roles != [.snapshot] && isOfStream($0) && $0.hasSuffix(".segment") }.prefix(
+        1)
   }
 
   package func corrupt(_ file: String, of node: NodeID, by damage: FileDamage, seed: UInt64)

@@ -22,6 +22,7 @@ extension RabbitMQSystem {
     try await startRelays(in: processes)
     try await filter?.start(journal: processes.journal)
     try await disorder?.start()
+    try await streamLinks?.filter?.start(journal: processes.journal)
     try await disks.mount(in: processes)
     for node in nodes { try await processes.start(node) }
     try await awaitFirstBoot()

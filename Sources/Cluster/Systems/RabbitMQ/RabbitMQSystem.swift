@@ -11,7 +11,7 @@ import Relays
 /// find every node, at addresses of a relay, whose links can be cut. All processes carry
 /// `STOAT_RUN=token`, all files are in the run directory, at the end also those of other hosts. How
 /// processes are started, watched and ended is `NodeProcesses`'.
-package final class RabbitMQSystem: MountedSystem, Sendable {
+package final class RabbitMQSystem: MountedSystem, StreamReplication, Sendable {
   /// What is not fixed by the plan.
   package typealias Options = ClusterOptions
 
@@ -27,6 +27,7 @@ package final class RabbitMQSystem: MountedSystem, Sendable {
   package let filter: PacketFilter?
   /// What kernels do to the packets between nodes, if the plan asks for it.
   package let disorder: PacketDisorder?
+  package let streamLinks: StreamLinks?
   /// What had passed when links were restored.
   package let passedBefore = PassedBytes()
   /// The nodes that are off the network.
@@ -69,6 +70,10 @@ package final class RabbitMQSystem: MountedSystem, Sendable {
     let layout = RabbitMQLayout(network.layout)
     var configuration = RabbitMQConfiguration(layout: layout, plan: plan, secrets: .drawn())
     configuration.clockLibraries = clockLibraries
+    streamLinks =
+      options.hasStreams
+      ? try await StreamLinks(network.layout, on: places, token: token, clock: clock) : nil
+    configuration.machineNames = streamLinks?.names ?? []
     self.hosts = hosts
     self.layout = layout
     self.configuration = configuration
@@ -185,5 +190,7 @@ package final class RabbitMQSystem: MountedSystem, Sendable {
   /// Returns what still runs, and which files could not be brought from other hosts or removed
   /// there, for people. The logs are in the run directory; the databases are deleted unless they
   /// are to be kept or something still runs.
-  package func stop() async -> [String] { await end.stop() }
+  package func stop() async -> [String] { await (streamLinks?.filter?.stop() ?? []) + end.stop() }
+
+  package func obstacleToCuttingStreams() async -> String? { await streamLinks?.obstacle() }
 }

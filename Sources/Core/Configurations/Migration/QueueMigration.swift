@@ -65,7 +65,7 @@ struct QueueMigration {
     if queue.target != .stream, group.readiness != .blocked {
       addNotes(about: after, from: release)
     }
-    if queue.target == .stream { group.untestedBecause = "Stoat does not test streams" }
+
     if !queue.flags.isEmpty {
       group.untestedBecause = "temporary queues promise nothing after a failure"
     }

@@ -15,7 +15,9 @@ package enum PlannedPolicy {
   package static func pattern(of name: String) -> String {
     if name == ApplicationPlan.templateName { return "^" }
     let escaped = escaped(name)
-    let churned = name.hasSuffix(QueueDescription.churnSuffix) ? #"(\.n[0-9]+\.[0-9]+)?"# : ""
+    let churned =
+      [QueueDescription.churnSuffix, QueueDescription.routingSuffix].contains(where: name.hasSuffix)
+      ? #"(\.n[0-9]+\.[0-9]+)?"# : ""
     return "^\(escaped)\(churned)$"
   }
 

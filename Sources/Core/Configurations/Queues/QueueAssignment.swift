@@ -58,7 +58,7 @@ struct QueueAssignment {
       let isMirroringKey = place == .policy && entry.key.hasPrefix("ha-")
       if queue.kind == .quorum, let omission = QuorumSupport.omission(of: entry, in: place) {
         omitted.append(omission)
-      } else if isMirroringKey, queue.kind == .plain {
+      } else if isMirroringKey, queue.kind == .plain || queue.kind == .stream {
         guard !planHasMirroredQueue else { continue }
         omitted.append(OmittedSetting(.policy, key: entry.key, reason: "no test queue is mirrored"))
       } else if let reason = reason(toOmit: entry, in: place, from: queue) {
@@ -78,6 +78,12 @@ struct QueueAssignment {
       return reason
     }
     guard let key = QueueKey.named(entry.key, in: place) else { return nil }
+    if queue.kind == .stream {
+      if ["max-length-bytes", "max-age", "stream-max-segment-size-bytes"].contains(key.name) {
+        return nil
+      }
+      return "a test stream takes only retention settings, and has a replica on every node"
+    }
     if let omission = key.omission { return omission }
     if key.scope == .quorum, queue.kind != .quorum {
       let note = ", and RabbitMQ ignores the whole policy for them because of it"

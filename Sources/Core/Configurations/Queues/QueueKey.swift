@@ -12,7 +12,7 @@ struct QueueKey: Sendable {
     case count(ClosedRange<Int64>)
     case milliseconds(least: Int64)
     case choice([String])
-    case bytes, text, flag
+    case bytes, text, flag, age
     /// A number of replicas or a list of node names.
     case replicas
     /// No test queue gets the key, so its value is not validated.
@@ -116,10 +116,10 @@ struct QueueKey: Sendable {
     QueueKey("queue-master-locator", .unread, .classic, disqualifies: true, omission: placement),
     QueueKey("queue-leader-locator", .unread, omission: placement),
     QueueKey("queue-type", .text, in: .argument, omission: "each test queue has its own type"),
-    QueueKey("max-age", .unread, .stream, disqualifies: true, omission: streams),
+    QueueKey("max-age", .age, .stream, disqualifies: true, omission: streams),
     QueueKey("initial-cluster-size", .unread, .stream, disqualifies: true, omission: streams),
     QueueKey(
-      "stream-max-segment-size-bytes", .unread, .stream, disqualifies: true, omission: streams),
+      "stream-max-segment-size-bytes", .bytes, .stream, disqualifies: true, omission: streams),
     QueueKey("stream-filter-size-bytes", .unread, .stream, omission: streams),
     QueueKey("alternate-exchange", .unread, in: .policy, omission: "it applies to exchanges"),
     QueueKey("message-deduplication", .unread, omission: plugin),
@@ -172,6 +172,7 @@ extension QueueKey.Form {
       if let number { return number >= 1 ? .integer(number) : nil }
       let names = text.listItems
       return names.isEmpty ? nil : .list(names.map { QueueSettings.Value.string($0) })
+    case .age: return StreamRetention.age(text).map { _ in .string(text) }
     case .text, .unread: return .string(text)
     }
   }
@@ -188,6 +189,7 @@ extension QueueKey.Form {
     case .choice(let names):
       "one of " + names.joined(separator: ", ") + NearestName.suggestion(for: text, among: names)
     case .flag: "true or false"
+    case .age: "a number with one of the units s, m, h, D, M and Y, such as 30s"
     case .replicas: "a number of replicas of at least 1, or a list of node names"
     case .text, .unread: "a string"
     }

@@ -154,7 +154,8 @@ package struct QueueProfile: Sendable {
     var result: [OmittedSetting] = []
     for index in queues.indices where !deadLetterQueues.contains(queues[index].id) {
       let name = queues[index].name
-      let target: NamedPolicy.Target = queues[index].kind == .quorum ? .quorum : .classic
+      let target: NamedPolicy.Target =
+        queues[index].kind == .quorum ? .quorum : queues[index].kind == .stream ? .stream : .classic
       let own = selection.choose(among: policies, for: name, target, on: release)
       let operators = selection.choose(among: operatorPolicies, for: name, target, on: release)
       let setup =

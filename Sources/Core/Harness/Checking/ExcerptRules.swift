@@ -106,6 +106,10 @@ package struct ExcerptRules: Hashable, Sendable {
     self.dropsIdleConsumers = dropsIdleConsumers
   }
 
+  package static let ofStreams = ExcerptRules(
+    .none, reducing: .nothing("a stream is checked against the final read of its whole log"),
+    keeps: .faults)
+
   /// Whether a dequeue of this kind that ends in doubt may explain what is missing.
   package func explains(_ action: Action) -> Bool {
     switch doubts {
@@ -113,5 +117,12 @@ package struct ExcerptRules: Hashable, Sendable {
     case .takes: action != .get
     case .all: true
     }
+  }
+}
+
+extension Guarantee {
+  package func excerptRules(of queue: QueueID, in header: HistoryHeader) -> ExcerptRules {
+    let isStream = header.queues.contains { $0.id == queue && $0.isStream }
+    return isStream && Self.ofStreamContents.contains(self) ? .ofStreams : facts.excerpt
   }
 }

@@ -15,6 +15,7 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
   case consumerFailover = "consumer-failover"
   case metadataPartition = "metadata-partition"
   case manualRecovery = "manual-recovery"
+  case streamRetention = "stream-retention"
   // These leave the guarantee violated, and only keep it from failing a command.
   case documentedLoss = "documented-loss"
   case expectation
@@ -34,6 +35,7 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
     case .consumerFailover: ("consumer pair", "active in turns after a node failure")
     case .metadataPartition: ("queue", "declared or deleted on the losing side of a partition")
     case .manualRecovery: ("cluster failure", "left for an operator to repair")
+    case .streamRetention: ("message", "removed by the stream's retention")
     case .documentedLoss: ("violation", "documented for the queue type when nodes fail")
     case .expectation: ("violation", "predicted by the expectation")
     }

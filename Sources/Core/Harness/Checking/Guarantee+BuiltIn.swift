@@ -53,4 +53,8 @@ extension Guarantee {
   public static var singleActive: Guarantee { Guarantee(.singleActive) }
   /// A declared durable queue keeps its confirmed messages, and a deleted one does not come back.
   public static var queueLifecycle: Guarantee { Guarantee(.queueLifecycle) }
+  // These are not public, because a program may have added members with the same names.
+  package static var stableOffsets: Guarantee { Guarantee(.stableOffsets) }
+  package static var noSkips: Guarantee { Guarantee(.noSkips) }
+  package static var routing: Guarantee { Guarantee(.routing) }
 }

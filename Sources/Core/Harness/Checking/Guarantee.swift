@@ -29,6 +29,9 @@ enum BuiltInGuarantee: String, Hashable, Sendable, CaseIterable {
   case progress
   case singleActive = "single-active"
   case queueLifecycle = "queue-lifecycle"
+  case stableOffsets = "stable-offsets"
+  case noSkips = "no-skipped-offsets"
+  case routing = "binding-routes"
 }
 
 extension BuiltInGuarantee {
@@ -61,6 +64,9 @@ extension BuiltInGuarantee {
     case .progress: .progress
     case .singleActive: .singleActive
     case .queueLifecycle: .queueLifecycle
+    case .stableOffsets: .stableOffsets
+    case .noSkips: .noSkips
+    case .routing: .routing
     }
   }
 }
@@ -95,6 +101,9 @@ extension Guarantee {
     case .progress: "enough load after the last fault"
     case .singleActive: "a delivery while another consumer waits"
     case .queueLifecycle: "the workload `queue-churn`"
+    case .stableOffsets: "a stream offset that is read twice"
+    case .noSkips: "deliveries from a stream"
+    case .routing: "the workload `routing`"
     case nil: nil
     }
   }
@@ -103,9 +112,10 @@ extension Guarantee {
 extension GuaranteeFacts {
   fileprivate static let atLeastOnce = GuaranteeFacts(
     promise: "every confirmed message is delivered",
-    violation: "# confirmed message was lost: never delivered, or requeued and then never "
-      + "redelivered.",
-    "# confirmed messages were lost: never delivered, or requeued and then never redelivered.",
+    violation: "# confirmed message was lost: never delivered, or gone after a delivery "
+      + "that did not consume it.",
+    "# confirmed messages were lost: never delivered, or gone after a delivery that did not "
+      + "consume them.",
     undelivered: Sentence(
       one: "# confirmed message was never delivered, and the queue was empty at the end.",
       many: "# confirmed messages were never delivered, and the queue was empty at the end."),
@@ -250,6 +260,25 @@ extension GuaranteeFacts {
     violation: "# promotion skipped an older mirror that was available.",
     "# promotions skipped an older mirror that was available.",
     excerpt: ExcerptRules(.none, reducing: .allMessages, keeps: [.faults, .disturbances]))
+
+  fileprivate static let stableOffsets = GuaranteeFacts(
+    promise: "a stream offset holds the same message for every reader and replica",
+    violation: "# read found another message at an offset than an earlier read.",
+    "# reads found another message at an offset than an earlier read.",
+    excerpt: .ofStreams)
+
+  fileprivate static let noSkips = GuaranteeFacts(
+    promise: "no reader of a stream skips a message",
+    violation: "# delivery skipped earlier messages.", "# deliveries skipped earlier messages.",
+    excerpt: .ofStreams)
+
+  fileprivate static let routing = GuaranteeFacts(
+    promise: "a confirmed message reaches exactly the queues that are bound for it",
+    violation: "# message missed a bound queue, or reached one that was not bound.",
+    "# messages missed a bound queue, or reached one that was not bound.",
+    excerpt: ExcerptRules(
+      .none, reducing: .nothing("a route depends on every earlier change of the bindings"),
+      keeps: .faults))
 
   fileprivate static let noOrphans = GuaranteeFacts(
     promise: "every unacked message is held by a live consumer",

@@ -18,6 +18,7 @@ package struct QueueAllowance: Hashable, Sendable {
   package var detectionTime = Duration.seconds(10)
   /// By how much clock faults can make a message seem older than it is.
   package var clockSkew = Duration.zero
+  package var retention: StreamRetention?
 
   package init(queue: QueueID, policy: DropPolicy = DropPolicy()) {
     self.queue = queue

@@ -1,5 +1,5 @@
 import Environment
-public import Operations
+package import Operations
 
 /// Where a broker says that it puts a message that a consumer gives back.
 public enum RequeuePolicy: String, Hashable, Sendable, CaseIterable {
@@ -16,12 +16,12 @@ public enum RequeuePolicy: String, Hashable, Sendable, CaseIterable {
   /// Classic queues put it where it was. Quorum queues put it to the back only in RabbitMQ 3.10 to
   /// 3.13, and only without a delivery limit; from 4.0 on they have a limit by default. The
   /// embedded broker, and any system of unknown version, counts as 3.10.
-  public static func declared(by kind: QueueKind, of system: String) -> RequeuePolicy {
+  package static func declared(by kind: QueueKind, of system: String) -> RequeuePolicy {
     declared(by: kind, of: system, hasDeliveryLimit: false)
   }
 
   /// The policy of a queue that was declared with or without a delivery limit.
-  public static func declared(
+  package static func declared(
     by kind: QueueKind, of system: String, hasDeliveryLimit: Bool
   ) -> RequeuePolicy {
     guard kind == .quorum else { return .original }

@@ -11,12 +11,18 @@ package protocol BrokerSession: AnyObject {
   func submit(_ command: SessionCommand)
   /// Closes the connection in order, within the session's own deadline.
   func stop()
+  /// Lets `failover` choose the node of each connection attempt. Call it before `start`.
+  func follow(_ failover: Failover)
+
   /// A session for another client, with a channel of its own on this connection; nil if the client
   /// library has one channel a connection. To be asked for before `start`.
   func addSession(report: @escaping (SessionEvent) -> Void) -> (any BrokerSession)?
 }
 
 extension BrokerSession {
+  /// A session without its own connection moves with the one that it uses.
+  package func follow(_ failover: Failover) {}
+
   /// One channel a connection.
   package func addSession(report: @escaping (SessionEvent) -> Void) -> (any BrokerSession)? { nil }
 }
@@ -41,6 +47,8 @@ package enum SessionCommand: Hashable, Sendable {
   case bind(OperationID, queue: String, key: String)
   /// Publish to `FanOutExchange`: mandatory and confirmed.
   case publishToExchange(OperationID, key: String, message: MessageID, bytes: Int)
+  /// A command of the routing workload.
+  indirect case route(OperationID, RoutingCommand)
   /// Ask what the broker counts in a queue that is there.
   case count(OperationID, queue: String)
   /// Start a consumer with a chosen tag and priority.
@@ -123,6 +131,8 @@ package struct SessionReceipt: Hashable, Sendable {
   package var redelivered: Bool
   /// How it differs from what was published.
   package var defects: MessageDefects
+  /// The value of `x-stream-offset`; nil for a message from a queue.
+  package var offset: Int?
 
   /// A received message.
   package init(

@@ -2,11 +2,26 @@ import DequeModule
 import Environment
 import Operations
 
-/// The churning clients of a run and their sessions. It belongs to the thread of its `ClientLoop`.
+/// A client with its own queues. Its operations are `queueOperation` events.
+protocol SideClient {
+
+  var description: ClientDescription { get set }
+  var failoverNodes: [NodeID] { get }
+  /// Whether the load has to wait for it.
+  var isPreparing: Bool { get }
+  /// How many of its queues it has yet to audit.
+  var unaudited: Int { get }
+  var nextWake: Instant? { get }
+  mutating func observe(_ event: Event, at now: Instant)
+  mutating func receive(_ event: SessionEvent, at now: Instant) -> [QueueChurner.Action]
+  mutating func advance(at now: Instant) -> [QueueChurner.Action]
+}
+
+/// The side clients of a run and their sessions. It belongs to the thread of its `ClientLoop`.
 final class ChurnLoop {
   private let now: () -> Instant
   private let sink: (TimedEvent) -> Void
-  private var churners: [QueueChurner]
+  private var churners: [any SideClient]
   private var sessions: [any BrokerSession] = []
   private var inbox = Deque<(index: Int, event: SessionEvent)>()
   private var isProcessing = false
@@ -14,22 +29,30 @@ final class ChurnLoop {
   var onChange: () -> Void = {}
 
   init(
-    _ plans: [ChurnPlan], now: @escaping () -> Instant, connect: ClientLoop.Connect,
+    _ clients: [any SideClient], now: @escaping () -> Instant, connect: ClientLoop.Connect,
     sink: @escaping (TimedEvent) -> Void
   ) {
     self.now = now
     self.sink = sink
-    churners = plans.enumerated().map { QueueChurner($0.element, index: $0.offset) }
+    churners = clients
     for index in churners.indices {
+      let failover = Failover(
+        from: clients[index].description.node, among: clients[index].failoverNodes)
       let report: (SessionEvent) -> Void = { [weak self] event in
+        if let failover, case .opened = event {
+          self?.churners[index].description.node = failover.node
+        }
         self?.inbox.append((index: index, event: event))
         self?.process()
       }
       sessions.append(connect(churners[index].description, report))
+      if let failover { sessions[index].follow(failover) }
     }
   }
 
   var nextWake: Instant? { churners.compactMap(\.nextWake).min() }
+
+  var preparing: Int { churners.count(where: \.isPreparing) }
 
   var unaudited: Int { churners.reduce(0) { $0 + $1.unaudited } }
 
@@ -47,12 +70,12 @@ final class ChurnLoop {
     case .phase(let phase): tell(.phase(phase))
     case .observed(let event): tell(event)
     case .tick: process()
-    case .session, .flush: break
+    case .session, .moved, .flush: break
     }
   }
 
   private func tell(_ event: Event) {
-    for index in churners.indices { churners[index].observe(event) }
+    for index in churners.indices { churners[index].observe(event, at: now()) }
     process()
   }
 

@@ -34,25 +34,36 @@ package final class ClientLoop {
     self.sink = sink
     self.schedule = schedule
     interpreter = Interpreter(clients: clients, queues: queues)
+    var failovers: [Failover?] = []
     for client in clients {
+      failovers.append(Failover(from: client.description.node, among: client.failoverNodes))
       if client.original != nil {
         sessions.append(CopiedSession())
         continue
       }
       let id = client.description.id
       // A session may outlive the run by the time that its orderly close takes.
-      let report: (SessionEvent) -> Void = { [weak self] in self?.post(.session(id, $0)) }
+      let failover = failovers[Int(client.connectionOwner?.rawValue ?? UInt32(sessions.count))]
+      let report: (SessionEvent) -> Void = { [weak self] in
+        if let failover, case .opened = $0 { self?.post(.moved(id, to: failover.node)) }
+        self?.post(.session(id, $0))
+      }
       let added = client.connectionOwner.flatMap {
         sessions[Int($0.rawValue)].addSession(report: report)
       }
       sessions.append(added ?? connect(client.description, report))
+      if let failover { sessions.last?.follow(failover) }
     }
     if let planned = clients.first?.witnesses, !planned.isEmpty {
       witnesses = DropWitnessLoop(planned, connect: connect) { [weak self] in
         self?.post(.observed($0))
       }
     }
-    let churners = clients.flatMap(\.churners)
+    var churners: [any SideClient] = []
+    for plan in clients.flatMap(\.churners) {
+      churners.append(QueueChurner(plan, index: churners.count))
+    }
+    for plan in clients.flatMap(\.routers) { churners.append(Router(plan, index: churners.count)) }
     if !churners.isEmpty {
       churn = ChurnLoop(churners, now: now, connect: connect, sink: sink)
       churn?.onChange = { [weak self] in self?.scheduleWake() }
@@ -88,7 +99,7 @@ package final class ClientLoop {
   package func snapshot(largestLag: Duration) -> Snapshot {
     var snapshot = Snapshot(interpreter, now: now(), largestLag: largestLag)
     snapshot.unauditedQueues = churn?.unaudited ?? 0
-    snapshot.busyWitnesses = witnesses?.busy ?? 0
+    snapshot.busyWitnesses = (witnesses?.busy ?? 0) + (churn?.preparing ?? 0)
     return snapshot
   }
 

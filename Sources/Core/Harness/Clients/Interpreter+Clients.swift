@@ -19,6 +19,8 @@ extension Interpreter {
       case cancelling(OperationID, reusesTag: Bool)
       /// It has asked its session to close, and waits for the loss.
       case closing
+      /// The broker has cancelled it, and it keeps its channel until the drain.
+      case cancelled
     }
     struct Session: Sendable {
       var id: SessionID
@@ -46,6 +48,12 @@ extension Interpreter {
     let acknowledgesAutomatically: Bool
     let consumesOnlyInDrain: Bool
     let closesChannelWhenCancelled: Bool
+    let staysCancelled: Bool
+    let unroutableEvery: UInt32
+    /// The node of its latest session.
+    var node: NodeID
+    /// Nil unless its queue is a stream.
+    var stream: StreamCursor?
 
     init(_ plan: ClientPlan) {
       description = plan.description
@@ -56,6 +64,9 @@ extension Interpreter {
       acknowledgesAutomatically = plan.acknowledgesAutomatically
       consumesOnlyInDrain = plan.consumesOnlyInDrain
       closesChannelWhenCancelled = plan.closesChannelWhenCancelled
+      staysCancelled = plan.staysCancelled
+      unroutableEvery = plan.unroutableEvery
+      node = plan.description.node
     }
 
     var isPublisher: Bool {
@@ -70,6 +81,7 @@ extension Interpreter {
 
   /// Publishes until the generator wants to wait; returns when to ask it again.
   mutating func publish(_ index: Int, at now: Instant, into actions: inout [Action]) -> Instant? {
+    if phase == .drain { return publishMarker(index, at: now, into: &actions) }
     guard phase == .load, case .publish(var generator) = clients[index].behaviour else {
       return nil
     }
@@ -106,7 +118,7 @@ extension Interpreter {
     }
   }
 
-  private mutating func perform(
+  mutating func perform(
     _ request: Request, by index: Int, due: Instant?, at now: Instant,
     into actions: inout [Action]
   ) {
@@ -124,9 +136,11 @@ extension Interpreter {
           operation, key: queue, message: message, bytes: bytes)
         return actions.append(.submit(client.id, command))
       }
+      let every = clients[index].unroutableEvery
+      let isUnroutable = every > 0 && phase == .load && clients[index].published % every == 0
+      let key = isUnroutable ? queue + ".absent" : queue
       actions.append(
-        .submit(
-          client.id, .publish(operation, queue: queue, message: message, bytes: bytes)))
+        .submit(client.id, .publish(operation, queue: key, message: message, bytes: bytes)))
     case .get:
       let operation = invoke(.get, by: index, due: due, at: now, into: &actions)
       actions.append(.submit(client.id, .get(operation, queue: queue)))
@@ -140,6 +154,10 @@ extension Interpreter {
     guard phase != .setup, phase != .done, let session = clients[index].session else { return nil }
     if clients[index].consumesOnlyInDrain, phase != .drain { return nil }
     settleDue(index, session, at: now, into: &actions)
+    if phase == .drain, clients[index].consumer == .cancelled {
+      clients[index].consumer = .closing
+      actions.append(.submit(clients[index].description.id, .closeChannel))
+    }
     let due = clients[index].held.first?.due
     if clients[index].schedule != nil, case .push(let prefetch) = consumption.supply {
       let change = followLifecycle(
@@ -188,8 +206,12 @@ extension Interpreter {
       let action = Operations.Action.consume(prefetch: UInt16(clamping: prefetch))
       let operation = invoke(action, by: index, at: now, into: &actions)
       clients[index].consumer = .asked(operation)
-      actions.append(
-        .submit(client.id, .consume(operation, queue: queue, prefetch: prefetch)))
+      if let offset = clients[index].stream?.attach() {
+        var subscription = Subscription(queue: queue, tag: "stoat", prefetch: prefetch)
+        subscription.offset = offset
+        return actions.append(.submit(client.id, .subscribe(operation, subscription)))
+      }
+      actions.append(.submit(client.id, .consume(operation, queue: queue, prefetch: prefetch)))
     case .get:
       let operation = invoke(.get, by: index, at: now, into: &actions)
       clients[index].consumer = .asked(operation)

@@ -13,7 +13,7 @@ extension Interpreter {
       clients[index].session = Client.Session(id: session, incarnation: incarnation)
       clients[index].refusal = nil
       let opening = SessionOpening(
-        session: session, client: client, node: clients[index].description.node)
+        session: session, client: client, node: clients[index].node)
       record(.sessionOpened(opening), at: now, into: &actions)
     case .lost(let incarnation, let reason):
       lose(incarnation, of: index, reason: reason, at: now, into: &actions)
@@ -24,6 +24,11 @@ extension Interpreter {
       complete(operation, outcome, of: index, at: now, into: &actions)
     case .attemptFailed(let reason, let code):
       clients[index].refusal = code.map(Refusal.isCertain) == true ? reason : nil
+    case .consumerCancelled where clients[index].staysCancelled:
+      clients[index].consumer = .cancelled
+      // A cancel that is not sent tells the checkers that it no longer expects deliveries.
+      let operation = invoke(.cancel, by: index, at: now, into: &actions)
+      record(.completed(operation, .fail(.notWritten)), at: now, into: &actions)
     case .consumerCancelled where clients[index].closesChannelWhenCancelled:
       clients[index].consumer = .closing
       actions.append(.submit(client, .closeChannel))
@@ -96,6 +101,7 @@ extension Interpreter {
     into actions: inout [Action]
   ) {
     count({ $0.delivered += 1 }, for: index)
+    if let offset = receipt.offset { noteRead(of: receipt.message, at: offset, by: index) }
     let isAutomatic = clients[index].acknowledgesAutomatically
     if isAutomatic, let session = clients[index].session(of: incarnation) {
       let ack = Settlement(session: session, tag: receipt.tag, multiple: false, kind: .ack)
@@ -125,6 +131,7 @@ extension Interpreter {
     if clients[index].consumer == .asked(operation) { answered(index, outcome, at: now) }
     completeCancel(operation, outcome, of: index, at: now)
     if outcome == .confirmed { count({ $0.confirmed += 1 }, for: index) }
+    if phase == .drain, outcome == .confirmed { clients[index].stream?.isMarkerConfirmed = true }
     if outcome == .empty { count({ $0.emptyGets += 1 }, for: index) }
     record(.completed(operation, history(outcome, of: index)), at: now, into: &actions)
     if case .message(let incarnation, let receipt) = outcome {
@@ -154,5 +161,6 @@ extension Receipt {
     self.init(
       session: session, tag: receipt.tag, message: receipt.message,
       redelivered: receipt.redelivered, defects: receipt.defects)
+    offset = receipt.offset
   }
 }

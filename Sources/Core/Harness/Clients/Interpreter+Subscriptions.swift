@@ -19,7 +19,7 @@ extension Interpreter {
       guard phase == .load, let end = clients[index].schedule?.end(acceptedBy: now) else { break }
       if end > now { return end }
       depart(index, at: now, into: &actions)
-    case .asked, .cancelling, .closing: break
+    case .asked, .cancelling, .closing, .cancelled: break
     }
     return nil
   }
@@ -49,9 +49,11 @@ extension Interpreter {
     let queue = queueNames[Int(client.queue.rawValue)]
     let prefetch = clients[index].acknowledgesAutomatically ? 0 : limit
     guard
-      let subscription = clients[index].schedule?
+      var subscription = clients[index].schedule?
         .subscribe(to: queue, prefetch: prefetch, incarnation: incarnation)
     else { return }
+    subscription.offset = clients[index].stream?.attach()
+    if subscription.offset != nil { subscription.priority = nil }
     let action = Operations.Action.consume(prefetch: UInt16(clamping: prefetch))
     let operation = invoke(action, by: index, at: now, into: &actions)
     clients[index].outstanding += 1

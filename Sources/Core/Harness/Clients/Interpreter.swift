@@ -12,6 +12,8 @@ package struct Interpreter: Sendable {
   package enum Input: Sendable {
     /// A client's session reported something.
     case session(ClientID, SessionEvent)
+    /// The client's next session is on this node.
+    case moved(ClientID, to: NodeID)
     /// Time has passed.
     case tick
     /// The run enters a phase.
@@ -40,6 +42,7 @@ package struct Interpreter: Sendable {
 
   var clients: [Client]
   let queueNames: [String]
+  private let streams: [QueueID]
   let fanOut: FanOutCopies?
   /// The phase that the run is in.
   package private(set) var phase: Phase = .setup
@@ -52,7 +55,11 @@ package struct Interpreter: Sendable {
 
   /// An interpreter for these clients, whose ids are dense from zero, on these queues.
   package init(clients: [ClientPlan], queues: [QueueDescription]) {
+    streams = queues.filter(\.isStream).map(\.id)
     self.clients = clients.map(Client.init)
+    for index in clients.indices where streams.contains(clients[index].description.queue) {
+      self.clients[index].stream = StreamCursor()
+    }
     queueNames = queues.map(\.name)
     fanOut = FanOutCopies(clients)
     progress = Progress(queues: queues.count)
@@ -85,6 +92,9 @@ package struct Interpreter: Sendable {
       holdings[queue].add(client.flush)
       if client.consumer == .consuming { holdings[queue].consumers += 1 }
     }
+    for stream in streams where phase == .drain {
+      holdings[Int(stream.rawValue)].laggards = laggards(of: stream)
+    }
     return holdings
   }
 
@@ -107,6 +117,10 @@ package struct Interpreter: Sendable {
       startBursts(on: event, at: now, into: &actions)
     case .phase(let phase): enter(phase, at: now, into: &actions)
     case .flush(let queues): flush(queues, into: &actions)
+    case .moved(let client, let node):
+      for moved in [client] + (fanOut?[client].map(\.id) ?? []) {
+        clients[Int(moved.rawValue)].node = node
+      }
     case .tick: break
     }
     while let (due, index) = timers.popDue(at: now) {

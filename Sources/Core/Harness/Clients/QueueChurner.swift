@@ -5,7 +5,7 @@ import Operations
 ///
 /// It is not a client of the history's header: its operations are `queueOperation` events, so that
 /// they do not count as traffic of the plan's queues.
-struct QueueChurner: Sendable {
+struct QueueChurner: SideClient, Sendable {
   enum Action: Sendable {
     case record(Event)
     case submit(SessionCommand)
@@ -19,9 +19,12 @@ struct QueueChurner: Sendable {
 
   private static let messageBytes = 64
   /// Message ids use client numbers from here on, which no client of a plan has.
-  private static let firstClient: UInt32 = 1 << 31
+  static let firstClient: UInt32 = 1 << 31
 
-  let description: ClientDescription
+  var description: ClientDescription
+  /// Its node is part of the identity of its queues.
+  let failoverNodes: [NodeID] = []
+  let isPreparing = false
   private let plan: ChurnPlan
   private var schedule: ChurnSchedule
   private var phase = Phase.setup
@@ -50,7 +53,7 @@ struct QueueChurner: Sendable {
   }
 
   /// Follows the run. The audit begins when the drain of the template has ended.
-  mutating func observe(_ event: Event) {
+  mutating func observe(_ event: Event, at _: Instant = .zero) {
     switch event {
     case .phase(let next): phase = next
     case .broker(let broker) where broker.queue == plan.template.id:
@@ -130,7 +133,7 @@ struct QueueChurner: Sendable {
 }
 
 extension ChurnOperation.Stage {
-  fileprivate init(_ outcome: SessionOutcome) {
+  init(_ outcome: SessionOutcome) {
     switch outcome {
     case .confirmed, .message, .accepted, .counted: self = .ok
     case .empty: self = .empty

@@ -82,6 +82,8 @@ package struct ClientHoldings: Hashable, Sendable {
   package var unanswered = 0
   /// The most messages that such an answer called ready; nil if none came.
   package var flushedReady: Int?
+  /// The clients of a stream that have not finished the drain.
+  package var laggards: [StreamLaggard] = []
 
   /// Nothing.
   package init() {}

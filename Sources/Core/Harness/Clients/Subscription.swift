@@ -8,6 +8,8 @@ package struct Subscription: Hashable, Sendable {
   package var prefetch: Int?
   /// The value of `x-priority`; nil sends none.
   package var priority: Int32?
+  /// Where to attach to a stream, with 0 for its first message; nil for a queue.
+  package var offset: Int?
 
   /// A subscription.
   package init(queue: String, tag: String, prefetch: Int?, priority: Int32? = nil) {

@@ -143,16 +143,16 @@ package enum Fault: Hashable, Sendable {
 }
 
 /// How a partition cuts the links between nodes.
-public enum Partition: Hashable, Sendable {
+public enum PartitionOf<QueueKind: QueueKindProtocol>: Hashable, Sendable {
   /// The target on one side, all other nodes on the other.
-  case isolate(FaultTarget)
+  case isolate(FaultTargetOf<QueueKind>)
   /// Two halves that do not see each other, and the target, which sees both.
-  case bridge(FaultTarget)
+  case bridge(FaultTargetOf<QueueKind>)
   /// Every node sees a majority, and no two nodes see the same one; needs at least four nodes.
   case ring
   /// Nothing passes from the target to the other nodes; the way back is cut too within 0.2 s, as
   /// missing acknowledgements do to TCP, unless only the stream is to be cut.
-  case oneWay(FaultTarget, onlyStream: Bool)
+  case oneWay(FaultTargetOf<QueueKind>, onlyStream: Bool)
 }
 
 /// What a power loss does to data that was written but not synced.

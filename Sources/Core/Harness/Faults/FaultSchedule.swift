@@ -1,12 +1,12 @@
 public import Operations
 
 /// When a step of a schedule begins.
-public enum Trigger: Hashable, Sendable {
+public enum TriggerOf<QueueKind: QueueKindProtocol>: Hashable, Sendable {
   /// At this time, from the beginning of the load phase.
   case at(Duration)
   /// When this happens for the first time in the load phase, and then so much later. If it has not
   /// happened by the bound, the step is not carried out, and reported as not exercised.
-  case on(Occasion, delay: Duration, bound: Duration)
+  case on(OccasionOf<QueueKind>, delay: Duration, bound: Duration)
 
   /// The milestone that it waits for, if any.
   package var milestone: Milestone? {
@@ -24,7 +24,7 @@ public enum Trigger: Hashable, Sendable {
 }
 
 /// Something in a run that a step can wait for.
-public enum Occasion: Hashable, Sendable {
+public enum OccasionOf<QueueKind: QueueKindProtocol>: Hashable, Sendable {
   /// The first queue of this kind has another leader than before.
   case leaderChange(QueueKind)
   /// A replica of the first queue of this kind does not have everything that the leader has.
@@ -51,7 +51,7 @@ public struct FaultStep: Hashable, Sendable {
   /// Its number in the schedule.
   public var id: FaultID
   /// When it begins.
-  public var trigger: Trigger
+  package var trigger: Trigger
   /// What it does.
   package var fault: Fault
   /// Whether it is skipped if its trigger never fires or it does not apply when it is due.
@@ -80,6 +80,12 @@ public struct FaultStep: Hashable, Sendable {
   package var plannedFault: Fault {
     get { fault }
     set { fault = newValue }
+  }
+
+  /// For StoatKit, whose own `trigger` hides that name.
+  package var plannedTrigger: Trigger {
+    get { trigger }
+    set { trigger = newValue }
   }
 
   /// The earlier steps that it refers to. If one of them is skipped, so is this step.

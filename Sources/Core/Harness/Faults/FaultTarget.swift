@@ -2,7 +2,10 @@ import Environment
 public import Operations
 
 /// Whom a fault is aimed at; resolved when the fault begins, and recorded then.
-public enum FaultTarget: Hashable, Sendable {
+///
+/// Use it as `FaultTarget`. This type and those of partitions and triggers are generic only because
+/// StoatKit has its own `QueueKind`.
+public enum FaultTargetOf<QueueKind: QueueKindProtocol>: Hashable, Sendable {
   /// This node.
   case node(NodeID)
   /// The node that leads the first queue of this kind when the fault begins.
@@ -25,10 +28,10 @@ public enum FaultTarget: Hashable, Sendable {
   /// The node that reached the milestone for which the step waits.
   case trigger
   /// The nodes of all these targets, each once and in this order. None of them is a list.
-  case list([FaultTarget])
+  case list([Self])
 
   /// The targets of a list; any other target is its own only member.
-  package var members: [FaultTarget] {
+  package var members: [Self] {
     guard case .list(let targets) = self else { return [self] }
     return targets
   }
@@ -73,7 +76,7 @@ public struct TargetDraws: Hashable, Sendable {
 
   /// What a target means that does not depend on the state of the cluster; nil for one that does,
   /// and for a list, whose members are resolved one by one.
-  public func resolve(_ target: FaultTarget, among nodes: [NodeID]) -> [NodeID]? {
+  package func resolve(_ target: FaultTarget, among nodes: [NodeID]) -> [NodeID]? {
     switch target {
     case .node(let node): [node]
     case .random: Array(shuffled(nodes).prefix(1))
@@ -84,3 +87,11 @@ public struct TargetDraws: Hashable, Sendable {
     }
   }
 }
+
+/// A queue type as fault steps name it.
+public typealias QueueKindProtocol = RawRepresentable<String> & Hashable & Sendable
+
+package typealias FaultTarget = FaultTargetOf<QueueKind>
+package typealias Partition = PartitionOf<QueueKind>
+package typealias Occasion = OccasionOf<QueueKind>
+package typealias Trigger = TriggerOf<QueueKind>

@@ -116,7 +116,7 @@ package protocol StepPhrased: Hashable, Sendable {
 
 extension QueueKind {
   /// The kinds that have more than one replica.
-  package static let replicated: [QueueKind] = [.mirrored, .quorum]
+  package static let replicated: [QueueKind] = [.mirrored, .quorum, .stream]
 }
 
 extension FaultTarget: StepPhrased {

@@ -21,6 +21,12 @@ package struct ClientLayout: Sendable {
     if let churning = workload as? any ChurningWorkload {
       clients.addChurners(of: churning, in: plan)
     }
+    if let routing = workload as? any BindingWorkload {
+      problem = clients.addRouters(of: routing, in: plan) ?? problem
+    }
+    for stream in plan.queues where stream.kind == .stream {
+      problem = clients.adapt(toStream: stream, in: plan) ?? problem
+    }
   }
 
   private mutating func arrange(_ workload: any Workload, for plan: TestPlan) {
@@ -41,6 +47,10 @@ package struct ClientLayout: Sendable {
     }
     for index in clients.indices {
       clients[index].resendsUnconfirmed = traffic.resendsUnconfirmed
+      clients[index].staysCancelled = traffic.staysCancelled
+      if traffic.failsOver, !clients[index].consumesOnlyInDrain {
+        clients[index].failoverNodes = nodes
+      }
       clients[index].acknowledgesAutomatically = traffic.acknowledgesAutomatically
     }
     if traffic.acknowledgesAutomatically, clients.contains(where: \.needsManualAcks) {
@@ -125,7 +135,7 @@ extension Traffic {
 }
 
 extension ClientPlan {
-  fileprivate var needsManualAcks: Bool {
+  var needsManualAcks: Bool {
     guard case .consume(let consumption) = behaviour, !consumesOnlyInDrain else { return false }
     let answers = consumption.answers
     return answers.requeued > 0 || answers.rejected > 0 || answers.discarded > 0

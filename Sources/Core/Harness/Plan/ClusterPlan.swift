@@ -43,7 +43,7 @@ public struct QueuePlan: Hashable, Sendable {
   /// Its name in the broker.
   public var name: String
   /// How it is replicated.
-  public var kind: QueueKind
+  package var kind: QueueKind
   /// For mirrored queues: which nodes mirror it, and how.
   public var mirroring: Mirroring
   /// For quorum queues: the initial number of members; 0 for all nodes.
@@ -59,8 +59,14 @@ public struct QueuePlan: Hashable, Sendable {
   /// The keys of its operator policy.
   package var operatorPolicy = QueueSettings()
 
+  /// For StoatKit, whose own `kind` hides that name.
+  package var type: QueueKind {
+    get { kind }
+    set { kind = newValue }
+  }
+
   /// A queue.
-  public init(
+  package init(
     id: QueueID, name: String, kind: QueueKind, mirroring: Mirroring, groupSize: Int,
     options: QueueOptions = QueueOptions(), required: [Guarantee], claimed: [Guarantee] = []
   ) {

@@ -97,6 +97,8 @@ extension TestPlan {
       if group.traffic.resendsUnconfirmed { combined.resendsUnconfirmed = true }
       if group.traffic.acknowledgesAutomatically { combined.acknowledgesAutomatically = true }
       if group.traffic.isTransient { combined.isTransient = true }
+      if group.traffic.failsOver { combined.failsOver = true }
+      if group.traffic.staysCancelled { combined.staysCancelled = true }
     }
     return combined
   }

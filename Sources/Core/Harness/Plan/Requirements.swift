@@ -1,4 +1,4 @@
-public import Operations
+package import Operations
 
 /// What the verdict on a run asks of one queue.
 public struct Requirements: Hashable, Sendable {
@@ -21,7 +21,14 @@ public struct Requirements: Hashable, Sendable {
   /// the order of a channel are claimed by every kind as long as nothing fails, and by quorum
   /// queues whatever fails. One holder at a time and the prefetch are claimed by none once
   /// something fails: a new leader does not know what its consumers hold.
-  public static func usual(of kind: QueueKind, isFaulted: Bool) -> Requirements {
+  package static func usual(of kind: QueueKind, isFaulted: Bool) -> Requirements {
+    if kind == .stream {
+      return Requirements(
+        required: [
+          .atLeastOnce, .integrity, .channelOrder, .confirmProtocol, .eventualDrain, .stableOffsets,
+          .noSkips,
+        ], claimed: [.deliveryProtocol])
+    }
     var claimed: [Guarantee] = [.deliveryProtocol]
     if !isFaulted || kind == .quorum {
       claimed += [.flaggedRedelivery, .noResurrection, .channelOrder]
@@ -73,14 +80,20 @@ extension QueuePlan {
 /// for one kind of queue.
 public struct RequirementChange: Hashable, Sendable {
   /// The kind of queue; nil for all.
-  public var kind: QueueKind?
+  package var kind: QueueKind?
   /// The guarantee.
   public var guarantee: Guarantee
   /// Whether it is to be required, or not.
   public var isRequired: Bool
 
+  /// For StoatKit, whose own `kind` hides that name.
+  package var type: QueueKind? {
+    get { kind }
+    set { kind = newValue }
+  }
+
   /// A change.
-  public init(kind: QueueKind?, guarantee: Guarantee, isRequired: Bool) {
+  package init(kind: QueueKind?, guarantee: Guarantee, isRequired: Bool) {
     self.kind = kind
     self.guarantee = guarantee
     self.isRequired = isRequired
@@ -95,13 +108,7 @@ extension [QueuePlan] {
   package mutating func apply(_ change: RequirementChange) {
     let targets = Set(compactMap(\.options.deadLetters))
     for place in indices where change.kind ?? self[place].kind == self[place].kind {
-      // Only a queue that has one promises anything of a queue for its dead letters.
-      if change.guarantee == .deadLetters, self[place].options.deadLetters == nil { continue }
-      // Nor does one without mirrors promise which of them is next.
-      if change.guarantee == .oldestPromoted, self[place].kind != .mirrored { continue }
-      if change.guarantee == .queueLifecycle, !self[place].description.isChurnTemplate {
-        continue
-      }
+      guard change.guarantee.applies(to: self[place].description) else { continue }
       if change.guarantee == .singleActive, !self[place].options.singleActiveConsumer { continue }
       let isTarget = targets.contains(self[place].id)
       if isTarget, change.isRequired, change.guarantee.isAboutPublishes { continue }

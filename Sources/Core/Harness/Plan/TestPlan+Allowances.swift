@@ -10,7 +10,7 @@ extension TestPlan {
     // An application chooses per message, so its losses are explained one by one.
     if application != nil { return [] }
     return queues.map { allowance(of: $0) }.filter {
-      $0.canLose || $0.resendsUnconfirmed || $0.policy.rejectsPublishes
+      $0.canLose || $0.resendsUnconfirmed || $0.policy.rejectsPublishes || $0.retention != nil
     }
   }
 
@@ -32,7 +32,10 @@ extension TestPlan {
     let overhead = queue.kind == .quorum ? Self.propertyBytes : 0
     allowance.largestMessage = Self.largestBody(of: group.workload).map { $0 + overhead }
     allowance.acknowledgesAutomatically = traffic.acknowledgesAutomatically
-    allowance.isTransient = traffic.isTransient && queue.kind != .quorum
+    allowance.isTransient = traffic.isTransient && !queue.kind.usesMajority
+    let smallest = group.workload.settings.entries.first { $0.name == "payload-min-bytes" }
+    allowance.retention = StreamRetention(
+      queue, largestBody: allowance.largestMessage, smallestBody: smallest.map { Int($0.value) })
     allowance.resendsUnconfirmed = traffic.resendsUnconfirmed
     allowance.partitionsStopNodes = cluster.partitionHandling != .ignore
     allowance.detectionTime = cluster.netTick * 2
@@ -64,12 +67,19 @@ extension TestPlan {
       let parts = [names.dropLast().joined(separator: ", "), names.last ?? ""]
       return "In \(parts.filter { !$0.isEmpty }.joined(separator: " and ")) queues, \(rule.text)."
     }
+    if queues.contains(where: { allowance(of: $0).retention != nil }) {
+      sentences.append("Streams may remove their oldest segments (max-age, max-length-bytes).")
+    }
+    if hasStreams, schedule.steps.contains(where: { $0.fault.kind == .powerLoss }) {
+      sentences.append(
+        "Streams confirm without a sync, so loss in a power failure of a majority is documented.")
+    }
     if traffic.acknowledgesAutomatically {
       sentences.append(
         "With automatic acks, messages in flight to a consumer may be lost when its connection, a "
           + "node or the network fails.")
     }
-    if traffic.isTransient, queues.contains(where: { $0.kind != .quorum }) {
+    if traffic.isTransient, queues.contains(where: { !$0.kind.usesMajority }) {
       sentences.append(
         "Classic and mirrored queues may lose transient messages when a node that holds them "
           + "stops or restarts; quorum queues may not.")
@@ -87,6 +97,10 @@ extension TestPlan {
   package mutating func adaptRequirements() {
     for place in queues.indices {
       let allowance = self.allowance(of: queues[place])
+      // A broker that cancels a consumer may requeue what it holds.
+      if traffic(of: queues[place].id).staysCancelled {
+        queues[place].claimed.removeAll { $0 == .exclusiveHold }
+      }
       var untestable: [Guarantee] = []
       if allowance.canLose {
         untestable += [.exactlyOnceEffect, .linearizableFIFO, .linearizableBag]

@@ -30,6 +30,9 @@ extension ClientPlan {
     for index in churners.indices {
       client.churners[index].template = churners[index].template.shifted(by: queues)
     }
+    for index in routers.indices {
+      client.routers[index].template = routers[index].template.shifted(by: queues)
+    }
     if case .consume(var consumption) = behaviour {
       consumption.answers.firstClient = clients
       client.behaviour = .consume(consumption)

@@ -12,6 +12,10 @@ package struct Traffic: Hashable, Sendable, JSONRecord {
   package var acknowledgesAutomatically = false
   /// Whether messages are published with delivery mode 1.
   package var isTransient = false
+  /// Whether a client reconnects to the next node instead of its own.
+  package var failsOver = false
+  /// Whether a consumer that the broker cancels keeps its channel and idles until the drain.
+  package var staysCancelled = false
   /// When publishers exceed their own pace; nil for never.
   package var bursts: Bursts?
 
@@ -33,6 +37,8 @@ package struct Traffic: Hashable, Sendable, JSONRecord {
     traffic.acknowledgesAutomatically = try field("auto_ack", \.acknowledgesAutomatically, .bool)
     traffic.isTransient = try field("transient", \.isTransient, .bool)
     traffic.bursts = try field("bursts", \.bursts, .optional(Bursts.codec), omitting: nil)
+    traffic.failsOver = try field("failover", \.failsOver, .bool, omitting: false)
+    traffic.staysCancelled = try field("stay_connected", \.staysCancelled, .bool, omitting: false)
     return traffic
   }
 }

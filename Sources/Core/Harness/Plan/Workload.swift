@@ -142,6 +142,14 @@ public struct ClientPlan: Sendable {
   package var consumesOnlyInDrain = false
   /// Whether it opens a new channel when the broker cancels its consumer.
   package var closesChannelWhenCancelled = false
+  /// Whether it idles until the drain when the broker cancels its consumer.
+  var staysCancelled = false
+  /// The nodes among which it fails over; empty if it stays with its own.
+  var failoverNodes: [NodeID] = []
+  /// Every so many publishes go to a queue that does not exist; 0 for none.
+  package var unroutableEvery: UInt32 = 0
+  /// The clients that change bindings beside this client's queue; not listed in a history.
+  package var routers: [RouterPlan] = []
   /// The fan-out publisher whose publishes this client repeats in the history; see `FanOutCopies`.
   package var original: ClientID?
   /// The clients that churn queues beside this client's queue; they are not listed in a history.

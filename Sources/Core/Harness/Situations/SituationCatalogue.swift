@@ -22,7 +22,7 @@ package enum SituationCatalogue {
 
   /// What runs with queues of the types `kinds` can reach on a system.
   package static func entries(
-    on target: Target, kinds: [QueueKind] = QueueKind.allCases
+    on target: Target, kinds: [QueueKind] = QueueKind.defaults
   ) -> [Entry] {
     entries.filter { entry in
       entry.targets.contains(target) && entry.kinds.contains { kinds.contains($0) }
@@ -30,7 +30,7 @@ package enum SituationCatalogue {
   }
 
   package static func unreached(
-    by situations: Situations, on target: Target, kinds: [QueueKind] = QueueKind.allCases
+    by situations: Situations, on target: Target, kinds: [QueueKind] = QueueKind.defaults
   ) -> [Entry] {
     entries(on: target, kinds: kinds).filter { situations[$0.situation] == 0 }
   }
@@ -47,7 +47,8 @@ package enum SituationCatalogue {
           Entry(
             situation: situation.name(for: kind),
             summary: "\(situation.summary) (\(kind.displayName))",
-            targets: needsPolls ? managed : Target.allCases, kinds: [kind]))
+            targets: kind == .stream ? [.rabbitMQ] : needsPolls ? managed : Target.allCases,
+            kinds: [kind]))
       }
     }
     return found

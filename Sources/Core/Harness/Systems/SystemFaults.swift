@@ -151,6 +151,8 @@ package struct LinkProbe: Hashable, Sendable {
   package var waitedChunks = 0
   /// How many of the links the nodes report as down; nil where traffic is counted instead.
   package var reportedDown: Int?
+  /// What became of stream replication on these links; nil without streams or a partition.
+  package var replication: String?
 
   /// Nothing was seen.
   package init() {}
@@ -203,4 +205,10 @@ package protocol LinkWatch: System {
 extension LinkWatch {
   /// A system with one relay has nothing that could be apart.
   package var widestLinkSpread: Duration? { nil }
+}
+
+/// A system whose streams replicate over their own TCP connections.
+package protocol StreamReplication: System {
+  /// Why partitions have not cut those connections; nil if they have.
+  func obstacleToCuttingStreams() async -> String?
 }

@@ -71,9 +71,11 @@ package struct HistoryEventDecoder {
     case EventTag.delivered, EventTag.delivered + 1:
       let queue = QueueID(try input.number())
       return .delivered(Delivery(queue: queue, receipt: try receipt(tag & 1 == 1)))
-    case EventTag.damagedDelivery, EventTag.damagedDelivery + 1:
+    case EventTag.damagedDelivery...EventTag.streamDelivery + 3:
       let queue = QueueID(try input.number())
-      return .delivered(Delivery(queue: queue, receipt: try damagedReceipt(tag & 1 == 1)))
+      var received = try tag & 2 == 0 ? receipt(tag & 1 == 1) : damagedReceipt(tag & 1 == 1)
+      if tag >= EventTag.streamDelivery { received.position = try input.number() }
+      return .delivered(Delivery(queue: queue, receipt: received))
     case EventTag.settled..<EventTag.answered:
       guard let kind = SettlementKind(rawValue: (tag - EventTag.settled) >> 1) else { return nil }
       let session = SessionID(try input.number())

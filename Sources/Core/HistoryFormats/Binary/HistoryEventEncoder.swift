@@ -68,7 +68,11 @@ package struct HistoryEventEncoder {
       return write(outcome, to: &out)
     case .delivered(let delivery):
       out.small(delivery.queue.rawValue)
-      let kind = write(delivery.receipt, to: &out) ? EventTag.damagedDelivery : EventTag.delivered
+      var kind = write(delivery.receipt, to: &out) ? EventTag.damagedDelivery : EventTag.delivered
+      if delivery.receipt.position > 0 {
+        out.small(delivery.receipt.position)
+        kind |= EventTag.streamDelivery
+      }
       return kind | (delivery.receipt.redelivered ? 1 : 0)
     case .settled(let settlement):
       out.small(settlement.session.rawValue)
@@ -243,7 +247,7 @@ extension HistoryEventEncoder {
     _ delivery: Delivery, _ at: Int64, _ start: UnsafeMutablePointer<UInt8>
   ) -> Int? {
     let receipt = delivery.receipt
-    guard receipt.defects.isEmpty else { return nil }
+    guard receipt.defects.isEmpty, receipt.position == 0 else { return nil }
     let kind = EventTag.delivered | (receipt.redelivered ? 1 : 0)
     var form = ShortForm(kind, at: at, after: context.at)
     let queue = form.number(delivery.queue.rawValue)

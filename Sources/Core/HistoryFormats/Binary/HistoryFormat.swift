@@ -28,9 +28,9 @@ import Operations
 ///
 /// Payload H: string name, 8 bytes seed, string system, 8 bytes origin (ns since 1970); varint
 /// count of nodes, a varint each; varint count of queues, each varint id, string name, byte kind (0
-/// plain, 1 mirrored, 2 quorum), varint queue + 1 for dead letters or 0; varint count of clients,
-/// each varint id, byte role (0 publisher, 1 consumer), varint node, varint queue; a list of
-/// fields, which is empty so far.
+/// plain, 1 mirrored, 2 quorum, 3 stream), varint queue + 1 for dead letters or 0; varint count of
+/// clients, each varint id, byte role (0 publisher, 1 consumer), varint node, varint queue; a list
+/// of fields, which is empty so far.
 ///
 /// Payload Z: varint count of all events of the file.
 ///
@@ -62,6 +62,7 @@ import Operations
 ///     3C 3D       as 31 32, damaged         … and behind them the defects, a bit each
 ///     40 41       delivered                 queue session ~tag client ~received; 41 redelivered
 ///     42 43       as 40 41, damaged         … and behind them the defects, a bit each
+///     44...47     as 40...43, from a stream … and then the offset + 1
 ///     50...57     settled                   session ~settled; bit 0 multiple, then the kind
 ///     58...5B     answered                  session ~answered; bit 0 multiple, bit 1 positive
 ///     60          returned                  session client sequence
@@ -162,6 +163,7 @@ enum EventTag {
   static let damagedMessageRedelivered: UInt8 = 0x3D
   static let delivered: UInt8 = 0x40
   static let damagedDelivery: UInt8 = 0x42
+  static let streamDelivery: UInt8 = 0x44
   static let settled: UInt8 = 0x50
   static let answered: UInt8 = 0x58
   static let returned: UInt8 = 0x60

@@ -100,6 +100,7 @@ extension QueueKind {
     case .plain: 0
     case .mirrored: 1
     case .quorum: 2
+    case .stream: 3
     }
   }
 }

@@ -12,6 +12,17 @@ extension EvidenceTable {
       .optional(8, "message", \.message, Codec.count),
       .optional(10, "witness", \.witnessVersion, Codec.uint32),
       .optional(12, "publisher", \.publisher, Codec.uint32),
+      .optional(15, "routing", \.routing, routing.codec),
+    ])
+
+  private static let routing = FieldTable<RoutingOperation>(
+    blank: RoutingOperation(.declare), missing: "routing operation's version or function",
+    fields: [
+      .required(2, "version", \.version, Codec.count),
+      .required(
+        4, "function", \.function,
+        Codec.choice("routing function", RoutingOperation.Function.allCases.map { ($0, $0.name) })),
+      .optional(6, "subject", \.subject, Codec.count),
     ])
 
   private static let churnFunction: ValueCodec<ChurnOperation.Function> = Codec.choice(

@@ -67,9 +67,10 @@ extension HistoryLines {
           sequence: try line.large("sequence")))
     case .completed: return .completed(OperationID(try line.integer("op")), try outcome(line))
     case .delivered:
-      try line.allow(["queue", "session", "tag", "message", "redelivered", "defects"])
-      return .delivered(
-        Delivery(queue: QueueID(try line.integer("queue")), receipt: try receipt(line)))
+      try line.allow(["queue", "session", "tag", "message", "redelivered", "defects", "offset"])
+      var delivery = try Delivery(queue: QueueID(line.integer("queue")), receipt: receipt(line))
+      delivery.receipt.offset = try line.optional("offset")?.integer(in: 0...Int(UInt32.max) - 1)
+      return .delivered(delivery)
     case .settled:
       try line.allow(["session", "tag", "multiple", "kind"])
       return .settled(

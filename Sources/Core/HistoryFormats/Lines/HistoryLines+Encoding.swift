@@ -209,6 +209,7 @@ extension HistoryLineOutput {
     member(",\"tag\":", receipt.tag)
     member(",\"message\":", receipt.message)
     member(",\"redelivered\":", receipt.redelivered)
+    if receipt.position > 0 { member(",\"offset\":", receipt.position - 1) }
     if receipt.defects.isEmpty { return }
     member(",\"defects\":", JSONValue.array(receipt.defects.names.map { .string($0) }))
   }

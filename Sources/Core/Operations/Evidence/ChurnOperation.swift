@@ -48,6 +48,8 @@ public struct ChurnOperation: Hashable, Sendable {
   package var witnessVersion: UInt32?
   /// In a `DropReport`, the client that published `message`.
   package var publisher: UInt32?
+  /// In the routing workload it replaces `function`, and `number` and `publisher` are clients.
+  package var routing: RoutingOperation?
 
   /// An invocation or completion.
   public init(number: Int, function: Function, stage: Stage, message: Int? = nil) {

@@ -69,7 +69,7 @@ struct ClusterSnapshot: Sendable {
     switch kind {
     case .plain: return !targets.contains { $0 == state.leader }
     case .mirrored: return intact > 0
-    case .quorum: return intact * 2 > state.replicas.count
+    case .quorum, .stream: return intact * 2 > state.replicas.count
     }
   }
 

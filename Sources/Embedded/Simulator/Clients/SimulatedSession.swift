@@ -9,6 +9,7 @@ final class SimulatedSession: BrokerSession {
   /// Not held: the cluster's connections hold their sessions, also after a run.
   private unowned let cluster: SimulatedCluster
   private let node: NodeID
+  private var failover: Failover?
   /// By lane.
   private var reports: [(SessionEvent) -> Void]
   private var driver: SessionDriver
@@ -30,6 +31,8 @@ final class SimulatedSession: BrokerSession {
   }
 
   func start() { feed(.start) }
+
+  func follow(_ failover: Failover) { self.failover = failover }
 
   func submit(_ command: SessionCommand) {
     guard batch.add(command) else { return }
@@ -82,7 +85,7 @@ final class SimulatedSession: BrokerSession {
   private func connect() {
     attempts += 1
     let attempt = attempts
-    let connection = SimulatedConnection(node: node) { [self] news in
+    let connection = SimulatedConnection(node: failover?.next() ?? node) { [self] news in
       // What still comes on an earlier connection is nobody's.
       guard self.connection != nil, attempt == attempts else { return }
       switch news {

@@ -74,7 +74,7 @@ struct EnvironmentFaults: Sendable {
     let survives = plan.queues.allSatisfy { (queue: QueuePlan) -> Bool in
       switch queue.kind {
       case .mirrored: return false
-      case .quorum: return queue.groupSize == 0 || queue.groupSize >= 3
+      case .quorum, .stream: return queue.groupSize == 0 || queue.groupSize >= 3
       case .plain:
         return plan.group(of: queue.id).leader != node
           && queue.options.arguments["x-queue-master-locator"] == nil

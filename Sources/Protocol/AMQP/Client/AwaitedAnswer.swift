@@ -11,6 +11,8 @@ enum AwaitedAnswer: Hashable, Sendable {
   case purge
   case bind
   case unbind
+  case bindExchange
+  case unbindExchange
   case declareExchange
   case deleteExchange
   case get
@@ -38,6 +40,8 @@ extension ChannelOperation {
     case .purge(let queue): (.queue(.purge(queue: queue)), .purge)
     case .bind(let binding): (.queue(.bind(binding.answered)), .bind)
     case .unbind(let binding): (.queue(.unbind(binding)), .unbind)
+    case .bindExchange(let binding): (.exchange(.bind(binding.answered)), .bindExchange)
+    case .unbindExchange(let binding): (.exchange(.unbind(binding.answered)), .unbindExchange)
     case .declareExchange(let declaration):
       (.exchange(.declare(declaration.answered)), .declareExchange)
     case .deleteExchange(let exchange, let ifUnused):
@@ -60,6 +64,7 @@ extension AwaitedAnswer {
     case (.cancel, .basic(.cancelOk(let tag))): .cancelled(consumerTag: tag)
     case (.get, .basic(.getEmpty)): .empty
     case (.qos, .basic(.qosOk)), (.bind, .queue(.bindOk)), (.unbind, .queue(.unbindOk)),
+      (.bindExchange, .exchange(.bindOk)), (.unbindExchange, .exchange(.unbindOk)),
       (.declareExchange, .exchange(.declareOk)), (.deleteExchange, .exchange(.deleteOk)),
       (.channelOpen, .channel(.openOk)), (.confirmSelect, .confirm(.selectOk)),
       (.openingQos, .basic(.qosOk)):
@@ -85,4 +90,5 @@ extension Waivable {
 extension ConsumeRequest: Waivable {}
 extension QueueDeclaration: Waivable {}
 extension QueueBinding: Waivable {}
+extension ExchangeBinding: Waivable {}
 extension ExchangeDeclaration: Waivable {}

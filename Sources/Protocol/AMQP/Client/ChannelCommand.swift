@@ -38,6 +38,9 @@ package enum ChannelOperation: Hashable, Sendable {
   case bind(QueueBinding)
   /// Undoes a binding.
   case unbind(QueueBinding)
+  /// Binds an exchange to another.
+  case bindExchange(ExchangeBinding)
+  case unbindExchange(ExchangeBinding)
   /// Declares an exchange.
   case declareExchange(ExchangeDeclaration)
   /// Deletes an exchange.

@@ -66,7 +66,7 @@ import Testing
     #expect(summary.headline.hasPrefix("Mirrored queues lost 20 of 2,030"))
     #expect(summary.header == ["", "classic", "mirrored", "quorum"])
     #expect(summary.rows[2] == ["lost", "0", "20", "0"])
-    #expect(summary.rows[3] == ["  - requeued, then disappeared", "–", "20", "–"])
+    #expect(summary.rows[3] == ["  - delivered, then gone", "–", "20", "–"])
     let full = FigureTable(result.run).measures.filter { $0.label.hasPrefix("lost") }.map {
       measure in
       TextTable.Row(

@@ -37,13 +37,16 @@ struct MatrixRow: Sendable {
 
   static var all: [MatrixRow] {
     let accepted = MatrixRow(name: "accepted-finding", bugs: ["M20", "M17"], acceptsLoss: true)
-    return Exemption.allCases.map(MatrixRow.init) + [accepted]
+    let routing = MatrixRow(
+      name: "routing-failover", workload: "{name: routing, set: {hold: 1ms}}",
+      traffic: "rate: 50, failover: true")
+    return Exemption.allCases.compactMap(MatrixRow.init) + [accepted, routing]
   }
 }
 
 extension MatrixRow {
   /// The switch has no default, so that an exemption cannot be added without its row.
-  init(_ exemption: Exemption) {
+  init?(_ exemption: Exemption) {
     self.init(name: exemption.rawValue)
     let unneeded: [Exemption] = [
       .consumerFailover, .metadataPartition, .manualRecovery, .expectation,
@@ -83,6 +86,9 @@ extension MatrixRow {
     case .manualRecovery:
       steps += ", {after: 2s, fault: disk-error, target: n3}, {after: 1s, fault: heal}"
       settings = "claim-liveness: true"
+    // The simulator has no streams. Its rows are in StreamCheckerTests and
+    // StreamAndRoutingLieTests.
+    case .streamRetention: return nil
     case .documentedLoss:
       (kinds, expectation) = ("mirrored,quorum", "quorum:confirmed>0")
       settings = "partition-handling: autoheal"

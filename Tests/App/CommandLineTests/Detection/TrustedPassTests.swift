@@ -127,7 +127,7 @@ import Testing
   }
 
   @Test func aLaterWipeDoesNotExcuseALoss() async throws {
-    try scratch.write("s.yaml", MatrixRow(.destroyedReplicas).yaml)
+    try scratch.write("s.yaml", #require(MatrixRow(.destroyedReplicas)).yaml)
     try await expectRun(Self.simulate + " --plant-bug M1", exits: 1)
     try await expectRun("check --explain runs/latest", exits: 1)
   }

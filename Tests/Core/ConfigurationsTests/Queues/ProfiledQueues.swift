@@ -25,7 +25,7 @@ struct ProfiledQueues {
   }
 
   static var unchanged: [QueuePlan] {
-    QueueKind.allCases.enumerated().map { index, kind in
+    QueueKind.defaults.enumerated().map { index, kind in
       QueuePlan(
         id: QueueID(UInt32(index)), name: "stoat.kill.\(kind.rawValue)", kind: kind,
         mirroring: Mirroring(replicas: 0, syncMode: .automatic, promoteOnFailure: .always),

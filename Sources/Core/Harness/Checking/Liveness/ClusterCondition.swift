@@ -131,7 +131,7 @@ package struct ClusterCondition: Sendable {
   package func healthyNodes(for queue: QueuePlan) -> [NodeID] {
     let group = nodes.filter { !faults.isOutOfService($0.id) }
     guard !faults.affectsAllNodes, absentNode == nil, group.count * 2 > nodes.count,
-      queue.kind == .quorum ? hasQuorum(queue, in: group) : hasLeader(queue, in: group)
+      queue.kind.usesMajority ? hasQuorum(queue, in: group) : hasLeader(queue, in: group)
     else { return [] }
     return group.map(\.id).filter { !faults.cutsClients(of: $0) }
   }
@@ -141,6 +141,8 @@ package struct ClusterCondition: Sendable {
     let isEverywhere =
       (queue.groupSize == 0 || queue.groupSize >= nodes.count)
       && !faults.includes { $0 == .removeMember }
+    // A channel finds a stream's leader in the metadata store.
+    if queue.kind == .stream, !Self.agree(group) { return false }
     guard faults.wiped.isEmpty else {
       return isEverywhere && group.count == nodes.count && faults.wiped.count * 2 < nodes.count
     }

@@ -61,7 +61,8 @@ struct Heal: FaultAction {
     let before = (cut: try await links.probe(open), slow: try await links.probe(smooth))
     // Probes over SSH take long enough for another step to cut some of these links again.
     let stillOpen: @Sendable () -> [LinkWay] = {
-      links.dropsPackets ? open.filter { !context.board.isCut($0) } : open
+      links.dropsPackets || context.queues.contains { $0.kind == .stream }
+        ? open.filter { !context.board.isCut($0) } : open
     }
     try await links.open(stillOpen())
     try await links.smooth(smooth)

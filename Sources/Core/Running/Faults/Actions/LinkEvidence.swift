@@ -34,6 +34,7 @@ extension LinkProbe {
       "\(stalled) of \(ways) directed links stalled", "\(heldBytes) bytes held",
       "\(passedBytes) bytes passed since",
     ]
+    if let replication { parts.append(replication) }
     if shaped > 0 {
       parts.append("\(shaped) with conditions")
       let least = leastDelay.map { ", the shortest by \($0 / .milliseconds(1)) ms" } ?? ""

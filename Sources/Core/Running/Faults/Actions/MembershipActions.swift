@@ -26,14 +26,18 @@ struct ChangeMembership: FaultAction {
   }
 
   func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
-    if !isMember, let reason = cluster.obstacle(toLosing: targets, from: .quorum) { return reason }
+    for kind in [QueueKind.quorum, .stream] where !isMember {
+      if let reason = cluster.obstacle(toLosing: targets, from: kind) { return reason }
+    }
     guard changing(targets, in: cluster).isEmpty else { return nil }
     return "the target is a member of "
       + (isMember ? "every quorum queue that has a leader" : "no quorum queue")
   }
 
   private func changing(_ targets: [NodeID], in cluster: ClusterSnapshot) -> [QueuePlan] {
-    cluster.queues(of: .quorum) { $0.replicas.contains { targets.contains($0.node) } != isMember }
+    [QueueKind.quorum, .stream].flatMap { kind in
+      cluster.queues(of: kind) { $0.replicas.contains { targets.contains($0.node) } != isMember }
+    }
   }
 
   func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
@@ -81,7 +85,7 @@ struct ChangeMembership: FaultAction {
     guard let broker = context.system as? any MembershipChanges else { return }
     let size = context.system.nodes.count
     let everywhere = context.queues.filter {
-      $0.kind == .quorum && $0.replicas(among: size) == size
+      $0.kind.usesMajority && $0.replicas(among: size) == size
     }
     let rejoined = wiped.map {
       OperatorChanges.Membership(node: $0, queues: everywhere.map(\.name))

@@ -10,8 +10,8 @@ struct QuorumMembers: Sendable {
   let context: FaultContext
   let broker: any MembershipChanges
 
-  /// The names of the plan's quorum queues, dead-letter queues included.
-  var queueNames: [String] { context.queues.filter { $0.kind == .quorum }.map(\.name) }
+  /// The names of the plan's quorum queues and streams, dead-letter queues included.
+  var queueNames: [String] { context.queues.filter(\.kind.usesMajority).map(\.name) }
 
   /// Repeats the change until every queue shows it. Throws if one does not within `patience`.
   /// A new member has to copy the queue's backlog first, so a change that the broker has accepted

@@ -1,0 +1,139 @@
+import Environment
+import Harness
+import Operations
+
+/// A publish to an exchange of the routing workload.
+struct RoutedMessage: Sendable {
+  let id: MessageID
+  let route: Int
+  let node: NodeID
+  let start: Instant
+  /// When it was confirmed or returned; nil if it was not.
+  var end: Instant?
+  var isReturned = false
+}
+
+/// The history of one queue of the routing workload: its bindings, and what it delivered.
+struct BoundQueue: Sendable {
+  enum Route {
+    case bound(RoutingTable.Binding, since: Instant), unbound, uncertain
+  }
+
+  private struct Change: Sendable {
+    let isBound: Bool
+    let node: NodeID
+    let start: Instant
+    /// Nil unless it succeeded.
+    var end: Instant?
+    /// The states that earlier indeterminate changes can still set, at any time.
+    var pending: Set<Bool>
+  }
+
+  /// A transient queue is known to last only as long as one subscription.
+  private struct Subscription: Sendable {
+    let start: Instant
+    var isOpen = true
+    /// When each fence was published, and when it was received or returned.
+    var audits: [(sent: Instant, done: Instant)] = []
+  }
+
+  let number: Int
+  let home: NodeID
+  private(set) var isDurable = false
+  private(set) var received: [MessageID: Instant] = [:]
+  private var changes = RoutingTable.bindings.map { _ in [Change]() }
+  private var subscriptions: [Subscription] = []
+  private var fences: [MessageID: Instant] = [:]
+
+  init(number: Int, home: NodeID) { (self.number, self.home) = (number, home) }
+
+  func name(_ template: QueueDescription) -> String {
+    "the \(isDurable ? "durable" : "transient") queue "
+      + template.churnedName(node: home, number: number)
+  }
+
+  /// Returns whether `message` is one of its fences.
+  mutating func observe(
+    _ operation: RoutingOperation, _ stage: ChurnOperation.Stage, _ message: MessageID,
+    on node: NodeID, at now: Instant
+  ) -> Bool {
+    let (binding, last) = (operation.subject ?? 0, subscriptions.count - 1)
+    switch (operation.function, stage) {
+    case (.declare, _): isDurable = true
+    case (.subscribe, .ok): subscriptions.append(Subscription(start: now))
+    case (.close, _): if last >= 0 { subscriptions[last].isOpen = false }
+    case (.bind, .invoke), (.unbind, .invoke):
+      let pending = changes[binding].last.map {
+        $0.pending.union($0.end == nil ? [$0.isBound] : [])
+      }
+      changes[binding].append(
+        Change(isBound: operation.function == .bind, node: node, start: now, pending: pending ?? [])
+      )
+    case (.bind, .ok), (.unbind, .ok):
+      if let index = changes[binding].indices.last { changes[binding][index].end = now }
+    case (.bind, .fail), (.unbind, .fail): _ = changes[binding].popLast()
+    case (.fence, .invoke): fences[message] = now
+    case (.fence, .returned), (.receive, _):
+      received[message] = received[message] ?? now
+      guard let sent = fences[message], last >= 0, subscriptions[last].isOpen else { break }
+      subscriptions[last].audits.append((sent, now))
+    default: break
+    }
+    return fences[message] != nil
+  }
+
+  /// Whether its last audit should have covered a message published at this time.
+  func owesAudit(since start: Instant, _ stability: ClusterStability) -> Bool {
+    if stability.gone.contains(home) { return false }
+    return isDurable
+      || (subscriptions.last?.start ?? start < start && stability.hasRecovered(by: start))
+  }
+
+  /// When the queue had certainly delivered a message that was published during `span`.
+  func audit(after span: ClosedRange<Instant>) -> Instant? {
+    // What an interrupted subscription held can be requeued after the fence of the next.
+    let subscription =
+      isDurable ? subscriptions.first : subscriptions.last { $0.start < span.lowerBound }
+    return subscription?.audits.first { $0.sent > span.upperBound }?.done
+  }
+
+  func route(
+    of message: RoutedMessage, during span: ClosedRange<Instant>, isReplicated: Bool,
+    _ stability: ClusterStability
+  ) -> Route {
+    func state(_ binding: Int) -> Bool? {
+      guard let change = lastChange(of: binding, until: span.upperBound) else { return false }
+      guard let end = change.end, end < span.lowerBound, !change.pending.contains(!change.isBound),
+        change.node == message.node || stability.hasSpread(end, by: span.lowerBound),
+        !stability.mayUndo(change.start...max(change.start, end), by: span.upperBound)
+      else { return nil }
+      if !change.isBound || isReplicated { return change.isBound }
+      return survives(from: change.start, to: span.upperBound, stability) ? true : nil
+    }
+    var route = Route.unbound
+    for (index, binding) in RoutingTable.bindings.enumerated()
+    where binding.matches.contains(message.route) {
+      let path = [state(index), binding.isToRelay ? state(RoutingTable.relay) : true]
+      if path == [true, true], let since = lastChange(of: index, until: span.upperBound)?.end {
+        return .bound(binding, since: since)
+      }
+      if !path.contains(false) { route = .uncertain }
+    }
+    return route
+  }
+
+  /// Whether a classic queue certainly kept its bindings, which go when it is deleted.
+  private func survives(from start: Instant, to end: Instant, _ stability: ClusterStability) -> Bool
+  {
+    if isDurable { return !stability.disturbances(in: start...end).contains(where: \.destroysData) }
+    guard let since = subscriptions.last(where: { $0.start <= end })?.start, since <= start else {
+      return false
+    }
+    return !stability.mayUndo(since...end, by: end)
+  }
+
+  private func lastChange(of binding: Int, until end: Instant) -> Change? {
+    let count = changes[binding].firstPlace { $0.start <= end }
+    return changes[binding].prefix(count).last
+  }
+}

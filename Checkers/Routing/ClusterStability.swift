@@ -1,0 +1,110 @@
+import Environment
+import Harness
+import Operations
+
+/// The periods in which the nodes of a cluster need not agree on its bindings.
+struct ClusterStability: Sendable {
+  /// From a fault or a failure until one net tick after the cluster is healthy again.
+  struct Disturbance: Sendable {
+    var start: Instant
+    var end = Instant(nanoseconds: .max)
+    var maySplit = false
+    var failsNodes = false
+    var destroysData = false
+    var losesPower = false
+    var stopped: Set<NodeID> = []
+  }
+
+  /// How long a healthy cluster may take to apply a change on all nodes. Khepri answers a client
+  /// before its followers have applied the change.
+  private static let propagation = Duration.seconds(2)
+  /// How long a poll may take to notice a failure that no fault caused.
+  private static let detection = Duration.seconds(5)
+
+  /// Mnesia's log is buffered for two seconds, and never synced.
+  private static let writeDelay = Duration.seconds(5)
+
+  private let netTick: Duration
+  private let nodes: Int
+  private let usesKhepri: Bool
+  private var condition: ClusterCondition
+  private var periods: [Disturbance] = []
+  private var isDisturbed = false
+  /// By then the run has undone some faults without an event.
+  private var isDraining = false
+
+  init(header: HistoryHeader, criteria: Criteria) {
+    nodes = header.nodes.count
+    let assumed = ClusterPlan(
+      nodes: nodes, partitionHandling: .ignore, netTick: .seconds(60), bootDeadline: .zero)
+    let plan = criteria.liveness ?? LivenessPlan(cluster: assumed, queues: [])
+    netTick = plan.cluster.netTick
+    condition = ClusterCondition(plan, nodes: header.nodes)
+    usesKhepri = criteria.usesKhepri(on: header.system)
+  }
+
+  var gone: [NodeID] { condition.faults.gone }
+
+  /// Whether the faults are over and the cluster has settled.
+  func hasRecovered(by now: Instant) -> Bool {
+    condition.faults.lastEvent ?? .zero <= now && disturbances(in: now...now).isEmpty
+  }
+
+  mutating func observe(_ event: TimedEvent) {
+    switch event.event {
+    case .fault(let fault):
+      condition.observe(event)
+      let kind = FaultKind(rawValue: fault.name)
+      var period = reopen(at: event.at)
+      if kind?.maySplitCluster != false { period.maySplit = true }
+      if kind?.stopsOrSeparatesNodes != false { period.failsNodes = true }
+      if kind?.destroysData == true { period.destroysData = true }
+      if kind == .powerLoss { period.losesPower = true }
+      if kind?.stopsNode == true { period.stopped.formUnion(fault.nodes) }
+      periods.append(period)
+    case .broker(let broker):
+      condition.observe(event)
+      guard broker.kind == .partitioned || (condition.isPolled && !condition.isWhole) else { break }
+      var period = reopen(at: event.at + (.zero - Self.detection))
+      period.failsNodes = true
+      if broker.kind == .partitioned { period.maySplit = true }
+      periods.append(period)
+    case .phase(.drain): isDraining = true
+    default: return
+    }
+    let hasFault = isDraining ? condition.faults.outlastsRun : condition.faults.isActive
+    guard isDisturbed, condition.isWhole, !hasFault else { return }
+    isDisturbed = false
+    periods[periods.count - 1].end = event.at + netTick
+  }
+
+  /// Takes out the period that lasts until `start`, or makes one.
+  private mutating func reopen(at start: Instant) -> Disturbance {
+    isDisturbed = true
+    guard let last = periods.last, last.end >= start else { return Disturbance(start: start) }
+    var period = periods.removeLast()
+    period.end = Instant(nanoseconds: .max)
+    return period
+  }
+
+  func disturbances(in span: ClosedRange<Instant>) -> [Disturbance] {
+    periods.filter { $0.start <= span.upperBound && $0.end >= span.lowerBound }
+  }
+
+  /// Whether every node has applied a change that succeeded at `completed`.
+  func hasSpread(_ completed: Instant, by now: Instant) -> Bool {
+    let due = completed + Self.propagation
+    return (disturbances(in: due...due).first?.end ?? due) < now
+  }
+
+  /// Whether Mnesia may have discarded a change. It does so on the losing side of a partition, and
+  /// when all nodes stop, because it answers before it has written to disk.
+  func mayUndo(_ change: ClosedRange<Instant>, by now: Instant) -> Bool {
+    if usesKhepri, !condition.hasReportedPartition { return false }
+    return disturbances(in: change.lowerBound...max(change.upperBound, now)).contains {
+      let mayBeUnwritten = $0.losesPower || $0.start <= change.upperBound + Self.writeDelay
+      return ($0.stopped.count >= nodes && mayBeUnwritten)
+        || ($0.maySplit && $0.start <= change.upperBound)
+    }
+  }
+}

@@ -1,0 +1,122 @@
+import Environment
+import Harness
+import Hosts
+import Judging
+import Operations
+import Program
+import Store
+import TestSupport
+import Testing
+
+@Suite struct StreamAndRoutingTests {
+  private let scratch: ScratchDirectory
+
+  init() throws { scratch = try ScratchDirectory() }
+
+  /// The output in one line.
+  @discardableResult
+  private func stoat(_ line: String, exits code: Int32 = 0) async throws -> String {
+    let words = line.split(separator: " ").map(String.init)
+    let result = try await StoatProgram.run(words, in: scratch.path, timeout: .seconds(400))
+    let text = result.output + result.errors
+    #expect(result.ending == .exited(code), "\(line): \(text)")
+    return text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+  }
+
+  private func history(_ path: String = "runs/latest/history.stoat") throws -> History {
+    try HistoryFile.open(scratch.file(path)).readAll().0
+  }
+
+  @Test(arguments: [
+    ("compare --system embedded --queue-types stream", "has no streams"),
+    ("compare --system simulated --scenario stream-resend", "has no streams"),
+    ("plan --queue-types stream --workload requeue", "cannot use a stream"),
+    ("plan --queue-types stream --workload linearizable", "cannot use a stream"),
+    ("plan --queue-types stream --auto-ack", "cannot use a stream"),
+    ("plan --queue-types stream --queue-arg x-max-age=soon", "such as 30s"),
+    ("plan --queue-types stream --app true", "--app"),
+    ("plan --workload routing --policy max-length=5", "keep every message"),
+    ("compare --system embedded --workload routing --client rabbitmq-c", "--client stoat"),
+  ])
+  func whatCannotRunIsRefused(line: String, cause: String) async throws {
+    #expect(try await stoat(line, exits: 64).contains(cause))
+  }
+
+  @Test func streamsRunOnlyOnRequest() async throws {
+    try scratch.write("s.yaml", "{name: s, summary: S., groups: [{types: [Stream]}], steps: []}")
+    for (options, hasStream) in [
+      ("", false), ("--scenario s.yaml", true), ("--scenario stream-resend", true),
+    ] {
+      #expect(try await stoat("plan " + options).contains(#""kind": "stream""#) == hasStream)
+    }
+  }
+
+  @Test(arguments: [
+    "simulated --workload routing", "simulated --workload fan-out", "embedded --client rabbitmq-c",
+  ])
+  func clientsMoveToTheNextNode(system: String) async throws {
+    try scratch.write(
+      "s.yaml",
+      "{name: s, summary: S., tail: 3s, steps: [{at: 1s, fault: reset-clients, target: n3}]}")
+    try await stoat("compare --scenario s.yaml --failover --no-control --system " + system)
+    let history = try history()
+    var nodes: [ClientID: [UInt32]] = [:]
+    for case .sessionOpened(let opening) in history.events.map(\.event) {
+      nodes[opening.client, default: []].append(opening.node.rawValue)
+    }
+    for client in history.header.clients {
+      #expect(nodes[client.id] == (client.node == NodeID(3) ? [3, 1] : [client.node.rawValue]))
+    }
+  }
+
+  @Test func aPartitionOfRabbitMQCutsStreamReplication() async throws {
+    try scratch.write(
+      "s.yaml",
+      "{name: s, summary: S., net-tick: 20s, tail: 3s, steps: [{at: 2s, fault: isolate, target: "
+        + "n3}, {after: 3s, fault: heal}]}"
+    )
+    try await stoat(
+      "compare --scenario s.yaml --queue-types stream --workload routing --no-control")
+    let details = try history().events.compactMap { timed -> String? in
+      if case .fault(let fault) = timed.event, fault.stage == .proved { fault.detail } else { nil }
+    }
+    #expect(details.first?.contains("bytes of stream replication dropped") == true)
+  }
+
+  /// The stored run cut the power of all nodes under a stream, with routing and failover. RabbitMQ
+  /// lost 80 messages then, and one more after the restart.
+  @Test func aStoredRunOpensAndOnlyItsPowerLossIsDocumented() async throws {
+    let fixture = ProjectFiles.root + "/Tests/Fixtures/streams-1.tar.gz"
+    try await stoat("verify " + fixture)
+    let unpack = Command("/bin/tar", ["xf", fixture, "--strip-components=1", "-C", scratch.path])
+    try #require(try await LocalHost().run(unpack, timeout: .seconds(60)).succeeded)
+    try await stoat("export history.stoat copy.jsonl")
+    try await stoat("export history.stoat copy.edn", exits: 64)
+    try await stoat("check copy.jsonl --checker ledger", exits: 1)
+    #expect(try history("copy.jsonl").events == history("history.stoat").events)
+
+    var result = try ResultsFile.read(Paths.text(of: scratch.file("results.json")))
+    func exemptions(of guarantee: Guarantee = .atLeastOnce) -> [Exemption?] {
+      RunFindings(result, for: .assessment).violations.filter {
+        $0.signature.guarantee == guarantee.rawValue
+      }.map(\.exemption)
+    }
+    #expect(exemptions() == [nil])
+    let index = try #require(
+      result.run.queues[0].findings.firstIndex { $0.guarantee == .atLeastOnce })
+    result.run.judgement.queues[0].findings[index].witnesses.removeLast()
+    #expect(exemptions() == [.documentedLoss])
+
+    let progress = try #require(
+      result.run.queues[0].findings.firstIndex { $0.guarantee == .progress })
+    result.run.judgement.queues[0].required.append(.progress)
+    for symptom in [LivenessSymptom.starvedConsumer, .noConfirms] {
+      let stall = Witness(
+        from: .zero + .seconds(25), to: .zero + .seconds(60), text: WitnessText(symptom.rawValue))
+      result.run.judgement.queues[0].findings[progress] = Finding(
+        guarantee: .progress, queue: QueueID(0), judgement: .violated, violations: 1,
+        witnesses: [stall])
+      #expect(exemptions(of: .progress) == [symptom == .noConfirms ? nil : .documentedLoss])
+    }
+  }
+}
