@@ -71,9 +71,16 @@ struct ManagedQueues: Sendable {
   func states(_ names: [String], on node: NodeID) async throws(SystemFailure) -> [QueueState] {
     let resource = ClusterAccess.path("queues", access.virtualHost)
     let key = "synchronised_slave_nodes"
-    let rows = try await access.get(
+    var rows = try await access.get(
       "\(resource)?\(ClusterAccess.directly)", from: node, timeout: ClusterAccess.pollTimeout
     ).rows
+    // With the totals, RabbitMQ leaves out the leader and members of a stream.
+    if names.contains(where: { row(of: $0, in: rows)?["type"] == "stream" }) {
+      let plain = try await access.get(
+        "\(resource)?disable_stats=true", from: node, timeout: ClusterAccess.pollTimeout
+      ).rows
+      rows = rows.filter { $0["type"] != "stream" } + plain.filter { $0["type"] == "stream" }
+    }
     // The direct answer can omit synchronised mirrors.
     var statistics: [JSONValue] = []
     if rows.contains(where: { nodes($0[key]).count < nodes($0["slave_nodes"]).count }) {
@@ -125,7 +132,7 @@ struct ManagedQueues: Sendable {
   private func state(named name: String, _ row: JSONValue, synchronised: [NodeID]) -> QueueState {
     var leader: NodeID?
     let replicas: [ReplicaState]
-    if row["type"] == "quorum" {
+    if row["type"] == "quorum" || row["type"] == "stream" {
       let (members, online) = (nodes(row["members"]), nodes(row["online"]))
       leader = online.first {
         $0 == access.id(named: row["leader"]) && online.count * 2 > members.count
