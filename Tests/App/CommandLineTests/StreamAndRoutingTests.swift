@@ -83,8 +83,7 @@ import Testing
     #expect(details.first?.contains("bytes of stream replication dropped") == true)
   }
 
-  /// The stored run cut the power of all nodes under a stream, with routing and failover. RabbitMQ
-  /// lost 80 messages then, and one more after the restart.
+  /// The stored run cut the power of all nodes under a stream, with routing and failover.
   @Test func aStoredRunOpensAndOnlyItsPowerLossIsDocumented() async throws {
     let fixture = ProjectFiles.root + "/Tests/Fixtures/streams-1.tar.gz"
     try await stoat("verify " + fixture)
@@ -101,11 +100,13 @@ import Testing
         $0.signature.guarantee == guarantee.rawValue
       }.map(\.exemption)
     }
-    #expect(exemptions() == [nil])
+    #expect(exemptions() == [.documentedLoss])
     let index = try #require(
       result.run.queues[0].findings.firstIndex { $0.guarantee == .atLeastOnce })
-    result.run.judgement.queues[0].findings[index].witnesses.removeLast()
-    #expect(exemptions() == [.documentedLoss])
+    let stored = result
+    result.run.judgement.queues[0].findings[index].witnesses[0].from = .zero + .seconds(20)
+    #expect(exemptions() == [nil])
+    result = stored
 
     let progress = try #require(
       result.run.queues[0].findings.firstIndex { $0.guarantee == .progress })

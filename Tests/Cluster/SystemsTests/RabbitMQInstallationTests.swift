@@ -50,12 +50,12 @@ import Testing
     let found = try await tree.find(home: "four/home")
     #expect(found.erlangRoot == "\(tree.path)/four/erlang")
     #expect(found.packages == ["erlang-base 1:27", "rabbitmq-server 4.0.5-6"])
-    #expect(found.kinds == [.plain, .quorum])
+    #expect(found.kinds == [.plain, .quorum, .stream])
     // Since 4.0 only its name is left of the module that kept policies of mirrors.
     try tree.file("four/home/plugins/rabbit-4.0.5/ebin/rabbit_mirror_queue_misc.beam", "")
-    #expect(try await tree.find(home: "four/home").kinds == [.plain, .quorum])
+    #expect(try await tree.find(home: "four/home").kinds == [.plain, .quorum, .stream])
     try tree.file("four/home/plugins/rabbit-4.0.5/ebin/rabbit_mirror_queue_slave.beam", "")
-    #expect(try await tree.find(home: "four/home").kinds == QueueKind.defaults)
+    #expect(try await tree.find(home: "four/home").kinds == QueueKind.allCases)
   }
 
   /// Before 3.9 the server itself is an archive.
@@ -139,7 +139,7 @@ import Testing
           serverScript: "/usr/lib/rabbitmq/bin/rabbitmq-server", version: "3.10.8",
           erlangRoot: "/usr/lib/erlang", erlangVersion: "25.2.3",
           erlCall: "/usr/lib/erlang/lib/erl_interface-5.3/bin/erl_call",
-          epmd: "/usr/lib/erlang/erts-13.1.5/bin/epmd", kinds: [.plain, .quorum]))
+          epmd: "/usr/lib/erlang/erts-13.1.5/bin/epmd", kinds: [.plain, .quorum, .stream]))
     host.refuse(SystemFailure(.timedOut, "h1 is out of reach"))
     let silent = await #expect(throws: SystemFailure.self) {
       try await RabbitMQInstallation.find(home: nil, on: host)
