@@ -12,13 +12,9 @@ public struct ConsumerChurnWorkload: Workload {
   public static let parameters =
     Publishing.parameters + [
       WorkloadParameter("consumers-per-node", 2, in: 1...32, "consumers per node and queue"),
-      WorkloadParameter(
-        "prefetch", 10, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
-      WorkloadParameter(
-        "hold-ns", 50_000_000, in: 0...3_600_000_000_000,
-        "consumer processing time per message"),
-      WorkloadParameter(
-        "nacked-per-mille", 0, in: 0...1_000, "deliveries requeued by basic.nack"),
+      .prefetch(10),
+      .hold(nanoseconds: 50_000_000),
+      .nacked(perMille: 0),
       WorkloadParameter(
         "join-interval-ns", 500_000_000, in: 0...3_600_000_000_000,
         "interval between the first subscriptions of a queue's consumers"),
@@ -28,20 +24,13 @@ public struct ConsumerChurnWorkload: Workload {
       WorkloadParameter(
         "absence-ns", 500_000_000, in: 0...3_600_000_000_000,
         "mean time that a consumer stays away, unless it resubscribes at once"),
-      WorkloadParameter(
-        "cancel-per-mille", 150, in: 0...1_000,
-        "subscriptions that end with basic.cancel and an absence"),
-      WorkloadParameter(
-        "close-channel-per-mille", 100, in: 0...1_000,
-        "subscriptions that end with channel.close"),
-      WorkloadParameter(
-        "close-connection-per-mille", 25, in: 0...1_000,
-        "subscriptions that end with connection.close"),
-      WorkloadParameter(
-        "drop-connection-per-mille", 25, in: 0...1_000,
+      .share("cancel-per-mille", 150, "subscriptions that end with basic.cancel and an absence"),
+      .share("close-channel-per-mille", 100, "subscriptions that end with channel.close"),
+      .share("close-connection-per-mille", 25, "subscriptions that end with connection.close"),
+      .share(
+        "drop-connection-per-mille", 25,
         "subscriptions that end with a dropped connection; all others cancel and resubscribe"),
-      WorkloadParameter(
-        "same-tag-per-mille", 700, in: 0...1_000, "cancels after which the consumer tag is reused"),
+      .share("same-tag-per-mille", 700, "cancels after which the consumer tag is reused"),
     ]
 
   private let seed: UInt64
@@ -62,14 +51,12 @@ public struct ConsumerChurnWorkload: Workload {
 
   /// Publishers and consumers on every node and queue.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let consumption = Consumption(
-      supply: .push(prefetch: Int(settings["prefetch"])),
-      hold: .nanoseconds(settings["hold-ns"]),
+    let consumers = settings.subscribers(
       answers: AnswerMix(seed: seed, requeued: Int(settings["nacked-per-mille"])))
     let interval = Duration.nanoseconds(settings["join-interval-ns"])
     let churn = self.churn
     return Publishing(seed: seed, settings: settings)
-      .clients(nodes: nodes, queues: queues, consuming: consumption)
+      .clients(nodes: nodes, queues: queues) { _ in [consumers] }
       .assigningLifecycles { rank, _ in ConsumerLifecycle(joinDelay: interval * rank, churn: churn)
       }
   }

@@ -31,3 +31,45 @@ extension QueuePlan {
     return queue
   }
 }
+
+/// The consumer parameters that several workloads have, each with a default of its own.
+extension WorkloadParameter {
+  static let getPause = Self(
+    "get-pause-ns", 50_000_000, in: 1_000_000...3_600_000_000_000,
+    "pause after a basic.get that found the queue empty")
+
+  static func prefetch(_ count: Int64) -> Self {
+    Self("prefetch", count, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited")
+  }
+
+  static func hold(nanoseconds: Int64) -> Self {
+    Self("hold-ns", nanoseconds, in: 0...3_600_000_000_000, "consumer processing time per message")
+  }
+
+  static func nacked(perMille: Int64) -> Self {
+    share("nacked-per-mille", perMille, "deliveries requeued by basic.nack")
+  }
+
+  static func share(_ name: String, _ perMille: Int64, _ help: String) -> Self {
+    Self(name, perMille, in: 0...1_000, help)
+  }
+}
+
+extension WorkloadSettings {
+  /// The consumers that use basic.consume.
+  func subscribers(answers: AnswerMix = AnswerMix()) -> ConsumerGroup {
+    ConsumerGroup(
+      perNode: self["consumers-per-node"],
+      consumption: Consumption(
+        supply: .push(prefetch: Int(self["prefetch"])), hold: hold, answers: answers))
+  }
+
+  /// The consumers that poll with basic.get.
+  var getters: ConsumerGroup {
+    ConsumerGroup(
+      perNode: self["getters-per-node"],
+      consumption: Consumption(supply: .get(pause: .nanoseconds(self["get-pause-ns"])), hold: hold))
+  }
+
+  private var hold: Duration { .nanoseconds(self["hold-ns"]) }
+}

@@ -18,13 +18,9 @@ public struct DeadLetterWorkload: Workload {
         "1: quorum queues use the at-least-once dead-letter strategy"),
       WorkloadParameter(
         "consumers-per-node", 1, in: 0...32, "consumers per node, on both queues"),
-      WorkloadParameter(
-        "prefetch", 5, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
-      WorkloadParameter(
-        "hold-ns", 80_000_000, in: 0...3_600_000_000_000,
-        "consumer processing time per message"),
-      WorkloadParameter(
-        "discarded-per-mille", 100, in: 0...1_000, "deliveries discarded by basic.nack"),
+      .prefetch(5),
+      .hold(nanoseconds: 80_000_000),
+      .share("discarded-per-mille", 100, "deliveries discarded by basic.nack"),
     ]
 
   /// That every message arrives only of quorum queues that are told to see to it: no other promises
@@ -72,24 +68,10 @@ public struct DeadLetterWorkload: Workload {
 
   /// Publishers to the queues; consumers of both, of which those of the first discard some.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let publishing = Publishing(seed: seed, settings: settings)
-    let final = Consumption(
-      supply: .push(prefetch: Int(settings["prefetch"])), hold: .nanoseconds(settings["hold-ns"]))
-    var discarding = final
-    discarding.answers = AnswerMix(seed: seed, discarded: Int(settings["discarded-per-mille"]))
-    var roster = ClientRoster()
-    for queue in queues {
-      for node in nodes {
-        if queue.deadLetters != nil {
-          roster.add(settings["publishers-per-node"], .publisher, on: node, of: queue.id) {
-            publishing.behaviour(of: $0)
-          }
-        }
-        roster.add(settings["consumers-per-node"], .consumer, on: node, of: queue.id) { _ in
-          .consume(queue.deadLetters == nil ? final : discarding)
-        }
-      }
-    }
-    return roster.clients
+    let discarding = AnswerMix(seed: seed, discarded: Int(settings["discarded-per-mille"]))
+    let isSource = queues.map { $0.deadLetters != nil }
+    return Publishing(seed: seed, settings: settings).clients(
+      nodes: nodes, queues: queues, hasPublishers: { isSource[$0] },
+      consumers: { [settings.subscribers(answers: isSource[$0] ? discarding : AnswerMix())] })
   }
 }

@@ -12,11 +12,8 @@ public struct FanOutWorkload: Workload {
     Publishing.parameters + [
       WorkloadParameter("bound-queues", 3, in: 2...16, "queues that each publish is routed to"),
       WorkloadParameter("consumers-per-node", 1, in: 0...32, "consumers per node and bound queue"),
-      WorkloadParameter(
-        "prefetch", 10, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
-      WorkloadParameter(
-        "hold-ns", 80_000_000, in: 0...3_600_000_000_000,
-        "consumer processing time per message"),
+      .prefetch(10),
+      .hold(nanoseconds: 80_000_000),
     ]
 
   private let seed: UInt64
@@ -48,22 +45,9 @@ public struct FanOutWorkload: Workload {
   /// Consumers of every queue, and publishers for the first queue of each group. The plan's layout
   /// adds the copies that stand for a publisher in the other queues.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let publishing = Publishing(seed: seed, settings: settings)
-    let consumption = Consumption(
-      prefetch: Int(settings["prefetch"]), hold: .nanoseconds(settings["hold-ns"]))
     let groups = queues.count / Int(settings["bound-queues"])
-    var roster = ClientRoster()
-    for (index, queue) in queues.enumerated() {
-      let publishers = index < groups ? settings["publishers-per-node"] : 0
-      for node in nodes {
-        roster.add(publishers, .publisher, on: node, of: queue.id) {
-          publishing.behaviour(of: $0)
-        }
-        roster.add(settings["consumers-per-node"], .consumer, on: node, of: queue.id) { _ in
-          .consume(consumption)
-        }
-      }
-    }
-    return roster.clients
+    return Publishing(seed: seed, settings: settings).clients(
+      nodes: nodes, queues: queues, hasPublishers: { $0 < groups },
+      consumers: { _ in [settings.subscribers()] })
   }
 }

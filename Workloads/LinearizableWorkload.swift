@@ -29,7 +29,6 @@ public struct LinearizableWorkload: Workload {
 
   /// Publishers and polling consumers on every node and queue.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let polling = Polling.consumers(publishing.settings)
-    return publishing.clients(nodes: nodes, queues: queues) { _ in polling }
+    publishing.clients(nodes: nodes, queues: queues) { _ in [publishing.settings.getters] }
   }
 }

@@ -42,30 +42,21 @@ struct Publishing {
     return .publish(
       Paced(publishes, interval: .nanoseconds(interval), seed: seed, client: client.rawValue))
   }
-}
 
-extension Publishing {
-  /// Publishers, and as many consumers as `consumers-per-node` says, on every node and queue.
+  /// On every node, the publishers and the consumers for the queue at each index.
   func clients(
-    nodes: [NodeID], queues: [QueueDescription], consuming consumption: Consumption
-  ) -> [ClientPlan] {
-    let group = ConsumerGroup(perNode: settings["consumers-per-node"], consumption: consumption)
-    return clients(nodes: nodes, queues: queues) { _ in group }
-  }
-
-  /// Publishers on every node and queue, and the consumers for the queue at each index.
-  func clients(
-    nodes: [NodeID], queues: [QueueDescription], consumers: (Int) -> ConsumerGroup
+    nodes: [NodeID], queues: [QueueDescription], hasPublishers: (Int) -> Bool = { _ in true },
+    consumers: (Int) -> [ConsumerGroup]
   ) -> [ClientPlan] {
     var roster = ClientRoster()
     for (index, queue) in queues.enumerated() {
-      let group = consumers(index)
+      let publishers = hasPublishers(index) ? settings["publishers-per-node"] : 0
       for node in nodes {
-        roster.add(settings["publishers-per-node"], .publisher, on: node, of: queue.id) {
-          behaviour(of: $0)
-        }
-        roster.add(group.perNode, .consumer, on: node, of: queue.id) { _ in
-          .consume(group.consumption)
+        roster.add(publishers, .publisher, on: node, of: queue.id, behaviour)
+        for group in consumers(index) {
+          roster.add(group.perNode, .consumer, on: node, of: queue.id) { _ in
+            .consume(group.consumption)
+          }
         }
       }
     }
@@ -73,7 +64,7 @@ extension Publishing {
   }
 }
 
-/// The consumers of one queue.
+/// Consumers of one queue that behave alike.
 struct ConsumerGroup {
   let perNode: Int64
   let consumption: Consumption

@@ -16,8 +16,7 @@ public struct PushPollWorkload: Workload {
   private static let pushParameters = [
     WorkloadParameter(
       "consumers-per-node", 1, in: 1...32, "basic.consume consumers per node and queue"),
-    WorkloadParameter(
-      "prefetch", 1, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
+    .prefetch(1),
   ]
 
   /// Those of `linearizable`. Its claims are not tested on a pushed queue, and so do not count.
@@ -48,13 +47,8 @@ public struct PushPollWorkload: Workload {
   /// Publishers on every node and queue; the second half of the queues is polled.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
     let settings = publishing.settings
-    let pushed = ConsumerGroup(
-      perNode: settings["consumers-per-node"],
-      consumption: Consumption(
-        prefetch: Int(settings["prefetch"]), hold: .nanoseconds(settings["hold-ns"])))
-    let polling = Polling.consumers(settings)
     return publishing.clients(nodes: nodes, queues: queues) { index in
-      index < queues.count / 2 ? pushed : polling
+      [index < queues.count / 2 ? settings.subscribers() : settings.getters]
     }
   }
 }

@@ -13,16 +13,11 @@ public struct QueueWorkload: Workload {
       WorkloadParameter(
         "consumers-per-node", 1, in: 0...32,
         "basic.consume consumers per node and queue"),
-      WorkloadParameter(
-        "prefetch", 1, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
+      .prefetch(1),
       WorkloadParameter(
         "getters-per-node", 0, in: 0...32, "basic.get consumers per node and queue"),
-      WorkloadParameter(
-        "get-pause-ns", 50_000_000, in: 1_000_000...3_600_000_000_000,
-        "pause after a basic.get that found the queue empty"),
-      WorkloadParameter(
-        "hold-ns", 80_000_000, in: 0...3_600_000_000_000,
-        "consumer processing time per message"), unroutable,
+      .getPause,
+      .hold(nanoseconds: 80_000_000), unroutable,
     ]
 
   private static let unroutable = WorkloadParameter(
@@ -41,26 +36,8 @@ public struct QueueWorkload: Workload {
 
   /// One publisher and one consumer, or as many as asked for, a node and queue.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let publishing = Publishing(seed: seed, settings: settings)
-    let hold = Duration.nanoseconds(settings["hold-ns"])
-    let pushed = Consumption(supply: .push(prefetch: Int(settings["prefetch"])), hold: hold)
-    let getting = Consumption(
-      supply: .get(pause: .nanoseconds(settings["get-pause-ns"])), hold: hold)
-    var roster = ClientRoster()
-    for queue in queues {
-      for node in nodes {
-        roster.add(settings["publishers-per-node"], .publisher, on: node, of: queue.id) {
-          publishing.behaviour(of: $0)
-        }
-        roster.add(settings["consumers-per-node"], .consumer, on: node, of: queue.id) { _ in
-          .consume(pushed)
-        }
-        roster.add(settings["getters-per-node"], .consumer, on: node, of: queue.id) { _ in
-          .consume(getting)
-        }
-      }
-    }
-    var clients = roster.clients
+    var clients = Publishing(seed: seed, settings: settings)
+      .clients(nodes: nodes, queues: queues) { _ in [settings.subscribers(), settings.getters] }
     let every = UInt32(settings.value(of: Self.unroutable))
     for index in clients.indices { clients[index].unroutableEvery = every }
     return clients

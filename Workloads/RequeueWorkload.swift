@@ -11,17 +11,12 @@ public struct RequeueWorkload: Workload {
   public static let parameters =
     Publishing.parameters + [
       WorkloadParameter("consumers-per-node", 2, in: 1...32, "consumers per node and queue"),
-      WorkloadParameter(
-        "prefetch", 5, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
-      WorkloadParameter(
-        "hold-ns", 20_000_000, in: 0...3_600_000_000_000,
-        "consumer processing time per message"),
-      WorkloadParameter(
-        "nacked-per-mille", 150, in: 0...1_000, "deliveries requeued by basic.nack"),
-      WorkloadParameter(
-        "rejected-per-mille", 100, in: 0...1_000, "deliveries requeued by basic.reject"),
-      WorkloadParameter(
-        "dropped-per-mille", 5, in: 0...1_000,
+      .prefetch(5),
+      .hold(nanoseconds: 20_000_000),
+      .nacked(perMille: 150),
+      .share("rejected-per-mille", 100, "deliveries requeued by basic.reject"),
+      .share(
+        "dropped-per-mille", 5,
         "deliveries at which the consumer drops its connection, requeuing its unacked messages"),
     ]
 
@@ -36,13 +31,11 @@ public struct RequeueWorkload: Workload {
 
   /// Publishers and consumers on every node and queue.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let consumption = Consumption(
-      supply: .push(prefetch: Int(settings["prefetch"])),
-      hold: .nanoseconds(settings["hold-ns"]),
+    let consumers = settings.subscribers(
       answers: AnswerMix(
         seed: seed, requeued: Int(settings["nacked-per-mille"]),
         rejected: Int(settings["rejected-per-mille"]), dropped: Int(settings["dropped-per-mille"])))
     return Publishing(seed: seed, settings: settings)
-      .clients(nodes: nodes, queues: queues, consuming: consumption)
+      .clients(nodes: nodes, queues: queues) { _ in [consumers] }
   }
 }

@@ -11,20 +11,15 @@ public struct SingleActiveConsumerWorkload: Workload {
   public static let parameters =
     Publishing.parameters + [
       WorkloadParameter("consumers-per-node", 1, in: 1...32, "consumers per node and queue"),
-      WorkloadParameter(
-        "prefetch", 10, in: Traffic.prefetches, "unacked messages per consumer; 0 is unlimited"),
-      WorkloadParameter(
-        "hold-ns", 5_000_000, in: 0...3_600_000_000_000,
-        "consumer processing time per message"),
-      WorkloadParameter(
-        "dropped-per-mille", 2, in: 0...1_000,
+      .prefetch(10),
+      .hold(nanoseconds: 5_000_000),
+      .share(
+        "dropped-per-mille", 2,
         "deliveries at which the consumer drops its connection, so that another takes over"),
       nacked, priorities, priorityDelay, joinInterval,
     ]
 
-  private static let nacked = WorkloadParameter(
-    "nacked-per-mille", 0, in: 0...1_000, "deliveries requeued by basic.nack"
-  ).omittedAtDefault()
+  private static let nacked = WorkloadParameter.nacked(perMille: 0).omittedAtDefault()
   private static let priorities = WorkloadParameter(
     "priorities", 1, in: 1...32,
     "consumer priority levels (x-priority); each level above 0 has one consumer per queue"
@@ -60,14 +55,12 @@ public struct SingleActiveConsumerWorkload: Workload {
 
   /// Publishers and consumers on every node and queue.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
-    let consumption = Consumption(
-      supply: .push(prefetch: Int(settings["prefetch"])),
-      hold: .nanoseconds(settings["hold-ns"]),
+    let consumers = settings.subscribers(
       answers: AnswerMix(
         seed: seed, requeued: Int(settings.value(of: Self.nacked)),
         dropped: Int(settings["dropped-per-mille"])))
     let clients = Publishing(seed: seed, settings: settings)
-      .clients(nodes: nodes, queues: queues, consuming: consumption)
+      .clients(nodes: nodes, queues: queues) { _ in [consumers] }
     let levels = Int(settings.value(of: Self.priorities))
     let delay = Duration.nanoseconds(settings.value(of: Self.priorityDelay))
     let interval = Duration.nanoseconds(settings.value(of: Self.joinInterval))

@@ -32,10 +32,7 @@ public struct TasksWorkload: Workload {
   /// Publishers with connections of their own, and workers that share them, on every node.
   public func clients(nodes: [NodeID], queues: [QueueDescription]) -> [ClientPlan] {
     let settings = publishing.settings
-    var clients = publishing.clients(
-      nodes: nodes, queues: queues,
-      consuming: Consumption(
-        prefetch: Int(settings["prefetch"]), hold: .nanoseconds(settings["hold-ns"])))
+    var clients = publishing.clients(nodes: nodes, queues: queues) { _ in [settings.subscribers()] }
     let channels = Int(settings["channels-per-connection"])
     for node in nodes {
       let workers = clients.map(\.description).filter { $0.node == node && $0.role == .consumer }
