@@ -25,9 +25,7 @@ extension EmptinessEvidence {
 
   /// Everybody who was asked, in order.
   private var nodes: [NodeID] {
-    var nodes = unasked + strangers + queues.map(\.seenBy) + replicas.map(\.seenBy)
-    nodes.sort()
-    return nodes.reduce(into: []) { if $0.last != $1 { $0.append($1) } }
+    Set(unasked + strangers + queues.map(\.seenBy) + replicas.map(\.seenBy)).sorted()
   }
 }
 

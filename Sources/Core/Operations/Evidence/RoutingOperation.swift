@@ -2,7 +2,7 @@
 /// queue is the template and whose node is the one to which the client is connected.
 package struct RoutingOperation: Hashable, Sendable {
   /// What the client requests or observes.
-  package enum Function: UInt8, Hashable, Sendable, CaseIterable {
+  package enum Function: UInt8, Hashable, Sendable, NamedCase {
     /// Declares the client's durable queue.
     case declare
     case subscribe
@@ -15,7 +15,9 @@ package struct RoutingOperation: Hashable, Sendable {
     /// The subscription or its channel has ended.
     case close
 
-    package var name: String { "\(self)" }
+    private static let names = kebabCaseNames
+
+    package var name: String { Self.names[Int(rawValue)] }
   }
 
   /// The version of `RoutingTable`, to which `subject` refers.
