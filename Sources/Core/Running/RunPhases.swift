@@ -26,19 +26,6 @@ struct RunPhases: Sendable {
   }
   private var clock: any RunClock { executor.clock }
 
-  init(
-    executor: RunExecutor, pool: any ClientPool, clients: [ClientDescription], occasions: Occasions,
-    traffic: TrafficWatch,
-    recovery: RecoveryWatch
-  ) {
-    self.executor = executor
-    self.pool = pool
-    self.clients = clients
-    self.occasions = occasions
-    self.traffic = traffic
-    self.recovery = recovery
-  }
-
   /// Runs all phases and returns the warnings.
   func run() async throws -> [String] {
     try await withThrowingTaskGroup(of: [String]?.self) { group in

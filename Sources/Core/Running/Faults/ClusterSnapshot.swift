@@ -35,11 +35,7 @@ struct ClusterSnapshot: Sendable {
   }
 
   func queues(of kind: QueueKind, where matches: (QueueState) -> Bool) -> [QueuePlan] {
-    var found: [QueuePlan] = []
-    for queue in queues where queue.plan.kind == kind {
-      if let state = queue.state, matches(state) { found.append(queue.plan) }
-    }
-    return found
+    queues.filter { $0.plan.kind == kind && $0.state.map(matches) == true }.map(\.plan)
   }
 
   /// Why the targets cannot lose their replicas of all queues, or of one type. The other nodes must
@@ -72,5 +68,4 @@ struct ClusterSnapshot: Sendable {
     case .quorum, .stream: return intact * 2 > state.replicas.count
     }
   }
-
 }

@@ -48,13 +48,8 @@ final class DiskFaultLedger: Sendable {
 
   /// The combined conditions of all faults on the node.
   func conditions(of node: NodeID) -> DiskConditions {
-    state.withLock { state -> DiskConditions in
-      var combined = DiskConditions.healthy
-      for fault in state.inForce where fault.nodes.contains(node) {
-        combined = combined.combined(with: fault.conditions)
-      }
-      return combined
-    }
+    let faults = state.withLock { $0.inForce.filter { $0.nodes.contains(node) } }
+    return faults.reduce(.healthy) { $0.combined(with: $1.conditions) }
   }
 
   /// Notes that a step of any kind begins. A node that it stops or starts has not crashed.

@@ -44,15 +44,43 @@ extension FaultAction {
 }
 
 extension FaultStep {
-  /// Each file in Actions lists the faults of one capability.
+  /// Each file in Actions implements the faults of one capability.
   func action(in context: FaultContext) -> any FaultAction {
-    let lists = [
-      linkAction, processAction, diskAction, queueAction, membershipAction, operatorAction,
-      clockAction,
-    ]
-    let actions = lists.compactMap { $0(context) }
-    precondition(actions.count == 1, "\(fault.name) needs exactly one action")
-    return actions[0]
+    switch fault {
+    case .partition, .cutLink, .cutClients: CutLinks(context: context, step: self)
+    case .slowLinks(_, let conditions):
+      SlowLinks(context: context, step: self, conditions: conditions)
+    case .resetClients: ResetClients(context: context)
+    case .resetLinks: ResetLinks(context: context)
+    case .heal(let earlier): Heal(context: context, step: earlier)
+    case .kill: Kill(context: context)
+    case .killHost: KillHost(context: context)
+    case .killForever: KillForever(context: context)
+    case .stop: Stop(context: context)
+    case .start: Start(context: context)
+    case .restart: Restart(context: context)
+    case .pause: Pause(context: context, isPaused: true)
+    case .resume: Pause(context: context, isPaused: false)
+    case .upgrade: Upgrade(context: context)
+    case .powerLoss(_, let options):
+      PowerLoss(context: context, step: self, unsynced: options[.unsynced])
+    case .slowDisk, .diskFull, .diskError: DegradeDisks(context: context, step: self)
+    case .wipe: Wipe(context: context)
+    case .corruptFile: CorruptFiles(context: context, step: self)
+    case .setMirroring(let mirroring): SetMirroring(context: context, mirroring: mirroring)
+    case .synchronise: Synchronise(context: context)
+    case .transferLeader(let kind, _): TransferLeader(context: context, kind: kind)
+    case .addMember: ChangeMembership(context: context, isMember: true)
+    case .removeMember: ChangeMembership(context: context, isMember: false)
+    case .replaceNode: ReplaceNode(context: context)
+    case .memoryAlarm: RaiseAlarm(context: context, step: id, alarm: .memory)
+    case .diskAlarm: RaiseAlarm(context: context, step: id, alarm: .disk)
+    case .drain: SetMaintenance(context: context, isDrained: true)
+    case .revive: SetMaintenance(context: context, isDrained: false)
+    case .enableFeatureFlags: EnableFeatureFlags(context: context)
+    case .clockJump, .clockStrobe:
+      SkewClocks(context: context, step: id, skew: fault.clockSkew ?? ClockSkew())
+    }
   }
 }
 

@@ -56,6 +56,14 @@ final class FaultBoard: Sendable {
     var waiters = 0
     /// The link faults in force, in the order in which they began.
     var inForce: [(step: FaultID, fault: LinkFault, ways: [LinkWay])] = []
+
+    func conflict(_ ways: [LinkWay], _ fault: LinkFault) -> (step: FaultID, way: LinkWay)? {
+      let either = Set(ways + ways.map(\.reversed))
+      for held in inForce where !held.fault.agrees(with: fault) {
+        if let way = held.ways.first(where: either.contains) { return (held.step, way) }
+      }
+      return nil
+    }
   }
   private struct Waiter {
     var number: Int
@@ -152,10 +160,7 @@ final class FaultBoard: Sendable {
       }
     } onCancel: {
       let waiter = state.withLock { state -> Waiter? in
-        guard let place = state.waiting.firstIndex(where: { $0.number == number }) else {
-          return nil
-        }
-        return state.waiting.remove(at: place)
+        state.waiting.firstIndex { $0.number == number }.map { state.waiting.remove(at: $0) }
       }
       waiter?.continuation.resume(returning: [])
     }
@@ -163,26 +168,17 @@ final class FaultBoard: Sendable {
 
   /// The step in force that would keep `take` from admitting this fault.
   func conflict(_ ways: [LinkWay], _ fault: LinkFault) -> FaultID? {
-    let either = Set(ways + ways.map(\.reversed))
-    return state.withLock { state -> FaultID? in
-      for held in state.inForce where !held.fault.agrees(with: fault) {
-        if held.ways.contains(where: { either.contains($0) }) { return held.step }
-      }
-      return nil
-    }
+    state.withLock { $0.conflict(ways, fault)?.step }
   }
 
   /// Notes what a step does to these ways. Throws if it would change what another step does.
   func take(
     _ ways: [LinkWay], _ fault: LinkFault, by step: FaultID
   ) throws(SystemFailure) {
-    let either = Set(ways + ways.map(\.reversed))
-    let other = state.withLock { state -> (step: FaultID, way: LinkWay)? in
-      for held in state.inForce where !held.fault.agrees(with: fault) {
-        if let way = held.ways.first(where: { either.contains($0) }) { return (held.step, way) }
-      }
-      state.inForce.append((step, fault, ways))
-      return nil
+    let other = state.withLock { state in
+      let other = state.conflict(ways, fault)
+      if other == nil { state.inForce.append((step, fault, ways)) }
+      return other
     }
     guard let other else { return }
     throw SystemFailure(

@@ -15,13 +15,10 @@ struct MilestoneRecorder: Sendable {
 
   /// Nil if no milestone is needed, or the system reports none.
   init?(_ schedule: FaultSchedule, for injector: FaultInjector) {
-    var awaited: [Milestone] = []
+    let awaited = schedule.steps.compactMap(\.trigger.milestone)
     var latest = Duration.zero
-    for step in schedule.steps {
-      guard case .on(let occasion, _, let bound) = step.trigger, occasion.nodeEvent != nil else {
-        continue
-      }
-      if case .milestone(let milestone) = occasion { awaited.append(milestone) }
+    for case .on(let occasion, _, let bound) in schedule.steps.map(\.trigger)
+    where occasion.nodeEvent != nil {
       latest = max(latest, bound)
     }
     let awaitsOperation = schedule.steps.contains { $0.trigger.occasion?.operation != nil }

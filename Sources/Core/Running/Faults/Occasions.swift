@@ -93,9 +93,7 @@ package struct OccasionBook: Sendable {
   /// A book of the steps that wait for something.
   package init(_ schedule: FaultSchedule, queues: [QueueDescription]) {
     self.queues = queues
-    waiting = schedule.steps.compactMap { step in
-      if case .on(let occasion, _, _) = step.trigger { (step.id, occasion) } else { nil }
-    }
+    waiting = schedule.steps.compactMap { step in step.trigger.occasion.map { (step.id, $0) } }
     for step in schedule.steps {
       if let start = step.armedFrom { unarmed.append((step: step.id, start: start)) }
     }

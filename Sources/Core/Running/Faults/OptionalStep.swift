@@ -159,14 +159,8 @@ extension OptionalStep {
   /// The queues that the target or the decision depends on, in the order of the plan.
   private var relevantQueues: [QueuePlan] {
     if action.dependsOnQueues || kind.removesReplica { return context.queues }
-    var named: [QueueID] = []
-    for target in members {
-      switch target {
-      case .leader(let type), .mirror(let type), .oldestMirror(let type):
-        if let first = context.queues.first(where: { $0.kind == type }) { named.append(first.id) }
-      default: break
-      }
-    }
+    let types = members.compactMap(\.arguments.queue)
+    let named = types.compactMap { type in context.queues.first { $0.kind == type }?.id }
     return context.queues.filter { named.contains($0.id) }
   }
 
@@ -194,5 +188,4 @@ extension OptionalStep {
       try? await clock.sleep(for: FaultContext.probeInterval)
     }
   }
-
 }

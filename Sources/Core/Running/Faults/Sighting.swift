@@ -11,8 +11,8 @@ struct Sighting: Sendable {
   /// What was seen, as values; nil if nothing could be asked.
   var evidence: FaultEvidence?
 
-  /// A look that saw something.
-  init(_ isProved: Bool, _ words: String, _ evidence: FaultEvidence) {
+  /// A look that saw something; by default, one to which observations are still to be added.
+  init(_ isProved: Bool = true, _ words: String = "", _ evidence: FaultEvidence = FaultEvidence()) {
     self.isProved = isProved
     self.words = words
     self.evidence = evidence
@@ -22,5 +22,24 @@ struct Sighting: Sendable {
   init(_ failure: SystemFailure) {
     isProved = false
     words = failure.description
+  }
+
+  /// Adds an observation; the effect is seen only if all of them show it.
+  mutating func add(_ showsEffect: Bool, _ text: String) {
+    isProved = isProved && showsEffect
+    words += words.isEmpty ? text : "; " + text
+  }
+
+  /// Adds the figures that are known to the evidence, in order.
+  mutating func record(_ figures: KeyValuePairs<FaultFigure.Name, Int?>, of node: NodeID? = nil) {
+    for case (let name, let value?) in figures {
+      evidence?.figures.append(FaultFigure(name, Int64(value), of: node))
+    }
+  }
+
+  /// Adds a node's process before and after the fault to the evidence.
+  mutating func recordProcess(of node: NodeID, before: NodeIncarnation?, after: NodeIncarnation?) {
+    evidence?.incarnations.append(
+      IncarnationChange(node: node, before: before?.description, after: after?.description))
   }
 }

@@ -3,12 +3,6 @@ import Harness
 import Locks
 import Operations
 
-extension FaultStep {
-  func clockAction(in context: FaultContext) -> (any FaultAction)? {
-    fault.clockSkew.map { SkewClocks(context: context, step: id, skew: $0) }
-  }
-}
-
 /// The clock faults in force.
 final class ClockLedger: Sendable {
   fileprivate let faults = Lock<[(step: FaultID, nodes: [NodeID], skew: ClockSkew)]>([])
@@ -23,7 +17,7 @@ final class ClockLedger: Sendable {
 
 /// Verified once each node has shown every offset that its clock should have. The figures are in
 /// nanoseconds.
-private struct SkewClocks: FaultAction {
+struct SkewClocks: FaultAction {
   let context: FaultContext
   let step: FaultID
   let skew: ClockSkew
@@ -67,27 +61,21 @@ private struct SkewClocks: FaultAction {
     let tolerance = min(skew.magnitude / 3, .seconds(1))
     var readings: [[Duration]] = nodes.map { _ in [] }
     return await context.repeatUntilEvidence { () async throws(SystemFailure) in
-      var (isProved, words, figures) = (true, [String](), [FaultFigure]())
+      var seen = Sighting(true, nodes.isEmpty ? "no target is running" : "")
       for (index, node) in nodes.enumerated() {
         let latest = try await clocks.clockOffset(of: node)
         readings[index].append(latest)
         for wanted in expecting(node).offsets {
           let match = readings[index].last { max($0 - wanted, wanted - $0) < tolerance }
-          let seen = (match ?? latest).nanoseconds
-          isProved = isProved && match != nil
-          words.append(
-            "the clock of \(node) is off by \(seen / 1_000_000) ms (wanted: "
-              + "\(wanted.nanoseconds / 1_000_000) ms)"
-          )
-          figures += [
-            FaultFigure(.expected, wanted.nanoseconds, of: node),
-            FaultFigure(.after, seen, of: node),
-          ]
+          let found = (match ?? latest).nanoseconds
+          seen.add(
+            match != nil,
+            "the clock of \(node) is off by \(found / 1_000_000) ms (wanted: "
+              + "\(wanted.nanoseconds / 1_000_000) ms)")
+          seen.record([.expected: Int(wanted.nanoseconds), .after: Int(found)], of: node)
         }
       }
-      return Sighting(
-        isProved, nodes.isEmpty ? "no target is running" : words.joined(separator: "; "),
-        FaultEvidence(figures: figures))
+      return seen
     }
   }
 }

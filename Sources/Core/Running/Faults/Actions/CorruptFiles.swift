@@ -20,16 +20,15 @@ struct CorruptFiles: FaultAction {
     }
     var draws = SeededGenerator(
       seed: context.seed, stream: 0x636F_7272, index: UInt64(step.id.rawValue))
-    var (isProved, words, figures) = (true, [String](), [FaultFigure]())
+    var seen = Sighting()
     for node in nodes {
       guard try await system.incarnation(of: node) == nil else {
-        return {
-          Sighting(false, "\(node) still runs, so its files change anyway", FaultEvidence())
-        }
+        return { Sighting(false, "\(node) still runs, so its files change anyway") }
       }
       let files = try await system.dataFiles(roles, of: node)
       if files.isEmpty {
-        words.append(
+        seen.add(
+          false,
           "\(node) has no \(roles.map(\.rawValue).joined(separator: " or ")) file with data yet")
       }
       var changed = 0
@@ -41,20 +40,16 @@ struct CorruptFiles: FaultAction {
           changed += 1
           context.diskFaults.noteCorruption(of: node)
         }
-        words.append(
+        seen.add(
+          after != before,
           "\(node): \(file) \(after == before ? "is unchanged" : "has changed"), \(before.size) "
             + "bytes before, \(after.size) after"
         )
-        figures += [
-          FaultFigure(.before, Int64(before.size), of: node),
-          FaultFigure(.after, Int64(after.size), of: node),
-        ]
+        seen.record([.before: before.size, .after: after.size], of: node)
       }
-      figures.append(FaultFigure(.affected, Int64(changed), of: node))
-      isProved = isProved && changed > 0 && changed == files.count
+      seen.record([.affected: changed], of: node)
     }
-    let seen = Sighting(isProved, words.joined(separator: "; "), FaultEvidence(figures: figures))
-    return { seen }
+    return { [seen] in seen }
   }
 
   /// Replaces the corrupted nodes that do not work, as an operator would, if the others are a
@@ -67,7 +62,7 @@ struct CorruptFiles: FaultAction {
     for node in corrupted {
       let seen = await context.repeatUntilEvidence { () async throws(SystemFailure) in
         let defect = try await defect(of: node, system, queues: context.queues)
-        return Sighting(defect == nil, defect ?? "", FaultEvidence())
+        return Sighting(defect == nil, defect ?? "")
       }
       if seen.isProved { continue }
       let detail = "it is replaced with an empty node, because after the corruption \(seen.words)"

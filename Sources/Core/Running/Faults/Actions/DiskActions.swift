@@ -2,21 +2,8 @@ import Environment
 import Harness
 import Operations
 
-extension FaultStep {
-  func diskAction(in context: FaultContext) -> (any FaultAction)? {
-    switch fault {
-    case .powerLoss(_, let options):
-      PowerLoss(context: context, step: self, unsynced: options[.unsynced])
-    case .slowDisk, .diskFull, .diskError: DegradeDisks(context: context, step: self)
-    case .wipe: Wipe(context: context)
-    case .corruptFile: CorruptFiles(context: context, step: self)
-    default: nil
-    }
-  }
-}
-
 /// The evidence is each disk's count of power losses, and the bytes that it dropped (`affected`).
-private struct PowerLoss: FaultAction {
+struct PowerLoss: FaultAction {
   private static let tearStream: UInt64 = 0x7465_6172
 
   let context: FaultContext
@@ -39,14 +26,11 @@ private struct PowerLoss: FaultAction {
         let (old, new) = (before[index], after[index])
         let isLost = new.powerLosses > old.powerLosses && !new.hasUnsyncedData
         let dropped = isLost ? new.droppedBytes : 0
-        seen.isProved = seen.isProved && isLost
-        seen.words +=
-          isLost ? "; \(node) lost \(dropped) unsynced bytes" : "; the disk of \(node) kept power"
-        seen.evidence?.figures += [
-          FaultFigure(.before, Int64(old.powerLosses), of: node),
-          FaultFigure(.after, Int64(new.powerLosses), of: node),
-          FaultFigure(.affected, Int64(dropped), of: node),
-        ]
+        seen.add(
+          isLost,
+          isLost ? "\(node) lost \(dropped) unsynced bytes" : "the disk of \(node) kept power")
+        seen.record(
+          [.before: old.powerLosses, .after: new.powerLosses, .affected: dropped], of: node)
       }
       return seen
     }
@@ -54,7 +38,7 @@ private struct PowerLoss: FaultAction {
 }
 
 /// A node that is already down is erased too. The evidence counts the entries of its directory.
-private struct Wipe: FaultAction {
+struct Wipe: FaultAction {
   let context: FaultContext
 
   func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
@@ -67,32 +51,27 @@ private struct Wipe: FaultAction {
     try await context.together(nodes) { (node) async throws(SystemFailure) in
       try await erasure.kill(node)
     }
-    var isProved = true
-    var words: [String] = []
-    var evidence = FaultEvidence()
+    var seen = Sighting()
     for (node, process) in zip(nodes, processes) {
       let before = try await erasure.dataEntries(of: node)
       try await erasure.eraseData(of: node)
       context.diskFaults.noteReplacement(of: node)
       let after = try await erasure.dataEntries(of: node)
       let now = try await erasure.incarnation(of: node)
-      isProved = isProved && now == nil && before > 0 && after == 0
-      words.append(
+      seen.add(
+        now == nil && before > 0 && after == 0,
         "\(node): \(now?.description ?? "no process"), \(before) entries in its data directory "
           + "before, \(after) after")
-      evidence.incarnations.append(
-        IncarnationChange(node: node, before: process?.description, after: now?.description))
-      evidence.figures.append(FaultFigure(.before, Int64(before), of: node))
-      evidence.figures.append(FaultFigure(.after, Int64(after), of: node))
+      seen.recordProcess(of: node, before: process, after: now)
+      seen.record([.before: before, .after: after], of: node)
     }
-    let seen = Sighting(isProved, words.joined(separator: "; "), evidence)
-    return { seen }
+    return { [seen] in seen }
   }
 }
 
 /// Verified once the disk reports the fault (`after`) and has delayed or failed operations since
 /// (`affected`). Stoat uses a small file of its own, so that this works on an idle node.
-private struct DegradeDisks: FaultAction {
+struct DegradeDisks: FaultAction {
   let context: FaultContext
   let step: FaultStep
 
@@ -110,20 +89,17 @@ private struct DegradeDisks: FaultAction {
     return {
       await context.repeatUntilEvidence { () async throws(SystemFailure) in
         let now = try await disks.probes(of: nodes)
-        var isProved = true
-        var words: [String] = []
-        var figures: [FaultFigure] = []
+        var seen = Sighting()
         for (index, node) in nodes.enumerated() {
           let affected = now[index].affectedOperations - before[index].affectedOperations
           let isInForce = now[index].conditions.includes(wanted)
-          isProved = isProved && isInForce && (affected > 0 || context.optionalStep != nil)
-          words.append(
+          seen.add(
+            isInForce && (affected > 0 || context.optionalStep != nil),
             "\(node): \(isInForce ? "in force" : "not in force"), "
               + "\(affected) disk operations affected")
-          figures.append(FaultFigure(.after, isInForce ? 1 : 0, of: node))
-          figures.append(FaultFigure(.affected, Int64(affected), of: node))
+          seen.record([.after: isInForce ? 1 : 0, .affected: affected], of: node)
         }
-        return Sighting(isProved, words.joined(separator: "; "), FaultEvidence(figures: figures))
+        return seen
       }
     }
   }
@@ -135,34 +111,27 @@ private struct DegradeDisks: FaultAction {
     let ended = step.fault.diskConditions
     let before = try await disks.probes(of: nodes)
     context.diskFaults.remove(step.id)
-    var isProved = true
-    var words: [String] = []
-    var figures: [FaultFigure] = []
+    var seen = Sighting()
     for (node, old) in zip(nodes, before) {
       let wanted = try await updateDisk(of: node, disks)
       let now = try await disks.probeDisk(of: node).conditions
       let (wasInForce, isInForce) = (old.conditions.includes(ended), now.includes(ended))
       // Another step may have changed the disk since, or may impose the same fault.
-      isProved =
-        isProved && wasInForce && (now == wanted || now == context.diskFaults.conditions(of: node))
-      words.append(
+      seen.add(
+        wasInForce && (now == wanted || now == context.diskFaults.conditions(of: node)),
         "\(node): \(step.fault.name) \(wasInForce ? "was" : "was not") in force and "
           + (isInForce ? "still is" : "is not now"))
-      figures.append(FaultFigure(.before, wasInForce ? 1 : 0, of: node))
-      figures.append(FaultFigure(.after, isInForce ? 1 : 0, of: node))
+      seen.record([.before: wasInForce ? 1 : 0, .after: isInForce ? 1 : 0], of: node)
     }
     let restarted = await context.diskFaults.restartCrashedNodes(of: context.system)
-    let restored = Sighting(
-      isProved, words.joined(separator: "; "), FaultEvidence(figures: figures))
-    return {
+    return { [restored = seen] in
       var seen = restored
       for node in restarted {
         // Whether the node can boot is a result of the run, not evidence of the heal.
         try? await context.awaitBoot(of: [node], disks)
         let now = try? await disks.incarnation(of: node)
         seen.words += "; \(node) had crashed and was started again"
-        seen.evidence?.incarnations.append(
-          IncarnationChange(node: node, before: nil, after: now?.description))
+        seen.recordProcess(of: node, before: nil, after: now)
       }
       return seen
     }

@@ -23,7 +23,7 @@ struct Heal: FaultAction {
       undos.insert(restore, at: 0)
     }
     if undos.isEmpty, context.optionalStep != nil {
-      return { Sighting(true, "other faults keep its links as they are", FaultEvidence()) }
+      return { Sighting(true, "other faults keep its links as they are") }
     }
     guard !undos.isEmpty else {
       let _: any LinkFaults = try context.capability("cutting links")
@@ -74,20 +74,17 @@ struct Heal: FaultAction {
         let passed = cut.passedBytes + slow.passedBytes
         let connections = cut.connections + slow.connections
         let isShown = context.optionalStep != nil || (wasHarmed && (passed > 0 || connections == 0))
-        return Sighting(
+        var seen = Sighting(
           isShown && cut.stalled == 0 && slow.shaped == 0,
           "\(before.cut.stalled) of \(cut.ways) stalled before, \(cut.stalled) now; "
             + "\(before.slow.shaped) of \(slow.ways) with conditions before, \(slow.shaped) now; "
-            + "\(passed) bytes passed since",
-          FaultEvidence(figures: [
-            FaultFigure(.ways, Int64(cut.ways + slow.ways)),
-            FaultFigure(.stalledBefore, Int64(before.cut.stalled)),
-            FaultFigure(.stalled, Int64(cut.stalled)),
-            FaultFigure(.shapedBefore, Int64(before.slow.shaped)),
-            FaultFigure(.shaped, Int64(slow.shaped)),
-            FaultFigure(.connections, Int64(connections)),
-            FaultFigure(.passedBytes, Int64(passed)),
-          ]))
+            + "\(passed) bytes passed since")
+        seen.record([
+          .ways: cut.ways + slow.ways, .stalledBefore: before.cut.stalled, .stalled: cut.stalled,
+          .shapedBefore: before.slow.shaped, .shaped: slow.shaped, .connections: connections,
+          .passedBytes: passed,
+        ])
+        return seen
       }
     }
   }

@@ -2,24 +2,10 @@ import Environment
 import Harness
 import Operations
 
-extension FaultStep {
-  func linkAction(in context: FaultContext) -> (any FaultAction)? {
-    switch fault {
-    case .partition, .cutLink, .cutClients: CutLinks(context: context, step: self)
-    case .slowLinks(_, let conditions):
-      SlowLinks(context: context, step: self, conditions: conditions)
-    case .resetClients: ResetClients(context: context)
-    case .resetLinks: ResetLinks(context: context)
-    case .heal(let earlier): Heal(context: context, step: earlier)
-    default: nil
-    }
-  }
-}
-
 /// Verified once every cut link stalls, nothing passed, and something waits or was dropped: the cut
 /// hit live traffic. The reverse direction stalls too, unless only the stream was cut or packets
 /// are dropped.
-private struct CutLinks: FaultAction {
+struct CutLinks: FaultAction {
   let context: FaultContext
   let step: FaultStep
 
@@ -75,7 +61,7 @@ private struct CutLinks: FaultAction {
   }
 }
 
-private struct SlowLinks: FaultAction {
+struct SlowLinks: FaultAction {
   let context: FaultContext
   let step: FaultStep
   let conditions: LinkConditions
@@ -104,7 +90,7 @@ private struct SlowLinks: FaultAction {
 }
 
 /// A node that is still coming back, and has no clients yet, loses them when they connect.
-private struct ResetClients: FaultAction {
+struct ResetClients: FaultAction {
   let context: FaultContext
   var idle: [NodeID] = []
 
@@ -124,15 +110,14 @@ private struct ResetClients: FaultAction {
     let links: any LinkFaults = try context.capability("resetting connections")
     var before: [Int] = []
     for node in nodes { before.append(try await links.resetConnections(of: [node])) }
-    let earlier = before
     try await links.resetClients(of: nodes)
-    return {
+    return { [before] in
       await context.repeatUntilEvidence(
         within: context.optionalStep == nil ? context.patience : Duration.zero
       ) {
         () async throws(SystemFailure) in
         var counts: [Int] = []
-        for (node, earlier) in zip(nodes, earlier) {
+        for (node, earlier) in zip(nodes, before) {
           counts.append(try await links.resetConnections(of: [node]) - earlier)
         }
         let missed = zip(nodes, counts).filter { $1 == 0 }.map(\.0)
@@ -149,7 +134,7 @@ private struct ResetClients: FaultAction {
 }
 
 /// Verified if every target lost a connection to a peer. A target without one is tried again.
-private struct ResetLinks: FaultAction {
+struct ResetLinks: FaultAction {
   let context: FaultContext
   let requirement = NodeRequirement.running
 
@@ -159,11 +144,10 @@ private struct ResetLinks: FaultAction {
 
   func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
     let links: any PeerResets = try context.capability("resetting connections between nodes")
-    var counts: [Int] = []
-    for node in nodes { counts.append(try await links.peerResets(of: node)) }
-    let before = counts
+    var before: [Int] = []
+    for node in nodes { before.append(try await links.peerResets(of: node)) }
     try await links.resetPeers(of: nodes)
-    return {
+    return { [before] in
       await context.repeatUntilEvidence { () async throws(SystemFailure) in
         var resets: [Int] = []
         for (node, earlier) in zip(nodes, before) {

@@ -2,17 +2,6 @@ import Environment
 import Harness
 import Operations
 
-extension FaultStep {
-  func membershipAction(in context: FaultContext) -> (any FaultAction)? {
-    switch fault {
-    case .addMember: ChangeMembership(context: context, isMember: true)
-    case .removeMember: ChangeMembership(context: context, isMember: false)
-    case .replaceNode: ReplaceNode(context: context)
-    default: nil
-    }
-  }
-}
-
 /// Adds the node to every quorum queue, or removes it from every one. The evidence is the number of
 /// queues whose Raft leader lists the node.
 struct ChangeMembership: FaultAction {
@@ -65,15 +54,13 @@ struct ChangeMembership: FaultAction {
       await context.repeatUntilEvidence {
         let now = await members.query(names).lists
         let count = now.count { $0?.contains(node) == true }
-        return Sighting(
+        var seen = Sighting(
           wasOpposite && now.allSatisfy { $0?.contains(node) == isMember },
           "\(node) was a member of \(wasMember) of \(names.count) quorum queues before, "
-            + "and of \(count) after",
-          FaultEvidence(figures: [
-            FaultFigure(.queues, Int64(names.count)),
-            FaultFigure(.before, Int64(wasMember), of: node),
-            FaultFigure(.after, Int64(count), of: node),
-          ]))
+            + "and of \(count) after")
+        seen.record([.queues: names.count])
+        seen.record([.before: wasMember, .after: count], of: node)
+        return seen
       }
     }
   }
@@ -133,18 +120,15 @@ struct ReplaceNode: FaultAction {
         let serves = await broker.acceptsClients(node)
         let count = await members.query(names).lists.count { $0?.contains(node) == true }
         let isNew = now != nil && now != before
-        return Sighting(
+        var seen = Sighting(
           isNew && hasJoined && serves && count == names.count,
           "\(node) left the cluster and \(hasJoined ? "joined" : "did not join") again; it is a "
-            + "member of \(count) of \(names.count) quorum queues",
-          FaultEvidence(
-            figures: [
-              FaultFigure(.portOpen, serves ? 1 : 0, of: node),
-              FaultFigure(.queues, Int64(names.count)), FaultFigure(.after, Int64(count), of: node),
-            ],
-            incarnations: [
-              IncarnationChange(node: node, before: before?.description, after: now?.description)
-            ]))
+            + "member of \(count) of \(names.count) quorum queues")
+        seen.record([.portOpen: serves ? 1 : 0], of: node)
+        seen.record([.queues: names.count])
+        seen.record([.after: count], of: node)
+        seen.recordProcess(of: node, before: before, after: now)
+        return seen
       }
     }
   }

@@ -2,19 +2,6 @@ import Environment
 import Harness
 import Operations
 
-extension FaultStep {
-  func operatorAction(in context: FaultContext) -> (any FaultAction)? {
-    switch fault {
-    case .memoryAlarm: RaiseAlarm(context: context, step: id, alarm: .memory)
-    case .diskAlarm: RaiseAlarm(context: context, step: id, alarm: .disk)
-    case .drain: SetMaintenance(context: context, isDrained: true)
-    case .revive: SetMaintenance(context: context, isDrained: false)
-    case .enableFeatureFlags: EnableFeatureFlags(context: context)
-    default: nil
-    }
-  }
-}
-
 /// Drains or revives the nodes, one after another.
 struct SetMaintenance: FaultAction {
   let context: FaultContext
@@ -33,28 +20,24 @@ struct SetMaintenance: FaultAction {
   func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
     let broker: any MaintenanceMode = try context.capability("maintenance mode")
     if isDrained { context.changes.noteDrain(of: nodes) }
-    var found: [Bool] = []
+    var before: [Bool] = []
     for node in nodes {
-      found.append(try await broker.maintenanceStatus(of: node).isDrained)
+      before.append(try await broker.maintenanceStatus(of: node).isDrained)
       if isDrained { try await broker.drain(node) } else { try await broker.revive(node) }
     }
-    let before = found
-    return {
+    return { [before] in
       await context.repeatUntilEvidence { () async throws(SystemFailure) in
-        var isProved = before.contains(!isDrained)
-        var seen: [String] = []
-        var figures: [FaultFigure] = []
+        var seen = Sighting(before.contains(!isDrained))
         for (node, wasDrained) in zip(nodes, before) {
           let now = try await broker.maintenanceStatus(of: node)
-          isProved = isProved && now.isDrained == isDrained && now.isListening != isDrained
+          let isSet = now.isDrained == isDrained && now.isListening != isDrained
           let modes = [wasDrained, now.isDrained].map { $0 ? "in maintenance" : "in service" }
           let port = now.isListening ? "open" : "closed"
-          seen.append("\(node): \(modes[0]) before, \(modes[1]) after, client port \(port)")
-          figures.append(FaultFigure(.before, wasDrained ? 1 : 0, of: node))
-          figures.append(FaultFigure(.after, now.isDrained ? 1 : 0, of: node))
-          figures.append(FaultFigure(.portOpen, now.isListening ? 1 : 0, of: node))
+          seen.add(isSet, "\(node): \(modes[0]) before, \(modes[1]) after, client port \(port)")
+          seen.record([.before: wasDrained ? 1 : 0, .after: now.isDrained ? 1 : 0], of: node)
+          seen.record([.portOpen: now.isListening ? 1 : 0], of: node)
         }
-        return Sighting(isProved, seen.joined(separator: "; "), FaultEvidence(figures: figures))
+        return seen
       }
     }
   }
@@ -69,7 +52,7 @@ struct SetMaintenance: FaultAction {
 }
 
 /// Enables the stable feature flags that are disabled, as an operator does after an upgrade.
-private struct EnableFeatureFlags: FaultAction {
+struct EnableFeatureFlags: FaultAction {
   let context: FaultContext
 
   func redundancy(on targets: [NodeID], in cluster: ClusterSnapshot) async -> String? {
@@ -153,8 +136,7 @@ struct RaiseAlarm: FaultAction {
       try await broker.clear(alarm, on: node)
       cleared.append(node)
     }
-    let running = cleared
-    return { await look(on: running, isRaised: false, broker) }
+    return { [cleared] in await look(on: cleared, isRaised: false, broker) }
   }
 
   private func look(on nodes: [NodeID], isRaised: Bool, _ broker: any ResourceAlarms) async

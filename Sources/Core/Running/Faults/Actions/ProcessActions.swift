@@ -2,24 +2,7 @@ import Environment
 import Harness
 import Operations
 
-extension FaultStep {
-  func processAction(in context: FaultContext) -> (any FaultAction)? {
-    switch fault {
-    case .kill: Kill(context: context)
-    case .killHost: KillHost(context: context)
-    case .killForever: KillForever(context: context)
-    case .stop: Stop(context: context)
-    case .start: Start(context: context)
-    case .restart: Restart(context: context)
-    case .pause: Pause(context: context, isPaused: true)
-    case .resume: Pause(context: context, isPaused: false)
-    case .upgrade: Upgrade(context: context)
-    default: nil
-    }
-  }
-}
-
-private struct Kill: FaultAction {
+struct Kill: FaultAction {
   let context: FaultContext
   let requirement = NodeRequirement.process
 
@@ -32,7 +15,7 @@ private struct Kill: FaultAction {
   }
 }
 
-private struct KillHost: FaultAction {
+struct KillHost: FaultAction {
   let context: FaultContext
   let requirement = NodeRequirement.process
 
@@ -47,7 +30,7 @@ private struct KillHost: FaultAction {
 }
 
 /// Kills the nodes and takes them out of the rest of the run.
-private struct KillForever: FaultAction {
+struct KillForever: FaultAction {
   let context: FaultContext
   let requirement = NodeRequirement.process
 
@@ -78,7 +61,7 @@ private struct KillForever: FaultAction {
   }
 }
 
-private struct Stop: FaultAction {
+struct Stop: FaultAction {
   let context: FaultContext
   let requirement = NodeRequirement.serving
 
@@ -91,7 +74,7 @@ private struct Stop: FaultAction {
 
 /// Another step may have started some of the nodes: what counts is that all run in the end. If none
 /// had to be started, there is nothing to verify.
-private struct Start: FaultAction {
+struct Start: FaultAction {
   let context: FaultContext
   let requirement = NodeRequirement.down
 
@@ -112,7 +95,7 @@ private struct Start: FaultAction {
   }
 }
 
-private struct Restart: FaultAction {
+struct Restart: FaultAction {
   let context: FaultContext
   let requirement = NodeRequirement.serving
 
@@ -127,7 +110,7 @@ private struct Restart: FaultAction {
 }
 
 /// Pauses or resumes processes.
-private struct Pause: FaultAction {
+struct Pause: FaultAction {
   let context: FaultContext
   let isPaused: Bool
   var requirement: NodeRequirement { isPaused ? .running : .paused }
@@ -141,18 +124,15 @@ private struct Pause: FaultAction {
     return {
       await context.repeatUntilEvidence {
         let now = await states(of: nodes, processes)
-        let seen = nodes.indices.map { place in
-          "\(nodes[place]): the process \(Self.text(now[place])), "
-            + "before it \(Self.text(before[place]))"
+        var seen = Sighting()
+        for (node, (old, new)) in zip(nodes, zip(before, now)) {
+          seen.add(
+            new == isPaused && old == !isPaused,
+            "\(node): the process \(Self.text(new)), before it \(Self.text(old))")
+          if let old { seen.record([.suspendedBefore: old ? 1 : 0], of: node) }
+          if let new { seen.record([.suspended: new ? 1 : 0], of: node) }
         }
-        let isProved = nodes.indices.allSatisfy { now[$0] == isPaused && before[$0] == !isPaused }
-        let figures = nodes.indices.flatMap { place in
-          [(FaultFigure.Name.suspendedBefore, before[place]), (.suspended, now[place])]
-            .compactMap { name, isSuspended in
-              isSuspended.map { FaultFigure(name, $0 ? 1 : 0, of: nodes[place]) }
-            }
-        }
-        return Sighting(isProved, seen.joined(separator: "; "), FaultEvidence(figures: figures))
+        return seen
       }
     }
   }

@@ -23,19 +23,18 @@ struct ProcessProbe: Sendable {
   /// Whether the nodes are dead now. A failed query is no sign of that.
   func lookForDeath() async -> Sighting {
     await context.repeatUntilEvidence { () async throws(SystemFailure) in
-      var isProved = true
-      var seen: [String] = []
-      var evidence = FaultEvidence()
+      var seen = Sighting()
       for (node, before) in zip(nodes, before) {
         let now = try await processes.incarnation(of: node)
         let serves = await processes.acceptsClients(node)
-        evidence.add(node, before, now, serves)
-        isProved = isProved && before != nil && now == nil && !serves
-        seen.append(
+        seen.recordProcess(of: node, before: before, after: now)
+        seen.record([.portOpen: serves ? 1 : 0], of: node)
+        seen.add(
+          before != nil && now == nil && !serves,
           "\(node): \(Self.text(before)) before, \(Self.text(now)) after, client port "
             + (serves ? "open" : "closed"))
       }
-      return Sighting(isProved, seen.joined(separator: "; "), evidence)
+      return seen
     }
   }
 
@@ -46,48 +45,33 @@ struct ProcessProbe: Sendable {
     for node in nodes {
       let isSilent = try? await hosts.isSilent(node)
       if isSilent == true { silent.append(node) }
-      if let isSilent {
-        seen.evidence?.figures.append(FaultFigure(.silent, isSilent ? 1 : 0, of: node))
-      }
+      if let isSilent { seen.record([.silent: isSilent ? 1 : 0], of: node) }
     }
-    seen.isProved = seen.isProved && silent == nodes
-    seen.words += "; silent on every link: \(silent)"
+    seen.add(silent == nodes, "silent on every link: \(silent)")
     return seen
   }
 
   /// Whether the nodes run and serve clients; with `isNew`, as other processes than before.
   func lookForLife(isNew: Bool, refusing: [NodeID] = []) async -> Sighting {
-    var isProved = true
-    var seen: [String] = []
-    var evidence = FaultEvidence()
+    var seen = Sighting()
     for (node, before) in zip(nodes, before) {
       let now = try? await processes.incarnation(of: node)
       let serves = await processes.acceptsClients(node)
-      evidence.add(node, before, now, serves)
+      seen.recordProcess(of: node, before: before, after: now)
+      seen.record([.portOpen: serves ? 1 : 0], of: node)
       if refusing.contains(node) {
-        seen.append("\(node) does not boot from its corrupted files")
+        seen.add(true, "\(node) does not boot from its corrupted files")
         continue
       }
-      isProved = isProved && now != nil && (!isNew || now != before) && serves
       let replaced = before.map { now == before ? ", as before" : " after \($0)" } ?? ""
-      seen.append(
+      seen.add(
+        now != nil && (!isNew || now != before) && serves,
         "\(node): \(Self.text(now))\(replaced), client port \(serves ? "open" : "closed")")
     }
-    return Sighting(isProved, seen.joined(separator: "; "), evidence)
+    return seen
   }
 
   private static func text(_ incarnation: NodeIncarnation?) -> String {
     incarnation?.description ?? "no process"
-  }
-}
-
-extension FaultEvidence {
-  /// Adds what was seen of a node's process.
-  fileprivate mutating func add(
-    _ node: NodeID, _ before: NodeIncarnation?, _ now: NodeIncarnation?, _ serves: Bool
-  ) {
-    incarnations.append(
-      IncarnationChange(node: node, before: before?.description, after: now?.description))
-    figures.append(FaultFigure(.portOpen, serves ? 1 : 0, of: node))
   }
 }

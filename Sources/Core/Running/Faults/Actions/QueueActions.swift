@@ -2,18 +2,7 @@ import Environment
 import Harness
 import Operations
 
-extension FaultStep {
-  func queueAction(in context: FaultContext) -> (any FaultAction)? {
-    switch fault {
-    case .setMirroring(let mirroring): SetMirroring(context: context, mirroring: mirroring)
-    case .synchronise: Synchronise(context: context)
-    case .transferLeader(let kind, _): TransferLeader(context: context, kind: kind)
-    default: nil
-    }
-  }
-}
-
-private struct SetMirroring: FaultAction {
+struct SetMirroring: FaultAction {
   let context: FaultContext
   let mirroring: Mirroring
   /// The queues with another policy; nil if no node reports the policies.
@@ -49,19 +38,17 @@ private struct SetMirroring: FaultAction {
         let changed = zip(before, zip(now, wanted)).count { old, new in
           old != new.0 && new.0 == new.1
         }
-        return Sighting(
+        var seen = Sighting(
           changed == mirrored.count && now.count == mirrored.count,
-          "policies \(before) before, \(now) after, wanted '\(wanted[0])'",
-          FaultEvidence(figures: [
-            FaultFigure(.policies, Int64(mirrored.count)),
-            FaultFigure(.changedPolicies, Int64(changed)),
-          ]))
+          "policies \(before) before, \(now) after, wanted '\(wanted[0])'")
+        seen.record([.policies: mirrored.count, .changedPolicies: changed])
+        return seen
       }
     }
   }
 }
 
-private struct Synchronise: FaultAction {
+struct Synchronise: FaultAction {
   let context: FaultContext
   let dependsOnQueues = true
 
@@ -87,20 +74,14 @@ private struct Synchronise: FaultAction {
         let vanished = now.map { now in
           before.map { $0.count { old in !now.contains { $0.isOf(old) } } } ?? 0
         }
-        let figures = [
-          (FaultFigure.Name.lackingBefore, before?.count), (.lacking, lacking),
-          (.vanished, vanished),
-        ]
-        return Sighting(
+        var seen = Sighting(
           before.map { !$0.isEmpty } == true && lacking == 0 && vanished == 0,
           "\(before.map { "\($0.count)" } ?? "an unknown number of") "
             + "mirrors unsynchronised before, "
             + "\(lacking.map(String.init) ?? "an unknown number") after, "
-            + "\(vanished.map(String.init) ?? "an unknown number") of them gone",
-          FaultEvidence(
-            figures: figures.compactMap { name, count in
-              count.map { FaultFigure(name, Int64($0)) }
-            }))
+            + "\(vanished.map(String.init) ?? "an unknown number") of them gone")
+        seen.record([.lackingBefore: before?.count, .lacking: lacking, .vanished: vanished])
+        return seen
       }
     }
   }
@@ -133,7 +114,7 @@ private struct Synchronise: FaultAction {
   }
 }
 
-private struct TransferLeader: FaultAction {
+struct TransferLeader: FaultAction {
   let context: FaultContext
   let kind: QueueKind
   let requirement = NodeRequirement.serving
@@ -167,23 +148,18 @@ private struct TransferLeader: FaultAction {
       await context.repeatUntilEvidence {
         let now = await leaders(of: queues)
         let moved = moving.count { before[$0] != nil && now[$0] == node }
-        let words = queues.indices.map { place in
-          "\(queues[place].name) was led by \(before[place]?.description ?? "nobody") before, "
-            + "by \(now[place]?.description ?? "nobody") after"
+        var seen = Sighting(moved == moving.count)
+        seen.record([.queues: moving.count, .changedQueues: moved])
+        for (queue, (old, new)) in zip(queues, zip(before, now)) {
+          seen.add(
+            new == node,
+            "\(queue.name) was led by \(old?.description ?? "nobody") before, "
+              + "by \(new?.description ?? "nobody") after")
+          guard old != node else { continue }
+          if let old { seen.record([.leaderBefore: Int(old.rawValue)]) }
+          if let new { seen.record([.leader: Int(new.rawValue)]) }
         }
-        let figures = moving.flatMap { place in
-          [(FaultFigure.Name.leaderBefore, before[place]), (.leader, now[place])]
-        }
-        return Sighting(
-          moved == moving.count && now.allSatisfy { $0 == node }, words.joined(separator: "; "),
-          FaultEvidence(
-            figures: [
-              FaultFigure(.queues, Int64(moving.count)),
-              FaultFigure(.changedQueues, Int64(moved)),
-            ]
-              + figures.compactMap { name, node in
-                node.map { FaultFigure(name, Int64($0.rawValue)) }
-              }))
+        return seen
       }
     }
   }

@@ -29,8 +29,7 @@ struct Upgrade: FaultAction {
       try await renew([node], system)
     }
     try await renew(stopped, system)
-    let versions = before
-    return { await lookForVersion(next, of: nodes, versions, lives, system) }
+    return { [before] in await lookForVersion(next, of: nodes, before, lives, system) }
   }
 
   private func renew(
@@ -49,25 +48,23 @@ struct Upgrade: FaultAction {
     _ system: any Upgrades
   ) async -> Sighting {
     await context.repeatUntilEvidence { () async throws(SystemFailure) in
-      var isProved = true
-      var seen: [String] = []
-      var evidence = FaultEvidence()
+      var seen = Sighting()
       for (place, node) in nodes.enumerated() {
         let version = try await system.version(of: node)
         let life = try await system.incarnation(of: node)
         let serves = await system.acceptsClients(node)
         let before = Self.words(versions[place], lives[place])
         let after = Self.words(version, life)
-        evidence.incarnations.append(IncarnationChange(node: node, before: before, after: after))
-        evidence.figures.append(FaultFigure(.portOpen, serves ? 1 : 0, of: node))
-        isProved =
-          isProved && version == wanted && version != versions[place] && life != nil
-          && life != lives[place] && serves
-        seen.append(
+        seen.evidence?.incarnations.append(
+          IncarnationChange(node: node, before: before, after: after))
+        seen.record([.portOpen: serves ? 1 : 0], of: node)
+        seen.add(
+          version == wanted && version != versions[place] && life != nil
+            && life != lives[place] && serves,
           "\(node): \(before ?? "no process") before, \(after ?? "no process") after, client port "
             + (serves ? "open" : "closed"))
       }
-      return Sighting(isProved, seen.joined(separator: "; "), evidence)
+      return seen
     }
   }
 
