@@ -100,8 +100,7 @@ public struct CheckerReport: Hashable, Sendable {
     findings: [Finding], measures: [Measure], totals: [LedgerTotals] = [],
     availability: [AvailabilitySummary] = []
   ) {
-    self.findings = findings
-    self.measures = measures
+    self.init(findings: findings, measures: measures)
     self.totals = totals
     self.availability = availability
   }

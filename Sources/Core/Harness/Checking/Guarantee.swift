@@ -73,45 +73,13 @@ extension BuiltInGuarantee {
 
 extension Guarantee {
   /// What a run needs in order to test it, in Markdown; nil for an added guarantee.
-  package var prerequisite: String? {
-    switch BuiltInGuarantee(rawValue: rawValue) {
-    case .atLeastOnce: "a queue confirmed empty"
-    case .deadLetters: "a discard or dead letter"
-    case .integrity: "deliveries"
-    case .flaggedRedelivery: "a duplicate or requeue"
-    case .noResurrection: "a final ack, then a delivery or disturbance"
-    case .exclusiveHold: "a duplicate, or two consumers"
-    case .channelOrder: "two first deliveries from one publisher to one channel"
-    case .prefetch: "a consumer that reached its limit"
-    case .confirmProtocol: "answered publishes"
-    case .deliveryProtocol: "deliveries"
-    case .boundedUnavailability: "a load longer than the limit"
-    case .eventualDrain: "a drain"
-    case .cleanLogs: "complete logs"
-    case .linearizableFIFO: "clients that poll with `basic.get`"
-    case .linearizableBag: "clients that poll with `basic.get`"
-    case .feasibleChains: "a duplicate before any disturbance"
-    case .emptyWhileReady: "an empty reply"
-    case .exactlyOnceEffect: "acks, and a queue confirmed empty"
-    case .requeuePosition: "a requeue before any disturbance"
-    case .replicasAgree: "several replicas, and five idle seconds"
-    case .oldestPromoted: "a promotion with two candidates"
-    case .noOrphans: "five idle seconds, and no lost channel for 45 s"
-    case .clusterRecovers: "nodes that Stoat can poll"
-    case .progress: "enough load after the last fault"
-    case .singleActive: "a delivery while another consumer waits"
-    case .queueLifecycle: "the workload `queue-churn`"
-    case .stableOffsets: "a stream offset that is read twice"
-    case .noSkips: "deliveries from a stream"
-    case .routing: "the workload `routing`"
-    case nil: nil
-    }
-  }
+  package var prerequisite: String? { facts.prerequisite }
 }
 
 extension GuaranteeFacts {
   fileprivate static let atLeastOnce = GuaranteeFacts(
     promise: "every confirmed message is delivered",
+    needs: "a queue confirmed empty",
     violation: "# confirmed message was lost: never delivered, or gone after a delivery "
       + "that did not consume it.",
     "# confirmed messages were lost: never delivered, or gone after a delivery that did not "
@@ -123,12 +91,14 @@ extension GuaranteeFacts {
 
   fileprivate static let deadLetters = GuaranteeFacts(
     promise: "expired and rejected messages reach the dead-letter queue",
+    needs: "a discard or dead letter",
     violation: "# message is missing from the dead-letter queue.",
     "# messages are missing from the dead-letter queue.",
     excerpt: ExcerptRules(.unreceived, doubts: .all, keeps: .unseenSettlements))
 
   fileprivate static let integrity = GuaranteeFacts(
     promise: "only published messages are delivered, and they arrive intact",
+    needs: "deliveries",
     violation: "# delivery was of a message that was corrupted, was never published, or whose "
       + "publish definitely failed.",
     "# deliveries were of messages that were corrupted, were never published, or whose publish "
@@ -137,6 +107,7 @@ extension GuaranteeFacts {
 
   fileprivate static let flaggedRedelivery = GuaranteeFacts(
     promise: "redeliveries have the redelivered flag set, and definite first deliveries do not",
+    needs: "a duplicate or requeue",
     violation: "# message was redelivered without the redelivered flag, or had it on first "
       + "delivery.",
     "# messages were redelivered without the redelivered flag, or had it on first delivery.",
@@ -147,36 +118,42 @@ extension GuaranteeFacts {
 
   fileprivate static let noResurrection = GuaranteeFacts(
     promise: "no message is redelivered after its ack has taken effect",
+    needs: "a final ack, then a delivery or disturbance",
     violation: "# message was redelivered after its ack had taken effect.",
     "# messages were redelivered after their acks had taken effect.",
     excerpt: ExcerptRules(.nearest, keeps: [.faults, .disturbances, .consumerLosses, .consumes]))
 
   fileprivate static let exclusiveHold = GuaranteeFacts(
     promise: "one consumer at a time holds a message",
+    needs: "a duplicate, or two consumers",
     violation: "# delivery was of a message that another consumer held at the same time.",
     "# deliveries were of messages that another consumer held at the same time.",
     excerpt: ExcerptRules(.nearest, keeps: [.faults, .disturbances, .consumerLosses, .consumes]))
 
   fileprivate static let channelOrder = GuaranteeFacts(
     promise: "each publisher's messages are delivered in publish order",
+    needs: "two first deliveries from one publisher to one channel",
     violation: "# message was delivered out of publish order.",
     "# messages were delivered out of publish order.",
     evidence: .flags, excerpt: ExcerptRules(.none))
 
   fileprivate static let prefetch = GuaranteeFacts(
     promise: "no consumer holds more unacked messages than its prefetch limit",
+    needs: "a consumer that reached its limit",
     violation: "# delivery exceeded a consumer's prefetch limit.",
     "# deliveries exceeded a consumer's prefetch limit.",
     excerpt: ExcerptRules(.nearest, keeps: .consumes, dropsIdleConsumers: true))
 
   fileprivate static let confirmProtocol = GuaranteeFacts(
     promise: "every publish on a live connection is acked or nacked exactly once",
+    needs: "answered publishes",
     violation: "# publisher confirm was missing, duplicated or out of order.",
     "# publisher confirms were missing, duplicated or out of order.",
     excerpt: ExcerptRules(.nearest, keeps: [.answers, .faults, .disturbances]))
 
   fileprivate static let deliveryProtocol = GuaranteeFacts(
     promise: "the broker follows AMQP: valid frames, increasing delivery tags, known consumers",
+    needs: "deliveries",
     violation: "# AMQP protocol violation by the broker: an invalid or unexpected frame, a "
       + "delivery tag that did not increase, or a delivery to an unknown consumer.",
     "# AMQP protocol violations by the broker: invalid or unexpected frames, delivery tags that "
@@ -185,6 +162,7 @@ extension GuaranteeFacts {
 
   fileprivate static let boundedUnavailability = GuaranteeFacts(
     promise: "no outage exceeds the limit",
+    needs: "a load longer than the limit",
     violation: "# outage exceeded the limit: publishers kept trying and got no confirms.",
     "# outages exceeded the limit: publishers kept trying and got no confirms.",
     evidence: .times,
@@ -195,30 +173,32 @@ extension GuaranteeFacts {
 
   fileprivate static let eventualDrain = GuaranteeFacts(
     promise: "the queue can be drained after the faults",
+    needs: "a drain",
     violation: "The queue could not be drained and confirmed empty before the deadline.",
-    "The queue could not be drained and confirmed empty before the deadline.",
     excerpt: ExcerptRules(.none, reducing: .allMessages, keeps: [.proofs, .consumes]))
 
   fileprivate static let cleanLogs = GuaranteeFacts(
     promise: "the broker logs no crashes or internal inconsistencies",
+    needs: "complete logs",
     violation: "# broker log line reports a crash or an internal inconsistency.",
     "# broker log lines report a crash or an internal inconsistency.",
     excerpt: ExcerptRules(.none, reducing: .allMessages, keeps: .logs))
 
   fileprivate static let linearizableFIFO = GuaranteeFacts(
     promise: "the queue is linearizable as a FIFO queue",
+    needs: "clients that poll with `basic.get`",
     violation: "The history is not linearizable as a FIFO queue.",
-    "The history is not linearizable as a FIFO queue.",
     evidence: .any, excerpt: ExcerptRules(.unfinished, doubts: .all, keeps: .consumes))
 
   fileprivate static let linearizableBag = GuaranteeFacts(
     promise: "the queue is linearizable as an unordered queue",
+    needs: "clients that poll with `basic.get`",
     violation: "The history is not linearizable, even if message order is ignored.",
-    "The history is not linearizable, even if message order is ignored.",
     evidence: .any, excerpt: ExcerptRules(.unfinished, doubts: .all, keeps: .consumes))
 
   fileprivate static let feasibleChains = GuaranteeFacts(
     promise: "a message is redelivered only after it was requeued",
+    needs: "a duplicate before any disturbance",
     violation: "# delivery was of a message that a consumer definitely still held.",
     "# deliveries were of messages that a consumer definitely still held.",
     excerpt: ExcerptRules(
@@ -226,6 +206,7 @@ extension GuaranteeFacts {
 
   fileprivate static let emptyWhileReady = GuaranteeFacts(
     promise: "the queue is never reported empty while a message is ready",
+    needs: "an empty reply",
     violation: "# dequeue found the queue empty while a message was definitely ready.",
     "# dequeues found the queue empty while a message was definitely ready.",
     excerpt: ExcerptRules(
@@ -233,6 +214,7 @@ extension GuaranteeFacts {
 
   fileprivate static let exactlyOnceEffect = GuaranteeFacts(
     promise: "a deduplicating consumer processes each confirmed message exactly once",
+    needs: "acks, and a queue confirmed empty",
     violation: "# message was never processed, or was processed twice despite deduplication.",
     "# messages were never processed, or were processed twice despite deduplication.",
     excerpt: ExcerptRules(
@@ -240,6 +222,7 @@ extension GuaranteeFacts {
 
   fileprivate static let requeuePosition = GuaranteeFacts(
     promise: "requeued messages return to the expected position, and none is overtaken",
+    needs: "a requeue before any disturbance",
     violation: "# delivery overtook a ready message that was ahead of it in the queue.",
     "# deliveries overtook a ready message that was ahead of them in the queue.",
     excerpt: ExcerptRules(
@@ -247,8 +230,8 @@ extension GuaranteeFacts {
 
   fileprivate static let replicasAgree = GuaranteeFacts(
     promise: "all replicas hold the same number of messages once the queue is idle",
+    needs: "several replicas, and five idle seconds",
     violation: "The replicas diverged: they held different numbers of messages at the end.",
-    "The replicas diverged: they held different numbers of messages at the end.",
     excerpt: ExcerptRules(
       .none,
       reducing: .nothing(
@@ -257,23 +240,27 @@ extension GuaranteeFacts {
 
   fileprivate static let oldestPromoted = GuaranteeFacts(
     promise: "the oldest surviving mirror is promoted when the leader fails",
+    needs: "a promotion with two candidates",
     violation: "# promotion skipped an older mirror that was available.",
     "# promotions skipped an older mirror that was available.",
     excerpt: ExcerptRules(.none, reducing: .allMessages, keeps: [.faults, .disturbances]))
 
   fileprivate static let stableOffsets = GuaranteeFacts(
     promise: "a stream offset holds the same message for every reader and replica",
+    needs: "a stream offset that is read twice",
     violation: "# read found another message at an offset than an earlier read.",
     "# reads found another message at an offset than an earlier read.",
     excerpt: .ofStreams)
 
   fileprivate static let noSkips = GuaranteeFacts(
     promise: "no reader of a stream skips a message",
+    needs: "deliveries from a stream",
     violation: "# delivery skipped earlier messages.", "# deliveries skipped earlier messages.",
     excerpt: .ofStreams)
 
   fileprivate static let routing = GuaranteeFacts(
     promise: "a confirmed message reaches exactly the queues that are bound for it",
+    needs: "the workload `routing`",
     violation: "# message missed a bound queue, or reached one that was not bound.",
     "# messages missed a bound queue, or reached one that was not bound.",
     excerpt: ExcerptRules(
@@ -282,6 +269,7 @@ extension GuaranteeFacts {
 
   fileprivate static let noOrphans = GuaranteeFacts(
     promise: "every unacked message is held by a live consumer",
+    needs: "five idle seconds, and no lost channel for 45 s",
     violation: "# message was stuck unacked, held by no live consumer.",
     "# messages were stuck unacked, held by no live consumer.",
     excerpt: ExcerptRules(
@@ -289,4 +277,18 @@ extension GuaranteeFacts {
       reducing: .nothing(
         "the unacked count is compared with the messages held by all sessions"),
       keeps: .proofs))
+
+  fileprivate static let singleActive = GuaranteeFacts(
+    promise: "a single-active-consumer queue delivers to one consumer at a time",
+    needs: "a delivery while another consumer waits",
+    violation: "# time, two consumers of a single-active-consumer queue were active together.",
+    "# times, two consumers of a single-active-consumer queue were active together.",
+    excerpt: ExcerptRules(.nearest, keeps: [.faults, .disturbances, .consumes]))
+
+  fileprivate static let queueLifecycle = GuaranteeFacts(
+    promise: "declared durable queues keep their messages, and deleted queues stay deleted",
+    needs: "the workload `queue-churn`",
+    violation: "# churned queue vanished, lost confirmed messages, or came back after its delete.",
+    "# churned queues vanished, lost confirmed messages, or came back after their deletes.",
+    excerpt: ExcerptRules(.none, reducing: .allMessages, keeps: [.faults, .disturbances, .proofs]))
 }

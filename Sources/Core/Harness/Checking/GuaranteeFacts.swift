@@ -22,6 +22,8 @@ package struct GuaranteeFacts: Sendable {
 
   /// What it promises, in a few words.
   package var promise: String
+  /// What a run needs in order to test it.
+  var prerequisite: String?
   /// What violations of it mean.
   package var violation: Sentence
   /// What they mean where all of them are messages that no consumer ever got; nil if the same.
@@ -32,11 +34,13 @@ package struct GuaranteeFacts: Sendable {
   package var excerpt: ExcerptRules
 
   init(
-    promise: String, violation one: String, _ many: String, undelivered: Sentence? = nil,
-    evidence: Evidence = .own, excerpt: ExcerptRules
+    promise: String, needs prerequisite: String? = nil, violation one: String,
+    _ many: String? = nil, undelivered: Sentence? = nil, evidence: Evidence = .own,
+    excerpt: ExcerptRules
   ) {
     self.promise = promise
-    violation = Sentence(one: one, many: many)
+    self.prerequisite = prerequisite
+    violation = Sentence(one: one, many: many ?? one)
     self.undelivered = undelivered
     self.evidence = evidence
     self.excerpt = excerpt

@@ -63,7 +63,11 @@ extension Interpreter {
         .written(Written(operation: operation, session: session, sequence: sequence)),
         at: now, into: &actions)
     case .delivered(let incarnation, let receipt):
-      deliver(receipt, incarnation: incarnation, to: index, at: now, into: &actions)
+      guard let session = clients[index].session(of: incarnation) else { return }
+      let delivery = Delivery(
+        queue: clients[index].description.queue, receipt: Receipt(receipt, session: session))
+      record(.delivered(delivery), at: now, into: &actions)
+      hold(receipt, incarnation: incarnation, of: index, at: now, into: &actions)
     case .settled(let incarnation, let tag, let multiple, let kind):
       guard let session = clients[index].session(of: incarnation) else { return }
       record(
@@ -81,19 +85,6 @@ extension Interpreter {
       record(.returned(session, message), at: now, into: &actions)
     case .opened, .lost, .completed, .consumerCancelled, .attemptFailed: break
     }
-  }
-
-  private mutating func deliver(
-    _ receipt: SessionReceipt, incarnation: UInt32, to index: Int, at now: Instant,
-    into actions: inout [Action]
-  ) {
-    guard let session = clients[index].session(of: incarnation) else { return }
-    record(
-      .delivered(
-        Delivery(
-          queue: clients[index].description.queue, receipt: Receipt(receipt, session: session))),
-      at: now, into: &actions)
-    hold(receipt, incarnation: incarnation, of: index, at: now, into: &actions)
   }
 
   private mutating func hold(

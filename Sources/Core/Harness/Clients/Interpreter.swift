@@ -81,11 +81,7 @@ package struct Interpreter: Sendable {
 
   /// What the clients have of each queue, by its number.
   package var holdings: [ClientHoldings] {
-    var holdings = progress.queues.map { queue in
-      var holdings = ClientHoldings()
-      holdings.emptyGets = queue.emptyGets
-      return holdings
-    }
+    var holdings = progress.queues.map { ClientHoldings(emptyGets: $0.emptyGets) }
     for client in clients {
       let queue = Int(client.description.queue.rawValue)
       holdings[queue].held += client.held.count

@@ -85,8 +85,8 @@ package struct ClientHoldings: Hashable, Sendable {
   /// The clients of a stream that have not finished the drain.
   package var laggards: [StreamLaggard] = []
 
-  /// Nothing.
-  package init() {}
+  /// No consumers and no messages.
+  package init(emptyGets: Int = 0) { self.emptyGets = emptyGets }
 
   /// Takes what came of one consumer's question.
   mutating func add(_ flush: ConsumerFlush) {

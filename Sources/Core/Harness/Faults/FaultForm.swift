@@ -8,13 +8,13 @@ package struct FaultForm: Sendable {
   /// What it takes besides a target.
   package var parameter: FaultParameter.Kind?
   /// The fewest nodes with which it can be carried out, whatever its target.
-  package var fewestNodes: Int
+  package var fewestNodes = 1
   /// The kinds of queue that it needs, besides those that a step names.
-  package var queues: [QueueKind]
+  package var queues: [QueueKind] = []
   /// What ends it; nil for what is over at once.
   package var endedBy: FaultKind?
   /// Whether it is there to end another fault, rather than to do harm.
-  package var isRestoring: Bool
+  package var isRestoring = false
   /// What a run with it has tried.
   package var tries: [Trouble]
   /// The options that a step may set.
@@ -147,7 +147,7 @@ extension FaultForm {
     tries: Trouble...
   ) -> FaultForm {
     FaultForm(
-      aim: .nobody, fewestNodes: nodes, queues: queues, endedBy: endedBy, isRestoring: false,
+      aim: .nobody, fewestNodes: nodes, queues: queues, endedBy: endedBy,
       tries: tries, make: { _, parameter, _ in parameter == nil ? fault : nil })
   }
 
@@ -157,15 +157,13 @@ extension FaultForm {
     make: @escaping @Sendable (Value) -> Fault
   ) -> FaultForm {
     FaultForm(
-      aim: .nobody, parameter: slot.kind, fewestNodes: 1, queues: queues, isRestoring: false,
+      aim: .nobody, parameter: slot.kind, queues: queues,
       tries: tries, make: { _, parameter, _ in parameter.flatMap(slot.value).map(make) })
   }
 
   /// What undoes one step, or all.
   static func healing(_ make: @escaping @Sendable (FaultID?) -> Fault) -> FaultForm {
-    FaultForm(
-      aim: .nobody, parameter: .step, fewestNodes: 1, queues: [], isRestoring: true, tries: []
-    ) { _, parameter, _ in
+    FaultForm(aim: .nobody, parameter: .step, isRestoring: true, tries: []) { _, parameter, _ in
       switch parameter {
       case nil: make(nil)
       case .step(let step): make(step)
@@ -190,8 +188,7 @@ extension FaultForm {
     tries: Trouble..., make: @escaping @Sendable (FaultTarget, Value) -> Fault
   ) -> FaultForm {
     FaultForm(
-      aim: aim, parameter: slot.kind, fewestNodes: nodes, queues: [], endedBy: endedBy,
-      isRestoring: false, tries: tries
+      aim: aim, parameter: slot.kind, fewestNodes: nodes, endedBy: endedBy, tries: tries
     ) { target, parameter, _ in
       guard let target, let value = parameter.flatMap(slot.value) else { return nil }
       return make(target, value)
@@ -203,9 +200,7 @@ extension FaultForm {
     endedBy: FaultKind? = nil, tries: Trouble...,
     make: @escaping @Sendable (FaultTarget, FaultOptions) -> Fault
   ) -> FaultForm {
-    FaultForm(
-      aim: .anyone, fewestNodes: 1, queues: [], endedBy: endedBy, isRestoring: false, tries: tries
-    ) { target, parameter, options in
+    FaultForm(aim: .anyone, endedBy: endedBy, tries: tries) { target, parameter, options in
       guard let target, parameter == nil else { return nil }
       return make(target, options)
     }

@@ -22,7 +22,8 @@ package struct StepPhrase<Meaning: StepPhrased>: Sendable {
   let member: String?
   /// The member with the number.
   let numberMember: String?
-  private let make: @Sendable (StepArguments) -> Meaning?
+  /// What the words mean with these arguments; nil if they are not those that it takes.
+  package let meaning: @Sendable (StepArguments) -> Meaning?
 
   /// Words in which nothing is open, the value of `member`.
   static func words(_ words: String, in member: String, _ meaning: Meaning) -> Self {
@@ -64,19 +65,6 @@ package struct StepPhrase<Meaning: StepPhrased>: Sendable {
       return make(queue, number)
     }
   }
-
-  private init(
-    pieces: [Piece], member: String?, numberMember: String?,
-    make: @escaping @Sendable (StepArguments) -> Meaning?
-  ) {
-    self.pieces = pieces
-    self.member = member
-    self.numberMember = numberMember
-    self.make = make
-  }
-
-  /// What the words mean with these arguments; nil if they are not those that it takes.
-  package func meaning(_ arguments: StepArguments) -> Meaning? { make(arguments) }
 }
 
 /// What a number in a phrase counts.
@@ -155,9 +143,9 @@ extension Occasion: StepPhrased {
         .unconfirmed($0, count: Int($1))
       },
       .number("step ", .step, " proved", in: "proved") { .proved(FaultID($0)) },
-      .milestone(.electionStarted), .milestone(.electionWon), .milestone(.snapshotTaken),
-      .milestone(.snapshotInstalled), .milestone(.boot),
-    ] + BrokerOperation.allCases.map { .words($0.rawValue, in: "operation", .operation($0)) }
+    ]
+    + Milestone.allCases.map { .words($0.rawValue, in: "milestone", Occasion.milestone($0)) }
+    + BrokerOperation.allCases.map { .words($0.rawValue, in: "operation", .operation($0)) }
 
   /// The kind of queue, the count or the step that it names.
   package var arguments: StepArguments {
@@ -169,11 +157,5 @@ extension Occasion: StepPhrased {
     case .proved(let step): StepArguments(number: step.rawValue)
     case .milestone: StepArguments()
     }
-  }
-}
-
-extension StepPhrase where Meaning == Occasion {
-  fileprivate static func milestone(_ milestone: Milestone) -> Self {
-    .words(milestone.rawValue, in: "milestone", Occasion.milestone(milestone))
   }
 }

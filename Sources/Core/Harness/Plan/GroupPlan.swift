@@ -19,7 +19,6 @@ package struct GroupPlan: Hashable, Sendable {
   package var minimumConfirmed: Int
   /// The settings that differ from the defaults, for reports.
   package var summary: String
-
 }
 
 extension GroupPlan {
@@ -59,13 +58,6 @@ extension TestPlan {
   /// The group that a queue belongs to.
   package func group(of queue: QueueID) -> GroupPlan {
     groups.first { $0.queues.contains(Int(queue.rawValue)) } ?? GroupPlan(id: 0, of: self)
-  }
-
-  /// The group of a queue and its settings; nil in a plan without groups.
-  package func settingsText(of queue: QueueID) -> String? {
-    if groups.isEmpty { return nil }
-    let group = self.group(of: queue)
-    return "group \(group.id): \(group.summary)"
   }
 
   /// The plan of one group alone, with queue ids from zero and the seed of the group's clients.

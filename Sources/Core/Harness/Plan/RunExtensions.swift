@@ -14,9 +14,7 @@ package struct RunExtensions: Hashable, Sendable, JSONRecord {
   /// Declares the added ones among `guarantees`, and `workloads`, each once and sorted by name.
   package init(guarantees: [Guarantee] = [], workloads: [String] = []) {
     definitions = Guarantee.sortedAdded(among: guarantees).compactMap(\.added)
-    var distinct: [String] = []
-    for name in workloads where !distinct.contains(name) { distinct.append(name) }
-    self.workloads = distinct.sorted()
+    self.workloads = Set(workloads).sorted()
   }
 
   /// The declared guarantees. This program's own definition of a name takes precedence.

@@ -1,3 +1,5 @@
+import Environment
+
 /// The name of something that a run can reach, such as `election` or `fault:kill@leader`.
 package struct SituationName: Hashable, Comparable, Sendable, CustomStringConvertible {
   package let name: String
@@ -47,11 +49,6 @@ package struct Situations: Hashable, Sendable {
   }
 
   private func insertionIndex(of situation: SituationName) -> Int {
-    var (low, high) = (0, counts.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if counts[middle].situation < situation { low = middle + 1 } else { high = middle }
-    }
-    return low
+    counts.firstPlace { $0.situation < situation }
   }
 }

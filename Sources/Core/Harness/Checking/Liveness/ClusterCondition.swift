@@ -21,7 +21,8 @@ package struct ClusterCondition: Sendable {
   private var leaders: [QueueID: [NodeID]] = [:]
   private var synchronising: Set<QueueID> = []
   private var partitionedSince: Instant?
-  private var brokenSince: Instant?
+  /// Since when, after the last fault event, the cluster has not been whole.
+  package private(set) var outageStart: Instant?
   package private(set) var faults: FaultExposure
   /// When a fault, the state of a node in service or the leader of a queue last changed.
   package private(set) var lastChange = Instant.zero
@@ -41,7 +42,7 @@ package struct ClusterCondition: Sendable {
     case .fault(let fault):
       faults.observe(fault, at: event.at)
       lastChange = event.at
-      (partitionedSince, brokenSince) = (nil, nil)
+      (partitionedSince, outageStart) = (nil, nil)
       updateTimes(at: event.at)
     case .broker(let found): observe(found, at: event.at)
     case .phase(.load): lastChange = event.at
@@ -86,7 +87,7 @@ package struct ClusterCondition: Sendable {
   private mutating func updateTimes(at now: Instant) {
     let isRunning = members.allSatisfy { $0.status == .serving || $0.status == .silent }
     partitionedSince = isRunning && !Self.agree(members) ? partitionedSince ?? now : nil
-    brokenSince = isWhole ? nil : brokenSince ?? now
+    outageStart = isWhole ? nil : outageStart ?? now
   }
 
   /// The nodes that are expected to return.
@@ -111,9 +112,6 @@ package struct ClusterCondition: Sendable {
   package var partitionStart: Instant? {
     members.allSatisfy { $0.status == .serving } ? partitionedSince : nil
   }
-
-  /// Since when, after the last fault event, the cluster has not been whole.
-  package var outageStart: Instant? { brokenSince }
 
   /// What keeps the cluster from being whole, such as `n1 is cut off from n2, n3`.
   package var diagnosis: String {

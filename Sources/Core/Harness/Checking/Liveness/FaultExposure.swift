@@ -71,7 +71,7 @@ package struct FaultExposure: Sendable {
     inForce.append(Entry(id: event.fault, kind: kind, nodes: event.nodes))
     guard let kind else { return }
     if !kinds.contains(kind) { kinds.append(kind) }
-    if kind.leavesBlankNode { wiped = Self.union(wiped, event.nodes) }
+    if kind.leavesBlankNode { wiped += event.nodes.filter { !wiped.contains($0) } }
   }
 
   /// Ends what a step undoes among the faults that began before it.
@@ -87,9 +87,5 @@ package struct FaultExposure: Sendable {
         if inForce[place].nodes.isEmpty { inForce.remove(at: place) }
       }
     }
-  }
-
-  private static func union(_ nodes: [NodeID], _ more: [NodeID]) -> [NodeID] {
-    nodes + more.filter { !nodes.contains($0) }
   }
 }

@@ -22,14 +22,15 @@ package enum LivenessSymptom: String, Sendable, CaseIterable {
 extension GuaranteeFacts {
   static let clusterRecovers = GuaranteeFacts(
     promise: "the cluster is whole again after the last fault",
+    needs: "nodes that Stoat can poll",
     violation: "The cluster stayed partitioned, or a node stayed down, after the last fault.",
-    "The cluster stayed partitioned, or a node stayed down, after the last fault.",
     excerpt: ExcerptRules(
       .none, reducing: .nothing("recovery depends on every fault and every poll of the nodes"),
       keeps: [.faults, .disturbances, .proofs]))
 
   static let progress = GuaranteeFacts(
     promise: "clients of healthy nodes get confirms and deliveries",
+    needs: "enough load after the last fault",
     violation: "# client of a healthy node got no confirm or delivery within the deadline.",
     "# clients of healthy nodes got no confirm or delivery within the deadline.",
     excerpt: ExcerptRules(
