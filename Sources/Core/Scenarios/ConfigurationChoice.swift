@@ -59,7 +59,9 @@ struct ConfigurationReader {
 
   func read() throws(JSONError) -> ConfigurationChoice {
     var choice = ConfigurationChoice()
-    for part in try elements(of: root.optional("rabbitmq-conf")) { choice.conf += try conf(part) }
+    for part in try root.optional("rabbitmq-conf")?.oneOrMany ?? [] {
+      choice.conf += try conf(part)
+    }
     if let block = try root.optional("advanced-config"), case .string(let text) = block.value,
       text.contains(byte: "\n") || (text.hasBytePrefix("[") && text.contains(byte: "{"))
     {
@@ -74,7 +76,7 @@ struct ConfigurationReader {
     choice.like = try entry(named: "like", "the name of a queue")
     choice.policy = try assignments(root.optional("policy"))
     choice.queueArguments = try assignments(member("queue-args", alias: "queue-arg"))
-    for name in try elements(of: member("plugins", alias: "plugin")) {
+    for name in try member("plugins", alias: "plugin")?.oneOrMany ?? [] {
       choice.plugins.append(try entry(name, "a plugin name or an enabled_plugins file"))
     }
     return choice
@@ -86,13 +88,6 @@ struct ConfigurationReader {
       throw second.superfluous("it is an alias of \(name)")
     }
     return first
-  }
-
-  /// The elements of a list; any other value counts as a list of one.
-  private func elements(of reader: JSONReader?) throws(JSONError) -> [JSONReader] {
-    guard let reader else { return [] }
-    if case .array = reader.value { return try reader.array() }
-    return [reader]
   }
 
   private func entry(
@@ -151,16 +146,13 @@ struct ConfigurationReader {
 
   private func assignments(_ map: JSONReader?) throws(JSONError) -> [ConfigurationChoice.Entry] {
     guard let map else { return [] }
-    var found: [ConfigurationChoice.Entry] = []
-    for (name, reader) in try map.members() {
+    return try map.members().map { (name, reader) throws(JSONError) in
       if case .object = reader.value {
         throw reader.mismatch(expected: "a number, a string, true, false or a list")
       }
       let value = Self.scalar(reader.value) ?? reader.value.text()
-      found.append(
-        ConfigurationChoice.Entry("\(name)=\(value)", line: document.line(of: reader.path)))
+      return ConfigurationChoice.Entry("\(name)=\(value)", line: document.line(of: reader.path))
     }
-    return found
   }
 
   private static func scalar(_ value: JSONValue) -> String? {

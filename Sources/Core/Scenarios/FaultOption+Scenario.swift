@@ -4,7 +4,6 @@ import Harness
 
 /// How the options of faults are written in scenarios.
 extension FaultOption {
-
   /// The option's entry in the schema of a step.
   var schema: JSONValue {
     let names = JSONValue.array(choices.map { .string($0) })
@@ -30,8 +29,7 @@ extension FaultOption {
       return .duration(duration)
     case .choice: return .choice(try choice(reader))
     case .choices:
-      var names: [String] = []
-      for item in try reader.array() { names.append(try choice(item)) }
+      let names = try reader.array().map(choice)
       guard !names.isEmpty else {
         throw reader.mismatch(expected: "at least one of \(choices.alternatives)")
       }

@@ -10,14 +10,9 @@ enum GroupSchema {
       "type": "array", "minItems": 1, "maxItems": .integer(Int64(ScenarioDraft.maximumGroups)),
       "items": ["type": "object", "additionalProperties": false, "properties": group],
     ]
-    let notRequire: JSONValue = [
-      "description": "Guarantees to exclude from the verdict, each as NAME or TYPE:NAME.",
-      "type": "array", "items": ["type": "string", "pattern": .string(ScenarioSchema.requirement)],
-    ]
-    let claim: JSONValue = [
-      "description": "Count violations of cluster-recovers, progress and single-active.",
-      "type": "boolean",
-    ]
+    let notRequire = ScenarioSchema.guarantees("Guarantees to exclude from the verdict")
+    let claim = ScenarioSchema.flag(
+      "Count violations of cluster-recovers, progress and single-active.")
     return [
       JSONMember("groups", groups), JSONMember("deadlines", deadlines),
       JSONMember("not-require", notRequire), JSONMember("claim-liveness", claim),

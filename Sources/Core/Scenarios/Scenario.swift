@@ -119,9 +119,7 @@ extension Scenario {
 
   /// The fewest nodes with which all its steps can be carried out.
   package var fewestNodes: Int {
-    steps.map(\.fewestNodes).reduce(max(1, groupSize ?? 1, mirroring?.replicas ?? 1)) {
-      max($0, $1)
-    }
+    steps.map(\.fewestNodes).reduce(max(1, groupSize ?? 1, mirroring?.replicas ?? 1), max)
   }
 }
 

@@ -129,9 +129,7 @@ extension QueueGroup {
   }
 
   private static func keys(of settings: QueueSettings) -> ScenarioKeys {
-    var keys = ScenarioKeys()
-    for entry in settings.entries { keys.add(entry.key, entry.value.json) }
-    return keys
+    ScenarioKeys(members: settings.entries.map { JSONMember($0.key, $0.value.json) })
   }
 }
 
@@ -139,7 +137,7 @@ extension QueueGroup {
 struct ScenarioKeys {
   var members: [JSONMember] = []
 
-  init() {}
+  init(members: [JSONMember] = []) { self.members = members }
 
   /// The keys of `mirroring`.
   init(_ choice: ReplicationChoice) {

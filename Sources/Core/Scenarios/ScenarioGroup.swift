@@ -93,7 +93,8 @@ struct GroupReader {
     if let queues = try entry.optional("queues") {
       group.queues = try queues.integer(in: 1...Scenario.mostQueues)
     }
-    group.workload = try workload(entry)
+    group.workload = try ScenarioReader(root: entry, aim: .mirrored).workload()
+    group.workload?.locate(in: document, at: "\(entry.path).workload")
     if let traffic = try entry.optional("traffic") { group.traffic = try TrafficChoice(traffic) }
     group.configuration = try ConfigurationReader(root: entry, document: document).read()
     if let mirroring = try entry.optional("mirroring") {
@@ -114,10 +115,8 @@ struct GroupReader {
 
   private func kinds(_ entry: JSONReader) throws(JSONError) -> [QueueKind] {
     guard let types = try entry.optional("types") else { return QueueKind.defaults }
-    var items = [types]
-    if case .array = types.value { items = try types.array() }
     var kinds: [QueueKind] = []
-    for item in items {
+    for item in types.oneOrMany {
       guard let kind = QueueKind(written: try item.string()), !kinds.contains(kind) else {
         throw item.mismatch(expected: "classic, mirrored, quorum or stream, each at most once")
       }
@@ -125,18 +124,6 @@ struct GroupReader {
     }
     guard !kinds.isEmpty else { throw types.mismatch(expected: "at least one queue type") }
     return kinds
-  }
-
-  private func workload(_ entry: JSONReader) throws(JSONError) -> WorkloadChoice? {
-    guard var choice = try ScenarioReader(root: entry, aim: .mirrored).workload() else {
-      return nil
-    }
-    choice.line = document.line(of: "\(entry.path).workload.name")
-    for index in choice.settings.indices {
-      let name = choice.settings[index].name
-      choice.settings[index].line = document.line(of: "\(entry.path).workload.set.\(name)")
-    }
-    return choice
   }
 
   private func node(_ reader: JSONReader) throws(JSONError) -> NodeID {

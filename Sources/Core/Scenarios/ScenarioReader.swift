@@ -21,10 +21,7 @@ extension Scenario {
     } catch {
       throw DocumentError(error, in: document)
     }
-    guard let name = workload?.name else { return }
-    workload = WorkloadChoice(
-      name: name, settings: workload?.settings.map { document.placed($0) } ?? [],
-      line: document.line(of: "scenario.workload.name"))
+    workload?.locate(in: document, at: "scenario.workload")
   }
 
   /// The same scenario aimed at a queue of one of these kinds, the most replicated one; throws if a
@@ -38,12 +35,13 @@ extension Scenario {
   }
 }
 
-extension YAMLDocument {
-  /// The parameter with its line.
-  fileprivate func placed(_ choice: ParameterChoice) -> ParameterChoice {
-    var choice = choice
-    choice.line = line(of: "scenario.workload.set.\(choice.name)")
-    return choice
+extension WorkloadChoice {
+  /// Notes the lines of its name and its parameters, for errors.
+  mutating func locate(in document: YAMLDocument, at path: String) {
+    line = document.line(of: "\(path).name")
+    for index in settings.indices {
+      settings[index].line = document.line(of: "\(path).set.\(settings[index].name)")
+    }
   }
 }
 
@@ -96,10 +94,8 @@ struct ScenarioReader {
     for entry in try root.optional("not-require")?.array() ?? [] {
       scenario.requirements.append(try Self.requirement(entry, isRequired: false))
     }
-    if let given = try root.optional("app") {
-      for command in (try? given.array()) ?? [given] {
-        scenario.applications.append(try command.string())
-      }
+    for command in try root.optional("app")?.oneOrMany ?? [] {
+      scenario.applications.append(try command.string())
     }
     scenario.claimsLiveness = try root.optional("claim-liveness")?.bool() ?? false
     if let given = try root.optional("deadlines") { try scenario.readDeadlines(given) }
@@ -137,8 +133,7 @@ struct ScenarioReader {
   private func ending() throws(JSONError) -> Scenario.Ending {
     let load = try root.optional("load")
     guard let tail = try root.optional("tail") else {
-      return try load.map { (load) throws(JSONError) in .load(try load.time()) }
-        ?? .tail(Self.usualTail)
+      return try (load?.time()).map { .load($0) } ?? .tail(Self.usualTail)
     }
     if let load { throw load.superfluous("tail already sets the end of the load") }
     return .tail(try tail.time())
@@ -172,6 +167,9 @@ struct ScenarioReader {
 }
 
 extension JSONReader {
+  /// The elements of a list, or else the value itself.
+  var oneOrMany: [JSONReader] { (try? array()) ?? [self] }
+
   /// A name, converted to kebab case: `Slow_Failover` is `slow-failover`.
   func kebabName() throws(JSONError) -> String {
     let name = try string().lowercased().spaceSeparatedWords

@@ -73,20 +73,18 @@ package enum ScenarioSchema {
     "expect": reference("sentence", "The expected result, in the syntax of --expect."),
     "traffic": TrafficChoice.schema,
     "simulator": SimulatorOptions.schema,
-    "include-mirrored": [
-      "description": "Run mirrored queues by default on the embedded broker too (default: false).",
-      "type": "boolean",
-    ],
-    "require": [
-      "description": "Further guarantees to require, each as NAME or TYPE:NAME.",
-      "type": "array",
-      "items": ["type": "string", "pattern": .string(requirement)],
-    ],
+    "include-mirrored": flag(
+      "Run mirrored queues by default on the embedded broker too (default: false)."),
+    "require": guarantees("Further guarantees to require"),
   ]
 
-  static var requirement: String {
+  static func guarantees(_ purpose: String) -> JSONValue {
     let types = QueueKind.writtenNames.map { $0.name }.joined(separator: "|")
-    return "^((\(types)):)?(\(Guarantee.allCases.map(\.rawValue).joined(separator: "|")))$"
+    let names = Guarantee.allCases.map(\.rawValue).joined(separator: "|")
+    return [
+      "description": .string("\(purpose), each as NAME or TYPE:NAME."), "type": "array",
+      "items": ["type": "string", "pattern": .string("^((\(types)):)?(\(names))$")],
+    ]
   }
 
   static let workload: JSONValue = [
@@ -154,6 +152,10 @@ package enum ScenarioSchema {
 }
 
 extension ScenarioSchema {
+  static func flag(_ description: String) -> JSONValue {
+    ["description": .string(description), "type": "boolean"]
+  }
+
   static func reference(_ name: String, _ description: String) -> JSONValue {
     ["description": .string(description), "$ref": .string("#/$defs/\(name)")]
   }

@@ -16,14 +16,9 @@ extension StepPhrased {
 
   /// What `text` says; nil if it says nothing.
   init?(_ text: String) {
-    for form in Self.forms {
-      guard let arguments = form.arguments(in: text), let meaning = form.meaning(arguments) else {
-        continue
-      }
-      self = meaning
-      return
-    }
-    return nil
+    let meanings = Self.forms.compactMap { $0.arguments(in: text).flatMap($0.meaning) }
+    guard let meaning = meanings.first else { return nil }
+    self = meaning
   }
 
   /// All forms, for people: `random, leader of KIND or step N`; nodes are n1 to the last.

@@ -29,10 +29,8 @@ enum StepSchema {
     "within": ScenarioSchema.reference(
       "time", "The deadline for the trigger, from the start of the load."),
     "from": triggerStart,
-    "optional": [
-      "description": "Skip the step if its trigger never fires or it does not apply.",
-      "type": "boolean",
-    ],
+    "optional": ScenarioSchema.flag(
+      "Skip the step if its trigger never fires or it does not apply."),
     "fault": ScenarioSchema.choice(FaultKind.self, "The fault to inject."),
     "target": target,
     "conditions": ScenarioSchema.reference("conditions", "The link conditions to apply."),
@@ -80,21 +78,18 @@ enum StepSchema {
 
   /// If the fault is one of these kinds, then the step has what they need and nothing else.
   private static func rule(_ form: Form, _ kinds: [FaultKind]) -> JSONValue {
-    var required: [JSONValue] = []
+    var required: [JSONValue] = form.aim == .nobody ? [] : ["target"]
     var members: [JSONMember] = []
     switch form.aim {
     case .nobody: members.append(JSONMember("target", false))
-    case .anyone: required.append("target")
+    case .anyone: break
     case .part:
-      required.append("target")
       let pattern = JSONValue.string(FaultTarget.pattern(without: "all"))
       members.append(JSONMember("target", ["pattern": pattern, "items": ["pattern": pattern]]))
     case .one:
-      required.append("target")
       let single: JSONValue = ["not": ["enum": ["minority", "half", "all"]], "maxItems": 1]
       members.append(JSONMember("target", single))
     case .pair:
-      required.append("target")
       members.append(JSONMember("target", ["type": "array", "minItems": 2, "maxItems": 2]))
     }
     for parameter in FaultParameter.Kind.allCases where parameter != form.parameter {

@@ -86,11 +86,13 @@ package struct TrafficChoice: Hashable, Sendable {
       "consumers": ScenarioSchema.integer(
         0...Int64(Traffic.maximumClients), "Consumers per queue, spread over the nodes."),
       "prefetch": quantity("^unlimited$", "Maximum unacked messages per consumer; 0 for no limit."),
-      "resend": flag("Publish a message again until it is confirmed."),
-      "auto-ack": flag("Consume with automatic acknowledgements."),
-      "transient": flag("Publish transient messages (delivery mode 1)."),
-      "failover": flag("Reconnect to the next node, as with a host list or a load balancer."),
-      "stay-connected": flag("A consumer that the broker cancels idles on its open channel."),
+      "resend": ScenarioSchema.flag("Publish a message again until it is confirmed."),
+      "auto-ack": ScenarioSchema.flag("Consume with automatic acknowledgements."),
+      "transient": ScenarioSchema.flag("Publish transient messages (delivery mode 1)."),
+      "failover": ScenarioSchema.flag(
+        "Reconnect to the next node, as with a host list or a load balancer."),
+      "stay-connected": ScenarioSchema.flag(
+        "A consumer that the broker cancels idles on its open channel."),
       "bursts": burstSchema,
     ],
   ]
@@ -112,10 +114,6 @@ package struct TrafficChoice: Hashable, Sendable {
       "description": .string(description), "type": ["integer", "string"], "minimum": 0,
       "pattern": .string(pattern),
     ]
-  }
-
-  private static func flag(_ description: String) -> JSONValue {
-    ["description": .string(description), "type": "boolean"]
   }
 }
 

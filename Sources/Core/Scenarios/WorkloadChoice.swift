@@ -126,10 +126,6 @@ extension Scenario {
     var entries: [WorkloadSettings.Entry] = []
     var arguments: [ConfigurationChoice.Entry] = []
     for choice in workload.settings {
-      func failure(_ problem: String) -> DocumentError {
-        DocumentError(
-          file: file, line: choice.line, path: "\(path).set.\(choice.name)", problem: problem)
-      }
       do throws(ParameterError) {
         if let argument = try choice.queueArgument(of: type) {
           arguments.append(ConfigurationChoice.Entry(argument, line: choice.line))
@@ -141,7 +137,9 @@ extension Scenario {
         }
         entries.append(entry)
       } catch {
-        throw failure(error.description)
+        throw DocumentError(
+          file: file, line: choice.line, path: "\(path).set.\(choice.name)",
+          problem: error.description)
       }
     }
     return ResolvedWorkload(type: type, settings: entries, queueArguments: arguments)
