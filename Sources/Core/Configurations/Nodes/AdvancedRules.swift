@@ -86,10 +86,7 @@ struct AdvancedRules: Sendable {
     case .list(let items), .tuple(let items), .map(let items):
       // An IP address is a tuple of integers, and a string is a list of them.
       if items.count >= 4, items.allSatisfy({ $0.integerValue != nil }) { return .text }
-      for item in items {
-        if let found = reason(forValue: item) { return found }
-      }
-      return nil
+      return items.compactMap { reason(forValue: $0) }.first
     }
   }
 

@@ -24,11 +24,7 @@ struct MirroringKeys {
 
   private var nodeNames: [String] {
     guard case .list(let values)? = policy["ha-params"] else { return [] }
-    var distinct: [String] = []
-    for value in values where !distinct.contains(value.description) {
-      distinct.append(value.description)
-    }
-    return distinct
+    return values.map(\.description).grouped(by: \.self).map { $0[0] }
   }
 
   /// Whether the keys ask for more than one replica.

@@ -28,10 +28,8 @@ package enum PlannedPolicy {
 
   /// The whole policy of a queue: its own keys and, for a mirrored queue, those of its mirroring.
   package static func policy(of queue: QueuePlan, _ nodeName: (NodeID) -> String) -> QueueSettings {
-    var policy = queue.policy
-    guard queue.kind == .mirrored else { return policy }
-    for entry in definition(queue.mirroring, nodeName).entries { policy[entry.key] = entry.value }
-    return policy
+    guard queue.kind == .mirrored else { return queue.policy }
+    return queue.policy.overridden(by: definition(queue.mirroring, nodeName))
   }
 
   /// The mirroring as a question for the effective policy answers, in order of its keys.

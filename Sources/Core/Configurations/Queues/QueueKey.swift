@@ -162,12 +162,8 @@ extension QueueKey.Form {
       let size = ByteSize.bytes(written: text).map { Int64($0) }
       guard let count = number ?? size, count >= 0 else { return nil }
       return .integer(count)
-    case .choice(let names):
-      guard let name = WrittenName.find(text, among: names) else { return nil }
-      return .string(name)
-    case .flag:
-      guard let flag = Bool(text.lowercased()) else { return nil }
-      return .bool(flag)
+    case .choice(let names): return WrittenName.find(text, among: names).map { .string($0) }
+    case .flag: return Bool(text.lowercased()).map { .bool($0) }
     case .replicas:
       if let number { return number >= 1 ? .integer(number) : nil }
       let names = text.listItems

@@ -83,10 +83,7 @@ extension QueueSettings {
     guard !pairs.isEmpty, pairs.allSatisfy({ !$0.name.isEmpty }) else { throw usage }
     return pairs.map { pair in
       let written = pair.value.trimmingSpace
-      guard let json = try? JSONValue(parsing: written) else {
-        return JSONMember(pair.name, .string(written))
-      }
-      return JSONMember(pair.name, json)
+      return JSONMember(pair.name, (try? JSONValue(parsing: written)) ?? .string(written))
     }
   }
 
