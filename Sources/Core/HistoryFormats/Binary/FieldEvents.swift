@@ -143,7 +143,7 @@ extension PayloadInput {
   }
 
   /// The case with this number, which people know as a `what`.
-  private mutating func named<Value: RawRepresentable>(
+  mutating func named<Value: RawRepresentable>(
     _ what: String
   ) throws(MalformedPayload) -> Value where Value.RawValue == UInt8 {
     let start = offset

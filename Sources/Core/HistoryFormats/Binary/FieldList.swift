@@ -49,9 +49,7 @@ struct FieldList {
   ) {
     guard let value else { return }
     bytes.appendVarint(key)
-    let bounded = value.cut(toBytes: limit)
-    bytes.appendVarint(UInt64(bounded.utf8.count))
-    bytes.append(contentsOf: bounded.utf8)
+    bytes.appendBounded(value, limit: limit)
   }
 
   /// A list of fields within this one.

@@ -55,8 +55,8 @@ extension [UInt8] {
   }
 
   /// Appends a string, cut to the bound of the format.
-  mutating func appendBounded(_ string: String) {
-    let bounded = string.cut(toBytes: HistoryFormat.maximumStringBytes)
+  mutating func appendBounded(_ string: String, limit: Int = HistoryFormat.maximumStringBytes) {
+    let bounded = string.cut(toBytes: limit)
     appendVarint(UInt64(bounded.utf8.count))
     append(contentsOf: bounded.utf8)
   }

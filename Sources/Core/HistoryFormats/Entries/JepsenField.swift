@@ -3,19 +3,7 @@ enum JepsenField: UInt8 {
   case index, time, process, type, function, value, redelivered, error, key
 
   /// The key without a colon or quotes.
-  var name: String {
-    switch self {
-    case .index: "index"
-    case .time: "time"
-    case .process: "process"
-    case .type: "type"
-    case .function: "f"
-    case .value: "value"
-    case .redelivered: "redelivered"
-    case .error: "error"
-    case .key: "key"
-    }
-  }
+  var name: String { self == .function ? "f" : "\(self)" }
 }
 
 /// The fields that an operation has had so far.

@@ -59,8 +59,9 @@ struct JepsenConversion: Sendable {
         throw JepsenError(line: Int(jepsen.lines[place]), error.problem)
       }
     }
-    messages.leaveRest(to: ClientID(UInt32(roster.publishes.count)))
-    for key in unmatched { messages.receive(key) }
+    // Values that nobody enqueued belong to a client that the header does not list.
+    let stranger = ClientID(UInt32(roster.publishes.count))
+    for key in unmatched where messages.message(key) == nil { _ = messages.add(key, by: stranger) }
   }
 
   /// Whether two enqueues that did not fail have the same value.

@@ -68,7 +68,7 @@ package struct JepsenOperation: Sendable {
       switch plain.content {
       case .none: .none
       case .integer: .integer(plain.number)
-      case .rare: rare?.value ?? .none
+      case .rare: rare?.parts.value ?? .none
       }
     }
     set {
@@ -90,12 +90,12 @@ package struct JepsenOperation: Sendable {
 
   /// The EDN of `:error`, for people; nil if there was none.
   package var error: String? {
-    get { rare?.error }
+    get { rare?.parts.error }
     set { change { $0.error = newValue } }
   }
 
   /// The keyword of the function, without its colon.
-  package var functionName: String { function.name ?? rare?.functionName ?? "" }
+  package var functionName: String { function.name ?? rare?.parts.functionName ?? "" }
 
   /// Makes it an operation of the function with this name.
   package mutating func rename(_ name: String) {
@@ -140,8 +140,4 @@ private final class JepsenRarity: Sendable {
   init(parts: Parts) {
     self.parts = parts
   }
-
-  var functionName: String? { parts.functionName }
-  var value: JepsenValue { parts.value }
-  var error: String? { parts.error }
 }

@@ -20,13 +20,6 @@ struct JepsenPair: Sendable {
   private(set) var end: JepsenOperation?
   private(set) var to: Int64 = .max
 
-  init(lane: JepsenLane, function: JepsenFunction, value: JepsenValue, from: Int64) {
-    self.lane = lane
-    self.function = function
-    self.value = value
-    self.from = from
-  }
-
   /// Ends it, not before it began, with the value of the invocation if there is no other.
   mutating func end(
     _ type: JepsenType, value: JepsenValue? = nil, error: String? = nil, at: Int64

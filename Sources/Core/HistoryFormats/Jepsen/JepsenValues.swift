@@ -92,8 +92,6 @@ struct JepsenMessages: Sendable {
   /// The values by client and sequence; 0 for those that are in `textNames`.
   private var names: [[Int64]] = []
   private var textNames: [MessageID: String] = [:]
-  /// The client of those that nobody enqueues.
-  private var strangers: ClientID?
 
   private static let absent = UInt64.max
 
@@ -141,17 +139,6 @@ struct JepsenMessages: Sendable {
       if isReceivable { texts[text] = message }
     }
     return message
-  }
-
-  /// Makes `client` the author of all values that nobody enqueues.
-  mutating func leaveRest(to client: ClientID) {
-    strangers = client
-  }
-
-  /// Notes that somebody got a value; one that nobody enqueues gets a message of a client that does
-  /// not exist.
-  mutating func receive(_ key: JepsenKey) {
-    if message(key) == nil, let strangers { _ = add(key, by: strangers) }
   }
 
   /// The EDN of a message's value.

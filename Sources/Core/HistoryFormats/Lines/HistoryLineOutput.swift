@@ -45,21 +45,11 @@ package struct HistoryLineBuffer: ~Copyable {
 struct HistoryLineOutput {
   private(set) var place: UnsafeMutablePointer<UInt8>
 
-  init(place: UnsafeMutablePointer<UInt8>) {
-    self.place = place
-  }
-
   /// Writes bytes that are JSON already.
   @inline(__always)
   mutating func raw(_ text: StaticString) {
     place.update(from: text.utf8Start, count: text.utf8CodeUnitCount)
     place += text.utf8CodeUnitCount
-  }
-
-  @inline(__always)
-  private mutating func byte(_ character: Unicode.Scalar) {
-    place.pointee = UInt8(ascii: character)
-    place += 1
   }
 
   mutating func member(_ key: StaticString, _ value: UInt32) {

@@ -19,9 +19,7 @@ extension HistoryLines {
         QueueDescription(
           id: QueueID(try queue.integer("id")), name: try queue.string("name"),
           kind: try queue.member("kind").named(),
-          deadLetters: try queue.optional("dead_letters").map { (target) throws(JSONError) in
-            QueueID(try target.integer())
-          }))
+          deadLetters: try queue.optional("dead_letters")?.queue()))
       if let flag = try queue.optional("single_active_consumer") {
         queues[queues.count - 1].singleActiveConsumer = try flag.bool()
       }
@@ -119,19 +117,15 @@ extension HistoryLines {
       try line.allow(members + ["message", "late_ms"])
       action = .publish(try line.member("message").message())
       late = try line.optional("late_ms")?.integer(in: 0...UInt32.max) ?? 0
-    case .get:
-      try line.allow(members)
-      action = .get
+    case .get: action = .get
     case .consume:
       try line.allow(members + ["prefetch"])
       action = .consume(prefetch: try line.integer("prefetch"))
-    case .take, .drain:
-      try line.allow(members)
-      action = name == .take ? .take : .drain
-    case .cancel:
-      try line.allow(members)
-      action = .cancel
+    case .take: action = .take
+    case .drain: action = .drain
+    case .cancel: action = .cancel
     }
+    if name != .publish, name != .consume { try line.allow(members) }
     return Invocation(
       operation: OperationID(try line.integer("op")),
       client: ClientID(try line.integer("client")), queue: QueueID(try line.integer("queue")),
@@ -200,9 +194,7 @@ extension HistoryLines {
     return FaultEvent(
       fault: FaultID(try line.integer("fault")), name: try line.string("name"),
       stage: try line.member("stage").named(), nodes: nodes, detail: try line.string("detail"),
-      evidence: try line.optional("evidence").map { (evidence) throws(JSONError) in
-        try EvidenceTable.fault.parse(evidence)
-      })
+      evidence: try line.optional("evidence").map(EvidenceTable.fault.parse))
   }
 
   private static func broker(_ line: JSONReader) throws(JSONError) -> BrokerEvent {
@@ -210,9 +202,7 @@ extension HistoryLines {
     let kind: BrokerEventKind = try line.member("kind").named()
     return BrokerEvent(
       kind: kind, node: try line.optional("node")?.node(),
-      queue: try line.optional("queue").map { (queue) throws(JSONError) in
-        QueueID(try queue.integer())
-      },
+      queue: try line.optional("queue")?.queue(),
       detail: try line.optional("detail")?.string() ?? "",
       evidence: try line.optional("evidence")?.evidence(of: kind))
   }
@@ -241,6 +231,8 @@ extension JSONReader {
     SessionID(try integer("session"))
   }
 
+  fileprivate func queue() throws(JSONError) -> QueueID { QueueID(try integer()) }
+
   /// A number up to 64 bits, a string of digits if it is beyond `Int64`.
   fileprivate func large(_ name: String) throws(JSONError) -> UInt64 {
     let member = try member(name)
@@ -257,9 +249,7 @@ extension JSONReader {
   }
 
   fileprivate func message() throws(JSONError) -> MessageID {
-    guard case .string(let name) = value else {
-      throw mismatch(expected: "a message such as \"0.17\", or \"foreign\"")
-    }
+    let name = (try? string()) ?? ""
     if name == MessageID.foreign.description { return .foreign }
     let parts = name.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count == 2, let client = UInt32(parts[0]), let sequence = UInt32(parts[1]) else {

@@ -15,8 +15,6 @@ enum EventName: String, NamedCase {
   case broker
   case watched
   case phase
-
-  var name: String { rawValue }
 }
 
 /// The words for the cases of `Action`.
@@ -27,8 +25,6 @@ enum ActionName: String, NamedCase {
   case take
   case drain
   case cancel
-
-  var name: String { rawValue }
 }
 
 /// The words for the cases of `Outcome`.
@@ -36,8 +32,6 @@ enum OutcomeName: String, NamedCase {
   case ok
   case fail
   case info
-
-  var name: String { rawValue }
 }
 
 /// The words for the cases of `Answer`.
@@ -46,8 +40,6 @@ enum AnswerName: String, NamedCase {
   case message
   case empty
   case accepted
-
-  var name: String { rawValue }
 }
 
 /// The words for the cases of `Doubt`.
@@ -57,6 +49,8 @@ enum DoubtName: String, NamedCase {
   case channelClosed = "channel-closed"
   case nacked
   case runEnded = "run-ended"
+}
 
+extension NamedCase where Self: RawRepresentable<String> {
   var name: String { rawValue }
 }
