@@ -103,7 +103,17 @@ extension Catalogue {
       }
       exchanges.removeAll { $0.name == name }
       removeBindings(to: .exchange(name))
-    case .bindQueue, .unbindQueue, .bindExchange, .unbindExchange: try bind(command)
+    case .bindQueue(let binding): try put(try self.binding(binding), to: binding.exchange)
+    case .unbindQueue(let binding):
+      // What is not there has been taken away.
+      guard let old = try? self.binding(binding) else { break }
+      remove(old, from: binding.exchange)
+    case .bindExchange(let binding):
+      guard exchange(binding.destination) != nil else {
+        throw .missing(.exchange(binding.destination, in: "/"))
+      }
+      try put(Binding(binding), to: binding.source)
+    case .unbindExchange(let binding): remove(Binding(binding), from: binding.source)
     case .setPolicy(let policy):
       policies.set(policy)
       reassignPolicies()
@@ -130,23 +140,6 @@ extension Catalogue {
     if queue.type == .quorum { queue.founders = members(on: nodes).map(\.number) }
     add(queue)
     return queue.id
-  }
-
-  private mutating func bind(_ command: CatalogueCommand) throws(Refusal) {
-    switch command {
-    case .bindQueue(let binding): try put(try self.binding(binding), to: binding.exchange)
-    case .unbindQueue(let binding):
-      // What is not there has been taken away.
-      guard let old = try? self.binding(binding) else { return }
-      remove(old, from: binding.exchange)
-    case .bindExchange(let binding):
-      guard exchange(binding.destination) != nil else {
-        throw .missing(.exchange(binding.destination, in: "/"))
-      }
-      try put(Binding(binding), to: binding.source)
-    case .unbindExchange(let binding): remove(Binding(binding), from: binding.source)
-    default: break
-    }
   }
 
   private func binding(_ binding: QueueBinding) throws(Refusal) -> Binding {

@@ -138,7 +138,6 @@ extension BrokerNode {
       guard let place = sessions[session].links[link].place(of: id.number) else { return }
       sessions[session].links[link].consumers[place].isRecalling = false
       for message in messages where message.number > last(of: place, session, link) {
-        sessions[session].links[link].consumers[place].last = message.number
         keep(message, place, session, link)
       }
     case .got(let id, let message, let remaining):
@@ -153,12 +152,10 @@ extension BrokerNode {
             + "basic.get operations are not supported by quorum queues with single active "
             + "consumer"))
     case .purged(_, let count):
-      let order = sessions[session].links[link].first {
-        if case .purge = $0.purpose { true } else { false }
+      let question: Question? = sessions[session].links[link].finishFirst {
+        if case .purge(let question) = $0 { question } else { nil }
       }
-      guard let order, case .purge(let question) = order.purpose else { return }
-      _ = sessions[session].links[link].finish(order.number...order.number)
-      answer(question, .count(count))
+      if let question { answer(question, .count(count)) }
     }
   }
 
@@ -172,7 +169,6 @@ extension BrokerNode {
     guard let place = sessions[session].links[link].place(of: id.number) else { return }
     let last = last(of: place, session, link)
     if message.number == last + 1 {
-      sessions[session].links[link].consumers[place].last = message.number
       keep(message, place, session, link)
     } else if message.number > last,
       !sessions[session].links[link].consumers[place].isRecalling,
@@ -187,6 +183,7 @@ extension BrokerNode {
   private mutating func keep(
     _ message: HandedMessage, _ consumer: Int, _ session: Int, _ link: Int
   ) {
+    sessions[session].links[link].consumers[consumer].last = message.number
     guard !sessions[session].isClosed, let client = sessions[session].client else { return }
     let state = sessions[session].links[link]
     let target = state.consumers[consumer]
@@ -226,12 +223,9 @@ extension BrokerNode {
     _ id: ConsumerID, _ session: Int, _ link: Int
   ) -> Question? {
     let consumer = sessions[session].links[link].consumers.first { $0.number == id.number }
-    let order = sessions[session].links[link].first {
-      if case .consume(_, consumer?.consumer) = $0.purpose { true } else { false }
+    return sessions[session].links[link].finishFirst {
+      if case .consume(let question, consumer?.consumer) = $0 { question } else { nil }
     }
-    guard let order, case .consume(let question, _) = order.purpose else { return nil }
-    _ = sessions[session].links[link].finish(order.number...order.number)
-    return question
   }
 
   mutating func orderGet(_ question: Question, noAck: Bool, _ session: Int, _ link: Int) {
@@ -252,12 +246,9 @@ extension BrokerNode {
   private mutating func takeGet(
     _ getter: UInt32, _ session: Int, _ link: Int
   ) -> (question: Question, noAck: Bool)? {
-    let order = sessions[session].links[link].first {
-      if case .get(_, getter, _) = $0.purpose { true } else { false }
+    sessions[session].links[link].finishFirst {
+      if case .get(let question, getter, let noAck) = $0 { (question, noAck) } else { nil }
     }
-    guard let order, case .get(let question, _, let noAck) = order.purpose else { return nil }
-    _ = sessions[session].links[link].finish(order.number...order.number)
-    return (question, noAck)
   }
 
   private mutating func finishGet(

@@ -35,13 +35,11 @@ extension BrokerNode {
       return answer(question, .count(0))
     }
     try queue.checkAccess(of: identity(of: question))
-    guard ifUnused || ifEmpty else { return try count(queue, .delete(queue: queue.id), question) }
+    guard ifUnused || ifEmpty else { return count(queue, .delete(queue: queue.id), question) }
     let resource = ResourceName.queue(name, in: "/")
     if queue.type == .quorum, ifUnused { throw .deletesQuorumQueueIfUnused(resource) }
     if queue.type == .quorum { throw .deletesQuorumQueueIfEmpty(resource) }
-    guard let home = leader(of: queue.id) else {
-      throw .homeIsDown(resource, node: metadata.catalogue.name(of: queue.nodes[0]))
-    }
+    guard let home = leader(of: queue.id) else { throw homeIsDown(name, on: queue.nodes[0]) }
     let id = newNumber()
     let deadline = now + CatalogueChange.timeout
     sessions.pendingDeletes.append(

@@ -27,9 +27,13 @@ extension BrokerNode {
     try queue.checkAccess(of: identity(of: question))
     guard mirrored.route(of: queue.id)?.isDown != true, let link = link(to: queue.id, of: session)
     else {
-      throw .homeIsDown(.queue(name, in: "/"), node: metadata.catalogue.name(of: queue.nodes[0]))
+      throw homeIsDown(name, on: queue.nodes[0])
     }
     return link
+  }
+
+  func homeIsDown(_ queue: String, on node: UInt32) -> Refusal {
+    .homeIsDown(.queue(queue, in: "/"), node: metadata.catalogue.name(of: node))
   }
 
   /// The link of a session to a queue, which is made if there is none; nil if the queue has a home
@@ -230,9 +234,7 @@ extension BrokerNode {
         && sessions[session].links[link].confirms == nil
       {
         let name = name(of: sessions[session].links[link].queue)
-        end(
-          link, of: session, isAccepted: false,
-          .homeIsDown(.queue(name, in: "/"), node: metadata.catalogue.name(of: node)))
+        end(link, of: session, isAccepted: false, homeIsDown(name, on: node))
       }
       sessions.removeIfDone(session)
     }
@@ -257,9 +259,7 @@ extension BrokerNode {
     }
     guard let client = sessions[session].client, !sessions[session].isClosed else { return }
     wake(client)
-    for consumer in link.consumers {
-      say(.consumerEnded(sessions[session].channel, consumer: consumer.consumer), to: client)
-    }
+    for consumer in link.consumers { endConsumer(consumer.consumer, of: session) }
   }
 }
 

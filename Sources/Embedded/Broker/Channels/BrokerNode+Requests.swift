@@ -146,7 +146,7 @@ extension BrokerNode {
             then: .declaredAgain(question))
         }
       }
-      return try count(queue, .declare, question)
+      return count(queue, .declare, question)
     }
     if declaration.passive { throw .missing(.queue(name, in: "/")) }
     if name.hasBytePrefix("amq.") { throw .reservedName(name, kind: "queue") }
@@ -170,12 +170,11 @@ extension BrokerNode {
   /// Asks how much a queue holds. Without a majority it is zero, as far as anybody knows.
   mutating func count(
     _ queue: Catalogue.Queue, _ purpose: CountQuestion.Purpose, _ question: Question
-  ) throws(Refusal) {
+  ) {
     let node = leader(of: queue.id)
     if node == nil, queue.type == .classic {
       if deferCount(of: queue.id, purpose, question) { return }
-      throw .homeIsDown(
-        .queue(queue.name, in: "/"), node: metadata.catalogue.name(of: queue.nodes[0]))
+      return refuse(question, homeIsDown(queue.name, on: queue.nodes[0]))
     }
     let id = newNumber()
     sessions.pendingCounts.append(

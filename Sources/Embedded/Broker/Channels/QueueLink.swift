@@ -70,15 +70,10 @@ struct QueueLink: Sendable {
   /// Whether the queue could not take something, and all will be sent again after a while.
   var isStalled = false
 
-  /// The way to a quorum queue.
-  init(queue: UInt32) {
-    self.queue = queue
-    home = nil
-  }
-
-  /// The way to a plain queue. Numbers go on after those of the session's earlier ways to plain
-  /// queues: what a client or a queue still says of one must not be taken for this one's.
-  init(queue: UInt32, home: UInt32?, after past: PastLinks) {
+  /// The way to a quorum queue, or with a `home` to a plain queue. Numbers go on after those of the
+  /// session's earlier ways to plain queues: what a client or a queue still says of one must not be
+  /// taken for this one's.
+  init(queue: UInt32, home: UInt32? = nil, after past: PastLinks = PastLinks()) {
     self.queue = queue
     self.home = home
     lastNumber = past.lastNumber
@@ -154,6 +149,13 @@ struct QueueLink: Sendable {
     return purposes
   }
 
+  /// Finishes the first order for whose purpose `match` has a result, and returns that result.
+  mutating func finishFirst<Match>(_ match: (Purpose) -> Match?) -> Match? {
+    guard let order = first(where: { match($0.purpose) != nil }) else { return nil }
+    _ = finish(order.number...order.number)
+    return match(order.purpose)
+  }
+
   /// Forgets what was published.
   mutating func forgetPublishes() {
     for order in all {
@@ -192,9 +194,7 @@ struct QueueLink: Sendable {
 
   /// Forgets all orders but publishes, and returns what they were for.
   mutating func takeRequests() -> [Purpose] {
-    var purposes: [Purpose] = []
-    for number in requests(in: 0...UInt64.max) { purposes += finish(number...number) }
-    return purposes
+    requests(in: 0...UInt64.max).flatMap { finish($0...$0) }
   }
 
   func encodedOrder(_ number: UInt64) -> [UInt8]? { orders[number]?.bytes }

@@ -35,31 +35,27 @@ extension BrokerNode {
   }
 
   mutating func answer(_ request: ControlRequest, _ number: ControlNumber) {
+    let reply: ControlAnswer
     switch request {
     case .queues(let names, let withDigests):
       let queues = metadata.catalogue.queues.filter { names?.contains($0.name) ?? true }
-      output.append(.answer(number, .queues(queues.map { report($0, withDigest: withDigests) })))
-    case .cluster: output.append(.answer(number, .cluster(running: runningNodes)))
+      reply = .queues(queues.map { report($0, withDigest: withDigests) })
+    case .cluster: reply = .cluster(running: runningNodes)
     case .clusterStatus:
       let status = ClusterStatus(
         node: configuration.name, nodes: peers.map { $0.name }, running: runningNodes,
         partitions: partitionedPeers, isPaused: isPaused)
-      output.append(.answer(number, .clusterStatus(status)))
-    case .syncQueue(let name): handleMirrorRequest(.sync, of: name, number)
-    case .cancelSyncQueue(let name): handleMirrorRequest(.cancelSync, of: name, number)
-    case .transferLeader(let name, let heir):
-      if metadata.catalogue.queue(named: name)?.mirrorPolicy != nil,
-        let node = metadata.catalogue.node(named: heir)
-      {
-        return handleMirrorRequest(.transfer(to: node), of: name, number)
-      }
-      output.append(.answer(number, transfer(name, to: heir)))
-    case .policies: output.append(.answer(number, .policies(metadata.catalogue.policies.all)))
-    case .setPolicy(let policy): handleSetPolicy(policy, number)
-    case .clearPolicy(let name): change(.clearPolicy(name), then: .controlled(number))
-    case .operate(let command): handleOperatorRequest(command, number)
-    case .shutDown: stop(number)
+      reply = .clusterStatus(status)
+    case .syncQueue(let name): reply = handleMirrorRequest(.sync, of: name)
+    case .cancelSyncQueue(let name): reply = handleMirrorRequest(.cancelSync, of: name)
+    case .transferLeader(let name, let heir): reply = transfer(name, to: heir)
+    case .policies: reply = .policies(metadata.catalogue.policies.all)
+    case .setPolicy(let policy): return handleSetPolicy(policy, number)
+    case .clearPolicy(let name): return change(.clearPolicy(name), then: .controlled(number))
+    case .operate(let command): return handleOperatorRequest(command, number)
+    case .shutDown: return stop(number)
     }
+    output.append(.answer(number, reply))
   }
 
   private var runningNodes: [String] {
@@ -67,18 +63,13 @@ extension BrokerNode {
   }
 
   private mutating func handleMirrorRequest(
-    _ wanted: MirrorRequest, of name: String, _ request: ControlNumber
-  ) {
+    _ wanted: MirrorRequest, of name: String
+  ) -> ControlAnswer {
     guard let queue = metadata.catalogue.queue(named: name) else {
-      return output.append(.answer(request, .refused("there is no queue '\(name)'")))
+      return .refused("there is no queue '\(name)'")
     }
-    guard queue.mirrorPolicy != nil else {
-      return output.append(.answer(request, .refused("queue '\(name)' is not mirrored")))
-    }
-    if let reason = requestMirroring(wanted, of: queue.id) {
-      return output.append(.answer(request, .refused(reason)))
-    }
-    output.append(.answer(request, .done))
+    guard queue.mirrorPolicy != nil else { return .refused("queue '\(name)' is not mirrored") }
+    return requestMirroring(wanted, of: queue.id).map { .refused($0) } ?? .done
   }
 
   private func report(_ queue: Catalogue.Queue, withDigest: Bool) -> QueueReport {
@@ -105,6 +96,11 @@ extension BrokerNode {
   }
 
   private mutating func transfer(_ name: String, to heir: String) -> ControlAnswer {
+    if metadata.catalogue.queue(named: name)?.mirrorPolicy != nil,
+      let node = metadata.catalogue.node(named: heir)
+    {
+      return handleMirrorRequest(.transfer(to: node), of: name)
+    }
     guard let queue = metadata.catalogue.queue(named: name), queue.type == .quorum else {
       return .refused("there is no quorum queue '\(name)'")
     }

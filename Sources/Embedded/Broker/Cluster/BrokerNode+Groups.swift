@@ -57,15 +57,14 @@ extension BrokerNode {
       switch action {
       case .send(let message):
         transitions.record(sent: message)
-        if case .snapshotPart(let part) = message.body, part.offset == 0,
-          let node = node(of: message.to)
-        {
+        guard let node = node(of: message.to) else { continue }
+        if case .snapshotPart(let part) = message.body, part.offset == 0 {
           let peer = peers[Int(node)].name
           log(.info, "\(configuration.name) sends a snapshot of \(groupName(group)) to \(peer)")
         }
-        if let node = node(of: message.to) { post(.raft(group: group, message), to: node) }
+        post(.raft(group: group, message), to: node)
       case .write(let number, let write):
-        let mark = record(write, of: group, last: last(of: group))
+        let mark = record(write, of: group, last: withMember(of: group) { $0.last.index } ?? .zero)
         hold(.written(group: group, number), until: mark)
       case .apply(let first, let entries):
         memberChanges += 1
@@ -105,9 +104,11 @@ extension BrokerNode {
     }
   }
 
-  private func last(of group: UInt32) -> LogIndex {
-    if group == Self.councilGroup { return metadata.council?.last.index ?? .zero }
-    return hosted.replicas.place(of: group).map { hosted.replicas[$0].raft.last.index } ?? .zero
+  /// Reads from this node's member of a group; nil if it has none.
+  @inline(__always)
+  func withMember<Value>(of group: UInt32, _ read: (ByteRaftNode) -> Value?) -> Value? {
+    if group == Self.councilGroup { return metadata.council.flatMap(read) }
+    return hosted.replicas.place(of: group).flatMap { read(hosted.replicas[$0].raft) }
   }
 
   /// The node that a member lives on, if it can be reached.

@@ -101,13 +101,9 @@ struct HandedMessage: Hashable, Sendable {
   /// How often it came back to the queue.
   var returns: UInt32
   var payload: [UInt8]
+}
 
-  init(number: UInt64, returns: UInt32, payload: [UInt8]) {
-    self.number = number
-    self.returns = returns
-    self.payload = payload
-  }
-
+extension HandedMessage {
   init(_ delivery: Delivery) {
     self.init(
       number: delivery.number, returns: delivery.message.returns,

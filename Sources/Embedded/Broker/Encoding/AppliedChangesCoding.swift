@@ -79,10 +79,9 @@ extension WireReader {
   }
 
   private mutating func changeSession() throws(WireError) -> AppliedChanges.Session {
-    var session = AppliedChanges.Session(life: try longLong())
-    session.oldestPending = try longLong()
-    session.results = try list { (reader) throws(WireError) in try reader.changeResult() }
-    return session
+    try AppliedChanges.Session(
+      life: longLong(), oldestPending: longLong(),
+      results: list { (reader) throws(WireError) in try reader.changeResult() })
   }
 
   private mutating func changeResult() throws(WireError) -> (id: UInt64, answer: CatalogueAnswer) {
@@ -90,9 +89,7 @@ extension WireReader {
     switch try octet() {
     case 0: return (id, .done)
     case 1: return (id, .queue(try long()))
-    case 2:
-      let code = try short()
-      return (id, .refused(Refusal(code, try text())))
+    case 2: return try (id, .refused(Refusal(short(), text())))
     case let kind: throw .unknownFieldType(kind)
     }
   }

@@ -83,10 +83,21 @@ extension WireWriter {
     case .forgetNode(let node):
       octet(13)
       long(node)
-    default:
-      octet(5)
-      method(command.method)
+    case .deleteQueue(let name): change(.queue(.delete(queue: name)))
+    case .declareExchange(let declaration): change(.exchange(.declare(declaration)))
+    case .deleteExchange(let name, let ifUnused):
+      change(.exchange(.delete(exchange: name, ifUnused: ifUnused)))
+    case .bindQueue(let binding): change(.queue(.bind(binding)))
+    case .unbindQueue(let binding): change(.queue(.unbind(binding)))
+    case .bindExchange(let binding): change(.exchange(.bind(binding)))
+    case .unbindExchange(let binding): change(.exchange(.unbind(binding)))
     }
+  }
+
+  /// Writes a command as the AMQP method that requests it.
+  private mutating func change(_ request: Method) {
+    octet(5)
+    method(request)
   }
 
   /// All of a catalogue.
@@ -127,23 +138,6 @@ extension WireWriter {
 }
 
 extension CatalogueCommand {
-  /// The method of AMQP that asks for the same.
-  fileprivate var method: Method {
-    switch self {
-    case .deleteQueue(let name): .queue(.delete(queue: name))
-    case .declareExchange(let declaration): .exchange(.declare(declaration))
-    case .deleteExchange(let name, let ifUnused):
-      .exchange(.delete(exchange: name, ifUnused: ifUnused))
-    case .bindQueue(let binding): .queue(.bind(binding))
-    case .unbindQueue(let binding): .queue(.unbind(binding))
-    case .bindExchange(let binding): .exchange(.bind(binding))
-    case .unbindExchange(let binding): .exchange(.unbind(binding))
-    case .found, .admit, .ended, .declareQueue, .withdrawQueue, .leave, .setPolicy, .clearPolicy,
-      .removeQueues, .setMember, .forgetNode:
-      .queue(.bindOk)
-    }
-  }
-
   fileprivate init?(_ method: Method) {
     switch method {
     case .queue(.delete(let name, _, _, _)): self = .deleteQueue(name)
@@ -161,13 +155,11 @@ extension CatalogueCommand {
 
 extension WireReader {
   mutating func catalogueNode() throws(WireError) -> Catalogue.Node {
-    let name = try text()
-    return Catalogue.Node(name: name, replica: try longLong())
+    try Catalogue.Node(name: text(), replica: longLong())
   }
 
   mutating func user() throws(WireError) -> Catalogue.User {
-    let name = try text()
-    return Catalogue.User(name: name, password: try longString())
+    try Catalogue.User(name: text(), password: longString())
   }
 
   private mutating func inactivePolicy() throws(WireError) -> Policy {
@@ -201,12 +193,10 @@ extension WireReader {
     case 0:
       let nodes = try list { (reader) throws(WireError) in try reader.catalogueNode() }
       return .found(nodes, try list { (reader) throws(WireError) in try reader.user() })
-    case 1:
-      let name = try text()
-      return .admit(name: name, replica: try longLong())
+    case 1: return try .admit(name: text(), replica: longLong())
     case 2: return .ended(node: try long())
     case 3:
-      let nodes = try list { (reader) throws(WireError) in try reader.long() }
+      let nodes = try longs()
       let owner = try owner()
       return .declareQueue(try queueDeclaration(), nodes: nodes, owner: owner)
     case 4: return .leave(try session())
@@ -214,11 +204,8 @@ extension WireReader {
     case 7: return .setPolicy(try inactivePolicy())
     case 11: return .setPolicy(try activePolicy())
     case 8: return .clearPolicy(try text())
-    case 10: return .removeQueues(try list { (reader) throws(WireError) in try reader.long() })
-    case 12:
-      let node = try long()
-      let ids = try list { (reader) throws(WireError) in try reader.long() }
-      return .setMember(node: node, queues: ids, isMember: try flag())
+    case 10: return .removeQueues(try longs())
+    case 12: return try .setMember(node: long(), queues: longs(), isMember: flag())
     case 13: return .forgetNode(try long())
     case 5:
       guard let command = CatalogueCommand(try Method(from: &self)) else { throw .truncated }
@@ -260,7 +247,7 @@ extension WireReader {
 
   private mutating func catalogueQueue() throws(WireError) -> Catalogue.Queue {
     let id = try long()
-    let nodes = try list { (reader) throws(WireError) in try reader.long() }
+    let nodes = try longs()
     let founders = try list { (reader) throws(WireError) in try reader.longLong() }
     let owner = try owner()
     let maker = try longLong()

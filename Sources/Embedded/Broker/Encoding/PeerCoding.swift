@@ -149,49 +149,25 @@ extension WireWriter {
 
 extension WireReader {
   mutating func place() throws(WireError) -> FilePlace {
-    let file = try long()
-    return FilePlace(file: file, offset: Int(truncatingIfNeeded: try longLong()))
+    try FilePlace(file: long(), offset: Int(truncatingIfNeeded: longLong()))
   }
 
   mutating func peer() throws(WireError) -> PeerMessage {
     switch try octet() {
     case 0:
-      let replica = try longLong()
-      let life = try longLong()
-      let isBlank = try flag()
-      return .hello(PeerHello(replica: replica, life: life, isBlank: isBlank, end: try place()))
-    case 1:
-      let replica = try longLong()
-      return .verdict(replica: replica, isTrusted: try flag())
-    case 2:
-      let group = try long()
-      return .raft(group: group, try raft())
+      return try .hello(
+        PeerHello(replica: longLong(), life: longLong(), isBlank: flag(), end: place()))
+    case 1: return try .verdict(replica: longLong(), isTrusted: flag())
+    case 2: return try .raft(group: long(), raft())
     case 3: return .catalogueApplied(try longLong())
     case 4: return .change(try longString())
-    case 5:
-      let queue = try long()
-      let term = try longLong()
-      return .leads(queue: queue, term: term, try flag())
-    case 6:
-      let queue = try long()
-      return .order(queue: queue, try longString())
-    case 7:
-      let queue = try long()
-      return .event(queue: queue, try event())
-    case 8:
-      let queue = try long()
-      let id = try consumer()
-      return .recall(queue: queue, id, from: try longLong())
-    case 9:
-      let queue = try long()
-      return .count(queue: queue, question: try longLong())
-    case 10:
-      let question = try longLong()
-      let messages = try long()
-      return .counted(question: question, messages: messages, consumers: try long())
-    case 11:
-      let queue = try long()
-      return .handOver(queue: queue, to: try long())
+    case 5: return try .leads(queue: long(), term: longLong(), flag())
+    case 6: return try .order(queue: long(), longString())
+    case 7: return try .event(queue: long(), event())
+    case 8: return try .recall(queue: long(), consumer(), from: longLong())
+    case 9: return try .count(queue: long(), question: longLong())
+    case 10: return try .counted(question: longLong(), messages: long(), consumers: long())
+    case 11: return try .handOver(queue: long(), to: long())
     case 15: return try .mirror(queue: long(), mirrorMessage())
     case 12: return .short(Shortage(rawValue: try octet()))
     case 13:
@@ -209,39 +185,25 @@ extension WireReader {
   }
 
   private mutating func handed() throws(WireError) -> HandedMessage {
-    let number = try longLong()
-    let returns = try long()
-    return HandedMessage(number: number, returns: returns, payload: try longString())
+    try HandedMessage(number: longLong(), returns: long(), payload: longString())
   }
 
   private mutating func event() throws(WireError) -> SessionEvent {
     switch try octet() {
-    case 0:
-      let id = try session()
-      return .applied(id, try range())
-    case 1:
-      let id = try session()
-      return .refused(id, try longLong())
+    case 0: return try .applied(session(), range())
+    case 1: return try .refused(session(), longLong())
     case 2: return .resend(try session())
     case 3: return .consuming(try consumer())
-    case 4:
-      let id = try consumer()
-      return .deliver(id, try handed())
-    case 5:
-      let id = try consumer()
-      return .held(id, try list { (reader) throws(WireError) in try reader.handed() })
+    case 4: return try .deliver(consumer(), handed())
+    case 5: return try .held(consumer(), list { (reader) throws(WireError) in try reader.handed() })
     case 6:
       let id = try consumer()
       let remaining = try long()
       let messages = try list { (reader) throws(WireError) in try reader.handed() }
       return .got(id, messages.first, remaining: remaining)
     case 7: return .getRefused(try consumer())
-    case 8:
-      let id = try session()
-      return .purged(id, count: try long())
-    case 9:
-      let id = try session()
-      return .accepts(id, try flag())
+    case 8: return try .purged(session(), count: long())
+    case 9: return try .accepts(session(), flag())
     case 10: return .consumeRefused(try consumer())
     case 11: return .unknown(try session())
     case let kind: throw .unknownFieldType(kind)

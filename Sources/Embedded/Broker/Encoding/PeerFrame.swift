@@ -39,12 +39,9 @@ struct PeerFrame {
     for place in 0..<4 { bytes[1 + place] = UInt8(truncatingIfNeeded: sum >> (24 - 8 * place)) }
     return bytes
   }
+}
 
-  init(end: FilePlace, messages: [PeerMessage]) {
-    self.end = end
-    self.messages = messages
-  }
-
+extension PeerFrame {
   /// Reads a frame; nil if it is damaged or of another version.
   init?(_ bytes: [UInt8]) {
     var reader = WireReader(bytes)

@@ -133,20 +133,12 @@ extension QueueOrder {
       let priority = Int32(bitPattern: try reader.long())
       isExclusive = try reader.flag()
       command = .consume(id, prefetch: prefetch, priority: priority)
-    case .setPrefetch:
-      let id = try id(&reader)
-      command = .setPrefetch(id, try reader.long())
+    case .setPrefetch: command = try .setPrefetch(id(&reader), reader.long())
     case .cancel: command = .cancel(try id(&reader))
     case .get: command = .get(try id(&reader))
-    case .settle:
-      let id = try id(&reader)
-      command = .settle(id, try reader.range())
-    case .giveBack:
-      let id = try id(&reader)
-      command = .giveBack(id, try reader.range())
-    case .discard:
-      let id = try id(&reader)
-      command = .discard(id, try reader.range())
+    case .settle: command = try .settle(id(&reader), reader.range())
+    case .giveBack: command = try .giveBack(id(&reader), reader.range())
+    case .discard: command = try .discard(id(&reader), reader.range())
     case .purge: command = .purge(session)
     case .close: command = .close(session)
     case .nodeDown: command = .nodeDown(try reader.long())

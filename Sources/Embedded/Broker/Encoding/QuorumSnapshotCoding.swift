@@ -1,4 +1,5 @@
 import AMQP
+import DequeModule
 import Environment
 
 /// The state of a quorum queue as bytes.
@@ -73,17 +74,14 @@ extension WireWriter {
 
 extension WireReader {
   fileprivate mutating func queued() throws(WireError) -> QueuedMessage {
-    let payload = try longString()
-    let number = try longLong()
-    var message = QueuedMessage(payload: payload, number: number, expiry: try instant())
+    var message = try QueuedMessage(payload: longString(), number: longLong(), expiry: instant())
     message.returns = try long()
     message.dropReason = DropReason(rawValue: try octet())
     return message
   }
 
   fileprivate mutating func delivery() throws(WireError) -> Delivery {
-    let number = try longLong()
-    return Delivery(number: number, message: try queued())
+    try Delivery(number: longLong(), message: queued())
   }
 
   fileprivate mutating func member() throws(WireError) -> QuorumSnapshot.Member {
@@ -102,42 +100,34 @@ extension WireReader {
     var settings = QuorumSettings()
     settings.hasSingleActiveConsumer = try flag()
     settings.defaultDeliveryLimit = try count()
-    let limits = try limits()
-    let now = try instant()
-    let lastUse = try instant()
-    let nextNumber = try longLong()
-    let returned = try list { (reader) throws(WireError) in try reader.queued() }
-    let arrived = try list { (reader) throws(WireError) in try reader.queued() }
-    let sessions = try list { (reader) throws(WireError) -> QuorumSession in
-      var session = QuorumSession(id: try reader.session())
-      session.nextPublish = try reader.longLong()
-      session.nextConsumer = try reader.long()
-      return session
-    }
-    let members = try list { (reader) throws(WireError) in try reader.member() }
-    let lines = try list { (reader) throws(WireError) -> QuorumSnapshot.Line in
-      let priority = Int32(bitPattern: try reader.long())
-      return QuorumSnapshot.Line(
-        priority: priority,
-        consumers: try reader.list { (reader) throws(WireError) in try reader.consumer() })
-    }
-    let nextRank = try longLong()
-    let active = try list { (reader) throws(WireError) in try reader.consumer() }
-    let isRefusing = try flag()
-    let deadLetters = try list { (reader) throws(WireError) in try reader.delivery() }
-    let nextDeadLetter = try longLong()
-    let lastForwarded = try longLong()
+    var snapshot = try QuorumSnapshot(
+      settings: settings, limits: limits(), now: instant(), lastUse: instant(),
+      nextNumber: longLong(),
+      returned: list { (reader) throws(WireError) in try reader.queued() },
+      arrived: list { (reader) throws(WireError) in try reader.queued() },
+      sessions: list { (reader) throws(WireError) in try reader.quorumSession() },
+      members: list { (reader) throws(WireError) in try reader.member() },
+      lines: list { (reader) throws(WireError) in try reader.line() },
+      nextRank: longLong(),
+      active: list { (reader) throws(WireError) in try reader.consumer() }.first,
+      isRefusing: flag(),
+      deadLetters: list { (reader) throws(WireError) in try reader.delivery() },
+      nextDeadLetter: longLong(), lastForwarded: longLong())
     // Only a queue that activates by priority writes a further byte.
-    var activatesByPriority = false
     if remaining > 0 {
       guard try octet() == 1 else { throw .truncated }
-      activatesByPriority = true
+      snapshot.activatesByPriority = true
     }
-    return QuorumSnapshot(
-      settings: settings, limits: limits, now: now, lastUse: lastUse, nextNumber: nextNumber,
-      returned: returned, arrived: arrived, sessions: sessions, members: members, lines: lines,
-      nextRank: nextRank, active: active.first, isRefusing: isRefusing, deadLetters: deadLetters,
-      nextDeadLetter: nextDeadLetter, lastForwarded: lastForwarded,
-      activatesByPriority: activatesByPriority)
+    return snapshot
+  }
+
+  private mutating func quorumSession() throws(WireError) -> QuorumSession {
+    try QuorumSession(id: session(), nextPublish: longLong(), nextConsumer: long())
+  }
+
+  private mutating func line() throws(WireError) -> ServiceLine {
+    try ServiceLine(
+      priority: Int32(bitPattern: long()),
+      consumers: Deque(list { (reader) throws(WireError) in try reader.consumer() }))
   }
 }

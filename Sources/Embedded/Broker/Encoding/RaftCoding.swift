@@ -91,8 +91,7 @@ extension WireReader {
   }
 
   mutating func entryID() throws(WireError) -> EntryID {
-    let term = Term(try number())
-    return EntryID(term: term, index: try index())
+    try EntryID(term: Term(number()), index: index())
   }
 
   mutating func membership() throws(WireError) -> Membership {
@@ -113,10 +112,8 @@ extension WireReader {
   }
 
   mutating func raft() throws(WireError) -> RaftMessage<[UInt8]> {
-    let from = MemberID(try longLong())
-    let to = MemberID(try longLong())
-    let term = Term(try number())
-    return RaftMessage(from: from, to: to, term: term, body: try raftBody())
+    try RaftMessage(
+      from: MemberID(longLong()), to: MemberID(longLong()), term: Term(number()), body: raftBody())
   }
 
   private mutating func raftBody() throws(WireError) -> RaftMessage<[UInt8]>.Body {
@@ -126,44 +123,28 @@ extension WireReader {
       return .voteRequest(
         VoteRequest(
           kind: kind == 0 ? .preVote : kind == 1 ? .election : .transfer, last: try entryID()))
-    case 1:
-      let isPreVote = try flag()
-      let askedIn = Term(try number())
-      return .vote(Vote(isPreVote: isPreVote, askedIn: askedIn, isGranted: try flag()))
+    case 1: return try .vote(Vote(isPreVote: flag(), askedIn: Term(number()), isGranted: flag()))
     case 2:
-      let number = try number()
-      let previous = try entryID()
-      let entries = try list { (reader) throws(WireError) in try reader.entry() }
-      let committed = try index()
-      return .append(
+      return try .append(
         RaftMessage.Append(
-          number: number, previous: previous, entries: entries, committed: committed,
-          announcesRest: try flag()))
-    case 3:
-      let number = try number()
-      return .appended(Appended(number: number, result: try appended()))
+          number: number(), previous: entryID(),
+          entries: list { (reader) throws(WireError) in try reader.entry() },
+          committed: index(), announcesRest: flag()))
+    case 3: return try .appended(Appended(number: number(), result: appended()))
     case 4:
-      let number = try number()
-      let last = try entryID()
-      let membership = try membership()
-      let offset = try self.number()
-      let bytes = try longString()
-      return .snapshotPart(
+      return try .snapshotPart(
         SnapshotPart(
-          number: number, last: last, membership: membership, offset: offset, bytes: bytes,
-          isLast: try flag()))
+          number: number(), last: entryID(), membership: membership(), offset: number(),
+          bytes: longString(), isLast: flag()))
     case 5:
-      let number = try number()
-      let last = try entryID()
-      return .snapshotReceived(
-        SnapshotReceived(number: number, last: last, count: try self.number()))
+      return try .snapshotReceived(
+        SnapshotReceived(number: number(), last: entryID(), count: number()))
     default: return .standForElection
     }
   }
 
   private mutating func appended() throws(WireError) -> Appended.Result {
     if try octet() == 0 { return .matches(upTo: try index()) }
-    let previous = try index()
-    return .differs(previous: previous, retryAfter: try index())
+    return try .differs(previous: index(), retryAfter: index())
   }
 }

@@ -72,13 +72,11 @@ extension WireReader {
   }
 
   mutating func session() throws(WireError) -> SessionID {
-    let node = try long()
-    return SessionID(node: node, number: try longLong())
+    try SessionID(node: long(), number: longLong())
   }
 
   mutating func consumer() throws(WireError) -> ConsumerID {
-    let session = try session()
-    return ConsumerID(session: session, number: try long())
+    try ConsumerID(session: session(), number: long())
   }
 
   mutating func range() throws(WireError) -> ClosedRange<UInt64> {
@@ -86,6 +84,10 @@ extension WireReader {
     let last = try longLong()
     guard first <= last else { throw .truncated }
     return first...last
+  }
+
+  mutating func longs() throws(WireError) -> [UInt32] {
+    try list { (reader) throws(WireError) in try reader.long() }
   }
 
   /// Elements behind their number; one that is too large ends at the end of the bytes.

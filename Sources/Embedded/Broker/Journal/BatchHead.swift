@@ -33,14 +33,9 @@ struct BatchHead: Hashable, Sendable {
   private static let payloadSize = 32
   /// How long a head is.
   static let size = JournalFrame.headSize + payloadSize
+}
 
-  init(identity: UInt64, place: FilePlace, previous: FilePlace, oldestFile: UInt32) {
-    self.identity = identity
-    self.place = place
-    self.previous = previous
-    self.oldestFile = oldestFile
-  }
-
+extension BatchHead {
   /// The head in `frame`; nil if it is something else, or belongs to another place than `place`.
   init?(_ frame: JournalFrame, in bytes: UnsafeRawBufferPointer, at place: FilePlace) {
     guard frame.head.code == Self.code, frame.payload.count == Self.payloadSize,

@@ -38,12 +38,6 @@ struct JournalFrame {
 
   /// Writes a frame behind what is in `buffer`, and says how long it is.
   @discardableResult
-  static func append(_ head: Head, payload: [UInt8], to buffer: inout [UInt8]) -> Int {
-    payload.withUnsafeBytes { append(head, payload: $0, to: &buffer) }
-  }
-
-  /// Writes a frame behind what is in `buffer`, and says how long it is.
-  @discardableResult
   static func append(
     _ head: Head, payload: UnsafeRawBufferPointer, to buffer: inout [UInt8]
   ) -> Int {

@@ -92,9 +92,6 @@ extension BrokerNode {
     }
   }
 
-  /// Lets the replicas rejoin or recover, as after a restart.
-  mutating func resumeMirroring() { reviewMirroring() }
-
   mutating func stopMirrorGroups(isGraceful: Bool) {
     for place in mirrored.indices {
       let id = mirrored[place].id

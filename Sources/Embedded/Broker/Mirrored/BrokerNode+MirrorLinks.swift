@@ -114,11 +114,7 @@ extension BrokerNode {
         refuse(question, .missing(.queue("", in: "/")))
         continue
       }
-      do throws(Refusal) {
-        try count(queue, purpose, question)
-      } catch {
-        refuse(question, error)
-      }
+      count(queue, purpose, question)
     }
   }
 
@@ -126,8 +122,7 @@ extension BrokerNode {
   mutating func abandonLinks(toMirrored queue: UInt32) {
     for session in sessions.indices.reversed() {
       guard let link = sessions[session].link(to: queue) else { continue }
-      let home = metadata.catalogue.name(of: sessions[session].links[link].home ?? number)
-      let refusal = Refusal.homeIsDown(.queue(name(of: queue), in: "/"), node: home)
+      let refusal = homeIsDown(name(of: queue), on: sessions[session].links[link].home ?? number)
       end(link, of: session, isAccepted: false, refusal)
       sessions.removeIfDone(session)
     }
@@ -183,10 +178,7 @@ extension BrokerNode {
     for request in requests {
       switch request {
       case .cancel(let question, _): answer(question, .done)
-      case .get(let question, _, let noAck):
-        let getter = sessions[session].links[link].nextConsumer()
-        let purpose = QueueLink.Purpose.get(question, getter: getter, noAck: noAck)
-        order(.get(ConsumerID(session: id, number: getter)), purpose, session, link)
+      case .get(let question, _, let noAck): orderGet(question, noAck: noAck, session, link)
       case .purge: order(.purge(id), request, session, link)
       case .close: order(.close(id), request, session, link)
       case .nothing, .open, .publish, .consume: break
@@ -220,7 +212,7 @@ extension BrokerNode {
       session, link, isExclusive: consumer.isExclusive)
   }
 
-  private mutating func endConsumer(_ consumer: UInt32, of session: Int) {
+  mutating func endConsumer(_ consumer: UInt32, of session: Int) {
     guard let client = sessions[session].client, !sessions[session].isClosed else { return }
     say(.consumerEnded(sessions[session].channel, consumer: consumer), to: client)
   }

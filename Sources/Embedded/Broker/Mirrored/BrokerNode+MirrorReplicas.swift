@@ -36,12 +36,13 @@ extension BrokerNode {
       case .enqueued(let message, let session, let sequence):
         let publish = PublishID(session, number: sequence)
         mirrored[place].group.record(.publish(publish, MirroredMessage(message)))
+        recordNotice(.enqueued(body: Self.body(of: message.payload)), of: id)
       case .removed(let message):
         mirrored[place].group.record(.remove(message.number...message.number))
+        recordNotice(.removed(body: Self.body(of: message.payload)), of: id)
       }
     }
     mirrored.markDirty(place)
-    if mirrored.recordsNotices { recordNotices(of: changes, id) }
   }
 
   /// Multicasts what a master has done in this turn, and lets it apply its policy.

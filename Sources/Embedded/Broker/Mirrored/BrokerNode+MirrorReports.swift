@@ -48,10 +48,9 @@ extension BrokerNode {
     let mirrors = status.role == .mirror ? status.view.mirrors : route.mirrors
     let synchronised = mirrors.filter { status.view.synchronised.contains($0) }
     return MirrorReport(
-      queue: name(of: id), role: status.role, epoch: status.view.epoch,
+      queue: name(of: id), role: status.role,
       master: route.master.map { nodeName($0) }, mirrors: mirrors.map { nodeName($0) },
-      synchronised: synchronised.map { nodeName($0) }, isSyncing: mirrored[place].group.isSyncing,
-      messageCount: mirrored[place].group.depth)
+      synchronised: synchronised.map { nodeName($0) }, messageCount: mirrored[place].group.depth)
   }
 
   /// Passes a request to the master. Returns the reason if that is not possible.
@@ -70,17 +69,6 @@ extension BrokerNode {
 
   // MARK: - Events
 
-  mutating func recordNotices(of changes: [MasterChange], _ id: UInt32) {
-    for change in changes {
-      switch change {
-      case .enqueued(let message, _, _):
-        recordNotice(.enqueued(body: Self.body(of: message.payload)), of: id)
-      case .removed(let message):
-        recordNotice(.removed(body: Self.body(of: message.payload)), of: id)
-      }
-    }
-  }
-
   mutating func reportMirrorEvent(_ event: MirrorEvent, of id: UInt32) {
     let node = configuration.name
     let queue = "queue '\(name(of: id))'"
@@ -93,9 +81,7 @@ extension BrokerNode {
       recordNotice(.recovered, of: id)
       log(.info, "\(node) is the master of \(queue) with its stored messages")
     case .discarded(let reason, let messages):
-      if mirrored.recordsNotices {
-        recordNotice(.discarded(reason, bodies: messages.map { Self.body(of: $0.payload) }), of: id)
-      }
+      recordNotice(.discarded(reason, bodies: messages.map { Self.body(of: $0.payload) }), of: id)
       guard !messages.isEmpty else { return }
       log(
         reason == .superseded ? .warning : .info,
@@ -116,11 +102,11 @@ extension BrokerNode {
     }
   }
 
-  private mutating func recordNotice(_ kind: MirrorNotice.Kind, of id: UInt32) {
-    if mirrored.recordsNotices { mirrored.notices.append((queue: id, kind: kind)) }
+  mutating func recordNotice(_ kind: @autoclosure () -> MirrorNotice.Kind, of id: UInt32) {
+    if mirrored.recordsNotices { mirrored.notices.append((queue: id, kind: kind())) }
   }
 
-  private static func body(of payload: [UInt8]) -> [UInt8] {
+  static func body(of payload: [UInt8]) -> [UInt8] {
     BrokerMessage(payload: payload)?.body ?? []
   }
 

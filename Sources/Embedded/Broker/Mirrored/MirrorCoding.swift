@@ -138,15 +138,11 @@ extension WireReader {
     switch try octet() {
     case 0: return .status(try mirrorStatus())
     case 1:
-      let view = try mirrorView()
-      let position = try longLong()
-      let depth = Int(try long())
-      let handled = try list { (reader) throws(WireError) in try reader.publishID() }
-      return .admit(view, position: position, depth: depth, handled: handled)
+      return try .admit(
+        mirrorView(), position: longLong(), depth: Int(long()),
+        handled: list { (reader) throws(WireError) in try reader.publishID() })
     case 2: return .leave
-    case 3:
-      let instructions = try segment()
-      return .multicast(instructions, stable: try longLong())
+    case 3: return try .multicast(segment(), stable: longLong())
     case 4: return .received(position: try longLong())
     case 5: return .synchronised(version: try longLong())
     case 6:
@@ -156,14 +152,10 @@ extension WireReader {
     case 7: return .syncAck(try longLong())
     case 8: return .syncCancel
     case 9:
-      let view = try mirrorView()
-      let log = try segment()
-      return .flush(MirrorFlush(view: view, log: log, isSynchronised: try flag()))
+      return try .flush(MirrorFlush(view: mirrorView(), log: segment(), isSynchronised: flag()))
     case 10: return .abstain
     case 11: return .exclude
-    case 12:
-      let view = try mirrorView()
-      return .takeover(view, try segment())
+    case 12: return try .takeover(mirrorView(), segment())
     case 13: return .request(.sync)
     case 14: return .request(.cancelSync)
     case 15: return .request(.transfer(to: try long()))
@@ -174,8 +166,7 @@ extension WireReader {
 
   fileprivate mutating func mirrorStatus() throws(WireError) -> MirrorStatus {
     guard let role = MirrorRole(rawValue: try octet()) else { throw .truncated }
-    let view = try mirrorView()
-    return MirrorStatus(role: role, view: view, isRunning: try flag())
+    return try MirrorStatus(role: role, view: mirrorView(), isRunning: flag())
   }
 
   private mutating func mirrorView() throws(WireError) -> MirrorView {
@@ -183,22 +174,19 @@ extension WireReader {
     view.epoch = try longLong()
     view.version = try longLong()
     view.master = try long()
-    view.mirrors = try list { (reader) throws(WireError) in try reader.long() }
-    view.synchronised = try list { (reader) throws(WireError) in try reader.long() }
+    view.mirrors = try longs()
+    view.synchronised = try longs()
     return view
   }
 
   private mutating func publishID() throws(WireError) -> PublishID {
-    let id = try session()
-    return PublishID(id, number: try longLong())
+    try PublishID(session(), number: longLong())
   }
 
   private mutating func mirroredMessage() throws(WireError) -> MirroredMessage {
-    let number = try longLong()
-    let expiry = Int64(bitPattern: try longLong())
-    let isPersistent = try flag()
-    return MirroredMessage(
-      number: number, expiry: expiry, isPersistent: isPersistent, payload: try longString())
+    try MirroredMessage(
+      number: longLong(), expiry: Int64(bitPattern: longLong()), isPersistent: flag(),
+      payload: longString())
   }
 
   private mutating func segment() throws(WireError) -> MulticastSegment {
@@ -209,17 +197,11 @@ extension WireReader {
 
   private mutating func instruction() throws(WireError) -> MirrorInstruction {
     switch try octet() {
-    case 0:
-      let id = try publishID()
-      return .publish(id, try mirroredMessage())
+    case 0: return try .publish(publishID(), mirroredMessage())
     case 1: return .reject(try publishID())
     case 2: return .remove(try range())
-    case 3:
-      let ranges = try list { (reader) throws(WireError) in try reader.range() }
-      return .retain(ranges)
-    case 4:
-      let channel = try longLong()
-      return .closeChannel(channel, node: try long())
+    case 3: return try .retain(list { (reader) throws(WireError) in try reader.range() })
+    case 4: return try .closeChannel(longLong(), node: long())
     case let kind: throw .unknownFieldType(kind)
     }
   }

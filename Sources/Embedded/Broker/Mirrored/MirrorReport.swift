@@ -6,16 +6,12 @@ package struct MirrorReport: Hashable, Sendable {
   package var queue: String
   /// This node's role.
   package var role: MirrorRole
-  /// Counts the queue's masters.
-  package var epoch: UInt64
   /// Nil while no master can be reached.
   package var master: String?
   /// Oldest first.
   package var mirrors: [String]
   /// The mirrors that hold all of the master's messages.
   package var synchronised: [String]
-  /// Whether a synchronisation blocks this node's master.
-  package var isSyncing: Bool
   /// The ready and unacknowledged messages of this node's replica.
   package var messageCount: Int
 }

@@ -21,6 +21,11 @@ extension PlainQueue {
   init(settings: PlainSettings, limits: QueueLimits, promoted messages: [MirroredMessage]) {
     self.init(settings: settings, limits: limits)
     isMirrored = true
+    load(messages)
+  }
+
+  /// Adds messages that an earlier process or master may have delivered.
+  mutating func load(_ messages: some Sequence<MirroredMessage>) {
     for stored in messages {
       var message = QueuedMessage(
         payload: stored.payload, number: stored.number, expiry: Instant(nanoseconds: stored.expiry))

@@ -49,29 +49,17 @@ extension BrokerNode {
 
   /// This node's member of a group; nil if it has none.
   package func member(of group: UInt32) -> MemberReport? {
-    if group == Self.councilGroup { return metadata.council.map { MemberReport($0, of: group) } }
-    return hosted.replicas.place(of: group).map {
-      MemberReport(hosted.replicas[$0].raft, of: group)
-    }
+    withMember(of: group) { MemberReport($0, of: group) }
   }
 
   /// The members whose majority decides in a group, as this node knows them.
   package func voters(of group: UInt32) -> [UInt64] {
-    if group == Self.councilGroup { return metadata.council?.membership.voters.map(\.number) ?? [] }
-    return hosted.replicas.place(of: group).map {
-      hosted.replicas[$0].raft.membership.voters.map(\.number)
-    } ?? []
+    withMember(of: group) { $0.membership.voters.map(\.number) } ?? []
   }
 
   /// The term and a digest of an entry; nil if a snapshot stands for it, or if there is none.
   package func entry(_ index: Int, of group: UInt32) -> (term: Int, digest: UInt64)? {
-    let entry =
-      group == Self.councilGroup
-      ? metadata.council?.entry(at: LogIndex(index))
-      : hosted.replicas.place(of: group).flatMap {
-        hosted.replicas[$0].raft.entry(at: LogIndex(index))
-      }
-    return entry.map { ($0.term.number, $0.digest) }
+    withMember(of: group) { $0.entry(at: LogIndex(index)) }.map { ($0.term.number, $0.digest) }
   }
 
   /// What the replica of a queue holds; nil if there is none. It goes through the whole queue.

@@ -39,15 +39,7 @@ extension BrokerNode {
     _ actions: [RaftAction<[UInt8]>], of group: UInt32, after input: RaftInput<[UInt8]>? = nil
   ) {
     guard configuration.recordsSteps, input != nil || !actions.isEmpty else { return }
-    let member: ByteRaftNode?
-    if group == Self.councilGroup {
-      member = metadata.council
-    } else if let place = hosted.replicas.place(of: group) {
-      member = hosted.replicas[place].raft
-    } else {
-      member = nil
-    }
-    guard let member else { return }
+    guard let member = withMember(of: group, { $0 }) else { return }
     var received: RaftMessage<[UInt8]>?
     if case .message(let message)? = input { received = message }
     let step = MemberStep(

@@ -57,7 +57,8 @@ extension BrokerNode {
       case .stop: stopServing()
       case .start:
         log(.info, "\(configuration.name) rejoins the cluster")
-        resumeMirroring()
+        // The replicas rejoin or recover, as after a restart.
+        reviewMirroring()
       }
     }
   }

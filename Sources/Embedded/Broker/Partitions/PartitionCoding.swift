@@ -35,12 +35,8 @@ extension WireReader {
     case 2: return .healQuery(round: try longLong())
     case 3:
       let round = try longLong()
-      let node = try long()
-      let clients = try long()
-      let reachable = try list { (reader) throws(WireError) in try reader.long() }
-      let partitioned = try list { (reader) throws(WireError) in try reader.long() }
-      let report = AutohealReport(
-        node: node, clients: clients, reachable: reachable, partitioned: partitioned)
+      let report = try AutohealReport(
+        node: long(), clients: long(), reachable: longs(), partitioned: longs())
       return .healReport(round: round, report)
     case 4: return .healRestart
     case let kind: throw .unknownFieldType(kind)

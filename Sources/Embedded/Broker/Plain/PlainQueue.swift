@@ -1,5 +1,6 @@
 import DequeModule
 package import Environment
+import Mirroring
 
 /// What is fixed for a plain queue when it is declared.
 package struct PlainSettings: Hashable, Sendable {
@@ -52,15 +53,7 @@ package struct PlainQueue: Sendable {
     settings: PlainSettings, limits: QueueLimits = QueueLimits(), recovered: RecoveredGroup
   ) {
     self.init(settings: settings, limits: limits)
-    for record in recovered.records {
-      var message = QueuedMessage(
-        payload: record.payload, number: record.index,
-        expiry: Instant(nanoseconds: Int64(bitPattern: record.tag)))
-      message.returns = 1
-      message.isRecorded = true
-      ready.append(message)
-      nextNumber = record.index + 1
-    }
+    load(recovered.records.lazy.map { MirroredMessage($0) })
   }
 
   /// Does what somebody asks for at `time`.

@@ -1,4 +1,5 @@
 import DequeModule
+import Environment
 
 /// Elements under numbers that rise, as a log has them.
 ///
@@ -68,15 +69,10 @@ struct NumberedDeque<Element: Sendable>: Sendable {
   private func position(of number: UInt64) -> Int {
     guard let first = slots.first, number > first.number else { return 0 }
     // Numbers rise by one at least, so it is not further back than this.
-    var high = Int(min(number - first.number, UInt64(slots.count)))
+    let high = Int(min(number - first.number, UInt64(slots.count)))
     if high < slots.count, slots[high].number == number { return high }
     if let last = slots.last, number > last.number { return slots.count }
-    var low = 0
-    while low < high {
-      let middle = (low + high) / 2
-      if slots[middle].number < number { low = middle + 1 } else { high = middle }
-    }
-    return low
+    return slots.firstPlace(in: 0..<high) { $0.number < number }
   }
 
   private mutating func removeHoles() {

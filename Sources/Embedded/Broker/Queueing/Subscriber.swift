@@ -26,7 +26,7 @@ struct Subscriber: Sendable {
 }
 
 /// The consumers of one priority that can take a message, the next one first.
-struct ServiceLine: Sendable {
+struct ServiceLine: Hashable, Sendable {
   let priority: Int32
   var consumers: Deque<ConsumerID> = []
 }

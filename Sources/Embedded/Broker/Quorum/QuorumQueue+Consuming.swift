@@ -29,10 +29,6 @@ extension QuorumQueue {
     consumers.updateLine(of: id)
   }
 
-  mutating func setPrefetch(_ prefetch: UInt32, of id: ConsumerID) {
-    consumers.setPrefetch(Subscriber.bounded(prefetch), of: id)
-  }
-
   mutating func cancel(_ id: ConsumerID, _ effects: inout [QueueEffect]) {
     if consumers.place(of: id) != nil {
       consumers.cancel(id)

@@ -14,27 +14,26 @@ struct ContentDigest {
     add(UInt64(truncatingIfNeeded: number))
   }
 
-  mutating func add(_ bytes: [UInt8], limit: Int) {
+  mutating func add(_ bytes: [UInt8]) {
     add(bytes.count)
     bytes.withUnsafeBytes { bytes in
-      let end = min(bytes.count, limit)
       var offset = 0
-      while offset + 8 <= end {
+      while offset + 8 <= bytes.count {
         add(UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self)))
         offset += 8
       }
-      while offset < end {
+      while offset < bytes.count {
         add(bytes[offset])
         offset += 1
       }
     }
   }
 
-  mutating func add(_ message: QueuedMessage, limit: Int = .max) {
+  mutating func add(_ message: QueuedMessage) {
     add(message.number)
     add(message.expiry.nanoseconds)
     add(UInt64(message.returns) << 8 | UInt64(message.dropReason?.rawValue ?? 0xFF))
-    add(message.payload, limit: limit)
+    add(message.payload)
   }
 
   mutating func add(_ id: ConsumerID) {
@@ -42,12 +41,12 @@ struct ContentDigest {
     add(UInt64(id.session.node) << 32 | UInt64(id.number))
   }
 
-  mutating func add(_ held: HeldMessages, limit: Int) {
+  mutating func add(_ held: HeldMessages) {
     add(held.nextNumber)
     add(held.count)
     for delivery in held.deliveries() {
       add(delivery.number)
-      add(delivery.message, limit: limit)
+      add(delivery.message)
     }
   }
 }
@@ -55,9 +54,9 @@ struct ContentDigest {
 extension QuorumQueue {
   /// The same for all replicas that have applied the same log, and else most likely not.
   ///
-  /// It goes through the whole queue; `payloadLimit` bounds how many bytes of each payload it
-  /// reads. It does not go by way of `snapshot()`, so that it sees what a snapshot left out.
-  package func digest(payloadLimit: Int = .max) -> UInt64 {
+  /// It goes through the whole queue. It does not go by way of `snapshot()`, so that it sees what a
+  /// snapshot left out.
+  package func digest() -> UInt64 {
     var digest = ContentDigest()
     digest.add(now.nanoseconds)
     digest.add(lastUse.nanoseconds)
@@ -67,9 +66,9 @@ extension QuorumQueue {
     if let active { digest.add(active) }
     if consumers.activatesByPriority { digest.add(UInt64.max) }
     digest.add(ready.returned.count)
-    for message in ready.returned { digest.add(message, limit: payloadLimit) }
+    for message in ready.returned { digest.add(message) }
     digest.add(ready.arrived.count)
-    for message in ready.arrived { digest.add(message, limit: payloadLimit) }
+    for message in ready.arrived { digest.add(message) }
     digest.add(sessions.count)
     for session in sessions {
       digest.add(UInt64(session.id.node) << 32 | UInt64(session.nextConsumer))
@@ -82,10 +81,10 @@ extension QuorumQueue {
       digest.add(UInt64(subscriber.prefetch) << 8 | UInt64(subscriber.status.rawValue))
       digest.add(subscriber.priority)
       digest.add(subscriber.rank)
-      digest.add(subscriber.held, limit: payloadLimit)
+      digest.add(subscriber.held)
     }
     for line in consumers.lines { for consumer in line.consumers { digest.add(consumer) } }
-    digest.add(deadLetters, limit: payloadLimit)
+    digest.add(deadLetters)
     digest.add(lastForwarded)
     digest.add(limits)
     return digest.value

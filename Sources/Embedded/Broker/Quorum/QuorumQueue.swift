@@ -54,7 +54,8 @@ package struct QuorumQueue: Sendable {
     case .get(let id): get(for: id, &effects)
     case .consume(let id, let prefetch, let priority):
       consume(id, prefetch: prefetch, priority: priority, &effects)
-    case .setPrefetch(let id, let prefetch): setPrefetch(prefetch, of: id)
+    case .setPrefetch(let id, let prefetch):
+      consumers.setPrefetch(Subscriber.bounded(prefetch), of: id)
     case .cancel(let id): cancel(id, &effects)
     case .purge(let session): purge(for: session, &effects)
     case .open(let session): open(session, &effects)

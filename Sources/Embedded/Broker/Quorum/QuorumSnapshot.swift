@@ -15,11 +15,6 @@ package struct QuorumSnapshot: Hashable, Sendable {
     var held: [Delivery]
     var nextDelivery: UInt64
   }
-  /// Consumers of one priority that wait for messages.
-  struct Line: Hashable, Sendable {
-    var priority: Int32
-    var consumers: [ConsumerID]
-  }
 
   var settings: QuorumSettings
   var limits: QueueLimits
@@ -30,7 +25,7 @@ package struct QuorumSnapshot: Hashable, Sendable {
   var arrived: [QueuedMessage]
   var sessions: [QuorumSession]
   var members: [Member]
-  var lines: [Line]
+  var lines: [ServiceLine]
   var nextRank: UInt64
   var active: ConsumerID?
   var isRefusing: Bool
@@ -54,9 +49,7 @@ extension QuorumQueue {
           id: $0.id, priority: $0.priority, prefetch: $0.prefetch, status: $0.status,
           rank: $0.rank, held: $0.held.deliveries(), nextDelivery: $0.held.nextNumber)
       },
-      lines: consumers.lines.filter { !$0.consumers.isEmpty }.map {
-        QuorumSnapshot.Line(priority: $0.priority, consumers: Array($0.consumers))
-      },
+      lines: consumers.lines.filter { !$0.consumers.isEmpty },
       nextRank: consumers.nextRank, active: consumers.active, isRefusing: isRefusing,
       deadLetters: deadLetters.deliveries(), nextDeadLetter: deadLetters.nextNumber,
       lastForwarded: lastForwarded, activatesByPriority: consumers.activatesByPriority)
@@ -74,15 +67,12 @@ extension QuorumQueue {
     consumers.active = snapshot.active
     consumers.activatesByPriority = snapshot.activatesByPriority
     isRefusing = snapshot.isRefusing
-    consumers.lines = snapshot.lines.map {
-      ServiceLine(priority: $0.priority, consumers: Deque($0.consumers))
-    }
+    consumers.lines = snapshot.lines
     consumers.members = snapshot.members.map { member in
-      var subscriber = Subscriber(
+      Subscriber(
         id: member.id, priority: member.priority, prefetch: member.prefetch,
-        status: member.status, rank: member.rank)
-      subscriber.held = HeldMessages(member.held, nextNumber: member.nextDelivery)
-      return subscriber
+        status: member.status, rank: member.rank,
+        held: HeldMessages(member.held, nextNumber: member.nextDelivery))
     }
     for index in consumers.members.indices {
       let isInLine = consumers.canTake(consumers.members[index])
