@@ -38,7 +38,6 @@ package final class NodeServer {
   private var retryAt: Instant?
   /// When the node has to have ended; nil as long as it need not.
   private var endsAt: Instant?
-  private var isEnding = false
   private var hasEnded = false
 
   /// A node that has read its journal and listens, but does nothing before `run`. A descriptor that
@@ -122,9 +121,8 @@ package final class NodeServer {
   }
 
   private func beginEnd() {
-    guard !isEnding else { return }
+    guard endsAt == nil else { return }
     log(.info, "shutdown requested")
-    isEnding = true
     endsAt = node.now + Self.shutdownTimeout
     node.tell(.control(Self.ownRequest, .shutDown))
   }

@@ -9,12 +9,9 @@ struct PeerGreeting: Equatable {
 
   var from: String
   var to: String
+}
 
-  init(from: String, to: String) {
-    self.from = from
-    self.to = to
-  }
-
+extension PeerGreeting {
   var bytes: [UInt8] { Array("stoat-node \(Self.version) \(from) \(to)".utf8) }
 
   /// The greeting in a message; nil if it is none, or one of another version.

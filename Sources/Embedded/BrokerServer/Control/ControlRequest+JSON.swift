@@ -22,7 +22,7 @@ extension ControlRequest {
     switch self {
     case .queues(let names, let withDigests):
       [
-        "ask": "queues", "names": names.map { .array($0.map { .string($0) }) } ?? .null,
+        "ask": "queues", "names": names.map { .texts($0) } ?? .null,
         "digests": .bool(withDigests),
       ]
     case .cluster: ["ask": "cluster"]
@@ -67,10 +67,10 @@ extension ControlAnswer {
   package var json: JSONValue {
     switch self {
     case .queues(let reports): ["queues": .array(reports.map(\.json))]
-    case .cluster(let running): ["running": .array(running.map { .string($0) })]
+    case .cluster(let running): ["running": .texts(running)]
     case .clusterStatus(let status): ["status": status.json]
     case .policies(let policies): ["policies": .array(policies.map(\.json))]
-    case .voters(let nodes): ["voters": .names(nodes)]
+    case .voters(let nodes): ["voters": .texts(nodes)]
     case .operatorStatus(let status): ["operatorStatus": status.json]
     case .done: ["done": true]
     case .refused(let reason): ["refused": .string(reason)]
@@ -80,9 +80,7 @@ extension ControlAnswer {
   /// The answer that a node has sent.
   package init(_ answer: JSONReader) throws(JSONError) {
     if let reports = try answer.optional("queues") {
-      var queues: [QueueReport] = []
-      for report in try reports.array() { queues.append(try QueueReport(report)) }
-      self = .queues(queues)
+      self = .queues(try reports.array().map { (one) throws(JSONError) in try QueueReport(one) })
     } else if let nodes = try answer.optional("running") {
       self = .cluster(running: try nodes.strings())
     } else if let status = try answer.optional("status") {
@@ -117,10 +115,7 @@ extension Policy {
     ])
     let definition = try policy.member("definition")
     guard case .object = definition.value else { throw definition.mismatch(expected: "an object") }
-    var target = Target.all
-    if try policy.optional("apply-to") != nil {
-      target = try policy.choice("apply-to", of: Target.self)
-    }
+    let target = try policy.optional("apply-to")?.choice(of: Target.self) ?? .all
     self.init(
       name: try policy.string("name"), pattern: try policy.string("pattern"),
       priority: try policy.optional("priority")?.integer(in: Int32.min...Int32.max) ?? 0,
@@ -132,8 +127,8 @@ extension Policy {
 extension ClusterStatus {
   fileprivate var json: JSONValue {
     [
-      "node": .string(node), "nodes": .names(nodes), "running": .names(running),
-      "partitions": .names(partitions), "paused": .bool(isPaused),
+      "node": .string(node), "nodes": .texts(nodes), "running": .texts(running),
+      "partitions": .texts(partitions), "paused": .bool(isPaused),
     ]
   }
 
@@ -147,7 +142,7 @@ extension ClusterStatus {
 
 extension MirrorList {
   fileprivate var json: JSONValue {
-    ["mirrors": .names(mirrors), "synchronised": .names(synchronised)]
+    ["mirrors": .texts(mirrors), "synchronised": .texts(synchronised)]
   }
 
   fileprivate init(_ report: JSONReader) throws(JSONError) {
@@ -162,8 +157,8 @@ extension QueueReport {
     let replicaJSON: JSONValue = replica?.json ?? JSONValue.null
     let mirroringJSON: JSONValue = mirroring?.json ?? JSONValue.null
     return [
-      "name": .string(name), "quorum": .bool(type == .quorum), "leader": .name(leader),
-      "members": .names(members), "replica": replicaJSON, "policy": .name(policy),
+      "name": .string(name), "quorum": .bool(type == .quorum), "leader": .optionalText(leader),
+      "members": .texts(members), "replica": replicaJSON, "policy": .optionalText(policy),
       "mirroring": mirroringJSON, "durable": .bool(isDurable), "autoDelete": .bool(isAutoDelete),
       "exclusive": .bool(isExclusive),
     ]
@@ -203,21 +198,8 @@ extension ReplicaReport {
   }
 }
 
-extension JSONValue {
-  fileprivate static func name(_ name: String?) -> JSONValue {
-    guard let name else { return .null }
-    return .string(name)
-  }
-
-  static func names(_ names: [String]) -> JSONValue {
-    .array(names.map { JSONValue.string($0) })
-  }
-}
-
 extension JSONReader {
   func strings() throws(JSONError) -> [String] {
-    var strings: [String] = []
-    for element in try array() { strings.append(try element.string()) }
-    return strings
+    try array().map { (element) throws(JSONError) in try element.string() }
   }
 }

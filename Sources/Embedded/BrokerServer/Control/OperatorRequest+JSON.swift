@@ -16,7 +16,7 @@ extension OperatorRequest {
     switch self {
     case .setMember(let node, let queues, let isMember):
       [
-        "command": "set-member", "node": .string(node), "queues": .names(queues),
+        "command": "set-member", "node": .string(node), "queues": .texts(queues),
         "member": .bool(isMember),
       ]
     case .forgetNode(let node): ["command": "forget-node", "node": .string(node)]
@@ -48,8 +48,8 @@ extension OperatorRequest {
 extension OperatorStatus {
   var json: JSONValue {
     [
-      "members": .names(members), "drained": .bool(isDrained),
-      "acceptsClients": .bool(acceptsClients), "alarms": .names(alarms.map { $0.name }),
+      "members": .texts(members), "drained": .bool(isDrained),
+      "acceptsClients": .bool(acceptsClients), "alarms": .texts(alarms.map { $0.name }),
     ]
   }
 
