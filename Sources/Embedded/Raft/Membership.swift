@@ -47,14 +47,8 @@ package enum MembershipChange: Hashable, Sendable {
 }
 
 /// The memberships in a log, so that one is back in force when the entry of the next is replaced.
-struct MembershipHistory: Equatable, Sendable {
+struct MembershipHistory: Sendable {
   private var changes: [(index: LogIndex, membership: Membership)] = []
-
-  static func == (lhs: MembershipHistory, rhs: MembershipHistory) -> Bool {
-    lhs.changes.elementsEqual(rhs.changes) {
-      $0.index == $1.index && $0.membership == $1.membership
-    }
-  }
 
   /// The membership in force: the last one appended, committed or not.
   var latest: Membership { changes.last?.membership ?? .unknown }
