@@ -33,18 +33,28 @@ package struct VirtualClientPool: ClientPool {
   package func declare(
     _ queues: [QueuePlan], on node: NodeID, within timeout: Duration
   ) async throws {
-    let declaring = DeclaringSession(QueueDeclarer(queues))
-    let session = connect(node, "declare", nil) { declaring.receive($0) }
-    defer {
-      session.stop()
-      declaring.submit = { _ in }
+    var declarer = QueueDeclarer(queues)
+    var isFinished = false
+    var refusal: SystemFailure?
+    var session: (any BrokerSession)?
+    session = connect(node, "declare", nil) { event in
+      if isFinished || refusal != nil { return }
+      switch declarer.receive(event) {
+      case .wait: break
+      case .submit(let command): session?.submit(command)
+      case .finish: isFinished = true
+      case .fail(let failure): refusal = failure
+      }
     }
-    declaring.submit = { session.submit($0) }
-    session.start()
+    defer {
+      session?.stop()
+      session = nil
+    }
+    session?.start()
     let deadline = executor.now + timeout
-    while !declaring.isFinished {
-      if let refusal = declaring.refusal { throw refusal }
-      guard executor.now < deadline else { throw declaring.declarer.failure(after: timeout) }
+    while !isFinished {
+      if let refusal { throw refusal }
+      guard executor.now < deadline else { throw declarer.failure(after: timeout) }
       try await executor.sleep(until: min(deadline, executor.now + Self.look))
     }
   }
@@ -53,19 +63,27 @@ package struct VirtualClientPool: ClientPool {
   package func count(
     _ queues: [QueueDescription], on node: NodeID, within timeout: Duration
   ) async throws -> [PassiveQueueCount?] {
-    let counting = CountingSession(QueueCounter(queues.map(\.name)))
-    let session = connect(node, "count", nil) { counting.receive($0) }
-    defer {
-      session.stop()
-      counting.submit = { _ in }
+    var counter = QueueCounter(queues.map(\.name))
+    var isFinished = false
+    var session: (any BrokerSession)?
+    session = connect(node, "count", nil) { event in
+      if isFinished { return }
+      switch counter.receive(event) {
+      case .wait: break
+      case .submit(let command): session?.submit(command)
+      case .finish: isFinished = true
+      }
     }
-    counting.submit = { session.submit($0) }
-    session.start()
+    defer {
+      session?.stop()
+      session = nil
+    }
+    session?.start()
     let deadline = executor.now + timeout
-    while !counting.isFinished, executor.now < deadline {
+    while !isFinished, executor.now < deadline {
       try await executor.sleep(until: min(deadline, executor.now + Self.look))
     }
-    return counting.counter.counts
+    return counter.counts
   }
 
   /// How often a declaration is looked at.
@@ -105,48 +123,6 @@ private final class VirtualTimer {
     number = executor.schedule(at: instant) { [self] in
       number = nil
       clients?.tick()
-    }
-  }
-}
-
-/// A declarer and what it has come to.
-private final class DeclaringSession {
-  private(set) var declarer: QueueDeclarer
-  private(set) var isFinished = false
-  private(set) var refusal: SystemFailure?
-  var submit: (SessionCommand) -> Void = { _ in }
-
-  init(_ declarer: QueueDeclarer) {
-    self.declarer = declarer
-  }
-
-  func receive(_ event: SessionEvent) {
-    if isFinished || refusal != nil { return }
-    switch declarer.receive(event) {
-    case .wait: break
-    case .submit(let command): submit(command)
-    case .finish: isFinished = true
-    case .fail(let failure): refusal = failure
-    }
-  }
-}
-
-/// A counter and whether it is done.
-private final class CountingSession {
-  private(set) var counter: QueueCounter
-  private(set) var isFinished = false
-  var submit: (SessionCommand) -> Void = { _ in }
-
-  init(_ counter: QueueCounter) {
-    self.counter = counter
-  }
-
-  func receive(_ event: SessionEvent) {
-    if isFinished { return }
-    switch counter.receive(event) {
-    case .wait: break
-    case .submit(let command): submit(command)
-    case .finish: isFinished = true
     }
   }
 }

@@ -1,3 +1,4 @@
+import DequeModule
 package import Environment
 import Glibc
 import Locks
@@ -16,8 +17,7 @@ package final class VirtualExecutor: TaskExecutor, @unchecked Sendable {
   package static let maximumJobs = 1_000_000_000
 
   private let owner = pthread_self()
-  private var ready: [UnownedJob] = []
-  private var head = 0
+  private var ready: Deque<UnownedJob> = []
   private var timers = VirtualTimers()
   /// What waits for ever, by number, in words.
   private var waits: [UInt64: String] = [:]
@@ -53,13 +53,14 @@ package final class VirtualExecutor: TaskExecutor, @unchecked Sendable {
   package func run<Value: Sendable>(
     _ body: @escaping @Sendable () async throws -> Value
   ) throws -> Value {
-    let outcome = Outcome<Value>()
+    let outcome = Lock<Result<Value, any Error>?>(nil)
     isOver = false
-    let task = Task(executorPreference: self) { [self] in
+    let task = Task(executorPreference: self) { @Sendable [self] in
       do {
-        outcome.result = .success(try await body())
+        let value = try await body()
+        outcome.withLock { $0 = .success(value) }
       } catch {
-        outcome.result = .failure(error)
+        outcome.withLock { $0 = .failure(error) }
       }
       isOver = true
     }
@@ -73,7 +74,9 @@ package final class VirtualExecutor: TaskExecutor, @unchecked Sendable {
       task.cancel()
     }
     if let deadlock { throw deadlock }
-    guard let result = outcome.result else { preconditionFailure("the loop ends with a result") }
+    guard let result = outcome.withLock({ $0 }) else {
+      preconditionFailure("the loop ends with a result")
+    }
     return try result.get()
   }
 
@@ -92,13 +95,7 @@ package final class VirtualExecutor: TaskExecutor, @unchecked Sendable {
 
   /// Does the next thing there is; false if there is none.
   private func turn() -> Bool {
-    if head < ready.count {
-      let job = ready[head]
-      head += 1
-      if head == ready.count {
-        ready.removeAll(keepingCapacity: true)
-        head = 0
-      }
+    if let job = ready.popFirst() {
       jobs += 1
       precondition(jobs < Self.maximumJobs, "livelock in the simulation at \(now)")
       job.runSynchronously(on: asUnownedTaskExecutor())
@@ -170,15 +167,5 @@ package struct VirtualDeadlock: Error, Hashable, Sendable, CustomStringConvertib
   package var description: String {
     let what = waits.isEmpty ? "an unnamed wait" : waits.joined(separator: ", ")
     return "deadlock at \(at.nanoseconds) ns of virtual time, waiting for: \(what)"
-  }
-}
-
-/// What a run came to.
-private final class Outcome<Value: Sendable>: Sendable {
-  private let state = Lock<Result<Value, any Error>?>(nil)
-
-  var result: Result<Value, any Error>? {
-    get { state.withLock { $0 } }
-    set { state.withLock { $0 = newValue } }
   }
 }

@@ -21,7 +21,7 @@ extension SimulatedCluster {
       }
       if news.isCommit {
         checkDisks(of: member.group)
-        invariants.lookForRivals(of: sight, among: others(than: host, in: member.group))
+        invariants.lookForRivals(of: sight, among: members(of: member.group, except: host.id))
       }
       if news.isElection { mute(host) }
       if news.isSnapshot { compareSnapshot(of: member.group, on: host) }
@@ -30,12 +30,12 @@ extension SimulatedCluster {
     tellBroken()
   }
 
-  private func others(than host: SimulatedNode, in group: UInt32) -> [MemberSight] {
+  /// The running members of a group.
+  private func members(of group: UInt32, except excluded: NodeID? = nil) -> [MemberSight] {
     ids.compactMap { node in
-      guard node != host.id, let process = self.host(node).process,
-        let member = process.ask({ $0.member(of: group) })
+      guard node != excluded, let member = host(node).process?.ask({ $0.member(of: group) })
       else { return nil }
-      return sight(of: member, on: self.host(node), withVoters: false)
+      return sight(of: member, on: host(node), withVoters: false)
     }
   }
 
@@ -79,24 +79,13 @@ extension SimulatedCluster {
 
   /// Looks at all nodes, and again a second later; four seconds in a sparse run without mirrors.
   func lookAtAll() {
-    compareLogs()
+    for group in invariants.groups { invariants.compareLogs(of: members(of: group)) }
     for node in ids { readLogs(of: host(node)) }
     checkHomes()
     tellBroken()
     compareMirrors()
     let interval = Duration.seconds(settings.isSparse && mirrors == nil ? 4 : 1)
     executor.schedule(at: executor.now + interval) { [self] in lookAtAll() }
-  }
-
-  private func compareLogs() {
-    for group in invariants.groups {
-      invariants.compareLogs(
-        of: ids.compactMap { node in
-          host(node).process?.ask { $0.member(of: group) }.map {
-            sight(of: $0, on: host(node), withVoters: false)
-          }
-        })
-    }
   }
 
   private func checkHomes() {

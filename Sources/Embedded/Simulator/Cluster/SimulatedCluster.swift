@@ -30,7 +30,7 @@ final class SimulatedCluster {
   /// Told every line that a node logs, while a trigger waits for a milestone.
   var logFollowers: [NodeID: (String) -> Void] = [:]
   /// What the nodes logged.
-  private(set) var log: [LoggedLine] = []
+  private(set) var log: [NodeLogLine] = []
   /// What must never happen and did.
   private(set) var violations: [Violation] = []
   var invariants = ClusterInvariants()
@@ -180,7 +180,7 @@ final class SimulatedCluster {
   func addLogLine(_ line: String, level: LogLevel, of node: NodeID) {
     logFollowers[node]?(line)
     guard log.count < Self.mostLines else { return }
-    log.append(LoggedLine(at: executor.now, node: node, level: level, line: line))
+    log.append(NodeLogLine(at: executor.now, node: node, level: level, line: line))
   }
 
   /// Sees to it that the node is told when its next tick is due.
@@ -217,16 +217,6 @@ final class SimulatedCluster {
   func takeAnswer(_ number: UInt64) -> ControlAnswer? { answers.removeValue(forKey: number) }
 }
 
-/// A line of a node's log.
-struct LoggedLine: CustomStringConvertible {
-  var at: Instant
-  var node: NodeID
-  var level: LogLevel
-  var line: String
-
-  var description: String { "\(at.words) \(node) \(level.rawValue): \(line)" }
-}
-
 /// Something that must never happen, and did.
 package struct Violation: Hashable, Sendable, CustomStringConvertible {
   /// What it violates; nil for what ended a node.
@@ -244,7 +234,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
 
 extension Instant {
   /// In seconds, for people.
-  fileprivate var words: String {
+  var words: String {
     let milliseconds = String(nanoseconds / 1_000_000 % 1_000)
     return "\(nanoseconds / 1_000_000_000)."
       + String(repeating: "0", count: 3 - milliseconds.count) + milliseconds + " s"

@@ -278,8 +278,9 @@ struct ClusterInvariants {
       agreement.terms[$0] < member.term && agreement.committed[$0] != nil
     }
     guard let place = known, let mark = agreement.committed[place] else { return }
-    let isThere = member.last > place && (member.entry(place + 1).map { $0 == mark } ?? true)
-    if !isThere { fail(.leaderCompleteness, "\(name): \(member.node) lacks entry \(place + 1)") }
+    if !member.has(mark, at: place + 1) {
+      fail(.leaderCompleteness, "\(name): \(member.node) lacks entry \(place + 1)")
+    }
   }
 
   private mutating func lookAtCommits(_ member: MemberSight, after known: Int) {

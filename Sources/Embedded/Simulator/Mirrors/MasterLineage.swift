@@ -65,13 +65,8 @@ struct MasterLineage: Sendable {
   }
 
   private func ancestry(of term: Int?) -> [Int] {
-    var chain: [Int] = []
-    var next = term
-    while let index = next {
-      chain.append(index)
-      next = terms[index].parent
-    }
-    return chain
+    guard let term else { return [] }
+    return Array(sequence(first: term) { terms[$0].parent })
   }
 
   mutating func join(_ node: NodeID, at now: Instant) {

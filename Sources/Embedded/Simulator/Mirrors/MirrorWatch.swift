@@ -30,9 +30,7 @@ final class MirrorWatch {
   private var detectionTime: Duration { settings.netTick * 2 + .seconds(2) }
 
   func takeViolations() -> [Violation] {
-    var violations: [Violation] = []
-    for index in queues.indices { violations += queues[index].takeViolations() }
-    return violations
+    queues.indices.flatMap { queues[$0].takeViolations() }
   }
 
   /// A policy that allows it may reach each node at any time from now on.
@@ -131,13 +129,10 @@ final class MirrorWatch {
   /// `isFinished` says that the run came to its end, and so that no partition should remain.
   func conclude(_ history: History, isFinished: Bool, at now: Instant) -> LossAttribution {
     let clients = ClientRecord(history)
-    var attribution = LossAttribution()
-    attribution.failures = failures
-    attribution.clients = clients
-    attribution.detectionTime = detectionTime
-    attribution.isAutohealing = settings.partitionHandling == .autoheal
-    attribution.acknowledgesAutomatically =
-      settings.traffic.acknowledgesAutomatically || clients.hasTaken
+    var attribution = LossAttribution(
+      failures: failures, clients: clients, detectionTime: detectionTime,
+      isAutohealing: settings.partitionHandling == .autoheal,
+      acknowledgesAutomatically: settings.traffic.acknowledgesAutomatically || clients.hasTaken)
     for index in queues.indices {
       let queue = queues[index].queue
       let drops = queue.dropPolicy.canDrop || queue.options.messageTTL > .zero

@@ -34,15 +34,13 @@ final class SimulatedNetwork {
   }
 
   /// From one node to another.
-  func way(from: NodeID, to: NodeID) -> SimulatedWay { ways[place(from, to)] }
+  func way(from: NodeID, to: NodeID) -> SimulatedWay {
+    ways[Int(from.rawValue) * (count + 1) + Int(to.rawValue)]
+  }
   /// From a node's clients to it.
   func wayIn(to node: NodeID) -> SimulatedWay { ways[Int(node.rawValue)] }
   /// From a node to its clients.
   func wayOut(of node: NodeID) -> SimulatedWay { ways[Int(node.rawValue) * (count + 1)] }
-
-  private func place(_ from: NodeID, _ to: NodeID) -> Int {
-    Int(from.rawValue) * (count + 1) + Int(to.rawValue)
-  }
 
   private subscript(way: LinkWay) -> SimulatedWay? {
     switch (way.from, way.to) {

@@ -6,12 +6,9 @@ package import Operations
 package struct NodeLogLine: Hashable, Sendable {
   package var at: Instant
   package var node: NodeID
-  /// With its level, such as `warning: n2 is down or unreachable`.
-  package var text: String
+  var level: LogLevel
+  var line: String
 
-  init(_ line: LoggedLine) {
-    at = line.at
-    node = line.node
-    text = "\(line.level.rawValue): \(line.line)"
-  }
+  /// With its level, such as `warning: n2 is down or unreachable`.
+  package var text: String { "\(level.rawValue): \(line)" }
 }

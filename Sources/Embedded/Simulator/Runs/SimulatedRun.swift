@@ -33,10 +33,9 @@ package struct SimulatedRun {
     package var violations: [Violation]
     /// Explains the losses of mirrored queues.
     package var attribution: LossAttribution
-    var logged: [LoggedLine]
     /// The lines that nodes logged, for people.
-    package var log: [String] { logged.map(\.description) }
-    package var nodeLog: [NodeLogLine] { logged.map { NodeLogLine($0) } }
+    package var log: [String] { nodeLog.map { "\($0.at.words) \($0.node) \($0.text)" } }
+    package var nodeLog: [NodeLogLine]
     /// The SHA-256 of the history and of every step of every node, in hexadecimal digits; empty
     /// unless the settings ask for it.
     package var digest: String
@@ -123,7 +122,7 @@ package struct SimulatedRun {
     }
     return Outcome(
       history: history, ending: ending, violations: cluster.violations, attribution: attribution,
-      logged: cluster.log, digest: digest,
+      nodeLog: cluster.log, digest: digest,
       steps: cluster.trace.steps, duration: executor.now - .zero, reach: cluster.situations)
   }
 }

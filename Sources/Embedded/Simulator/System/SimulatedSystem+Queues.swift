@@ -14,28 +14,20 @@ extension SimulatedSystem: QueueInspection {
       other != node
         && reports.contains { $0.mirroring != nil || $0.members.contains(other.description) }
     }
-    var others: [(node: NodeID, reports: [QueueReport]?)] = [(node, reports)]
-    for member in members {
-      others.append((member, try? await self.reports(names, of: member)))
-    }
+    var answers = [node: reports]
+    for member in members { answers[member] = try? await self.reports(names, of: member) }
     return reports.map { report in
-      if report.mirroring != nil {
-        return QueueState(report, nodes: nodes) { member in
-          let own = others.first { $0.node == member }?.reports
-          return own?.first { $0.name == report.name }?.replica
-        }
+      func replica(on member: NodeID) -> ReplicaReport? {
+        answers[member]?.first { $0.name == report.name }?.replica
       }
+      if report.mirroring != nil { return QueueState(report, nodes: nodes, replica: replica) }
       let replicas = nodes.filter { report.members.contains($0.description) }.map { member in
-        let own = others.first { $0.node == member }?.reports
-        let replica = own?.first { $0.name == report.name }?.replica
-        return ReplicaState(
-          node: member, online: own != nil, synchronised: true,
-          depth: replica.map { $0.ready + $0.held })
+        ReplicaState(
+          node: member, online: answers[member] != nil, synchronised: true,
+          depth: replica(on: member).map { $0.ready + $0.held })
       }
       let leader = nodes.first { $0.description == report.leader }
-      let held = leader.flatMap { leader in
-        others.first { $0.node == leader }?.reports?.first { $0.name == report.name }?.replica
-      }
+      let held = leader.flatMap(replica)
       return QueueState(
         name: report.name, leader: leader, replicas: replicas, ready: held?.ready,
         unacknowledged: held?.held)

@@ -11,10 +11,6 @@ struct ModelConsumers {
   var all: [Consumer] = []
   private(set) var active: ConsumerID?
 
-  init(isSingleActive: Bool) {
-    self.isSingleActive = isSingleActive
-  }
-
   var unacked: Int { all.reduce(0) { $0 + $1.unacked.count } }
   var hasSubscribers: Bool { all.contains { !$0.isCancelled } }
 
