@@ -141,8 +141,13 @@ package struct ConnectionMachine: Sendable {
   private mutating func receive(
     _ frame: Frame, at now: Instant, _ actions: inout [ConnectionAction]
   ) throws(WireError) {
-    if case .closing = phase {
-      if case .method(0, .connection(let method)) = frame { drain(method, at: now, &actions) }
+    if case .closing(let reason) = phase {
+      // Once this side has sent its close, only the broker's close or close-ok counts.
+      if case .method(0, .connection(.closeOk)) = frame { finish(reason, &actions) }
+      if case .method(0, .connection(.close)) = frame {
+        try? send(.closeOk, at: now, &actions)
+        finish(reason, &actions)
+      }
       return
     }
     if case .method(0, .connection(let method)) = frame {
@@ -179,17 +184,6 @@ package struct ConnectionMachine: Sendable {
     case (.open, .blocked(let reason)): actions.append(.blocked(reason: reason))
     case (.open, .unblocked): actions.append(.unblocked)
     default: throw .unexpectedMethod("10.\(method.methodID) while the connection is \(phase)")
-    }
-  }
-
-  private mutating func drain(
-    _ method: ConnectionMethod, at now: Instant, _ actions: inout [ConnectionAction]
-  ) {
-    guard case .closing(let reason) = phase else { return }
-    if case .closeOk = method { finish(reason, &actions) }
-    if case .close = method {
-      try? send(.closeOk, at: now, &actions)
-      finish(reason, &actions)
     }
   }
 

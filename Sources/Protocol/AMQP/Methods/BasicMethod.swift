@@ -113,35 +113,25 @@ extension BasicMethod {
   init(_ methodID: UInt16, from reader: inout WireReader) throws(WireError) {
     switch methodID {
     case 10:
-      let prefetchSize = try reader.long()
-      let prefetchCount = try reader.short()
-      self = .qos(
-        prefetchSize: prefetchSize, prefetchCount: prefetchCount,
-        global: try reader.octet().bit(0))
+      self = try .qos(
+        prefetchSize: reader.long(), prefetchCount: reader.short(), global: reader.octet().bit(0))
     case 11: self = .qosOk
     case 20: self = .consume(try ConsumeRequest(from: &reader))
     case 21: self = .consumeOk(consumerTag: try reader.shortString())
-    case 30:
-      let consumerTag = try reader.shortString()
-      self = .cancel(consumerTag: consumerTag, noWait: try reader.octet().bit(0))
+    case 30: self = try .cancel(consumerTag: reader.shortString(), noWait: reader.octet().bit(0))
     case 31: self = .cancelOk(consumerTag: try reader.shortString())
     case 40: self = try Self.publish(from: &reader)
     case 50: self = .return(try ReturnArguments(from: &reader))
     case 60: self = .deliver(try DeliverArguments(from: &reader))
     case 70:
       _ = try reader.short()
-      let queue = try reader.shortString()
-      self = .get(queue: queue, noAck: try reader.octet().bit(0))
+      self = try .get(queue: reader.shortString(), noAck: reader.octet().bit(0))
     case 71: self = .getOk(try GetOkArguments(from: &reader))
     case 72:
       _ = try reader.shortString()
       self = .getEmpty
-    case 80:
-      let deliveryTag = try reader.longLong()
-      self = .ack(deliveryTag: deliveryTag, multiple: try reader.octet().bit(0))
-    case 90:
-      let deliveryTag = try reader.longLong()
-      self = .reject(deliveryTag: deliveryTag, requeue: try reader.octet().bit(0))
+    case 80: self = try .ack(deliveryTag: reader.longLong(), multiple: reader.octet().bit(0))
+    case 90: self = try .reject(deliveryTag: reader.longLong(), requeue: reader.octet().bit(0))
     case 100: self = .recoverAsync(requeue: try reader.octet().bit(0))
     case 110: self = .recover(requeue: try reader.octet().bit(0))
     case 111: self = .recoverOk

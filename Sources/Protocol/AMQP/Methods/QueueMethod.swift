@@ -161,16 +161,13 @@ package enum QueueMethod: Hashable, Sendable {
     switch methodID {
     case 10: self = .declare(try QueueDeclaration(from: &reader))
     case 11:
-      let queue = try reader.shortString()
-      let messageCount = try reader.long()
-      self = .declareOk(
-        queue: queue, messageCount: messageCount, consumerCount: try reader.long())
+      self = try .declareOk(
+        queue: reader.shortString(), messageCount: reader.long(), consumerCount: reader.long())
     case 20: self = .bind(try QueueBinding(from: &reader, withNoWait: true))
     case 21: self = .bindOk
     case 30:
       _ = try reader.short()
-      let queue = try reader.shortString()
-      self = .purge(queue: queue, noWait: try reader.octet().bit(0))
+      self = try .purge(queue: reader.shortString(), noWait: reader.octet().bit(0))
     case 31: self = .purgeOk(messageCount: try reader.long())
     case 40:
       _ = try reader.short()
