@@ -1,5 +1,6 @@
 internal import AMQP
 internal import DequeModule
+internal import Environment
 
 /// The publishes of one channel that are not settled, and the answers that are due to the client.
 ///
@@ -92,12 +93,7 @@ struct PublisherConfirms: Sendable {
     guard let first = entries.first?.number, number > first else { return 0 }
     let guess = number - first
     if guess < entries.count, entries[Int(guess)].number == number { return Int(guess) }
-    var (low, high) = (0, entries.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if entries[middle].number < number { low = middle + 1 } else { high = middle }
-    }
-    return low
+    return entries.firstPlace { $0.number < number }
   }
 
   private static func answer(_ state: State, _ tag: UInt64, multiple: Bool) -> BasicMethod {

@@ -75,12 +75,8 @@ struct UnacknowledgedDeliveries: Sendable {
   }
 
   private func place(of tag: UInt64) -> Int? {
-    var (low, high) = (0, entries.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if entries[middle].tag < tag { low = middle + 1 } else { high = middle }
-    }
-    return low < entries.count && entries[low].tag == tag ? low : nil
+    let place = entries.firstPlace { $0.tag < tag }
+    return place < entries.count && entries[place].tag == tag ? place : nil
   }
 
   private mutating func tidy() {
