@@ -34,7 +34,6 @@ final class AgentConnection: StreamListener {
   private static let mostAtOnce = 200
 
   private let greeting: Greeting
-  private let host: String
   private let stream: MessageStream
   private let state = Lock(State())
 
@@ -44,7 +43,6 @@ final class AgentConnection: StreamListener {
     _ channel: AgentChannel, to host: String, greeting: Greeting, silence: Silence
   ) throws(SystemFailure) {
     self.greeting = greeting
-    self.host = host
     guard let stream = MessageStream() else {
       channel.close()
       throw SystemFailure(.failed, "out of file descriptors: raise ulimit -n")
@@ -146,8 +144,7 @@ extension AgentConnection {
   private func leave() {
     let closers = state.withLock { state in
       state.isGone = true
-      defer { state.closers = [] }
-      return state.closers
+      return exchange(&state.closers, with: [])
     }
     for closer in closers { closer.resume() }
   }

@@ -115,6 +115,6 @@ struct AgentLock {
   }
 
   private static func failure(_ action: String, _ path: String) -> SystemFailure {
-    SystemFailure(.failed, "could not \(action) \(path): \(String(cString: strerror(errno)))")
+    SystemFailure(.failed, "could not \(action) \(path): \(systemMessage())")
   }
 }

@@ -143,7 +143,6 @@ final class AgentSession: Sendable {
       return try await onOwnThread { [self] () throws(SystemFailure) in try greet(client) }
     case .farewell:
       forget()
-      return .done
     case .spawn(var daemon):
       daemon.environment[AgentProgram.requestVariable] = requestName(id)
       return .processes([try host.spawn(daemon)])
@@ -153,46 +152,29 @@ final class AgentSession: Sendable {
       return .claim(id)
     case .release(let claim):
       await state.withLock { $0.claims.removeValue(forKey: claim) }?.release()
-      return .done
-    default: return try await host.answer(to: request)
-    }
-  }
-}
-
-extension LocalHost {
-  /// Answers what needs no more than a host.
-  fileprivate func answer(
-    to request: AgentRequest
-  ) async throws(SystemFailure) -> AgentAnswer {
-    switch request {
-    case .facts: return .facts(try facts())
-    case .run(let command, let timeout): return .result(try await run(command, timeout: timeout))
-    case .signal(let process, let signal): return .flag(self.signal(process, signal))
-    case .state(let process): return .state(try state(of: process))
+    case .facts: return .facts(try host.facts())
+    case .run(let command, let timeout):
+      return .result(try await host.run(command, timeout: timeout))
+    case .signal(let process, let signal): return .flag(host.signal(process, signal))
+    case .state(let process): return .state(try host.state(of: process))
     case .awaitExit(let processes, let timeout):
-      return .processes(await awaitExit(of: processes, timeout: timeout))
-    case .processes(let token): return .processes(processes(marked: token))
-    case .marks(let directory): return .marks(marks(under: directory))
-    case .write(let piece):
-      try await write(piece)
-      return .done
-    case .sum(let path): return .sum(await sum(of: path))
+      return .processes(await host.awaitExit(of: processes, timeout: timeout))
+    case .processes(let token): return .processes(host.processes(marked: token))
+    case .marks(let directory): return .marks(host.marks(under: directory))
+    case .write(let piece): try await host.write(piece)
+    case .sum(let path): return .sum(await host.sum(of: path))
     case .read(let path, let start, let limit):
-      return .bytes(read(path, from: start, limit: limit).map { Blob($0) })
-    case .files(let paths): return .files(files(at: paths))
+      return .bytes(host.read(path, from: start, limit: limit).map { Blob($0) })
+    case .files(let paths): return .files(host.files(at: paths))
     case .makeDirectory(let path, let mode):
-      try makeDirectory(path, mode: UInt32(truncatingIfNeeded: mode))
-      return .done
-    case .remove(let path):
-      remove(path)
-      return .done
+      try host.makeDirectory(path, mode: UInt32(truncatingIfNeeded: mode))
+    case .remove(let path): host.remove(path)
     case .accepts(let address, let port, let timeout):
-      return .flag(await accepts(address, port: port, timeout: timeout))
+      return .flag(await host.accepts(address, port: port, timeout: timeout))
     case .exchange(let request, let place, let end, let timeout):
       return .bytes(
-        Blob(try await exchange(request.bytes, with: place, until: end, timeout: timeout)))
-    case .hello, .farewell, .spawn, .claim, .release:
-      throw SystemFailure(.failed, "this request needs an agent session")
+        Blob(try await host.exchange(request.bytes, with: place, until: end, timeout: timeout)))
     }
+    return .done
   }
 }

@@ -131,7 +131,6 @@ struct RequestJournal {
   private func failure() -> SystemFailure {
     SystemFailure(
       .failed,
-      "request not executed: cannot write \(path): \(String(cString: strerror(errno))). Free some "
-        + "disk space.")
+      "request not executed: cannot write \(path): \(systemMessage()). Free some disk space.")
   }
 }

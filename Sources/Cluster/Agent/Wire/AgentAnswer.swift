@@ -29,25 +29,20 @@ extension AgentAnswer: WireValue {
   func write(to bytes: inout [UInt8]) {
     switch self {
     case .done: bytes.append(0)
-    case .failure(let failure): put(1, failure, to: &bytes)
+    case .failure(let failure): bytes.put(choice: 1, failure)
     case .unknown: bytes.append(2)
-    case .memory(let memory): put(3, memory, to: &bytes)
-    case .facts(let facts): put(4, facts, to: &bytes)
-    case .result(let result): put(5, result, to: &bytes)
-    case .processes(let processes): put(6, processes, to: &bytes)
-    case .state(let state): put(7, state, to: &bytes)
-    case .marks(let marks): put(8, marks, to: &bytes)
-    case .bytes(let blob): put(9, blob, to: &bytes)
-    case .sum(let sum): put(10, sum, to: &bytes)
-    case .files(let files): put(11, files, to: &bytes)
-    case .flag(let flag): put(12, flag, to: &bytes)
-    case .claim(let claim): put(13, claim, to: &bytes)
+    case .memory(let memory): bytes.put(choice: 3, memory)
+    case .facts(let facts): bytes.put(choice: 4, facts)
+    case .result(let result): bytes.put(choice: 5, result)
+    case .processes(let processes): bytes.put(choice: 6, processes)
+    case .state(let state): bytes.put(choice: 7, state)
+    case .marks(let marks): bytes.put(choice: 8, marks)
+    case .bytes(let blob): bytes.put(choice: 9, blob)
+    case .sum(let sum): bytes.put(choice: 10, sum)
+    case .files(let files): bytes.put(choice: 11, files)
+    case .flag(let flag): bytes.put(choice: 12, flag)
+    case .claim(let claim): bytes.put(choice: 13, claim)
     }
-  }
-
-  private func put(_ number: UInt8, _ value: some WireValue, to bytes: inout [UInt8]) {
-    bytes.append(number)
-    value.write(to: &bytes)
   }
 
   init(from reader: inout WireReader) throws(WireError) {

@@ -80,35 +80,28 @@ enum AgentRequest: Hashable, Sendable {
 extension AgentRequest: WireValue {
   func write(to bytes: inout [UInt8]) {
     switch self {
-    case .hello(let client): put(0, to: &bytes, client)
-    case .farewell: put(1, to: &bytes)
-    case .facts: put(2, to: &bytes)
-    case .run(let command, let timeout): put(3, to: &bytes, command, timeout)
-    case .spawn(let daemon): put(4, to: &bytes, daemon)
-    case .signal(let process, let signal): put(5, to: &bytes, process, signal)
-    case .state(let process): put(6, to: &bytes, process)
-    case .awaitExit(let processes, let timeout): put(7, to: &bytes, processes, timeout)
-    case .processes(let token): put(8, to: &bytes, token)
-    case .marks(let directory): put(9, to: &bytes, directory)
-    case .write(let piece): put(10, to: &bytes, piece)
-    case .sum(let path): put(11, to: &bytes, path)
-    case .read(let path, let start, let limit): put(12, to: &bytes, path, start, limit)
-    case .files(let paths): put(13, to: &bytes, paths)
-    case .makeDirectory(let path, let mode): put(14, to: &bytes, path, mode)
-    case .remove(let path): put(15, to: &bytes, path)
-    case .accepts(let address, let port, let timeout): put(16, to: &bytes, address, port, timeout)
+    case .hello(let client): bytes.put(choice: 0, client)
+    case .farewell: bytes.put(choice: 1)
+    case .facts: bytes.put(choice: 2)
+    case .run(let command, let timeout): bytes.put(choice: 3, command, timeout)
+    case .spawn(let daemon): bytes.put(choice: 4, daemon)
+    case .signal(let process, let signal): bytes.put(choice: 5, process, signal)
+    case .state(let process): bytes.put(choice: 6, process)
+    case .awaitExit(let processes, let timeout): bytes.put(choice: 7, processes, timeout)
+    case .processes(let token): bytes.put(choice: 8, token)
+    case .marks(let directory): bytes.put(choice: 9, directory)
+    case .write(let piece): bytes.put(choice: 10, piece)
+    case .sum(let path): bytes.put(choice: 11, path)
+    case .read(let path, let start, let limit): bytes.put(choice: 12, path, start, limit)
+    case .files(let paths): bytes.put(choice: 13, paths)
+    case .makeDirectory(let path, let mode): bytes.put(choice: 14, path, mode)
+    case .remove(let path): bytes.put(choice: 15, path)
+    case .accepts(let address, let port, let timeout): bytes.put(choice: 16, address, port, timeout)
     case .exchange(let request, let place, let end, let timeout):
-      put(17, to: &bytes, request, place, end, timeout)
-    case .claim(let address, let port, let others): put(18, to: &bytes, address, port, others)
-    case .release(let claim): put(19, to: &bytes, claim)
+      bytes.put(choice: 17, request, place, end, timeout)
+    case .claim(let address, let port, let others): bytes.put(choice: 18, address, port, others)
+    case .release(let claim): bytes.put(choice: 19, claim)
     }
-  }
-
-  private func put<each Value: WireValue>(
-    _ number: UInt8, to bytes: inout [UInt8], _ values: repeat each Value
-  ) {
-    bytes.append(number)
-    for value in repeat each values { value.write(to: &bytes) }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -147,19 +140,15 @@ extension WireReader {
 }
 
 /// A request on its way.
-struct AgentCall: WireValue {
+struct AgentCall {
   /// The client waits for no answer to a request with a lower id, and will not repeat one.
   var oldest: UInt64
   var request: AgentRequest
+}
 
-  init(oldest: UInt64, request: AgentRequest) {
-    self.oldest = oldest
-    self.request = request
-  }
-
+extension AgentCall: WireValue {
   func write(to bytes: inout [UInt8]) {
-    oldest.write(to: &bytes)
-    request.write(to: &bytes)
+    bytes.put(oldest, request)
   }
 
   init(from reader: inout WireReader) throws(WireError) {

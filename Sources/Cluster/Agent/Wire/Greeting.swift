@@ -19,18 +19,10 @@ package struct Greeting: Hashable, Sendable {
 
   /// Looks for a greeting in what has come so far; nil if it is not there, or not whole.
   static func find(in bytes: [UInt8]) -> (greeting: Greeting, end: Int)? {
-    guard let start = place(of: magic, in: bytes) else { return nil }
-    let end = start + magic.count
+    guard let end = bytes.firstRange(of: magic)?.upperBound else { return nil }
     guard bytes.count >= end + 2, bytes.count >= end + 2 + Int(bytes[end + 1]) else { return nil }
     let version = bytes[(end + 2)..<(end + 2 + Int(bytes[end + 1]))]
     let program = String(decoding: version, as: UTF8.self)
     return (Greeting(protocolVersion: bytes[end], program: program), version.endIndex)
-  }
-
-  private static func place(of pattern: [UInt8], in bytes: [UInt8]) -> Int? {
-    guard bytes.count >= pattern.count else { return nil }
-    return (0...bytes.count - pattern.count).first { start in
-      bytes[start] == pattern[0] && bytes[start..<start + pattern.count].elementsEqual(pattern)
-    }
   }
 }

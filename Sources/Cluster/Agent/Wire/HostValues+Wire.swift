@@ -5,12 +5,8 @@ import Hosts
 
 extension Command: WireValue {
   func write(to bytes: inout [UInt8]) {
-    executable.write(to: &bytes)
-    arguments.write(to: &bytes)
-    Variables(environment).write(to: &bytes)
-    workingDirectory.write(to: &bytes)
-    Blob(input).write(to: &bytes)
-    outputLimit.write(to: &bytes)
+    bytes.put(
+      executable, arguments, Variables(environment), workingDirectory, Blob(input), outputLimit)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -25,11 +21,7 @@ extension Command: WireValue {
 
 extension Daemon: WireValue {
   func write(to bytes: inout [UInt8]) {
-    executable.write(to: &bytes)
-    arguments.write(to: &bytes)
-    Variables(environment).write(to: &bytes)
-    workingDirectory.write(to: &bytes)
-    output.write(to: &bytes)
+    bytes.put(executable, arguments, Variables(environment), workingDirectory, output)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -61,12 +53,11 @@ private struct Variables: WireValue {
 extension CommandResult: WireValue {
   func write(to bytes: inout [UInt8]) {
     switch ending {
-    case .exited(let status): (0 as Int).write(to: &bytes); status.write(to: &bytes)
-    case .signalled(let signal): (1 as Int).write(to: &bytes); signal.write(to: &bytes)
-    case .timedOut: (2 as Int).write(to: &bytes); (0 as Int32).write(to: &bytes)
+    case .exited(let status): bytes.put(0 as Int, status)
+    case .signalled(let signal): bytes.put(1 as Int, signal)
+    case .timedOut: bytes.put(2 as Int, 0 as Int32)
     }
-    output.write(to: &bytes)
-    errors.write(to: &bytes)
+    bytes.put(output, errors)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -87,9 +78,7 @@ extension CommandResult: WireValue {
 /// Without the host's name: each side has its own for it.
 extension ProcessIdentity: WireValue {
   func write(to bytes: inout [UInt8]) {
-    pid.write(to: &bytes)
-    startTicks.write(to: &bytes)
-    bootID.write(to: &bytes)
+    bytes.put(pid, startTicks, bootID)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -113,9 +102,7 @@ extension ProcessState: WireValue {
 
 extension MarkSearch: WireValue {
   func write(to bytes: inout [UInt8]) {
-    directory.write(to: &bytes)
-    tokens.write(to: &bytes)
-    unseen.write(to: &bytes)
+    bytes.put(directory, tokens, unseen)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -127,13 +114,7 @@ extension MarkSearch: WireValue {
 
 extension HostFacts: WireValue {
   func write(to bytes: inout [UInt8]) {
-    kernel.write(to: &bytes)
-    processors.write(to: &bytes)
-    bootID.write(to: &bytes)
-    searchPath.write(to: &bytes)
-    release.write(to: &bytes)
-    processorModel.write(to: &bytes)
-    memoryBytes.write(to: &bytes)
+    bytes.put(kernel, processors, bootID, searchPath, release, processorModel, memoryBytes)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -148,10 +129,7 @@ extension HostFacts: WireValue {
 
 extension FileFacts: WireValue {
   func write(to bytes: inout [UInt8]) {
-    path.write(to: &bytes)
-    size.write(to: &bytes)
-    isExecutable.write(to: &bytes)
-    names.write(to: &bytes)
+    bytes.put(path, size, isExecutable, names)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -163,9 +141,7 @@ extension FileFacts: WireValue {
 
 extension FileSum: WireValue {
   func write(to bytes: inout [UInt8]) {
-    size.write(to: &bytes)
-    checksum.write(to: &bytes)
-    UInt64(mode).write(to: &bytes)
+    bytes.put(size, checksum, UInt64(mode))
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -177,11 +153,7 @@ extension FileSum: WireValue {
 
 extension FilePiece: WireValue {
   func write(to bytes: inout [UInt8]) {
-    path.write(to: &bytes)
-    writer.write(to: &bytes)
-    start.write(to: &bytes)
-    Blob(self.bytes).write(to: &bytes)
-    whole.write(to: &bytes)
+    bytes.put(path, writer, start, Blob(self.bytes), whole)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -195,13 +167,8 @@ extension FilePiece: WireValue {
 extension SocketPlace: WireValue {
   func write(to bytes: inout [UInt8]) {
     switch self {
-    case .unix(let path):
-      bytes.append(0)
-      path.write(to: &bytes)
-    case .tcp(let address, let port):
-      bytes.append(1)
-      address.write(to: &bytes)
-      port.write(to: &bytes)
+    case .unix(let path): bytes.put(choice: 0, path)
+    case .tcp(let address, let port): bytes.put(choice: 1, address, port)
     }
   }
 
@@ -217,10 +184,7 @@ extension AnswerEnd: WireValue {
   func write(to bytes: inout [UInt8]) {
     switch self {
     case .hangUp: bytes.append(0)
-    case .length(let place, let more):
-      bytes.append(1)
-      place.write(to: &bytes)
-      more.write(to: &bytes)
+    case .length(let place, let more): bytes.put(choice: 1, place, more)
     }
   }
 

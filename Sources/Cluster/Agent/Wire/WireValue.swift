@@ -181,3 +181,16 @@ struct Blob: Hashable, WireValue {
 
   init(from reader: inout WireReader) throws(WireError) { bytes = Array(try reader.slice()) }
 }
+
+extension [UInt8] {
+  /// Appends the values in their order.
+  mutating func put<each Value: WireValue>(_ values: repeat each Value) {
+    for value in repeat each values { value.write(to: &self) }
+  }
+
+  /// Appends the number of an enum's case, then its associated values.
+  mutating func put<each Value: WireValue>(choice: UInt8, _ values: repeat each Value) {
+    append(choice)
+    for value in repeat each values { value.write(to: &self) }
+  }
+}
