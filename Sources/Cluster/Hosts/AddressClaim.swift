@@ -12,10 +12,7 @@ package final class AddressClaim: Sendable {
 
   /// Gives the address back; the second time does nothing.
   package func release() async {
-    let giveBack = giveBack.withLock { giveBack in
-      defer { giveBack = nil }
-      return giveBack
-    }
+    let giveBack = giveBack.withLock { $0.take() }
     await giveBack?()
   }
 }

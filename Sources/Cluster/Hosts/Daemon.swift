@@ -54,9 +54,7 @@ extension LocalHost {
 
   func openDescriptor(_ path: String, _ flags: Int32) throws(SystemFailure) -> Int32 {
     let descriptor = open(path, flags | O_CLOEXEC, 0o644)
-    guard descriptor >= 0 else {
-      throw SystemFailure(.failed, "could not open \(path): \(systemMessage())")
-    }
+    guard descriptor >= 0 else { throw fileFailure("open", path) }
     return descriptor
   }
 }

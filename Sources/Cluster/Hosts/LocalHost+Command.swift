@@ -144,16 +144,10 @@ private struct OutputPipe {
 
   /// Takes what is there now, at most 1 MB, so that the deadline is looked at in between.
   mutating func drain() {
-    let size = 65_536
     for _ in 0..<16 where descriptor >= 0 {
-      var count = 0
-      let chunk = [UInt8](unsafeUninitializedCapacity: size) { room, filled in
-        count = read(descriptor, room.baseAddress, size)
-        filled = max(0, count)
-      }
-      if count < 0 && errno == EINTR { continue }
-      if count < 0 && errno == EAGAIN { return }
-      if count <= 0 {
+      let (chunk, code) = readChunk(upTo: 65_536) { read(descriptor, $0, $1) }
+      if code == EAGAIN { return }
+      if chunk.isEmpty {
         close(descriptor)
         descriptor = -1
       }

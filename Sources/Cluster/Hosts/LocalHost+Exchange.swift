@@ -61,16 +61,11 @@ private struct Exchange: ~Copyable {
     var answer: [UInt8] = []
     while answer.count < Self.mostBytes {
       try wait(for: POLLIN)
-      var count = 0
-      var code: Int32 = 0
-      answer += [UInt8](unsafeUninitializedCapacity: 65_536) { room, filled in
-        count = recv(descriptor, room.baseAddress, room.count, 0)
-        code = errno
-        filled = max(0, count)
-      }
-      if count < 0, code == EAGAIN || code == EINTR { continue }
-      if count == 0, end == .hangUp { return answer }
-      guard count > 0 else {
+      let (chunk, code) = readChunk(upTo: 65_536) { recv(descriptor, $0, $1, 0) }
+      answer += chunk
+      if code == EAGAIN { continue }
+      if chunk.isEmpty, code == 0, end == .hangUp { return answer }
+      guard !chunk.isEmpty else {
         throw SystemFailure(.failed, "\(place) closed the connection in mid-response")
       }
       if let length = end.length(of: answer), length <= answer.count {

@@ -106,13 +106,9 @@ extension LocalHost {
     var bytes: [UInt8] = []
     while bytes.count < limit {
       let size = min(16_384, limit - bytes.count)
-      var count = 0
-      bytes += [UInt8](unsafeUninitializedCapacity: size) { room, filled in
-        count = Glibc.read(descriptor, room.baseAddress, size)
-        filled = max(0, count)
-      }
-      if count < 0 && errno == EINTR { continue }
-      if count <= 0 { break }
+      let (chunk, _) = readChunk(upTo: size) { Glibc.read(descriptor, $0, $1) }
+      if chunk.isEmpty { break }
+      bytes += chunk
     }
     return bytes
   }
@@ -120,4 +116,18 @@ extension LocalHost {
   func fileFailure(_ action: String, _ path: String) -> SystemFailure {
     SystemFailure(.failed, "could not \(action) \(path): \(systemMessage())")
   }
+}
+
+/// The bytes of one `read`-like call, which is retried on EINTR, and its errno, or 0 on success.
+func readChunk(
+  upTo size: Int, _ read: (UnsafeMutableRawPointer?, Int) -> Int
+) -> (bytes: [UInt8], code: Int32) {
+  var code: Int32 = 0
+  let bytes = [UInt8](unsafeUninitializedCapacity: size) { room, filled in
+    repeat {
+      let count = read(room.baseAddress, size)
+      (filled, code) = count < 0 ? (0, errno) : (count, 0)
+    } while code == EINTR
+  }
+  return (bytes, code)
 }

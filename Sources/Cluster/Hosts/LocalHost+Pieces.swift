@@ -11,12 +11,7 @@ extension LocalHost {
 
   /// What a file holds now; nil if it cannot be read.
   package func sum(of path: String) async -> FileSum? {
-    await onOwnThread {
-      let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-      guard descriptor >= 0 else { return nil }
-      defer { close(descriptor) }
-      return sum(descriptor)
-    }
+    await onOwnThread { sumNow(of: path) }
   }
 
   /// Writes a piece, and blocks until it is done.
@@ -26,7 +21,7 @@ extension LocalHost {
     let descriptor = open(part, flags, 0o600)
     guard descriptor >= 0 else {
       // The last piece may come twice, if the answer to the first time was lost.
-      if errno == ENOENT, let whole = piece.whole, isThere(whole, at: piece.path) { return }
+      if errno == ENOENT, let whole = piece.whole, sumNow(of: piece.path) == whole { return }
       throw fileFailure("create", part)
     }
     defer { close(descriptor) }
@@ -68,11 +63,11 @@ extension LocalHost {
     guard rename(part, path) == 0 else { throw fileFailure("create", path) }
   }
 
-  private func isThere(_ whole: FileSum, at path: String) -> Bool {
+  private func sumNow(of path: String) -> FileSum? {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { return false }
+    guard descriptor >= 0 else { return nil }
     defer { close(descriptor) }
-    return sum(descriptor) == whole
+    return sum(descriptor)
   }
 
   /// As long as the file was at the beginning: others may append to it.
@@ -84,15 +79,10 @@ extension LocalHost {
     var sum = FileSum([], mode: information.st_mode & 0o7777)
     while sum.size < Int(information.st_size) {
       let size = min(Self.sumStep, Int(information.st_size) - sum.size)
-      var count = 0
-      let bytes = [UInt8](unsafeUninitializedCapacity: size) { room, filled in
-        count = pread(descriptor, room.baseAddress, size, off_t(sum.size))
-        filled = max(0, count)
-      }
-      if count < 0 && errno == EINTR { continue }
-      guard count > 0 else { return nil }
+      let (bytes, _) = readChunk(upTo: size) { pread(descriptor, $0, $1, off_t(sum.size)) }
+      guard !bytes.isEmpty else { return nil }
       sum.checksum = FNV1a.hash64(bytes, after: sum.checksum)
-      sum.size += count
+      sum.size += bytes.count
     }
     return sum
   }

@@ -45,16 +45,11 @@ enum MachineText {
   ) -> String? {
     for line in text.textLines {
       let parts = line.split(separator: separator, maxSplits: 1)
-      guard parts.count == 2, trimmed(parts[0]) == name else { continue }
-      let value = trimmed(parts[1])
+      guard parts.count == 2, parts[0].trimmingSpace == name else { continue }
+      let value = parts[1].trimmingSpace
       return value.isEmpty ? nil : value
     }
     return nil
-  }
-
-  private static func trimmed(_ text: Substring) -> String {
-    let start = text.drop { $0.isWhitespace }
-    return String(start.reversed().drop { $0.isWhitespace }.reversed())
   }
 }
 
