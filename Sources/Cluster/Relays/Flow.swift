@@ -166,8 +166,7 @@ struct Flow: ~Copyable {
   }
 
   private mutating func dueOfEnd(_ clock: MonotonicClock) -> Instant {
-    guard transit != nil else { return .zero }
-    return transit?.schedule.dueOfEnd(at: clock.now()) ?? .zero
+    transit?.schedule.dueOfEnd(at: clock.now()) ?? .zero
   }
 
   // MARK: - Writing

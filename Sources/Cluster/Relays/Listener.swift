@@ -10,15 +10,6 @@ import Sockets
 /// place itself, with a connection of its own (a filler): further connection requests are dropped
 /// and their senders retry after 1, 3, 7, … seconds, until the relay accepts again.
 final class Listener {
-  /// What `accept` found.
-  enum Arrival {
-    case connection(Int32)
-    case filler
-    case nothing
-    /// The process or machine has no descriptor or memory for another connection just now.
-    case exhausted
-  }
-
   private static let mostFillers = 4
   private static let fillerWaits = 50
 
@@ -45,20 +36,16 @@ final class Listener {
     close(descriptor)
   }
 
-  /// Takes the next connection out of the accept queue.
-  func accept() -> Arrival {
-    switch TCPSocket.accept(from: descriptor) {
-    case .connection(let accepted, let origin):
-      if fillerEndpoints.remove(origin) != nil {
-        TCPSocket.reset(accepted)
-        return .filler
-      }
-      TCPSocket.sendAtOnce(accepted)
-      return .connection(accepted)
-    case .aborted: return .filler
-    case .exhausted: return .exhausted
-    case .nothing: return .nothing
+  /// Takes the next connection out of the accept queue; a filler is reset and counts as aborted.
+  func accept() -> TCPSocket.Arrival {
+    let arrival = TCPSocket.accept(from: descriptor)
+    guard case .connection(let accepted, let origin) = arrival else { return arrival }
+    if fillerEndpoints.remove(origin) != nil {
+      TCPSocket.reset(accepted)
+      return .aborted
     }
+    TCPSocket.sendAtOnce(accepted)
+    return arrival
   }
 
   /// Makes connects hang from now on; false if they still complete. The accept queue must have been

@@ -146,13 +146,8 @@ extension RelayCommand {
   }
 
   private static func name(_ word: String) throws(RelayError) -> String {
-    let allowed = word.utf8.allSatisfy { byte in
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"):
-        true
-      default: "._-@".utf8.contains(byte)
-      }
+    let allowed = word.allSatisfy {
+      $0.isASCII && ($0.isLetter || $0.isNumber || "._-@".contains($0))
     }
     guard allowed && word.utf8.count <= 64 else {
       throw RelayError(

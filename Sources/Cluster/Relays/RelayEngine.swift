@@ -256,8 +256,8 @@ package final class RelayEngine {
   private func accept(from link: Link) {
     while true {
       switch link.listener.accept() {
-      case .connection(let client): open(client, over: link)
-      case .filler: continue
+      case .connection(let client, _): open(client, over: link)
+      case .aborted: continue
       case .exhausted:
         starved.append(link)
         return

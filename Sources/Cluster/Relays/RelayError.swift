@@ -3,17 +3,17 @@ import Environment
 /// Why the relay or its control connection could not do what was asked.
 package struct RelayError: Error, Hashable, Sendable, CustomStringConvertible {
   /// What went wrong, for a caller that decides by it.
-  package enum Kind: Hashable, Sendable {
+  package enum Kind: String, Hashable, Sendable {
     /// The command or argument makes no sense, or names a link or node that does not exist.
-    case badRequest
+    case badRequest = "bad-request"
     /// Another socket already listens at an address of the topology.
-    case addressInUse
+    case addressInUse = "address-in-use"
     /// A living relay already answers on the control socket.
-    case alreadyRunning
+    case alreadyRunning = "already-running"
     /// Nothing answers on the control socket.
     case unreachable
     /// The relay did not answer before the deadline.
-    case timedOut
+    case timedOut = "timed-out"
     /// The relay answered something that is not its protocol.
     case garbled
     /// The operating system refused a call.
@@ -44,24 +44,8 @@ extension RelayError {
 
 extension RelayError.Kind {
   /// The word that stands for the kind in an `error` line.
-  var word: String {
-    switch self {
-    case .badRequest: "bad-request"
-    case .addressInUse: "address-in-use"
-    case .alreadyRunning: "already-running"
-    case .unreachable: "unreachable"
-    case .timedOut: "timed-out"
-    case .garbled: "garbled"
-    case .system: "system"
-    }
-  }
+  var word: String { rawValue }
 
   /// The kind that `word` stands for.
-  init?(word: Substring) {
-    let kinds: [Self] = [
-      .badRequest, .addressInUse, .alreadyRunning, .unreachable, .timedOut, .garbled, .system,
-    ]
-    guard let kind = kinds.first(where: { $0.word == word }) else { return nil }
-    self = kind
-  }
+  init?(word: Substring) { self.init(rawValue: String(word)) }
 }

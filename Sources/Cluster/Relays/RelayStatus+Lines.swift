@@ -114,8 +114,7 @@ extension RelayStatus {
 
   init(lines: [String]) throws(RelayError) {
     let fields = Fields(lines.last ?? "")
-    var links: [LinkStatus] = []
-    for line in lines.dropLast() { links.append(try LinkStatus(line: line)) }
+    let links = try lines.dropLast().map(LinkStatus.init(line:))
     self.init(
       identity: try RelayIdentity(fields), loopLag: try fields.duration("lag-us"),
       worstLoopLag: try fields.duration("worst-lag-us"), links: links)

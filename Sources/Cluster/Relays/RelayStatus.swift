@@ -75,17 +75,4 @@ package struct FlowEvidence: Hashable, Sendable {
   package var droppedConnects: UInt64
   /// Connections of its links, whoever initiates, that commands reset since the relay started.
   package var resets: UInt64
-
-  /// Evidence about one direction.
-  package init(
-    direction: Direction, connections: Int, flow: FlowStatus, connectsHang: Bool,
-    droppedConnects: UInt64, resets: UInt64
-  ) {
-    self.direction = direction
-    self.connections = connections
-    self.flow = flow
-    self.connectsHang = connectsHang
-    self.droppedConnects = droppedConnects
-    self.resets = resets
-  }
 }

@@ -21,22 +21,16 @@ extension ShapeStatus {
   static func read(_ fields: Fields, _ prefix: String) throws(RelayError) -> ShapeStatus? {
     let word = try fields.text("\(prefix)-shape")
     if word == none { return nil }
+    let settings = word.split(separator: ",", omittingEmptySubsequences: false)
+    guard let shape = try? LinkShape(words: settings) else {
+      throw fields.garbled("\(prefix)-shape")
+    }
     return ShapeStatus(
-      shape: try shape(word, fields, prefix), age: try fields.duration("\(prefix)-shape-us"),
+      shape: shape, age: try fields.duration("\(prefix)-shape-us"),
       tally: try tally(fields, prefix),
       standsStill: try fields.flag("\(prefix)-stands", yes: "still", no: "no"),
       stalls: try fields.number("\(prefix)-stalls"),
       stoodStill: try fields.duration("\(prefix)-stalls-us"))
-  }
-
-  private static func shape(
-    _ word: String, _ fields: Fields, _ prefix: String
-  ) throws(RelayError) -> LinkShape {
-    do throws(RelayError) {
-      return try LinkShape(words: word.split(separator: ",", omittingEmptySubsequences: false))
-    } catch {
-      throw fields.garbled("\(prefix)-shape")
-    }
   }
 
   private static func tally(_ fields: Fields, _ prefix: String) throws(RelayError) -> HoldTally {
