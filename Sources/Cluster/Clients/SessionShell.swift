@@ -58,8 +58,21 @@ protocol ShelledSession: BrokerSession, SendableMetatype {
 }
 
 extension ShelledSession {
+  func follow(_ failover: Failover) { shell.failover = failover }
+
+  /// Begins to connect.
+  func start() {
+    feed(.start)
+  }
+
+  /// Closes the connection in order.
+  func stop() {
+    submitBatch()
+    feed(.stop)
+  }
+
   /// Adds a command to those that leave at the end of this turn of the loop.
-  func enqueue(_ command: SessionCommand) {
+  func submit(_ command: SessionCommand) {
     guard shell.batch.add(command) else { return }
     let bound = NIOLoopBound(self, eventLoop: shell.loop)
     shell.loop.execute { bound.value.submitBatch() }

@@ -1,15 +1,15 @@
-package import Environment
-package import Harness
-package import NIOCore
+import Environment
+import Harness
+import NIOCore
 import NIOPosix
 import Operations
-package import Sessions
+import Sessions
 
 /// A broker session over TCP: the shell around `SessionDriver` on one NIO event loop.
 ///
 /// Every method must be called on the event loop, and every event is reported there. Commands
 /// that are submitted in one turn of the loop leave in one write.
-package final class AMQPSession: BrokerSession, ShelledSession {
+final class AMQPSession: ShelledSession {
   let shell: SessionShell<SessionDriver>
   private var endpoint: Endpoint
   /// By lane.
@@ -19,7 +19,7 @@ package final class AMQPSession: BrokerSession, ShelledSession {
   private var hasWritten = false
 
   /// A session that connects to `endpoint` once started.
-  package init(
+  init(
     loop: any EventLoop, endpoint: Endpoint, clock: MonotonicClock, settings: SessionSettings,
     report: @escaping (SessionEvent) -> Void
   ) {
@@ -28,26 +28,8 @@ package final class AMQPSession: BrokerSession, ShelledSession {
     reports = [report]
   }
 
-  package func follow(_ failover: Failover) { shell.failover = failover }
-
-  /// Begins to connect.
-  package func start() {
-    feed(.start)
-  }
-
-  /// Hands over a command; commands of one turn of the loop leave together.
-  package func submit(_ command: SessionCommand) {
-    enqueue(command)
-  }
-
-  /// Closes the connection in order.
-  package func stop() {
-    submitBatch()
-    feed(.stop)
-  }
-
   /// A session with a channel of its own on this connection.
-  package func addSession(report: @escaping (SessionEvent) -> Void) -> (any BrokerSession)? {
+  func addSession(report: @escaping (SessionEvent) -> Void) -> (any BrokerSession)? {
     let lane = shell.machine.addLane()
     reports.append(report)
     return AddedSession { [self] in feed(.submitOnLane(lane, $0)) }

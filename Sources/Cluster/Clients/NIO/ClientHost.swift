@@ -45,8 +45,20 @@ package final class ClientHost: ClientPool, @unchecked Sendable {
   ) async throws {
     let (loop, connect) = (loop, connect)
     try await loop.flatSubmit {
-      let declaring = DeclaringSession(QueueDeclarer(queues), on: loop)
-      return declaring.run(within: timeout) { connect(node, "declare", nil, loop, $0) }
+      var declarer = QueueDeclarer(queues)
+      let task = TaskSession<Void>(on: loop)
+      return task.run(within: timeout) {
+        connect(node, "declare", nil, loop, $0)
+      } receive: { event in
+        switch declarer.receive(event) {
+        case .wait: break
+        case .submit(let command): task.submit(command)
+        case .finish: task.finish(.success(()))
+        case .fail(let failure): task.finish(.failure(failure))
+        }
+      } expire: {
+        .failure(declarer.failure(after: timeout))
+      }
     }.get()
   }
 
@@ -56,8 +68,19 @@ package final class ClientHost: ClientPool, @unchecked Sendable {
   ) async throws -> [PassiveQueueCount?] {
     let (loop, connect) = (loop, connect)
     return try await loop.flatSubmit {
-      let counting = CountingSession(QueueCounter(queues.map(\.name)), on: loop)
-      return counting.run(within: timeout) { connect(node, "count", nil, loop, $0) }
+      var counter = QueueCounter(queues.map(\.name))
+      let task = TaskSession<[PassiveQueueCount?]>(on: loop)
+      return task.run(within: timeout) {
+        connect(node, "count", nil, loop, $0)
+      } receive: { event in
+        switch counter.receive(event) {
+        case .wait: break
+        case .submit(let command): task.submit(command)
+        case .finish: task.finish(.success(counter.counts))
+        }
+      } expire: {
+        .success(counter.counts)
+      }
     }.get()
   }
 
@@ -134,52 +157,5 @@ struct LoopLag {
       largest = max(largest, (now - last) - .nanoseconds(Self.period.nanoseconds))
     }
     last = now
-  }
-}
-
-/// One session that declares queues, on one event loop.
-private final class DeclaringSession {
-  private let loop: any EventLoop
-  private let done: EventLoopPromise<Void>
-  private var declarer: QueueDeclarer
-  private var session: (any BrokerSession)?
-  private var isOver = false
-
-  init(_ declarer: QueueDeclarer, on loop: any EventLoop) {
-    self.declarer = declarer
-    self.loop = loop
-    done = loop.makePromise()
-  }
-
-  func run(
-    within timeout: Duration,
-    makeSession: (@escaping (SessionEvent) -> Void) -> any BrokerSession
-  ) -> EventLoopFuture<Void> {
-    let bound = NIOLoopBound(self, eventLoop: loop)
-    let expiry = loop.scheduleTask(in: .nanoseconds(timeout.nanoseconds)) {
-      bound.value.finish(.failure(bound.value.declarer.failure(after: timeout)))
-    }
-    let session = makeSession { bound.value.receive($0) }
-    self.session = session
-    session.start()
-    return done.futureResult.always { _ in expiry.cancel() }
-  }
-
-  private func receive(_ event: SessionEvent) {
-    if isOver { return }
-    switch declarer.receive(event) {
-    case .wait: break
-    case .submit(let command): session?.submit(command)
-    case .finish: finish(.success(()))
-    case .fail(let failure): finish(.failure(failure))
-    }
-  }
-
-  private func finish(_ result: Result<Void, any Error>) {
-    if isOver { return }
-    isOver = true
-    done.completeWith(result)
-    session?.stop()
-    session = nil
   }
 }

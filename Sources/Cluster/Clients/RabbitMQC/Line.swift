@@ -94,8 +94,7 @@ extension Line {
   /// Takes what was reported since the last call.
   func takeReports() -> [LineReport] {
     let (reports, wasFull) = state.withLock { state in
-      let reports = state.reports
-      state.reports = []
+      let reports = exchange(&state.reports, with: [])
       return (reports, reports.count >= Self.maximumReports && state.unpark())
     }
     if wasFull { pipe.wake() }

@@ -83,12 +83,6 @@ extension LineWorker {
     case AMQP_BASIC_RETURN_METHOD:
       collector.begin(.returned(ReturnArguments(try method.arguments(amqp_basic_return_t.self))))
     case AMQP_BASIC_GET_EMPTY_METHOD: report(.empty)
-    default: try takeRare(method)
-    }
-  }
-
-  private mutating func takeRare(_ method: amqp_method_t) throws(WireError) {
-    switch method.id {
     case AMQP_CHANNEL_OPEN_OK_METHOD: report(.channelOpened)
     case AMQP_CONFIRM_SELECT_OK_METHOD: report(.confirmsSelected)
     case AMQP_BASIC_QOS_OK_METHOD: report(.prefetchLimited)

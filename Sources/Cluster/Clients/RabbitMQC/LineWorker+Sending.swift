@@ -27,7 +27,12 @@ extension LineWorker {
       return publish(body, properties, to: "", key: queue, over: connection)
     case .publishToExchange(let key, let properties, let body):
       return publish(body, properties, to: FanOutExchange.name, key: key, over: connection)
-    case .deleteQueue(let queue): return delete(queue, over: connection)
+    case .deleteQueue(let queue):
+      return queue.withAMQPBytes { queue in
+        var request = amqp_queue_delete_t()
+        request.queue = queue
+        return transmit(AMQP_QUEUE_DELETE_METHOD, &request, over: connection)
+      }
     case .bind(let queue, let key): return bind(queue, key: key, over: connection)
     case .get(let queue, let noAck):
       return queue.withAMQPBytes { queue in
@@ -39,8 +44,17 @@ extension LineWorker {
       return transmit(AMQP_BASIC_QOS_METHOD, &qos, over: connection)
     case .consume(let queue, let noAck, let tag, let arguments):
       return consume(queue, noAck: noAck, tag: tag, arguments: arguments, over: connection)
-    case .cancel(let tag): return cancel(tag, over: connection)
-    case .closeChannel: return closeChannel(over: connection)
+    case .cancel(let tag):
+      return tag.withAMQPBytes { tag in
+        var cancel = amqp_basic_cancel_t(consumer_tag: tag, nowait: 0)
+        return transmit(AMQP_BASIC_CANCEL_METHOD, &cancel, over: connection)
+      }
+    case .closeChannel:
+      return "closed by the client".withAMQPBytes { text in
+        var close = amqp_channel_close_t(
+          reply_code: ReplyCode.success, reply_text: text, class_id: 0, method_id: 0)
+        return transmit(AMQP_CHANNEL_CLOSE_METHOD, &close, over: connection)
+      }
     case .declare(let declaration): return declare(declaration, over: connection)
     case .ack(let tag, let multiple):
       return amqp_basic_ack(connection, Self.channel, tag, multiple ? 1 : 0)
@@ -83,14 +97,6 @@ extension LineWorker {
     }
   }
 
-  private func delete(_ queue: String, over connection: amqp_connection_state_t) -> Int32 {
-    queue.withAMQPBytes { queue in
-      var request = amqp_queue_delete_t()
-      request.queue = queue
-      return transmit(AMQP_QUEUE_DELETE_METHOD, &request, over: connection)
-    }
-  }
-
   private func bind(
     _ queue: String, key: String, over connection: amqp_connection_state_t
   ) -> Int32 {
@@ -121,21 +127,6 @@ extension LineWorker {
         consume.arguments = storage.table
         return transmit(AMQP_BASIC_CONSUME_METHOD, &consume, over: connection)
       }
-    }
-  }
-
-  private func cancel(_ tag: String, over connection: amqp_connection_state_t) -> Int32 {
-    tag.withAMQPBytes { tag in
-      var cancel = amqp_basic_cancel_t(consumer_tag: tag, nowait: 0)
-      return transmit(AMQP_BASIC_CANCEL_METHOD, &cancel, over: connection)
-    }
-  }
-
-  private func closeChannel(over connection: amqp_connection_state_t) -> Int32 {
-    "closed by the client".withAMQPBytes { text in
-      var close = amqp_channel_close_t(
-        reply_code: ReplyCode.success, reply_text: text, class_id: 0, method_id: 0)
-      return transmit(AMQP_CHANNEL_CLOSE_METHOD, &close, over: connection)
     }
   }
 

@@ -33,19 +33,19 @@ extension RabbitMQMachine {
 
   private mutating func receiveOpen(_ answer: LineAnswer) {
     switch answer {
-    case .empty: answered(.get, answer, .ok(.empty))
-    case .message(let message): fetched(message)
-    case .consuming: answered(.consume, answer, .ok(.done))
+    case .empty: answered(.get, answer, with: SessionOutcome(.ok(.empty), body: body))
+    case .message(let message):
+      answered(.get, answer, with: .message(incarnation: incarnation, receipt(message)))
+    case .consuming: answered(.consume, answer, with: done)
     case .cancelAccepted:
       (isConsuming, hasConsumed) = (false, false)
-      answered(.cancel, answer, .ok(.done))
-    case .declared(let ready, let consumers):
-      if !counted(ready: Int(ready), consumers: Int(consumers)) {
-        answered(.declare, answer, .ok(.done))
-      }
-    case .queueDeleted: answered(.deleteQueue, answer, .ok(.done))
-    case .bound: answered(.bind, answer, .ok(.done))
-    case .prefetchLimited: answered(.limitPrefetch, answer, .ok(.done))
+      answered(.cancel, answer, with: done)
+    case .declared(let ready, let consumers) where awaiting.first?.question == .count:
+      answered(.count, answer, with: .counted(ready: Int(ready), consumers: Int(consumers)))
+    case .declared: answered(.declare, answer, with: done)
+    case .queueDeleted: answered(.deleteQueue, answer, with: done)
+    case .bound: answered(.bind, answer, with: done)
+    case .prefetchLimited: answered(.limitPrefetch, answer, with: done)
     case .delivery(let message):
       guard hasConsumed else { return close(because: .unknownConsumer(Self.consumerTag)) }
       tell(.delivered(incarnation: incarnation, receipt(message)))
@@ -64,36 +64,20 @@ extension RabbitMQMachine {
     }
   }
 
+  private var done: SessionOutcome { SessionOutcome(.ok(.done), body: body) }
+
   private func receipt(_ message: LineMessage) -> SessionReceipt {
     SessionReceipt(
       tag: message.tag, redelivered: message.redelivered, properties: message.properties,
       body: message.body, recognisedBy: body)
   }
 
-  private mutating func fetched(_ message: LineMessage) {
-    guard let first = awaiting.first, first.question == .get, let operation = first.operation
-    else { return unexpected(.message(message)) }
-    awaiting.removeFirst()
-    tell(.completed(operation, .message(incarnation: incarnation, receipt(message))))
-    pump()
-  }
-
-  /// Whether this is the answer to a question for counts.
-  private mutating func counted(ready: Int, consumers: Int) -> Bool {
-    guard let first = awaiting.first, first.question == .count, let operation = first.operation
-    else { return false }
-    awaiting.removeFirst()
-    tell(.completed(operation, .counted(ready: ready, consumers: consumers)))
-    pump()
-    return true
-  }
-
   private mutating func answered(
-    _ question: Question, _ answer: LineAnswer, _ outcome: CommandOutcome
+    _ question: Question, _ answer: LineAnswer, with outcome: SessionOutcome
   ) {
     guard let first = awaiting.first, first.question == question else { return unexpected(answer) }
     awaiting.removeFirst()
-    complete(first.operation, outcome)
+    if let operation = first.operation { tell(.completed(operation, outcome)) }
     pump()
   }
 

@@ -94,12 +94,11 @@ extension RabbitMQMachine {
   private func mayWrite(_ method: LineMethod) -> Bool {
     switch method {
     case .publish, .publishToExchange: return mayPublish && !unconfirmed.isFull
-    case .deleteQueue, .bind: return awaiting.isEmpty
     case .get:
       // All that is awaited are gets if the first one is.
       guard let first = awaiting.first else { return true }
       return first.question == .get && awaiting.count < Self.maximumGets
-    case .limitPrefetch, .consume, .cancel, .declare: return awaiting.isEmpty
+    case .limitPrefetch, .consume, .cancel, .declare, .deleteQueue, .bind: return awaiting.isEmpty
     default: return true
     }
   }

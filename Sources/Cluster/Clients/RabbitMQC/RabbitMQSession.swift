@@ -1,9 +1,9 @@
 import AMQP
 import CRabbitMQ
-package import Environment
-package import Harness
-package import NIOCore
-package import Sessions
+import Environment
+import Harness
+import NIOCore
+import Sessions
 
 /// A broker session over rabbitmq-c: another codec, another way to connect, another machine than
 /// `AMQPSession`, with the same outcomes.
@@ -11,46 +11,28 @@ package import Sessions
 /// Every method must be called on the event loop, and every event is reported there. Each
 /// connection has a thread of its own, on which alone the library's blocking calls are made;
 /// deadlines are kept on the event loop, whatever that thread is doing.
-package final class RabbitMQSession: BrokerSession, ShelledSession {
+///
+/// On `stop` the operations end at once; the connection ends within the configuration's
+/// `closeTimeout`, on its own thread.
+final class RabbitMQSession: ShelledSession {
   /// The version of the library, such as 0.11.0.
-  package static var libraryVersion: String { String(cString: amqp_version()) }
+  static var libraryVersion: String { String(cString: amqp_version()) }
 
   let shell: SessionShell<RabbitMQMachine>
   private let endpoint: Endpoint
-  private let settings: SessionSettings
   private let report: (SessionEvent) -> Void
   private var line: Line?
   private var attempt = 0
   private var outgoing: [LineMethod] = []
 
   /// A session that connects to `endpoint`, a numeric address, once started.
-  package init(
+  init(
     loop: any EventLoop, endpoint: Endpoint, clock: MonotonicClock, settings: SessionSettings,
     report: @escaping (SessionEvent) -> Void
   ) {
     shell = SessionShell(RabbitMQMachine(settings), loop: loop, clock: clock)
     self.endpoint = endpoint
-    self.settings = settings
     self.report = report
-  }
-
-  package func follow(_ failover: Failover) { shell.failover = failover }
-
-  /// Begins to connect.
-  package func start() {
-    feed(.start)
-  }
-
-  /// Hands over a command; commands of one turn of the loop leave together.
-  package func submit(_ command: SessionCommand) {
-    enqueue(command)
-  }
-
-  /// Closes the connection in order. The operations end now; the connection within the
-  /// configuration's `closeTimeout`, on its own thread.
-  package func stop() {
-    submitBatch()
-    feed(.stop)
   }
 
   func perform(_ action: MachineAction) {
@@ -89,7 +71,7 @@ package final class RabbitMQSession: BrokerSession, ShelledSession {
     let attempt = attempt
     let loop = shell.loop
     let bound = NIOLoopBound(self, eventLoop: loop)
-    line = Line.open(shell.nextEndpoint() ?? endpoint, settings.configuration) {
+    line = Line.open(shell.nextEndpoint() ?? endpoint, shell.machine.configuration) {
       loop.execute { bound.value.takeReports(of: attempt) }
     }
     if line == nil {
