@@ -75,7 +75,7 @@ struct AddressBlock {
     let claims = results.compactMap { try? $0.get() }
     let all = AddressClaim { for claim in claims { await claim.release() } }
     do {
-      for result in results { _ = try result.get() }
+      try results.check()
     } catch {
       await all.release()
       throw error

@@ -21,9 +21,15 @@ package func atOnce<Item: Sendable, Value: Sendable>(
   }
 }
 
-extension [Result<Void, SystemFailure>] {
-  /// Throws the first failure.
-  func check() throws(SystemFailure) {
-    for result in self { try result.get() }
+extension Array {
+  /// The values of the results; throws the first failure.
+  @discardableResult
+  func check<Value>() throws(SystemFailure) -> [Value]
+  where Element == Result<Value, SystemFailure> {
+    try map { (result) throws(SystemFailure) in try result.get() }
   }
+}
+
+extension Result {
+  var error: Failure? { if case .failure(let error) = self { error } else { nil } }
 }

@@ -57,7 +57,8 @@ package enum DiskMounts {
     table.utf8.split(separator: UInt8(ascii: "\n")).compactMap { line in
       let fields = line.split(separator: UInt8(ascii: " "))
       guard fields.count > 2, fields[2].elementsEqual(fileSystemType.utf8) else { return nil }
-      return unescaped(Array(fields[1]))
+      // The kernel writes white space and backslashes as a backslash and three octal digits.
+      return String(unescaping: Array(fields[1]), mark: "\\", digits: 3, radix: 8)
     }
   }
 
@@ -70,23 +71,6 @@ package enum DiskMounts {
     else { return nil }
     let resolved = parent.path + String(path[slash...])
     return try await mountPoints(under: parent.path, on: host).first { $0 == resolved }
-  }
-
-  /// The kernel writes white space and backslashes as a backslash and three octal digits.
-  private static func unescaped(_ field: [UInt8]) -> String {
-    var bytes: [UInt8] = []
-    var rest = field[...]
-    while let byte = rest.popFirst() {
-      if byte == UInt8(ascii: "\\"),
-        let escaped = UInt8(String(decoding: rest.prefix(3), as: UTF8.self), radix: 8)
-      {
-        bytes.append(escaped)
-        rest = rest.dropFirst(3)
-      } else {
-        bytes.append(byte)
-      }
-    }
-    return String(decoding: bytes, as: UTF8.self)
   }
 
   private static func run(

@@ -14,19 +14,8 @@ package struct HostRelay: Sendable {
   /// The directory of the control socket and the log.
   package var directory: String
   /// After this time it ends by itself; in whole seconds.
-  package var lifetime: Duration
+  package var lifetime = RelayEngine.Configuration.usualLifetime
   private let entrances = Entrances()
-
-  /// A relay that is not started yet.
-  package init(
-    host: any Host, program: String, directory: String,
-    lifetime: Duration = RelayEngine.Configuration.usualLifetime
-  ) {
-    self.host = host
-    self.program = program
-    self.directory = directory
-    self.lifetime = lifetime
-  }
 
   /// Where it takes commands.
   package var socket: String { "\(directory)/relay.sock" }

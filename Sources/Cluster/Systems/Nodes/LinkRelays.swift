@@ -17,12 +17,6 @@ package struct LinkRelays: Sendable {
     package var relay: HostRelay
     /// What it carries.
     package var topology: NetworkTopology
-
-    /// A relay with these links.
-    package init(relay: HostRelay, topology: NetworkTopology) {
-      self.relay = relay
-      self.topology = topology
-    }
   }
 
   /// The relays, each with its links.
@@ -125,14 +119,8 @@ package struct LinkRelays: Sendable {
         throw SystemFailure(error, of: relay)
       }
     }
-    var answers: [(value: Value, at: Instant)] = []
-    var failures: [SystemFailure] = []
-    for result in results {
-      switch result {
-      case .success(let answer): answers.append(answer)
-      case .failure(let failure): failures.append(failure)
-      }
-    }
+    let answers = results.compactMap { try? $0.get() }
+    let failures = results.compactMap(\.error)
     if let first = failures.first {
       let rest = "; \(answers.count) of \(results.count) TCP proxies applied the command"
       throw SystemFailure(

@@ -12,8 +12,7 @@ package protocol MountedSystem: SilencedSystem, DiskFaults, DataErasure {
 extension MountedSystem {
   /// Every disk is frozen before any node dies, so no node makes the death of another durable.
   package func cutPower(of nodes: [NodeID], tearSeed: UInt64?) async throws(SystemFailure) {
-    var targets: [NodeDisk] = []
-    for node in nodes { targets.append(try disks.mountedDisk(of: node)) }
+    let targets = try nodes.map(disks.mountedDisk(of:))
     do throws(SystemFailure) {
       try await atOnce(targets) { (disk) async throws(SystemFailure) in
         _ = try await disk.send(.freeze)

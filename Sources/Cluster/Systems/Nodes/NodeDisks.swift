@@ -53,8 +53,7 @@ package struct NodeDisks: Sendable {
       try await disk.unmount()
     }
     return zip(all, results).compactMap { disk, result in
-      guard case .failure(let failure) = result else { return nil }
-      return "the mount at \(disk.directory)\(disk.host.onName): \(failure)"
+      result.error.map { "the mount at \(disk.directory)\(disk.host.onName): \($0)" }
     }
   }
 

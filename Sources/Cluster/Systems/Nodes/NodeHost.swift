@@ -38,15 +38,7 @@ enum LoopbackNetworks {
   static func distinct(_ hosts: [any Host]) async throws(SystemFailure) -> [any Host] {
     // A lone host need not say what it is.
     if hosts.count < 2 { return hosts }
-    var networks: [String] = []
-    for result in await atOnce(
-      hosts,
-      { (host) async throws(SystemFailure) in
-        try await network(of: host)
-      })
-    {
-      networks.append(try result.get())
-    }
+    let networks = try await atOnce(hosts, network(of:)).check()
     return hosts.indices.filter { networks.firstIndex(of: networks[$0]) == $0 }.map { hosts[$0] }
   }
 

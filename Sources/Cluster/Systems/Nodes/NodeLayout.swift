@@ -12,12 +12,6 @@ package struct NodeLayout: Hashable, Sendable {
     package var address: String
     /// The directory of all files of the run there.
     package var directory: String
-
-    /// A site.
-    package init(address: String, directory: String) {
-      self.address = address
-      self.directory = directory
-    }
   }
 
   /// The second byte of the run's addresses 127.<octet>.x.y.

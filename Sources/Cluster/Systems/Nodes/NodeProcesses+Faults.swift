@@ -67,11 +67,9 @@ extension NodeProcesses {
   package func launch(
     _ node: NodeID, first: () async throws(SystemFailure) -> Void = {}
   ) async throws(SystemFailure) {
-    if let identity = identity(of: node),
-      try await program(of: node).host.state(of: identity) != .over
-    {
+    if let pid = try await runningProcess(of: node) {
       throw SystemFailure(
-        .failed, "\(node) cannot be started: it is already running (process \(identity.pid))")
+        .failed, "\(node) cannot be started: it is already running (process \(pid))")
     }
     try await first()
     try await start(node)
@@ -112,7 +110,8 @@ extension NodeProcesses {
 
   /// Whether the node's process stands still; nil if it does not run, or if its host does not say.
   package func isSuspended(_ node: NodeID) async -> Bool? {
-    switch await state(of: node) {
+    guard let identity = identity(of: node) else { return nil }
+    return switch try? await program(of: node).host.state(of: identity) {
     case .running: false
     case .stopped: true
     case .over, nil: nil
@@ -141,13 +140,6 @@ extension NodeProcesses {
 
   private func identity(of node: NodeID) -> ProcessIdentity? { state.withLock { $0.nodes[node] } }
 
-  private func state(of node: NodeID) async -> ProcessState? {
-    guard let identity = identity(of: node), let host = try? program(of: node).host else {
-      return nil
-    }
-    return try? await host.state(of: identity)
-  }
-
   private func started(
     _ node: NodeID, _ done: String
   ) throws(SystemFailure) -> (host: any Host, identity: ProcessIdentity) {
@@ -162,8 +154,7 @@ extension NodeProcesses {
     let deadline = clock.now() + bootDeadline
     while await !acceptsClients(node) {
       try checkGoingOn()
-      guard let identity = identity(of: node), try await program.host.state(of: identity) != .over
-      else {
+      guard try await runningProcess(of: node) != nil else {
         let output = await told(by: program.daemon.output, on: program.host)
         throw SystemFailure(.failed, "\(node) exited during boot: \(output)")
       }

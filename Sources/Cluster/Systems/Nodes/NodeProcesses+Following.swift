@@ -17,8 +17,8 @@ extension NodeProcesses {
         // A log that has shrunk was truncated or replaced.
         var start = offset.map { $0 <= size ? $0 : 0 } ?? size
         if start < size,
-          let bytes =
-            (try? await program.host.read(program.log, from: start, limit: Self.followLimit)) ?? nil
+          let bytes = try? await program.host.read(
+            program.log, from: start, limit: Self.followLimit)
         {
           // An incomplete last line is read again, unless it alone fills the limit.
           start += LogLines.split(bytes, isFull: bytes.count == Self.followLimit, onLine: onLine)

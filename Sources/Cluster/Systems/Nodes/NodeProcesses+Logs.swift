@@ -35,23 +35,17 @@ extension NodeProcesses {
     // A log that is shorter than it was began anew: what it had is not there any more.
     var offset = mark <= size ? mark : 0
     var search = LogSearch(patterns, limit: limit, characters: Self.mostCharacters)
-    var isWhole = mark <= size
+    var isWhole = false
     let end = offset + Self.mostBytes
-    while true {
-      guard
-        let bytes = (try? await program.host.read(program.log, from: offset, limit: Self.piece))
-          ?? nil
-      else {
-        isWhole = false
+    while offset < end,
+      let bytes = try? await program.host.read(program.log, from: offset, limit: Self.piece)
+    {
+      if bytes.isEmpty {
+        isWhole = mark <= size
         break
       }
-      if bytes.isEmpty { break }
       search.take(bytes, time: time)
       offset += bytes.count
-      if offset >= end {
-        isWhole = false
-        break
-      }
     }
     search.finish(time: time)
     return LogReading(lines: search.found, isWhole: isWhole)

@@ -38,10 +38,7 @@ package final class PacketDisorder: Sendable {
     guard wasUsed.withLock({ $0 }) else { return [] }
     return await atOnce(sites) { (site) async throws(SystemFailure) in
       _ = try await Self.remove(on: site.host)
-    }.compactMap { result in
-      guard case .failure(let failure) = result else { return nil }
-      return "the netem rules: \(failure)"
-    }
+    }.compactMap(\.error).map { "the netem rules: \($0)" }
   }
 
   /// Throws if the host's kernel has no netem, or its user may not use it; with `mixing`, also if

@@ -118,23 +118,13 @@ package final class PacketFilter: Sendable {
   func stop() async -> [String] {
     await atOnce(sites) { [self] (site) async throws(SystemFailure) in
       _ = try await Self.remove(table(of: site), on: site.host)
-    }.compactMap { result in
-      guard case .failure(let failure) = result else { return nil }
-      return "the nftables table inet \(token): \(failure)"
-    }
+    }.compactMap(\.error).map { "the nftables table inet \(token): \($0)" }
   }
 
   /// Whether a text can be the name of such a table, which is also the mark of its run.
   package static func isTable(_ name: String) -> Bool {
     name.first?.isLetter == true && name.utf8.count <= 200
-      && name.utf8.allSatisfy { byte in
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "0")...UInt8(ascii: "9"),
-          UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "-"), UInt8(ascii: "_"):
-          true
-        default: false
-        }
-      }
+      && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0)) }
   }
 
   /// The file that says which table a run has on a host, under its network directory there.

@@ -16,17 +16,6 @@ enum EscapedLines {
 
   /// The text that `Line` was given.
   static func decode(_ line: String) -> String {
-    var rest = Array(line.utf8).dropFirst()
-    var bytes: [UInt8] = []
-    while let byte = rest.popFirst() {
-      let digits = String(decoding: rest.prefix(2), as: UTF8.self)
-      if byte == UInt8(ascii: "%"), let escaped = UInt8(digits, radix: 16) {
-        bytes.append(escaped)
-        rest = rest.dropFirst(2)
-      } else {
-        bytes.append(byte)
-      }
-    }
-    return String(decoding: bytes, as: UTF8.self)
+    String(unescaping: Array(line.utf8.dropFirst()), mark: "%", digits: 2, radix: 16)
   }
 }

@@ -29,13 +29,9 @@ enum PackageRevision {
   }
 
   private static func answer(_ arguments: [String], on host: any Host) async -> String? {
-    do throws(SystemFailure) {
-      let result = try await host.run(
-        Command(query, arguments, environment: ["LC_ALL": "C"]), timeout: .seconds(10))
-      return result.succeeded ? result.output : nil
-    } catch {
-      // A host without this program has no packages of the kind.
-      return nil
-    }
+    let command = Command(query, arguments, environment: ["LC_ALL": "C"])
+    // A host without this program has no packages of the kind.
+    guard let result = try? await host.run(command, timeout: .seconds(10)) else { return nil }
+    return result.succeeded ? result.output : nil
   }
 }

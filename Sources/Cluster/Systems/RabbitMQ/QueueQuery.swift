@@ -9,15 +9,12 @@ struct QueueQuery {
   struct View: Hashable {
     var leader: NodeID?
     /// All replicas and whether each has everything that the leader has.
-    var replicas: [(node: NodeID, synchronised: Bool)] {
-      get { zip(nodes, synchronised).map { (node: $0, synchronised: $1) } }
-      set {
-        nodes = newValue.map(\.node)
-        synchronised = newValue.map(\.synchronised)
-      }
-    }
-    private var nodes: [NodeID] = []
-    private var synchronised: [Bool] = []
+    var replicas: [Replica] = []
+  }
+
+  struct Replica: Hashable {
+    var node: NodeID
+    var synchronised: Bool
   }
 
   /// What a node knows of its own replica of a queue; nil for what its process did not say in time.
@@ -58,7 +55,8 @@ struct QueueQuery {
         answer.views[place, default: View()].leader = layout.node(named: words[2])
       case ("r", 4):
         guard let node = layout.node(named: words[2]) else { throw unreadable(line, speaker) }
-        answer.views[place, default: View()].replicas.append((node, words[3] == "1"))
+        answer.views[place, default: View()].replicas.append(
+          Replica(node: node, synchronised: words[3] == "1"))
       case ("l", 5):
         answer.locals[place] = Local(
           ready: Int(words[2]), unacknowledged: Int(words[3]), depth: Int(words[4]))

@@ -18,35 +18,24 @@ package struct RabbitMQFeatures: Hashable, Sendable {
   /// The first release to which the row applies.
   let since: [Int]
   /// Whether classic queues can be mirrored.
-  let hasMirrors: Bool
+  var hasMirrors = false
   /// What can keep the metadata; first what a new cluster has by itself.
   let stores: [MetadataStore]
   /// How often a quorum queue delivers a message again if nothing else was asked for; nil for ever.
-  let redeliveries: Int?
+  var redeliveries: Int?
   /// The earliest release whose data it takes over; nil if no limit is known.
-  let earliestData: [Int]?
-
-  private init(
-    since: [Int], hasMirrors: Bool = false, _ stores: MetadataStore..., redeliveries: Int? = nil,
-    earliestData: [Int]? = nil
-  ) {
-    self.since = since
-    self.hasMirrors = hasMirrors
-    self.stores = stores
-    self.redeliveries = redeliveries
-    self.earliestData = earliestData
-  }
+  var earliestData: [Int]?
 
   /// By release. From 3.8 to 3.10 the documentation goes by way of 3.9; it was tried without. What
   /// 3.13 has of Khepri was an experiment, whose data no other release reads.
   static let table = [
-    RabbitMQFeatures(since: [3, 8], hasMirrors: true, .mnesia),
-    RabbitMQFeatures(since: [3, 11], hasMirrors: true, .mnesia, earliestData: [3, 10]),
-    RabbitMQFeatures(since: [3, 12], hasMirrors: true, .mnesia, earliestData: [3, 11]),
-    RabbitMQFeatures(since: [3, 13], hasMirrors: true, .mnesia, earliestData: [3, 12]),
-    RabbitMQFeatures(since: [4, 0], .mnesia, .khepri, redeliveries: 20, earliestData: [3, 13]),
-    RabbitMQFeatures(since: [4, 2], .khepri, .mnesia, redeliveries: 20, earliestData: [3, 13]),
-    RabbitMQFeatures(since: [4, 3], .khepri, redeliveries: 20, earliestData: [4, 2]),
+    Self(since: [3, 8], hasMirrors: true, stores: [.mnesia]),
+    Self(since: [3, 11], hasMirrors: true, stores: [.mnesia], earliestData: [3, 10]),
+    Self(since: [3, 12], hasMirrors: true, stores: [.mnesia], earliestData: [3, 11]),
+    Self(since: [3, 13], hasMirrors: true, stores: [.mnesia], earliestData: [3, 12]),
+    Self(since: [4, 0], stores: [.mnesia, .khepri], redeliveries: 20, earliestData: [3, 13]),
+    Self(since: [4, 2], stores: [.khepri, .mnesia], redeliveries: 20, earliestData: [3, 13]),
+    Self(since: [4, 3], stores: [.khepri], redeliveries: 20, earliestData: [4, 2]),
   ]
 
   /// The row of a release; the first for those before it.
@@ -97,9 +86,7 @@ extension RabbitMQInstallation {
 
   /// What this release has.
   package var features: RabbitMQFeatures { .row(of: release) }
-}
 
-extension RabbitMQInstallation {
   /// Whether a new cluster keeps its metadata in Khepri.
-  package var defaultsToKhepri: Bool { RabbitMQFeatures.row(of: release).stores.first == .khepri }
+  package var defaultsToKhepri: Bool { features.stores.first == .khepri }
 }

@@ -21,11 +21,9 @@ package struct RabbitMQHost: Sendable {
   package static func find(
     home: String?, on places: [NodeHost]
   ) async throws(SystemFailure) -> [RabbitMQHost] {
-    let found = await atOnce(places) { (place) async throws(SystemFailure) in
+    let hosts = try await atOnce(places) { (place) async throws(SystemFailure) in
       RabbitMQHost(place, try await RabbitMQInstallation.find(home: home, on: place.host))
-    }
-    var hosts: [RabbitMQHost] = []
-    for result in found { hosts.append(try result.get()) }
+    }.check()
     try checkVersions(of: hosts)
     return hosts
   }

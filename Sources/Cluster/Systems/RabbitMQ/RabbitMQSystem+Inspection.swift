@@ -95,21 +95,11 @@ extension RabbitMQSystem: JointQueueInspection {
   private func answers(
     _ query: QueueQuery
   ) async -> [NodeID: Result<QueueQuery.Answer, SystemFailure>] {
-    await withTaskGroup(of: (NodeID, Result<QueueQuery.Answer, SystemFailure>).self) { group in
-      for node in nodes {
-        group.addTask {
-          do throws(SystemFailure) {
-            let lines = try await self.call.lines(
-              query.expression, on: node, asking: "its queue status",
-              timeout: Self.questionTimeout)
-            let speaker = self.call.title(of: node)
-            return (node, .success(try query.answer(lines, self.layout, from: speaker)))
-          } catch {
-            return (node, .failure(error))
-          }
-        }
-      }
-      return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
+    let results = await atOnce(nodes) { [self] (node) async throws(SystemFailure) in
+      let lines = try await call.lines(
+        query.expression, on: node, asking: "its queue status", timeout: Self.questionTimeout)
+      return try query.answer(lines, layout, from: call.title(of: node))
     }
+    return Dictionary(uniqueKeysWithValues: zip(nodes, results))
   }
 }
