@@ -92,10 +92,7 @@ package final class HostReach: Sendable {
     }
     return AgentChannel(
       descriptor: process.descriptor, close: { process.close() },
-      reason: {
-        let said = String(decoding: process.errors.suffix(500), as: UTF8.self).oneLine
-        return said.isEmpty ? nil : said
-      })
+      reason: { process.errors.lastWords })
   }
 
   /// Removes what no run needs any more: the host's program and the marks of runs. Its directory
@@ -115,11 +112,7 @@ package final class HostReach: Sendable {
 
   /// Logs out; what was started on the host goes on.
   package func close() async {
-    let visit = state.withLock { state in
-      defer { state = nil }
-      return state
-    }
-    await visit?.session.close()
+    await state.withLock { $0.take() }?.session.close()
   }
 
   private func logIn() async throws(SystemFailure) -> Visit {
@@ -209,14 +202,14 @@ package final class HostReach: Sendable {
 extension SSHResult {
   /// How it ended and what it said, for people.
   fileprivate var words: String {
-    let said = String(decoding: errors.suffix(500), as: UTF8.self).oneLine
-    return said.isEmpty ? "\(ending)" : "\(said) (\(ending))"
+    errors.lastWords.map { "\($0) (\(ending))" } ?? "\(ending)"
   }
 }
 
-extension String {
-  /// Its lines with slashes between them.
-  fileprivate var oneLine: String {
-    split(whereSeparator: \.isNewline).joined(separator: " / ")
+extension [UInt8] {
+  /// The end of a command's error output, on one line; nil if there is none.
+  fileprivate var lastWords: String? {
+    let lines = String(decoding: suffix(500), as: UTF8.self).split(whereSeparator: \.isNewline)
+    return lines.isEmpty ? nil : lines.joined(separator: " / ")
   }
 }

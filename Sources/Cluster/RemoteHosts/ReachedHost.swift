@@ -6,12 +6,12 @@ package import SSH
 /// A host of an inventory that has its program, and an agent when one is needed.
 package struct ReachedHost: Sendable {
   /// What is done there.
-  package let host: any Host
+  package var host: any Host { agent }
   private let agent: AgentHost
   /// The numeric address at which its nodes listen.
   package let address: String
   /// The directory under which everything lies that runs put there.
-  package let directory: String
+  package var directory: String { survey.directory }
   /// The path of `stoat-node` there.
   package let nodeExecutable: String
   /// What it said of itself.
@@ -26,7 +26,6 @@ package struct ReachedHost: Sendable {
     let survey = try await reach.survey()
     self.survey = survey
     self.reach = reach
-    directory = survey.directory
     nodeExecutable = try await reach.programPath()
     address = try await Self.address(of: reach)
     agent = AgentHost(
@@ -34,7 +33,6 @@ package struct ReachedHost: Sendable {
     ) { () async throws(SystemFailure) in
       try await reach.open()
     }
-    host = agent
   }
 
   /// Ends the agent, removes the host's program and logs out; a later use brings it again.

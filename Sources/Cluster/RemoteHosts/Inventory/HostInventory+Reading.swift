@@ -25,9 +25,7 @@ extension HostInventory {
     guard (1...mostHosts).contains(list.count) else {
       throw try root.member("hosts").mismatch(expected: "1 to \(mostHosts) hosts")
     }
-    var hosts: [HostEntry] = []
-    for host in list { try hosts.append(HostEntry(host)) }
-    return hosts
+    return try list.map(HostEntry.init(_:))
   }
 }
 
@@ -45,9 +43,7 @@ extension HostEntry {
   fileprivate init(_ host: JSONReader) throws(JSONError) {
     try host.rejectUnknownMembers(allowed: Self.members)
     let ssh = try host.member("ssh")
-    do throws(InventoryError) {
-      _ = try SSHPlace(try Self.text(ssh))
-    } catch {
+    guard (try? SSHPlace(ssh.string())) != nil else {
       throw ssh.mismatch(expected: "user@name:port, or a host alias from ~/.ssh/config")
     }
     var identities: [String] = []
@@ -67,14 +63,9 @@ extension HostEntry {
   private static let pathWords =
     "an absolute path of at most 200 letters, digits and ._/+@-, without .."
 
-  private static func text(_ ssh: JSONReader) throws(InventoryError) -> String {
-    guard let text = try? ssh.string() else { throw InventoryError("not a string") }
-    return text
-  }
-
   private static func isName(_ text: String) -> Bool {
-    (1...40).contains(text.utf8.count) && text.utf8.allSatisfy { isPlain($0, besides: "._-") }
-      && text.utf8.first.map { isPlain($0, besides: "") } ?? false
+    (1...40).contains(text.utf8.count) && isPlain(text, besides: "._-")
+      && isPlain(text.prefix(1), besides: "")
   }
 
   /// Whether a text is a numeric IPv4 address.
@@ -86,18 +77,12 @@ extension HostEntry {
 
   private static func isPath(_ text: String) -> Bool {
     (2...201).contains(text.utf8.count) && text.hasPrefix("/")
-      && text.utf8.allSatisfy { isPlain($0, besides: "._/+@-") }
+      && isPlain(text, besides: "._/+@-")
       && !text.fields(separatedBy: "/").contains("..")
   }
 
-  private static func isPlain(_ byte: UInt8, besides others: StaticString) -> Bool {
-    switch byte {
-    case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-      UInt8(ascii: "0")...UInt8(ascii: "9"):
-      true
-    default:
-      UnsafeBufferPointer(start: others.utf8Start, count: others.utf8CodeUnitCount).contains(byte)
-    }
+  private static func isPlain(_ text: some StringProtocol, besides others: String) -> Bool {
+    text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || others.contains($0)) }
   }
 }
 
