@@ -33,7 +33,7 @@ struct FuseMount: Sendable {
     }
     self.ended = ended
     disk = Disk(root: root)
-    guard let session = Self.makeSession(for: disk), let path = Self.resolved(directory),
+    guard let session = Self.makeSession(for: disk), let path = LocalHost().resolvedPath(directory),
       fuse_session_mount(session, path) == 0
     else {
       throw SystemFailure(
@@ -67,12 +67,6 @@ struct FuseMount: Sendable {
     _ = stoat_fuse_loop(session, configuration)
     fuse_loop_cfg_destroy(configuration)
     ended.wake()
-  }
-
-  private static func resolved(_ path: String) -> String? {
-    guard let resolved = realpath(path, nil) else { return nil }
-    defer { free(resolved) }
-    return String(cString: resolved)
   }
 
   private static func makeSession(for disk: Disk) -> OpaquePointer? {
