@@ -174,10 +174,9 @@ struct ChannelTap {
     run.topology.pendingChanges -= changes.count
     // An unanswered delete or unbind may have taken effect.
     for case .queue(let request) in changes where closeCode == nil {
-      if case .delete = request {
-        apply(.queue(request), &run)
-      } else if case .unbind = request {
-        apply(.queue(request), &run)
+      switch request {
+      case .delete, .unbind: apply(.queue(request), &run)
+      default: break
       }
     }
     publisher.close(doubt, because: reason, &run)

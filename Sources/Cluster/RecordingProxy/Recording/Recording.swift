@@ -147,13 +147,8 @@ struct ChannelSessions {
     return open[open.count - 1]
   }
 
-  mutating func close(
-    because reason: String, _ run: Recording,
-    where isAffected: (Recording.Session) -> Bool = { _ in true }
-  ) {
-    for session in open where isAffected(session) {
-      run.emit(.sessionLost(session.id, reason: SessionLoss(reason)))
-    }
-    open.removeAll(where: isAffected)
+  mutating func close(because reason: String, _ run: Recording) {
+    for session in open { run.emit(.sessionLost(session.id, reason: SessionLoss(reason))) }
+    open.removeAll()
   }
 }
