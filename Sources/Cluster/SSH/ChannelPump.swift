@@ -41,8 +41,8 @@ final class ChannelPump {
   private var hasOutputEnded = false
   private var isEndPassedOn = false
   private(set) var isClosedByHost = false
-  private var status: Int32?
-  private var signal: String?
+  fileprivate var status: Int32?
+  fileprivate var signal: String?
 
   /// Nil if libssh has no memory left.
   init?(_ order: ChannelOrder, on wire: Wire) {
@@ -91,8 +91,8 @@ final class ChannelPump {
     return count
   }
 
-  fileprivate func end(output: Bool = true, channel: Bool = false) {
-    hasOutputEnded = hasOutputEnded || output
+  fileprivate func end(channel: Bool = false) {
+    hasOutputEnded = true
     guard channel else { return }
     isClosedByHost = true
     if let status {
@@ -103,9 +103,6 @@ final class ChannelPump {
       order.ending.set(.lost("\(wire.place) closed the channel without an exit status"))
     }
   }
-
-  fileprivate func note(status: Int32) { self.status = status }
-  fileprivate func note(signal: String) { self.signal = signal }
 
   /// How many of the bytes the reader took, or would have taken if there were one.
   private func deliver(_ bytes: UnsafeRawBufferPointer) -> Int {
@@ -151,10 +148,10 @@ private func channelCallbacks() -> ssh_channel_callbacks_struct {
   callbacks.channel_eof_function = { _, _, pump in ChannelPump.at(pump)?.end() }
   callbacks.channel_close_function = { _, _, pump in ChannelPump.at(pump)?.end(channel: true) }
   callbacks.channel_exit_status_function = { _, _, status, pump in
-    ChannelPump.at(pump)?.note(status: status)
+    ChannelPump.at(pump)?.status = status
   }
   callbacks.channel_exit_signal_function = { _, _, signal, _, _, _, pump in
-    ChannelPump.at(pump)?.note(signal: signal.map { String(cString: $0) } ?? "unknown")
+    ChannelPump.at(pump)?.signal = signal.map { String(cString: $0) } ?? "unknown"
   }
   return callbacks
 }

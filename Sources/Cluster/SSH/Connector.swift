@@ -54,11 +54,7 @@ enum Connector {
     var code = status == 0 ? 0 : errno
     if code == EINPROGRESS {
       code = ETIMEDOUT
-      var entries = [
-        pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0),
-        pollfd(fd: mailbox.outlet, events: Int16(POLLIN), revents: 0),
-      ]
-      if poll(&entries, 2, milliseconds) > 0, entries[0].revents != 0 {
+      if mailbox.wait(orFor: Int16(POLLOUT), on: descriptor, milliseconds: milliseconds) {
         var length = size
         getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &code, &length)
       }
@@ -85,11 +81,7 @@ enum Connector {
       close(far)
     }
     if !isStarted { close(far) }
-    var entries = [
-      pollfd(fd: pair.near, events: Int16(POLLIN), revents: 0),
-      pollfd(fd: mailbox.outlet, events: Int16(POLLIN), revents: 0),
-    ]
-    poll(&entries, 2, limit.milliseconds)
+    mailbox.wait(orFor: Int16(POLLIN), on: pair.near, milliseconds: limit.milliseconds)
     if mailbox.isDisconnecting { throw .givenUp(host) }
     guard let answer = answer.value else {
       throw SystemFailure(

@@ -1,4 +1,5 @@
 import Glibc
+import Hosts
 import Locks
 
 /// What others want of a session's thread, and how they wake it.
@@ -20,19 +21,14 @@ final class Mailbox: Sendable {
   }
 
   /// What the thread polls for input.
-  let outlet: Int32
-  private let inlet: Int32
+  var outlet: Int32 { pipe.outlet }
+  private let pipe: WakePipe
   private let state = Lock(State())
 
   /// Nil if the process has no descriptors left; `errno` says why.
   init?() {
-    guard let pair = SocketPair() else { return nil }
-    (outlet, inlet) = (pair.near, pair.far)
-  }
-
-  deinit {
-    Glibc.close(outlet)
-    Glibc.close(inlet)
+    guard let pipe = WakePipe() else { return nil }
+    self.pipe = pipe
   }
 
   /// Leaves an order; false if the thread has ended.
@@ -43,32 +39,32 @@ final class Mailbox: Sendable {
       state.orders.append(order)
       return (true, state.orders.count == 1)
     }
-    if isFirst { wake() }
+    if isFirst { pipe.wake() }
     return isTaken
   }
 
-  /// Makes the thread look up, even if nothing is left for it.
-  func wake() {
-    withUnsafeBytes(of: UInt8(1)) { _ = Socket.send(inlet, $0) }
+  /// Waits for `events` on a descriptor, for an order, or for the timeout; true if the descriptor
+  /// is ready.
+  @discardableResult
+  func wait(orFor events: Int16, on descriptor: Int32, milliseconds: Int32) -> Bool {
+    var entries = [
+      pollfd(fd: descriptor, events: events, revents: 0),
+      pollfd(fd: outlet, events: Int16(POLLIN), revents: 0),
+    ]
+    return poll(&entries, 2, milliseconds) > 0 && entries[0].revents != 0
   }
 
   /// Takes all orders, in the order in which they came.
   func take() -> [Order] {
-    withUnsafeTemporaryAllocation(byteCount: 64, alignment: 1) { bytes in
-      while Socket.receive(outlet, bytes) == bytes.count {}
-    }
-    return state.withLock { state in
-      defer { state.orders = [] }
-      return state.orders
-    }
+    pipe.drain()
+    return state.withLock { exchange(&$0.orders, with: []) }
   }
 
   /// Takes no more orders; those that nobody has read are returned.
   func close() -> [Order] {
     state.withLock { state in
       state.isOver = true
-      defer { state.orders = [] }
-      return state.orders
+      return exchange(&state.orders, with: [])
     }
   }
 

@@ -70,11 +70,7 @@ package final class SSHProcess: Sendable {
 
   /// Closes the channel and the descriptor.
   package func close() {
-    let isFirst = isClosed.withLock { isClosed in
-      defer { isClosed = true }
-      return !isClosed
-    }
-    guard isFirst else { return }
+    if isClosed.withLock({ exchange(&$0, with: true) }) { return }
     mailbox.post(.close(order))
     Glibc.close(descriptor)
   }

@@ -57,10 +57,7 @@ struct UnsupportedSetting: Hashable, Sendable {
 extension SSHSettings {
   /// Adds the unsupported settings that affect `stages` to a failure.
   func explain(_ failure: SystemFailure, at stages: [UnsupportedSetting.Stage]) -> SystemFailure {
-    let relevant = unsupported.filter { setting in
-      guard let stage = setting.stage else { return true }
-      return stages.contains(stage)
-    }
+    let relevant = unsupported.filter { $0.stage.map(stages.contains) ?? true }
     guard !relevant.isEmpty else { return failure }
     let list = relevant.map(\.text).joined(separator: "; ")
     return SystemFailure(

@@ -63,7 +63,7 @@ final class Wire {
         throw SystemFailure(.timedOut, "\(place): \(what()) within \(limit.written)")
       }
       if mailbox.isDisconnecting { throw .givenUp(place) }
-      wait(limit.milliseconds)
+      mailbox.wait(orFor: events, on: ssh_get_fd(session), milliseconds: limit.milliseconds)
     }
   }
 
@@ -71,14 +71,6 @@ final class Wire {
   var events: Int16 {
     let flags = ssh_get_poll_flags(session)
     return Int16(POLLIN) | (flags & SSH_WRITE_PENDING != 0 ? Int16(POLLOUT) : 0)
-  }
-
-  private func wait(_ milliseconds: Int32) {
-    withUnsafeTemporaryAllocation(of: pollfd.self, capacity: 2) { entries in
-      entries[0] = pollfd(fd: ssh_get_fd(session), events: events, revents: 0)
-      entries[1] = pollfd(fd: mailbox.outlet, events: Int16(POLLIN), revents: 0)
-      poll(entries.baseAddress, 2, milliseconds)
-    }
   }
 }
 
