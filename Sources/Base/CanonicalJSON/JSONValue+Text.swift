@@ -69,15 +69,10 @@ extension JSONValue {
       case UInt8(ascii: "\t"): bytes.append(contentsOf: #"\t"#.utf8)
       case 0..<0x20:
         bytes.append(contentsOf: #"\u00"#.utf8)
-        bytes.append(hexDigit(byte >> 4))
-        bytes.append(hexDigit(byte & 15))
+        for digit in [byte >> 4, byte & 15] { bytes += String(digit, radix: 16).utf8 }
       default: bytes.append(byte)
       }
     }
     bytes.append(UInt8(ascii: "\""))
-  }
-
-  private static func hexDigit(_ value: UInt8) -> UInt8 {
-    value < 10 ? UInt8(ascii: "0") + value : UInt8(ascii: "a") + value - 10
   }
 }

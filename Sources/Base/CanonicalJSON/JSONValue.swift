@@ -1,3 +1,5 @@
+import Environment
+
 /// A JSON document whose members keep their order and whose numbers are whole.
 ///
 /// There are no floating-point numbers: durations are integer nanoseconds, and 64-bit patterns such
@@ -52,11 +54,7 @@ extension JSONValue {
 
   /// A duration in nanoseconds, cut to the range of `Int64` (292 years).
   public static func nanoseconds(_ duration: Duration) -> JSONValue {
-    let (seconds, attoseconds) = duration.components
-    let (whole, overflow) = seconds.multipliedReportingOverflow(by: 1_000_000_000)
-    if overflow { return .integer(seconds < 0 ? .min : .max) }
-    let (sum, overflowed) = whole.addingReportingOverflow(attoseconds / 1_000_000_000)
-    return .integer(overflowed ? (seconds < 0 ? .min : .max) : sum)
+    .integer(duration.nanoseconds)
   }
 }
 
