@@ -54,9 +54,7 @@ struct QuantityScanner {
     let letters = rest.prefix { $0.properties.isAlphabetic }
     rest = rest.dropFirst(letters.count)
     skipSpace()
-    var unit = ""
-    unit.unicodeScalars.append(contentsOf: letters)
-    return unit
+    return String(String.UnicodeScalarView(letters))
   }
 
   private mutating func takeDigits() -> [Int128] {

@@ -3,10 +3,6 @@
 /// The algorithms are Blackman and Vigna's (public domain, prng.di.unimi.it). Bounded draws are
 /// our own, so that a seed gives the same plan whatever the standard library does.
 public struct SeededGenerator: RandomNumberGenerator, Hashable, Sendable {
-  private var state: (UInt64, UInt64, UInt64, UInt64) {
-    get { (s0, s1, s2, s3) }
-    set { (s0, s1, s2, s3) = newValue }
-  }
   private var s0: UInt64 = 0
   private var s1: UInt64 = 0
   private var s2: UInt64 = 0
@@ -19,7 +15,7 @@ public struct SeededGenerator: RandomNumberGenerator, Hashable, Sendable {
   /// A generator for `seed`.
   public init(seed: UInt64) {
     var source = seed
-    state = (
+    (s0, s1, s2, s3) = (
       Self.splitmix(&source), Self.splitmix(&source), Self.splitmix(&source),
       Self.splitmix(&source)
     )

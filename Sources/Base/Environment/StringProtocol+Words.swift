@@ -3,17 +3,13 @@ extension StringProtocol {
   package var trimmingSpace: String {
     var scalars = Array(String(self).unicodeScalars).drop { $0.properties.isWhitespace }
     while scalars.last?.properties.isWhitespace == true { scalars.removeLast() }
-    var text = ""
-    text.unicodeScalars.append(contentsOf: scalars)
-    return text
+    return String(String.UnicodeScalarView(scalars))
   }
 
   /// The runs of text between white space, no-break spaces and line ends included.
   package var spaceSeparatedWords: [String] {
-    Array(String(self).unicodeScalars).split { $0.properties.isWhitespace }.map { scalars in
-      var word = ""
-      word.unicodeScalars.append(contentsOf: scalars)
-      return word
+    Array(String(self).unicodeScalars).split { $0.properties.isWhitespace }.map {
+      String(String.UnicodeScalarView($0))
     }
   }
 
