@@ -10,15 +10,10 @@ struct YAMLConverter {
   /// The longest name of a member, in bytes.
   static let nameLimit = 64
 
-  private let file: String
-  private let allowsNull: Bool
+  let file: String
+  let allowsNull: Bool
   /// The lines by path.
   private(set) var lines: [String: Int] = [:]
-
-  init(file: String, allowsNull: Bool) {
-    self.file = file
-    self.allowsNull = allowsNull
-  }
 
   /// The value of `node`, which stands at `path`.
   mutating func value(
