@@ -231,7 +231,7 @@ package struct Availability: Checker {
 
 extension Action {
   /// The message that is published; nil for anything else.
-  fileprivate var message: MessageID? {
+  var message: MessageID? {
     if case .publish(let message) = self { message } else { nil }
   }
 

@@ -110,12 +110,7 @@ package struct ConfirmProtocol: Checker {
       throw CheckerFailure(
         "session \(opening.session) is opened by a client that the header omits")
     }
-    let place = Int(opening.session.rawValue)
-    guard place < HistoryIndex.maximumSession else {
-      throw HistoryIndex.sessionLimitFailure(place)
-    }
-    let missing = place + 1 - sessions.count
-    if missing > 0 { sessions.append(contentsOf: repeatElement(nil, count: missing)) }
+    let place = try sessions.place(of: opening.session, adding: nil)
     sessions[place] = try Session(queue: index.place(of: client.queue), owner: opening)
   }
 
@@ -123,23 +118,22 @@ package struct ConfirmProtocol: Checker {
 
   private mutating func invoke(_ invocation: Invocation) throws(CheckerFailure) {
     let queue = try index.place(of: invocation.queue)
-    var message: MessageID?
-    if case .publish(let published) = invocation.action { message = published }
+    let message = invocation.action.message
     try operations.open(invocation.operation, OpenPublish(queue: queue, message: message))
   }
 
   private mutating func write(_ written: Written) throws(CheckerFailure) {
     guard written.sequence > 0 else { return }
-    var operation = operations[written.operation]
+    let operation = operations[written.operation]
     let place = try self.place(of: written.session)
     var entry = UnansweredPublishes.Entry(
       message: operation?.message, operation: written.operation)
     entry.writtenAt = now
     try sessions[place]?.unanswered.assign(written.sequence, entry)
-    if operation != nil {
-      operation?.session = written.session
-      operation?.sequence = written.sequence
-      if let operation { operations.update(written.operation, operation) }
+    if var operation {
+      operation.session = written.session
+      operation.sequence = written.sequence
+      operations.update(written.operation, operation)
     }
   }
 

@@ -33,9 +33,6 @@ package struct UnansweredPublishes: Sendable {
   /// The highest number given so far; numbers begin at 1.
   package var last: UInt64 { first + UInt64(entries.count) - 1 }
 
-  /// How many numbers are unanswered.
-  var count: Int { entries[head...].count { !$0.isAnswered } }
-
   /// Those that are unanswered, with their numbers, in order.
   var unanswered: [(sequence: UInt64, entry: Entry)] {
     (head..<entries.count).filter { !entries[$0].isAnswered }
@@ -74,10 +71,8 @@ package struct UnansweredPublishes: Sendable {
 
   /// Answers one number; false if it was answered before. The number must have been given.
   package mutating func answer(_ sequence: UInt64) -> Bool {
-    guard sequence >= first else { return false }
-    let place = Int(sequence - first)
-    guard place >= head, !entries[place].isAnswered else { return false }
-    entries[place].isAnswered = true
+    guard isUnanswered(sequence) else { return false }
+    entries[Int(sequence - first)].isAnswered = true
     trim()
     return true
   }

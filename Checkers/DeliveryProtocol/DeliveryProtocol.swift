@@ -51,7 +51,6 @@ package struct DeliveryProtocol: Checker {
   private var unasked: [Unasked] = []
   /// By client: when it asked for a consumer first.
   private var consumedAt: [Instant?]
-  private var isOver = false
 
   /// A checker for one history.
   package init(header: HistoryHeader, criteria: Criteria) {
@@ -83,8 +82,7 @@ package struct DeliveryProtocol: Checker {
       let place = try place(of: session)
       if reason.breach != nil { try breach(of: place, reason.words, at: event.at) }
       // Sessions that the harness closes after the run tell nothing about the broker.
-      if !isOver, sessions[place].lostAt == nil { sessions[place].lostAt = event.at }
-    case .phase(.done): isOver = true
+      if !vacuity.isOver, sessions[place].lostAt == nil { sessions[place].lostAt = event.at }
     default: break
     }
   }
@@ -98,13 +96,10 @@ package struct DeliveryProtocol: Checker {
       let id = index.header.queues[place].id
       // A queue of dead letters need not have publishers of its own.
       let received = index.receivesDeadLetters(id) ? queue.deliveries : 0
-      return Finding(
-        guarantee: .deliveryProtocol, queue: id,
-        judgement: vacuity.judge(
-          violations: queue.violations.count, confirmed: max(queue.confirmed, received),
-          untested: queue.deliveries > 0 ? nil : "nothing was delivered"),
-        violations: queue.violations.count, witnesses: queue.violations.witnesses,
-        exercises: [Exercise(.deliveries, queue.deliveries)])
+      return vacuity.finding(
+        .deliveryProtocol, of: id, queue.violations, confirmed: max(queue.confirmed, received),
+        exercises: [Exercise(.deliveries, queue.deliveries)],
+        untested: queue.deliveries > 0 ? nil : "nothing was delivered")
     }
     return CheckerReport(findings: findings, measures: [])
   }
@@ -210,11 +205,6 @@ package struct DeliveryProtocol: Checker {
   }
 
   private mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {
-    let place = Int(session.rawValue)
-    guard place < HistoryIndex.maximumSession else {
-      throw HistoryIndex.sessionLimitFailure(place)
-    }
-    while sessions.count <= place { sessions.append(Session()) }
-    return place
+    try sessions.place(of: session, adding: Session())
   }
 }

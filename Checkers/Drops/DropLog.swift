@@ -135,7 +135,6 @@ struct DropLog: Sendable {
   private var publishedAt: [MessageID: Int64] = [:]
   private var sessionsLostAt: [SessionID: Int64] = [:]
   private var firstPausedAt = Int64.max
-  private var isOver = false
 
   init(_ index: HistoryIndex) {
     self.index = index
@@ -155,12 +154,11 @@ struct DropLog: Sendable {
     case .delivered(let delivery):
       let queue = try index.place(of: delivery.queue)
       receive(delivery.receipt, from: queue, at: at)
-    case .sessionLost(let session, _) where !isOver:
+    case .sessionLost(let session, _) where !disturbance.isOver:
       sessionsLostAt[session] = at
       for queue in queues.indices { queues[queue].unsubscribe(session, at: at) }
     case .fault(let fault): note(fault, at: at)
-    case .broker(let seen) where !isOver: try note(seen, at: at)
-    case .phase(.done): isOver = true
+    case .broker(let seen) where !disturbance.isOver: try note(seen, at: at)
     default: break
     }
   }

@@ -12,7 +12,6 @@ struct PossibleDrops: Sendable {
   /// Whether a session was lost or an operation got no answer before the end of the run.
   private var hadClientFailure = false
   private var hadRequeue = false
-  private var isOver = false
 
   init(criteria: Criteria) {
     allowances = criteria.allowances.filter(\.canLose)
@@ -23,7 +22,7 @@ struct PossibleDrops: Sendable {
 
   @inline(__always)
   mutating func observe(_ event: TimedEvent) {
-    if !allowances.isEmpty, !isOver { record(event) }
+    if !allowances.isEmpty, !disturbance.isOver { record(event) }
   }
 
   private mutating func record(_ event: TimedEvent) {
@@ -36,7 +35,6 @@ struct PossibleDrops: Sendable {
       if firstPublish == nil { firstPublish = event.at }
     case .sessionLost, .completed(_, .info): hadClientFailure = true
     case .settled(let settlement): if !settlement.kind.isFinal { hadRequeue = true }
-    case .phase(.done): isOver = true
     default: break
     }
   }

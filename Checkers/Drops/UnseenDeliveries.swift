@@ -91,6 +91,7 @@ struct UnseenDeliveries: Sendable {
 /// For each position, the greatest value up to it.
 func runningMaxima(_ values: [Int64]) -> [Int64] {
   var results: [Int64] = []
+  results.reserveCapacity(values.count)
   for value in values { results.append(max(results.last ?? value, value)) }
   return results
 }

@@ -178,7 +178,7 @@ extension Ledger {
     if queues[arrival.queue].cancels.explain(publishedAt: publishedAt) { return }
     report(\.flaggedFirst, of: arrival.queue) {
       $0.witness(
-        arrival, from: nil,
+        arrival,
         "had the redelivered flag set, with no earlier delivery possible, when it reached "
           + "\($0.sessions.name(of: arrival.session))")
     }
@@ -217,12 +217,9 @@ extension Ledger {
     guard !arrival.receipt.redelivered, state.session != .max, !state.flags.contains(.unordered)
     else { return }
     let key = OrderKey(publisher: state.session, queue: state.queue)
-    guard let last = sessions[arrival.session].lastFirst[key] else {
-      sessions[arrival.session].lastFirst[key] = (state.operation, arrival.receipt.tag)
-      return
-    }
-    queues[arrival.queue].exercise.orderedPairs += 1
-    guard last.operation > state.operation else {
+    let last = sessions[arrival.session].lastFirst[key]
+    if last != nil { queues[arrival.queue].exercise.orderedPairs += 1 }
+    guard let last, last.operation > state.operation else {
       sessions[arrival.session].lastFirst[key] = (state.operation, arrival.receipt.tag)
       return
     }
@@ -231,7 +228,7 @@ extension Ledger {
     mark(.outOfOrder, arrival.slot)
     report(\.outOfOrder, of: arrival.queue) {
       var witness = $0.witness(
-        arrival, from: nil,
+        arrival,
         "was overtaken by the message of \(OperationID(last.operation)), which "
           + "\(SessionID(state.session), of: nil) published later, and was first delivered to "
           + $0.sessions.name(of: arrival.session))
@@ -291,11 +288,11 @@ extension Ledger {
     if compared == Self.mostHolders { queues[arrival.queue].totals.possibleOverlaps += left }
   }
 
-  private func witness(_ arrival: Arrival, from: Instant?, _ text: WitnessText) -> Witness {
+  private func witness(_ arrival: Arrival, _ text: WitnessText) -> Witness {
     Witness(
       message: arrival.receipt.message,
       operations: [OperationID(messages[arrival.slot].operation)],
-      from: from ?? arrival.at, to: arrival.at,
+      from: arrival.at, to: arrival.at,
       text: "\(arrival.receipt.message) \(text) at \(arrival.at.text)")
   }
 }

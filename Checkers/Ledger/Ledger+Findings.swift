@@ -107,13 +107,11 @@ extension Ledger {
     let totals = queue.totals
     let letters =
       totals.lettersOut + totals.undrainedLetters + totals.undrainedConfirmed
-    let wereAny = letters > 0
-    let doubt = undrainedDoubt(of: queue)
     return finding(
       .deadLetters, of: queue, sum(queue.lost, queue.lostLetters),
       confirmed: queue.totals.confirmed + queue.totals.lettersIn,
-      untested: wereAny ? nil : "no message of the queue expired or was discarded", doubt: doubt,
-      exercises: [Exercise(.deadLetters, letters)])
+      untested: letters > 0 ? nil : "no message of the queue expired or was discarded",
+      doubt: undrainedDoubt(of: queue), exercises: [Exercise(.deadLetters, letters)])
   }
 
   private func undrainedDoubt(of queue: QueueLedger) -> String? {

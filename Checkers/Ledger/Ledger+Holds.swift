@@ -5,16 +5,9 @@ import Operations
 extension Ledger {
   mutating func settle(_ settlement: Settlement, at: Instant) throws(CheckerFailure) {
     let session = try sessions.place(of: settlement.session)
-    if settlement.multiple {
-      if settlement.kind.isFinal { settleUnseen(of: session) }
-      let bound = settlement.tag == 0 ? .max : settlement.tag
-      while let held = sessions[session].held.takeFirst(through: bound) {
-        release(held, settlement.kind, session: session, at: at)
-      }
-    } else {
-      while let held = sessions[session].held.take(settlement.tag) {
-        release(held, settlement.kind, session: session, at: at)
-      }
+    if settlement.multiple, settlement.kind.isFinal { settleUnseen(of: session) }
+    while let held = sessions[session].held.takeNext(of: settlement) {
+      release(held, settlement.kind, session: session, at: at)
     }
   }
 

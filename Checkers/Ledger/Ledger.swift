@@ -220,12 +220,6 @@ package struct Ledger: Checker {
     sessions.lose(place)
   }
 
-  /// A proof of emptiness comes before all else of its instant.
-  private mutating func precede(_ at: Instant, of place: Int) {
-    touched.letProofPrecede(
-      at: at, of: place, number: queues[place].proofs.count, &messages)
-  }
-
   private mutating func disturb() {
     for place in queues.indices { queues[place].exercise.challenge() }
     if !disturbance.cameUnplanned { sessions.disturb(from: disturbance.from) }
@@ -237,13 +231,11 @@ package struct Ledger: Checker {
       throw CheckerFailure("a drained or undrained event at \(at.text) names no queue")
     }
     let place = try index.place(of: queue)
-    if event.kind == .drained {
-      precede(at, of: place)
-      queues[place].prove(at: at)
-    } else if event.emptiness?.saysVanished(of: index.header.nodes) == true {
-      precede(at, of: place)
-      queues[place].vanish(at: at)
-    }
+    let isDrained = event.kind == .drained
+    guard isDrained || event.emptiness?.saysVanished(of: index.header.nodes) == true else { return }
+    // A proof of emptiness comes before all else of its instant.
+    touched.letProofPrecede(at: at, of: place, number: queues[place].proofs.count, &messages)
+    queues[place].prove(at: at, isSettling: isDrained)
   }
 }
 

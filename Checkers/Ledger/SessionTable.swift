@@ -79,15 +79,8 @@ struct SessionTable: Sendable {
 
   /// The place of a session, which need not have been opened in the history.
   mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {
-    let place = Int(session.rawValue)
-    guard place < HistoryIndex.maximumSession else {
-      throw HistoryIndex.sessionLimitFailure(place)
-    }
-    let missing = place + 1 - sessions.count
-    if missing > 0 {
-      sessions.append(contentsOf: repeatElement(LedgerSession(), count: missing))
-      isKnown.append(contentsOf: repeatElement(false, count: missing))
-    }
+    let place = try sessions.place(of: session, adding: LedgerSession())
+    isKnown.extend(through: place, with: false)
     if !isKnown[place] {
       isKnown[place] = true
       live.append(place)

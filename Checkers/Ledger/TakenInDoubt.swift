@@ -20,27 +20,20 @@ struct TakenInDoubt: Sendable {
   private mutating func change(_ action: Action, _ epoch: Int, by difference: Int) {
     switch action {
     case .take:
-      makeRoom(for: epoch)
+      takes.extend(through: epoch, with: 0)
       takes[epoch] += difference
     case .drain:
-      makeRoom(for: epoch)
+      drains.extend(through: epoch, with: 0)
       drains[epoch] += difference
     case .publish, .get, .consume, .cancel: break
     }
-  }
-
-  private mutating func makeRoom(for epoch: Int) {
-    let missing = epoch + 1 - takes.count
-    if missing <= 0 { return }
-    takes.append(contentsOf: repeatElement(0, count: missing))
-    drains.append(contentsOf: repeatElement(0, count: missing))
   }
 
   /// How many operations are in doubt.
   var count: Int { takes.reduce(0, +) + drains.reduce(0, +) }
 
   /// The most messages that may have been taken at any time; nil if there is no limit.
-  var limit: Int? { limit(beforeProof: takes.count) }
+  var limit: Int? { limit(beforeProof: max(takes.count, drains.count)) }
 
   /// The most messages that may have been taken before the proof with this number, from 0; nil if
   /// there is no limit.

@@ -51,9 +51,7 @@ package struct LinearizableQueueChecker: Checker {
     rules = criteria.rules
     periods = DisturbedPeriods(ignoresClientFaults: criteria.rules >= .evidence)
     queues = header.queues.map { queue in
-      PolledQueue(
-        isJudged: queue.deadLetters == nil && !index.receivesDeadLetters(queue.id),
-        isQuorum: queue.kind == .quorum)
+      PolledQueue(isJudged: index.lettersReason(queue) == nil, isQuorum: queue.kind == .quorum)
     }
     drains = Array(repeating: -1, count: index.clientBound)
     hasBatches = SystemLabel(header.system).isImported
@@ -71,10 +69,10 @@ package struct LinearizableQueueChecker: Checker {
       try complete(operation, outcome, at: event.at)
     case .delivered(let delivery): queues[try index.place(of: delivery.queue)].notePush()
     case .settled(let settlement):
-      let place = try place(of: settlement.session)
+      let place = try loans.place(of: settlement.session, adding: SessionLoans())
       loans[place].settle(settlement, at: event.at) { queues[$0.queue].end($0) }
     case .sessionLost(let session, _) where !vacuity.isOver:
-      let place = try place(of: session)
+      let place = try loans.place(of: session, adding: SessionLoans())
       loans[place].lose(isDisturbed: !disturbance.isNone) { queues[$0.queue].end($0) }
     default: break
     }
@@ -171,12 +169,7 @@ package struct LinearizableQueueChecker: Checker {
 
   /// Why a queue is not judged; nil if it is.
   private func exemption(of queue: PolledQueue, _ description: QueueDescription) -> String? {
-    if description.deadLetters != nil {
-      return "its messages may expire or be dead-lettered, which clients cannot observe"
-    }
-    if index.receivesDeadLetters(description.id) {
-      return "it receives dead letters from another queue, at times that clients cannot observe"
-    }
+    if let reason = index.lettersReason(description) { return reason }
     if queue.isPushed {
       return "messages were pushed to consumers; linearizability needs polling with basic.get"
     }
@@ -236,7 +229,7 @@ package struct LinearizableQueueChecker: Checker {
     case .dequeue(let queue, let dequeue, let isTake, let askedAt):
       var loan = QueueOperations.final
       if case .ok(.message(let receipt)) = outcome {
-        let place = try place(of: receipt.session)
+        let place = try loans.place(of: receipt.session, adding: SessionLoans())
         loans[place].pass(askedAt: askedAt, of: queue) { queues[$0.queue].prove($0, at: at) }
         if !isTake, queues[queue].isRecorded {
           loan = queues[queue].lend(askedAt: askedAt, at: at)
@@ -251,15 +244,5 @@ package struct LinearizableQueueChecker: Checker {
       queues[queue].endDrain(drain, outcome, at: at)
     case .other: break
     }
-  }
-
-  private mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {
-    let place = Int(session.rawValue)
-    guard place < HistoryIndex.maximumSession else {
-      throw HistoryIndex.sessionLimitFailure(place)
-    }
-    let missing = place + 1 - loans.count
-    if missing > 0 { loans.append(contentsOf: repeatElement(SessionLoans(), count: missing)) }
-    return place
   }
 }

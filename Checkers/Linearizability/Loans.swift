@@ -7,12 +7,6 @@ struct Loan: Sendable {
   var queue: Int
   var number: Int32
   var end = QueueOperations.LoanEnd.unknown
-
-  func ended(_ end: QueueOperations.LoanEnd) -> Loan {
-    var loan = self
-    loan.end = end
-    return loan
-  }
 }
 
 /// What one session got and did not take for good, by delivery tag, so that what excuses a message
@@ -41,22 +35,13 @@ struct SessionLoans: Sendable {
 
   /// Takes a settlement; calls `body` with each message that was given back.
   mutating func settle(_ settlement: Settlement, at: Instant, _ body: (Loan) -> Void) {
-    if settlement.multiple {
-      let bound = settlement.tag == 0 ? UInt64.max : settlement.tag
-      while let tag = held.takeFirst(through: bound) { settle(tag, settlement.kind, at: at, body) }
-    } else if let tag = held.take(settlement.tag) {
-      settle(tag, settlement.kind, at: at, body)
-    }
-  }
-
-  private mutating func settle(
-    _ tag: HeldTag, _ kind: SettlementKind, at: Instant, _ body: (Loan) -> Void
-  ) {
-    let loan = Loan(queue: Int(tag.queue), number: Int32(bitPattern: tag.slot.rawValue))
-    settled.append(Settled(loan: loan, at: at))
-    if !kind.isFinal {
+    while let tag = held.takeNext(of: settlement) {
+      var loan = Loan(queue: Int(tag.queue), number: Int32(bitPattern: tag.slot.rawValue))
+      settled.append(Settled(loan: loan, at: at))
+      if settlement.kind.isFinal { continue }
       // Events of one instant may have happened in either order.
-      body(loan.ended(receivedAt < at ? .givenBack : .unknown))
+      loan.end = receivedAt < at ? .givenBack : .unknown
+      body(loan)
     }
   }
 

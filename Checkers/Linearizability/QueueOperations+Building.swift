@@ -121,9 +121,8 @@ extension QueueOperations {
   }
 
   private mutating func hold(_ value: Int32, _ loan: Int32) {
-    let missing = Int(value) + 1 - holders.count
-    if loan == Self.final, missing > 0 { return }
-    if missing > 0 { holders.append(contentsOf: repeatElement(Self.final, count: missing)) }
+    if loan == Self.final, value >= holders.count { return }
+    holders.extend(through: Int(value), with: Self.final)
     holders[Int(value)] = loan
   }
 

@@ -94,26 +94,13 @@ extension PolledQueue {
     if case .fresh(let dequeue, nil) = witness {
       return recorder.firstStranger.flatMap { $0.operation == dequeue ? $0.message : nil }
     }
-    let value: Int32? =
-      switch witness {
-      case .fresh(_, let value): value
-      case .repeated(let value, _, _): value
-      case .order(let element, _, _), .lost(let element, _, _), .empty(_, let element, _):
-        element.value
-      }
-    return value.flatMap { recorder.values.message(of: $0) }
+    return witness.value.flatMap { recorder.values.message(of: $0) }
   }
 
   /// When the message that it is about began to be published.
   private func start(of witness: QueueWitness) -> Instant? {
-    let value: Int32? =
-      switch witness {
-      case .fresh: nil
-      case .repeated(let value, _, _): value
-      case .order(let element, _, _), .lost(let element, _, _), .empty(_, let element, _):
-        element.value
-      }
-    guard let value else { return nil }
+    if case .fresh = witness { return nil }
+    guard let value = witness.value else { return nil }
     let rank = recorder.operations.values[Int(value)].published
     return rank == QueueOperations.never ? nil : recorder.times.instant(of: Int(rank))
   }

@@ -60,6 +60,15 @@ package enum QueueWitness: Hashable, Sendable {
     }
   }
 
+  /// The value that it is about; nil for one that was never published.
+  var value: Int32? {
+    switch self {
+    case .fresh(_, let value): value
+    case .repeated(let value, _, _): value
+    case .order(let first, _, _), .lost(let first, _, _), .empty(_, let first, _): first.value
+    }
+  }
+
   /// Whether it could be legal in a queue that drops messages; a drop never adds a delivery.
   var isExplainedByDrops: Bool {
     switch self {

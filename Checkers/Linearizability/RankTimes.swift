@@ -31,11 +31,7 @@ struct RankTimes: Sendable {
   /// The instant of an event; nil if there is none of that rank.
   func instant(of rank: Int) -> Instant? {
     guard offsets.indices.contains(rank) else { return nil }
-    var (low, high) = (0, blocks.count)
-    while high - low > 1 {
-      let middle = (low + high) / 2
-      if blocks[middle].firstRank <= rank { low = middle } else { high = middle }
-    }
-    return Instant(nanoseconds: blocks[low].start + Int64(offsets[rank]))
+    let block = blocks[blocks.firstPlace { $0.firstRank <= rank } - 1]
+    return Instant(nanoseconds: block.start + Int64(offsets[rank]))
   }
 }

@@ -58,7 +58,7 @@ package struct LogPatterns: Checker {
   /// What was found; called once, after the last event.
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
     try index.validate()
-    let names = patterns.map { $0.name }.sorted()
+    let sorted = patterns.sorted { $0.name < $1.name }
     var violations = ViolationLog(limit: witnessLimit)
     for place in 0..<matched { violations.add(place < earliest.count ? earliest[place] : nil) }
     var report = CheckerReport(findings: [], measures: [])
@@ -68,9 +68,7 @@ package struct LogPatterns: Checker {
           .cleanLogs, of: queue.id, violations, confirmed: confirmed[place],
           exercises: [Exercise(.readLogs, index.header.nodes.count - unread.count)],
           untested: untested, doubt: doubt))
-      report.measures += names.map { name in
-        Measure(.log(name), queue: queue.id, .count(lines(of: name)))
-      }
+      report.measures += sorted.map { Measure(.log($0.name), queue: queue.id, .count($0.lines)) }
     }
     return report
   }
@@ -124,10 +122,6 @@ package struct LogPatterns: Checker {
         default: false
         }
       }
-  }
-
-  private func lines(of name: String) -> Int {
-    patterns.first { $0.name == name }?.lines ?? 0
   }
 
   private var untested: String? {

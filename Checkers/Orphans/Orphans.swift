@@ -73,39 +73,22 @@ package struct Orphans: Checker {
     return CheckerReport(findings: queues.indices.map { finding(of: $0) }, measures: [])
   }
 
-  private mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {
-    let place = Int(session.rawValue)
-    guard place < HistoryIndex.maximumSession else {
-      throw HistoryIndex.sessionLimitFailure(place)
-    }
-    let missing = place + 1 - sessions.count
-    if missing > 0 {
-      sessions.append(contentsOf: repeatElement(HeldTags?(HeldTags()), count: missing))
-    }
-    return place
-  }
-
   private mutating func receive(_ arrival: QueueActivity.Arrival) throws(CheckerFailure) {
-    let place = try place(of: arrival.receipt.session)
+    let place = try sessions.place(of: arrival.receipt.session, adding: HeldTags())
     guard arrival.needsAck, sessions[place] != nil else { return }
     sessions[place]?.append(HeldTag(tag: arrival.receipt.tag, slot: .none, queue: arrival.queue))
     queues[arrival.queue].held += 1
   }
 
   private mutating func settle(_ settlement: Settlement) throws(CheckerFailure) {
-    let place = try place(of: settlement.session)
-    let bound = settlement.tag == 0 ? .max : settlement.tag
-    while true {
-      let tag =
-        settlement.multiple
-        ? sessions[place]?.takeFirst(through: bound) : sessions[place]?.take(settlement.tag)
-      guard let tag else { return }
+    let place = try sessions.place(of: settlement.session, adding: HeldTags())
+    while let tag = sessions[place]?.takeNext(of: settlement) {
       release(tag, isGivenBack: !settlement.kind.isFinal)
     }
   }
 
   private mutating func lose(_ session: SessionID) throws(CheckerFailure) {
-    let place = try place(of: session)
+    let place = try sessions.place(of: session, adding: HeldTags())
     while let tag = sessions[place]?.takeFirst(through: .max) { release(tag, isGivenBack: true) }
     sessions[place] = nil
   }

@@ -168,12 +168,7 @@ package struct Prefetch: Checker {
   }
 
   private mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {
-    let place = Int(session.rawValue)
-    guard place < HistoryIndex.maximumSession else {
-      throw HistoryIndex.sessionLimitFailure(place)
-    }
-    let missing = place + 1 - sessions.count
-    if missing > 0 { sessions.append(contentsOf: repeatElement(nil, count: missing)) }
+    let place = try sessions.place(of: session, adding: nil)
     if sessions[place] == nil { sessions[place] = PushedDeliveries(number: session) }
     return place
   }

@@ -44,7 +44,7 @@ struct PushedDeliveries: Sendable {
       consumers.append(LimitedConsumer(queue: queue, limit: limit, operation: operation))
       return
     }
-    consumers[place].limit = sum(consumers[place].limit, limit)
+    consumers[place].limit = consumers[place].limit.flatMap { known in limit.map { known + $0 } }
     consumers[place].operation = operation
   }
 
@@ -65,11 +65,8 @@ struct PushedDeliveries: Sendable {
 
   /// Takes a settlement of any kind.
   mutating func settle(_ settlement: Settlement) {
-    if settlement.multiple {
-      let bound = settlement.tag == 0 ? .max : settlement.tag
-      while let tag = held.takeFirst(through: bound) { release(tag) }
-    } else {
-      while let tag = held.take(settlement.tag) { release(tag) }
+    while let tag = held.takeNext(of: settlement) {
+      if let place = place(of: Int(tag.queue)) { consumers[place].held -= 1 }
     }
   }
 
@@ -96,16 +93,7 @@ struct PushedDeliveries: Sendable {
     held.tags(of: consumer.queue)
   }
 
-  private mutating func release(_ tag: HeldTag) {
-    if let place = place(of: Int(tag.queue)) { consumers[place].held -= 1 }
-  }
-
   private func place(of queue: Int) -> Int? {
     consumers.firstIndex { $0.queue == queue }
-  }
-
-  private func sum(_ first: Int?, _ second: Int?) -> Int? {
-    guard let first, let second else { return nil }
-    return first + second
   }
 }

@@ -148,12 +148,7 @@ struct ProgressMonitor: Sendable {
   }
 
   private mutating func open(_ opening: SessionOpening) throws(CheckerFailure) {
-    let number = Int(opening.session.rawValue)
-    guard number < HistoryIndex.maximumSession else {
-      throw HistoryIndex.sessionLimitFailure(number)
-    }
-    let missing = number + 1 - sessionPlaces.count
-    if missing > 0 { sessionPlaces.append(contentsOf: repeatElement(nil, count: missing)) }
+    let number = try sessionPlaces.place(of: opening.session, adding: nil)
     let client = try place(of: opening.client)
     sessionPlaces[number] = client
     clients[client].description.node = opening.node

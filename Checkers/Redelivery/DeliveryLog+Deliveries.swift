@@ -80,18 +80,11 @@ extension DeliveryLog {
   /// Takes a settlement of any kind.
   mutating func settle(_ settlement: Settlement, at: Int64) throws(CheckerFailure) {
     let session = try place(of: settlement.session)
-    if settlement.multiple {
-      let bound = settlement.tag == 0 ? .max : settlement.tag
-      if settlement.kind.isFinal {
-        for queue in sessions[session].unseen { queues[Int(queue)].takesInDoubt += 1 }
-      }
-      while let held = sessions[session].held.takeFirst(through: bound) {
-        release(held, DeliveryRecord.End(settlement.kind), of: session, at: at)
-      }
-    } else {
-      while let held = sessions[session].held.take(settlement.tag) {
-        release(held, DeliveryRecord.End(settlement.kind), of: session, at: at)
-      }
+    if settlement.multiple, settlement.kind.isFinal {
+      for queue in sessions[session].unseen { queues[Int(queue)].takesInDoubt += 1 }
+    }
+    while let held = sessions[session].held.takeNext(of: settlement) {
+      release(held, DeliveryRecord.End(settlement.kind), of: session, at: at)
     }
   }
 

@@ -167,16 +167,11 @@ struct DeliveryLog: Sendable {
 
   /// The place of a session, which need not have been opened in the history.
   mutating func place(of session: SessionID) throws(CheckerFailure) -> Int {
-    let place = Int(session.rawValue)
-    guard place < HistoryIndex.maximumSession else {
-      throw HistoryIndex.sessionLimitFailure(place)
-    }
-    while sessions.count <= place {
-      sessions.append(DeliverySession())
-      // A session that opens after a disturbance.
-      if disturbedFrom != .max, disturbedFrom != .min {
-        sessions[sessions.count - 1].sending.disturb(from: disturbedFrom)
-      }
+    let known = sessions.count
+    let place = try sessions.place(of: session, adding: DeliverySession())
+    // A session that opens after a disturbance.
+    if place >= known, disturbedFrom != .max, disturbedFrom != .min {
+      for new in known...place { sessions[new].sending.disturb(from: disturbedFrom) }
     }
     return place
   }

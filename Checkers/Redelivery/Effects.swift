@@ -91,7 +91,7 @@ extension DeliveryLog {
     for number in queue.messages {
       let message = messages[Int(number)]
       guard message.isConfirmed else { continue }
-      let first = queue.proofs.place(after: message.confirmedAt)
+      let first = queue.proofs.firstPlace { $0 <= message.confirmedAt }
       if first == queue.proofs.count { continue }
       var doneAt = Int64.max
       deliveries(of: message) { _, delivery in
@@ -130,12 +130,5 @@ extension DeliveryLog {
       text: "\(message.message) was processed twice: it was acked at \(text(firstAck)), the queue "
         + "was confirmed empty at \(text(settled)), and \(name(ofSession: delivery.session)) "
         + "received it at \(text(delivery.receivedAt)) and acked it again")
-  }
-}
-
-extension [Int64] {
-  /// The place of the first instant after another one, of instants in order.
-  fileprivate func place(after instant: Int64) -> Int {
-    firstPlace { $0 <= instant }
   }
 }

@@ -17,42 +17,20 @@ struct EmptyAnswers: Sendable {
     var sweep = EmptySweep(
       from: all.map(\.from).sorted(), to: all.map(\.to).sorted(), hidden: hidden,
       starts: queue.empties.map(\.invokedAt).sorted())
-    let passedOver = PassedOverCounts(spans.passedOver, empties: queue.empties.count)
+    // By answer: the messages that its own channel had given back before it asked.
+    let passedByAnswer = Dictionary(grouping: spans.passedOver) { Int($0.back.foundEmpty) }
     let order = queue.empties.indices.sorted {
       (queue.empties[$0].endedAt, $0) < (queue.empties[$1].endedAt, $1)
     }
     for place in order {
       let empty = queue.empties[place]
-      let own = passedOver.counts.isEmpty ? 0 : passedOver.counts[place]
-      if own > 0, own > hidden.most(at: empty.endedAt) {
-        let message = passedOver.first[place]
-        violations.add(
-          violations.hasRoom ? log.witness(empty, passingOver: spans.passedOver[message]) : nil)
+      if let own = passedByAnswer[place], own.count > hidden.most(at: empty.endedAt) {
+        violations.add(violations.hasRoom ? log.witness(empty, passingOver: own[0]) : nil)
         continue
       }
       if !sweep.mayBeEmpty(from: empty.invokedAt, to: empty.endedAt) {
         violations.add(violations.hasRoom ? log.witness(empty, all) : nil)
       }
-    }
-  }
-}
-
-/// How many messages each answer passed over that its own channel had given back before it asked.
-private struct PassedOverCounts {
-  /// By answer; empty if there are none at all.
-  private(set) var counts: [Int] = []
-  /// By answer the place of the first of them.
-  private(set) var first: [Int] = []
-
-  init(_ all: [ReadySpans.PassedOver], empties: Int) {
-    for (place, passed) in all.enumerated() where passed.back.foundEmpty >= 0 {
-      if counts.isEmpty {
-        counts = Array(repeating: 0, count: empties)
-        first = counts
-      }
-      let answer = Int(passed.back.foundEmpty)
-      if counts[answer] == 0 { first[answer] = place }
-      counts[answer] += 1
     }
   }
 }

@@ -22,11 +22,9 @@ struct MessageHold: Sendable {
   /// Two solid ones collide if they overlap; one that is not if no instant is left for it. Events
   /// of the same instant may have happened in either order.
   func collides(with solid: MessageHold) -> Bool {
-    let begin = isSolid ? received : max(sent, returned)
-    let end = isSolid ? returned : received
-    return isSolid
-      ? max(begin, solid.received) < min(end, solid.returned)
-      : solid.received < begin && end < solid.returned
+    isSolid
+      ? max(received, solid.received) < min(returned, solid.returned)
+      : solid.received < max(sent, returned) && received < solid.returned
   }
 
   /// Whether it cannot have come after an earlier one of the same message.
@@ -64,9 +62,8 @@ struct MessageChain: Sendable {
   /// exclusive-hold does not count.
   mutating func forEachCollision(_ body: (MessageHold, MessageHold) -> Void) {
     holds.sort { ($0.received, $0.delivery) < ($1.received, $1.delivery) }
-    var first = 0
     for place in holds.indices {
-      if place - first > Self.compared { first += 1 }
+      let first = max(0, place - Self.compared)
       let hold = holds[place]
       let other = holds[first..<place].last { hold.isInfeasible(after: $0) }
       if let other { body(hold, other) }

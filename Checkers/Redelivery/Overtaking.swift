@@ -25,18 +25,13 @@ struct Overtaking {
   private var entries: [Int64]
   private var ends: [Int64]
   /// By place: the highest end among the entries up to there.
-  private var highest: [Int64] = []
+  private let highest: [Int64]
 
   init(_ spans: [ReadySpan]) {
     let sorted = spans.sorted { $0.from < $1.from }
     entries = sorted.map(\.from)
     ends = sorted.map(\.to)
-    var top = Int64.min
-    highest.reserveCapacity(ends.count)
-    for end in ends {
-      top = max(top, end)
-      highest.append(top)
-    }
+    highest = runningMaxima(ends)
   }
 
   /// Adds to `overtakers` what they overtook, given before which entry each of them must not be.

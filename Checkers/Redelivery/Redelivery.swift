@@ -45,7 +45,7 @@ package struct Redelivery: Checker {
 
   private func conclude(_ place: Int, into report: inout CheckerReport) {
     let (queue, description) = (log.queues[place], log.index.header.queues[place])
-    let letters = lettersReason(description)
+    let letters = log.index.lettersReason(description)
     let chains = FeasibleChains(queue, in: log, witnessLimit: criteria.witnessLimit)
     report.findings.append(
       finding(
@@ -163,17 +163,6 @@ package struct Redelivery: Checker {
       ?? .declared(
         by: header.queues[place].kind, of: header.system,
         hasDeliveryLimit: criteria.deliveryLimitedQueues.contains(header.queues[place].id))
-  }
-
-  /// Why nobody can tell when messages came into a queue or left it; nil if that can be told.
-  private func lettersReason(_ queue: QueueDescription) -> String? {
-    if queue.deadLetters != nil {
-      return "its messages may expire or be dead-lettered, which clients cannot observe"
-    }
-    if log.index.receivesDeadLetters(queue.id) {
-      return "it receives dead letters from another queue, at times that clients cannot observe"
-    }
-    return nil
   }
 
   private func finding(

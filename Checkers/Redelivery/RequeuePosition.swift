@@ -196,23 +196,12 @@ extension DeliveryLog {
     }
     text +=
       "; it overtook at least \(overtaker.overtaken) in all (expected requeue position: "
-      + "\(policy.words))"
+      + "\(policy.rawValue))"
     return Witness(
       message: message.message,
       operations: [OperationID(message.operation)]
         + (overtaken.map { [OperationID($0.operation)] } ?? []),
       from: Instant(nanoseconds: overtaker.sent), to: Instant(nanoseconds: overtaker.received),
       text: text)
-  }
-}
-
-extension RequeuePolicy {
-  /// For people.
-  fileprivate var words: String {
-    switch self {
-    case .original: "original"
-    case .front: "front"
-    case .back: "back"
-    }
   }
 }

@@ -24,7 +24,7 @@ package struct BrokerDisturbance: Sendable {
   private var leaders: [QueueID: NodeID] = [:]
   private var hasFault = false
   private var isInUse = false
-  private var isOver = false
+  private(set) var isOver = false
   /// By session: whether it received something.
   private var receiving: [Bool] = []
 
@@ -108,9 +108,7 @@ package struct BrokerDisturbance: Sendable {
   private mutating func receiveFirst(through place: Int) {
     isInUse = true
     guard place < HistoryIndex.maximumSession else { return }
-    if place >= receiving.count {
-      receiving.append(contentsOf: repeatElement(false, count: place + 1 - receiving.count))
-    }
+    receiving.extend(through: place, with: false)
     receiving[place] = true
   }
 

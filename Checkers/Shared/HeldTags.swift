@@ -1,5 +1,6 @@
 import Environment
 import Harness
+import Operations
 
 /// A delivery that its consumer has not settled.
 struct HeldTag: Sendable {
@@ -21,14 +22,12 @@ struct HeldTag: Sendable {
 struct HeldTags: Sendable {
   private var entries: [HeldTag] = []
   private var head = 0
-  private var last: UInt64 = 0
+  /// The highest tag so far.
+  private(set) var highest: UInt64 = 0
   private var received: UInt64 = 0
 
   /// Whether some tag up to the highest was never received: something was sent that nobody saw.
-  var hasGap: Bool { received < last }
-
-  /// The highest tag so far.
-  var highest: UInt64 { last }
+  var hasGap: Bool { received < highest }
 
   /// Whether some delivery of this message is unsettled.
   func contains(_ slot: MessageSlot) -> Bool {
@@ -48,9 +47,9 @@ struct HeldTags: Sendable {
   /// Adds a delivery. Tags grow within a session; one that does not is put in its place, behind
   /// what has the same tag, and a settlement of that tag is one of all of them.
   mutating func append(_ held: HeldTag) {
-    if held.tag > last {
+    if held.tag > highest {
       received += 1
-      last = held.tag
+      highest = held.tag
       entries.append(held)
     } else {
       var place = entries.count
@@ -59,31 +58,35 @@ struct HeldTags: Sendable {
     }
   }
 
+  /// Settles the next delivery that a settlement covers; nil if none is left.
+  @inline(__always)
+  mutating func takeNext(of settlement: Settlement) -> HeldTag? {
+    guard settlement.multiple else { return take(settlement.tag) }
+    return takeFirst(through: settlement.tag == 0 ? .max : settlement.tag)
+  }
+
   /// Settles one delivery; nil if none with the tag is held.
   mutating func take(_ tag: UInt64) -> HeldTag? {
     var low = entries.firstPlace(in: head..<entries.count) { $0.tag < tag }
     while low < entries.count, entries[low].tag == tag, entries[low].isSettled { low += 1 }
     guard low < entries.count, entries[low].tag == tag else { return nil }
-    entries[low].isSettled = true
-    let held = entries[low]
-    trim()
-    return held
+    return settle(at: low)
   }
 
   /// Settles the earliest unsettled delivery if its tag is at most `bound`.
   mutating func takeFirst(through bound: UInt64) -> HeldTag? {
     guard head < entries.count, entries[head].tag <= bound else { return nil }
-    entries[head].isSettled = true
-    let held = entries[head]
-    trim()
-    return held
+    return settle(at: head)
   }
 
-  private mutating func trim() {
+  private mutating func settle(at place: Int) -> HeldTag {
+    entries[place].isSettled = true
+    let held = entries[place]
     while head < entries.count, entries[head].isSettled { head += 1 }
     if head > 64, head > entries.count / 2 {
       entries.removeFirst(head)
       head = 0
     }
+    return held
   }
 }

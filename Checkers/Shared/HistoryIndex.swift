@@ -40,6 +40,15 @@ package struct HistoryIndex: Sendable {
   /// Whether dead letters of another queue come into this one.
   package func receivesDeadLetters(_ queue: QueueID) -> Bool { letterQueues.contains(queue) }
 
+  /// Why nobody can tell when messages came into a queue or left it; nil if that can be told.
+  func lettersReason(_ queue: QueueDescription) -> String? {
+    if queue.deadLetters != nil {
+      return "its messages may expire or be dead-lettered, which clients cannot observe"
+    }
+    guard receivesDeadLetters(queue.id) else { return nil }
+    return "it receives dead letters from another queue, at times that clients cannot observe"
+  }
+
   /// The place of a queue in the header.
   package func place(of queue: QueueID) throws(CheckerFailure) -> Int {
     if let problem { throw problem }
@@ -83,8 +92,7 @@ package struct HistoryIndex: Sendable {
           "the header's \(kind) number \(id) is too high; the limit is \(maximumIdentifiers) "
             + "\(kind)s")
       }
-      let missing = Int(id) + 1 - places.count
-      if missing > 0 { places.append(contentsOf: repeatElement(nil, count: missing)) }
+      places.extend(through: Int(id), with: nil)
       guard places[Int(id)] == nil else {
         throw CheckerFailure("the header lists \(kind) \(id) twice")
       }

@@ -36,13 +36,10 @@ struct MessagePages: Sendable {
     guard rowCount + max(0, missing) <= Self.maximumRows else {
       throw CheckerFailure("message \(message) has too high a number")
     }
-    let missingClients = client + 1 - rows.count
-    if missingClients > 0 { rows.append(contentsOf: repeatElement([], count: missingClients)) }
+    rows.extend(through: client, with: [])
     if rows[client].isEmpty { authors += 1 }
-    if missing > 0 {
-      rows[client].append(contentsOf: repeatElement(-1, count: missing))
-      rowCount += missing
-    }
+    rows[client].extend(through: row, with: -1)
+    rowCount += max(0, missing)
     rows[client][row] = Int32(page)
     return page * Self.pageSize + Self.offset(of: message)
   }
