@@ -92,8 +92,8 @@ package struct Excerpt: Sendable {
     for atom in atoms {
       guard case .invoked(let invocation) = atom.timed.event else { continue }
       switch atom.kind {
-      case .idle: operations.append(invocation.operation)
-      case .consume: if !rules.keeps.contains(.consumes) { operations.append(invocation.operation) }
+      case .consume where rules.keeps.contains(.consumes): break
+      case .idle, .consume: operations.append(invocation.operation)
       default: break
       }
     }

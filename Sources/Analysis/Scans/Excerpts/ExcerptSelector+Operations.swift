@@ -102,7 +102,7 @@ extension ExcerptSelector {
     if case .unreceived = rules.companions, !messages[Int(number)].isNamed {
       return dropIfUnneeded(number)
     }
-    if isFinal { return finishMessage(number, at: event.at) }
+    if isFinal { return noteFinished(number, at: event.at) }
     held[receipt.session, default: []].append(HeldMessage(tag: receipt.tag, number: number))
   }
 
@@ -124,12 +124,7 @@ extension ExcerptSelector {
       atoms.append(atom)
     }
     guard settlement.kind.isFinal else { return }
-    for message in settled { finishMessage(message.number, at: event.at) }
-  }
-
-  /// Somebody was done with a message.
-  private mutating func finishMessage(_ number: Int32, at: Instant) {
-    noteFinished(number, isEarly: at < witness.from)
+    for message in settled { noteFinished(message.number, at: event.at) }
   }
 
   /// Takes a confirm; one of several numbers becomes one for each message that is kept.
@@ -146,8 +141,7 @@ extension ExcerptSelector {
       for number in pending { _ = known.answer(number) }
       unanswered[answer.session] = known
     }
-    let isSound = isGiven && !pending.isEmpty
-    guard isSound else {
+    if pending.isEmpty {
       return keepWrong(answer, number: sequence, isGiven: isGiven, at: at)
     }
     for number in pending {

@@ -228,13 +228,12 @@ package struct ExcerptSelector: Sendable {
     companionCount -= 1
   }
 
-  /// Notes that somebody was done with a message, so that it is forgotten before others; `isEarly`
-  /// says that it was before the violation began.
-  mutating func noteFinished(_ number: Int32, isEarly: Bool) {
+  /// Notes that somebody was done with a message, so that it is forgotten before others.
+  mutating func noteFinished(_ number: Int32, at: Instant) {
     let isSpent =
       switch rules.companions {
       case .nearest: true
-      case .unfinished: isEarly
+      case .unfinished: at < witness.from
       case .none, .unreceived: false
       }
     if isSpent, !messages[Int(number)].isNamed {

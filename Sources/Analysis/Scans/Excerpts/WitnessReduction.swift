@@ -35,10 +35,7 @@ package struct WitnessReduction {
   }
 
   mutating func run() -> MinimalWitness {
-    switch excerpt.guarantee.excerptRules(of: excerpt.queue, in: excerpt.header).reducibility {
-    case .nothing(let reason): return unproved(reason)
-    case .allMessages, .messages: break
-    }
+    if case .nothing(let reason) = excerpt.rules.reducibility { return unproved(reason) }
     if dependsOnAllowances {
       return unproved(
         "what a length limit, delivery limit or client choice explains depends on other messages "
@@ -101,32 +98,25 @@ package struct WitnessReduction {
       return reduction.witness(of: candidate) != nil
     }
     for number in removable { best.messages[number] = kept.contains(number) }
-    reduceOperations(&best)
-    reduceEvents(&best)
+    let named = Set(excerpt.witness.operations)
+    let operations = excerpt.removableOperations.filter { !named.contains($0) }
+    leaveOut(operations, as: \.leftOutOperations, of: &best)
+    leaveOut(excerpt.removableEvents, as: \.leftOutEvents, of: &best)
     return best
   }
 
-  private mutating func reduceOperations(_ best: inout Excerpt.Selection) {
-    let named = Set(excerpt.witness.operations)
-    let removable = excerpt.removableOperations.filter { !named.contains($0) }
+  /// Leaves out as many of `removable` as the violation can do without.
+  private mutating func leaveOut<Element>(
+    _ removable: [Element], as leftOut: WritableKeyPath<Excerpt.Selection, Set<Element>>,
+    of best: inout Excerpt.Selection
+  ) {
     let base = best
     let kept = reduce(removable) { reduction, kept in
       var candidate = base
-      candidate.leftOutOperations = Set(removable).subtracting(kept)
+      candidate[keyPath: leftOut] = Set(removable).subtracting(kept)
       return reduction.witness(of: candidate) != nil
     }
-    best.leftOutOperations = Set(removable).subtracting(kept)
-  }
-
-  private mutating func reduceEvents(_ best: inout Excerpt.Selection) {
-    let removable = excerpt.removableEvents
-    let base = best
-    let kept = reduce(removable) { reduction, kept in
-      var candidate = base
-      candidate.leftOutEvents = Set(removable).subtracting(kept)
-      return reduction.witness(of: candidate) != nil
-    }
-    best.leftOutEvents = Set(removable).subtracting(kept)
+    best[keyPath: leftOut] = Set(removable).subtracting(kept)
   }
 
   /// What is left of some things if the test shall hold of them, so that it does with none less.

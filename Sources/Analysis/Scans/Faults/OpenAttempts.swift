@@ -101,8 +101,6 @@ struct NumberedTable<Value: Sendable>: Sendable {
       defer { dense[Int(number)] = value }
       return change(&value)
     }
-    var value = others.removeValue(forKey: number) ?? initial
-    defer { others[number] = value }
-    return change(&value)
+    return change(&others[number, default: initial])
   }
 }

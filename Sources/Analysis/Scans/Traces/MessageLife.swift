@@ -14,11 +14,6 @@ package struct MessageLife: Hashable, Sendable {
   /// How many events between the first and the last ones were left out.
   package private(set) var omittedEvents = 0
 
-  /// The life of a message of which nothing is known yet.
-  package init(message: MessageID) {
-    self.message = message
-  }
-
   mutating func append(_ event: LifeEvent) {
     if events.count == Self.eventLimit {
       events.remove(at: Self.eventLimit - Self.lateEvents)
@@ -54,12 +49,6 @@ package struct LifeEvent: Hashable, Sendable {
   package var at: Instant
   /// What it was.
   package var kind: Kind
-
-  /// An event of a message's life.
-  package init(at: Instant, _ kind: Kind) {
-    self.at = at
-    self.kind = kind
-  }
 }
 
 /// The client at one end of a session, and the node at the other.

@@ -80,7 +80,7 @@ package struct MessageStories: Sendable {
   }
 
   private mutating func add(_ life: Int, _ at: Instant, _ kind: LifeEvent.Kind) {
-    lives[life].append(LifeEvent(at: at, kind))
+    lives[life].append(LifeEvent(at: at, kind: kind))
   }
 
   private func party(_ session: SessionID) -> Party {

@@ -88,7 +88,7 @@ package struct RunSeries: Sendable {
     _ queue: Int, at instant: Instant, _ change: (inout SeriesBin) -> Void
   ) {
     let bin = Int(max(0, instant.nanoseconds) / binWidth.nanoseconds)
-    queues[queue].grow(to: bin + 1)
+    while queues[queue].bins.count <= bin { queues[queue].bins.append(SeriesBin()) }
     change(&queues[queue].bins[bin])
   }
 
@@ -110,10 +110,6 @@ package struct QueueSeries: Hashable, Sendable {
   package var bins: [SeriesBin] = []
   /// All latencies of the run.
   package var latency = LatencyHistogram()
-
-  fileprivate mutating func grow(to count: Int) {
-    while bins.count < count { bins.append(SeriesBin()) }
-  }
 
   /// Makes one bin of every two.
   fileprivate mutating func halve() {
