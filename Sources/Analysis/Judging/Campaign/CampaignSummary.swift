@@ -1,4 +1,5 @@
 import Checkers
+import Configurations
 package import Harness
 package import Operations
 
@@ -74,26 +75,18 @@ package struct CampaignSummary {
   private static func cohorts(
     of results: [CompareResult], in columns: [ConfigurationIndex.Column]
   ) -> [Cohort] {
-    var groups: [(columns: [ConfigurationIndex.Column], results: [CompareResult])] = []
-    for (result, column) in zip(results, columns) {
-      let place = groups.firstIndex {
-        $0.columns[0].variant == column.variant && $0.columns[0].system == column.system
-      }
-      guard let place else {
-        groups.append((columns: [column], results: [result]))
-        continue
-      }
-      groups[place].results.append(result)
-      if !groups[place].columns.contains(column) { groups[place].columns.append(column) }
+    struct Key: Hashable {
+      var variant: String
+      var system: [RunConfiguration.Setting]
     }
-    let isAlone = groups.count == 1
+    let groups = zip(results, columns).grouped { Key(variant: $1.variant, system: $1.system) }
     return groups.map { group -> Cohort in
-      let names = Readable.list(group.columns.map { $0.schedule ?? GuaranteeMatrix.noFault })
-      let variant = group.columns[0].variant
-      let title = variant.isEmpty ? names : "\(names) (\(variant))"
+      let columns = group.grouped(by: \.1).map { $0[0].1 }
+      let names = Readable.list(columns.map { $0.schedule ?? GuaranteeMatrix.noFault })
+      let title = columns[0].variant.isEmpty ? names : "\(names) (\(columns[0].variant))"
       return Cohort(
-        title: isAlone ? "" : title, results: group.results,
-        faults: group.columns.filter { $0.schedule != nil }.map(\.label))
+        title: groups.count == 1 ? "" : title, results: group.map(\.0),
+        faults: columns.filter { $0.schedule != nil }.map(\.label))
     }
   }
 
@@ -146,14 +139,13 @@ package struct CampaignSummary {
     _ run: RunResult, named name: String, in column: ConfigurationIndex.Column
   ) -> [MatrixEntry] {
     run.kinds.map { kind -> MatrixEntry in
-      var entry = MatrixEntry(
+      MatrixEntry(
         run: name, kind: kind, fault: column.schedule == nil ? nil : column.label,
+        column: column.label,
         faultsProved: run.judgement.stepCourses.prefix(run.schedule.steps.count).map {
           !$0.isInDoubt
         }, isPartial: run.judgement.isPartial,
         findings: run.queues(of: kind).flatMap(\.findings))
-      entry.column = column.label
-      return entry
     }
   }
 }
@@ -164,18 +156,7 @@ extension [CompareResult] {
   package var distinctRuns: [CompareResult] {
     var known: Set<CompareResult> = []
     let distinct = filter { known.insert($0.withoutPlace).inserted }
-    var places: [RunSeed: Int] = [:]
-    var groups: [[CompareResult]] = []
-    for result in distinct {
-      let seed = RunSeed(result)
-      if let place = places[seed] {
-        groups[place].append(result)
-      } else {
-        places[seed] = groups.count
-        groups.append([result])
-      }
-    }
-    return groups.flatMap(\.self)
+    return distinct.grouped(by: RunSeed.init).flatMap(\.self)
   }
 }
 

@@ -1,3 +1,4 @@
+import Configurations
 package import Operations
 
 /// The confirmed messages that a run lost, by kind of queue; without a kind where nobody can name
@@ -35,18 +36,8 @@ extension CampaignSummary {
   /// What was lost by plans that ran more than once, by plan and kind; nothing where no run of a
   /// plan lost anything.
   package var repeatedLosses: [RepeatedLosses] {
-    // Repeats stand beside each other.
-    var groups: [(label: String, seed: RunSeed, results: [CompareResult])] = []
-    for (result, label) in zip(results, labels) {
-      let seed = RunSeed(result)
-      if groups.last?.seed == seed {
-        groups[groups.count - 1].results.append(result)
-      } else {
-        groups.append((label: label, seed: seed, results: [result]))
-      }
-    }
-    return groups.flatMap { group in
-      kinds.compactMap { repeats($0, in: group.results, label: group.label) }
+    zip(results, labels).grouped { RunSeed($0.0) }.flatMap { group in
+      kinds.compactMap { repeats($0, in: group.map(\.0), label: group[0].1) }
     }
   }
 

@@ -1,3 +1,5 @@
+import Configurations
+
 /// What queue types and mirroring policies lost under the same simulated seeds.
 package struct SimulatedComparison: Sendable {
   /// The lost messages that have one cause.
@@ -62,11 +64,7 @@ package struct SimulatedComparison: Sendable {
   package init(seeds samples: [[Sample]]) {
     let labels = samples.first?.map(\.label) ?? []
     precondition(samples.allSatisfy { $0.map(\.label) == labels }, "seeds differ in their queues")
-    var handlings: [String] = []
-    for sample in samples.compactMap(\.first) where !handlings.contains(sample.partitionHandling) {
-      handlings.append(sample.partitionHandling)
-    }
-    handlings.sort()
+    let handlings = Set(samples.compactMap(\.first?.partitionHandling)).sorted()
     seeds = samples.count
     partitionHandlings = handlings
     let columns = labels.indices.map { index in samples.map { $0[index] } }
@@ -76,13 +74,8 @@ package struct SimulatedComparison: Sendable {
 
   /// Adds up the counts of equal causes, and sorts them by descending count.
   package static func merged(_ counts: [CauseCount]) -> [CauseCount] {
-    var sums: [CauseCount] = []
-    for count in counts {
-      if let index = sums.firstIndex(where: { $0.cause == count.cause }) {
-        sums[index].messages += count.messages
-      } else {
-        sums.append(count)
-      }
+    let sums = counts.grouped(by: \.cause).map { alike in
+      CauseCount(cause: alike[0].cause, messages: alike.reduce(0) { $0 + $1.messages })
     }
     return sums.sorted { ($1.messages, $0.cause) < ($0.messages, $1.cause) }
   }

@@ -151,7 +151,7 @@ extension ExpectationTerm {
       }
       let reason = found.reason.isEmpty ? "" : ": \(found.reason)"
       return ExpectationOutcome(
-        term: text, isMet: found.expectedName == wanted, actual: found.proseName + reason)
+        term: text, isMet: found.expectedName == wanted, actual: found.reportedName + reason)
     case .measure(let key, let relation, let wanted):
       return outcome(of: key, relation, wanted, run, kind)
     case .latency(let figure, let relation, let limit):
@@ -219,10 +219,6 @@ extension Judgement {
   package var expectedName: String {
     String(name.map { $0 == " " ? "-" : $0 })
   }
-
-  fileprivate var proseName: String {
-    if case .notExercised = self { "not tested" } else { name }
-  }
 }
 
 extension RunResult {
@@ -235,7 +231,7 @@ extension RunResult {
     for queue in queues(of: kind) {
       guard let found = judgement.judgement(of: guarantee, for: queue) else { continue }
       if found.reason.isEmpty { continue }
-      return "\(guarantee.rawValue) \(found.proseName): \(found.reason)"
+      return "\(guarantee.rawValue) \(found.reportedName): \(found.reason)"
     }
     return nil
   }
@@ -281,8 +277,7 @@ extension MeasureKey {
   /// for one that counts no wrong.
   var guarantee: Guarantee? {
     switch self {
-    case .node(let name, _): name.guarantee
-    case .whole(let name): name.guarantee
+    case .whole(let name), .node(let name, _): name.guarantee
     case .recovery: .boundedUnavailability
     case .log, .other: nil
     }

@@ -74,8 +74,7 @@ package struct RunFindings: Hashable, Sendable {
     if result.verdict != .unknown {
       held = result.run.heldSignatures.filter { !violated.contains($0) }
     }
-    var subjects: [QueueKind?] = [nil]
-    for kind in result.run.kinds { subjects.append(kind) }
+    let subjects: [QueueKind?] = [nil] + run.kinds
     for subject in subjects where !unmet.contains(where: { $0.0.queueType == subject }) {
       held.append(.ofExpectation(about: subject))
     }

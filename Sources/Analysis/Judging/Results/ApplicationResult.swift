@@ -23,12 +23,6 @@ package struct ApplicationResult: Hashable, Sendable, JSONRecord {
   }
 }
 
-extension ApplicationResult {
-  init(_ attribution: ApplicationLosses) {
-    self.init(programs: attribution.programs, findings: attribution.findings)
-  }
-}
-
 extension ApplicationFinding {
   /// Such as `program 1 had 12 messages lost without confirms`.
   package var clause: String {

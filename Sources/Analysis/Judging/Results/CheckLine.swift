@@ -148,10 +148,7 @@ package struct CheckLine: Hashable, Sendable {
       }
     }
     for measure in measures {
-      switch measure.value {
-      case .unfinished, .absent: break
-      case .count, .duration, .uninterrupted: continue
-      }
+      // Those that have no figure for any queue come last.
       let names = [measure.key.description, "\(measure.key)-ns"]
       if names.contains(where: { places[$0] != nil }) { continue }
       let isTime = MeasureCatalogue.measure(measure.key)?.unit == .time
@@ -184,7 +181,7 @@ extension CheckLine {
         counts.map { JSONMember($0.name, $0.value.map { .integer($0) } ?? .null) }),
       "witness": witness.map { witness in
         [
-          "message": message.map { .string($0) } ?? .null,
+          "message": .optionalText(message),
           "text": .string(witness.text),
           "from_ns": .integer(witness.from.nanoseconds),
           "to_ns": .integer(witness.to.nanoseconds),
@@ -195,8 +192,7 @@ extension CheckLine {
         exercises.map { held in
           JSONMember(
             held.guarantee.rawValue,
-            .object(
-              held.exercises.map { JSONMember($0.kind.rawValue, .integer(Int64($0.count))) }))
+            .object(held.exercises.map { JSONMember($0.kind.rawValue, .count($0.count)) }))
         }),
     ]
   }

@@ -55,7 +55,7 @@ package struct GeneralLine: Hashable, Sendable {
     [
       "file": .string(file),
       "checker": "general",
-      "model": modelJSON,
+      "model": .optionalText(outcome.model?.rawValue),
       "verdict": .string(verdict.rawValue),
       "counts": countsJSON,
       "functions": .array(
@@ -69,9 +69,9 @@ package struct GeneralLine: Hashable, Sendable {
         }),
       "witness": counterexample.map(\.json) ?? .null,
       "model-inferred": .bool(outcome.isModelInferred),
-      "invalid-keys": strings(outcome.invalidKeys),
-      "undecided-keys": strings(outcome.undecidedKeys),
-      "notes": strings(notes),
+      "invalid-keys": .texts(outcome.invalidKeys),
+      "undecided-keys": .texts(outcome.undecidedKeys),
+      "notes": .texts(notes),
     ]
   }
 
@@ -90,11 +90,6 @@ package struct GeneralLine: Hashable, Sendable {
       lines.append("if reads may be stale, use --model set-full, which tells stale from lost")
     }
     return lines + outcome.notes
-  }
-
-  private var modelJSON: JSONValue {
-    guard let model = outcome.model else { return .null }
-    return .string(model.rawValue)
   }
 
   private static let doubtOfOrder =
@@ -143,26 +138,23 @@ package struct GeneralLine: Hashable, Sendable {
   }
 }
 
-private func strings(_ texts: [String]) -> JSONValue { .array(texts.map { .string($0) }) }
-
 extension CounterexampleReport {
   fileprivate var json: JSONValue {
     [
       "text": .string(unplaced),
-      "key": part.map { .string($0) } ?? .null,
+      "key": .optionalText(part),
       "verified": .bool(isVerified),
       "operations": .array(
         rows.map { row in
           [
             "process": .integer(row.process),
             "text": .string(row.operation),
-            "invoked": .integer(Int64(row.invoked)),
-            "returned": row.returned.map { .integer(Int64($0)) } ?? .null,
+            "invoked": .count(row.invoked), "returned": .count(row.returned),
             "result": .string(row.result),
             "unplaced": .bool(row.isUnplaced),
           ]
         }),
-      "causes": strings(causes),
+      "causes": .texts(causes),
     ]
   }
 }

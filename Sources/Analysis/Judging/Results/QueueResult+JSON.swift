@@ -36,8 +36,7 @@ extension QueueResult {
       let exercises = try field("exercises", \.exercises, .list(exercise), ifMissing: [])
       var finding = try Finding(
         guarantee: guarantee, queue: queue, judgement: named[0], violations: violations,
-        witnesses: field("witnesses", \.witnesses, .list(witness)))
-      finding.exercises = exercises
+        witnesses: field("witnesses", \.witnesses, .list(witness)), exercises: exercises)
       finding.exemptions = try field("exemptions", \.exemptions, .list(exemption), omitting: [])
       return finding
     }

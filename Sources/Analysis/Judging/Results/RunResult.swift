@@ -112,12 +112,10 @@ extension RunResult {
   package var isImported: Bool { identity.systemName == ImportedKnowledge.name }
 
   /// Whether the cluster was somebody else's, and running before.
-  package var isAttached: Bool {
-    environment.contains { $0.name == EnvironmentSetting.attachedTo }
-  }
+  package var isAttached: Bool { setting(EnvironmentSetting.attachedTo) != nil }
 
   /// Whether it was attached with a faults file, so that its net tick is known.
-  package var isDisrupted: Bool { environment.contains { $0.name == "disrupted cluster" } }
+  package var isDisrupted: Bool { setting("disrupted cluster") != nil }
 
   /// The hosts of the nodes, each once, in the order of the nodes; empty if all nodes were on the
   /// controller's machine.
@@ -130,14 +128,10 @@ extension RunResult {
   }
 
   /// Whether the links between nodes were cut by dropping packets.
-  package var droppedPackets: Bool {
-    environment.contains { $0.name == EnvironmentSetting.cutsBetweenNodes }
-  }
+  package var droppedPackets: Bool { setting(EnvironmentSetting.cutsBetweenNodes) != nil }
 
   /// Whether kernels have lost, doubled or reordered packets between nodes.
-  package var disorderedPackets: Bool {
-    environment.contains { $0.name == EnvironmentSetting.disorderBetweenNodes }
-  }
+  package var disorderedPackets: Bool { setting(EnvironmentSetting.disorderBetweenNodes) != nil }
 
   /// How long the history is, from the run's origin to the end of its last phase; nil if that has
   /// none.

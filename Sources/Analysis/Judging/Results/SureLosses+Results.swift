@@ -40,9 +40,7 @@ extension RunResult {
   /// What all queues of a kind surely lost; nil if there is none, or nobody measured one of them.
   package func losses(of kind: QueueKind) -> SureLosses? {
     let queues = queues(of: kind)
-    let losses = queues.compactMap(\.losses)
-    guard !queues.isEmpty, losses.count == queues.count else { return nil }
-    return losses.reduce(SureLosses(), +)
+    return queues.isEmpty ? nil : QueueTypeResult(kind: kind, queues: queues).losses
   }
 
   /// Why the run cannot say that its queues of a kind lost no more than was seen to be lost; nil if

@@ -167,10 +167,12 @@ package struct HistoryJudge: Sendable {
     if isPlanKnown { run.warnings += disagreements }
     run.requireGroupMinimums(of: plan)
     run.require(traffic.conclude(), untouched: traffic.untouchedQueues)
-    run.application = attribution.map(ApplicationResult.init)
+    run.application = attribution.map {
+      ApplicationResult(programs: $0.programs, findings: $0.findings)
+    }
     return Judged(
-      run: run, plan: plan, isPlanKnown: isPlanKnown, header: header, imported: imported,
-      length: last - .zero, answers: answers, ownFindings: report.findings)
+      run: run, plan: plan, isPlanKnown: isPlanKnown, header: header, length: last - .zero,
+      answers: answers, imported: imported, ownFindings: report.findings)
   }
 
   /// Where the plan and the history tell of two runs, though not surely.
@@ -233,7 +235,7 @@ package struct UnplannedQueue: Error, Hashable, Sendable, CustomStringConvertibl
 
 extension RunTimeline {
   /// The faults of a history whose plan is not known, as if they had been planned when they began.
-  fileprivate var recordedSteps: [PlannedStep] {
+  var recordedSteps: [PlannedStep] {
     faults.filter { $0.event.stage == .began }.map { record in
       PlannedStep(
         id: record.event.fault, at: record.at - loadBegan, name: record.event.name,

@@ -19,24 +19,9 @@ package struct Judged: Sendable {
   /// What each checker said, in the words of whoever recorded the history.
   package let answers: [SuiteReport.Answer]
   /// What an imported history was imported from.
-  @Boxed private var imported: JepsenImport?
+  @Boxed private(set) var imported: JepsenImport?
   /// What the checkers found, with the numbers of the history.
-  private let ownFindings: [Finding]
-
-  init(
-    run: RunJudgement, plan: TestPlan, isPlanKnown: Bool, header: HistoryHeader,
-    imported: JepsenImport?, length: Duration, answers: [SuiteReport.Answer],
-    ownFindings: [Finding]
-  ) {
-    self.run = run
-    self.plan = plan
-    self.isPlanKnown = isPlanKnown
-    self.header = header
-    self.imported = imported
-    self.length = length
-    self.answers = answers
-    self.ownFindings = ownFindings
-  }
+  let ownFindings: [Finding]
 
   /// The verdict on the run.
   package var verdict: Verdict { run.verdict }

@@ -66,17 +66,12 @@ package struct RunJudgement: Hashable, Sendable {
   /// The repairs that followed a schedule with optional steps.
   private var repairs: [PlannedStep] {
     guard schedule.steps.contains(where: \.isOptional) else { return [] }
-    var found: [PlannedStep] = []
-    for record in timeline.faults
-    where record.event.stage == .began && Int(record.event.fault.rawValue) >= schedule.steps.count {
-      var repair = PlannedStep(
-        id: record.event.fault, at: record.at - timeline.loadBegan, occasion: "repair",
-        name: record.event.name,
-        target: record.event.nodes.map(\.description).joined(separator: ", "))
+    return timeline.recordedSteps.filter { $0.id.rawValue >= schedule.steps.count }.map { step in
+      var repair = step
+      repair.occasion = "repair"
       repair.isOptional = true
-      found.append(repair)
+      return repair
     }
-    return found
   }
 
   /// All planned steps and then the repairs, each with what became of it.
