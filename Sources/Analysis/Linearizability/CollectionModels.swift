@@ -53,12 +53,6 @@ package struct NumberSet: Model {
     default: false
     }
   }
-
-  /// By all numbers.
-  package func digest(of state: [Int64]) -> UInt64 { state.digest }
-
-  /// The numbers.
-  package func footprint(of state: [Int64]) -> Int { state.footprint }
 }
 
 /// A first-in-first-out queue of numbers.
@@ -108,12 +102,6 @@ package struct FIFO: Model {
 
   /// What found the queue empty.
   package func isReadOnly(_ operation: Operation) -> Bool { operation == .dequeue(nil) }
-
-  /// By all numbers.
-  package func digest(of state: [Int64]) -> UInt64 { state.digest }
-
-  /// The numbers.
-  package func footprint(of state: [Int64]) -> Int { state.footprint }
 }
 
 /// Texts by key, each of which is put, appended to, and got; keys are independent.
@@ -170,14 +158,16 @@ package struct KeyValueStore: Model {
   }
 }
 
-extension [Int64] {
-  fileprivate var digest: UInt64 {
+extension Model where State == [Int64] {
+  /// By all numbers.
+  package func digest(of state: [Int64]) -> UInt64 {
     var digest = StateDigest()
-    for number in self { digest.mix(number) }
+    for number in state { digest.mix(number) }
     return digest.value
   }
 
-  fileprivate var footprint: Int {
-    isEmpty ? 0 : capacity * MemoryLayout<Int64>.stride + 48
+  /// The numbers.
+  package func footprint(of state: [Int64]) -> Int {
+    state.isEmpty ? 0 : state.capacity * MemoryLayout<Int64>.stride + 48
   }
 }

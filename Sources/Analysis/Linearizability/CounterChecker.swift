@@ -1,3 +1,5 @@
+import Environment
+
 /// Jepsen's `counter` checker, extended to negative deltas.
 ///
 /// A read must include every add acknowledged before its invocation, and may include any other add
@@ -32,8 +34,8 @@ struct CounterChecker: InvariantChecker {
     var result = InvariantResult(tallies: [ModelTally(name: "out-of-bounds")])
     for read in key.operations {
       guard case .read(let value) = read.operation, let to = read.to else { continue }
-      let certain = acknowledged[acknowledged.prefixLength { $0.position < read.from } - 1]
-      let possible = attempted[attempted.prefixLength { $0.position <= to } - 1]
+      let certain = acknowledged[acknowledged.firstPlace { $0.position < read.from } - 1]
+      let possible = attempted[attempted.firstPlace { $0.position <= to } - 1]
       let lower = initial + certain.positive + possible.negative
       let upper = initial + certain.negative + possible.positive
       if possible.position != .min { result.isTested = true }

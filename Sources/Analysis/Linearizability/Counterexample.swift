@@ -1,6 +1,6 @@
 /// Why operations have no order: the shortest beginning that has none, and of it the window that
 /// contradicts itself.
-package struct Counterexample<M: Model>: Sendable {
+package struct Counterexample<M: Model>: Equatable, Sendable {
   /// How sure it is; that there is no order is certain in each case.
   package enum Certainty: Hashable, Sendable {
     /// Another algorithm has found that this beginning has no order and every shorter one has, and
@@ -43,16 +43,6 @@ package struct Counterexample<M: Model>: Sendable {
   package var statesAtReturn: [M.State]
   /// How sure it is.
   package var certainty: Certainty
-}
-
-extension Counterexample: Equatable {
-  /// Whether they are about the same operations and states.
-  package static func == (lhs: Counterexample, rhs: Counterexample) -> Bool {
-    lhs.part == rhs.part && lhs.last == rhs.last && lhs.window == rhs.window
-      && lhs.effects == rhs.effects && lhs.states == rhs.states
-      && lhs.statesAtReturn == rhs.statesAtReturn
-      && lhs.certainty == rhs.certainty
-  }
 }
 
 /// What had happened to a thing by an event, of operations in the order of their invocations.

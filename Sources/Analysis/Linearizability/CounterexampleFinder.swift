@@ -3,20 +3,10 @@
 /// Whether beginnings have an order only changes once, so that the shortest bad one is found by
 /// bisection; the search knows that what ends before its furthest event has one.
 struct CounterexampleFinder<M: Model> {
-  private let beginnings: Beginnings<M>
-  private let part: String?
-  private let furthest: Int
-  private let bounds: SearchBounds
-
-  init(
-    _ model: M, _ operations: [ConcurrentOperation<M.Operation>], part: String?, furthest: Int,
-    within bounds: SearchBounds
-  ) {
-    beginnings = Beginnings(model, operations)
-    self.part = part
-    self.furthest = furthest
-    self.bounds = bounds
-  }
+  let beginnings: Beginnings<M>
+  let part: String?
+  let furthest: Int
+  let bounds: SearchBounds
 
   /// The counterexample; nil if the two algorithms disagree.
   func find() -> Counterexample<M>? {

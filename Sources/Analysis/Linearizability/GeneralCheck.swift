@@ -34,8 +34,7 @@ private struct GeneralRun {
     var value: Int64? = splitter.coder.storesNil ? ValueNames.null : nil
     if let number = initial.number { value = splitter.coder.code(ofInteger: number) }
     if let spelling = initial.spelling { value = splitter.coder.code(ofSpelling: spelling) }
-    var numbers: [Int64] = []
-    for number in initial.numbers { numbers.append(splitter.coder.code(ofInteger: number)) }
+    let numbers = initial.numbers.map { splitter.coder.code(ofInteger: $0) }
     switch name {
     case .register: return try check(Register(initial: value))
     case .casRegister: return try check(CASRegister(initial: value))

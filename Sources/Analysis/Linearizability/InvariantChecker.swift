@@ -49,15 +49,3 @@ extension RecordedCall {
       result: result, isUnplaced: isWrong)
   }
 }
-
-extension Array {
-  /// The length of the prefix that satisfies `predicate`, which no later element may satisfy.
-  func prefixLength(where predicate: (Element) -> Bool) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if predicate(self[middle]) { low = middle + 1 } else { high = middle }
-    }
-    return low
-  }
-}

@@ -104,8 +104,8 @@ package struct LinearizabilityCheck<M: Model>: Sendable {
     _ part: Part, furthest: Int, isDirect: Bool, within bounds: SearchBounds
   ) -> LinearizabilityVerdict<M> {
     let finder = CounterexampleFinder(
-      model, part.operations, part: part.part, furthest: furthest,
-      within: isDirect ? bounds.short(for: part.operations.count) : bounds)
+      beginnings: Beginnings(model, part.operations), part: part.part, furthest: furthest,
+      bounds: isDirect ? bounds.short(for: part.operations.count) : bounds)
     return finder.find().map { .notLinearizable($0) } ?? .unknown(.contradicted)
   }
 

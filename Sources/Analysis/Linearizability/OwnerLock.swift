@@ -24,11 +24,6 @@ package struct OwnerLock: Model {
 
   /// An indeterminate acquire or release may take effect.
   package func unfinished(_ operation: Operation) -> Operation? { operation }
-
-  /// A hash of the holder.
-  package func digest(of state: Int64?) -> UInt64 {
-    StateDigest(state ?? 0, state == nil ? 0 : 1).value
-  }
 }
 
 extension OwnerLock: RecordedModel {

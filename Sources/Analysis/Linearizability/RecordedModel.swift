@@ -41,6 +41,19 @@ extension CallDecoder {
   func isReadOfNil(_ operation: Operation) -> Bool { false }
 }
 
+/// A decoder whose values may be codes, which it spells with its `names`.
+protocol NamesValues: CallDecoder {
+  var names: ValueNames { get set }
+}
+
+extension NamesValues {
+  func naming(_ names: ValueNames) -> Self {
+    var model = self
+    model.names = names
+    return model
+  }
+}
+
 extension RecordedModel {
   func startingWithValue(foundBy operation: Operation) -> Self? { nil }
 
@@ -82,13 +95,7 @@ struct RecordedWords {
   var isReturned: Bool { outcome.isReturned }
 }
 
-extension Register: RecordedModel {
-  func naming(_ names: ValueNames) -> Self {
-    var model = self
-    model.names = names
-    return model
-  }
-
+extension Register: RecordedModel, NamesValues {
   func isReadOfNil(_ operation: Operation) -> Bool {
     guard case .read(let value) = operation else { return false }
     return value == nil || value == ValueNames.null
@@ -96,12 +103,8 @@ extension Register: RecordedModel {
 
   func startingWithValue(foundBy operation: Operation) -> Self? {
     guard initial == nil || initial == ValueNames.null else { return nil }
-    var model = self
-    switch operation {
-    case .read(let value): model.initial = value
-    default: return nil
-    }
-    return model.initial == initial ? nil : model
+    guard case .read(let value) = operation, value != initial else { return nil }
+    return Register(initial: value, names: names)
   }
 
   func operation(_ said: RecordedWords) -> Operation? {
@@ -124,13 +127,7 @@ extension Register: RecordedModel {
   func words(for state: Int64?) -> String { state.map { names.text($0) } ?? "nil" }
 }
 
-extension CASRegister: RecordedModel {
-  func naming(_ names: ValueNames) -> Self {
-    var model = self
-    model.names = names
-    return model
-  }
-
+extension CASRegister: RecordedModel, NamesValues {
   func isReadOfNil(_ operation: Operation) -> Bool {
     guard case .read(let value) = operation else { return false }
     return value == nil || value == ValueNames.null
@@ -194,13 +191,7 @@ extension Lock: RecordedModel {
   func words(for state: Bool) -> String { state ? "held" : "free" }
 }
 
-extension NumberSet: RecordedModel {
-  func naming(_ names: ValueNames) -> Self {
-    var model = self
-    model.names = names
-    return model
-  }
-
+extension NumberSet: RecordedModel, NamesValues {
   /// A read that returns a number twice is right in no state.
   func operation(_ said: RecordedWords) -> Operation? {
     switch (said.function, said.value) {
@@ -224,13 +215,7 @@ extension NumberSet: RecordedModel {
   func words(for state: [Int64]) -> String { "{" + state.words(names) + "}" }
 }
 
-extension FIFO: RecordedModel {
-  func naming(_ names: ValueNames) -> Self {
-    var model = self
-    model.names = names
-    return model
-  }
-
+extension FIFO: RecordedModel, NamesValues {
   func operation(_ said: RecordedWords) -> Operation? {
     switch (said.function, said.value) {
     case (.dequeue, _) where !said.isReturned: .lostDequeue

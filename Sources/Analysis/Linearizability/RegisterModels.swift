@@ -25,11 +25,6 @@ package struct Register: Model {
   package func unfinished(_ operation: Operation) -> Operation? {
     if case .write = operation { operation } else { nil }
   }
-
-  /// By value.
-  package func digest(of state: Int64?) -> UInt64 {
-    StateDigest(state ?? 0, state == nil ? 0 : 1).value
-  }
 }
 
 /// A register that is read, written, and set to a value if it has another one.
@@ -77,11 +72,6 @@ package struct CASRegister: Model {
     default: false
     }
   }
-
-  /// By value.
-  package func digest(of state: Int64?) -> UInt64 {
-    StateDigest(state ?? 0, state == nil ? 0 : 1).value
-  }
 }
 
 /// A lock that one holder has at a time.
@@ -112,4 +102,11 @@ package struct Lock: Model {
 
   /// By whether it is held.
   package func digest(of state: Bool) -> UInt64 { StateDigest(state ? 1 : 0).value }
+}
+
+extension Model where State == Int64? {
+  /// By value.
+  package func digest(of state: Int64?) -> UInt64 {
+    StateDigest(state ?? 0, state == nil ? 0 : 1).value
+  }
 }

@@ -52,7 +52,7 @@ struct SetDecision {
     // No sooner can the next operation take effect: before the reads of a state, and after them.
     var reach = Int64.min
     for (place, read) in reads.enumerated() {
-      let isNew = place == 0 ? read.numbers != present : read.numbers != reads[place - 1].numbers
+      let isNew = read.numbers != present
       if isNew {
         // Both are in order; a number that is there twice makes it wrong.
         guard Self.isStrictlyOrdered(read.numbers), contains(read.numbers, all: present) else {
@@ -64,9 +64,8 @@ struct SetDecision {
           reach = max(reach, known.begin)
         }
         present = read.numbers
-        guard let last = latest(of: read.numbers, from: place, reach) else { return false }
-        reach = last
-      } else if place == 0 {
+      }
+      if isNew || place == 0 {
         guard let last = latest(of: read.numbers, from: place, reach) else { return false }
         reach = last
       }

@@ -1,8 +1,10 @@
+import Environment
+
 /// Jepsen's `set-full` checker: each added element is stable, lost or never read.
 ///
 /// Lost and duplicated elements are violations; stale and unexpected ones are only counted. Unlike
 /// in Jepsen, adding an element again does not discard what is known about it.
-struct SetFullChecker: InvariantChecker {
+struct SetFullChecker: InvariantChecker, NamesValues {
   typealias Operation = NumberSet.Operation
   private typealias Read = (number: Int, from: Int64, to: Int64, elements: [Int64])
 
@@ -28,8 +30,6 @@ struct SetFullChecker: InvariantChecker {
   let history: GeneralHistory
   var names = ValueNames()
 
-  func naming(_ new: ValueNames) -> Self { Self(initial: initial, history: history, names: new) }
-
   func operation(_ said: RecordedWords) -> Operation? { NumberSet().operation(said) }
 
   func unfinished(_ operation: Operation) -> Operation? { NumberSet().unfinished(operation) }
@@ -54,7 +54,7 @@ struct SetFullChecker: InvariantChecker {
       }
       guard element.attempted != .max else { continue }
       // Reads that completed before the add was invoked say nothing about it.
-      let finalRead = latestEnds.prefixLength { $0 < element.attempted }
+      let finalRead = latestEnds.firstPlace { $0 < element.attempted }
       let mayBeFinal = history.isOrderInDoubt && element.presentUntil >= reads.first?.from ?? 0
       let isMissed = element.known < reads.dropFirst(element.lastAbsent).first?.from ?? .min
       if element.lastPresent == finalRead || mayBeFinal {

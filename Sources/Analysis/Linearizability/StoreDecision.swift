@@ -3,13 +3,8 @@ import Environment
 /// Decides about one text to which others are appended, without a search, as far as it can be told
 /// from what was got which texts it is made of; one that is only put is a register.
 struct StoreDecision {
-  private struct Append {
-    var text: [UInt8]
-    var from: Int64
-    var to: Int64
-  }
-
-  private struct Get {
+  /// An append or a get.
+  private struct Call {
     var text: [UInt8]
     var from: Int64
     var to: Int64
@@ -19,8 +14,8 @@ struct StoreDecision {
   private static let searchedBytes = 1 << 26
 
   private let initial: [UInt8]
-  private var appends: [Append] = []
-  private var gets: [Get] = []
+  private var appends: [Call] = []
+  private var gets: [Call] = []
   private let operations: [ConcurrentOperation<KeyValueStore.Operation>]
   /// Whether nothing was put, and equal texts have equal bytes.
   private var isPlain = true
@@ -34,10 +29,10 @@ struct StoreDecision {
       case .get(_, let got):
         text = Array(got.utf8)
         guard let to = operation.to else { continue }
-        gets.append(Get(text: text, from: operation.from, to: to))
+        gets.append(Call(text: text, from: operation.from, to: to))
       case .append(_, let added):
         text = Array(added.utf8)
-        appends.append(Append(text: text, from: operation.from, to: operation.to ?? .max))
+        appends.append(Call(text: text, from: operation.from, to: operation.to ?? .max))
       case .put(_, let put):
         text = Array(put.utf8)
         isPlain = false
@@ -102,7 +97,7 @@ struct StoreDecision {
     return RegisterDecision(calls, initial: 0)
   }
 
-  private func hasOrder(_ appends: [Append], _ gets: [Get], _ longest: [UInt8]) -> Bool {
+  private func hasOrder(_ appends: [Call], _ gets: [Call], _ longest: [UInt8]) -> Bool {
     var isIn = appends.map { _ in false }
     var (length, place) = (initial.count, 0)
     var reach = Int64.min
@@ -127,7 +122,7 @@ struct StoreDecision {
   }
 
   /// The only text with which the rest can begin.
-  private static func append(in appends: [Append], at rest: ArraySlice<UInt8>) -> Int? {
+  private static func append(in appends: [Call], at rest: ArraySlice<UInt8>) -> Int? {
     let low = appends.firstPlace { !rest.lexicographicallyPrecedes($0.text) }
     return low > 0 && rest.starts(with: appends[low - 1].text) ? low - 1 : nil
   }

@@ -38,12 +38,7 @@ struct ValueCoder {
   private(set) var terms: JepsenTerms
   /// Whether nil is a value like any other, with the code `ValueNames.null`.
   var storesNil = false
-  private let allowsVectors: Bool
-
-  init(terms: JepsenTerms, allowsVectors: Bool) {
-    self.terms = terms
-    self.allowsVectors = allowsVectors
-  }
+  let allowsVectors: Bool
 
   mutating func code(ofSpelling text: String) -> Int64 {
     ValueNames.code(ofText: terms.intern(text))
