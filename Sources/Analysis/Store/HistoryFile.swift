@@ -34,14 +34,14 @@ package enum HistoryFile {
   ) throws(HistoryError) -> HistoryReader {
     switch format {
     case .binary:
-      var decoder = try HistoryDecoder(HistoryFileSource(file))
+      var decoder = try HistoryDecoder(HistoryFileSource(file: file))
       if let problem = HistoryValidator.problem(with: decoder.header) {
         throw .damaged(block: 0, offset: HistoryFormat.magic.count, problem: problem)
       }
       decoder.validator = HistoryValidator(decoder.header)
       return HistoryReader(blocks: decoder, path: file.path)
     case .lines:
-      var input = HistoryLines.Input(HistoryFileSource(file))
+      var input = HistoryLines.Input(HistoryFileSource(file: file))
       let header = try input.readHeader()
       if let problem = HistoryValidator.problem(with: header) {
         throw .line(1, problem: problem)
@@ -66,7 +66,7 @@ package enum HistoryFile {
 
   /// What to do about an unreadable file that begins with `start`, if it is a common mistake.
   private static func advice(for start: [UInt8]) -> String? {
-    if start.dropFirst(257).starts(with: "ustar".utf8) {
+    if TarHeaders.hasMagic(start) {
       return "it is a tar archive, not a history; pass a bundle by its path"
     }
     let compact = start.prefix(4096).filter { $0 > 0x20 }

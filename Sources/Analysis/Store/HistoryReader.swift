@@ -106,11 +106,7 @@ package struct HistoryReader {
 
 /// A file as a source of history bytes.
 struct HistoryFileSource: HistorySource {
-  private let file: OpenFile
-
-  init(_ file: OpenFile) {
-    self.file = file
-  }
+  let file: OpenFile
 
   mutating func read(
     at offset: Int, count: Int, into buffer: inout [UInt8]

@@ -19,7 +19,7 @@ enum JepsenFile {
       }
     }
     var parts = JepsenParts(fileBytes: length)
-    var source = HistoryFileSource(file)
+    var source = HistoryFileSource(file: file)
     var bytes: [UInt8] = []
     var offset = 0
     repeat {

@@ -24,7 +24,7 @@ package enum PlainFile {
     var start: [UInt8] = []
     try file.read(at: 0, count: 4, into: &start)
     if start.starts(with: Gzip.magic) {
-      file = try unpacked(file, limit: limit)
+      file = try OpenFile.holding(content(of: file, limit: limit), as: file.path)
       try file.read(at: 0, count: 4, into: &start)
     }
     if isUTF16(start) { return try converted(file) }
@@ -56,10 +56,6 @@ package enum PlainFile {
       throw .history(path: file.path, .unreadable(error.description))
     }
     return try OpenFile.holding(Array(text.utf8), as: file.path)
-  }
-
-  private static func unpacked(_ file: OpenFile, limit: Int) throws(StoreError) -> OpenFile {
-    try OpenFile.holding(content(of: file, limit: limit), as: file.path)
   }
 
   private static func content(of file: OpenFile, limit: Int) throws(StoreError) -> [UInt8] {
