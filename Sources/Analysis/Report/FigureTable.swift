@@ -66,10 +66,7 @@ struct FigureTable {
   }
 
   /// All figures, in order of first appearance.
-  private var keys: [MeasureKey] {
-    var known: Set<MeasureKey> = []
-    return run.queues.flatMap(\.measures).map(\.key).filter { known.insert($0).inserted }
-  }
+  private var keys: [MeasureKey] { run.queues.flatMap(\.measures).map(\.key).uniqued() }
 
   /// The known figures that any queue has.
   var presentMeasures: [ReportedMeasure] {

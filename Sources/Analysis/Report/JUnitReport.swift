@@ -31,32 +31,29 @@ package struct JUnitReport {
         suites.append(Suite(control, named: name + ".control", isExpected: isExpected))
       }
       suites.append(Suite(result.run, named: name, isExpected: isExpected))
-      if let outcomes { suites.append(Suite(outcomes, of: result.run, named: name + ".expected")) }
+      if let outcomes {
+        let cases = outcomes.map { JUnitCase($0, suite: name + ".expected") }
+        suites.append(Suite(name: name + ".expected", run: result.run, cases: cases))
+      }
     }
     for (run, name) in zip(unfinished, names.unfinished) {
-      suites.append(Suite(unfinished: run, named: name))
+      suites.append(Suite(name: name, cases: [JUnitCase(unfinished: run, suite: name)]))
     }
     self.suites = suites
   }
 
   /// A report of one suite of arbitrary cases.
   package init(suite name: String, cases: [JUnitCase], duration: Duration) {
-    suites = [Suite(cases: cases, named: name, duration: duration)]
+    suites = [Suite(name: name, cases: cases, duration: duration)]
   }
 
   /// The document, with a newline at its end.
   package var text: String {
-    let cases = suites.flatMap(\.cases)
+    let all = Suite(
+      name: "stoat", cases: suites.flatMap(\.cases),
+      duration: suites.reduce(.zero) { $0 + $1.duration })
     let content = suites.map { Markup(trusted: "\n  ") + $0.markup }
-    let root = Markup.tag(
-      "testsuites",
-      [
-        "name": "stoat", "tests": "\(cases.count)",
-        "failures": "\(cases.count(where: \.isFailure))",
-        "errors": "\(cases.count(where: \.isError))",
-        "skipped": "\(cases.count(where: \.isSkipped))",
-        "time": Self.seconds(suites.reduce(.zero) { $0 + $1.duration }),
-      ], joining: content + [Markup(trusted: "\n")])
+    let root = Markup.tag("testsuites", all.attributes, joining: content + [Markup(trusted: "\n")])
     return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n" + root.source + "\n"
   }
 
@@ -80,13 +77,15 @@ extension MatrixTable.Mark {
 
 /// A run as a test suite.
 private struct Suite {
+  let name: String
   /// Nil for a run without results.
-  let run: RunResult?
+  var run: RunResult?
   let cases: [JUnitCase]
   /// Zero unless it is the run itself.
-  let duration: Duration
-  private let name: String
+  var duration = Duration.zero
+}
 
+extension Suite {
   init(_ run: RunResult, named name: String, isExpected: Bool) {
     self.run = run
     self.name = name
@@ -108,29 +107,8 @@ private struct Suite {
             .failed(kind: $0.kind.rawValue, message: $0.clause, lines: lines)
           } ?? .passed))
     }
-    self.cases = isExpected ? cases.map(\.expected) : cases
-  }
-
-  /// What was expected of a run, as a suite of its own.
-  init(_ outcomes: [ExpectationOutcome], of run: RunResult, named name: String) {
-    self.run = run
-    self.name = name
-    duration = .zero
-    cases = outcomes.map { JUnitCase($0, suite: name) }
-  }
-
-  init(unfinished: UnfinishedRun, named name: String) {
-    run = nil
-    self.name = name
-    duration = .zero
-    cases = [JUnitCase(unfinished: unfinished, suite: name)]
-  }
-
-  init(cases: [JUnitCase], named name: String, duration: Duration) {
-    run = nil
-    self.name = name
-    self.duration = duration
-    self.cases = cases
+    self.cases =
+      isExpected ? cases.map { $0.skipping("in a run that came out as expected") } : cases
   }
 
   var markup: Markup {
@@ -144,15 +122,15 @@ private struct Suite {
           Markup(whole: run.reproduce)))
     }
     let content = parts.map { Markup(trusted: "\n    ") + $0 }
-    return .tag(
-      "testsuite",
-      [
-        "name": name, "tests": "\(cases.count)", "failures": "\(cases.count(where: \.isFailure))",
-        "errors": "\(cases.count(where: \.isError))",
-        "skipped": "\(cases.count(where: \.isSkipped))",
-        "time": JUnitReport.seconds(duration),
-        "timestamp": timestamp,
-      ], joining: content + [Markup(trusted: "\n  ")])
+    return .tag("testsuite", attributes, joining: content + [Markup(trusted: "\n  ")])
+  }
+
+  var attributes: Markup.Attributes {
+    [
+      "name": name, "tests": "\(cases.count)", "failures": "\(cases.count(where: \.isFailure))",
+      "errors": "\(cases.count(where: \.isError))", "skipped": "\(cases.count(where: \.isSkipped))",
+      "time": JUnitReport.seconds(duration), "timestamp": timestamp,
+    ]
   }
 
   /// The beginning of the run as ISO 8601 in UTC, without a zone, as the format wants it.
@@ -245,9 +223,6 @@ package struct JUnitCase {
       outcome.isMet
       ? .passed : .failed(kind: "not met", message: outcome.line, lines: [])
   }
-
-  /// The same of a run that came out as expected.
-  var expected: JUnitCase { skipping("in a run that came out as expected") }
 
   /// The same with a failure or an error turned into a skip.
   func skipping(_ excuse: String) -> JUnitCase {

@@ -43,15 +43,13 @@ struct PlainSummary {
     guard let losses = type.losses else {
       return "what \(name) lost is not known"
     }
+    let said = unit
+    unit = ""
     if losses.total == 0, let doubt = run.doubtAboutMoreLosses(of: type.kind) {
-      let said = unit
-      unit = ""
       return "whether \(name) lost any of \(Readable.count(confirmed))\(said) is unknown: "
         + doubt + open(type)
     }
     let amount = losses.total == 0 ? "none" : Readable.count(losses.total)
-    let said = unit
-    unit = ""
     let kinds = losses.kinds.isEmpty ? "" : " (\(losses.kinds))"
     return "\(name) lost \(amount) of \(Readable.count(confirmed))\(said)\(kinds)"
       + AllowedLosses.qualifier(of: type.queues) + open(type)
@@ -205,9 +203,7 @@ extension FaultCourse {
     default: return "\(step.name)\(subject.isEmpty ? "" : " " + subject)\(time)"
     }
   }
-}
 
-extension FaultCourse {
   /// When a node that was started served clients, where that took its time.
   private var arrival: String {
     guard isProved, let began, let end = last?.at, end - began >= .seconds(1) else { return "" }

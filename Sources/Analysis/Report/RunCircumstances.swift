@@ -25,7 +25,7 @@ extension RunResult {
 
   /// How late a change in the cluster is seen.
   var lookWords: String {
-    let pause = environment.first { $0.name == EnvironmentSetting.lookInterval }?.value
+    let pause = setting(EnvironmentSetting.lookInterval)
     return pause.map {
       "The cluster is polled \($0) after each response, so a change may be seen that much later, "
         + "or later still if nodes respond slowly."

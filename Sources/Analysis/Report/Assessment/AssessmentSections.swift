@@ -97,7 +97,7 @@ struct AssessmentSections {
 
   private var violations: [Block] {
     if assessment.results.isEmpty { return [] }
-    var found: [(text: String, runs: [CompareResult])] = []
+    var found: [(text: String, run: CompareResult)] = []
     for scenario in assessment.scenarios {
       // The table shows the losses, and the section on bugs the reproductions.
       for result in scenario.results where scenario.bug?.isShown(by: result.run) != true {
@@ -106,14 +106,12 @@ struct AssessmentSections {
         }
         var texts = shown.map { Self.words($0) }
         texts += (result.outcomes ?? []).filter { !$0.isMet }.map(\.line)
-        for text in texts {
-          let place = found.firstIndex { $0.text == text } ?? found.count
-          if place == found.count { found.append((text, [])) }
-          found[place].runs.append(result)
-        }
+        found += texts.map { ($0, result) }
       }
     }
-    let lines = found.map { RichText.text($0.text + ": ") + links.line($0.runs) }
+    let lines = found.grouped(by: \.text).map {
+      RichText.text($0[0].text + ": ") + links.line($0.map(\.run))
+    }
     return [lines.isEmpty ? .text("None was found in these runs.") : .list(lines)]
   }
 
@@ -200,15 +198,9 @@ struct AssessmentSections {
             + .text(" on \(result.run.identity.systemText):")))
       blocks.append(.facts(facts))
     }
-    var omitted: [OmittedSetting] = []
-    var allowances: [String] = []
-    for plan in plans {
-      for setting in plan.cluster.configuration.omitted where !omitted.contains(setting) {
-        if !setting.isUnsupportedByQuorum { omitted.append(setting) }
-      }
-      for text in plan.allowances where !allowances.contains(text) { allowances.append(text) }
-    }
-    let lines = omitted.map {
+    let omitted = plans.flatMap(\.cluster.configuration.omitted).uniqued()
+    let allowances = plans.flatMap(\.allowances).uniqued()
+    let lines = omitted.filter { !$0.isUnsupportedByQuorum }.map {
       RichText.code($0.key) + .text(" (\($0.source.rawValue)): \($0.reason)")
     }
     return blocks + [

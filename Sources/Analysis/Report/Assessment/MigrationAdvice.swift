@@ -11,21 +11,20 @@ struct MigrationAdvice {
     for plan in plans {
       for queue in plan.queues where queue.kind == .mirrored {
         let mirroring = queue.mirroring
-        add("ha-mode")
-        if mirroring.replicas > 0 || !mirroring.named.isEmpty { add("ha-params") }
-        add("ha-sync-mode")
-        if mirroring.promoteOnFailure != .always { add("ha-promote-on-failure") }
-        if mirroring.promoteOnShutdown != nil { add("ha-promote-on-shutdown") }
-        for entry in queue.policy.entries where entry.key.hasPrefix("ha-") { add(entry.key) }
+        keys.append("ha-mode")
+        if mirroring.replicas > 0 || !mirroring.named.isEmpty { keys.append("ha-params") }
+        keys.append("ha-sync-mode")
+        if mirroring.promoteOnFailure != .always { keys.append("ha-promote-on-failure") }
+        if mirroring.promoteOnShutdown != nil { keys.append("ha-promote-on-shutdown") }
+        for entry in queue.policy.entries where entry.key.hasPrefix("ha-") {
+          keys.append(entry.key)
+        }
       }
       for setting in plan.cluster.configuration.omitted where setting.isUnsupportedByQuorum {
-        add(setting.key)
+        keys.append(setting.key)
       }
     }
-  }
-
-  private mutating func add(_ key: String) {
-    if !keys.contains(key) { keys.append(key) }
+    keys = keys.uniqued()
   }
 
   func advice(for key: String) -> String {

@@ -83,10 +83,7 @@ package struct CampaignReport {
 
   /// Those of all runs, each once.
   private var threats: Block {
-    var seen: Set<String> = []
-    let items = summary.results.flatMap { ThreatsToValidity($0).items }.filter {
-      seen.insert($0).inserted
-    }
+    let items = summary.results.flatMap { ThreatsToValidity($0).items }.uniqued()
     return .section("Threats to validity", [.list(items.map(RichText.init(markdown:)))])
   }
 }

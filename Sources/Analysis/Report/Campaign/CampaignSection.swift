@@ -1,4 +1,5 @@
 import Checkers
+import Configurations
 import Harness
 import Judging
 import Operations
@@ -18,20 +19,11 @@ struct CampaignSection: Hashable, Sendable {
 extension CampaignSection {
   /// Runs of one schedule that were not started for the same reason share a row.
   init(_ unfinished: [UnfinishedRun]) {
-    var groups: [(run: UnfinishedRun, seeds: [UInt64])] = []
-    for run in unfinished {
-      var seedless = run
-      seedless.seed = 0
-      if let place = groups.firstIndex(where: { $0.run == seedless }) {
-        groups[place].seeds.append(run.seed)
-      } else {
-        groups.append((run: seedless, seeds: [run.seed]))
-      }
-    }
-    let rows = groups.map { group -> [String] in
+    let groups = unfinished.grouped { [$0.schedule, $0.state.rawValue, $0.reason, $0.directory] }
+    let rows = groups.map { runs -> [String] in
       [
-        group.run.schedule, Self.ranges(group.seeds), group.run.state.rawValue, group.run.reason,
-        group.run.directory ?? Readable.absent, Readable.count(group.seeds.count),
+        runs[0].schedule, Self.ranges(runs.map(\.seed)), runs[0].state.rawValue, runs[0].reason,
+        runs[0].directory ?? Readable.absent, Readable.count(runs.count),
       ]
     }
     self.init(
@@ -85,10 +77,7 @@ extension CampaignSummary {
         + "ones were tested and never violated. Shown are the number of runs that tested it and "
         + "the upper bound on its rate of violations (exact, 95 % confidence).",
       headings: ["scenario"] + kinds.map(\.displayName), figuresFrom: kinds.count + 1,
-      rows: matrix.columns.map { column in
-        let fault = column == GuaranteeMatrix.noFault ? nil : column
-        return [column] + kinds.map { strongest($0, under: fault) }
-      })
+      rows: matrix.columns.map { column in [column] + kinds.map { strongest($0, under: column) } })
   }
 
   private func strongest(_ kind: QueueKind, under fault: String?) -> String {
@@ -209,7 +198,7 @@ extension CampaignSummary {
       ] + MeasureCatalogue.keyFigures.map(\.label),
       figuresFrom: 2,
       rows: matrix.columns.flatMap { column -> [[String]] in
-        let runs = runs(under: column == GuaranteeMatrix.noFault ? nil : column)
+        let runs = runs(under: column)
         return kinds.compactMap { kind -> [String]? in
           let runs = runs.filter { !$0.queues(of: kind).isEmpty }
           if runs.isEmpty { return nil }

@@ -6,10 +6,7 @@ import Operations
 extension CampaignSummary {
   /// What the summary is about, in a line.
   var title: String {
-    let systems = results.map(\.run.identity.systemText).reduce(into: [String]()) {
-      systems, system in
-      if !systems.contains(system) { systems.append(system) }
-    }
+    let systems = results.map(\.run.identity.systemText).uniqued()
     let rest = unfinished.isEmpty ? "" : "; \(Readable.count(unfinished.count)) did not finish"
     if results.isEmpty { return "No run has results" + rest }
     let schedules = Set(faults.compactMap { runs(under: $0).first?.schedule.name }).count
@@ -97,11 +94,7 @@ extension CampaignSummary {
   }
 
   private var verdicts: String {
-    let words = Verdict.allCases.compactMap { verdict -> String? in
-      let count = results.filter { $0.verdict == verdict }.count
-      return count > 0 ? "\(verdict.rawValue) in \(count)" : nil
-    }
-    return words.isEmpty ? "" : "The verdict was \(Readable.list(words))."
+    results.isEmpty ? "" : "The verdict was \(results.map(\.verdict).tally)."
   }
 
   /// How many seeds the runs have, where some repeat one, and what was named more than once.
@@ -138,4 +131,13 @@ extension CampaignSummary.Cohort {
 
   /// What precedes a sentence about it.
   var prefix: String { title.isEmpty ? "" : title + ": " }
+}
+
+extension [Verdict] {
+  /// `valid in 2 and invalid in 1`.
+  var tally: String {
+    let present = Verdict.allCases.filter(contains)
+    return Readable.list(
+      present.map { verdict in "\(verdict.rawValue) in \(count { $0 == verdict })" })
+  }
 }

@@ -92,14 +92,9 @@ package struct CampaignTable {
   private func total(_ kind: QueueKind, in cohort: CampaignSummary.Cohort) -> String {
     let runs = cohort.results.map(\.run).filter { !$0.queues(of: kind).isEmpty }
     var text = " " + losses(kind, runs)
-    let verdicts = Verdict.allCases.compactMap { verdict -> String? in
-      let count = runs.filter { run in
-        run.queues(of: kind).map(\.verdict).max() == verdict
-      }.count
-      return count > 0 ? "\(verdict.rawValue) in \(count)" : nil
-    }
+    let verdicts = runs.compactMap { $0.queues(of: kind).map(\.verdict).max() }
     let isRequired = runs.contains { $0.queues(of: kind).contains(where: \.hasVerdict) }
-    text += isRequired ? ". Verdict \(Readable.list(verdicts))." : ". No claim."
+    text += isRequired ? ". Verdict \(verdicts.tally)." : ". No claim."
     return text
   }
 

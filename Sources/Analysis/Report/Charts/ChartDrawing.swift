@@ -21,8 +21,8 @@ struct ChartDrawing: LaidOutDrawing {
   /// Everything that is drawn, without the element around it.
   var content: Markup {
     Markup(joining: [
-      hatch(id), bandTints(id), strips, marks, LaneDrawing(self, top: lanesTop).markup, panels,
-      timeAxis,
+      hatch(id), bandTints(id), strips, marks, LaneDrawing(drawing: self, top: lanesTop).markup,
+      panels, timeAxis,
     ])
   }
 
@@ -42,7 +42,6 @@ struct ChartDrawing: LaidOutDrawing {
       top + ChartLayout.titleHeight + layout.panelHeight * panel.share
     }
   }
-  private var bottomEdge: Double { axisTop }
 
   func x(_ instant: Instant) -> Double { layout.x(instant, chart.time) }
   var end: Instant { .zero + chart.time.end }
@@ -80,9 +79,9 @@ struct ChartDrawing: LaidOutDrawing {
         let over = band.over ?? end
         let style = band.isProved ? "tint" : "tint unproved"
         let fill = band.isProved ? nil : "fill:url(#\(id)-hatch)"
-        let core = rectangle(band.from, undone, markTop, bottomEdge, style, fill)
+        let core = rectangle(band.from, undone, markTop, axisTop, style, fill)
         if over <= undone { return core }
-        return core + rectangle(undone, over, markTop, bottomEdge, "\(style) undoing", fill)
+        return core + rectangle(undone, over, markTop, axisTop, "\(style) undoing", fill)
       })
   }
 
@@ -91,12 +90,8 @@ struct ChartDrawing: LaidOutDrawing {
     _ fill: String? = nil
   ) -> Markup {
     let left = x(from)
-    return .tag(
-      "rect",
-      [
-        "class": style, "style": fill, "x": PathData.number(left), "y": PathData.number(top),
-        "width": PathData.number(max(1, x(to) - left)), "height": PathData.number(bottom - top),
-      ])
+    return .rectangle(
+      style, x: left, y: top, width: max(1, x(to) - left), height: bottom - top, css: fill)
   }
 
   private var strips: Markup {
@@ -111,7 +106,7 @@ struct ChartDrawing: LaidOutDrawing {
   }
 
   func gutter(_ label: String, top: Double) -> Markup {
-    text(label, layout.left - 8, top + 13, "gutter", anchor: "end")
+    .text(label, layout.left - 8, top + 13, "gutter", anchor: "end")
   }
 
   /// Segments with a stroke at each beginning and their names where there is room.
@@ -124,15 +119,14 @@ struct ChartDrawing: LaidOutDrawing {
       let left = x(segment.from)
       let right = x(segment.to ?? end)
       strokes.move(left, top + 3)
-      strokes.vertical(style == "leader" && place > 0 ? bottomEdge : top + 16)
+      strokes.vertical(style == "leader" && place > 0 ? axisTop : top + 16)
       // Two leaders at once must not go unnamed for want of room.
       let labels = [segment.label, segment.label.filter { $0 != " " }]
       if let label = labels.first(where: { layout.textWidth($0) + 6 <= right - left }) {
-        names += text(label, left + 4, top + 13, style)
+        names += .text(label, left + 4, top + 13, style)
       }
     }
-    return gutter(label, top: top)
-      + .tag("path", ["class": "\(style)-stroke", "d": strokes.text]) + names
+    return gutter(label, top: top) + .path("\(style)-stroke", strokes) + names
   }
 
   /// A fault's bar and its name.
@@ -154,8 +148,8 @@ struct ChartDrawing: LaidOutDrawing {
     let names = (band.isProved ? [] : ["\(band.label), not verified"]) + [band.label, word]
     for name in names {
       let width = layout.textWidth(name) + 8
-      if width <= right - left { return text(name, left + 4, y, "band") }
-      if right + width <= next { return text(name, right + 4, y, "band") }
+      if width <= right - left { return .text(name, left + 4, y, "band") }
+      if right + width <= next { return .text(name, right + 4, y, "band") }
     }
     return Markup()
   }
@@ -173,11 +167,11 @@ struct ChartDrawing: LaidOutDrawing {
       let next = place + 1 < groups.count ? self.x(groups[place + 1].at) - 5 : layout.width
       let width = layout.textWidth(mark.label) + 8
       if x + width <= next {
-        marks += text(mark.label, x + 7, middle + 4, "mark-name")
+        marks += .text(mark.label, x + 7, middle + 4, "mark-name")
         free = x + width
       } else {
         if x - width >= free {
-          marks += text(mark.label, x - 7, middle + 4, "mark-name", anchor: "end")
+          marks += .text(mark.label, x - 7, middle + 4, "mark-name", anchor: "end")
         }
         free = x + 6
       }
@@ -204,27 +198,15 @@ struct ChartDrawing: LaidOutDrawing {
   }
 
   private func symbol(_ shape: Chart.Mark.Shape, _ x: Double, _ y: Double) -> Markup {
-    if shape == .bad {
-      return .tag(
-        "rect",
-        [
-          "class": "mark bad", "x": PathData.number(x - 4), "y": PathData.number(y - 4),
-          "width": "8", "height": "8",
-        ])
-    }
-    return .tag(
-      "circle",
-      [
-        "class": "mark \(shape.rawValue)", "cx": PathData.number(x), "cy": PathData.number(y),
-        "r": "4",
-      ])
+    if shape == .bad { return .rectangle("mark bad", x: x - 4, y: y - 4, width: 8, height: 8) }
+    return .circle("mark \(shape.rawValue)", x: x, y: y, radius: 4)
   }
 
   private var panels: Markup {
     Markup(
       joining: chart.panels.enumerated().map { place, panel in
         let top = top(ofPanel: place) + ChartLayout.titleHeight
-        return PanelDrawing(panel, of: self, top: top).markup
+        return PanelDrawing(panel: panel, drawing: self, top: top).markup
       })
   }
 
@@ -236,9 +218,9 @@ struct ChartDrawing: LaidOutDrawing {
       strokes.move(place, axisTop)
       strokes.vertical(axisTop + 4)
       let isAtEnd = place + layout.textWidth(tick.label) / 2 > layout.width
-      labels += text(tick.label, place, axisTop + 17, "tick", anchor: isAtEnd ? "end" : "middle")
+      labels += .text(tick.label, place, axisTop + 17, "tick", anchor: isAtEnd ? "end" : "middle")
     }
-    return .tag("path", ["class": "axis", "d": strokes.text]) + labels
+    return .path("axis", strokes) + labels
   }
 }
 

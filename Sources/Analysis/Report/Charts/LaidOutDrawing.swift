@@ -18,15 +18,4 @@ extension LaidOutDrawing {
       .tag("title", ["id": "\(id)-title"], title), .tag("desc", ["id": "\(id)-desc"], words),
       content)
   }
-
-  func text(
-    _ label: String, _ x: Double, _ y: Double, _ style: String, anchor: String? = nil
-  ) -> Markup {
-    .tag(
-      "text",
-      [
-        "class": style, "x": PathData.number(x), "y": PathData.number(y), "text-anchor": anchor,
-      ],
-      Markup(label))
-  }
 }

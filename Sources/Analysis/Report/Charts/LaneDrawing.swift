@@ -8,14 +8,9 @@ struct LaneDrawing {
   private static let ringRadius = 8.0
   private static let captionHeight = 16.0
 
-  private let drawing: ChartDrawing
-  private let top: Double
+  let drawing: ChartDrawing
+  let top: Double
   private var chart: Chart { drawing.chart }
-
-  init(_ drawing: ChartDrawing, top: Double) {
-    self.drawing = drawing
-    self.top = top
-  }
 
   /// The room that lanes take; none without any.
   static func height(of chart: Chart) -> Double {
@@ -51,13 +46,8 @@ struct LaneDrawing {
     _ from: Instant, _ to: Instant, _ middle: Double, height: Double, _ style: String
   ) -> Markup {
     let left = drawing.x(from)
-    return .tag(
-      "rect",
-      [
-        "class": style, "x": PathData.number(left), "y": PathData.number(middle - height / 2),
-        "width": PathData.number(max(1, drawing.x(to) - left)),
-        "height": PathData.number(height),
-      ])
+    let width = max(1, drawing.x(to) - left)
+    return .rectangle(style, x: left, y: middle - height / 2, width: width, height: height)
   }
 
   private func name(
@@ -66,7 +56,7 @@ struct LaneDrawing {
     let left = drawing.x(segment.from)
     let width = drawing.x(segment.to ?? drawing.end) - left
     guard drawing.layout.textWidth(label) + 8 <= width else { return Markup() }
-    return drawing.text(label, left + 4, middle + 4, style)
+    return .text(label, left + 4, middle + 4, style)
   }
 
   /// Numbers in circles, moved aside where they would cover each other or leave the picture.
@@ -79,13 +69,8 @@ struct LaneDrawing {
       let limit = last - step * Double(notes.count - 1 - place)
       let x = min(limit, max(free, drawing.x(note.at)))
       free = x + step
-      markup += .tag(
-        "circle",
-        [
-          "class": "note-ring", "cx": PathData.number(x), "cy": PathData.number(y),
-          "r": PathData.number(Self.ringRadius),
-        ])
-      markup += drawing.text("\(note.number)", x, y + 3.5, "note-number", anchor: "middle")
+      markup += .circle("note-ring", x: x, y: y, radius: Self.ringRadius)
+      markup += .text("\(note.number)", x, y + 3.5, "note-number", anchor: "middle")
     }
     return markup
   }
@@ -98,17 +83,12 @@ struct LaneDrawing {
     for segment in chart.disputes {
       let left = drawing.x(segment.from)
       let right = drawing.x(segment.to ?? drawing.end)
-      markup += .tag(
-        "rect",
-        [
-          "class": "dispute", "x": PathData.number(left), "y": PathData.number(top + 2),
-          "width": PathData.number(max(2, right - left)),
-          "height": PathData.number(bottom - top - 2),
-        ])
+      markup += .rectangle(
+        "dispute", x: left, y: top + 2, width: max(2, right - left), height: bottom - top - 2)
       let width = drawing.layout.textWidth(segment.label)
       let place = min(left, max(drawing.layout.left, drawing.layout.width - width))
       guard place >= free else { continue }
-      markup += drawing.text(segment.label, place, bottom + 13, "dispute-name")
+      markup += .text(segment.label, place, bottom + 13, "dispute-name")
       free = place + width + 8
     }
     return markup

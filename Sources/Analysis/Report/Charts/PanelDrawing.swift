@@ -3,18 +3,12 @@ import Judging
 
 /// Draws one panel of a chart: title and key, grid, lines in steps of a bin.
 struct PanelDrawing {
-  private let panel: Chart.Panel
-  private let drawing: ChartDrawing
-  private let top: Double
+  let panel: Chart.Panel
+  let drawing: ChartDrawing
+  let top: Double
   private var layout: ChartLayout { drawing.layout }
   private var height: Double { layout.panelHeight * panel.share }
   private var bottom: Double { top + height }
-
-  init(_ panel: Chart.Panel, of drawing: ChartDrawing, top: Double) {
-    self.panel = panel
-    self.drawing = drawing
-    self.top = top
-  }
 
   var markup: Markup {
     var markup = heading + grid
@@ -40,14 +34,13 @@ struct PanelDrawing {
   /// The edges of a bin.
   private func edges(_ bin: Int) -> (left: Double, right: Double) {
     let width = drawing.chart.binWidth
-    let left = layout.x(.zero + width * bin, drawing.chart.time)
-    return (left, layout.x(.zero + width * (bin + 1), drawing.chart.time))
+    return (drawing.x(.zero + width * bin), drawing.x(.zero + width * (bin + 1)))
   }
 
   /// The title and a sample of each line, from the right.
   private var heading: Markup {
     let baseline = top - 8
-    var heading = drawing.text(panel.title, layout.left, baseline, "panel-title")
+    var heading = Markup.text(panel.title, layout.left, baseline, "panel-title")
     var right = layout.width - layout.right
     if let wrong = panel.wrong {
       let left = right - layout.textWidth(wrong.label)
@@ -55,9 +48,9 @@ struct PanelDrawing {
       sample.move(left - 13, baseline)
       sample.vertical(baseline - 9)
       sample.horizontal(left - 4)
-      Self.end(&sample, left - 4, baseline)
-      heading += drawing.text(wrong.label, left, baseline, "key")
-      heading += .tag("path", ["class": wrongStyle, "d": sample.text])
+      Self.end(&sample, baseline)
+      heading += .text(wrong.label, left, baseline, "key")
+      heading += .path(wrongStyle, sample)
       right = left - 21
     }
     let titleEnd = layout.left + layout.textWidth(panel.title)
@@ -65,11 +58,10 @@ struct PanelDrawing {
       let left = right - layout.textWidth(line.label)
       // Beside the key of the losses, a narrow panel has no room for that of its only line.
       if panel.wrong != nil, left - layout.sample - 4 < titleEnd { break }
-      var sample = PathData()
-      sample.move(left - layout.sample - 4, baseline - 4)
-      sample.horizontal(left - 4)
-      heading += drawing.text(line.label, left, baseline, "key")
-      heading += .tag("path", ["class": "line \(line.weight.rawValue)", "d": sample.text])
+      let sample = PathData.horizontal(
+        y: baseline - 4, from: left - layout.sample - 4, to: left - 4)
+      heading += .text(line.label, left, baseline, "key")
+      heading += .path("line \(line.weight.rawValue)", sample)
       right = left - layout.sample - 12
     }
     return heading
@@ -82,9 +74,9 @@ struct PanelDrawing {
       let place = y(tick.value)
       grid.move(layout.left, place)
       grid.horizontal(layout.width - layout.right)
-      labels += drawing.text(tick.label, layout.left - 8, place + 4, "tick", anchor: "end")
+      labels += .text(tick.label, layout.left - 8, place + 4, "tick", anchor: "end")
     }
-    return .tag("path", ["class": "grid", "d": grid.text]) + labels
+    return .path("grid", grid) + labels
   }
 
   /// A line in steps; bins without a value break it.
@@ -115,12 +107,12 @@ struct PanelDrawing {
       let place = edges(peak.bin).right + 3
       let width = layout.textWidth(label)
       if place >= free, place + width <= layout.width {
-        peaks += drawing.text(label, place, top + 9, "peak")
+        peaks += .text(label, place, top + 9, "peak")
         free = place + width + 4
         lastMark = place
       } else if place - lastMark >= layout.textWidth("▲") {
         // There is always room for the mark itself, below the names of others.
-        peaks += drawing.text("▲", min(place, layout.width - layout.right), top + 20, "peak")
+        peaks += .text("▲", min(place, layout.width - layout.right), top + 20, "peak")
         lastMark = place
         free = max(free, place + layout.textWidth("▲ "))
       }
@@ -154,7 +146,7 @@ struct PanelDrawing {
     for (bin, value) in values.enumerated() {
       let (left, right) = edges(bin)
       guard let value else {
-        if isOpen { Self.end(&path, left, bottom) }
+        if isOpen { Self.end(&path, bottom) }
         isOpen = false
         continue
       }
@@ -163,11 +155,11 @@ struct PanelDrawing {
       path.vertical(y(value))
       path.horizontal(right)
     }
-    if isOpen { Self.end(&path, edges(values.count).left, bottom) }
+    if isOpen { Self.end(&path, bottom) }
     return path.text
   }
 
-  private static func end(_ path: inout PathData, _ x: Double, _ bottom: Double) {
+  private static func end(_ path: inout PathData, _ bottom: Double) {
     path.vertical(bottom)
     path.close()
   }

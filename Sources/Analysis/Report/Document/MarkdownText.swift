@@ -15,7 +15,8 @@ enum MarkdownText {
   /// Text in a code span. Only a table removes the backslash before a bar.
   static func code(_ text: String, inTable: Bool = true) -> String {
     let shown = Readable.printable(text).replacing("|", with: inTable ? "\\|" : "|")
-    let fence = String(repeating: "`", count: longestRunOfBackticks(shown) + 1)
+    let longestRun = shown.split { $0 != "`" }.map(\.count).max() ?? 0
+    let fence = String(repeating: "`", count: longestRun + 1)
     let space = shown.hasPrefix("`") || shown.hasSuffix("`") ? " " : ""
     return shown.isEmpty ? "" : fence + space + shown + space + fence
   }
@@ -23,15 +24,5 @@ enum MarkdownText {
   /// Lines in a code block.
   static func block(_ lines: [String]) -> String {
     lines.map { "    " + Readable.printable($0) }.joined(separator: "\n")
-  }
-
-  private static func longestRunOfBackticks(_ text: String) -> Int {
-    var longest = 0
-    var run = 0
-    for character in text {
-      run = character == "`" ? run + 1 : 0
-      longest = max(longest, run)
-    }
-    return longest
   }
 }

@@ -1,23 +1,11 @@
 /// Draws one bar of an interval diagram.
 struct BarDrawing {
-  private let row: IntervalDiagram.Row
-  private let from: Double
-  private let to: Double
-  private let edge: Double
-  private let y: Double
-  private let again: [Double]
-
-  init(
-    _ row: IntervalDiagram.Row, from: Double, to: Double, edge: Double, y: Double,
-    again: [Double] = []
-  ) {
-    self.again = again
-    self.row = row
-    self.from = from
-    self.to = to
-    self.edge = edge
-    self.y = y
-  }
+  let row: IntervalDiagram.Row
+  let from: Double
+  let to: Double
+  let edge: Double
+  let y: Double
+  var again: [Double] = []
 
   private var style: String {
     let weight =
@@ -45,105 +33,65 @@ struct BarDrawing {
   }
 
   private func diamond(_ x: Double) -> Markup {
-    var path = PathData()
-    path.move(x, y - 6)
-    path.line(x + 6, y)
-    path.line(x, y + 6)
-    path.line(x - 6, y)
-    path.close()
-    let fill = row.kind == .proof ? "filled" : "hollow"
-    return .tag("path", ["class": "\(style) \(fill)", "d": path.text])
+    let outline = PathData.line(
+      through: (x, y - 6), (x + 6, y), (x, y + 6), (x - 6, y), isClosed: true)
+    return .path("\(style) \(row.kind == .proof ? "filled" : "hollow")", outline)
   }
 
   private var fault: Markup {
     let end = row.end.isOpen ? edge : max(to, from + 3)
-    let rectangle = Markup.tag(
-      "rect",
-      [
-        "class": style, "x": PathData.number(from), "y": PathData.number(y - 5),
-        "width": PathData.number(end - from), "height": "10",
-      ])
-    return rectangle
+    return .rectangle(style, x: from, y: y - 5, width: end - from, height: 10)
   }
 
   private var bar: Markup {
     let isOpen = row.end.isOpen
     let end = isOpen ? edge - 6 : to
-    var line = PathData()
-    line.move(from, y)
-    line.horizontal(end)
+    let line = PathData.horizontal(y: y, from: from, to: end)
     let isDashed = row.kind == .doubt && isOpen
-    var markup = Markup.tag(
-      "path", ["class": "\(style)\(isDashed ? " dashed" : "")", "d": line.text])
+    var markup = Markup.path("\(style)\(isDashed ? " dashed" : "")", line)
     if row.kind == .hold {
-      markup += .tag(
-        "circle",
-        [
-          "class": "\(style) filled", "cx": PathData.number(from), "cy": PathData.number(y),
-          "r": "4.5",
-        ])
+      markup += .circle("\(style) filled", x: from, y: y, radius: 4.5)
     } else {
       markup += tick(from)
     }
     if isOpen {
-      markup += Self.arrow(style, edge, y)
+      markup += arrow
     } else if row.kind == .hold {
       markup += Self.end(row.end, style, to, y)
     } else {
       markup += tick(to)
     }
     if row.kind == .doubt, !isOpen, edge - to > 10 {
-      var rest = PathData()
-      rest.move(to, y)
-      rest.horizontal(edge - 6)
-      markup += .tag("path", ["class": "\(style) dashed", "d": rest.text])
-      markup += Self.arrow(style, edge, y)
+      markup += .path("\(style) dashed", .horizontal(y: y, from: to, to: edge - 6))
+      markup += arrow
     }
     return markup
   }
 
   private func tick(_ x: Double) -> Markup {
-    var path = PathData()
-    path.move(x, y - 6)
-    path.vertical(y + 6)
-    return .tag("path", ["class": style, "d": path.text])
+    .path(style, .vertical(x: x, from: y - 6, to: y + 6))
   }
 
-  private static func arrow(_ style: String, _ x: Double, _ y: Double) -> Markup {
-    var path = PathData()
-    path.move(x - 7, y - 5)
-    path.line(x, y)
-    path.line(x - 7, y + 5)
-    return .tag("path", ["class": style, "d": path.text])
+  private var arrow: Markup {
+    .path(style, .line(through: (edge - 7, y - 5), (edge, y), (edge - 7, y + 5)))
   }
 
   /// What became of a held message: a tick, an arrow back, a slash, a cross.
   private static func end(
     _ end: IntervalDiagram.End, _ style: String, _ x: Double, _ y: Double
   ) -> Markup {
-    var path = PathData()
+    let style = "\(style) sign"
     switch end {
-    case .acked:
-      path.move(x - 5, y - 1)
-      path.line(x - 1, y + 5)
-      path.line(x + 6, y - 6)
+    case .acked: return .path(style, .line(through: (x - 5, y - 1), (x - 1, y + 5), (x + 6, y - 6)))
     case .returned:
-      path.move(x + 5, y - 5)
-      path.line(x, y)
-      path.line(x + 5, y + 5)
-      path.move(x, y - 6)
-      path.vertical(y + 6)
-    case .discarded:
-      path.move(x - 5, y + 6)
-      path.line(x + 5, y - 6)
+      let head = PathData.line(through: (x + 5, y - 5), (x, y), (x + 5, y + 5))
+      return .path(style, head, .vertical(x: x, from: y - 6, to: y + 6))
+    case .discarded: return .path(style, .line(through: (x - 5, y + 6), (x + 5, y - 6)))
     case .lost:
-      path.move(x - 5, y - 5)
-      path.line(x + 5, y + 5)
-      path.move(x - 5, y + 5)
-      path.line(x + 5, y - 5)
+      let falling = PathData.line(through: (x - 5, y - 5), (x + 5, y + 5))
+      return .path(style, falling, .line(through: (x - 5, y + 5), (x + 5, y - 5)))
     case .plain, .open, .later: return Markup()
     }
-    return .tag("path", ["class": "\(style) sign", "d": path.text])
   }
 
   /// A sign of the legend, 24 wide.
@@ -153,12 +101,8 @@ struct BarDrawing {
     var (start, stop) = (x + 2, x + 22)
     switch sign {
     case .wrong:
-      var path = PathData()
-      path.move(x + 4, y - 5)
-      path.line(x + 13, y)
-      path.line(x + 4, y + 5)
-      path.close()
-      return .tag("path", ["class": "pointer", "d": path.text])
+      return .path(
+        "pointer", .line(through: (x + 4, y - 5), (x + 13, y), (x + 4, y + 5), isClosed: true))
     case .key: break
     case .operation: row.weight = .other
     case .doubt: (row.kind, row.end) = (.doubt, .open)
@@ -175,6 +119,6 @@ struct BarDrawing {
       row.kind = sign == .proof ? .proof : .moment
       (start, stop) = (x + 12, x + 12)
     }
-    return BarDrawing(row, from: start, to: stop, edge: x + 26, y: y).markup
+    return BarDrawing(row: row, from: start, to: stop, edge: x + 26, y: y).markup
   }
 }

@@ -66,16 +66,6 @@ struct DiagramDraft {
     return (kept.map { rows[$0] }, rows.count - kept.count)
   }
 
-  /// The instants of rows, each once, in order.
-  static func instants(of rows: [Row]) -> [Instant] {
-    var instants: [Instant] = []
-    for instant in rows.flatMap(\.instants).sorted()
-    where instants.last != instant {
-      instants.append(instant)
-    }
-    return instants
-  }
-
   /// Rows as lanes over the columns of instants; rows without an end reach the last column.
   static func lanes(
     of rows: [Row], over instants: [Instant], label: (LaneKey) -> String

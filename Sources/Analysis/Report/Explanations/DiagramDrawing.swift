@@ -126,26 +126,14 @@ package struct DiagramDrawing {
 
   // MARK: - Around the bars
 
-  private func text(
-    _ text: String, _ x: Double, _ y: Double, _ style: String, anchor: String? = nil,
-    transform: String? = nil, size: Double? = nil
-  ) -> Markup {
-    .tag(
-      "text",
-      [
-        "class": style, "x": PathData.number(x), "y": PathData.number(y), "text-anchor": anchor,
-        "transform": transform, "font-size": size.map(PathData.number),
-      ], Markup(text))
-  }
-
   private var heading: Markup {
     let first = Self.margin + Self.titleSize
-    var heading = text(
+    var heading = Markup.text(
       cut(diagram.title, Self.width - 2 * Self.margin, characterWidth: Self.titleSize * 0.65),
       Self.margin, first, "bad title",
       size: Self.titleSize)
     for (place, line) in intro.enumerated() {
-      heading += text(
+      heading += .text(
         line.text, Self.margin, first + 10 + Double(place + 1) * Self.lineHeight, line.style)
     }
     return heading
@@ -154,39 +142,34 @@ package struct DiagramDrawing {
   private var closing: Markup {
     Markup(
       joining: outro.enumerated().map { place, line in
-        text(line, Self.margin, closingTop + Double(place + 1) * Self.lineHeight - 4, "muted")
+        Markup.text(
+          line, Self.margin, closingTop + Double(place + 1) * Self.lineHeight - 4, "muted")
       })
   }
 
   /// A line a column, and a strong one where the queue was proved empty.
   private var grid: Markup {
-    var strokes = PathData()
-    for column in diagram.columns.indices {
-      strokes.move(x(column), top)
-      strokes.vertical(plotBottom)
+    func lines(_ style: String, at columns: some Sequence<Int>) -> Markup {
+      let strokes = columns.map { PathData.vertical(x: x($0), from: top, to: plotBottom).text }
+      return .tag("path", ["class": style, "d": strokes.joined()])
     }
-    var cuts = PathData()
-    for column in diagram.cuts {
-      cuts.move(x(column), top)
-      cuts.vertical(plotBottom)
-    }
-    return .tag("path", ["class": "grid", "d": strokes.text])
-      + (diagram.cuts.isEmpty ? Markup() : .tag("path", ["class": "cut", "d": cuts.text]))
+    return lines("grid", at: diagram.columns.indices)
+      + (diagram.cuts.isEmpty ? Markup() : lines("cut", at: diagram.cuts))
   }
 
   /// The number of each step and, slanted above it, its time.
   private var axis: Markup {
-    var axis = text(diagram.axis, left - 8, top - 22, "muted", anchor: "end")
-    axis += text("step", left - 8, top - 6, "muted", anchor: "end")
+    var axis = Markup.text(diagram.axis, left - 8, top - 22, "muted", anchor: "end")
+    axis += .text("step", left - 8, top - 6, "muted", anchor: "end")
     let timed = max(1, Int((Self.timeDistance / step).rounded(.up)))
     let numbered = max(1, Int((16 / step).rounded(.up)))
     for (column, label) in diagram.columns.enumerated() {
       let place = x(column)
       if column % numbered == 0 {
-        axis += text("\(column + 1)", place, top - 6, "muted", anchor: "middle", size: 11)
+        axis += .text("\(column + 1)", place, top - 6, "muted", anchor: "middle", size: 11)
       }
       if column % timed == 0 {
-        axis += text(
+        axis += .text(
           label, place + 3, top - 21, "muted",
           transform: "rotate(-60 \(PathData.number(place + 3)) \(PathData.number(top - 21)))",
           size: 11)
@@ -217,7 +200,7 @@ package struct DiagramDrawing {
       var x = Self.margin
       for entry in line {
         legend += BarDrawing.sample(entry.sign, x: x, y: y)
-        legend += text(entry.words, x + 32, y + 4, "muted")
+        legend += .text(entry.words, x + 32, y + 4, "muted")
         x += Self.textWidth(entry.words) + 48
       }
     }
@@ -253,13 +236,9 @@ package struct DiagramDrawing {
   }
 
   private func ground(_ style: String, _ y: Double, height: Double) -> Markup {
-    .tag(
-      "rect",
-      [
-        "class": style, "x": PathData.number(Self.margin - 8), "y": PathData.number(y),
-        "width": PathData.number(Self.width - 2 * Self.margin + 16),
-        "height": PathData.number(height), "rx": "3",
-      ])
+    .rectangle(
+      style, x: Self.margin - 8, y: y, width: Self.width - 2 * Self.margin + 16, height: height,
+      cornerRadius: 3)
   }
 
   private var lanes: Markup {
@@ -267,7 +246,7 @@ package struct DiagramDrawing {
       joining: places.map { lane, row, y in
         if let row { return self.row(row, y: y) }
         let name = cut(Readable.printable(lane.label), left - Self.margin - 12)
-        return text(name, Self.margin, y + 17, "strong")
+        return .text(name, Self.margin, y + 17, "strong")
       })
   }
 
@@ -281,10 +260,10 @@ package struct DiagramDrawing {
     let name = cut(
       Readable.printable(row.text), left - Self.margin - 26,
       characterWidth: Self.characterWidth(of: row))
-    pieces.append(text(name, Self.margin + 14, middle + 4, style))
+    pieces.append(.text(name, Self.margin + 14, middle + 4, style))
     pieces.append(
       BarDrawing(
-        row, from: x(row.from), to: x(row.to), edge: edge, y: middle,
+        row: row, from: x(row.from), to: x(row.to), edge: edge, y: middle,
         again: row.again.map(x)
       ).markup)
     return .tag("g", [:], joining: pieces)

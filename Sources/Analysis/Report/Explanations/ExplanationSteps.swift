@@ -17,7 +17,6 @@ struct ExplanationSteps {
   private var deliveries: [Int]
   private let words: StepWords
   private let names: HistoryNames
-  private let messages: [MessageID]
   private var quiet: [OperationID: Action] = [:]
   private(set) var steps: [Step] = []
 
@@ -25,9 +24,8 @@ struct ExplanationSteps {
   init(_ minimal: MinimalWitness, names: HistoryNames = .own) {
     self.names = names
     let queues = minimal.history.header.queues
-    messages = minimal.messages
-    stories = MessageStories(of: messages)
-    seen = messages.map { _ in 0 }
+    stories = MessageStories(of: minimal.messages)
+    seen = minimal.messages.map { _ in 0 }
     deliveries = seen
     words = StepWords(names: names) { id in
       queues.first { $0.id == id }.map { "queue \($0.name)" } ?? "queue \(id)"
@@ -102,7 +100,7 @@ extension StepWords {
     case .ok: "was accepted"
     case .fail: "definitely failed"
     case .info where names.areImported: "is indeterminate"
-    case .info(let doubt): "is indeterminate: \(doubt.words)"
+    case .info(let doubt): "is indeterminate: \(doubt.words.long)"
     }
   }
 }

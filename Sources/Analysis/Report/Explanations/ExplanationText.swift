@@ -26,7 +26,7 @@ package struct ExplanationText {
     self.style = style
     let columns = diagram.columns
     steps = ExplanationSteps(minimal, names: names).steps.map { step in
-      let moment = Readable.exactMoment(step.at)
+      let moment = step.at.text
       let column = columns.firstIndex(of: moment).map { String($0 + 1) } ?? ""
       return ("\(column.padded(to: 3))  \(moment)", step.text)
     }
@@ -87,7 +87,7 @@ package struct ExplanationText {
     let width = shown.map(\.label.count).max() ?? 0
     var lines = ["", "Step by step:"]
     for step in shown {
-      let label = String(repeating: " ", count: width - step.label.count) + step.label + "  "
+      let label = step.label.padded(to: width) + "  "
       lines += TextWrapping.lines(step.text, width: style.width, first: label)
         .map { cut($0) }
     }

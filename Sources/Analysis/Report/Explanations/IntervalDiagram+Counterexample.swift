@@ -7,11 +7,7 @@ extension IntervalDiagram {
   /// The diagram of a counterexample of a general model: lines of the file instead of times.
   package init(_ example: CounterexampleReport, model: ModelName) {
     let shown = Self.shown(example)
-    var lines: [Int] = []
-    for line in shown.flatMap({ [$0.invoked] + ($0.returned.map { [$0] } ?? []) }).sorted()
-    where lines.last != line {
-      lines.append(line)
-    }
+    let lines = Set(shown.map(\.invoked) + shown.compactMap(\.returned)).sorted()
     let part = example.part.map { " (key \($0))" } ?? ""
     title = "not linearizable as a \(model.rawValue)\(part)"
     meaning =
@@ -41,9 +37,7 @@ extension IntervalDiagram {
   private static func lanes(
     _ rows: [CounterexampleReport.Row], over lines: [Int]
   ) -> [Lane] {
-    var processes: [Int64] = []
-    for row in rows where !processes.contains(row.process) { processes.append(row.process) }
-    return processes.sorted().map { process in
+    Set(rows.map(\.process)).sorted().map { process in
       let own = rows.filter { $0.process == process }
       return Lane(label: "process \(process)", rows: own.map { self.row($0, over: lines) })
     }

@@ -10,7 +10,7 @@ extension IntervalDiagram {
     let header = minimal.history.header
     let source = WitnessDraft(minimal, names: names)
     let (rows, omitted) = source.draft.shown(near: minimal.witness.to)
-    let instants = DiagramDraft.instants(of: rows)
+    let instants = Set(rows.flatMap(\.instants)).sorted()
     let queue = header.queues.first { $0.id == minimal.queue }
     let who = queue.map { names.areImported ? $0.name : "\($0.name) (\($0.kind.displayName))" }
     title =
@@ -28,7 +28,7 @@ extension IntervalDiagram {
       case .faults: "faults"
       }
     }
-    columns = instants.map(Readable.exactMoment)
+    columns = instants.map(\.text)
     axis = "time"
     omittedRows = omitted
     notes =
@@ -71,14 +71,5 @@ extension MinimalWitness {
     case .wholeHistory(let reason):
       return [kept, "The violation needs the whole history: \(reason)."]
     }
-  }
-}
-
-extension Readable {
-  /// An instant since the run's origin to the microsecond: `16.204012 s`.
-  static func exactMoment(_ instant: Instant) -> String {
-    let microseconds = instant.nanoseconds.magnitude / 1000
-    let fraction = String(1_000_000 + microseconds % 1_000_000).dropFirst()
-    return "\(instant.nanoseconds < 0 ? "-" : "")\(microseconds / 1_000_000).\(fraction) s"
   }
 }

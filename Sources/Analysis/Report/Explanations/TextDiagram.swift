@@ -96,17 +96,13 @@ package struct TextDiagram {
   private var legend: [String] {
     let entries = diagram.legend.map { "\(BarGlyphs.sample($0.sign)) \($0.words)" }
     var lines: [String] = []
-    var line = ""
     for entry in entries {
-      let joined = line.isEmpty ? entry : "\(line)   \(entry)"
-      if joined.count > style.width, !line.isEmpty {
-        lines.append(line)
-        line = entry
+      if let joined = lines.last.map({ "\($0)   \(entry)" }), joined.count <= style.width {
+        lines[lines.count - 1] = joined
       } else {
-        line = joined
+        lines.append(entry)
       }
     }
-    if !line.isEmpty { lines.append(line) }
     return lines.map { style.paint(cut($0, style.width), .faint) }
   }
 

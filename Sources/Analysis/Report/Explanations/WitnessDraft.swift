@@ -59,7 +59,7 @@ struct WitnessDraft {
     case .sessionOpened(let opening):
       clients[opening.session] = opening.client
       nodes[opening.client] = nodes[opening.client] ?? opening.node
-    case .sessionLost(let session, let reason): lose(session, reason.words, at)
+    case .sessionLost(let session, _): lose(session, at)
     case .fault(let fault): observe(fault, at)
     case .broker(let event): learn(event, at)
     case .phase(let phase): if phase == .done { isOver = true }
@@ -83,7 +83,6 @@ struct WitnessDraft {
   // MARK: - Operations
 
   private mutating func invoke(_ invocation: Invocation, _ at: Instant) {
-    if isAboutPublishes, Self.message(of: invocation) == nil { return }
     let label: String
     switch invocation.action {
     case .publish(let message):
@@ -92,6 +91,7 @@ struct WitnessDraft {
       label =
         "publish \(names.name(of: message))"
         + (invocation.queue == minimal.queue ? "" : " to \(queueName(invocation.queue))")
+    case _ where isAboutPublishes: return
     case .get: label = "get\(origin(invocation.queue))"
     case .take:
       let part = isPartOfDrain(invocation) ? " of the drain" : ""
@@ -137,10 +137,6 @@ struct WitnessDraft {
     return names.name(of: client, doing: operation)
   }
 
-  private static func message(of invocation: Invocation) -> MessageID? {
-    if case .publish(let message) = invocation.action { message } else { nil }
-  }
-
   private mutating func complete(_ operation: OperationID, _ outcome: Outcome, _ at: Instant) {
     guard let row = operations[operation] else { return }
     draft.rows[row].to = at
@@ -161,7 +157,8 @@ struct WitnessDraft {
     case .fail(.notWritten): draft.rows[row].result = "failed, not sent"
     case .fail(.returned): draft.rows[row].result = "failed, returned"
     case .info(let doubt):
-      draft.rows[row].result = "indeterminate" + (names.areImported ? "" : " (\(doubt.short))")
+      draft.rows[row].result =
+        "indeterminate" + (names.areImported ? "" : " (\(doubt.words.short))")
       draft.rows[row].kind = .doubt
     }
     if isWrong(operation, outcome, at) { draft.rows[row].weight = .wrong }
@@ -230,7 +227,7 @@ struct WitnessDraft {
     draft.rows[hold.row].result = word
   }
 
-  private mutating func lose(_ session: SessionID, _ reason: String, _ at: Instant) {
+  private mutating func lose(_ session: SessionID, _ at: Instant) {
     if isOver { return }
     for hold in holds[session] ?? [] { finish(hold, .lost, "session lost", at) }
     holds[session] = nil
@@ -298,11 +295,8 @@ struct WitnessDraft {
           result: "not verified", kind: .fault, weight: .context, from: at, end: .open))
       return
     }
-    let row: Int
-    if let known = faults[fault.fault] {
-      row = known
-    } else {
-      row = draft.rows.count
+    let row = faults[fault.fault] ?? draft.rows.count
+    if row == draft.rows.count {
       draft.rows.append(
         DiagramDraft.Row(
           lane: .faults, label: fault.name, kind: .fault, weight: .context, from: at))
@@ -360,21 +354,9 @@ struct WitnessDraft {
   }
 }
 
-extension Doubt {
-  /// Why nobody can tell, in a word or two.
-  var short: String {
-    switch self {
-    case .timeout: "timed out"
-    case .connectionLost: "connection lost"
-    case .channelClosed(let code): "channel closed, \(code)"
-    case .nacked: "nacked"
-    case .runEnded: "run ended"
-    }
-  }
-}
-
 extension FaultStage {
-  fileprivate var words: String {
+  /// What came of a fault, in a word or two.
+  var words: String {
     switch self {
     case .proved: "verified"
     case .began, .unproved: "not verified"

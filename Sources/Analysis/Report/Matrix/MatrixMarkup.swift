@@ -112,7 +112,7 @@ struct MatrixMarkup {
       return "\(fault.text): \(.tag("span", ["class": "doubtful"], Markup(words)))"
     }
     return .tag("p", ["class": "note"], intro)
-      + .tag("ul", ["class": "note"], joining: faults.map { .tag("li", [:], $0) })
+      + .list(faults, style: "note")
   }
 }
 

@@ -4,15 +4,10 @@ package import Judging
 import Operations
 
 extension MatrixTable {
-  /// The matrix of a comparison: the control run without faults, if there was one, and the run.
+  /// The matrix of a comparison: the control run without faults, if there was one, and the run,
+  /// whose cells point to its violations on the page.
   package init(_ result: CompareResult) {
     let runs = [result.control, result.run].compactMap(\.self)
-    self.init(runs: runs, linked: runs.count - 1)
-  }
-
-  /// The matrix of several runs, a group each; the cells of one of them can point to its
-  /// violations on the page.
-  init(runs: [RunResult], linked: Int? = nil) {
     let shown = runs.flatMap { FigureTable($0).guarantees }
     let guarantees = Guarantee.all(including: shown).filter { shown.contains($0) }
     self.init(
@@ -22,7 +17,7 @@ extension MatrixTable {
           guarantee,
           cells: runs.enumerated().map { place, run in
             run.queueTypes.map { type in
-              Cell(guarantee, of: type, in: run, isLinked: place == linked)
+              Cell(guarantee, of: type, in: run, isLinked: place == runs.count - 1)
             }
           })
       })

@@ -66,20 +66,16 @@ struct FateBar: LaidOutDrawing {
     let total = max(1, shares.reduce(0) { $0 + $1.count })
     let names = run.kinds.map { layout.textWidth($0.displayName) + 8 }
     var left = max(layout.left, names.max() ?? 0)
-    var markup = text(type.kind.displayName, left - 8, top + 13, "gutter", anchor: "end")
+    var markup = Markup.text(type.kind.displayName, left - 8, top + 13, "gutter", anchor: "end")
     let reserved = shares.contains { $0.style == "lost" } ? Self.leastLostWidth : 0
     let room = layout.width - layout.right - left - reserved
     for share in shares {
       let proportional = room * Double(share.count) / Double(total)
       let width = share.style == "lost" ? proportional + reserved : proportional
-      markup += .tag(
-        "rect",
-        [
-          "class": "fate \(share.style)", "x": PathData.number(left), "y": PathData.number(top),
-          "width": PathData.number(max(0.5, width)), "height": PathData.number(Self.barHeight),
-        ])
+      markup += .rectangle(
+        "fate \(share.style)", x: left, y: top, width: max(0.5, width), height: Self.barHeight)
       if layout.textWidth(share.label) + 10 <= width {
-        markup += text(share.label, left + 5, top + 13, "fate-name \(share.style)")
+        markup += .text(share.label, left + 5, top + 13, "fate-name \(share.style)")
       }
       left += width
     }

@@ -24,10 +24,10 @@ package struct PictureFile {
     let drawing = ChartDrawing(chart, layout)
     let columns = Int(layout.width / layout.textWidth("x"))
     let headline = TextWrapping.lines(picture.headline ?? "", width: columns)
-    var heading = drawing.text(chart.title, Self.margin, Self.margin + 12, "panel-title")
+    var heading = Markup.text(chart.title, Self.margin, Self.margin + 12, "panel-title")
     for (place, line) in headline.enumerated() {
       let y = Self.margin + 12 + Double(place + 1) * Self.lineHeight
-      heading += drawing.text(line, Self.margin, y, "dispute-name")
+      heading += .text(line, Self.margin, y, "dispute-name")
     }
     let top = Self.margin + Double(headline.count + 1) * Self.lineHeight + 8
     let width = PathData.number(layout.width + 2 * Self.margin)

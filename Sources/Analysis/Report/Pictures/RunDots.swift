@@ -48,7 +48,7 @@ struct RunDots: LaidOutDrawing {
     var content = Markup()
     for (place, row) in rows.enumerated() {
       if place == 0 || rows[place - 1].label != row.label {
-        content += text(row.label, 0, top + 12, "panel-title")
+        content += .text(row.label, 0, top + 12, "panel-title")
         top += 20
       }
       let (dots, height) = self.dots(row, top: top)
@@ -59,7 +59,7 @@ struct RunDots: LaidOutDrawing {
     for tick in axis.ticks {
       let x = PathData.number(place(of: tick.value))
       content += .tag("path", ["d": "M\(x) 22V\(PathData.number(bottom))"])
-      content += text(tick.label, place(of: tick.value), bottom + 14, "tick", anchor: "middle")
+      content += .text(tick.label, place(of: tick.value), bottom + 14, "tick", anchor: "middle")
     }
     return svg(
       "dots-\(layout.name)", height: bottom + 20, title: "Lost messages, one dot per run",
@@ -96,19 +96,15 @@ struct RunDots: LaidOutDrawing {
     }
     let levels = (places.map(\.level).max() ?? 0) + 1
     let base = top + Double(levels) * step
-    var markup = text(row.kind, layout.left + 2, base - 1, "gutter", anchor: "end")
+    var markup = Markup.text(row.kind, layout.left + 2, base - 1, "gutter", anchor: "end")
     for (run, place) in zip(row.runs, places) {
-      markup += .tag(
-        "circle",
-        [
-          "class": run.lost > 0 ? "run lossy" : "run", "cx": PathData.number(place.x),
-          "cy": PathData.number(base - Self.radius - Double(place.level) * step),
-          "r": PathData.number(Self.radius),
-        ],
-        .tag("title", [:], "seed \(String(run.seed)): \(Readable.count(run.lost)) lost"))
+      markup += .circle(
+        run.lost > 0 ? "run lossy" : "run", x: place.x,
+        y: base - Self.radius - Double(place.level) * step, radius: Self.radius,
+        content: .tag("title", [:], "seed \(String(run.seed)): \(Readable.count(run.lost)) lost"))
     }
     if row.silent > 0 {
-      markup += text(
+      markup += .text(
         "\(Readable.counted(row.silent, "run")) inconclusive", layout.width - layout.right,
         base - 1, "gutter", anchor: "end")
     }

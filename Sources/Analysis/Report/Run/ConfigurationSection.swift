@@ -1,3 +1,4 @@
+import Configurations
 import Judging
 
 /// The part of a report about the user's configuration: what ran, what did not, what it allows.
@@ -10,13 +11,9 @@ struct ConfigurationSection {
   }
 
   /// One row per reason.
-  private var omitted: [[String]] {
-    var reasons: [String] = []
-    for setting in facts.omitted where !reasons.contains(setting.value) {
-      reasons.append(setting.value)
-    }
-    return reasons.map { reason in
-      [facts.omitted.filter { $0.value == reason }.map(\.name).joined(separator: ", "), reason]
+  private var omitted: [String] {
+    facts.omitted.grouped(by: \.value).map { alike in
+      alike.map(\.name).joined(separator: ", ") + ": " + alike[0].value
     }
   }
 
@@ -24,8 +21,7 @@ struct ConfigurationSection {
     let effective: [Block.Fact] = facts.effective.map { ($0.name, .text($0.value)) }
     return [
       .section("Effective settings, as read from the nodes", [.facts(effective)]),
-      .section(
-        "Left out of the test cluster", [.list(texts: omitted.map { $0.joined(separator: ": ") })]),
+      .section("Left out of the test cluster", [.list(texts: omitted)]),
       .section("What policies and client choices allow", [.list(texts: facts.allowances)]),
     ]
   }

@@ -95,19 +95,8 @@ struct EventSections {
 extension FaultCourse {
   fileprivate var result: RichText {
     if isProved { return .text("✓ verified").toned(.good) }
-    return isInDoubt ? .strong("? " + shortWord).toned(.doubtful) : .text(shortWord)
-  }
-
-  /// What came of a fault, in a word or two.
-  var shortWord: String {
-    switch last?.event.stage {
-    case .proved: "verified"
-    case .began, .unproved: "not verified"
-    case .failed: "failed"
-    case .skipped: "skipped"
-    case .superseded: "superseded"
-    case nil: "never began"
-    }
+    let word = last?.event.stage.words ?? "never began"
+    return isInDoubt ? .strong("? " + word).toned(.doubtful) : .text(word)
   }
 }
 

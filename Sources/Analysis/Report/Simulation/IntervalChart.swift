@@ -56,7 +56,7 @@ struct IntervalChart {
     for tick in axis.ticks {
       let x = position(of: tick.value, on: axis)
       content.append(.tag("path", ["d": "M\(PathData.number(x)) 0V\(PathData.number(bottom))"]))
-      content.append(label(tick.label, x: x, y: bottom + 14, anchor: "middle"))
+      content.append(.text(tick.label, x, bottom + 14, anchor: "middle"))
     }
     for (index, bar) in bars.enumerated() {
       content += shapes(of: bar, middle: (Double(index) + 0.5) * Self.rowHeight, on: axis)
@@ -73,13 +73,10 @@ struct IntervalChart {
 
   private func shapes(of bar: Bar, middle: Double, on axis: ValueAxis) -> [Markup] {
     let length = position(of: bar.estimate.value * scale, on: axis) - Self.labelWidth
-    let rectangle = Markup.tag(
-      "rect",
-      [
-        "class": "bar", "x": PathData.number(Self.labelWidth), "y": PathData.number(middle - 8),
-        "width": PathData.number(length), "height": "16",
-      ], Markup.tag("title", [:], Markup(Self.text(bar.estimate, scale: scale))))
-    let name = label(bar.label, x: Self.labelWidth - 8, y: middle + 4, anchor: "end")
+    let rectangle = Markup.rectangle(
+      "bar", x: Self.labelWidth, y: middle - 8, width: length, height: 16,
+      content: .tag("title", [:], Markup(Self.text(bar.estimate, scale: scale))))
+    let name = Markup.text(bar.label, Self.labelWidth - 8, middle + 4, anchor: "end")
     guard let interval = bar.estimate.interval else { return [name, rectangle] }
     let lower = PathData.number(position(of: interval.lowerBound * scale, on: axis))
     let upper = PathData.number(position(of: interval.upperBound * scale, on: axis))
@@ -89,11 +86,5 @@ struct IntervalChart {
 
   private func position(of value: Double, on axis: ValueAxis) -> Double {
     Self.labelWidth + axis.height(value) * Self.plotWidth
-  }
-
-  private func label(_ text: String, x: Double, y: Double, anchor: String) -> Markup {
-    .tag(
-      "text", ["x": PathData.number(x), "y": PathData.number(y), "text-anchor": anchor],
-      Markup(text))
   }
 }

@@ -64,7 +64,7 @@ struct StepWords {
     case .info where names.areImported: "the publish is indeterminate"
     case .fail(.notWritten): "the publish failed: it was not sent"
     case .fail(.returned): "the publish failed: returned as unroutable"
-    case .info(let doubt): "the publish is indeterminate: \(doubt.words)"
+    case .info(let doubt): "the publish is indeterminate: \(doubt.words.long)"
     }
   }
 
@@ -144,14 +144,15 @@ extension BrokerEvent {
 }
 
 extension Doubt {
-  /// Why nobody can tell, for people.
-  var words: String {
+  /// Why nobody can tell, in a word or two and as a clause.
+  var words: (short: String, long: String) {
     switch self {
-    case .timeout: "timed out"
-    case .connectionLost: "the connection was lost"
-    case .channelClosed(let code): "the broker closed the channel (\(code))"
-    case .nacked: "nacked"
-    case .runEnded: "the run ended first"
+    case .timeout: ("timed out", "timed out")
+    case .connectionLost: ("connection lost", "the connection was lost")
+    case .channelClosed(let code):
+      ("channel closed, \(code)", "the broker closed the channel (\(code))")
+    case .nacked: ("nacked", "nacked")
+    case .runEnded: ("run ended", "the run ended first")
     }
   }
 }

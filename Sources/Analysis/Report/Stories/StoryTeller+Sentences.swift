@@ -10,10 +10,11 @@ extension StoryTeller {
     _ events: [LifeEvent], queue: QueueResult, from: Instant, to: Instant
   ) -> [String] {
     let publish = publish(events)
-    let isKnown = !publish.isEmpty || !events.isEmpty
     return
       (publish + [faults(from: from, to: to), leaders(queue.description.id, from: from, to: to)]
-      + (isKnown ? [deliveries(events)] : []) + [proof(queue.description.id, from: from, to: to)])
+      + (events.isEmpty ? [] : [deliveries(events)]) + [
+        proof(queue.description.id, from: from, to: to)
+      ])
       .filter { !$0.isEmpty }
   }
 
@@ -26,7 +27,7 @@ extension StoryTeller {
     var end = "Its publish never ended."
     for event in events {
       switch event.kind {
-      case .written(let party, _): node = ", connected to \(self.node(party)),"
+      case .written(let party, _): node = ", connected to \(words.node(party)),"
       case .ended(let outcome):
         end = words(for: outcome, after: event.at.elapsed(since: begin.at))
       default: break
@@ -41,7 +42,8 @@ extension StoryTeller {
     case .ok: return "It was confirmed \(after) later."
     case .fail(.notWritten): return "The publish failed: it was not sent."
     case .fail(.returned): return "The broker returned it \(after) later as unroutable."
-    case .info(let doubt): return "The publish was indeterminate after \(after): \(doubt.words)."
+    case .info(let doubt):
+      return "The publish was indeterminate after \(after): \(doubt.words.long)."
     }
   }
 
@@ -88,7 +90,7 @@ extension StoryTeller {
     let deliveries = events.compactMap { event -> String? in
       guard case .delivered(let party, _, _, let redelivered) = event.kind else { return nil }
       let mark = redelivered ? " (redelivered)" : ""
-      return "to \(text(party)) at \(Readable.moment(event.at))\(mark)"
+      return "to \(words.text(party)) at \(Readable.moment(event.at))\(mark)"
     }
     if deliveries.isEmpty { return "No consumer ever received it." }
     let shown = Readable.list(Array(deliveries.prefix(4)))

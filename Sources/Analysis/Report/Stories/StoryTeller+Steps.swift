@@ -63,8 +63,4 @@ extension StoryTeller {
     }
   }
 
-  /// `client 4 on n2`.
-  func text(_ party: Party) -> String { words.text(party) }
-
-  func node(_ party: Party) -> String { words.node(party) }
 }

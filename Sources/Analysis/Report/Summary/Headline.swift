@@ -1,4 +1,5 @@
 import Applications
+import Configurations
 import Harness
 import Judging
 import Operations
@@ -83,16 +84,12 @@ struct Headline {
 
   /// One clause for each symptom that is named whether or not its guarantee is required.
   private var alwaysReported: [String] {
-    var remaining = violations.filter(\.isAlwaysReported)
-    var clauses: [String] = []
-    while let first = remaining.first {
-      let same = remaining.filter { $0.clause == first.clause }
-      remaining.removeAll { $0.clause == first.clause }
+    violations.filter(\.isAlwaysReported).grouped(by: \.clause).map { same in
+      let first = same[0]
       let kinds = Readable.list(same.map(\.kind.displayName))
       let text = first.isAboutCluster ? first.clause : "\(first.clause) in \(kinds) queues"
-      clauses.append(same.contains(where: \.isRequired) ? text : text + " (not required)")
+      return same.contains(where: \.isRequired) ? text : text + " (not required)"
     }
-    return clauses
   }
 
   private func clause(about violation: DistinctViolation, isFirst: Bool) -> String {

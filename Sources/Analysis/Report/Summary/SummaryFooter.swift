@@ -32,9 +32,10 @@ package struct SummaryFooter: Sendable {
     let next = nextStep(after: result)
     lines += layout.verbatim("Next", next.command, fallback: next.fallback)
     if result.run.reproduce.isEmpty { return lines }
-    let forms = [runnable(result.run.reproduce), result.run.reproduce]
+    let stored = result.run.reproduce
     return lines
-      + layout.verbatim("Reproduce", firstOf: forms, fallback: "see report.md or --verbose")
+      + layout.verbatim(
+        "Reproduce", runnable(stored), stored, fallback: "see report.md or --verbose")
   }
 
   /// A stored command with `program` in place of `stoat`, which may not be on the user's PATH.

@@ -39,14 +39,9 @@ struct SummaryLayout {
     return paragraph(line(count), tone: tone)
   }
 
-  /// A path or command, which is never broken or cut, so that it can be copied. `fallback` replaces
-  /// one that would fill too many rows.
-  func verbatim(_ title: String, _ text: String, fallback: String) -> [String] {
-    verbatim(title, firstOf: [text], fallback: fallback)
-  }
-
-  /// The first of several forms that fits.
-  func verbatim(_ title: String, firstOf texts: [String], fallback: String) -> [String] {
+  /// A path or command, which is never broken or cut, so that it can be copied. The first form that
+  /// fits is shown; `fallback` replaces them if all would fill too many rows.
+  func verbatim(_ title: String, _ texts: String..., fallback: String) -> [String] {
     let lines = texts.map { Readable.printable("\(title): \($0)") }
     let rows = isCompact ? 2 : 4
     return [lines.first { $0.count <= rows * max(80, style.width) } ?? "\(title): \(fallback)"]

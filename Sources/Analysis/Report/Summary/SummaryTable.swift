@@ -28,12 +28,10 @@ struct SummaryTable {
     rows.append(row("duplicate deliveries", Self.duplicates))
     if run.judgement.application == nil {
       rows += [count("out of order", .outOfOrder), row("linearizable", Self.linearizable)]
-    }
-    for name in MeasureCatalogue.keyFigures {
-      let scope = name == .longestUnavailability ? ", cluster-wide" : ""
-      if run.judgement.application == nil { rows.append(count(name.label + scope, name)) }
-    }
-    if run.judgement.application == nil {
+      for name in MeasureCatalogue.keyFigures {
+        let scope = name == .longestUnavailability ? ", cluster-wide" : ""
+        rows.append(count(name.label + scope, name))
+      }
       rows.append(row("slowest recovery") { TextTable.Cell(text: Readable.figure($0.recovery)) })
     }
     if types.contains(where: { $0.latency?.confirm != nil }) {
