@@ -43,8 +43,7 @@ extension PlanArguments {
       traffic.failover, traffic.stayConnected,
     ]
     guard !options.applications.isEmpty, choices.contains(where: { $0 != nil }) else { return }
-    throw CommandFailure(
-      ExitStatus.usage,
+    throw CommandFailure.usage(
       "an application has its own queues and traffic: remove --workload, --set, --queues, "
         + "--queue-arg and the traffic options"
     )

@@ -81,12 +81,10 @@ struct Assess: AsyncParsableCommand {
 
   func run() async throws {
     if json, !dryRun {
-      throw CommandFailure(
-        ExitStatus.usage, "--json needs --dry-run; a full assessment writes assessment.json")
+      throw CommandFailure.usage("--json needs --dry-run; a full assessment writes assessment.json")
     }
     if output.expect?.lowercased().contains("control:") == true {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--expect cannot use control: in an assessment, whose baseline is a run of its own")
     }
     plan.applications.consent(isDryRun: dryRun)
@@ -154,7 +152,7 @@ struct Assess: AsyncParsableCommand {
     }
     // No command of compare gives every plan of an assessment.
     job.reproduceFromDirectory = {
-      "\(prefix)\(ProgramName.quoted) replay " + Reproduction.quoted($0)
+      "\(prefix)\(ProgramName.quoted) replay " + ShellWord.quoted($0)
     }
     return job
   }

@@ -46,21 +46,19 @@ struct AssessmentPlanner {
 
   init(_ command: Assess, on system: SystemSpec) async throws {
     self.command = command
-    guard (1...10).contains(command.groups) else {
-      throw Self.usage("--groups takes 1 to 10, not \(command.groups)")
-    }
+    try checkRange("--groups", command.groups, 1...10)
     guard let version = command.targetVersion else {
       (current, target) = (try await Side(system, isDryRun: command.dryRun), nil)
       return
     }
     guard BrokerRelease(version) != nil else {
-      throw Self.usage("--target-version takes a version such as 4.2.5")
+      throw CommandFailure.usage("--target-version takes a version such as 4.2.5")
     }
     guard system.upgradeTo == nil else {
-      throw Self.usage("--target-version and --upgrade-to need separate assessments")
+      throw CommandFailure.usage("--target-version and --upgrade-to need separate assessments")
     }
     guard system.broker == .rabbitmq || (system.broker == .attached && command.dryRun) else {
-      throw Self.usage(
+      throw CommandFailure.usage(
         "--target-version needs RabbitMQ nodes that Stoat starts: remove --system or --attach")
     }
     var (today, later) = (system, system)
@@ -138,13 +136,14 @@ struct AssessmentPlanner {
     // An application has one queue type per run.
     let runsApart = try kinds.count > 1 && arguments.hasApplications
     guard !runsApart || (kinds.count == 2 && kinds.contains(.quorum)) else {
-      throw Self.usage("with --app, --queue-types takes quorum and at most one other type")
+      throw CommandFailure.usage(
+        "with --app, --queue-types takes quorum and at most one other type")
     }
     guard let target = target ?? (runsApart ? current : nil) else {
       return try part(kinds, on: current)
     }
     guard kinds.contains(.quorum) else {
-      throw Self.usage("--target-version needs quorum in --queue-types")
+      throw CommandFailure.usage("--target-version needs quorum in --queue-types")
     }
     if kinds.allSatisfy(\.usesMajority) { return try part(kinds, on: target) }
     var plan = try part(kinds.filter { !$0.usesMajority }, on: current)
@@ -200,7 +199,7 @@ struct AssessmentPlanner {
   )? {
     guard let url = command.management else { return nil }
     guard command.plan.brokerConfiguration.definitions == nil else {
-      throw Self.usage("use either --definitions or --management, not both")
+      throw CommandFailure.usage("use either --definitions or --management, not both")
     }
     let (system, api): (SystemSpec, ManagementAPI)
     system = current.system
@@ -210,15 +209,11 @@ struct AssessmentPlanner {
         url: url, credentials: address?.credentials,
         tls: address?.tlsSettings(preferring: system.tls) ?? system.tls)
     } catch {
-      throw Self.usage("--management: \(error.description)")
+      throw CommandFailure.usage("--management: \(error.description)")
     }
     let body = try await api.get("definitions", limit: InstallationFiles.definitionsLimit)
     let directory = try ScratchSpace.make()
     try SmallFile.replace(directory + "/definitions.json", with: body)
     return (api.name, directory, directory + "/definitions.json")
-  }
-
-  private static func usage(_ message: String) -> CommandFailure {
-    CommandFailure(ExitStatus.usage, message)
   }
 }

@@ -66,8 +66,7 @@ struct AttachArguments: ParsableArguments {
   {
     guard let faults else { return nil }
     guard !addresses.isEmpty else {
-      throw CommandFailure(
-        ExitStatus.usage, "--faults needs an attached cluster: add --attach-file")
+      throw CommandFailure.usage("--faults needs an attached cluster: add --attach-file")
     }
     do {
       let file = try FaultsFile(yaml: Paths.text(of: faults), file: TextInput.name(of: faults))

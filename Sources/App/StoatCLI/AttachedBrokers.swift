@@ -13,7 +13,6 @@ import Systems
 struct AttachedBrokers {
   /// The environment variable; one that is set and empty is not taken for "a cluster of our own".
   static let variable = "STOAT_ATTACH"
-  private static let usage = "use only one of them"
   private static let fileLimit = 1 << 20
 
   private var origin: String
@@ -22,29 +21,21 @@ struct AttachedBrokers {
   /// What the options say, or the environment if they say nothing; nil for a cluster of our own.
   static func find(option: String?, file: String?) throws -> AttachedBrokers? {
     if option != nil, file != nil {
-      throw CommandFailure(ExitStatus.usage, "--attach and --attach-file: \(usage)")
+      throw CommandFailure.usage("--attach and --attach-file: use only one of them")
     }
     if let option { return AttachedBrokers(origin: "--attach", texts: uris(inArgument: option)) }
     if let file {
-      let text = try read(file)
+      let text: String
+      do {
+        text = try Paths.text(of: file, limit: fileLimit)
+      } catch  where file.containsURI {
+        throw CommandFailure.usage("--attach-file takes the path of a file; give URIs to --attach")
+      }
       warn(ofReaders: file)
       return AttachedBrokers(origin: "--attach-file \(file)", texts: uris(inFile: text))
     }
     guard let value = getenv(variable) else { return nil }
     return AttachedBrokers(origin: variable, texts: uris(inArgument: String(cString: value)))
-  }
-
-  private static func read(_ file: String) throws -> String {
-    do throws(TextInputError) {
-      return try TextInput.read(file, limit: fileLimit)
-    } catch {
-      if file.containsURI {
-        throw CommandFailure(
-          ExitStatus.usage, "--attach-file takes the path of a file; give URIs to --attach")
-      }
-      throw CommandFailure(
-        error.isUnreadable ? ExitStatus.usage : ExitStatus.corrupt, error.description)
-    }
   }
 
   /// URIs between commas or white space, optionally quoted. A word that starts with `#` begins a
@@ -79,8 +70,7 @@ struct AttachedBrokers {
   /// expects.
   func addresses() throws -> [AttachedAddress] {
     guard !texts.isEmpty else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(origin) is empty: give an AMQP URI, or omit it to start a new cluster")
     }
     let addresses = try texts.enumerated().map { place, text -> AttachedAddress in
@@ -88,7 +78,7 @@ struct AttachedBrokers {
         return try AttachedAddress(parsing: text)
       } catch {
         let which = texts.count == 1 ? "" : " address \(place + 1):"
-        throw CommandFailure(ExitStatus.usage, "\(origin):\(which) \(error.description)")
+        throw CommandFailure.usage("\(origin):\(which) \(error.description)")
       }
     }
     for name in Set(addresses.flatMap(\.ignoredParameters)).sorted() {

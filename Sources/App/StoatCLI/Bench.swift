@@ -41,8 +41,7 @@ struct BenchHistory: ParsableCommand {
   func run() throws {
     QuickBuild.warn(about: "bench")
     guard (1_000...100_000_000).contains(events), (1...99).contains(rounds) else {
-      throw CommandFailure(
-        ExitStatus.usage, "--events takes 1000 to 100000000 and --rounds 1 to 99")
+      throw CommandFailure.usage("--events takes 1000 to 100000000 and --rounds 1 to 99")
     }
     let result = try HistoryBench.run(events: events, directory: directory, rounds: rounds)
     let millions = (result.eventsPerSecond / 10_000).rounded() / 100

@@ -37,8 +37,7 @@ struct BenchCheck: ParsableCommand {
     QuickBuild.warn(about: "bench")
     guard operations.allSatisfy({ (100...50_000_000).contains($0) }), (1...99).contains(rounds)
     else {
-      throw CommandFailure(
-        ExitStatus.usage, "--operations takes 100 to 50000000 and --rounds 1 to 99")
+      throw CommandFailure.usage("--operations takes 100 to 50000000 and --rounds 1 to 99")
     }
     for count in operations {
       let bench = CheckBench(

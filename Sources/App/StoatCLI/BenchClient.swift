@@ -45,8 +45,7 @@ struct BenchClient: AsyncParsableCommand {
     guard (100...10_000_000).contains(messages), (24...1_048_576).contains(bytes.bytes),
       (1...10_000).contains(window), (1...99).contains(rounds)
     else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--messages takes 100 to 10000000, --bytes 24 to 1048576, --window 1 to 10000, --rounds 1 "
           + "to 99")
     }
@@ -74,8 +73,8 @@ struct BenchClient: AsyncParsableCommand {
   private func makeSystem() async throws -> any Harness.System {
     let system = try await system.spec()
     guard system.hosts == nil else {
-      throw CommandFailure(
-        ExitStatus.usage, "this benchmark runs only on this machine: remove --hosts and --host")
+      throw CommandFailure.usage(
+        "this benchmark runs only on this machine: remove --hosts and --host")
     }
     let directory = try RunDirectory.create(
       under: Paths.absolute(runsDirectory), name: "bench-client", seed: 0,

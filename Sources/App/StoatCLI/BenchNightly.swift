@@ -46,8 +46,7 @@ struct BenchNightly: ParsableCommand {
     let words = runs.filter { $0 != " " }.split(separator: ",")
     let sizes: [Int] = words.compactMap { Int($0) }.filter { $0 >= 50 && $0 <= 100_000 }
     guard !sizes.isEmpty, sizes.count == words.count else {
-      throw CommandFailure(
-        ExitStatus.usage, "--runs takes numbers from 50 to 100000, such as 1000,10000")
+      throw CommandFailure.usage("--runs takes numbers from 50 to 100000, such as 1000,10000")
     }
     return Set(sizes).sorted()
   }

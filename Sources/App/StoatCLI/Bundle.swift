@@ -45,15 +45,14 @@ struct Bundle: AsyncParsableCommand {
     let collection = night?.collection ?? assessment?.collection
     let run = collection?.directory ?? RunDirectory(existing: Paths.absolute(directory))
     guard collection != nil || Paths.isFile(run.plan) else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(directory) has no plan.json: it is not a run directory, an assessment, a night or a "
           + "store"
       )
     }
     let target = Paths.absolute(file ?? RunBundle.name(of: run) + RunBundle.suffix)
     if Paths.isFile(target) || Paths.isDirectory(target) {
-      throw CommandFailure(ExitStatus.usage, "\(target) exists; choose another file name")
+      throw CommandFailure.usage("\(target) exists; choose another file name")
     }
     try collection?.checkDestination(target)
     let content = try night?.writeManifest() ?? assessment?.prepareBundle()

@@ -123,21 +123,21 @@ struct Check: AsyncParsableCommand {
 
   func run() async throws {
     guard jobs.map({ (1...1024).contains($0) }) ?? true else {
-      throw CommandFailure(ExitStatus.usage, "--jobs takes 1 to 1024")
+      throw CommandFailure.usage("--jobs takes 1 to 1024")
     }
     guard !explain || !json else {
-      throw CommandFailure(
-        ExitStatus.usage, "use either --explain or --json, not both")
+      throw CommandFailure.usage("use either --explain or --json, not both")
     }
     guard paths.count(where: { $0 == "-" }) < 2 else {
-      throw CommandFailure(ExitStatus.usage, "standard input can be read only once: give - once")
+      throw CommandFailure.usage("standard input can be read only once: give - once")
     }
     let files = ParallelWork(LatestLink.distinct(paths), jobs: jobs)
     let names = try FunctionMap.names(from: map)
     let model = try general.check(files: files.atATime, jobs: jobs, functionNames: names)
     let job = CheckJob(
       task: try task(model), json: json, partial: partial, updates: update,
-      explains: explain, isOneOfMany: paths.count > 1, requeuePolicy: try policy(),
+      explains: explain, isOneOfMany: paths.count > 1,
+      requeuePolicy: try requeuePolicy.map { try known("requeue policy", $0) },
       isVerbose: verbose, functionNames: names, fallback: checker.isEmpty ? model : nil)
     var statuses: [Int32] = []
     await files.forEach(job.answer) { statuses.append($0.give()) }
@@ -145,19 +145,10 @@ struct Check: AsyncParsableCommand {
     throw ExitCode(statuses.reduce(0, Self.worse))
   }
 
-  private func policy() throws -> RequeuePolicy? {
-    guard let requeuePolicy else { return nil }
-    let names = RequeuePolicy.allCases.map(\.rawValue)
-    return try known("requeue policy", requeuePolicy, among: names) {
-      WrittenName.choice($0, of: RequeuePolicy.self)
-    }
-  }
-
   private func task(_ model: GeneralHistoryCheck) throws -> CheckJob.Task {
     if checker.contains(where: { WrittenName.matches($0, CheckJob.general) }) {
       guard checker.count == 1 else {
-        throw CommandFailure(
-          ExitStatus.usage, "--checker general cannot be combined with other checkers")
+        throw CommandFailure.usage("--checker general cannot be combined with other checkers")
       }
       return .general(model)
     }
@@ -169,7 +160,7 @@ struct Check: AsyncParsableCommand {
     } catch {
       let names = CheckerSuite.choiceNames + [CheckJob.general]
       let hint = NearestName.suggestion(for: error.name, among: names)
-      throw CommandFailure(ExitStatus.usage, error.description + hint)
+      throw CommandFailure.usage(error.description + hint)
     }
   }
 

@@ -14,7 +14,7 @@ extension CheckJob {
     _ input: HistoryArgument, _ check: HistoryCheck, _ judged: Judged, _ choices: [CheckerChoice],
     _ answer: inout CheckAnswer
   ) throws {
-    let found = try check.explanations(of: choices, in: judged, style: Self.style)
+    let found = try check.explanations(of: choices, in: judged, style: Terminal.style)
     add(found.explanations, about: input, refuted: found.refuted, to: &answer)
     let foreign = check.foreignGuarantees
     if found.explanations.isEmpty {

@@ -50,8 +50,8 @@ struct CheckJob: Sendable {
       let input = try HistoryArgument(path)
       opened = input
       if updates, input.isBundle {
-        throw CommandFailure(
-          ExitStatus.usage, "--update cannot change the bundle \(path); unpack it first (tar xzf)")
+        throw CommandFailure.usage(
+          "--update cannot change the bundle \(path); unpack it first (tar xzf)")
       }
       answer.status = try verdict(on: input, &answer).exitCode
     } catch {
@@ -85,14 +85,7 @@ struct CheckJob: Sendable {
 
   /// The report for people.
   private func report(_ input: HistoryArgument, _ answer: inout CheckAnswer) throws -> Verdict {
-    let path = input.location
-    let checked =
-      try input.isRun
-      ? CheckedHistory(
-        ofDirectory: path, updating: updates ? ReportAgain.read(path) : nil,
-        requeuePolicy: requeuePolicy)
-      : CheckedHistory(
-        ofHistory: path, requeuePolicy: requeuePolicy, functionNames: functionNames)
+    let checked = try checked(input, updating: updates)
     var result = checked.result
     let foreign = checked.check.foreignGuarantees
     if !foreign.isEmpty {
@@ -121,15 +114,15 @@ struct CheckJob: Sendable {
   }
 
   private func text(of result: CompareResult, about input: HistoryArgument) -> String {
-    if isVerbose { return RunReport(result).text(Self.style) }
+    if isVerbose { return RunReport(result).text(Terminal.style) }
     // The explanation needs the rest of the screen.
-    if explains { return TerminalSummary(result, style: Self.style).brief }
+    if explains { return TerminalSummary(result, style: Terminal.style).brief }
     // The verdict alone decides the exit code of `check`.
     var checked = result
     checked.expectation = nil
     let footer = SummaryFooter(about: input.name, exitCode: result.verdict.exitCode)
     let reserved = isOneOfMany ? 1 : 0
-    return TerminalSummary(checked, style: Self.style, footer: footer, reserved: reserved).text
+    return TerminalSummary(checked, style: Terminal.style, footer: footer, reserved: reserved).text
   }
 
   /// What each checker says.
@@ -158,11 +151,7 @@ struct CheckJob: Sendable {
   /// What every checker says; only what is required decides, in the run and in its control.
   private func answerAll(_ input: HistoryArgument, _ answer: inout CheckAnswer) throws -> Verdict {
     let path = input.location
-    let checked =
-      try input.isRun
-      ? CheckedHistory(ofDirectory: path, requeuePolicy: requeuePolicy)
-      : CheckedHistory(
-        ofHistory: path, requeuePolicy: requeuePolicy, functionNames: functionNames)
+    let checked = try checked(input, updating: false)
     try refuse(checked.judged.truncation ?? checked.control?.judged.truncation)
     let foreign = checked.check.foreignGuarantees.map { CheckerChoice(foreign: $0) }
     let choices = CheckerSuite.choices + foreign
@@ -196,7 +185,7 @@ struct CheckJob: Sendable {
     let path = input.name
     answer.text.append(json ? line.json.text() : line.plainText)
     if explains {
-      let explanations = line.explanation(style: Self.style).map { [$0] } ?? []
+      let explanations = line.explanation(style: Terminal.style).map { [$0] } ?? []
       let models: [String] = line.outcome.model.map { [$0.rawValue] } ?? []
       let refuted = line.verdict == .valid ? models : []
       add(explanations, about: input, refuted: refuted, to: &answer)
@@ -207,7 +196,14 @@ struct CheckJob: Sendable {
     return line.verdict
   }
 
-  static var style: TerminalStyle { Terminal.style }
+  private func checked(_ input: HistoryArgument, updating: Bool) throws -> CheckedHistory {
+    let path = input.location
+    return try input.isRun
+      ? CheckedHistory(
+        ofDirectory: path, updating: updating ? ReportAgain.read(path) : nil,
+        requeuePolicy: requeuePolicy)
+      : CheckedHistory(ofHistory: path, requeuePolicy: requeuePolicy, functionNames: functionNames)
+  }
 
   private func check(_ input: HistoryArgument) throws -> HistoryCheck {
     var check =

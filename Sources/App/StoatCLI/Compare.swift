@@ -71,12 +71,11 @@ struct Compare: AsyncParsableCommand {
     plan.applications.consent(isDryRun: dryRun)
     let spec = try await system.spec(isDryRun: dryRun)
     if oneCluster, spec.broker != .rabbitmq || spec.hosts != nil {
-      throw CommandFailure(
-        ExitStatus.usage, "--one-cluster requires a RabbitMQ that Stoat starts on this machine")
+      throw CommandFailure.usage(
+        "--one-cluster requires a RabbitMQ that Stoat starts on this machine")
     }
     if oneCluster, output.expect?.lowercased().contains("control:") == true {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--expect cannot use control: with --one-cluster, because not every run has a control")
     }
     let jobs = try await makeJobs(on: spec)
@@ -91,15 +90,12 @@ struct Compare: AsyncParsableCommand {
 
   /// Schedules alternate, so that a series that ends early has covered all of them equally.
   private func makeJobs(on spec: SystemSpec) async throws -> [RunRequest] {
-    guard (1...1_000).contains(repetitions) else {
-      throw CommandFailure(ExitStatus.usage, "--repeat takes 1 to 1000, not \(repetitions)")
-    }
+    try checkRange("--repeat", repetitions, 1...1_000)
     let seeds = try chosenSeeds()
     let schedules = try plan.scenarioNames()
     let count = seeds.count * schedules.count * repetitions
     guard count <= Self.mostRuns else {
-      throw CommandFailure(
-        ExitStatus.usage, "a series has at most \(Self.mostRuns) runs, not \(count)")
+      throw CommandFailure.usage("a series has at most \(Self.mostRuns) runs, not \(count)")
     }
     let kinds = try await spec.availableKinds()
     // Each scenario is read once: it may come from a pipe.
@@ -212,8 +208,7 @@ struct Plan: AsyncParsableCommand {
     system.version = rabbitmq
     let options = try plan.options(on: system, available: try await system.availableKinds())
     guard options.applications.isEmpty || (options.kinds.count == 1 && !control) else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "the plan of an application has one queue type and no control: pass --queue-types TYPE")
     }
     let resolved = control ? options.controlPlan() : options.plan()

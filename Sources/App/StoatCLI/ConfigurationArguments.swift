@@ -65,7 +65,7 @@ struct ConfigurationArguments: ParsableArguments {
   func choice(scenario: String?) throws -> ConfigurationChoice {
     let paths = rabbitmqConf + plugin + [advancedConfig, definitions, scenario].compactMap(\.self)
     guard paths.count(where: { $0 == TextInput.standardInput }) <= 1 else {
-      throw CommandFailure(ExitStatus.usage, "only one option can read standard input (-)")
+      throw CommandFailure.usage("only one option can read standard input (-)")
     }
     var choice = ConfigurationChoice()
     choice.conf = rabbitmqConf.map { .path(ConfigurationChoice.Entry($0)) }

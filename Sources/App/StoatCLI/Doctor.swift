@@ -60,12 +60,12 @@ struct Doctor: AsyncParsableCommand {
       if !missing.isEmpty { throw ExitCode(ExitStatus.unavailable) }
       return
     }
-    var findings = [machine(), await rabbitMQ(home: rabbitmqHome)]
+    var findings = await [attempt(machine), attempt { try await rabbitMQ(home: rabbitmqHome) }]
     for version in UnpackedRabbitMQ.versions {
-      await findings.append(
-        rabbitMQ(home: try? UnpackedRabbitMQ.home(version), name: "--rabbitmq \(version)"))
+      let (home, name) = (try? UnpackedRabbitMQ.home(version), "--rabbitmq \(version)")
+      findings.append(await attempt { try await rabbitMQ(home: home, name: name) })
     }
-    findings += [nodeProgram(), await loopback(), openFiles()]
+    findings += await [attempt(nodeProgram), attempt(loopback), attempt(openFiles)]
     for finding in findings {
       Terminal.say("\(finding.isGood ? "ok      " : "missing ") \(finding.text)")
       if let warning = finding.warning { Terminal.say("warning  \(warning)") }
@@ -81,49 +81,44 @@ struct Doctor: AsyncParsableCommand {
   }
 
   private struct Finding {
-    var isGood: Bool
+    var isGood = true
     var text: String
     /// A doubt that does not prevent runs.
     var warning: String?
   }
 
-  private func machine() -> Finding {
-    do throws(SystemFailure) {
-      let facts = try HostsAtHand.controller.facts()
-      return Finding(
-        isGood: true, text: "this machine: \(facts.kernel), \(facts.processors) processors")
-    } catch {
-      return Finding(isGood: false, text: error.description)
-    }
-  }
-
-  private func rabbitMQ(home: String?, name: String? = nil) async -> Finding {
+  /// An error says what is missing.
+  private func attempt(_ check: () async throws -> Finding) async -> Finding {
     do {
-      let found = try await RabbitMQInstallation.local(home: home)
-      try found.checkErlang()
-      let kinds = found.kinds.map(\.displayName).joined(separator: ", ")
-      var finding = Finding(
-        isGood: true,
-        text: "RabbitMQ \(found.version) on Erlang \(found.erlangVersion), with \(kinds) queues; "
-          + found.features.summary + (name.map { " (\($0))" } ?? ""))
-      if case .unsupported(let reason) = found.erlangCompatibility {
-        finding.warning = "\(reason); nodes may not run on Erlang \(found.erlangVersion)"
-      }
-      return finding
+      return try await check()
     } catch {
       return Finding(isGood: false, text: CommandFailure(error).message)
     }
   }
 
-  private func nodeProgram() -> Finding {
-    do {
-      let path = try Paths.nodeExecutable()
-      let hasNode = (try? Paths.staticNodeExecutable()) != nil
-      let alone = "no stoat-node next to \(path); only remote hosts need it"
-      return Finding(isGood: true, text: hasNode ? "stoat-node at \(path)" : alone)
-    } catch {
-      return Finding(isGood: false, text: CommandFailure(error).message)
+  private func machine() throws -> Finding {
+    let facts = try HostsAtHand.controller.facts()
+    return Finding(text: "this machine: \(facts.kernel), \(facts.processors) processors")
+  }
+
+  private func rabbitMQ(home: String?, name: String? = nil) async throws -> Finding {
+    let found = try await RabbitMQInstallation.local(home: home)
+    try found.checkErlang()
+    let kinds = found.kinds.map(\.displayName).joined(separator: ", ")
+    var finding = Finding(
+      text: "RabbitMQ \(found.version) on Erlang \(found.erlangVersion), with \(kinds) queues; "
+        + found.features.summary + (name.map { " (\($0))" } ?? ""))
+    if case .unsupported(let reason) = found.erlangCompatibility {
+      finding.warning = "\(reason); nodes may not run on Erlang \(found.erlangVersion)"
     }
+    return finding
+  }
+
+  private func nodeProgram() throws -> Finding {
+    let path = try Paths.nodeExecutable()
+    let hasNode = (try? Paths.staticNodeExecutable()) != nil
+    let alone = "no stoat-node next to \(path); only remote hosts need it"
+    return Finding(text: hasNode ? "stoat-node at \(path)" : alone)
   }
 
   /// Only disk faults need FUSE, so its absence does not affect the exit code.
@@ -136,25 +131,14 @@ struct Doctor: AsyncParsableCommand {
     }
   }
 
-  private func openFiles() -> Finding {
-    let usual = PlanOptions().plan()
-    do {
-      try RunPool.ensureDescriptors(for: [usual], called: "the default comparison")
-      return Finding(
-        isGood: true, text: "open files: the limit is high enough for the default plan")
-    } catch {
-      return Finding(isGood: false, text: CommandFailure(error).message)
-    }
+  private func openFiles() throws -> Finding {
+    try RunPool.ensureDescriptors(for: [PlanOptions().plan()], called: "the default comparison")
+    return Finding(text: "open files: the limit is high enough for the default plan")
   }
 
   /// Links between nodes use addresses all over 127.0.0.0/8.
-  private func loopback() async -> Finding {
-    do throws(SystemFailure) {
-      try await HostsAtHand.controller.claim("127.213.1.2", port: 0, whenFree: []).release()
-      return Finding(
-        isGood: true, text: "addresses in 127.0.0.0/8 can be bound: partitions need no root")
-    } catch {
-      return Finding(isGood: false, text: error.description)
-    }
+  private func loopback() async throws -> Finding {
+    try await HostsAtHand.controller.claim("127.213.1.2", port: 0, whenFree: []).release()
+    return Finding(text: "addresses in 127.0.0.0/8 can be bound: partitions need no root")
   }
 }

@@ -120,7 +120,8 @@ struct Explore: AsyncParsableCommand {
   private func verification(of spec: SystemSpec) async throws -> SystemSpec? {
     guard let verifyOn else { return nil }
     guard spec.broker == .rabbitmq, spec.upgradeTo == nil else {
-      throw Self.usage("--verify-on needs RabbitMQ nodes that Stoat starts, and no --upgrade-to")
+      throw CommandFailure.usage(
+        "--verify-on needs RabbitMQ nodes that Stoat starts, and no --upgrade-to")
     }
     var other = spec
     (other.version, other.home) = (verifyOn, nil)
@@ -130,15 +131,17 @@ struct Explore: AsyncParsableCommand {
 
   private func checkOptions() throws {
     if let budget, budget.duration <= .zero {
-      throw Self.usage("--budget takes a duration above zero")
+      throw CommandFailure.usage("--budget takes a duration above zero")
     }
-    if let runs, runs < 1 { throw Self.usage("--runs takes at least 1, not \(runs)") }
-    if let jobs, !(1...64).contains(jobs) { throw Self.usage("--jobs takes 1 to 64, not \(jobs)") }
+    if let runs, runs < 1 { throw CommandFailure.usage("--runs takes at least 1, not \(runs)") }
+    try checkRange("--jobs", jobs, 1...64)
     if corpus == "" || runsDirectory.isEmpty {
-      throw Self.usage("--corpus and --runs-directory take a directory, not an empty name")
+      throw CommandFailure.usage(
+        "--corpus and --runs-directory take a directory, not an empty name")
     }
     if json, shrink {
-      throw Self.usage("--json cannot be combined with --shrink; read explore.json instead")
+      throw CommandFailure.usage(
+        "--json cannot be combined with --shrink; read explore.json instead")
     }
   }
 
@@ -154,11 +157,9 @@ struct Explore: AsyncParsableCommand {
   private func shrinkFindings(of summary: ExplorationSummary, on spec: SystemSpec) async throws {
     for finding in summary.findings {
       guard let run = finding.directory, let output = finding.shrunkFile else { continue }
-      var session = ShrinkSession(run: run, output: output, system: spec)
-      session.finding = finding.selector
-      session.jobs = jobs
-      session.runsDirectory = runsDirectory
-      session.isQuiet = quiet
+      let session = ShrinkSession(
+        path: run, output: output, system: spec, finding: finding.selector, jobs: jobs,
+        runsDirectory: runsDirectory, isQuiet: quiet)
       do {
         try await session.run()
       } catch {
@@ -167,9 +168,5 @@ struct Explore: AsyncParsableCommand {
         Terminal.complain("cannot shrink \(finding.signature.text): \(failure.message)")
       }
     }
-  }
-
-  private static func usage(_ message: String) -> CommandFailure {
-    CommandFailure(ExitStatus.usage, message)
   }
 }

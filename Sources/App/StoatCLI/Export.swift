@@ -86,8 +86,7 @@ struct Export: ParsableCommand {
     let targets = try targets(reader.header.queues)
     for queue in targets.compactMap(\.queue) {
       if queue.isStream {
-        throw CommandFailure(
-          ExitStatus.usage,
+        throw CommandFailure.usage(
           "Jepsen's queue format cannot hold the stream \(queue.name): export JSONL, or choose "
             + "another --queue"
         )
@@ -115,14 +114,13 @@ struct Export: ParsableCommand {
     if let queue {
       guard let found = Self.find(queue, among: queues) else {
         let names = queues.map(\.name)
-        throw CommandFailure(
-          ExitStatus.usage,
+        throw CommandFailure.usage(
           "there is no queue \(queue) in \(path)\(NearestName.suggestion(for: queue, among: names))"
             + "; its queues are \(names.joined(separator: ", "))")
       }
       return [(output, found)]
     }
-    if queues.isEmpty { throw CommandFailure(ExitStatus.usage, "\(path) has no queue") }
+    if queues.isEmpty { throw CommandFailure.usage("\(path) has no queue") }
     if queues.count == 1 { return [(output, queues[0])] }
     return queues.map { (Self.name(output, $0), $0) }
   }

@@ -1,3 +1,4 @@
+import Configurations
 import Program
 import Linearizability
 
@@ -5,11 +6,7 @@ import Linearizability
 enum FunctionMap {
   /// The functions of all models and of queue histories.
   private static var targets: [String] {
-    var names: [String] = []
-    for name in ModelName.allCases.flatMap(\.functions) + ["drain"] where !names.contains(name) {
-      names.append(name)
-    }
-    return names
+    (ModelName.allCases.flatMap(\.functions) + ["drain"]).grouped(by: \.self).map(\.[0])
   }
 
   /// The new name of each function, from arguments such as `publish=enqueue,:fetch=:dequeue`.
@@ -21,19 +18,17 @@ enum FunctionMap {
           String(side.filter { !$0.isWhitespace }.drop { $0 == ":" })
         }
         guard sides.count == 2, !sides.contains("") else {
-          throw CommandFailure(
-            ExitStatus.usage, "--map takes NAME=FUNCTION, such as publish=enqueue, not \"\(pair)\"")
+          throw CommandFailure.usage(
+            "--map takes NAME=FUNCTION, such as publish=enqueue, not \"\(pair)\"")
         }
         let (name, target) = (sides[0], sides[1])
         guard targets.contains(target) else {
-          throw CommandFailure(
-            ExitStatus.usage,
+          throw CommandFailure.usage(
             "--map \(pair): unknown function \"\(target)\"; the right side is one of "
               + targets.joined(separator: ", "))
         }
         if let earlier = names[name], earlier != target {
-          throw CommandFailure(
-            ExitStatus.usage, "--map renames \(name) to both \(earlier) and \(target)")
+          throw CommandFailure.usage("--map renames \(name) to both \(earlier) and \(target)")
         }
         names[name] = target
       }

@@ -65,23 +65,17 @@ struct GeneralArguments: ParsableArguments {
   ) throws -> GeneralHistoryCheck {
     var chosen: ModelName?
     if let model {
-      let named: ModelName = try known("model", model, among: ModelName.allCases.map(\.rawValue)) {
-        WrittenName.choice($0, of: ModelName.self)
-      }
+      let named: ModelName = try known("model", model)
       _ = try GeneralHistoryCheck.initialState(initial, of: named)
       guard !nilMatchesAny || named == .register || named == .casRegister || named == .counter
       else {
-        throw CommandFailure(
-          ExitStatus.usage, "--nil-matches-any applies only to register, cas-register and counter")
+        throw CommandFailure.usage(
+          "--nil-matches-any applies only to register, cas-register and counter")
       }
       chosen = named
     }
     var options = GeneralOptions(nilMatchesAny: nilMatchesAny)
-    if let keys {
-      options.keys = try known("key mode", keys, among: KeyMode.allCases.map(\.rawValue)) {
-        WrittenName.choice($0, of: KeyMode.self)
-      }
-    }
+    if let keys { options.keys = try known("key mode", keys) }
     return GeneralHistoryCheck(
       model: chosen, initial: initial, options: options, functionNames: functionNames,
       timeLimit: timeLimit?.duration ?? Self.defaultTime,
@@ -92,8 +86,7 @@ struct GeneralArguments: ParsableArguments {
   /// Refuses options that no other checker has.
   func requireAbsence() throws {
     guard isGiven else { return }
-    throw CommandFailure(
-      ExitStatus.usage,
+    throw CommandFailure.usage(
       "--model, --initial, --keys, --nil-matches-any, --time-limit and --memory-limit apply only "
         + "to --checker general; the other checkers need no model or limits")
   }

@@ -117,7 +117,7 @@ struct Heal: AsyncParsableCommand {
       throw CommandFailure(ExitStatus.failure, (rest + strangers).joined(separator: "; "))
     }
     if !strangers.isEmpty {
-      throw CommandFailure(ExitStatus.usage, strangers.joined(separator: "; "))
+      throw CommandFailure.usage(strangers.joined(separator: "; "))
     }
     if healed == 0, !names.isEmpty {
       let count = Readable.counted(names.count, "run directory", "run directories")
@@ -132,8 +132,8 @@ struct Heal: AsyncParsableCommand {
       let code = errno
       // Whoever has never run anything here has nothing to undo.
       guard runsDirectory == Self.usualDirectory, code == ENOENT else {
-        throw CommandFailure(
-          ExitStatus.usage, "cannot look for runs in \(place): \(String(cString: strerror(code)))")
+        throw CommandFailure.usage(
+          "cannot look for runs in \(place): \(String(cString: strerror(code)))")
       }
       Terminal.say("nothing to undo: there is no \(place). \(Self.advice)")
       return []

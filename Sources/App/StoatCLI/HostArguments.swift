@@ -40,7 +40,7 @@ struct HostArguments: ParsableArguments {
   /// The hosts; nil if none are named.
   private func inventory() throws -> HostInventory? {
     if hosts != nil, host != nil {
-      throw CommandFailure(ExitStatus.usage, "use either --hosts or --host, not both")
+      throw CommandFailure.usage("use either --hosts or --host, not both")
     }
     if let hosts {
       let text = try Paths.text(of: hosts)
@@ -56,13 +56,12 @@ struct HostArguments: ParsableArguments {
         ("--accept-new-host-keys", acceptNewHostKeys),
       ]
       guard let option = isGiven.first(where: \.1)?.0 else { return nil }
-      throw CommandFailure(
-        ExitStatus.usage, "\(option) applies only to remote hosts: add --hosts or --host")
+      throw CommandFailure.usage("\(option) applies only to remote hosts: add --hosts or --host")
     }
     do throws(InventoryError) {
       return try HostInventory(destinations: host, identities: [])
     } catch {
-      throw CommandFailure(ExitStatus.usage, "--host: \(error)")
+      throw CommandFailure.usage("--host: \(error)")
     }
   }
 
@@ -77,7 +76,7 @@ struct HostArguments: ParsableArguments {
     do throws(SystemFailure) {
       _ = try SSHConfig(file: sshConfig).readFile()
     } catch {
-      throw CommandFailure(ExitStatus.usage, error.description)
+      throw CommandFailure.usage(error.description)
     }
     return HostsSpec(
       named, identities: identity, sshConfig: sshConfig, acceptsNewHostKeys: acceptNewHostKeys)

@@ -32,7 +32,8 @@ struct HostsReview {
     let program = try NodeProgramFile(path: Paths.staticNodeExecutable())
     let results = try await ReachedHosts.tried(
       spec.inventory, options: spec.options, program: program)
-    let columns = await columns(Array(zip(spec.inventory.hosts, results)))
+    let visits: [Visit] = Array(zip(spec.inventory.hosts, results))
+    let columns = try await atOnce(visits) { await column($0) }.map { try $0.get() }
     let reached = columns.filter { !$0.cells.isEmpty }
     if !reached.isEmpty {
       let rows = Self.labels.indices.map { row in [Self.labels[row]] + reached.map { $0.cells[row] }
@@ -57,15 +58,6 @@ struct HostsReview {
       }
     } catch {
       return ["cannot test connectivity between the hosts: \(error)"]
-    }
-  }
-
-  private func columns(_ visits: [Visit]) async -> [Column] {
-    await withTaskGroup(of: (Int, Column).self) { group in
-      for (place, visit) in visits.enumerated() {
-        group.addTask { (place, await column(visit)) }
-      }
-      return await group.reduce(into: []) { $0.append($1) }.sorted { $0.0 < $1.0 }.map(\.1)
     }
   }
 

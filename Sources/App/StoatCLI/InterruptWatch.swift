@@ -1,3 +1,4 @@
+import Hosts
 import Program
 import Glibc
 import Synchronization
@@ -25,13 +26,27 @@ enum InterruptWatch {
       guard pipe(&ends) == 0 else { return continuation.finish() }
       for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
       interruptPipe.store(ends[1], ordering: .relaxed)
-      WaitingThread(ends[0]) { continuation.yield($0) }.start()
-      for number in [SIGINT, SIGTERM] { signal(number, noteInterrupt) }
-      // nohup ignores SIGHUP for what it starts, and means it.
-      let before = signal(SIGHUP, noteInterrupt)
-      if unsafeBitCast(before, to: Int.self) == unsafeBitCast(SIG_IGN, to: Int.self) {
-        signal(SIGHUP, SIG_IGN)
-      }
+      _ = startOwnThread { [end = ends[0]] in forward(from: end, to: continuation) }
+      setHandler(noteInterrupt)
+    }
+  }
+
+  /// Reads the pipe until it is closed.
+  private static func forward(from end: Int32, to stream: AsyncStream<Int32>.Continuation) {
+    defer { close(end) }
+    var byte: UInt8 = 0
+    while true {
+      let count = read(end, &byte, 1)
+      if count == 1 { stream.yield(Int32(byte)) } else if count == 0 || errno != EINTR { return }
+    }
+  }
+
+  private static func setHandler(_ handler: sig_t?) {
+    for number in [SIGINT, SIGTERM] { signal(number, handler) }
+    // nohup ignores SIGHUP for what it starts, and means it.
+    let before = signal(SIGHUP, handler)
+    if unsafeBitCast(before, to: Int.self) == unsafeBitCast(SIG_IGN, to: Int.self) {
+      signal(SIGHUP, SIG_IGN)
     }
   }
 }
@@ -39,11 +54,7 @@ enum InterruptWatch {
 extension InterruptWatch {
   /// Lets signals end the program at once again, for what comes between two runs.
   private static func stop() {
-    for number in [SIGINT, SIGTERM] { signal(number, SIG_DFL) }
-    let before = signal(SIGHUP, SIG_DFL)
-    if unsafeBitCast(before, to: Int.self) == unsafeBitCast(SIG_IGN, to: Int.self) {
-      signal(SIGHUP, SIG_IGN)
-    }
+    setHandler(SIG_DFL)
     let end = interruptPipe.exchange(-1, ordering: .relaxed)
     if end >= 0 { close(end) }
   }
@@ -80,39 +91,6 @@ extension InterruptWatch {
         if let value { return value }
       }
       throw CommandFailure(ExitStatus.failure, "the run ended without a result")
-    }
-  }
-}
-
-/// Reads the pipe on a thread of its own.
-private final class WaitingThread: Sendable {
-  private let end: Int32
-  private let report: @Sendable (Int32) -> Void
-
-  init(_ end: Int32, _ report: @escaping @Sendable (Int32) -> Void) {
-    self.end = end
-    self.report = report
-  }
-
-  func start() {
-    var thread = pthread_t()
-    let argument = Unmanaged.passRetained(self).toOpaque()
-    let status = pthread_create(
-      &thread, nil,
-      { argument in
-        guard let argument else { return nil }
-        Unmanaged<WaitingThread>.fromOpaque(argument).takeRetainedValue().wait()
-        return nil
-      }, argument)
-    if status == 0 { pthread_detach(thread) }
-  }
-
-  private func wait() {
-    defer { close(end) }
-    var byte: UInt8 = 0
-    while true {
-      let count = read(end, &byte, 1)
-      if count == 1 { report(Int32(byte)) } else if count == 0 || errno != EINTR { return }
     }
   }
 }

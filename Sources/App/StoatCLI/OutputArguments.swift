@@ -38,7 +38,7 @@ struct OutputArguments: ParsableArguments {
     case nil: job.scenarioExpectation = scenario
     case "verdict": break
     case "scenario" where scenario?.expectation == nil:
-      throw CommandFailure(ExitStatus.usage, "--expect scenario: the scenario has no expectation")
+      throw CommandFailure.usage("--expect scenario: the scenario has no expectation")
     case "scenario": job.expectation = scenario?.expectation
     default: job.expectation = try Self.expectation(expect)
     }
@@ -51,7 +51,7 @@ struct OutputArguments: ParsableArguments {
     do {
       return try Expectation(parsing: expect)
     } catch {
-      throw CommandFailure(ExitStatus.usage, "--expect: \(error)")
+      throw CommandFailure.usage("--expect: \(error)")
     }
   }
 }
@@ -68,19 +68,15 @@ struct Reproduction {
   init(arguments: [String], isPlan: Bool = false, without: Set<String> = []) {
     let outputOptions = Self.outputOptions.union(without)
     var kept: [String] = []
-    var skipNext = false
-    for argument in arguments {
-      if skipNext {
-        skipNext = false
-        continue
-      }
+    var rest = arguments[...]
+    while let argument = rest.popFirst() {
       if outputOptions.contains(argument) {
-        skipNext = true
+        rest = rest.dropFirst()
         continue
       }
       let name = argument.cut(atFirst: "=")?.before ?? argument
       if outputOptions.contains(name) || Self.outputFlags.contains(argument) { continue }
-      kept.append(Self.quoted(Passwords.hidden(inArgument: argument)))
+      kept.append(ShellWord.quoted(Passwords.hidden(inArgument: argument)))
     }
     if !isPlan, !arguments.contains(where: { $0.hasPrefix("--seed") }) { kept += ["--seed", "1"] }
     text = kept.joined(separator: " ")
@@ -88,9 +84,6 @@ struct Reproduction {
 
   /// Adds an option with its value.
   mutating func add(_ option: String, _ value: String) {
-    text += (text.isEmpty ? "" : " ") + "\(option) \(Self.quoted(value))"
+    text += (text.isEmpty ? "" : " ") + "\(option) \(ShellWord.quoted(value))"
   }
-
-  /// The argument as one word for a shell.
-  static func quoted(_ argument: String) -> String { ShellWord.quoted(argument) }
 }

@@ -10,7 +10,7 @@ extension PlanArguments {
     }
     let names = text.fields(separatedBy: ",").map { String($0.trimmingSpace) }
     guard !names.isEmpty else {
-      throw CommandFailure(ExitStatus.usage, "--scenario names no scenario")
+      throw CommandFailure.usage("--scenario names no scenario")
     }
     return names
   }

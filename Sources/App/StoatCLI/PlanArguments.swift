@@ -168,10 +168,10 @@ struct PlanArguments: ParsableArguments {
     options.kinds = kinds
     if isAttached { options.cluster.nodes = system.addresses.count }
     guard !options.kinds.isEmpty, Set(options.kinds).count == options.kinds.count else {
-      throw CommandFailure(
-        ExitStatus.usage, "--kinds needs at least one queue type, each at most once")
+      throw CommandFailure.usage("--kinds needs at least one queue type, each at most once")
     }
-    try resolveNodes(&options)
+    try checkRange("--nodes", nodes, 1...9)
+    if let nodes { options.cluster.nodes = nodes }
     options.adoptsReplicas = nodes == nil && !isAttached
     let arguments = try resolveWorkload(&options)
     configuration.queueArguments = arguments + configuration.queueArguments
@@ -188,8 +188,8 @@ struct PlanArguments: ParsableArguments {
     let changed = options.requirementChanges.map { ($0.kind, $0.guarantee) }
     for place in changed.indices {
       for other in changed[..<place] where other == changed[place] {
-        throw CommandFailure(
-          ExitStatus.usage, "\(other.1.rawValue) is named twice by --require and --not-require")
+        throw CommandFailure.usage(
+          "\(other.1.rawValue) is named twice by --require and --not-require")
       }
     }
     try applyApplications(to: &options)
@@ -222,15 +222,6 @@ struct PlanArguments: ParsableArguments {
     }
   }
 
-  private func resolveNodes(_ options: inout PlanOptions) throws {
-    if let nodes {
-      guard (1...9).contains(nodes) else {
-        throw CommandFailure(ExitStatus.usage, "--nodes takes 1 to 9, not \(nodes)")
-      }
-      options.cluster.nodes = nodes
-    }
-  }
-
   private func resolveCluster(_ options: inout PlanOptions) throws {
     if let partitionHandling {
       options.cluster.partitionHandling = try known("partition handling", partitionHandling)
@@ -249,8 +240,7 @@ struct PlanArguments: ParsableArguments {
     if netTick?.duration ?? tick != tick
       || (partitionHandling != nil && options.cluster.partitionHandling != handling)
     {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "remove --net-tick and --partition-handling: the cluster has \(tick.written), and its "
           + "faults file says \(handling.rawValue)"
       )
@@ -267,7 +257,7 @@ struct PlanArguments: ParsableArguments {
 
   private static func atLeastOneSecond(_ option: String, _ time: TimeSpan) throws -> Duration {
     guard time.duration >= .seconds(1) else {
-      throw CommandFailure(ExitStatus.usage, "\(option) takes at least 1s")
+      throw CommandFailure.usage("\(option) takes at least 1s")
     }
     return time.duration
   }
@@ -276,27 +266,18 @@ struct PlanArguments: ParsableArguments {
     let nodes = options.cluster.nodes
     for (name, value) in [("--mirrors", mirrors?.value), ("--group-size", groupSize?.value)] {
       guard let value, !(0...nodes).contains(value) else { continue }
-      throw CommandFailure(
-        ExitStatus.usage, "\(name) takes all, or 0 to the number of nodes (\(nodes)), not \(value)")
+      throw CommandFailure.usage(
+        "\(name) takes all, or 0 to the number of nodes (\(nodes)), not \(value)")
     }
     var choice = ReplicationChoice()
     choice.replicas = mirrors?.value
-    if let syncMode { choice.syncMode = try known("sync mode", syncMode) as SyncMode }
-    if let promoteOnFailure {
-      choice.promoteOnFailure = try known("promotion", promoteOnFailure) as Promotion
-    }
-    if let promoteOnShutdown {
-      choice.promoteOnShutdown = try known("promotion", promoteOnShutdown) as Promotion
-    }
+    choice.syncMode = try syncMode.map { try known("sync mode", $0) }
+    choice.promoteOnFailure = try promoteOnFailure.map { try known("promotion", $0) }
+    choice.promoteOnShutdown = try promoteOnShutdown.map { try known("promotion", $0) }
     choice.groupSize = groupSize?.value
     options.set(choice)
-    if let queues {
-      guard (1...Scenario.mostQueues).contains(queues) else {
-        throw CommandFailure(
-          ExitStatus.usage, "--queues takes 1 to \(Scenario.mostQueues), not \(queues)")
-      }
-      options.queuesOfKind = queues
-    }
+    try checkRange("--queues", queues, 1...Scenario.mostQueues)
+    if let queues { options.queuesOfKind = queues }
   }
 
   /// Returns the queue arguments among the values of `--set`.
@@ -316,7 +297,7 @@ struct PlanArguments: ParsableArguments {
           options.set(try choice.entry(of: type))
         }
       } catch {
-        throw CommandFailure(ExitStatus.usage, error.description)
+        throw CommandFailure.usage(error.description)
       }
     }
     return arguments

@@ -1,3 +1,4 @@
+import Configurations
 import Execution
 import Environment
 import Harness
@@ -12,7 +13,6 @@ final class ProgressDesk: Sendable {
     var writer: ProgressWriter
     var system: (any Harness.System)?
     var plan: TestPlan
-    var phase = Phase.setup
     var active: [FaultID: ActiveFault] = [:]
     var down: [NodeID] = []
     var waiting: Waiting?
@@ -82,7 +82,6 @@ final class ProgressDesk: Sendable {
   private static func begin(_ plan: TestPlan, _ state: inout State, _ isQuiet: Bool) {
     state.writer.finish()
     state.plan = plan
-    state.phase = .setup
     state.active = [:]
     state.waiting = nil
     state.loadBegan = nil
@@ -95,9 +94,7 @@ final class ProgressDesk: Sendable {
     case .waiting(let waiting): state.waiting = waiting
     case .event(let event):
       switch event.event {
-      case .phase(let phase):
-        state.phase = phase
-        state.loadBegan = phase == .load ? event.at : nil
+      case .phase(let phase): state.loadBegan = phase == .load ? event.at : nil
       case .fault(let fault): note(fault, &state)
       case .broker(let broker): note(broker, &state)
       default: break
@@ -106,13 +103,8 @@ final class ProgressDesk: Sendable {
   }
 
   private static func tick(_ snapshot: Snapshot, _ state: State) -> ProgressTick {
-    var confirmed: [ConfirmedCount] = []
-    for (queue, progress) in zip(state.plan.queues, snapshot.progress.queues) {
-      if let place = confirmed.firstIndex(where: { $0.kind == queue.kind }) {
-        confirmed[place].count += progress.confirmed
-      } else {
-        confirmed.append(ConfirmedCount(queue.kind, progress.confirmed))
-      }
+    let confirmed = zip(state.plan.queues, snapshot.progress.queues).grouped(by: \.0.kind).map {
+      ConfirmedCount($0[0].0.kind, $0.map(\.1.confirmed).reduce(0, +))
     }
     var tick = ProgressTick(
       phase: snapshot.phase, elapsed: snapshot.now - .zero,

@@ -1,3 +1,4 @@
+import Program
 import ArgumentParser
 import Planning
 import Environment
@@ -131,4 +132,11 @@ struct Assignments: ExpressibleByArgument {
     }
     choices = found
   }
+}
+
+/// Throws if an option has a value outside its range.
+func checkRange(_ option: String, _ value: Int?, _ range: ClosedRange<Int>) throws {
+  guard let value, !range.contains(value) else { return }
+  throw CommandFailure.usage(
+    "\(option) takes \(range.lowerBound) to \(range.upperBound), not \(value)")
 }

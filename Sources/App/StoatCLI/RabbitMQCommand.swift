@@ -93,7 +93,7 @@ struct RabbitMQInstall: AsyncParsableCommand {
     let erlang = self.erlang
     if let file = archive ?? target.flatMap({ Self.isPath($0) ? $0 : nil }) {
       guard from == nil else {
-        throw CommandFailure(ExitStatus.usage, "use either --from or an archive, not both")
+        throw CommandFailure.usage("use either --from or an archive, not both")
       }
       let expected = archive == nil ? nil : target
       return {
@@ -101,12 +101,12 @@ struct RabbitMQInstall: AsyncParsableCommand {
       }
     }
     guard let version = target else {
-      throw CommandFailure(
-        ExitStatus.usage, "give a version or an archive; stoat rabbitmq list shows the versions")
+      throw CommandFailure.usage(
+        "give a version or an archive; stoat rabbitmq list shows the versions")
     }
     guard erlang == nil else {
-      throw CommandFailure(
-        ExitStatus.usage, "--erlang applies only to an archive: downloads include their Erlang")
+      throw CommandFailure.usage(
+        "--erlang applies only to an archive: downloads include their Erlang")
     }
     let source = try from.map { name -> InstallSource in
       try known("source", name, among: Self.repositories) {
@@ -135,10 +135,8 @@ struct RabbitMQList: AsyncParsableCommand {
         stoat rabbitmq list
       """)
 
-  private typealias Row = (label: String, cells: [String])
-
   func run() async throws {
-    var rows: [Row] = []
+    var rows: [[String]] = []
     if let found = try? await RabbitMQInstallation.local(home: nil) {
       rows.append(Self.row(found.version, status: "default", source: "system", found))
     }
@@ -159,7 +157,7 @@ struct RabbitMQList: AsyncParsableCommand {
       rows.append(Self.row(release.version, status: "available", source: sources, nil))
     }
     let columns = ["status", "source", "Erlang", "mirrored queues"].map(DataTable.Column.figure)
-    let table = DataTable("", [""] + columns, texts: rows.map { [$0.label] + $0.cells })
+    let table = DataTable("", [""] + columns, texts: rows)
     for line in table.lines(Terminal.style) { Terminal.say(line) }
     Terminal.say("\nstoat rabbitmq install VERSION installs into \(UnpackedRabbitMQ.cache).")
     Terminal.say("It also accepts other versions on conda-forge, and generic-unix archives.")
@@ -167,11 +165,11 @@ struct RabbitMQList: AsyncParsableCommand {
 
   private static func row(
     _ version: String, status: String, source: String, _ found: RabbitMQInstallation?
-  ) -> Row {
+  ) -> [String] {
     let erlang = found?.erlangVersion ?? ErlangCompatibility.majorVersions(for: version) ?? "-"
     let hasMirrors =
       found?.kinds.contains(.mirrored)
       ?? RabbitMQRelease.isOlder(version, RabbitMQFeatures.endOfMirrors)
-    return (version, [status, source, erlang, hasMirrors ? "yes" : "no"])
+    return [version, status, source, erlang, hasMirrors ? "yes" : "no"]
   }
 }

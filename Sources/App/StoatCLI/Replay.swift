@@ -56,7 +56,7 @@ struct Replay: AsyncParsableCommand {
     if !changes.isEmpty {
       let words =
         [ProgramName.current, "replay", directory] + require.flatMap { ["--require", $0] }
-      reproduce = words.map { Reproduction.quoted($0) }.joined(separator: " ")
+      reproduce = words.map { ShellWord.quoted($0) }.joined(separator: " ")
     }
     let job = try output.job(
       spec, reproduce: reproduce, scenario: ScenarioExpectation(recordedIn: before))
@@ -71,8 +71,7 @@ struct Replay: AsyncParsableCommand {
     spec.seedlessDigest = nil
     let queues = spec.plan.queues.filter { change.kind == nil || $0.kind == change.kind }
     if queues.contains(where: { $0.required.contains(change.guarantee) }) { return }
-    throw CommandFailure(
-      ExitStatus.usage,
+    throw CommandFailure.usage(
       "--require \(change.guarantee.rawValue): no queue of the run can be checked for it")
   }
 
@@ -130,8 +129,7 @@ struct Replay: AsyncParsableCommand {
     let identity = run.identity
     let name = identity.systemName == EmbeddedSystem.name ? "embedded" : identity.systemName
     guard !run.isAttached, SystemArguments.systems.contains(name) else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "the original run used an attached cluster (\(identity.system)): pass its URIs with "
           + "--attach-file"
       )

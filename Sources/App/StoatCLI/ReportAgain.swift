@@ -153,8 +153,7 @@ struct ReportAgain: ParsableCommand {
   static func read(_ directory: String) throws -> CompareResult {
     let path = RunDirectory(existing: directory).results
     guard Paths.isFile(path) else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(directory) has no results.json: it is not a run directory, or the run did not finish")
     }
     let text = try Paths.text(of: path)

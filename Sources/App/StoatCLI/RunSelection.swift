@@ -49,8 +49,7 @@ struct RunSelection {
 
   /// The error if no run has results.
   var emptiness: CommandFailure {
-    CommandFailure(
-      ExitStatus.usage,
+    CommandFailure.usage(
       skipped.count == 1 ? skipped[0] : "none of the paths contains a run with results")
   }
 

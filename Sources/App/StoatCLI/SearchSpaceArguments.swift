@@ -184,8 +184,7 @@ struct SearchSpaceArguments: ParsableArguments {
   private static func requireSupportedWorkload(in target: GenerationTarget) throws {
     for kind in target.kinds {
       if target.workloads.contains(where: { target.supports($0, on: kind) }) { continue }
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--workload needs queue arguments that \(kind.displayName) queues lack in this RabbitMQ: "
           + "leave that type out of --kinds, or test 3.10 or later")
     }
@@ -196,8 +195,7 @@ struct SearchSpaceArguments: ParsableArguments {
     let single = [files.advancedConfig, files.definitions].compactMap { $0 }
     for path in files.rabbitmqConf + files.plugin + single
     where path == "-" || path == "/dev/stdin" || path.contains("/fd/") {
-      throw CommandFailure(
-        ExitStatus.usage, "explore cannot read a pipe: name a file, not \(path)")
+      throw CommandFailure.usage("explore cannot read a pipe: name a file, not \(path)")
     }
   }
 }

@@ -6,7 +6,7 @@ extension SeedList {
   /// Throws if `--seed` was given as well.
   static func refuseSeedOption() throws {
     if ProgramArguments.has("--seed") {
-      throw CommandFailure(ExitStatus.usage, "use either --seed or --seeds, not both")
+      throw CommandFailure.usage("use either --seed or --seeds, not both")
     }
   }
 }

@@ -67,21 +67,16 @@ struct Shrink: AsyncParsableCommand {
     let spec = try source.namingErrors {
       let run = try ReportAgain.read(source.directory).run
       guard run.judgement.application == nil else {
-        throw CommandFailure(
-          ExitStatus.usage,
+        throw CommandFailure.usage(
           "shrink cannot reduce a run with --app: remove steps from its scenario by hand")
       }
       let stored = try RunSpec(in: RunDirectory(existing: source.directory))
       return try Replay.makeSystem(of: run, stored: stored?.system, options: chosen)
     }
     QuickBuild.warn(about: "shrink")
-    var session = ShrinkSession(run: directory, output: output, system: spec)
-    session.finding = finding
-    session.budget = budget?.duration
-    session.jobs = jobs
-    session.overwrites = force
-    session.runsDirectory = runsDirectory
-    session.isQuiet = quiet
+    let session = ShrinkSession(
+      path: directory, output: output, system: spec, finding: finding, budget: budget?.duration,
+      jobs: jobs, overwrites: force, runsDirectory: runsDirectory, isQuiet: quiet)
     try await session.run()
   }
 }

@@ -11,7 +11,7 @@ struct ShrinkFiles {
   /// Throws if the files could not be written, so that no trial is wasted.
   init(scenario: String, overwrites: Bool) throws {
     guard !scenario.isEmpty, scenario != "-", !scenario.hasSuffix(".md") else {
-      throw CommandFailure(ExitStatus.usage, "--output takes a scenario file, such as bug.yaml")
+      throw CommandFailure.usage("--output takes a scenario file, such as bug.yaml")
     }
     let suffix = [".yaml", ".yml"].first { scenario.hasSuffix($0) } ?? ""
     self.scenario = scenario
@@ -22,12 +22,12 @@ struct ShrinkFiles {
 
   private func requireWritable(_ path: String) throws {
     if Paths.isDirectory(path) {
-      throw CommandFailure(ExitStatus.usage, "\(path) is a directory; --output takes a file")
+      throw CommandFailure.usage("\(path) is a directory; --output takes a file")
     }
     var status = stat()
     let exists = lstat(path, &status) == 0
     if exists, !overwrites {
-      throw CommandFailure(ExitStatus.usage, "\(path) exists; pass --force to overwrite it")
+      throw CommandFailure.usage("\(path) exists; pass --force to overwrite it")
     }
     let parent = path.cut(atLast: "/").map { $0.before + "/" } ?? "."
     guard access(exists ? path : parent, W_OK) == 0 else { throw Self.failure(writing: path) }
@@ -54,6 +54,6 @@ struct ShrinkFiles {
 
   private static func failure(writing path: String) -> CommandFailure {
     let reason = String(cString: strerror(errno))
-    return CommandFailure(ExitStatus.usage, "cannot write \(path): \(reason)")
+    return CommandFailure.usage("cannot write \(path): \(reason)")
   }
 }

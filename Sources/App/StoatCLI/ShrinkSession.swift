@@ -1,31 +1,24 @@
+import RunFiles
 import Planning
 import Program
 import Clients
 import Exploration
-import Glibc
 import Judging
 import Nightly
 import Scenarios
 
 /// Shrinks one finding of a run, shows the progress, and writes the scenario and the bug report.
 struct ShrinkSession {
+  let path: String
+  let output: String
+  let system: SystemSpec
   /// The signature to preserve, or a part of it; nil for the run's first finding.
   var finding: String?
   var budget: Duration?
   var jobs: Int?
   var overwrites = false
-  var runsDirectory = "runs"
-  var isQuiet = false
-
-  private let path: String
-  private let output: String
-  private let system: SystemSpec
-
-  init(run: String, output: String, system: SystemSpec) {
-    path = run
-    self.output = output
-    self.system = system
-  }
+  let runsDirectory: String
+  let isQuiet: Bool
 
   private var isSimulated: Bool { system.broker == .simulated }
 
@@ -93,11 +86,9 @@ struct ShrinkSession {
     // Parallel trials would share the cluster, or the addresses.
     let isExclusive = system.broker == .attached || system.netOctet != nil
     if isExclusive, (jobs ?? 1) > 1 {
-      throw CommandFailure(
-        ExitStatus.usage, "--jobs must be 1 with an attached cluster or with --net-octet")
+      throw CommandFailure.usage("--jobs must be 1 with an attached cluster or with --net-octet")
     }
-    let cores = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
-    let defaultJobs = isSimulated ? cores : (isExclusive || system.hosts != nil ? 1 : 2)
+    let defaultJobs = isSimulated ? GeneralHistoryCheck.cores : (system.isExclusive ? 1 : 2)
     let (isQuiet, showsRounds) = (self.isQuiet, !isSimulated)
     return Shrinker(
       system: system, budget: budget ?? .seconds(isSimulated ? 120 : 3_600),
@@ -137,6 +128,6 @@ struct ShrinkSession {
     if system.hosts != nil { words += ["--hosts", "HOSTS_FILE"] }
     if system.cuts != .relay { words += ["--cuts", system.cuts.rawValue] }
     if system.client != .stoat { words += ["--client", system.client.rawValue] }
-    return words.map { Reproduction.quoted($0) }.joined(separator: " ")
+    return words.map { ShellWord.quoted($0) }.joined(separator: " ")
   }
 }

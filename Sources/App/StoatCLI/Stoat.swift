@@ -93,14 +93,14 @@ struct Stoat: AsyncParsableCommand {
       return check
     }
     if let hint = UsageHints.beforeParsing(arguments) {
-      throw CommandFailure(ExitStatus.usage, hint)
+      throw CommandFailure.usage(hint)
     }
     do {
       return try parseAsRoot(arguments)
     } catch {
       guard exitCode(for: error) != .success, let hint = UsageHints.afterRejection(of: arguments)
       else { throw error }
-      throw CommandFailure(ExitStatus.usage, hint)
+      throw CommandFailure.usage(hint)
     }
   }
 
@@ -120,4 +120,8 @@ struct Stoat: AsyncParsableCommand {
     Glibc.exit(exitCode(for: error).rawValue)
   }
 
+}
+
+extension CommandFailure {
+  static func usage(_ message: String) -> Self { Self(ExitStatus.usage, message) }
 }

@@ -13,7 +13,7 @@ extension SummaryFooter {
     let page = RunDirectory(existing: shown).page
     self.exitCode = exitCode
     program = ProgramArguments.program
-    argument = StreamSpool.isStream(path) ? nil : Reproduction.quoted(shown)
+    argument = StreamSpool.isStream(path) ? nil : ShellWord.quoted(shown)
     report = Paths.isFile(page) ? page : nil
   }
 }

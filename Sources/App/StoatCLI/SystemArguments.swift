@@ -109,12 +109,12 @@ struct SystemArguments: ParsableArguments {
     spec.tls = attached.tls
     guard let access = try await attached.access(to: addresses, login: hosts) else {
       if disrupt == nil, !allowInUse { return spec }
-      throw CommandFailure(ExitStatus.usage, "--disrupt and --allow-in-use need --faults")
+      throw CommandFailure.usage("--disrupt and --allow-in-use need --faults")
     }
     let survey = try await ClusterSurvey(of: access)
     let consent = ManagedSystem.Consent(clusterName: disrupt, allowsInUse: allowInUse)
     if let refusal = consent.refusal(of: survey), !isDryRun || disrupt != nil {
-      throw CommandFailure(ExitStatus.usage, refusal)
+      throw CommandFailure.usage(refusal)
     }
     spec.disruption = Disruption(
       file: access.file, login: try hosts.login(), consent: consent, survey: survey)

@@ -77,8 +77,7 @@ struct TrafficArguments: ParsableArguments {
     choice.failover = failover
     choice.stayConnected = stayConnected
     if let conflict = choice.conflict(with: settings) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--\(conflict.key.rawValue) conflicts with --set \(conflict.name); use only one of them")
     }
     options.dropTraffic(overriddenBy: settings)
@@ -90,7 +89,7 @@ struct TrafficArguments: ParsableArguments {
   ) throws -> Value? {
     guard let text else { return nil }
     guard let value = parser(text) else {
-      throw CommandFailure(ExitStatus.usage, "\(option) takes \(forms), not \"\(text)\"")
+      throw CommandFailure.usage("\(option) takes \(forms), not \"\(text)\"")
     }
     return value
   }

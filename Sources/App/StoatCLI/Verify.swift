@@ -44,12 +44,11 @@ struct Verify: AsyncParsableCommand {
     do {
       trusted = try signers.map { try AllowedSigners(path: $0) }
     } catch {
-      throw CommandFailure(ExitStatus.usage, "--signers: \(error)")
+      throw CommandFailure.usage("--signers: \(error)")
     }
-    let paths = runs
     // An interrupt ends the process through exit(), which removes an unpacked bundle.
     let status = try await InterruptWatch.run(
-      { try await Self.verify(paths, signers: trusted) }, end: {})
+      { try await Self.verify(runs, signers: trusted) }, end: {})
     if status != 0 { throw ExitCode(status) }
   }
 
@@ -58,7 +57,7 @@ struct Verify: AsyncParsableCommand {
     var worst: Int32 = 0
     for path in paths {
       guard Paths.isFile(path) || Paths.isDirectory(path) else {
-        throw CommandFailure(ExitStatus.usage, "\(path): no such file or directory")
+        throw CommandFailure.usage("\(path): no such file or directory")
       }
       if paths.count > 1 { Terminal.say("== \(Readable.printable(path))") }
       switch try await verify(path: path, signers: signers) {

@@ -95,7 +95,7 @@ struct Ctl: AsyncParsableCommand {
     let action: Action = try known("command", command)
     if let parameters = action.parameters, parameters.count != arguments.count {
       let usage = ([action.rawValue] + parameters).joined(separator: " ")
-      throw CommandFailure(ExitStatus.usage, "wrong number of arguments; usage: stoat ctl \(usage)")
+      throw CommandFailure.usage("wrong number of arguments; usage: stoat ctl \(usage)")
     }
     let session = try makeSession()
     switch action {
@@ -116,14 +116,14 @@ struct Ctl: AsyncParsableCommand {
 
   private func makeSession() throws -> CtlSession {
     guard control == nil || data == nil else {
-      throw CommandFailure(ExitStatus.usage, "--control and --data cannot be combined")
+      throw CommandFailure.usage("--control and --data cannot be combined")
     }
     guard vhost == "/" else {
-      throw CommandFailure(
-        ExitStatus.usage, "virtual host \"\(vhost)\" does not exist; the broker has only \"/\"")
+      throw CommandFailure.usage(
+        "virtual host \"\(vhost)\" does not exist; the broker has only \"/\"")
     }
     guard (1...86_400).contains(timeout) else {
-      throw CommandFailure(ExitStatus.usage, "--timeout takes 1 to 86400 seconds, not \(timeout)")
+      throw CommandFailure.usage("--timeout takes 1 to 86400 seconds, not \(timeout)")
     }
     let format: CtlOutput.Format = try known("formatter", formatter)
     let output = CtlOutput(

@@ -21,10 +21,7 @@ struct CtlOutput {
   /// Prints rows with tabs between the cells, or as a JSON array of objects.
   func table(columns: [String], rows: [[JSONValue]]) {
     if format == .json {
-      var objects: [JSONValue] = []
-      for row in rows {
-        objects.append(JSONValue.object(zip(columns, row).map { JSONMember($0.0, $0.1) }))
-      }
+      let objects = rows.map { JSONValue.object(zip(columns, $0).map(JSONMember.init)) }
       return Terminal.say(JSONValue.array(objects).text())
     }
     if hasHeaders, !rows.isEmpty { Terminal.say(columns.joined(separator: "\t")) }

@@ -97,24 +97,16 @@ struct CtlSession {
       ("Network Partitions", partitions),
     ]
     if cluster.isPaused { sections.append(("Paused Nodes", [cluster.node])) }
-    var paragraphs: [String] = []
-    for section in sections {
-      paragraphs.append(section.title)
-      paragraphs.append(section.lines.isEmpty ? "(none)" : section.lines.joined(separator: "\n"))
-    }
+    let paragraphs = sections.flatMap { [$0, $1.isEmpty ? "(none)" : $1.joined(separator: "\n")] }
     Terminal.say(Terminal.printable(paragraphs.joined(separator: "\n\n")))
   }
 
   private static func json(of cluster: ClusterStatus) -> JSONValue {
-    func list(_ nodes: [String]) -> JSONValue { .array(nodes.map { JSONValue.string($0) }) }
-    let partitions: [JSONMember] =
-      cluster.partitions.isEmpty ? [] : [JSONMember(cluster.node, list(cluster.partitions))]
-    return .object([
-      JSONMember("disk_nodes", list(cluster.nodes)),
-      JSONMember("running_nodes", list(cluster.running)),
-      JSONMember("partitions", .object(partitions)),
-      JSONMember("paused", .bool(cluster.isPaused)),
-    ])
+    [
+      "disk_nodes": .texts(cluster.nodes), "running_nodes": .texts(cluster.running),
+      "partitions": cluster.partitions.isEmpty ? [:] : [cluster.node: .texts(cluster.partitions)],
+      "paused": .bool(cluster.isPaused),
+    ]
   }
 
   private func status() async throws -> ClusterStatus {

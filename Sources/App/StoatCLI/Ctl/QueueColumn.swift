@@ -35,20 +35,16 @@ enum QueueColumn: String, CaseIterable {
     case .exclusive: return .bool(queue.isExclusive)
     case .policy: return .string(queue.policy ?? "")
     case .state: return .string(queue.leader == nil ? "down" : "running")
-    case .messages: return Self.count(replica.map { $0.ready + $0.held })
-    case .messagesReady: return Self.count(detailed?.ready)
-    case .messagesUnacknowledged: return Self.count(detailed?.held)
-    case .consumers: return Self.count(detailed?.consumers)
-    case .pid:
-      guard let leader = queue.leader else { return .null }
-      return .string("<\(leader)>")
+    case .messages: return .count(replica.map { $0.ready + $0.held })
+    case .messagesReady: return .count(detailed?.ready)
+    case .messagesUnacknowledged: return .count(detailed?.held)
+    case .consumers: return .count(detailed?.consumers)
+    case .pid: return .optionalText(queue.leader.map { "<\($0)>" })
     case .slavePids, .mirrorPids: return Self.pids(queue.mirroring?.mirrors)
     case .synchronisedSlavePids, .synchronisedMirrorPids:
       return Self.pids(queue.mirroring?.synchronised)
-    case .leader:
-      guard let leader = queue.leader else { return .null }
-      return .string(leader)
-    case .members: return .array(queue.members.map { JSONValue.string($0) })
+    case .leader: return .optionalText(queue.leader)
+    case .members: return .texts(queue.members)
     }
   }
 
@@ -56,11 +52,6 @@ enum QueueColumn: String, CaseIterable {
   var isCount: Bool {
     self == .messages || self == .messagesReady || self == .messagesUnacknowledged
       || self == .consumers
-  }
-
-  private static func count(_ count: Int?) -> JSONValue {
-    guard let count else { return .null }
-    return .integer(Int64(count))
   }
 
   private static func pids(_ nodes: [String]?) -> JSONValue {

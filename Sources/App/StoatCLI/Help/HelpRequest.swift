@@ -26,7 +26,7 @@ enum HelpRequest {
     } else if path.words.isEmpty, let word = words.first, word != "help" {
       let topic = HelpTopic(rawValue: word)
       if topic == nil, !isCommand {
-        throw CommandFailure(ExitStatus.usage, UsageHints.unknownCommand(word))
+        throw CommandFailure.usage(UsageHints.unknownCommand(word))
       }
       // Scripts may rely on `stoat help` exiting with 0, whatever follows it.
       if topic == nil { Terminal.complain(UsageHints.unknownCommand(word)) }

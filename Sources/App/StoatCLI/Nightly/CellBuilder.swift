@@ -37,8 +37,7 @@ struct CellBuilder {
     var command = try Compare.ofCell(combination.arguments)
     let system = try await command.system.spec()
     if system.broker == .attached, command.system.system.lowercased() == "embedded" {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--system embedded conflicts with an attached cluster: remove attach and attach-file, and "
           + "unset \(AttachedBrokers.variable)")
     }

@@ -13,7 +13,7 @@ extension ParsableCommand {
       let text = message(for: error) + "\n"
       let explained = RefusedValue.explained(text) ?? text
       let line = explained.textLines.first ?? text
-      throw CommandFailure(ExitStatus.usage, Passwords.hidden(in: line))
+      throw CommandFailure.usage(Passwords.hidden(in: line))
     }
   }
 }

@@ -91,12 +91,7 @@ struct NightlyCommand: AsyncParsableCommand {
     try checkOptions()
     if printsTemplate { return Terminal.say(String(await Self.template().dropLast())) }
     if rebuild { return try rebuildStore() }
-    let code: Int32
-    if merge {
-      code = try mergeShards()
-    } else {
-      code = try await runNight()
-    }
+    let code = try await merge ? mergeShards() : runNight()
     if code != 0 { throw ExitCode(code) }
   }
 
@@ -174,7 +169,8 @@ struct NightlyCommand: AsyncParsableCommand {
 
   private func resolveExploration(in file: NightlyFile) async throws -> NightExploration? {
     if file.explore != nil, shard != nil || cluster.isRequested {
-      throw Self.usage("a search cannot be sharded: move explore to a nightly file of its own")
+      throw CommandFailure.usage(
+        "a search cannot be sharded: move explore to a nightly file of its own")
     }
     return try await NightExploration.resolve(in: file, isQuiet: quiet)
   }
@@ -200,7 +196,7 @@ struct NightlyCommand: AsyncParsableCommand {
       sources.removeFirst()
     }
     if let missing = sources.first(where: { !Paths.isDirectory($0) }) {
-      throw Self.usage(
+      throw CommandFailure.usage(
         "cannot merge \(missing): it is not a directory; name the stores that --shard wrote")
     }
     let target = try sources.isEmpty ? NightStore(existing: store) : NightStore(creating: store)
@@ -245,14 +241,16 @@ struct NightlyCommand: AsyncParsableCommand {
     for (place, first) in given.enumerated() {
       for second in given.dropFirst(place + 1) {
         guard let reason = Self.conflict(first, second) else { continue }
-        throw Self.usage("\(first) cannot be used with \(second): \(reason)")
+        throw CommandFailure.usage("\(first) cannot be used with \(second): \(reason)")
       }
     }
-    if let jobs, !(1...64).contains(jobs) { throw Self.usage("--jobs takes 1 to 64, not \(jobs)") }
+    try checkRange("--jobs", jobs, 1...64)
     if let budget, budget.duration <= .zero {
-      throw Self.usage("--budget takes a duration above zero")
+      throw CommandFailure.usage("--budget takes a duration above zero")
     }
-    if store.isEmpty { throw Self.usage("--store is empty: name a directory, or omit the option") }
+    if store.isEmpty {
+      throw CommandFailure.usage("--store is empty: name a directory, or omit the option")
+    }
     try checkPaths()
   }
 
@@ -275,33 +273,31 @@ struct NightlyCommand: AsyncParsableCommand {
     if merge { return }
     if printsTemplate || rebuild {
       guard !paths.isEmpty else { return }
-      throw Self.usage(
+      throw CommandFailure.usage(
         printsTemplate
           ? "--init takes no file: redirect its output, as in stoat nightly --init > nightly.yaml"
           : "--rebuild takes no file: name the store with --store")
     }
     guard let file = paths.first else {
-      throw Self.usage("name a nightly file; stoat nightly --init prints one")
+      throw CommandFailure.usage("name a nightly file; stoat nightly --init prints one")
     }
     guard paths.count == 1 else {
-      throw Self.usage("a night has one file, not \(paths.count); name the store with --store")
+      throw CommandFailure.usage(
+        "a night has one file, not \(paths.count); name the store with --store")
     }
     if cluster.isRequested, file == "-" || file.hasBytePrefix("/dev/") {
-      throw Self.usage("--slurm needs a nightly file that every node can read, not a pipe")
+      throw CommandFailure.usage(
+        "--slurm needs a nightly file that every node can read, not a pipe")
     }
   }
 
   private func nightID() throws -> NightID? {
     guard let night else { return nil }
     guard let id = NightID(night) else {
-      throw Self.usage(
+      throw CommandFailure.usage(
         "--night takes up to 64 letters, digits, dots, hyphens and underscores, starting with a "
           + "letter or digit, not \"\(Passwords.hidden(in: night))\"")
     }
     return id
-  }
-
-  private static func usage(_ message: String) -> CommandFailure {
-    CommandFailure(ExitStatus.usage, message)
   }
 }

@@ -126,19 +126,17 @@ struct Simulate: AsyncParsableCommand {
   }
 
   private func checkOptions() throws {
-    if let jobs, !(1...1024).contains(jobs) {
-      throw CommandFailure(ExitStatus.usage, "--jobs takes 1 to 1024, not \(jobs)")
-    }
+    try checkRange("--jobs", jobs, 1...1024)
     if compare, untilFound {
-      throw CommandFailure(ExitStatus.usage, "--compare cannot be combined with --until-found")
+      throw CommandFailure.usage("--compare cannot be combined with --until-found")
     }
     guard let output else { return }
-    guard compare else { throw CommandFailure(ExitStatus.usage, "--output needs --compare") }
+    guard compare else { throw CommandFailure.usage("--output needs --compare") }
     guard output.hasSuffix(".html") else {
-      throw CommandFailure(ExitStatus.usage, "--output takes an .html file, not \(output)")
+      throw CommandFailure.usage("--output takes an .html file, not \(output)")
     }
     guard Paths.isDirectory("\(output.cut(atLast: "/")?.before ?? ".")/") else {
-      throw CommandFailure(ExitStatus.usage, "--output: the directory of \(output) does not exist")
+      throw CommandFailure.usage("--output: the directory of \(output) does not exist")
     }
   }
 
@@ -183,8 +181,7 @@ struct Simulate: AsyncParsableCommand {
       return list.all
     }
     guard count > 0 else {
-      throw CommandFailure(
-        ExitStatus.usage, "--seeds: a count is at least 1; for seed 0 write --seed 0")
+      throw CommandFailure.usage("--seeds: a count is at least 1; for seed 0 write --seed 0")
     }
     guard count <= UInt64(Self.mostSeeds) else { throw SeedList.tooMany(limit: Self.mostSeeds) }
     let first = plan.seed.value
@@ -199,7 +196,7 @@ struct Simulate: AsyncParsableCommand {
   /// Runs seeds until the responsible checker finds the planted bug.
   private func search(_ seeds: [UInt64], for bugs: [String], with runner: SeedRunner) async throws {
     guard bugs.count == 1, let finder = Complaint.Finder(ofPlanted: bugs[0]) else {
-      throw CommandFailure(ExitStatus.usage, "--until-found needs one --plant-bug")
+      throw CommandFailure.usage("--until-found needs one --plant-bug")
     }
     guard let index = await runner.firstIndex(in: seeds, foundBy: finder) else {
       Terminal.say("\(bugs[0]): not found by \(finder.name) in \(seeds.count) seeds")
