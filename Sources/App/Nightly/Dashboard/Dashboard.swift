@@ -20,9 +20,8 @@ package enum Dashboard {
 
   /// Writes a night's page with its own assets, so that the directory can be copied on its own.
   package static func writePages(of summary: NightSummary, in store: NightStore) throws {
-    let id = summary.night.plan.id
-    let page = NightPage(summary, directory: store.directory(of: id))
-    try write(page.text, in: store.directory(of: id))
+    let directory = store.directory(of: summary.night.plan.id)
+    try write(NightPage(summary, directory: directory).text, in: directory)
   }
 
   /// A file of `assets/`, with its media type.

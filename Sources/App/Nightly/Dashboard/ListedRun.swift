@@ -1,3 +1,4 @@
+import Execution
 import Program
 import Series
 import Environment
@@ -48,7 +49,7 @@ struct ListedRun: Sendable {
     while let next = pending.popLast() {
       let directory = RunDirectory(existing: base + "/" + next.path)
       if let stamp = Self.stamp(of: directory.results) {
-        var run = known[stamp] ?? finished(next.path, results: stamp)
+        var run = known[stamp] ?? finished(next.path, directory.readableResults, stamp: stamp)
         current[stamp] = run
         run.path = next.path
         runs.append(run)
@@ -60,7 +61,7 @@ struct ListedRun: Sendable {
           let path = next.depth == 0 ? name : next.path + "/" + name
           if name.hasSuffix(SeriesRecord.suffix) {
             runs += notStarted(inSeries: base + "/" + path)
-          } else if status(of: base + "/" + path, type: S_IFDIR) != nil {
+          } else if DirectoryEntry(base + "/" + path) == .directory {
             pending.append((path, next.depth + 1))
           }
         }
@@ -68,30 +69,22 @@ struct ListedRun: Sendable {
     }
     let listed = current
     cache.withLock { $0 = listed }
-    return runs.sorted { left, right in
-      if left.started != right.started { return left.started > right.started }
-      return (left.path ?? "") > (right.path ?? "")
-    }
+    return runs.sorted { ($0.started, $0.path ?? "") > ($1.started, $1.path ?? "") }
   }
 
-  private static func finished(_ path: String, results stamp: Stamp) -> ListedRun {
-    let result: CompareResult
-    do {
-      let bytes = try SmallFile.read(stamp.path)
-      result = try ResultsFile.read(String(decoding: bytes, as: UTF8.self))
-        .discountingForeignFindings()
-    } catch {
+  private static func finished(_ path: String, _ result: CompareResult?, stamp: Stamp) -> ListedRun
+  {
+    guard let result = result?.discountingForeignFindings() else {
       let reason = "results.json cannot be read; run stoat verify on the directory for details."
       return withoutResults(path, stamp: stamp, reason: reason)
     }
     let identity = result.run.identity
-    let cluster = result.run.environment.first { $0.name == "shared cluster" }
     return ListedRun(
       path: path,
       title: "\(result.run.schedule.name), \(identity.systemText), seed \(identity.seed)",
       verdict: result.verdict, headline: RunSummary(result).headline,
       started: Int(identity.startedAtUnixNanoseconds / 1_000_000_000), types: result.run.kinds,
-      cluster: cluster?.value.lastPathName)
+      cluster: result.clusterDirectory?.lastPathName)
   }
 
   private static func withoutResults(_ path: String, stamp: Stamp, reason: String) -> ListedRun {
@@ -110,15 +103,10 @@ struct ListedRun: Sendable {
   }
 
   private static func stamp(of path: String) -> Stamp? {
-    guard let file = status(of: path, type: S_IFREG) else { return nil }
+    var file = stat()
+    guard lstat(path, &file) == 0, file.st_mode & S_IFMT == S_IFREG else { return nil }
     return Stamp(
       path: path, size: Int(file.st_size), seconds: Int(file.st_mtim.tv_sec),
       nanoseconds: Int(file.st_mtim.tv_nsec))
-  }
-
-  private static func status(of path: String, type: mode_t) -> stat? {
-    var file = stat()
-    guard lstat(path, &file) == 0, file.st_mode & S_IFMT == type else { return nil }
-    return file
   }
 }

@@ -51,22 +51,19 @@ struct TrendChart {
   private static func worst(
     _ metric: Metric, of type: QueueKind, in outcomes: [RunOutcome]
   ) -> Int64? {
-    var worst: Int64?
-    for outcome in outcomes {
-      for figures in outcome.figures where figures.queueType == type {
-        let value: Int64?
+    let values = outcomes.flatMap { outcome in
+      outcome.figures.filter { $0.queueType == type }.compactMap { figures -> Int64? in
         switch metric {
         case .loss:
           // Zero is a measurement only if the run could have detected a loss.
           let isKnown = figures.confirmed > 0 && outcome.inconclusive == nil
-          value = figures.lost > 0 || isKnown ? Int64(figures.lost) : nil
-        case .outage: value = figures.outage?.nanoseconds
-        case .latency: value = figures.latency?.nanoseconds
+          return figures.lost > 0 || isKnown ? Int64(figures.lost) : nil
+        case .outage: return figures.outage?.nanoseconds
+        case .latency: return figures.latency?.nanoseconds
         }
-        if let value { worst = max(worst ?? 0, value) }
       }
     }
-    return worst
+    return values.max().map { max(0, $0) }
   }
 
   var markup: Markup {

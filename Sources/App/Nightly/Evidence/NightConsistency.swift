@@ -90,7 +90,7 @@ struct NightConsistency {
       return add(.failed, "\(file): runs/\(name) belongs to another record")
     }
     checkedRuns.append(name)
-    guard let result = results(of: name) else {
+    guard let result = RunDirectory(existing: "\(path)/runs/\(name)").readableResults else {
       return add(.failed, "\(file): runs/\(name)/results.json is missing or unreadable")
     }
     let settings: [Cell.Setting] = plan.cells.first { $0.id == record.run.cell }?.settings ?? []
@@ -126,12 +126,6 @@ struct NightConsistency {
     }
   }
 
-  private func results(of name: String) -> CompareResult? {
-    let run = RunDirectory(existing: "\(path)/runs/\(name)")
-    guard let bytes = try? SmallFile.read(run.results) else { return nil }
-    return try? ResultsFile.read(String(decoding: bytes, as: UTF8.self))
-  }
-
   private mutating func compareSummary(of night: Night) throws {
     let name = SummaryFiles.json
     let text = String(decoding: try SmallFile.read("\(path)/\(name)"), as: UTF8.self)
@@ -154,12 +148,9 @@ struct NightConsistency {
   /// The findings that were seen in the night itself, sorted.
   private static func findings(in summary: JSONValue) -> [String] {
     guard case .array(let findings)? = summary["findings"] else { return [] }
-    var seen: [String] = []
-    for finding in findings where finding["seen_tonight"] == JSONValue.bool(true) {
-      let values: [JSONValue] = findingKeys.map { finding[$0] ?? JSONValue.null }
-      seen.append(JSONValue.array(values).text())
-    }
-    return seen.sorted()
+    let seen = findings.filter { $0["seen_tonight"] == JSONValue.bool(true) }
+    return seen.map { found in JSONValue.array(findingKeys.map { found[$0] ?? .null }).text() }
+      .sorted()
   }
 }
 

@@ -35,11 +35,10 @@ extension NightSummary {
   }
 
   private static func canaryGap(_ run: CountedRun?) -> String {
-    guard let run else { return "The canary did not run." }
-    switch run.progress {
-    case .finished: return sentence("The canary was inconclusive", run.outcome?.inconclusive)
-    case .failed: return sentence("The canary failed with an error", run.record?.errors.last)
-    case .interrupted, .notStarted: return "The canary did not run."
+    switch run?.progress {
+    case .finished: sentence("The canary was inconclusive", run?.outcome?.inconclusive)
+    case .failed: sentence("The canary failed with an error", run?.record?.errors.last)
+    case .interrupted, .notStarted, nil: "The canary did not run."
     }
   }
 
@@ -97,9 +96,8 @@ extension NightSummary {
       tally.errors = own.count { $0.progress == .failed }
       tally.notRun = tally.planned - tally.finished - tally.errors
       tally.inconclusive = own.count { $0.isInconclusive }
-      for outcome in own.compactMap(\.outcome)
-      where outcome.findings.contains(where: { !$0.isExpected && failing.contains($0.signature) }) {
-        tally.failing += 1
+      tally.failing = own.compactMap(\.outcome).count { outcome in
+        outcome.findings.contains { !$0.isExpected && failing.contains($0.signature) }
       }
       if tally.failing > 0 {
         tally.state = .failing

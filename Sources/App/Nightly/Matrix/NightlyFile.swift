@@ -61,9 +61,7 @@ package struct NightlyFile: Sendable {
     }
     jobs = try root.optional("jobs")?.integer(in: 1...64)
     retention.nights = try root.optional("keep-nights")?.integer(in: 1...100_000)
-    if let reader = try root.optional("seeds") {
-      seeds = try readSeeds(reader, in: document)
-    }
+    seeds = try root.optional("seeds").map { try readSeeds($0, in: document) }
     explore = try root.optional("explore").map { try ExploreEntry($0, in: document) }
     try adoptSeedOption()
     for entry in try root.optional("accepted")?.oneOrMore ?? [] {

@@ -1,3 +1,4 @@
+import Judging
 import Healing
 import Program
 import Glibc
@@ -56,5 +57,12 @@ extension Sequence<RunRecord> {
   /// The names of the run and cluster directories that the records refer to.
   var directoryNames: Set<String> {
     Set(compactMap(\.directory)).union(compactMap(\.clusterDirectory))
+  }
+}
+
+extension RunDirectory {
+  /// Nil if results.json is missing or unreadable.
+  var readableResults: CompareResult? {
+    try? ResultsFile.read(String(decoding: SmallFile.read(results), as: UTF8.self))
   }
 }

@@ -66,12 +66,11 @@ struct SiteProgress: Equatable, Sendable {
 
   var json: JSONValue {
     let seconds: Int? = remaining.map { Int($0.components.seconds) }
-    let labels: [JSONValue] = active.map { JSONValue.string($0) }
     return [
       "running": .bool(isRunning), "night": JSONValue.optionalText(night?.description),
       "finished": JSONValue.count(finished), "planned": JSONValue.count(planned),
       "failing": JSONValue.count(failing), "remaining_s": JSONValue.count(seconds),
-      "active": .array(labels), "revision": .string(revision),
+      "active": .texts(active), "revision": .string(revision),
     ]
   }
 
@@ -109,8 +108,7 @@ struct SiteProgress: Equatable, Sendable {
   /// A shared file system may not show the lock of a shard on another machine.
   private static func isActive(_ shard: NightStore, _ night: NightID) -> Bool {
     if shard.isLocked { return true }
-    let file = shard.statusFile(of: night)
-    guard isRecent(file), let status = try? StoreFile.status.read(file, { try NightStatus($0) })
+    guard isRecent(shard.statusFile(of: night)), let status = shard.readableStatus(of: night)
     else { return false }
     return status.phase == .running && status.updated > 0
   }

@@ -15,20 +15,16 @@ enum SiteRoute: Equatable, Sendable {
 
   init(_ request: HTTPRequestHead, layout: SiteLayout) {
     let hosts: [String] = request.headers["Host"]
-    guard hosts.count == 1, Self.isLoopback(hosts[0]) else {
-      self = .refused(.misdirectedRequest)
-      return
-    }
-    guard request.method == .GET || request.method == .HEAD else {
-      self = .refused(.methodNotAllowed)
-      return
-    }
     let path = request.uri.cut(atFirst: "?")?.before ?? request.uri
-    guard let names = Self.names(in: path) else {
+    if hosts.count != 1 || !Self.isLoopback(hosts[0]) {
+      self = .refused(.misdirectedRequest)
+    } else if request.method != .GET, request.method != .HEAD {
+      self = .refused(.methodNotAllowed)
+    } else if let names = Self.names(in: path) {
+      self = Self.route(names, isDirectory: path.hasSuffix("/"), layout: layout)
+    } else {
       self = .refused(.badRequest)
-      return
     }
-    self = Self.route(names, isDirectory: path.hasSuffix("/"), layout: layout)
   }
 
   private static func route(_ names: [String], isDirectory: Bool, layout: SiteLayout) -> SiteRoute {

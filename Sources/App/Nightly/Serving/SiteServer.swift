@@ -87,7 +87,6 @@ package struct SiteServer: Sendable {
         return
       }
       guard let request = received else { return }
-      let site = self.site
       let response = await onOwnThread { site.response(to: request) }
       try await Self.send(response, withBody: request.method != .HEAD, on: channel)
     }

@@ -17,7 +17,8 @@ package struct StoredRuns {
   package init?(at path: String) throws {
     if NightStore.isStore(path), Paths.isDirectory(path + "/nights") {
       let store = try NightStore(existing: path)
-      for source in try Self.withShards(store) {
+      let shards = Self.shardPaths(inStore: store.path).filter(NightStore.isStore)
+      for source in try [store] + shards.map(NightStore.init(existing:)) {
         for night in try source.nightIDs() { add(night, of: source) }
       }
       let own = ["nights", "shards", "assets", LatestLink.name]
@@ -53,12 +54,6 @@ package struct StoredRuns {
       // Retention may have removed it.
       if Paths.isDirectory(path) { directories.append(path) }
     }
-  }
-
-  private static func withShards(_ store: NightStore) throws -> [NightStore] {
-    let paths = shardPaths(inStore: store.path).filter { NightStore.isStore($0) }
-    let shards = try paths.map { try NightStore(existing: $0) }
-    return [store] + shards
   }
 
   private static func shardPaths(inStore path: String) -> [String] {

@@ -47,12 +47,10 @@ struct NightMerge {
     LocalHost().remove(staging)
     var stored: [String: RunRecord] = [:]
     for record in existing?.records ?? [] { stored[record.run.key] = record }
-    var offers: [String: [(record: RunRecord, source: ShardSource)]] = [:]
-    for source in sources {
-      for record in source.night.records {
-        offers[record.run.key, default: []].append((record, source))
-      }
+    let all = sources.flatMap { source in
+      source.night.records.map { (record: $0, source: source) }
     }
+    let offers = Dictionary(grouping: all, by: \.record.run.key)
     for run in plan.runs {
       var best = stored[run.key]
       var origin: (record: RunRecord, source: ShardSource)?

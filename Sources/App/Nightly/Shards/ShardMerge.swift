@@ -19,10 +19,8 @@ package enum ShardMerge {
           + "that ran with --shard or --slurm can be merged")
     }
     let byNight = Dictionary(grouping: shards) { $0.night.plan.id }
-    var merges: [NightMerge] = []
-    for (id, shards) in byNight.sorted(by: { $0.key.description < $1.key.description }) {
-      merges.append(try NightMerge(id, of: shards, into: store))
-    }
+    let merges = try byNight.sorted { $0.key.description < $1.key.description }
+      .map { try NightMerge($0, of: $1, into: store) }
     for merge in merges { try merge.write() }
     return try store.nightIDs().filter { byNight[$0] != nil }
   }

@@ -14,13 +14,8 @@ struct ShardSearch {
   /// How far below a named directory a store may be.
   private static let depth = 4
 
-  private let target: NightStore
-  private let night: NightID?
-
-  init(target: NightStore, night: NightID?) {
-    self.target = target
-    self.night = night
-  }
+  let target: NightStore
+  let night: NightID?
 
   /// The shards in or below `paths`, or those of the target's own shard directory.
   func shards(in paths: [String]) throws -> [ShardSource] {

@@ -52,8 +52,7 @@ enum RecordRestoration {
   private static func candidate(_ name: String, in runs: String) -> Candidate? {
     let directory = RunDirectory(existing: "\(runs)/\(name)")
     guard DirectoryEntry(directory.path) == .directory,
-      let bytes = try? SmallFile.read(directory.results),
-      let result = try? ResultsFile.read(String(decoding: bytes, as: UTF8.self)),
+      let result = directory.readableResults,
       let spec = try? RunSpec(in: directory), spec.plan.seed == result.run.identity.seed
     else { return nil }
     // A night does not count a run whose history could not be written.
