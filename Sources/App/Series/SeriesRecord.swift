@@ -28,14 +28,10 @@ package struct SeriesRecord: Hashable, Sendable, JSONRecord {
 
   var entries: [Entry]
 
-  init(_ entries: [Entry]) {
-    self.entries = entries
-  }
-
   var isComplete: Bool { entries.allSatisfy { $0.state == .finished } }
 
   package static let codec = JSONCodec<Self>.object(StoredFormat("stoat-series")) { field in
-    try SeriesRecord(field("runs", \.entries, .list(entry)))
+    try SeriesRecord(entries: field("runs", \.entries, .list(entry)))
   }
 
   private static let entry = JSONCodec<Entry>.object { field in

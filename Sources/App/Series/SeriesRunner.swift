@@ -84,7 +84,7 @@ package final class SeriesRunner: Sendable {
     }
     self.requests = numbered
     self.budget = budget
-    state = Lock(State(record: SeriesRecord(entries)))
+    state = Lock(State(record: SeriesRecord(entries: entries)))
   }
 
   /// What the series has produced so far; a run that is running counts as interrupted.
