@@ -1,6 +1,6 @@
+import Hosts
 import Program
 import Environment
-import Glibc
 package import Judging
 import Store
 
@@ -50,8 +50,6 @@ package struct RunLinks {
 
   /// The absolute path without symbolic links; `path` itself if it does not exist.
   package static func canonical(_ path: String) -> String {
-    guard let resolved = realpath(path, nil) else { return path }
-    defer { free(resolved) }
-    return String(cString: resolved)
+    LocalHost().resolvedPath(path) ?? path
   }
 }

@@ -1,25 +1,20 @@
 import RunFiles
 import Harness
-package import Judging
+import Judging
 import Operations
 import Report
-package import Store
+import Store
 
 /// Reads the history of a judged run once more, for what reports draw from it beside the findings.
 ///
 /// It is a second reading because the messages whose stories are told are known only after the
 /// check. The same reading serves a report that is made again later.
-package struct RunTracing: Sendable {
-  private let directory: RunDirectory
-
-  /// The reading of the history in a run's directory.
-  package init(directory: RunDirectory) {
-    self.directory = directory
-  }
+struct RunTracing: Sendable {
+  let directory: RunDirectory
 
   /// The traces of the run in the directory, whose result is `run`; throws what is wrong with the
   /// history.
-  package func traces(of run: RunResult) throws -> RunTraces {
+  func traces(of run: RunResult) throws -> RunTraces {
     let reader = try HistoryFile.open(directory.history)
     let header = reader.header
     var traces = RunTraces(of: run, queues: header.queues, clients: header.clients)
@@ -28,7 +23,7 @@ package struct RunTracing: Sendable {
   }
 
   /// For each queue type that is not linearizable, the counterexample of its first violation.
-  package func counterexamples(of run: RunResult) throws -> [MinimalWitness] {
+  func counterexamples(of run: RunResult) throws -> [MinimalWitness] {
     let guarantees: [Guarantee] = [.linearizableFIFO, .linearizableBag]
     let findings = run.queueTypes.compactMap { type -> Finding? in
       let all = guarantees.flatMap { guarantee in type.queues.compactMap { $0.finding(guarantee) } }

@@ -49,8 +49,7 @@ package enum RunBundle {
 
   /// The name of the run's directory, also if its path ends in `.` or `..`.
   package static func name(of directory: RunDirectory) -> String {
-    let path = LocalHost().resolvedPath(directory.path) ?? directory.path
-    return path.fields(separatedBy: "/").last ?? "run"
+    RunLinks.canonical(directory.path).fields(separatedBy: "/").last ?? "run"
   }
 
   /// Unpacks a bundle into a temporary directory, which is removed after `body`. The files have not

@@ -23,10 +23,8 @@ package enum ScratchSpace {
       }
       guard let path else { continue }
       let isFirst = state.withLock { state -> Bool in
-        let isFirst = !state.hasExitHandler
-        state.hasExitHandler = true
         state.directories.append(path)
-        return isFirst
+        return !exchange(&state.hasExitHandler, with: true)
       }
       if isFirst { _ = atexit { ScratchSpace.removeAll() } }
       return path
