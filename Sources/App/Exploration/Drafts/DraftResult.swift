@@ -25,8 +25,6 @@ package struct DraftResult: Sendable {
   package var system = ""
   /// Wall-clock time, including the boot.
   package var duration = Duration.zero
-  /// The CPU time of a simulated run; zero for other systems.
-  package var processorTime = Duration.zero
 
   /// The worst delay of the harness.
   var lag = Duration.zero
@@ -57,7 +55,6 @@ package struct DraftResult: Sendable {
     self.init(trial.found, among: Guarantee.all(including: [Guarantee]()))
     situations = trial.situations
     system = "the simulated broker"
-    processorTime = trial.processorTime
   }
 
   private init(_ found: RunFindings, among guarantees: [Guarantee]) {

@@ -18,7 +18,6 @@ struct ShrinkSearch {
   private let isInterrupted: @Sendable () -> Bool
   private let observe: @Sendable (Shrinker.Event) -> Void
   private let clock = MonotonicClock()
-  private let start: Instant
 
   private var reducer: Reducer<ShrinkCase>
   private var result: ShrinkResult
@@ -46,7 +45,6 @@ struct ShrinkSearch {
     self.budget = budget
     self.isInterrupted = isInterrupted
     self.observe = observe
-    start = clock.now()
     let seed = run.plan.seed
     reducer = Reducer(failing, seed: seed, mode: isSimulated ? .deterministic : .intermittent)
     result = ShrinkResult(
@@ -69,13 +67,13 @@ struct ShrinkSearch {
     if !result.isReproduced { result.draft = result.original }
     if isSimulated, result.isReproduced { await recordBest() }
     result.ending = stopReason ?? result.ending
-    result.duration = clock.now() - start
+    result.duration = clock.now() - Instant.zero
     return result
   }
 
   private var isSimulated: Bool { system.broker == .simulated }
   private var finalRuns: Int { isSimulated ? 3 : 5 }
-  private var remaining: Duration { budget - (clock.now() - start) }
+  private var remaining: Duration { budget - (clock.now() - .zero) }
   private var best: DraftRun {
     DraftRun(draft: result.draft, seed: result.seed, system: system)
   }
@@ -175,12 +173,9 @@ struct ShrinkSearch {
     let draft = reducer.best.draft
     let hasOtherFaults = draft.steps != result.draft.steps || reducer.seed != result.seed
     predecessors.append(result.draft)
-    result.draft = draft
     result.seed = reducer.seed
     result.isReproduced = true
-    result.repetitions = 0
-    result.failedRepetitions = 0
-    observe(.shrunk(draft, trials: result.trials))
+    replaceResult(with: draft)
     if !isSimulated {
       await keep(run)
     } else if hasOtherFaults {
