@@ -203,22 +203,18 @@ package struct ClusterRun: Sendable {
   private func conclude(
     _ finished: [FinishedStage], left: [String], duration: Duration
   ) async throws -> CompareResult {
-    try await onOwnThread { try self.check(finished, left: left, duration: duration) }
-  }
-
-  private func check(
-    _ finished: [FinishedStage], left: [String], duration: Duration
-  ) throws -> CompareResult {
-    var results: [RunResult] = []
-    for (place, stage) in finished.enumerated() {
-      var stage = stage
-      // The control has the length of its own history; the run that of everything.
-      let duration = place + 1 == finished.count ? duration : nil
-      stage.warnings += left.map { RunWarning(.leftovers, $0) }
-      results.append(try stage.result(duration: duration, reproduce: reproduce))
+    try await onOwnThread {
+      var results: [RunResult] = []
+      for (place, stage) in finished.enumerated() {
+        var stage = stage
+        // The control has the length of its own history; the run that of everything.
+        let duration = place + 1 == finished.count ? duration : nil
+        stage.warnings += left.map { RunWarning(.leftovers, $0) }
+        results.append(try stage.result(duration: duration, reproduce: reproduce))
+      }
+      guard let run = results.popLast() else { preconditionFailure("there is always one stage") }
+      return CompareResult(control: results.last, run: run)
     }
-    guard let run = results.popLast() else { preconditionFailure("there is always one stage") }
-    return CompareResult(control: results.last, run: run)
   }
 }
 
@@ -246,7 +242,6 @@ package struct SystemRequest: Sendable {
     self.token = token
     self.relayLifetime = relayLifetime
   }
-
 }
 
 /// What happens during a run.

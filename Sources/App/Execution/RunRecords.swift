@@ -65,11 +65,8 @@ extension RunRecords {
     if traffic.isEmpty { return }
     var bytes = try SmallFile.read(directory.faults)
     for fault in traffic {
-      let members = [
-        JSONMember("version", Self.version),
-        JSONMember("traffic", ResultsFile.traffic.write(fault)),
-      ]
-      bytes += Array((JSONValue.object(members).text() + "\n").utf8)
+      let line: JSONValue = ["version": Self.version, "traffic": ResultsFile.traffic.write(fault)]
+      bytes += (line.text() + "\n").utf8
     }
     try directory.write(bytes, to: directory.faults)
   }

@@ -7,16 +7,10 @@ final class BootGate: Sendable {
 
   /// Waits for the boots of others, each of which has a deadline.
   func enter() async throws {
-    while !take() { try await Task.sleep(for: .milliseconds(100)) }
+    while isTaken.withLock({ exchange(&$0, with: true) }) {
+      try await Task.sleep(for: .milliseconds(100))
+    }
   }
 
   func leave() { isTaken.withLock { $0 = false } }
-
-  private func take() -> Bool {
-    isTaken.withLock { isTaken -> Bool in
-      let wasFree = !isTaken
-      isTaken = true
-      return wasFree
-    }
-  }
 }

@@ -26,13 +26,10 @@ package struct ScratchRuns: Sendable {
   /// what could not be undone.
   package func healAndRemove(_ directory: String) async -> [String] {
     let left = Paths.isDirectory(directory) ? await AbandonedRun.heal(directory) : []
-    if left.isEmpty { await remove(directory) }
-    return left
-  }
-
-  func remove(_ directory: String) async {
+    guard left.isEmpty else { return left }
     await onOwnThread { LocalHost().remove(directory) }
     unmark(directory)
+    return []
   }
 
   /// Cleans up after a process that was killed. Returns what could not be undone.

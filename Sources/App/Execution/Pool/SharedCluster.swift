@@ -132,10 +132,7 @@ actor SharedCluster {
   }
 
   /// What could not be ended since the last call, for people.
-  func takeLeft() -> [String] {
-    defer { left = [] }
-    return left
-  }
+  func takeLeft() -> [String] { exchange(&left, with: []) }
 
   /// Ends the cluster for good.
   func end() async {
@@ -172,6 +169,6 @@ extension RunSpec {
 extension CompareResult {
   /// The directory of the shared cluster on which the run took place; nil if it had its own.
   package var clusterDirectory: String? {
-    run.environment.first { $0.name == SharedCluster.settingName }?.value
+    run.setting(SharedCluster.settingName)
   }
 }

@@ -10,8 +10,6 @@ package struct SimulatedTrial: Sendable {
   /// a known cause is a further finding.
   package let found: RunFindings
   package let situations: Situations
-  /// The CPU time of the run and the checkers.
-  package let processorTime: Duration
   /// The virtual time.
   package let duration: Duration
 
@@ -24,7 +22,6 @@ package struct SimulatedTrial: Sendable {
   /// Runs on the calling thread; any number of threads may do so at once. Throws if a planted bug
   /// is unknown or the plan's queues and clients cannot be set up.
   package init(_ spec: RunSpec) throws {
-    let start = Duration.ofThread
     let plan = spec.plan
     let run = try JudgedSimulation(spec.adaptedToSimulator)
     let identity = RunIdentity(
@@ -35,6 +32,5 @@ package struct SimulatedTrial: Sendable {
     found = RunFindings(CompareResult(run: result), for: .search)
     situations = run.outcome.situations
     duration = run.outcome.duration
-    processorTime = Duration.ofThread - start
   }
 }

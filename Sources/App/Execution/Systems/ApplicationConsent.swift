@@ -30,9 +30,7 @@ extension SystemSpec {
           + "use --system rabbitmq or embedded"
       )
     }
-    guard plan.groups.isEmpty,
-      !plan.schedule.steps.contains(where: { $0.fault.kind == .setMirroring })
-    else {
+    guard plan.groups.isEmpty, plan.schedule.first(.setMirroring) == nil else {
       throw CommandFailure(
         ExitStatus.usage, "--app cannot run a scenario with groups or set-mirroring")
     }

@@ -99,13 +99,10 @@ extension SystemSpec {
       if broker == .rabbitmq, plantedBugs.isEmpty { return }
     }
     _ = try await local.factory(on: nil, for: plan)
-    if hosts == nil { try await checkFUSE(for: plan, on: nil) }
-    if hosts == nil, plan.schedule.disordersPackets {
-      try await RandomLoss.check(HostsAtHand.controller)
-    }
-    if hosts == nil, plan.schedule.changesClocks {
-      _ = try await FakeClock.library(on: HostsAtHand.controller)
-    }
+    guard hosts == nil else { return }
+    try await checkFUSE(for: plan, on: nil)
+    if plan.schedule.disordersPackets { try await RandomLoss.check(HostsAtHand.controller) }
+    if plan.schedule.changesClocks { _ = try await FakeClock.library(on: HostsAtHand.controller) }
   }
 
   /// Throws if the plan has disk faults and a host of its nodes cannot mount the file system.
@@ -132,7 +129,7 @@ extension SystemSpec {
       throw CommandFailure(
         ExitStatus.usage, "\(given.0) does not apply to --system simulated: remove it")
     }
-    if let step = plan.schedule.steps.first(where: { $0.fault.kind == .upgrade }) {
+    if let step = plan.schedule.first(.upgrade) {
       throw CommandFailure(
         ExitStatus.usage, "step \(step.id) upgrades nodes, which the simulated broker cannot do")
     }
@@ -142,22 +139,19 @@ extension SystemSpec {
 
   /// Throws if the plan has a fault that does not apply to the embedded broker, real or simulated.
   package func checkEmbeddedFaults(of plan: TestPlan) throws {
-    if broker == .embedded || broker == .simulated, plan.hasStreams {
+    guard broker == .embedded || broker == .simulated else { return }
+    if plan.hasStreams {
       throw CommandFailure(
         ExitStatus.usage, "the embedded broker has no streams: test RabbitMQ 3.9 or later")
     }
-    if broker == .embedded || broker == .simulated,
-      let step = plan.schedule.steps.first(where: { $0.fault.kind.has(.needsRabbitMQ) })
-    {
+    if let step = plan.schedule.steps.first(where: { $0.fault.kind.has(.needsRabbitMQ) }) {
       throw CommandFailure(
         ExitStatus.usage,
         "step \(step.id) is \(step.fault.name), which the embedded broker does not support: "
           + "remove the step, or test RabbitMQ"
       )
     }
-    guard broker == .embedded || broker == .simulated,
-      let step = plan.schedule.steps.first(where: { $0.fault.kind == .enableFeatureFlags })
-    else { return }
+    guard let step = plan.schedule.first(.enableFeatureFlags) else { return }
     throw CommandFailure(
       ExitStatus.usage,
       "step \(step.id) is enable-feature-flags, but the embedded broker has no feature flags: "
@@ -194,22 +188,19 @@ extension SystemSpec {
         "step \(step.id) is kill-forever and leaves no majority of the \(plan.cluster.nodes) "
           + "nodes: kill fewer nodes, or use a larger cluster")
     }
-    let steps = plan.schedule.steps
-    if upgradeTo == nil, let step = steps.first(where: { $0.fault.kind == .upgrade }) {
+    if upgradeTo == nil, let step = plan.schedule.first(.upgrade) {
       throw CommandFailure(
         ExitStatus.usage,
         "step \(step.id) upgrades nodes: set the version with --upgrade-to; stoat doctor lists the "
           + "available versions")
     }
-    if !steps.contains(where: { $0.fault.kind == .upgrade }),
-      let step = steps.first(where: { $0.fault.kind == .enableFeatureFlags })
-    {
+    if plan.schedule.first(.upgrade) == nil, let step = plan.schedule.first(.enableFeatureFlags) {
       throw CommandFailure(
         ExitStatus.usage,
         "step \(step.id) is enable-feature-flags, but a new cluster has all stable flags enabled: "
           + "add an upgrade step before it")
     }
-    if cuts == .nft, let step = steps.first(where: { $0.fault.kind == .oneWayStream }) {
+    if cuts == .nft, let step = plan.schedule.first(.oneWayStream) {
       throw CommandFailure(
         ExitStatus.usage,
         "step \(step.id) is one-way-stream, which dropping packets cannot produce: "
@@ -284,6 +275,8 @@ extension SystemSpec {
 }
 
 extension FaultSchedule {
+  func first(_ kind: FaultKind) -> FaultStep? { steps.first { $0.fault.kind == kind } }
+
   /// Whether no step duplicates or reorders packets, which only netem can.
   fileprivate var onlyLosesPackets: Bool {
     steps.allSatisfy { step in
