@@ -65,7 +65,9 @@ package struct GeneralHistoryCheck: Sendable {
       let chosen = try model ?? history.inferredModel(keys: options.keys)
       return try check(history, bytes: bytes, at: path, against: chosen, until: deadline)
     } catch let error as GeneralHistoryError {
-      throw failure(error, at: path)
+      let failure = GeneralHistoryFailure(path: path, error: error)
+      guard case .severalModels = error.problem else { throw failure }
+      throw CommandFailure(ExitStatus.usage, failure.description)
     }
   }
 
@@ -114,12 +116,6 @@ package struct GeneralHistoryCheck: Sendable {
       isOver: { ContinuousClock.now >= deadline })
     outcome.isModelInferred = model == nil
     return GeneralLine(file: path, outcome: outcome)
-  }
-
-  private func failure(_ error: GeneralHistoryError, at path: String) -> any Error {
-    let failure = GeneralHistoryFailure(path: path, error: error)
-    guard case .severalModels = error.problem else { return failure }
-    return CommandFailure(ExitStatus.usage, failure.description)
   }
 }
 

@@ -79,13 +79,7 @@ package struct RunManifest: Hashable, Sendable {
   package init?(in directory: RunDirectory, format: Format = .run) throws {
     self.format = format
     let path = "\(directory.path)/\(Self.name)"
-    let bytes: [UInt8]
-    do throws(StoreError) {
-      bytes = try SmallFile.read(path)
-    } catch {
-      if case .system(_, _, ENOENT) = error { return nil }
-      throw error
-    }
+    guard let bytes = try SmallFile.readIfPresent(path) else { return nil }
     do throws(JSONError) {
       self = try codec.read(JSONReader(JSONValue(parsing: bytes), path: "manifest"))
     } catch {

@@ -1,7 +1,6 @@
 package import Planning
 import Program
 import CanonicalJSON
-import Glibc
 package import Harness
 package import Judging
 import RemoteHosts
@@ -39,13 +38,7 @@ package struct StoredResults: Sendable {
   }
 
   private static func require(_ run: RunResult, in directory: RunDirectory) throws -> TestPlan? {
-    let bytes: [UInt8]
-    do throws(StoreError) {
-      bytes = try SmallFile.read(directory.plan)
-    } catch {
-      if case .system(_, _, ENOENT) = error { return nil }
-      throw error
-    }
+    guard let bytes = try SmallFile.readIfPresent(directory.plan) else { return nil }
     // Of what it says: the same plan may be written in several ways.
     let plan = try TestPlan(parsing: String(decoding: bytes, as: UTF8.self))
     let digest = plan.digest

@@ -14,9 +14,11 @@ package struct StoredRun {
 
   /// Opens the run in a directory.
   package init(_ directory: RunDirectory) throws {
-    let text = String(decoding: try Self.plan(in: directory), as: UTF8.self)
+    guard let bytes = try SmallFile.readIfPresent(directory.plan) else {
+      throw NoRunError(path: directory.path)
+    }
     do throws(JSONError) {
-      plan = try TestPlan(parsing: text)
+      plan = try TestPlan(parsing: String(decoding: bytes, as: UTF8.self))
     } catch {
       throw PlanError(description: "\(directory.plan): \(error.description)")
     }
@@ -36,17 +38,6 @@ package struct StoredRun {
   }
 }
 
-extension StoredRun {
-  private static func plan(in directory: RunDirectory) throws -> [UInt8] {
-    do throws(StoreError) {
-      return try SmallFile.read(directory.plan)
-    } catch {
-      guard case .system(_, _, let code) = error, code == ENOENT else { throw error }
-      throw NoRunError(path: directory.path)
-    }
-  }
-}
-
 /// A directory that is none of a run.
 package struct NoRunError: ExitStatusError, CustomStringConvertible {
   package let exitStatus = ExitStatus.usage
@@ -59,5 +50,16 @@ package struct NoRunError: ExitStatusError, CustomStringConvertible {
   package var description: String {
     "\(path): not a run directory: it has no plan.json; to check runs or history files in it, "
       + "pass their paths"
+  }
+}
+
+extension SmallFile {
+  static func readIfPresent(_ path: String) throws -> [UInt8]? {
+    do {
+      return try read(path)
+    } catch {
+      if case .system(_, _, ENOENT) = error { return nil }
+      throw error
+    }
   }
 }
