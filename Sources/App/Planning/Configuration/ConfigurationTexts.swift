@@ -53,10 +53,7 @@ struct ConfigurationTexts {
       }
       definitions = found[0]
     }
-    for entry in choice.plugins {
-      let list = try pluginList(entry)
-      plugins.append(list)
-    }
+    plugins += try choice.plugins.map(pluginList)
   }
 
   private mutating func add(conf file: NamedText) throws {

@@ -1,3 +1,4 @@
+import Configurations
 import Operations
 import Environment
 package import Harness
@@ -18,13 +19,9 @@ package struct PlanNotices: Sendable {
 
   /// What is left out, grouped by reason, and what the plan allows.
   package mutating func add(_ plan: TestPlan) -> [String] {
-    var groups: [(reason: String, keys: [String])] = []
-    for entry in plan.cluster.configuration.omitted where omitted.insert(entry).inserted {
-      if let place = groups.firstIndex(where: { $0.reason == entry.reason }) {
-        if !groups[place].keys.contains(entry.key) { groups[place].keys.append(entry.key) }
-      } else {
-        groups.append((entry.reason, [entry.key]))
-      }
+    let new = plan.cluster.configuration.omitted.filter { omitted.insert($0).inserted }
+    let groups = new.grouped(by: \.reason).map { entries in
+      (reason: entries[0].reason, keys: entries.grouped(by: \.key).map(\.[0].key))
     }
     var notices: [String] = []
     if !groups.isEmpty {
