@@ -47,10 +47,7 @@ struct Draws {
 
   /// A random subset for swarm testing, which is empty only if `choices` is.
   mutating func subset<Choice>(of choices: [Choice], percent chance: Int) -> [Choice] {
-    var kept: [Choice] = []
-    for choice in choices {
-      if percent(chance) { kept.append(choice) }
-    }
+    var kept = choices.filter { _ in percent(chance) }
     if kept.isEmpty, !choices.isEmpty { kept.append(pick(choices)) }
     return kept
   }

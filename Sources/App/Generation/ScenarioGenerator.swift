@@ -76,10 +76,6 @@ extension Draws {
       ("raft.wal_max_size_bytes", 1 << 18, 1 << 23), ("raft.segment_max_entries", 64, 2_048),
       ("raft.wal_max_batch_size", 16, 1_024), ("raft.snapshot_chunk_size", 1 << 10, 1 << 17),
     ]
-    var lines: [String] = []
-    for range in subset(of: ranges, percent: 60) {
-      lines.append("\(range.key) = \(logarithmic(range.low, range.high))")
-    }
-    return lines
+    return subset(of: ranges, percent: 60).map { "\($0.key) = \(logarithmic($0.low, $0.high))" }
   }
 }

@@ -126,8 +126,7 @@ extension FaultStep {
     for index in members.indices {
       if case .sameAs(let earlier) = members[index] { members[index] = .sameAs(number(earlier)) }
     }
-    let target: FaultTarget = members.count == 1 ? members[0] : .list(members)
-    step.fault = fault.kind.form.fault(target, fault.parameter, options: fault.options) ?? fault
+    step.fault = fault.aimed(at: members.count == 1 ? members[0] : .list(members))
     return step
   }
 }

@@ -61,8 +61,7 @@ struct GroupGenerator {
       // Traffic costs RabbitMQ far more CPU time than boots do, and bursts put it where faults are.
       rate /= 3
     }
-    var shares: [Int] = []
-    for _ in 0..<count { shares.append(draws.logarithmic(1, 255)) }
+    let shares = (0..<count).map { _ in draws.logarithmic(1, 255) }
     let total = shares.reduce(0, +)
     var connections = limits.connections
     var groups: [QueueGroup] = []

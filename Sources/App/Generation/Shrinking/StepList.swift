@@ -86,8 +86,7 @@ struct StepList: Sendable {
     var active: [Entry] = []
     var ended: [[FaultID]] = []
     for entry in entries {
-      var ids: [FaultID] = []
-      for fault in active where Self.ends(entry, fault) { ids.append(fault.id) }
+      let ids = active.filter { Self.ends(entry, $0) }.map(\.id)
       ended.append(ids)
       active = active.compactMap { fault -> Entry? in
         guard ids.contains(fault.id), entry.began != nil else { return fault }
@@ -166,7 +165,7 @@ struct StepList: Sendable {
 }
 
 extension Fault {
-  fileprivate func aimed(at target: FaultTarget) -> Fault {
+  func aimed(at target: FaultTarget) -> Fault {
     kind.form.fault(target, parameter, options: options) ?? self
   }
 }
