@@ -12,17 +12,16 @@ import Systems
 ///
 /// What is on a host that is not at hand is left alone, and said so.
 package struct Healer: Sendable {
-  private let undos: [Undo]
+  private var undos: [Undo] = []
   private let hosts: [any Host]
   /// What is wrong with lines of the journal, which are left out; for people.
-  package let problems: [String]
+  package private(set) var problems: [String] = []
   /// What could not be seen, for people.
-  package let notes: [String]
+  package private(set) var notes: [String] = []
 
   /// A healer of these hosts for the lines of an `undo.jsonl` called `path` in messages.
   package init(lines: [String], path: String, hosts: [any Host]) {
-    var undos: [Undo] = []
-    var problems: [String] = []
+    self.hosts = hosts
     for (index, line) in lines.enumerated() {
       let place = "\(path):\(index + 1)"
       do throws(JSONError) {
@@ -32,25 +31,18 @@ package struct Healer: Sendable {
         problems.append(text.hasPrefix(path) ? text : "\(place): \(text)")
       }
     }
-    self.undos = undos
-    self.hosts = hosts
-    self.problems = problems
-    notes = []
   }
 
   /// A healer of what is known to be there.
   package init(_ undos: [Undo], on hosts: [any Host]) {
     self.undos = undos
     self.hosts = hosts
-    problems = []
-    notes = []
   }
 
   /// A healer of a run whose journal says nothing: what still works in its `directory` on each of
   /// these hosts is found by its mark, and its relay by the place of its socket.
   package init(without path: String, directory: String, on hosts: [any Host]) async {
-    var undos: [Undo] = []
-    var notes: [String] = []
+    self.hosts = hosts
     for host in hosts {
       do throws(SystemFailure) {
         let found = try await host.marks(under: directory)
@@ -68,10 +60,6 @@ package struct Healer: Sendable {
           "\(path) has no run ID, and the search for processes failed\(host.onName): \(error)")
       }
     }
-    self.undos = undos
-    self.hosts = hosts
-    self.notes = notes
-    problems = []
   }
 
   private static func undos(of found: MarkSearch, on host: String) -> [Undo] {

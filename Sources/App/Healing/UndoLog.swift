@@ -33,19 +33,14 @@ extension Undo {
   /// The undo as a line of `undo.jsonl`.
   var json: JSONValue {
     switch self {
-    case .endMarked(let token, let host):
-      Self.json("end-marked", host, [JSONMember("token", .string(token))])
-    case .continueProcess(let process, let what): Self.json("continue-process", process, what)
-    case .endProcess(let process, let what): Self.json("end-process", process, what)
-    case .healRelay(let socket, let host):
-      Self.json("heal-relay", host, [JSONMember("socket", .string(socket))])
-    case .endRelay(let socket, let host):
-      Self.json("end-relay", host, [JSONMember("socket", .string(socket))])
-    case .removeFilter(let table, let host):
-      Self.json("remove-filter", host, [JSONMember("table", .string(table))])
-    case .removeDisorder(let host): Self.json("remove-disorder", host, [])
-    case .unmount(let path, let host):
-      Self.json("unmount", host, [JSONMember("path", .string(path))])
+    case .endMarked(let token, _): line("end-marked", ["token": .string(token)])
+    case .continueProcess(let process, let what): line("continue-process", process, what)
+    case .endProcess(let process, let what): line("end-process", process, what)
+    case .healRelay(let socket, _): line("heal-relay", ["socket": .string(socket)])
+    case .endRelay(let socket, _): line("end-relay", ["socket": .string(socket)])
+    case .removeFilter(let table, _): line("remove-filter", ["table": .string(table)])
+    case .removeDisorder: line("remove-disorder", [:])
+    case .unmount(let path, _): line("unmount", ["path": .string(path)])
     case .cluster(let undo):
       [
         "version": 2, "undo": "attached-cluster", "token": .string(undo.token),
@@ -113,23 +108,20 @@ extension Undo {
     }
   }
 
-  private static func json(_ undo: String, _ host: String, _ rest: [JSONMember]) -> JSONValue {
-    .object(
-      [
-        JSONMember("version", 1),
-        JSONMember("undo", .string(undo)), JSONMember("host", .string(host)),
-      ] + rest)
+  private func line(_ undo: String, _ rest: KeyValuePairs<String, JSONValue>) -> JSONValue {
+    let head: KeyValuePairs<String, JSONValue> = [
+      "version": 1, "undo": .string(undo), "host": .string(host),
+    ]
+    return .object([head, rest].joined().map(JSONMember.init))
   }
 
-  private static func json(
-    _ undo: String, _ process: ProcessIdentity, _ what: String
-  ) -> JSONValue {
-    json(
-      undo, process.host,
+  private func line(_ undo: String, _ process: ProcessIdentity, _ what: String) -> JSONValue {
+    line(
+      undo,
       [
-        JSONMember("what", .string(what)), JSONMember("pid", .integer(Int64(process.pid))),
-        JSONMember("start_ticks", .integer(Int64(clamping: process.startTicks))),
-        JSONMember("boot_id", .string(process.bootID)),
+        "what": .string(what), "pid": .integer(Int64(process.pid)),
+        "start_ticks": .integer(Int64(clamping: process.startTicks)),
+        "boot_id": .string(process.bootID),
       ])
   }
 
