@@ -1,14 +1,11 @@
 import Broker
 import BrokerServer
 import Environment
-import Glibc
 import Sockets
 
 /// Runs one node of the broker until it is told to end; returns the exit code.
 func runBroker(_ settings: ServerSettings) -> Int32 {
-  signal(SIGPIPE, SIG_IGN)
-  signal(SIGHUP, SIG_IGN)
-  raiseDescriptorLimit()
+  prepareDaemon()
   do throws(SystemFailure) {
     let server = try NodeServer(
       settings, stopDescriptor: try StopSignals.descriptor(), log: { report(LogLine.now($0, $1)) })

@@ -5,9 +5,7 @@ import Sockets
 
 /// Serves the fault-injecting file system until it is stopped; returns the exit code.
 func runDisk(_ options: Invocation.Disk) -> Int32 {
-  signal(SIGPIPE, SIG_IGN)
-  signal(SIGHUP, SIG_IGN)
-  raiseDescriptorLimit()
+  prepareDaemon()
   do throws(SystemFailure) {
     let server = try DiskServer(
       directory: options.directory, controlPath: options.controlPath,

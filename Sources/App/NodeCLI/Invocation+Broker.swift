@@ -91,7 +91,7 @@ extension Invocation {
       settings.netTick = time
     }
     if let text = values["--partition-handling"]?.last {
-      settings.partitionHandling = try partitionHandling(text)
+      settings.partitionHandling = try choice("partition handling", text)
     }
     try setSizes(values, of: &settings)
     for name in values["--plant-bug"] ?? [] {
@@ -117,9 +117,7 @@ extension Invocation {
       guard let parts = text.cut(atFirst: "=") else {
         throw UsageError(message: "--log-limit takes NAME=NUMBER, not '\(text)'")
       }
-      guard let limit = WrittenName.choice(parts.before, of: LogLimit.self) else {
-        throw UsageError(message: unknown("limit", parts.before, among: LogLimit.allNames))
-      }
+      let limit: LogLimit = try choice("limit", parts.before)
       let option = "--log-limit \(limit.rawValue)"
       if limit.isSize {
         settings.logs[limit] = try size(parts.after, option, in: limit.range)
@@ -146,14 +144,11 @@ extension Invocation {
       message: "\(option) takes \(range.lowerBound) to \(range.upperBound), not '\(text)'")
   }
 
-  private static func partitionHandling(
-    _ text: String
-  ) throws(UsageError) -> NodeConfiguration.PartitionHandling {
-    if let mode = WrittenName.choice(text, of: NodeConfiguration.PartitionHandling.self) {
-      return mode
-    }
-    let names = NodeConfiguration.PartitionHandling.allCases.map { $0.rawValue }
-    throw UsageError(message: unknown("partition handling", text, among: names))
+  private static func choice<Choice: RawRepresentable<String> & CaseIterable>(
+    _ what: String, _ text: String
+  ) throws(UsageError) -> Choice {
+    if let choice: Choice = WrittenName.choice(text) { return choice }
+    throw UsageError(message: unknown(what, text, among: Choice.allCases.map(\.rawValue)))
   }
 
   private static func peer(_ text: String) throws(UsageError) -> ServerSettings.Peer {

@@ -12,7 +12,7 @@ enum Invocation {
   /// The options of `stoat-node relay`.
   struct Relay {
     var controlPath: String
-    var lifetimeSeconds = usualLifetime
+    var lifetimeSeconds: Int64
   }
 
   /// The options of `stoat-node agent`.
@@ -25,7 +25,7 @@ enum Invocation {
   struct Disk {
     var directory: String
     var controlPath: String
-    var lifetimeSeconds = usualLifetime
+    var lifetimeSeconds: Int64
   }
 
   /// To say this.
@@ -106,9 +106,7 @@ enum Invocation {
     guard let path = values["--control"]?.last, !path.isEmpty else {
       throw UsageError(message: "relay needs --control PATH, the unix socket for its commands")
     }
-    var options = Relay(controlPath: path)
-    if let text = values["--max-lifetime"]?.last { options.lifetimeSeconds = try seconds(text) }
-    return .relay(options)
+    return .relay(Relay(controlPath: path, lifetimeSeconds: try lifetime(in: values)))
   }
 
   private static func agent(_ arguments: [String]) throws(UsageError) -> Invocation {
@@ -134,9 +132,8 @@ enum Invocation {
     guard let path = values["--control"]?.last, !path.isEmpty else {
       throw UsageError(message: "disk needs --control PATH, the unix socket for its commands")
     }
-    var options = Disk(directory: directory, controlPath: path)
-    if let text = values["--max-lifetime"]?.last { options.lifetimeSeconds = try seconds(text) }
-    return .disk(options)
+    let seconds = try lifetime(in: values)
+    return .disk(Disk(directory: directory, controlPath: path, lifetimeSeconds: seconds))
   }
 
   /// The values of options, in their order; nil if help is asked for.
@@ -144,15 +141,14 @@ enum Invocation {
     of known: [String], in arguments: [String]
   ) throws(UsageError) -> [String: [String]]? {
     var values: [String: [String]] = [:]
-    var index = 0
-    while index < arguments.count {
-      let (name, attached) = split(arguments[index])
+    var rest = arguments[...]
+    while let argument = rest.popFirst() {
+      let (name, attached) = split(argument)
       if ["--help", "-h", "--help-all"].contains(name) { return nil }
       guard known.contains(name) else {
         throw UsageError(message: unknown("option", name, among: known + ["--help"]))
       }
-      index += attached == nil ? 2 : 1
-      guard let value = attached ?? (index <= arguments.count ? arguments[index - 1] : nil) else {
+      guard let value = attached ?? rest.popFirst() else {
         throw UsageError(message: "option \(name) needs a value")
       }
       values[name, default: []].append(value)
@@ -167,7 +163,8 @@ enum Invocation {
     return (parts.before, parts.after)
   }
 
-  private static func seconds(_ text: String) throws(UsageError) -> Int64 {
+  private static func lifetime(in values: [String: [String]]) throws(UsageError) -> Int64 {
+    guard let text = values["--max-lifetime"]?.last else { return usualLifetime }
     let written = Int64(text) ?? Duration(written: text)?.components.seconds
     guard let seconds = written, (1...longestLifetime).contains(seconds) else {
       throw UsageError(

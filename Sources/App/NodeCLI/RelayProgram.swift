@@ -4,9 +4,7 @@ import Sockets
 
 /// Runs a relay until it is told to end; returns the exit code.
 func runRelay(_ options: Invocation.Relay) -> Int32 {
-  signal(SIGPIPE, SIG_IGN)
-  signal(SIGHUP, SIG_IGN)
-  raiseDescriptorLimit()
+  prepareDaemon()
   do {
     let configuration = RelayEngine.Configuration(
       controlPath: options.controlPath, maxLifetime: .seconds(options.lifetimeSeconds),
@@ -22,8 +20,11 @@ func runRelay(_ options: Invocation.Relay) -> Int32 {
   }
 }
 
-/// Two descriptors a connection and one a link: take as many as the system allows without root.
-func raiseDescriptorLimit() {
+/// Lets the process outlive its controller, and raises its limit of open files.
+func prepareDaemon() {
+  signal(SIGPIPE, SIG_IGN)
+  signal(SIGHUP, SIG_IGN)
+  // Two descriptors a connection and one a link: take as many as the system allows without root.
   var limit = rlimit()
   guard getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { return }
   limit.rlim_cur = limit.rlim_max
