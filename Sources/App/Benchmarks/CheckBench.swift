@@ -9,8 +9,6 @@ import Store
 
 /// What `CheckBench` measured of one length of history; times are medians over the rounds.
 package struct CheckBenchResult: Hashable, Sendable {
-  /// How many operations.
-  package var operations: Int
   /// A plain pass over the operations in memory that sums one field.
   package var reference: Duration
   /// Putting operations in order that lie in memory.
@@ -72,22 +70,18 @@ package struct CheckBench {
     }
     let choices = try CheckerSuite.choices(named: [Guarantee.linearizableFIFO.rawValue])
     for (format, path) in files {
-      result.parse.append(
-        .init(
-          name: format,
-          time: try median {
-            var count = 0
-            _ = try HistoryFile.open(path).forEach { _ in count += 1 }
-            precondition(count > operations, "a history has more events than operations")
-          }))
-      result.whole.append(
-        .init(
-          name: format,
-          time: try median {
-            let judged = try HistoryCheck(ofHistory: path).judged(for: choices)
-            let lines = choices.map { judged.line(about: path, of: $0) }
-            precondition(lines.allSatisfy { $0.verdict == .valid }, "the history is correct")
-          }))
+      let parse = try median {
+        var count = 0
+        _ = try HistoryFile.open(path).forEach { _ in count += 1 }
+        precondition(count > operations, "a history has more events than operations")
+      }
+      let whole = try median {
+        let judged = try HistoryCheck(ofHistory: path).judged(for: choices)
+        let lines = choices.map { judged.line(about: path, of: $0) }
+        precondition(lines.allSatisfy { $0.verdict == .valid }, "the history is correct")
+      }
+      result.parse.append(.init(name: format, time: parse))
+      result.whole.append(.init(name: format, time: whole))
     }
     if hasText { result.checkers = try checkers(files[0].1) }
     return result
@@ -115,7 +109,7 @@ package struct CheckBench {
     }
     precondition(sum != 1, "the sum is used")
     return CheckBenchResult(
-      operations: operations, reference: reference, order: order, check: check,
+      reference: reference, order: order, check: check,
       bytes: ordered.byteCount + values * LinearizableFIFO.bytesPerValue)
   }
 

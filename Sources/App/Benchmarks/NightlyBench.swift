@@ -52,10 +52,10 @@ package struct NightlyBench {
     let nights = (runs + Self.runsPerNight - 1) / Self.runsPerNight
     for number in 0..<nights { try addNight(number, to: store) }
     // The store has no index yet, so opening it builds one.
-    let index = try time { _ = try NightIndex(store) }
-    let rebuild = try time { _ = try NightPublisher.rebuild(store) }
+    let index = try ContinuousClock().measure { _ = try NightIndex(store) }
+    let rebuild = try ContinuousClock().measure { _ = try NightPublisher.rebuild(store) }
     let last = try addNight(nights, to: store)
-    let addition = try time { _ = try NightPublisher.publish(last, in: store) }
+    let addition = try ContinuousClock().measure { _ = try NightPublisher.publish(last, in: store) }
     return Measurement(
       runs: nights * Self.runsPerNight, index: index, rebuild: rebuild, addition: addition,
       peakBytes: Self.peakBytes())
@@ -118,12 +118,6 @@ package struct NightlyBench {
     record.directory = run.key
     record.outcome = outcome
     return record
-  }
-
-  private func time(_ body: () throws -> Void) rethrows -> Duration {
-    let clock = MonotonicClock()
-    try body()
-    return clock.now() - .zero
   }
 
   private static func peakBytes() -> Int? {
