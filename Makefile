@@ -54,11 +54,13 @@ package: bootstrap-embedded
 	scripts/package
 
 # Tests that start processes run one at a time within a lane, because exit tests cannot stand other
-# children in their process. There are two lanes: with more, RabbitMQ boots time out on two cores.
+# children in their process. Only two lanes start RabbitMQ: with more, its boots time out on two
+# cores. The third lane begins when the parallel tests have ended.
 PROCESS_TESTS = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Systems|Relays|FaultyDisk|Cluster|Clients|CommandLine|Liar|StoatCLI)Tests\.
 SECOND_LANE = ^CommandLineTests\.
+THIRD_LANE = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Relays|FaultyDisk)Tests\.|^CommandLineTests\.(DetectionMatrix|TrustedPass|Simulate|DashboardBrowser|ReleasedFindings|Shrink)Tests/
 test: test-build
-	@scripts/test/all '$(PROCESS_TESTS)' '$(SECOND_LANE)'
+	@scripts/test/all '$(PROCESS_TESTS)' '$(SECOND_LANE)' '$(THIRD_LANE)'
 
 # One test target and only what it depends on: make check T=Broker, or with a filter F=Journal.
 # The checkers' randomised tests run a tenth of their seeds, unless QUICK=0.

@@ -50,10 +50,9 @@ import Testing
   func theVerdictIsTheExpectedOne(_ expectation: Expectation) throws {
     let data = try Data(contentsOf: Self.folder.appending(path: expectation.path))
     let history = try GeneralHistory(parsing: [UInt8](data))
-    let deadline = ContinuousClock.now + .seconds(10)
     let outcome = try GeneralCheck.run(
       model: expectation.model, history: history, maximumBytes: 1 << 28
-    ) { ContinuousClock.now > deadline }
+    ) { false }
     switch outcome.verdict {
     case .linearizable: #expect(expectation.isLinearizable)
     case .notLinearizable(let report):

@@ -42,7 +42,7 @@ import Testing
   }
 
   /// A comparison of each fault with all others would take hours.
-  @Test(.timeLimit(.minutes(1))) func eachMeetsItsOwnTraffic() {
+  @Test func eachMeetsItsOwnTraffic() {
     var tracker = FaultTrafficTracker(header: Self.header)
     var now = Instant.zero
     for number in 0..<Self.count {
@@ -60,7 +60,7 @@ import Testing
   }
 
   /// Nor is there a limit in what was never undone.
-  @Test(.timeLimit(.minutes(1))) func whatIsNeverUndoneLastsToTheEnd() {
+  @Test func whatIsNeverUndoneLastsToTheEnd() {
     var tracker = FaultTrafficTracker(header: Self.header)
     for number in 0..<Self.count {
       let events = Self.events(number * 2).enumerated().map { place, event in

@@ -97,5 +97,5 @@ func eventually(_ condition: () throws -> Bool) throws -> Bool {
     if try condition() { return true }
     usleep(2_000)
   }
-  return false
+  return try condition()
 }

@@ -15,7 +15,7 @@ import Workloads
   @Test(arguments: streamLies.prefix(LyingBrokerTests.areAll ? .max : 3))
   func aStreamOnRabbitMQ(lie: Lie?, expected: Guarantee?) async throws {
     let settings = LieSettings(
-      kinds: [.stream],
+      parameters: [("publish-interval-ns", 10_000_000)], kinds: [.stream],
       queueArguments: [
         "x-max-length-bytes": .integer(40_000), "x-stream-max-segment-size-bytes": .integer(8_000),
       ])
