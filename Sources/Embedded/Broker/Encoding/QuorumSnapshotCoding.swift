@@ -3,8 +3,12 @@ import DequeModule
 import Environment
 
 /// The state of a quorum queue as bytes.
-extension QuorumSnapshot {
-  var bytes: [UInt8] {
+extension QuorumQueue {
+  /// About how many bytes the messages take in a snapshot.
+  var snapshotSize: Int { bytes + 33 * (readyCount + heldCount + deadLetterCount) }
+
+  /// The present state, which replaces the log up to here. Only a planted bug omits what is held.
+  package func snapshot(includesHeld: Bool = true) -> [UInt8] {
     var writer = WireWriter()
     writer.flag(settings.hasSingleActiveConsumer)
     writer.count(settings.defaultDeliveryLimit)
@@ -12,38 +16,38 @@ extension QuorumSnapshot {
     writer.instant(now)
     writer.instant(lastUse)
     writer.longLong(nextNumber)
-    writer.list(returned) { $0.queued($1) }
-    writer.list(arrived) { $0.queued($1) }
+    writer.list(ready.returned) { $0.queued($1) }
+    writer.list(ready.arrived) { $0.queued($1) }
     writer.list(sessions) { writer, session in
       writer.session(session.id)
       writer.longLong(session.nextPublish)
       writer.long(session.nextConsumer)
     }
-    writer.list(members) { $0.member($1) }
-    writer.list(lines) { writer, line in
+    writer.list(consumers.members) { $0.member($1, includesHeld: includesHeld) }
+    writer.list(consumers.lines.filter { !$0.consumers.isEmpty }) { writer, line in
       writer.long(UInt32(bitPattern: line.priority))
       writer.list(line.consumers) { $0.consumer($1) }
     }
-    writer.longLong(nextRank)
-    writer.list(active.map { [$0] } ?? []) { $0.consumer($1) }
+    writer.longLong(consumers.nextRank)
+    writer.list(consumers.active.map { [$0] } ?? []) { $0.consumer($1) }
     writer.flag(isRefusing)
-    writer.list(deadLetters) { $0.delivery($1) }
-    writer.longLong(nextDeadLetter)
+    writer.list(deadLetters.deliveries()) { $0.delivery($1) }
+    writer.longLong(deadLetters.nextNumber)
     writer.longLong(lastForwarded)
-    if activatesByPriority { writer.octet(1) }
+    if consumers.activatesByPriority { writer.octet(1) }
     return writer.take()
   }
 
-  /// The state in some bytes; nil if there is none.
-  init?(_ bytes: [UInt8]) {
-    var reader = WireReader(bytes)
-    guard let snapshot = try? reader.snapshot(), reader.remaining == 0 else { return nil }
-    self = snapshot
-  }
-
-  /// Loses what consumers hold, for a planted mistake.
-  mutating func forgetHeld() {
-    for place in members.indices { members[place].held = [] }
+  /// The queue of a snapshot, which continues exactly as the original; nil if it is damaged.
+  package init?(snapshot: [UInt8]) {
+    var reader = WireReader(snapshot)
+    guard let queue = try? reader.quorumQueue(), reader.remaining == 0 else { return nil }
+    self = queue
+    for index in consumers.members.indices {
+      let isInLine = consumers.canTake(consumers.members[index])
+      consumers.members[index].isInLine = isInLine
+    }
+    forwardedCount = deadLetters.deliveries().count { $0.number <= queue.lastForwarded }
   }
 }
 
@@ -61,14 +65,14 @@ extension WireWriter {
     queued(delivery.message)
   }
 
-  fileprivate mutating func member(_ member: QuorumSnapshot.Member) {
+  fileprivate mutating func member(_ member: Subscriber, includesHeld: Bool) {
     consumer(member.id)
     long(UInt32(bitPattern: member.priority))
     long(member.prefetch)
     octet(member.status.rawValue)
     longLong(member.rank)
-    list(member.held) { $0.delivery($1) }
-    longLong(member.nextDelivery)
+    list(includesHeld ? member.held.deliveries() : []) { $0.delivery($1) }
+    longLong(member.held.nextNumber)
   }
 }
 
@@ -80,45 +84,44 @@ extension WireReader {
     return message
   }
 
-  fileprivate mutating func delivery() throws(WireError) -> Delivery {
-    try Delivery(number: longLong(), message: queued())
+  private mutating func held() throws(WireError) -> HeldMessages {
+    let deliveries = try list { (reader) throws(WireError) in
+      try Delivery(number: reader.longLong(), message: reader.queued())
+    }
+    return HeldMessages(deliveries, nextNumber: try longLong())
   }
 
-  fileprivate mutating func member() throws(WireError) -> QuorumSnapshot.Member {
+  private mutating func member() throws(WireError) -> Subscriber {
     let id = try consumer()
     let priority = Int32(bitPattern: try long())
     let prefetch = try long()
     guard let status = Subscriber.Status(rawValue: try octet()) else { throw .truncated }
-    let rank = try longLong()
-    let held = try list { (reader) throws(WireError) in try reader.delivery() }
-    return QuorumSnapshot.Member(
-      id: id, priority: priority, prefetch: prefetch, status: status, rank: rank, held: held,
-      nextDelivery: try longLong())
+    return try Subscriber(
+      id: id, priority: priority, prefetch: prefetch, status: status, rank: longLong(), held: held()
+    )
   }
 
-  fileprivate mutating func snapshot() throws(WireError) -> QuorumSnapshot {
+  fileprivate mutating func quorumQueue() throws(WireError) -> QuorumQueue {
     var settings = QuorumSettings()
     settings.hasSingleActiveConsumer = try flag()
     settings.defaultDeliveryLimit = try count()
-    var snapshot = try QuorumSnapshot(
-      settings: settings, limits: limits(), now: instant(), lastUse: instant(),
-      nextNumber: longLong(),
+    var queue = QuorumQueue(settings: settings, limits: try limits())
+    (queue.now, queue.lastUse, queue.nextNumber) = try (instant(), instant(), longLong())
+    queue.ready = try ReadyMessages(
       returned: list { (reader) throws(WireError) in try reader.queued() },
-      arrived: list { (reader) throws(WireError) in try reader.queued() },
-      sessions: list { (reader) throws(WireError) in try reader.quorumSession() },
-      members: list { (reader) throws(WireError) in try reader.member() },
-      lines: list { (reader) throws(WireError) in try reader.line() },
-      nextRank: longLong(),
-      active: list { (reader) throws(WireError) in try reader.consumer() }.first,
-      isRefusing: flag(),
-      deadLetters: list { (reader) throws(WireError) in try reader.delivery() },
-      nextDeadLetter: longLong(), lastForwarded: longLong())
+      arrived: list { (reader) throws(WireError) in try reader.queued() })
+    queue.sessions = try list { (reader) throws(WireError) in try reader.quorumSession() }
+    queue.consumers.members = try list { (reader) throws(WireError) in try reader.member() }
+    queue.consumers.lines = try list { (reader) throws(WireError) in try reader.line() }
+    queue.consumers.nextRank = try longLong()
+    queue.consumers.active = try list { (reader) throws(WireError) in try reader.consumer() }.first
+    (queue.isRefusing, queue.deadLetters, queue.lastForwarded) = try (flag(), held(), longLong())
     // Only a queue that activates by priority writes a further byte.
     if remaining > 0 {
       guard try octet() == 1 else { throw .truncated }
-      snapshot.activatesByPriority = true
+      queue.consumers.activatesByPriority = true
     }
-    return snapshot
+    return queue
   }
 
   private mutating func quorumSession() throws(WireError) -> QuorumSession {

@@ -65,10 +65,10 @@ extension BrokerNode {
     var replica = QueueReplica(id: queue.id, raft: raft, queue: machine)
     replica.applied = state.snapshot.last.index
     if found?.snapshot != nil {
-      guard let snapshot = QuorumSnapshot(state.snapshot.state) else {
+      guard let restored = QuorumQueue(snapshot: state.snapshot.state) else {
         return halt(cannotDecode: "the snapshot of queue '\(queue.name)'")
       }
-      replica.queue = QuorumQueue(snapshot)
+      replica.queue = restored
       transitions.record(.snapshotRecovered)
     }
     replica.queue.consumers.keepsFormerActive = configuration.planted.contains(.twoActive)

@@ -38,10 +38,9 @@ extension BrokerNode {
 
   mutating func restore(_ snapshot: RaftSnapshot, of queue: UInt32) {
     guard let place = hosted.replicas.place(of: queue) else { return }
-    guard let state = QuorumSnapshot(snapshot.state) else {
+    guard var restored = QuorumQueue(snapshot: snapshot.state) else {
       return halt(cannotDecode: "the leader's snapshot of queue '\(name(of: queue))'")
     }
-    var restored = QuorumQueue(state)
     restored.consumers.keepsFormerActive = hosted.replicas[place].queue.consumers.keepsFormerActive
     restored.planted = configuration.planted
     hosted.replicas[place].queue = restored
@@ -86,11 +85,10 @@ extension BrokerNode {
     guard hosted.replicas[place].applied > hosted.replicas[place].raft.lastInSnapshot.index,
       hosted.replicas[place].queue.snapshotSize <= configuration.maximumSnapshotSize
     else { return }
-    var snapshot = hosted.replicas[place].queue.snapshot()
     // M8: what consumers hold is not in the snapshot.
-    if configuration.planted.contains(.snapshotWithoutHeld) { snapshot.forgetHeld() }
-    hosted.replicas[place].raft.snapshotTaken(
-      at: hosted.replicas[place].applied, state: snapshot.bytes)
+    let state = hosted.replicas[place].queue.snapshot(
+      includesHeld: !configuration.planted.contains(.snapshotWithoutHeld))
+    hosted.replicas[place].raft.snapshotTaken(at: hosted.replicas[place].applied, state: state)
     hosted.replicas[place].loggedBytes = 0
     hosted.markDirty(place)
     transitions.record(.snapshotTaken)

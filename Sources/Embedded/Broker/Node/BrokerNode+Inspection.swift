@@ -75,10 +75,10 @@ extension BrokerNode {
   package func contentsOfSnapshot(of group: UInt32) -> ContentMark? {
     guard let place = hosted.replicas.place(of: group) else { return nil }
     let snapshot = hosted.replicas[place].raft.snapshot
-    guard let state = QuorumSnapshot(snapshot.state) else { return nil }
+    guard let state = QuorumQueue(snapshot: snapshot.state) else { return nil }
     return ContentMark(
       group: group, queue: name(of: group), applied: snapshot.last.index.number,
-      digest: QuorumQueue(state).digest())
+      digest: state.digest())
   }
 
   /// Whether the group belongs to a queue whose deletion this node has applied.

@@ -63,7 +63,7 @@ extension BrokerNode {
   mutating func observeSnapshot(atReplica place: Int) {
     guard configuration.recordsSteps else { return }
     let snapshot = hosted.replicas[place].raft.snapshot
-    let contents = QuorumSnapshot(snapshot.state).map { QueueContents(of: QuorumQueue($0)) }
+    let contents = QuorumQueue(snapshot: snapshot.state).map { QueueContents(of: $0) }
     observedSteps.append(
       .snapshotTaken(group: hosted.replicas[place].id, snapshot.last.index, contents))
   }

@@ -52,7 +52,7 @@ import Testing
     var effects: [QueueEffect] = []
     queue.apply(.configure(queue.requiredLimits(for: declared)), at: .zero, into: &effects)
     #expect(effects.isEmpty)
-    var restored = QuorumQueue(try #require(QuorumSnapshot(queue.snapshot().bytes)))
+    var restored = queue.restored()
     for sequence in UInt64(4)...15 {
       queue.apply(Self.enqueue(sequence), at: .zero, into: &effects)
       restored.apply(Self.enqueue(sequence), at: .zero, into: &effects)

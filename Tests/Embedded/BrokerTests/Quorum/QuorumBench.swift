@@ -25,7 +25,7 @@ struct QuorumBench {
   mutating func perform(_ commands: QuorumCommand...) -> [QueueEffect] {
     var effects: [QueueEffect] = []
     for command in commands {
-      var twin = QuorumQueue(queue.snapshot())
+      var twin = queue.restored()
       var (own, others) = ([QueueEffect](), [QueueEffect]())
       queue.apply(command, at: now, into: &own)
       twin.apply(command, at: now, into: &others)
@@ -118,5 +118,14 @@ struct Handed: Hashable, CustomStringConvertible {
 
   var description: String {
     "\(consumer.session.node).\(consumer.number) #\(number) \(byte) returns \(returns)"
+  }
+}
+
+extension QuorumQueue {
+  /// The queue that its snapshot decodes to.
+  func restored() -> QuorumQueue {
+    let decoded = QuorumQueue(snapshot: snapshot())
+    #expect(decoded != nil)
+    return decoded ?? self
   }
 }

@@ -33,7 +33,7 @@ struct QuorumRandomTests {
           Issue.record("seed \(seed), step \(step): \(command)\n\(effects)\n\(expected)")
           return
         }
-        if source.chance(1, 50) { follower = QuorumQueue(leader.snapshot()) }
+        if source.chance(1, 50) { follower = leader.restored() }
         if seed < 15 { for effect in effects { seen.insert(name(effect)) } }
       }
     }
