@@ -75,12 +75,14 @@ enum OperatorCommand {
       """)
   }
 
+  /// Each request to a stream starts an election, so one that was accepted is not repeated.
   static func removeMember(_ node: String, from queues: [String]) -> String {
     forEach(
       queues,
       """
       case IsStream(Lookup(Name)) of
-        true -> rabbit_stream_queue:delete_replica(<<"/">>, Name, '\(node)');
+        true -> case lists:member('\(node)', Listed(Lookup(Name))) of
+          true -> rabbit_stream_queue:delete_replica(<<"/">>, Name, '\(node)'); false -> ok end;
         false -> rabbit_quorum_queue:delete_member(<<"/">>, Name, '\(node)') end
       """)
   }
@@ -100,11 +102,17 @@ enum OperatorCommand {
   }
 
   /// What `rabbitmqctl forget_cluster_node` does. Before 4.2.6 it removes the node from the cluster
-  /// first and from its quorum queues afterwards.
+  /// first and from its quorum queues afterwards. Stream replicas go in every version: one that is
+  /// started again in the blank data directory would keep the node from joining.
   static func forget(_ node: String, on version: String) -> String {
     let shrinksFirst = BrokerRelease(version)?.isAtLeast(4, 2, 6) ?? true
     return command(
       """
+      _ = [catch rabbit_stream_coordinator:delete_replica(Id, '\(node)')
+        || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =:= rabbit_stream_queue,
+          #{name := Id} <- [amqqueue:get_type_state(Q)]],
+      _ = is_pid(whereis(rabbit_stream_coordinator))
+        andalso (catch rabbit_stream_coordinator:forget_node('\(node)')),
       Shrink = fun() -> case [{Queue, Why} || {{_, _, _, Queue}, {error, _, Why}}
           <- rabbit_quorum_queue:shrink_all('\(node)'), Why =/= last_node] of
         [] -> ok; Failed -> {failed_to_shrink, Failed} end end,

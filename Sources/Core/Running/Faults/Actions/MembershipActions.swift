@@ -106,12 +106,15 @@ struct ReplaceNode: FaultAction {
     let before = try await broker.incarnation(of: node)
     context.changes.noteRemoval(of: node, from: names)
     if before != nil { try await broker.kill(node) }
-    try await members.set(node, in: names, isMember: false)
+    let streams = context.queues.filter { $0.kind == .stream }.map(\.name).filter(names.contains)
+    try await members.set(node, in: names.filter { !streams.contains($0) }, isMember: false)
     let peer = try await forget(node, broker)
     try await broker.reset(node)
     context.diskFaults.noteReplacement(of: node)
     try await broker.launch(node)
     try await context.awaitBoot(of: [node], broker)
+    // RabbitMQ does not complete the removal of a stream replica while its node is down.
+    try await members.set(node, in: streams, isMember: false)
     try await members.set(node, in: names, isMember: true)
     return {
       await context.repeatUntilEvidence { () async throws(SystemFailure) in
