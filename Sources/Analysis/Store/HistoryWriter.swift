@@ -60,11 +60,8 @@ package final class HistoryWriter: @unchecked Sendable {
       file: file, behind: start.digest, open: buffer, options: options)
     recording = .allocate(capacity: 1)
     recording.initialize(to: Recording(buffer, blockBytes: options.blockBytes))
-    do { try flusher.start() } catch {
-      recording.deinitialize(count: 1)
-      recording.deallocate()
-      throw error
-    }
+    // If this throws, `deinit` frees the recording.
+    try flusher.start()
   }
 
   deinit {
