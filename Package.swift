@@ -231,7 +231,7 @@ let targets: [Target] = [
 
   // Embedded
   module(.pure, "Sources/Embedded/Raft", ["Environment"]),
-  module(.pure, "Sources/Embedded/Mirroring", [deque]),
+  module(.pure, "Sources/Embedded/Mirroring", ["Environment", deque]),
   module(
     .pure, "Sources/Embedded/Broker",
     ["Environment", "Patterns", "CanonicalJSON", "AMQP", "AMQPServer", "Raft", "Mirroring", deque]),

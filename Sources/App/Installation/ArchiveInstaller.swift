@@ -18,8 +18,7 @@ package struct ArchiveInstaller: Sendable {
     _ archive: String, expecting expected: String?, erlang: String?
   ) async throws -> InstallOutcome {
     guard Paths.isFile(archive) else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         Paths.isDirectory(archive)
           ? "\(archive) is a directory, not an archive: use it with --rabbitmq-home \(archive)"
           : "cannot read \(archive): no such file")
@@ -28,8 +27,7 @@ package struct ArchiveInstaller: Sendable {
       let directory = try InstallDirectory(creating: session.staging + "/new", source: .archive)
       let version = try await unpack(archive, to: directory.home)
       if let expected, RabbitMQRelease.match(expected, among: [version]) == nil {
-        throw CommandFailure(
-          ExitStatus.usage, "\(archive) contains RabbitMQ \(version), not \(expected)")
+        throw CommandFailure.usage("\(archive) contains RabbitMQ \(version), not \(expected)")
       }
       let checksum = try await sha256(of: archive)
       let packages = ["rabbitmq-server \(version)-generic-unix (SHA-256 \(checksum))"]
@@ -107,8 +105,7 @@ package struct ArchiveInstaller: Sendable {
         RabbitMQRelease.match(chosen, among: installed).map { [programs(of: $0)] }
         ?? [directory + "/bin", directory + "/erlang/bin", directory]
       guard path.contains(where: { host.isExecutable($0 + "/erl") }) else {
-        throw CommandFailure(
-          ExitStatus.usage,
+        throw CommandFailure.usage(
           "--erlang \(chosen): expected a directory with bin/erl, or an installed RabbitMQ version")
       }
       let found = try await RabbitMQInstallation.find(home: home, on: host, searchPath: path)

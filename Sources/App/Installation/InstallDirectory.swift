@@ -56,8 +56,7 @@ struct InstallDirectory {
 extension CommandFailure {
   /// A version is installed, but not in the way that was asked for.
   static func conflict(with version: String, _ difference: String) -> CommandFailure {
-    CommandFailure(
-      ExitStatus.usage,
+    CommandFailure.usage(
       "RabbitMQ \(version) is already installed \(difference). To replace it, remove "
         + "\(UnpackedRabbitMQ.directory(of: version)) first.")
   }

@@ -51,8 +51,7 @@ package struct RabbitMQRelease: Hashable, Sendable {
       }
     }
     let place = source.map { " in \($0.rawValue)" } ?? ""
-    throw CommandFailure(
-      ExitStatus.usage,
+    throw CommandFailure.usage(
       "unknown RabbitMQ version \"\(text)\"\(place); known: "
         + offered.map(\.version).joined(separator: ", ")
         + ". For another version, give the path of its generic-unix archive.")

@@ -32,17 +32,15 @@ extension PlanOptions {
     guard applications.count <= ApplicationPlan.mostPrograms,
       !applications.contains(where: \.trimmingSpace.isEmpty)
     else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--app takes at most \(ApplicationPlan.mostPrograms) commands, none of them empty")
     }
     guard groups.isEmpty else {
-      throw CommandFailure(ExitStatus.usage, "--app cannot run a scenario with groups")
+      throw CommandFailure.usage("--app cannot run a scenario with groups")
     }
     for change in requirementChanges
     where change.isRequired && !ApplicationPlan.guarantees.contains(change.guarantee) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--require \(change.guarantee.rawValue) needs Stoat's own clients: remove it or --app")
     }
   }

@@ -10,8 +10,7 @@ extension PlanOptions {
   /// something is required that no queue can be judged by.
   package func checkFit() throws {
     if !applications.isEmpty, kinds.contains(.stream) {
-      throw CommandFailure(
-        ExitStatus.usage, "--app cannot run on streams: remove stream from --queue-types")
+      throw CommandFailure.usage("--app cannot run on streams: remove stream from --queue-types")
     }
     try checkApplications()
     try checkWorkload()
@@ -19,15 +18,13 @@ extension PlanOptions {
     let plan = plan()
     _ = try RunLength([controlPlan(), plan]).relayLifetime()
     guard cluster.nodes >= scenario.fewestNodes else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "the scenario \(scenario.name) needs at least \(scenario.fewestNodes) nodes, "
           + "not \(cluster.nodes)")
     }
     let needed = scenario.neededKinds(hasStreams: plan.hasStreams)
     for kind in needed where !kinds.contains(kind) && !scenario.groupKinds(among: [kind]).isEmpty {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "the scenario \(scenario.name) targets a \(kind.displayName) queue: "
           + "add \(kind.displayName) to --kinds")
     }
@@ -48,7 +45,7 @@ extension PlanOptions {
     guard let problem = WorkloadProblem.first(in: plan()) else { return }
     guard let unchanged = try? PlanOptions(scenario),
       WorkloadProblem.first(in: unchanged.plan())?.settings == problem.settings
-    else { throw CommandFailure(ExitStatus.usage, problem.description) }
+    else { throw CommandFailure.usage(problem.description) }
     let error = scenario.error(
       aboutParameters: problem.settings.map(\.name), problem: problem.description)
     throw CommandFailure(ExitStatus.corrupt, error.description)
@@ -63,8 +60,7 @@ extension PlanOptions {
     let latest = Readable.setting(last.trigger.latest)
     let time =
       if case .at = last.trigger { "at \(latest)" } else { "which may begin as late as \(latest)" }
-    throw CommandFailure(
-      ExitStatus.usage,
+    throw CommandFailure.usage(
       "the load phase of \(Readable.setting(plan.load)) ends before the last fault, \(last.id) "
         + "(\(last.fault.name)), \(time): use a longer --load")
   }
@@ -74,13 +70,11 @@ extension PlanOptions {
     let name = change.guarantee.rawValue
     let queues = plan.queues.filter { change.kind ?? $0.kind == $0.kind }
     if let kind = change.kind, queues.isEmpty {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(kind.displayName):\(name) applies to no queue: --kinds has no \(kind.displayName)")
     }
     if change.isRequired, !queues.contains(where: { $0.required.contains(change.guarantee) }) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--require \(name): no queue of the workload \(plan.workload.name) can be checked for it"
           + (change.guarantee == .deadLetters ? "; use --workload dead-letter" : ""))
     }

@@ -68,6 +68,6 @@ package struct SeedList {
   }
 
   private static func failure(_ problem: String) -> CommandFailure {
-    CommandFailure(ExitStatus.usage, "--seeds: \(problem)")
+    CommandFailure.usage("--seeds: \(problem)")
   }
 }

@@ -29,8 +29,8 @@ extension PlanOptions {
 
   private static func check(_ option: String, _ count: Int?, in range: ClosedRange<Int>) throws {
     guard let count, !range.contains(count) else { return }
-    throw CommandFailure(
-      ExitStatus.usage, "\(option) takes \(range.lowerBound) to \(range.upperBound), not \(count)")
+    throw CommandFailure.usage(
+      "\(option) takes \(range.lowerBound) to \(range.upperBound), not \(count)")
   }
 
   /// Forgets the traffic choices that these workload parameters replace.
@@ -107,7 +107,7 @@ extension PlanOptions {
     }
     guard let problem = trafficProblem else { return }
     guard (try? PlanOptions(scenario))?.trafficProblem == problem else {
-      throw CommandFailure(ExitStatus.usage, problem)
+      throw CommandFailure.usage(problem)
     }
     let error = DocumentError(key: "traffic", of: scenario, problem: problem)
     throw CommandFailure(ExitStatus.corrupt, error.description)

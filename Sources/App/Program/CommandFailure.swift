@@ -36,6 +36,8 @@ package struct CommandFailure: Error {
     self.message = message
   }
 
+  package static func usage(_ message: String) -> Self { Self(ExitStatus.usage, message) }
+
   /// What any error of the program's modules means for whoever called it.
   package init(_ error: any Error) {
     self = error as? CommandFailure ?? CommandFailure(Self.status(of: error), "\(error)")
@@ -78,8 +80,7 @@ package func known<Value>(
   _ what: String, _ name: String, among names: [String], _ find: (String) -> Value?
 ) throws -> Value {
   if let value = find(WrittenName.find(name, among: names) ?? name) { return value }
-  throw CommandFailure(
-    ExitStatus.usage,
+  throw CommandFailure.usage(
     "unknown \(what) \"\(name)\"\(NearestName.suggestion(for: name, among: names)); "
       + "known: \(names.joined(separator: ", "))")
 }

@@ -44,8 +44,7 @@ package struct GeneralHistoryCheck: Sendable {
   package static func initialState(_ text: String?, of model: ModelName) throws -> InitialState {
     guard let text else { return InitialState() }
     guard let state = InitialState(text, of: model) else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--initial of a \(model.rawValue) takes \(InitialState.expected(of: model)), not "
           + "\"\(text)\"")
     }
@@ -67,7 +66,7 @@ package struct GeneralHistoryCheck: Sendable {
     } catch let error as GeneralHistoryError {
       let failure = GeneralHistoryFailure(path: path, error: error)
       guard case .severalModels = error.problem else { throw failure }
-      throw CommandFailure(ExitStatus.usage, failure.description)
+      throw CommandFailure.usage(failure.description)
     }
   }
 

@@ -1,3 +1,4 @@
+import Environment
 package import Configurations
 package import Planning
 import Harness

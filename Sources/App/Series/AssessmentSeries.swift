@@ -96,8 +96,7 @@ package final class AssessmentSeries: Sendable {
     for result in results {
       // Leaving a finished run out could hide a violation.
       guard let plan = series.adopt(result) else {
-        throw CommandFailure(
-          ExitStatus.usage,
+        throw CommandFailure.usage(
           "\(result.run.identity.directory) is not among the planned runs: resume with at least "
             + "the earlier --budget and --jobs")
       }
@@ -145,8 +144,7 @@ package final class AssessmentSeries: Sendable {
       })
     markEnded()
     if hasMixedVersions {
-      throw CommandFailure(
-        ExitStatus.usage, "the broker's version has changed: start a new assessment")
+      throw CommandFailure.usage("the broker's version has changed: start a new assessment")
     }
     let isRefused = outcome.results.isEmpty && SeriesRunner.isFatal(outcome.exitCode)
     return isRefused ? outcome.exitCode : nil

@@ -109,7 +109,7 @@ struct AssessmentPlanner {
       for index in (survey?.groups ?? []).indices { survey?.groups[index].isReplicated = false }
     }
     plan.migration.survey = survey
-    plan.migration.warnings = (plan.migration.warnings + warnings).grouped(by: \.self).map(\.[0])
+    plan.migration.warnings = (plan.migration.warnings + warnings).uniqued()
     plan.proposal = inventory.flatMap(MigrationProposal.init)
     for entry in plan.entries {
       guard let planned = entry.scenario.plan else { continue }

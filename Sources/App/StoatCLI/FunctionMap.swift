@@ -1,4 +1,4 @@
-import Configurations
+import Environment
 import Program
 import Linearizability
 
@@ -6,7 +6,7 @@ import Linearizability
 enum FunctionMap {
   /// The functions of all models and of queue histories.
   private static var targets: [String] {
-    (ModelName.allCases.flatMap(\.functions) + ["drain"]).grouped(by: \.self).map(\.[0])
+    (ModelName.allCases.flatMap(\.functions) + ["drain"]).uniqued()
   }
 
   /// The new name of each function, from arguments such as `publish=enqueue,:fetch=:dequeue`.

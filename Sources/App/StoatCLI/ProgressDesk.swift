@@ -1,4 +1,3 @@
-import Configurations
 import Execution
 import Environment
 import Harness

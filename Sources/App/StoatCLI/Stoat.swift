@@ -121,7 +121,3 @@ struct Stoat: AsyncParsableCommand {
   }
 
 }
-
-extension CommandFailure {
-  static func usage(_ message: String) -> Self { Self(ExitStatus.usage, message) }
-}

@@ -1,3 +1,4 @@
+import Environment
 import DequeModule
 
 /// Matches the two copies of each publish: the channel's and the master's.
@@ -33,7 +34,7 @@ struct ChannelBuffers: Sendable {
 
   private mutating func index(of id: PublishID) -> Int {
     let key = (id.node, id.channel)
-    let index = channels.partitionPoint { ($0.handled.node, $0.handled.channel) < key }
+    let index = channels.firstPlace { ($0.handled.node, $0.handled.channel) < key }
     if index == channels.count || channels[index].handled.channel != id.channel
       || channels[index].handled.node != id.node
     {

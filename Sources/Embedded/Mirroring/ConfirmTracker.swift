@@ -1,3 +1,4 @@
+import Environment
 import DequeModule
 
 /// The replicas that each unconfirmed publish of a channel waits for.
@@ -60,7 +61,7 @@ package struct ConfirmTracker: Sendable {
   ) -> [Outcome] {
     let bit = self.bit(of: node)
     var settled: [Outcome] = []
-    var index = entries.partitionPoint { $0.outcome.number < numbers.lowerBound }
+    var index = entries.firstPlace { $0.outcome.number < numbers.lowerBound }
     while index < entries.count, entries[index].outcome.number <= numbers.upperBound {
       if entries[index].awaited & bit != 0 {
         entries[index].awaited &= ~bit
@@ -75,7 +76,7 @@ package struct ConfirmTracker: Sendable {
 
   /// Forgets a publish that the master rejected: its nack overrides the mirrors.
   package mutating func forget(_ number: UInt64) {
-    let index = entries.partitionPoint { $0.outcome.number < number }
+    let index = entries.firstPlace { $0.outcome.number < number }
     guard index < entries.count, entries[index].outcome.number == number else { return }
     entries[index].awaited = 0
     trim()

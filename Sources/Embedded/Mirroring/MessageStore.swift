@@ -1,3 +1,4 @@
+import Environment
 import DequeModule
 
 /// The messages of a mirror or a stopped replica, ready and unacknowledged alike, by number.
@@ -16,7 +17,7 @@ struct MessageStore: Sendable {
   mutating func insert(_ message: MirroredMessage) {
     if let last = messages.last, last.number >= message.number {
       _ = remove(message.number...message.number)
-      let index = messages.partitionPoint { $0.number < message.number }
+      let index = messages.firstPlace { $0.number < message.number }
       messages.insert(message, at: index)
     } else {
       messages.append(message)
@@ -26,7 +27,7 @@ struct MessageStore: Sendable {
 
   /// Removes a range of numbers. Cheap near the head, where consumers acknowledge.
   mutating func remove(_ numbers: ClosedRange<UInt64>) -> (count: Int, hasPersistent: Bool) {
-    let start = messages.partitionPoint { $0.number < numbers.lowerBound }
+    let start = messages.firstPlace { $0.number < numbers.lowerBound }
     var end = start
     var hasPersistent = false
     while end < messages.count, messages[end].number <= numbers.upperBound {
@@ -46,21 +47,9 @@ struct MessageStore: Sendable {
   /// The messages outside `ranges`, which are in ascending order.
   func messages(outside ranges: [ClosedRange<UInt64>]) -> [MirroredMessage] {
     Array(messages).filter { message in
-      let index = ranges.partitionPoint { $0.upperBound < message.number }
+      let index = ranges.firstPlace { $0.upperBound < message.number }
       return index == ranges.count || !ranges[index].contains(message.number)
     }
-  }
-}
-
-extension RandomAccessCollection where Index == Int {
-  /// The index of the first element that fails `isBefore`, by binary search.
-  func partitionPoint(_ isBefore: (Element) -> Bool) -> Int {
-    var (low, high) = (startIndex, endIndex)
-    while low < high {
-      let middle = (low + high) / 2
-      if isBefore(self[middle]) { low = middle + 1 } else { high = middle }
-    }
-    return low
   }
 }
 

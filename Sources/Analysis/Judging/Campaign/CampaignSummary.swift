@@ -1,5 +1,5 @@
+import Environment
 import Checkers
-import Configurations
 package import Harness
 package import Operations
 
@@ -81,7 +81,7 @@ package struct CampaignSummary {
     }
     let groups = zip(results, columns).grouped { Key(variant: $1.variant, system: $1.system) }
     return groups.map { group -> Cohort in
-      let columns = group.grouped(by: \.1).map { $0[0].1 }
+      let columns = group.map(\.1).uniqued()
       let names = Readable.list(columns.map { $0.schedule ?? GuaranteeMatrix.noFault })
       let title = columns[0].variant.isEmpty ? names : "\(names) (\(columns[0].variant))"
       return Cohort(

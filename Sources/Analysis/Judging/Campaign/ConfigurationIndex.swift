@@ -1,3 +1,5 @@
+import Environment
+
 /// Groups runs by configuration, and labels each group with the settings in which it differs.
 package struct ConfigurationIndex {
   /// The runs of one configuration.
@@ -44,9 +46,7 @@ package struct ConfigurationIndex {
         pools[$0].schedule == pools[place].schedule && texts[$0] == texts[place]
       }
     }
-    var seen: Set<String> = []
-    let names = pools.flatMap(\.settings).map(\.name).filter { seen.insert($0).inserted }
-    for name in names {
+    for name in pools.flatMap(\.settings).map(\.name).uniqued() {
       let before = parts
       for place in pools.indices {
         guard let text = pools[place].text(of: name) else { continue }

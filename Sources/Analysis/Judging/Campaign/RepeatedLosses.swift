@@ -1,4 +1,4 @@
-import Configurations
+import Environment
 package import Operations
 
 /// The confirmed messages that a run lost, by kind of queue; without a kind where nobody can name

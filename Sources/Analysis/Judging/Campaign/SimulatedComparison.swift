@@ -1,4 +1,4 @@
-import Configurations
+import Environment
 
 /// What queue types and mirroring policies lost under the same simulated seeds.
 package struct SimulatedComparison: Sendable {
@@ -64,7 +64,7 @@ package struct SimulatedComparison: Sendable {
   package init(seeds samples: [[Sample]]) {
     let labels = samples.first?.map(\.label) ?? []
     precondition(samples.allSatisfy { $0.map(\.label) == labels }, "seeds differ in their queues")
-    let handlings = Set(samples.compactMap(\.first?.partitionHandling)).sorted()
+    let handlings = samples.compactMap(\.first?.partitionHandling).uniqued().sorted()
     seeds = samples.count
     partitionHandlings = handlings
     let columns = labels.indices.map { index in samples.map { $0[index] } }

@@ -1,3 +1,4 @@
+import Environment
 import Applications
 import Configurations
 import Harness
@@ -240,12 +241,14 @@ struct AssessmentSections {
   }
 
   private var limits: [String] {
+    let streams = plans.contains(where: \.hasStreams) ? "" : "streams, "
+    let mayMove = plans.contains { $0.application != nil || $0.combinedTraffic().failsOver }
     var texts = [
-      "Disk faults, power failures, resource alarms, membership changes, streams, and protocols "
+      "Disk faults, power failures, resource alarms, membership changes, \(streams)and protocols "
         + "other than AMQP 0-9-1.",
       (assessment.results.first?.run.isAttached == true ? "Other" : "Your")
-        + " hardware and network. Outages and latencies are those of the test machines, with "
-        + "clients that do not fail over to another node.",
+        + " hardware and network. Outages and latencies are those of the test machines"
+        + (mayMove ? "." : ", with clients that do not fail over to another node."),
       "Rare failures. A few runs without a loss do not show that none can occur; a larger "
         + "--budget adds seeds.",
     ]

@@ -1,3 +1,4 @@
+import Environment
 import Harness
 import Judging
 import Operations

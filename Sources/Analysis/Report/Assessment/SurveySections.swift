@@ -1,3 +1,4 @@
+import Environment
 import Configurations
 import Harness
 import Judging

@@ -1,5 +1,5 @@
+import Environment
 import Checkers
-import Configurations
 import Harness
 import Judging
 import Operations

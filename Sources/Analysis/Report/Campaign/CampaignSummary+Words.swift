@@ -1,3 +1,4 @@
+import Environment
 import Checkers
 import Harness
 import Judging

@@ -1,4 +1,4 @@
-import Configurations
+import Environment
 import Judging
 
 /// The part of a report about the user's configuration: what ran, what did not, what it allows.

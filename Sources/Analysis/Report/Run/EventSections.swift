@@ -61,7 +61,7 @@ struct EventSections {
 
   private var phases: Block {
     let rows = run.timeline.phases.filter { $0.phase != .done }.map { record -> [String] in
-      let length = record.to.map { Readable.duration($0.elapsed(since: record.from)) }
+      let length = record.to.map { Readable.duration($0 - record.from) }
       return [
         record.phase.name, record.from.offsetText, length ?? "never ended", record.phase.meaning,
       ]

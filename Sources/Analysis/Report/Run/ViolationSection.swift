@@ -70,7 +70,7 @@ struct ViolationSection {
 
   static func blocks(of story: Story, _ chart: Chart?) -> [Block] {
     let rows = story.steps.map { step -> [RichText] in
-      let since = step.at.elapsed(since: story.from)
+      let since = step.at - story.from
       let texts = [
         Readable.moment(step.at), since == .zero ? "" : "+" + Readable.duration(since), step.text,
       ]

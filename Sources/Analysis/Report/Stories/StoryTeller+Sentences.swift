@@ -29,7 +29,7 @@ extension StoryTeller {
       switch event.kind {
       case .written(let party, _): node = ", connected to \(words.node(party)),"
       case .ended(let outcome):
-        end = words(for: outcome, after: event.at.elapsed(since: begin.at))
+        end = words(for: outcome, after: event.at - begin.at)
       default: break
       }
     }

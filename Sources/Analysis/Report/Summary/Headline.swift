@@ -1,5 +1,5 @@
+import Environment
 import Applications
-import Configurations
 import Harness
 import Judging
 import Operations

@@ -76,7 +76,7 @@ package struct RunSeries: Sendable {
     case .ok(.confirmed):
       count(ended.queue, at: at) { $0.confirmed += 1 }
       guard let sentAt = ended.sentAt else { return }
-      let latency = at.elapsed(since: sentAt)
+      let latency = at - sentAt
       count(ended.queue, at: sentAt) { $0.latency.record(latency) }
       queues[ended.queue].latency.record(latency)
     case .ok(.message): count(ended.queue, at: at) { $0.delivered += 1 }

@@ -79,8 +79,7 @@ package struct AssessmentFiles: Sendable {
   /// What a bundle holds. An assessment of an earlier release gets its manifest now.
   package func prepareBundle() throws -> RunCollection.Content {
     guard !Paths.isFile(path(Self.progressName)) else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(collection.directory.path): the assessment has not ended; wait for it, or finish it "
           + "with --resume"
       )

@@ -82,8 +82,7 @@ package struct RunCollection: Sendable {
     guard let resolved = LocalHost().resolvedPath(folder),
       (resolved + "/").hasBytePrefix(directory.path + "/")
     else { return }
-    throw CommandFailure(
-      ExitStatus.usage,
+    throw CommandFailure.usage(
       "\(path) would be inside the directory that it packs; name a file outside it")
   }
 

@@ -24,20 +24,17 @@ extension SystemSpec {
   func checkApplication(of plan: TestPlan) throws {
     guard let application = plan.application else { return }
     guard broker == .rabbitmq || broker == .embedded else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--app needs real nodes that Stoat starts, because it drains the application's queues: "
           + "use --system rabbitmq or embedded"
       )
     }
     guard plan.groups.isEmpty, plan.schedule.first(.setMirroring) == nil else {
-      throw CommandFailure(
-        ExitStatus.usage, "--app cannot run a scenario with groups or set-mirroring")
+      throw CommandFailure.usage("--app cannot run a scenario with groups or set-mirroring")
     }
     let refused = application.commands.filter { !ApplicationConsent.covers($0) }
     guard refused.isEmpty else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(plan.name) would start these commands; if you trust them, pass --allow-apps:"
           + refused.map { "\n  " + Readable.printable($0) }.joined())
     }

@@ -81,8 +81,8 @@ extension SystemSpec {
     for step in plan.schedule.steps {
       let kind = step.fault.kind
       if broker == .embedded, kind == .upgrade {
-        throw CommandFailure(
-          ExitStatus.usage, "step \(step.id) upgrades nodes, which the embedded broker cannot do")
+        throw CommandFailure.usage(
+          "step \(step.id) upgrades nodes, which the embedded broker cannot do")
       }
       if !isObservable { try Self.checkAttached(step, allowing: Self.clientFaults) }
     }
@@ -126,12 +126,11 @@ extension SystemSpec {
       ("--client", client != .stoat),
     ]
     if let given = options.first(where: { $0.1 }) {
-      throw CommandFailure(
-        ExitStatus.usage, "\(given.0) does not apply to --system simulated: remove it")
+      throw CommandFailure.usage("\(given.0) does not apply to --system simulated: remove it")
     }
     if let step = plan.schedule.first(.upgrade) {
-      throw CommandFailure(
-        ExitStatus.usage, "step \(step.id) upgrades nodes, which the simulated broker cannot do")
+      throw CommandFailure.usage(
+        "step \(step.id) upgrades nodes, which the simulated broker cannot do")
     }
     try checkConfiguration(of: plan)
     try checkEmbeddedFaults(of: plan)
@@ -141,19 +140,16 @@ extension SystemSpec {
   package func checkEmbeddedFaults(of plan: TestPlan) throws {
     guard broker == .embedded || broker == .simulated else { return }
     if plan.hasStreams {
-      throw CommandFailure(
-        ExitStatus.usage, "the embedded broker has no streams: test RabbitMQ 3.9 or later")
+      throw CommandFailure.usage("the embedded broker has no streams: test RabbitMQ 3.9 or later")
     }
     if let step = plan.schedule.steps.first(where: { $0.fault.kind.has(.needsRabbitMQ) }) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "step \(step.id) is \(step.fault.name), which the embedded broker does not support: "
           + "remove the step, or test RabbitMQ"
       )
     }
     guard let step = plan.schedule.first(.enableFeatureFlags) else { return }
-    throw CommandFailure(
-      ExitStatus.usage,
+    throw CommandFailure.usage(
       "step \(step.id) is enable-feature-flags, but the embedded broker has no feature flags: "
         + "remove the step, or test RabbitMQ")
   }
@@ -163,8 +159,8 @@ extension SystemSpec {
     "the scenario duplicates or reorders packets, which needs hosts with netem: give a "
       + "host for each node with --hosts or --host")
 
-  static let attachedWithHosts = CommandFailure(
-    ExitStatus.usage, "--hosts and --host do not apply to an attached cluster: remove them")
+  static let attachedWithHosts = CommandFailure.usage(
+    "--hosts and --host do not apply to an attached cluster: remove them")
 
   private func checkOptions(for plan: TestPlan) throws {
     try checkConfiguration(of: plan)
@@ -173,36 +169,31 @@ extension SystemSpec {
     if plan.queueDescriptions.contains(where: \.isRoutingTemplate),
       client != .stoat || broker == .attached
     {
-      throw CommandFailure(
-        ExitStatus.usage, "the workload routing needs --client stoat, and nodes that Stoat starts")
+      throw CommandFailure.usage(
+        "the workload routing needs --client stoat, and nodes that Stoat starts")
     }
     if client != .stoat, plan.clients?.contains(where: { $0.connectionOwner != nil }) == true {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "only --client stoat supports several channels per connection: use it, or "
           + "--set channels-per-connection=1")
     }
     if let step = plan.schedule.stepLosingMajority(of: plan.nodes) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "step \(step.id) is kill-forever and leaves no majority of the \(plan.cluster.nodes) "
           + "nodes: kill fewer nodes, or use a larger cluster")
     }
     if upgradeTo == nil, let step = plan.schedule.first(.upgrade) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "step \(step.id) upgrades nodes: set the version with --upgrade-to; stoat doctor lists the "
           + "available versions")
     }
     if plan.schedule.first(.upgrade) == nil, let step = plan.schedule.first(.enableFeatureFlags) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "step \(step.id) is enable-feature-flags, but a new cluster has all stable flags enabled: "
           + "add an upgrade step before it")
     }
     if cuts == .nft, let step = plan.schedule.first(.oneWayStream) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "step \(step.id) is one-way-stream, which dropping packets cannot produce: "
           + "remove --cuts nft")
     }
@@ -218,14 +209,12 @@ extension SystemSpec {
 
   private static func checkAttached(_ step: FaultStep, allowing kinds: [FaultKind]) throws {
     if let event = step.trigger.occasion?.nodeEvent {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "step \(step.id) waits for '\(event)', which Stoat cannot observe on an "
           + "attached cluster: use at or after")
     }
     guard kinds.contains(step.fault.kind) else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "step \(step.id) is \(step.fault.name), but on an attached cluster Stoat can disturb only "
           + "its own connections, unless you pass --faults")
     }
@@ -244,7 +233,7 @@ extension SystemSpec {
         "this RabbitMQ \(survey.version) has no \(queue.kind.rawValue) queues: use "
         + "--queue-types classic,quorum"
     }
-    if let problem { throw CommandFailure(ExitStatus.usage, problem) }
+    if let problem { throw CommandFailure.usage(problem) }
   }
 
   private func checkAttached(_ plan: TestPlan) throws {
@@ -253,21 +242,18 @@ extension SystemSpec {
       try Self.checkAttached(step, allowing: Self.clientFaults + Self.toleratedWhenAttached)
     }
     if plan.hasStreams, disruption == nil {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "streams do not expire, so on an attached cluster Stoat needs the management API to "
           + "remove them: add --faults"
       )
     }
     guard plan.cluster.nodes == addresses.count else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "the plan has \(plan.cluster.nodes) nodes, but there are \(addresses.count) broker "
           + "addresses: give one per node")
     }
     guard disruption != nil || !plan.queues.contains(where: { $0.kind == .mirrored }) else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "mirroring is set by a cluster policy, which Stoat cannot read or change over AMQP: use "
           + "--kinds classic,quorum (your policies may mirror the classic queues), or --faults")
     }

@@ -26,8 +26,7 @@ extension SystemSpec {
       let name = broker == .embedded ? "the embedded broker" : "the simulated broker"
       let reason = "\(name) is not RabbitMQ and has no such settings"
       guard plan.cluster.partitionHandling != .pauseIfAllDown else {
-        throw CommandFailure(
-          ExitStatus.usage,
+        throw CommandFailure.usage(
           "\(name) does not implement pause_if_all_down: use ignore, pause_minority or autoheal, "
             + "or test RabbitMQ")
       }
@@ -47,8 +46,7 @@ extension SystemSpec {
     let files: [OmittedSetting.Source] = [.conf, .advanced, .plugin]
     let hasOmissions = plan.cluster.configuration.omitted.contains { files.contains($0.source) }
     if plan.cluster.hasUserSettings || hasOmissions {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--rabbitmq-conf, --advanced-config and --plugin need RabbitMQ nodes that Stoat starts: "
           + reason)
     }
@@ -59,8 +57,7 @@ extension SystemSpec {
   ) throws {
     for queue in plan.queues
     where queue.policy.entries.contains(where: { $0.key != key }) || !queue.operatorPolicy.isEmpty {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "policies (--policy, --definitions) need RabbitMQ nodes that Stoat starts: \(reason); "
           + "use --queue-arg instead")
     }
@@ -68,15 +65,13 @@ extension SystemSpec {
 
   private static func checkEmbeddedPolicies(of plan: TestPlan) throws {
     if plan.queues.contains(where: { !$0.operatorPolicy.isEmpty }) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "the embedded broker has no operator policies: remove them from --definitions, or test "
           + "RabbitMQ")
     }
     for entry in plan.queues.flatMap(\.policy.entries)
     where !EmbeddedSystem.policyKeys.contains(entry.key) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "the embedded broker does not implement the policy key \(entry.key)=\(entry.value): "
           + "remove it from --policy or --definitions, or test RabbitMQ")
     }
@@ -92,8 +87,7 @@ extension SystemSpec {
         $0.hasSuffix("dead-letter-exchange") || $0.hasPrefix("federation-")
       })
     else { return }
-    throw CommandFailure(
-      ExitStatus.usage,
+    throw CommandFailure.usage(
       "\(key) could route test messages to real queues of the attached cluster: remove it, or use "
         + "--workload dead-letter, which declares its own dead-letter queues")
   }
@@ -101,8 +95,7 @@ extension SystemSpec {
   private static func checkArguments(of plan: TestPlan, on name: String) throws {
     for entry in plan.queues.flatMap(\.options.arguments.entries) {
       if EmbeddedSystem.queueArguments.contains(entry.key) { continue }
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(name) does not implement the queue argument \(entry.key)=\(entry.value): remove it, or "
           + "test RabbitMQ")
     }
@@ -121,8 +114,7 @@ extension SystemSpec {
       guard let limit = given.flatMap({ Int64($0) }), limit > 0,
         let entry = entries.first(where: { $0.name == parameter && $0.value > limit })
       else { continue }
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(key) is \(limit), but the workload's \(parameter) is \(entry.value): lower it with "
           + "--set \(parameter)=\(limit)")
     }

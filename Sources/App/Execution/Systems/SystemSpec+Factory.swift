@@ -24,21 +24,19 @@ extension SystemSpec {
     case .embedded: return try await embedded(options(on: hosts, for: plan), on: hosts, for: plan)
     case .attached: return try attached(on: hosts, for: plan)
     case .simulated:
-      throw CommandFailure(
-        ExitStatus.usage, "this command needs real nodes: use --system rabbitmq or embedded")
+      throw CommandFailure.usage("this command needs real nodes: use --system rabbitmq or embedded")
     }
   }
 
   private func options(on hosts: ReachedHosts?, for plan: TestPlan?) async throws -> ClusterOptions
   {
     if let netOctet, !NodeLayout.octets.contains(netOctet) {
-      throw CommandFailure(ExitStatus.usage, "--net-octet takes 1 to 254, not \(netOctet)")
+      throw CommandFailure.usage("--net-octet takes 1 to 254, not \(netOctet)")
     }
     var options = ClusterOptions(
       nodeExecutable: try Paths.nodeExecutable(), netOctet: netOctet, keepData: keepsData)
     if cuts == .nft, hosts == nil {
-      throw CommandFailure(
-        ExitStatus.usage, "--cuts nft needs a host for each node: add --hosts or --host")
+      throw CommandFailure.usage("--cuts nft needs a host for each node: add --hosts or --host")
     }
     options.cutsPackets = cuts == .nft
     options.disordersPackets = plan?.schedule.disordersPackets ?? false
@@ -55,7 +53,7 @@ extension SystemSpec {
     _ options: ClusterOptions, on hosts: ReachedHosts?, for plan: TestPlan?
   ) throws -> SystemFactory {
     if usesKhepri {
-      throw CommandFailure(ExitStatus.usage, "--khepri applies only to RabbitMQ: remove --system")
+      throw CommandFailure.usage("--khepri applies only to RabbitMQ: remove --system")
     }
     for bug in plantedBugs {
       _ = try known("bug", bug, among: PlantedBugs.allNames) { PlantedBugs(named: $0) }
@@ -87,8 +85,8 @@ extension SystemSpec {
       ("--attach-key", tls.key), ("--attach-name", tls.serverName),
     ].first { $0.1 != nil }
     if let given, disruption == nil, !addresses.contains(where: \.isEncrypted) {
-      throw CommandFailure(
-        ExitStatus.usage, "\(given.0) applies only to amqps:// addresses, and none was given")
+      throw CommandFailure.usage(
+        "\(given.0) applies only to amqps:// addresses, and none was given")
     }
     return { request in
       var options = AttachedSystem.Options(nodeExecutable: program, netOctet: netOctet)

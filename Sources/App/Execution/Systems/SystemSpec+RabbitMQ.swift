@@ -14,8 +14,8 @@ extension SystemSpec {
     _ chosen: ClusterOptions, on hosts: ReachedHosts?, for plan: TestPlan?
   ) async throws -> SystemFactory {
     guard plantedBugs.isEmpty else {
-      throw CommandFailure(
-        ExitStatus.usage, "--plant-bug applies only to the embedded broker: add --system embedded")
+      throw CommandFailure.usage(
+        "--plant-bug applies only to the embedded broker: add --system embedded")
     }
     let installation =
       hosts == nil ? try await RabbitMQInstallation.local(home: resolvedHome()) : nil
@@ -28,7 +28,7 @@ extension SystemSpec {
       try found.checkQueueTypes(of: plan)
       if let next = next ?? places.first?.next {
         if let refusal = next.refusal(ofDataFrom: found) {
-          throw CommandFailure(ExitStatus.usage, "--upgrade-to: \(refusal)")
+          throw CommandFailure.usage("--upgrade-to: \(refusal)")
         }
         try next.checkQueueTypes(of: plan)
       }
@@ -59,8 +59,7 @@ extension SystemSpec {
   package func resolvedHome() async throws -> String? {
     guard let version else { return home }
     guard home == nil else {
-      throw CommandFailure(
-        ExitStatus.usage, "use either --rabbitmq or --rabbitmq-home, not both")
+      throw CommandFailure.usage("use either --rabbitmq or --rabbitmq-home, not both")
     }
     return try await Self.home(of: version)
   }
@@ -102,8 +101,7 @@ extension RabbitMQInstallation {
   /// The RabbitMQ in a directory of this machine, or the installed one; throws if it is not there.
   package static func local(home: String?) async throws -> RabbitMQInstallation {
     if home?.isEmpty == true {
-      throw CommandFailure(
-        ExitStatus.usage, "--rabbitmq-home is empty: give a directory, or omit the option")
+      throw CommandFailure.usage("--rabbitmq-home is empty: give a directory, or omit the option")
     }
     do throws(SystemFailure) {
       // Nodes have another working directory.
@@ -133,11 +131,10 @@ extension RabbitMQInstallation {
     try plan.checkDeliveryLimits(onRabbitMQ: version)
     guard let missing = plan.queues.first(where: { !kinds.contains($0.kind) })?.kind else { return }
     if missing == .stream {
-      throw CommandFailure(ExitStatus.usage, "RabbitMQ \(version) has no streams: use 3.9 or later")
+      throw CommandFailure.usage("RabbitMQ \(version) has no streams: use 3.9 or later")
     }
     let end = RabbitMQFeatures.endOfMirrors
-    throw CommandFailure(
-      ExitStatus.usage,
+    throw CommandFailure.usage(
       "RabbitMQ \(version) has no \(missing.rawValue) queues, which were removed in \(end): use "
         + "--kinds classic,quorum, or a version before \(end)")
   }
@@ -149,8 +146,7 @@ extension TestPlan {
     guard version.hasPrefix("3."),
       let limit = queues.flatMap(\.declaredDeliveryLimits).first(where: { $0 < 0 })
     else { return }
-    throw CommandFailure(
-      ExitStatus.usage,
+    throw CommandFailure.usage(
       "delivery-limit=\(limit) turns the limit off only from RabbitMQ 4.0 on; \(version) would "
         + "drop every message at its first requeue: remove the setting")
   }

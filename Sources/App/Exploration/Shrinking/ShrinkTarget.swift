@@ -20,8 +20,7 @@ package struct ShrinkTarget: Sendable {
     let choices = Self.choices(in: run)
     guard let first = choices.first else {
       let reason = run.inconclusive.map { " (it was inconclusive: \($0))" } ?? ""
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "the run has no finding to shrink\(reason); pass a run that violated a required guarantee")
     }
     let selected = run.findings.first { $0.isOnlyCrash && $0.selector == choice }
@@ -45,8 +44,7 @@ package struct ShrinkTarget: Sendable {
     if let only = partial.first, partial.allSatisfy({ $0 == only }) { return only }
     let problem = partial.isEmpty ? "no finding matches" : "several findings match"
     let known = run.signatures.map { "\"\($0.text)\"" }.joined(separator: ", ")
-    throw CommandFailure(
-      ExitStatus.usage, "--finding: \(problem) \"\(text)\"; the run has \(known)")
+    throw CommandFailure.usage("--finding: \(problem) \"\(text)\"; the run has \(known)")
   }
 
   /// Whether a run tells which of its queues have the failure.

@@ -55,8 +55,7 @@ package struct NightEvidence: Sendable {
   /// resumed, merged or pruned; the signature of an outdated manifest is removed.
   package func writeManifest() throws -> RunCollection.Content {
     guard !isUnfinished else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(directory.path): the night has not ended; run stoat nightly again to finish it")
     }
     var content = try collection.content()

@@ -50,8 +50,7 @@ package final class NightRunner: Sendable {
     let searches = plan.cells.filter(\.isExploration).map(\.id)
     let planned = plan.runs.filter { !searches.contains($0.cell) }
     if let stranger = planned.first(where: { cells[$0.cell] == nil }) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "night \(night) has a run of the cell \(stranger.cell), which the nightly file does not "
           + "have; start another night with --new")
     }

@@ -14,8 +14,7 @@ struct ServedSite: Sendable {
 
   init(directory: String) throws {
     guard let root = LocalHost().resolvedPath(directory), Paths.isDirectory(root) else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(directory): no such directory; name a store of stoat nightly or a directory of runs")
     }
     if NightStore.isStore(root) { _ = try NightStore(existing: root) }

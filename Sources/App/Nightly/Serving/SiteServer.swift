@@ -58,8 +58,7 @@ package struct SiteServer: Sendable {
           channel.eventLoop.makeCompletedFuture { try Self.connection(over: channel) }
         }
     } catch let error as IOError where [EADDRINUSE, EACCES].contains(error.errnoCode) {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "cannot listen on \(address):\(port): \(systemMessage(error.errnoCode)); choose another "
           + "--port, or --port 0 for any free port")
     }

@@ -50,7 +50,7 @@ package struct NightChoice: Sendable {
     }
     let resumed: Night? = try nights.contains(id) ? store?.night(id) : nil
     if let problem = resumed?.mismatch(digest: planner.digest, shard: shard) {
-      throw CommandFailure(ExitStatus.usage, "cannot resume night \(id): \(problem)")
+      throw CommandFailure.usage("cannot resume night \(id): \(problem)")
     }
     self.id = id
     self.resumed = resumed

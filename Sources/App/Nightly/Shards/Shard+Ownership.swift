@@ -11,8 +11,7 @@ extension Shard {
     guard numbers.count == 2, let index = numbers[0], let count = numbers[1],
       (1...Self.maximumCount).contains(count), (1...count).contains(index)
     else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "--shard takes I/N with I from 1 to N and N at most \(Self.maximumCount), such as 2/4, "
           + "not \"\(text)\"")
     }

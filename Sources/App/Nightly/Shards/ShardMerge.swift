@@ -13,8 +13,7 @@ package enum ShardMerge {
     let shards = try ShardSearch(target: store, night: night).shards(in: sources)
     guard !shards.isEmpty else {
       let place = sources.isEmpty ? store.path + "/shards" : sources.joined(separator: ", ")
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "found no shard of \(night.map { "night \($0)" } ?? "a night") in \(place); only nights "
           + "that ran with --shard or --slurm can be merged")
     }

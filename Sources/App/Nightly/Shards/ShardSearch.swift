@@ -55,8 +55,7 @@ struct ShardSearch {
     } else {
       problem = "it is not a store and contains none"
     }
-    return CommandFailure(
-      ExitStatus.usage,
+    return CommandFailure.usage(
       "cannot merge \(path): \(problem); name the stores that stoat nightly --shard wrote")
   }
 

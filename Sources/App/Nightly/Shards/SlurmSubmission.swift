@@ -76,8 +76,7 @@ package struct SlurmSubmission: Sendable {
   /// The jobs of a store share a name, so Slurm itself knows whether any is left.
   private func unusedJobName(for store: NightStore) async throws -> String {
     guard !store.path.utf8.contains(UInt8(ascii: "\\")) else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "Slurm cannot write logs to a path with a backslash: \(store.path); choose another --store")
     }
     let digest = SHA256Digest.of(Array(RunLinks.canonical(store.path).utf8))
@@ -141,8 +140,7 @@ package struct SlurmSubmission: Sendable {
     let status = try own.night(night).status
     guard let shard = status.shard else { return nil }
     guard shard.count == shards else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "night \(night) was submitted with \(shard.count) shards; resume it with "
           + "--shards \(shard.count), or start another night with --new")
     }

@@ -37,8 +37,7 @@ extension NightStore {
     let found = salvage(id)
     if has(id), let failure = found.failures.first { throw failure }
     guard let night = found.night else {
-      throw CommandFailure(
-        ExitStatus.usage, "\(path) has no night \(id); its nights are in \(path)/nights")
+      throw CommandFailure.usage("\(path) has no night \(id); its nights are in \(path)/nights")
     }
     return night
   }

@@ -34,8 +34,7 @@ package struct NightStore: Sendable {
     self.path = try Self.normalized(path)
     guard Self.isStore(self.path) else {
       let problem = Paths.isDirectory(self.path) ? "it has no store.json" : "no such directory"
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(path): not a nightly store: \(problem); pass the --store directory of stoat nightly")
     }
     try StoreFile.store.read(marker) { _ in }
@@ -85,8 +84,7 @@ package struct NightStore: Sendable {
       guard let id = NightID(number == 1 ? day : "\(day)-\(number)") else { break }
       if !has(id) { return id }
     }
-    throw CommandFailure(
-      ExitStatus.usage, "\(path): no free ID for a night on \(day); choose one with --night")
+    throw CommandFailure.usage("\(path): no free ID for a night on \(day); choose one with --night")
   }
 
   /// Creates the night, or replaces its plan.
@@ -120,8 +118,7 @@ package struct NightStore: Sendable {
   private func create() throws {
     for name in ["index.html", "index.sqlite", "assets", "nights"]
     where DirectoryEntry("\(path)/\(name)") != .missing {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(path)/\(name) exists, and a new nightly store needs that name; move it away, or "
           + "choose another directory for the store")
     }
@@ -139,8 +136,7 @@ package struct NightStore: Sendable {
   private func checkLatest() throws {
     let entry = DirectoryEntry(latest)
     guard entry == .missing || entry == .link else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "\(latest) is not a symbolic link, and the store needs that name for its link to the "
           + "newest night; move it away, or choose another directory for the store")
     }
@@ -148,7 +144,7 @@ package struct NightStore: Sendable {
 
   private static func normalized(_ path: String) throws -> String {
     guard !path.isEmpty else {
-      throw CommandFailure(ExitStatus.usage, "the path of the store is empty; name a directory")
+      throw CommandFailure.usage("the path of the store is empty; name a directory")
     }
     let names = Paths.absolute(path).fields(separatedBy: "/").filter { $0 != "." }
     return "/" + names.joined(separator: "/")

@@ -107,13 +107,13 @@ struct ConfigurationTexts {
     }
     guard let names = Paths.readableEntries(of: path) else {
       let problem = "cannot read \(path): \(String(cString: strerror(errno)))"
-      throw CommandFailure(ExitStatus.usage, "\(place(of: entry, key: key)): \(problem)")
+      throw CommandFailure.usage("\(place(of: entry, key: key)): \(problem)")
     }
     let prefix = path.hasSuffix("/") ? path : path + "/"
     let files = names.filter { $0.hasSuffix(".conf") && !$0.hasBytePrefix(".") }.map { prefix + $0 }
     guard !files.isEmpty else {
-      throw CommandFailure(
-        ExitStatus.usage, "\(place(of: entry, key: key)): the directory \(path) has no *.conf file")
+      throw CommandFailure.usage(
+        "\(place(of: entry, key: key)): the directory \(path) has no *.conf file")
     }
     return try files.map { try read($0, for: entry, key: key) }
   }

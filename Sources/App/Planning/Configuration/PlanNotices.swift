@@ -1,4 +1,3 @@
-import Configurations
 import Operations
 import Environment
 package import Harness
@@ -21,7 +20,7 @@ package struct PlanNotices: Sendable {
   package mutating func add(_ plan: TestPlan) -> [String] {
     let new = plan.cluster.configuration.omitted.filter { omitted.insert($0).inserted }
     let groups = new.grouped(by: \.reason).map { entries in
-      (reason: entries[0].reason, keys: entries.grouped(by: \.key).map(\.[0].key))
+      (reason: entries[0].reason, keys: entries.map(\.key).uniqued())
     }
     var notices: [String] = []
     if !groups.isEmpty {

@@ -112,7 +112,7 @@ extension PlanOptions {
   package func checkPartitionHandling() throws {
     guard let problem = cluster.partitionHandlingProblem else { return }
     guard scenario.partitionHandling == .pauseIfAllDown else {
-      throw CommandFailure(ExitStatus.usage, "\(problem); pass them with --rabbitmq-conf")
+      throw CommandFailure.usage("\(problem); pass them with --rabbitmq-conf")
     }
     let error = DocumentError(
       key: "partition-handling", of: scenario, problem: "\(problem); add them under rabbitmq-conf")

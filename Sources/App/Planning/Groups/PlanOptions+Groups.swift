@@ -60,13 +60,12 @@ extension PlanOptions {
   /// bad usage if options caused it.
   func checkGroups() throws {
     guard !scenario.groupKinds(among: kinds).isEmpty else {
-      throw CommandFailure(
-        ExitStatus.usage,
+      throw CommandFailure.usage(
         "no group of the scenario \(scenario.name) has a queue type of this run: change --kinds")
     }
     guard let problem = groupProblem else { return }
     guard let unchanged = try? PlanOptions(scenario), unchanged.groupProblem?.text == problem.text
-    else { throw CommandFailure(ExitStatus.usage, problem.text) }
+    else { throw CommandFailure.usage(problem.text) }
     let error = DocumentError(key: problem.key, of: scenario, problem: problem.text)
     throw CommandFailure(ExitStatus.corrupt, error.description)
   }

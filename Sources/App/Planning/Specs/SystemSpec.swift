@@ -62,11 +62,10 @@ package struct SystemSpec: Hashable, Sendable {
   /// Throws if `--jobs` cannot have this value.
   package func checkWorkers(_ count: Int) throws {
     guard (1...64).contains(count) else {
-      throw CommandFailure(ExitStatus.usage, "--jobs takes 1 to 64, not \(count)")
+      throw CommandFailure.usage("--jobs takes 1 to 64, not \(count)")
     }
     if count == 1 || !isExclusive { return }
-    throw CommandFailure(
-      ExitStatus.usage,
+    throw CommandFailure.usage(
       "an attached cluster, remote hosts and --net-octet serve one run at a time: remove --jobs")
   }
 }

@@ -100,6 +100,6 @@ extension RabbitMQSystem: JointQueueInspection {
         query.expression, on: node, asking: "its queue status", timeout: Self.questionTimeout)
       return try query.answer(lines, layout, from: call.title(of: node))
     }
-    return Dictionary(uniqueKeysWithValues: zip(nodes, results))
+    return Dictionary(zip(nodes, results)) { $1 }
   }
 }

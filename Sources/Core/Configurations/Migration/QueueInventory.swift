@@ -201,21 +201,3 @@ package struct QueueInventory: Sendable {
     }
   }
 }
-
-extension Sequence {
-  /// The elements with equal keys together, in the order of their first appearance.
-  package func grouped<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
-    var positions: [Key: Int] = [:]
-    var groups: [[Element]] = []
-    for element in self {
-      let key = key(element)
-      if let position = positions[key] {
-        groups[position].append(element)
-      } else {
-        positions[key] = groups.count
-        groups.append([element])
-      }
-    }
-    return groups
-  }
-}

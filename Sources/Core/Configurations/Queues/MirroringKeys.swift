@@ -1,3 +1,4 @@
+import Environment
 import Harness
 import Operations
 
@@ -24,7 +25,7 @@ struct MirroringKeys {
 
   private var nodeNames: [String] {
     guard case .list(let values)? = policy["ha-params"] else { return [] }
-    return values.map(\.description).grouped(by: \.self).map { $0[0] }
+    return values.map(\.description).uniqued()
   }
 
   /// Whether the keys ask for more than one replica.

@@ -1,3 +1,4 @@
+import Environment
 package import Harness
 import Operations
 package import YAMLDocuments
@@ -176,7 +177,6 @@ package struct QueueProfile: Sendable {
           .definitions, key: "other policies (\(unused.count - Self.listedPolicies))",
           reason: "they apply to no test queue; --like QUEUE tests the policy of one of yours"))
     }
-    var seen: Set<OmittedSetting> = []
-    return (result + omitted).filter { seen.insert($0).inserted }
+    return (result + omitted).uniqued()
   }
 }
