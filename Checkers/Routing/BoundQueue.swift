@@ -82,7 +82,7 @@ struct BoundQueue: Sendable {
     return fences[message] != nil
   }
 
-  /// Whether its last audit should have covered a message published at this time.
+  /// Whether a classic queue's last audit should have covered a message published at this time.
   func owesAudit(since start: Instant, _ stability: ClusterStability) -> Bool {
     if stability.gone.contains(home) { return false }
     return isDurable

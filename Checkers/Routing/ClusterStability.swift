@@ -30,6 +30,8 @@ struct ClusterStability: Sendable {
   private var condition: ClusterCondition
   private var periods: [Disturbance] = []
   private var isDisturbed = false
+
+  private(set) var powerLosses: [Instant] = []
   /// By then the run has undone some faults without an event.
   private var isDraining = false
 
@@ -60,6 +62,8 @@ struct ClusterStability: Sendable {
       if kind?.stopsOrSeparatesNodes != false { period.failsNodes = true }
       if kind?.destroysData == true { period.destroysData = true }
       if kind == .powerLoss { period.losesPower = true }
+
+      if fault.completesPowerLoss { powerLosses.append(event.at) }
       if kind?.stopsNode == true { period.stopped.formUnion(fault.nodes) }
       periods.append(period)
     case .broker(let broker):

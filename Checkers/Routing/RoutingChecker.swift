@@ -158,7 +158,7 @@ package struct RoutingChecker: Checker {
       guard received == nil else { return tally.owed += 1 }
       guard let proof = message.isReturned && queue.isDurable ? end : queue.audit(after: span)
       else {
-        if queue.owesAudit(since: message.start, stability) { tally.unaudited += 1 }
+        if isReplicated || queue.owesAudit(since: message.start, stability) { tally.unaudited += 1 }
         return
       }
       let later =
@@ -172,7 +172,7 @@ package struct RoutingChecker: Checker {
           + (binding.isToRelay ? " through another exchange" : "") + " at \(since.text)", to: proof)
       guard later.contains(where: \.failsNodes) else { return tally.misroutes.add(missing) }
       missing.message = .foreign
-      tally.losses.addKeepingLatest(missing)
+      tally.losses.add(missing, distinguishedBy: stability.powerLosses)
     }
   }
 }

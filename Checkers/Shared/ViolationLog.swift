@@ -22,11 +22,20 @@ public struct ViolationLog: Sendable {
     if let witness, hasRoom { witnesses.append(witness) }
   }
 
-  /// Like `add`, but the witnesses always include the one that begins last. An exemption that ends
-  /// at some time can then be checked against them.
-  mutating func addKeepingLatest(_ witness: Witness) {
-    if !hasRoom, let last = witnesses.last, last.from < witness.from { witnesses.removeLast() }
-    add(witness)
+  /// Like `add`, but once the log is full, a witness that begins or ends between other `instants`
+  /// than all kept ones replaces a redundant one. An exemption that depends on those instants can
+  /// then be checked against the witnesses alone.
+  mutating func add(_ witness: Witness, distinguishedBy instants: [Instant]) {
+    defer { add(witness) }
+    if hasRoom || instants.isEmpty { return }
+    func periods(_ witness: Witness) -> [Int] {
+      [instants.count { $0 < witness.from }, instants.count { $0 <= witness.to }]
+    }
+    let kept = witnesses.map(periods)
+    guard !kept.contains(periods(witness)),
+      let redundant = kept.indices.last(where: { kept[..<$0].contains(kept[$0]) })
+    else { return }
+    witnesses.remove(at: redundant)
   }
 
   /// Counts the violations of another log after those of this one.

@@ -25,7 +25,7 @@ struct StreamAudit {
   private var orderedPairs = 0
   private var exemptions: [ExemptionCount] = []
 
-  init(_ log: StreamLog, criteria: Criteria) {
+  init(_ log: StreamLog, resends: Resends?, criteria: Criteria) {
     self.log = log
     (totals, damage) = (log.totals, log.damage)
     allowance = criteria.allowance(of: log.queue)
@@ -57,6 +57,11 @@ struct StreamAudit {
     totals[.unflagged].deliveries = totals.repeats
     totals.deliveries = totals.firstDeliveries + totals.repeats + totals.phantoms
     totals.settled = totals.deliveries
+
+    guard let resends else { return }
+    (totals.resent, totals.duplicatedByResend) = resends.count(of: log.queue) { message in
+      log.pages.place(of: message).map { log.messages[$0].copies > 0 } ?? false
+    }
   }
 
   /// Takes the messages of one channel in publish order.
@@ -147,11 +152,12 @@ struct StreamAudit {
       totals[wasRead ? Fate.delivered : .lost] += 1
       if wasRead { totals[.droppedUnacknowledged].messages += 1 }
       let history = wasRead ? "it was read at offset \(message.offset)" : "no reader received it"
-      return losses.addKeepingLatest(
+      return losses.add(
         Witness(
           message: message.id, from: message.publishedAt, to: wasRead ? end : overtakenAt ?? end,
           text:
-            "\(message.id) was confirmed, but the log on \(read.node) lacks it; \(history)")
+            "\(message.id) was confirmed, but the log on \(read.node) lacks it; \(history)"),
+        distinguishedBy: log.powerLosses
       )
     }
     if wasRemoved { exemptions.add(.streamRetention, hasEvidence: wasRead) }
@@ -176,7 +182,7 @@ struct StreamAudit {
     {
       return
     }
-    skips.addKeepingLatest(
+    skips.add(
       Witness(
         message: message.id, from: message.publishedAt, to: gap.at,
         text: """
@@ -184,7 +190,7 @@ struct StreamAudit {
           \(gap.offsets.lowerBound) but received \(gap.offsets.upperBound); offset \(offset) holds \
           \(message.id)
           """
-      ))
+      ), distinguishedBy: log.powerLosses)
   }
 
   /// `nodes` are those that must have had a final read.

@@ -25,6 +25,8 @@ package struct StreamChecker: Checker {
   private var publishes = OperationWindow<Publish?>()
   private var sessions: [SessionOpening?] = []
   private var isDraining = false
+
+  private var resends: Resends?
   private var nodes: [NodeID]
 
   package init(header: HistoryHeader, criteria: Criteria) {
@@ -32,6 +34,8 @@ package struct StreamChecker: Checker {
     self.criteria = criteria
     vacuity = VacuityGuard(criteria: criteria)
     nodes = header.nodes
+
+    if criteria.allowances.contains(where: \.resendsUnconfirmed) { resends = Resends() }
     for queue in header.queues {
       streams.append(queue.isStream ? logs.count : nil)
       if queue.isStream {
@@ -48,6 +52,8 @@ package struct StreamChecker: Checker {
   @inline(__always)
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
+
+    if !isDraining { resends?.observe(event.event) }
     switch event.event {
     case .invoked(let invocation):
       let publish = try invoke(invocation, at: event.at)
@@ -66,14 +72,12 @@ package struct StreamChecker: Checker {
       }
       try logs[stream].read(delivery.receipt, by: session, at: event.at)
     case .sessionOpened(let opening) where index.lists(opening.client):
-      let number = Int(opening.session.rawValue)
-      guard number < HistoryIndex.maximumSession else {
-        throw HistoryIndex.sessionLimitFailure(number)
-      }
-      sessions += repeatElement(nil, count: max(0, number + 1 - sessions.count))
+      let number = try sessions.place(of: opening.session, adding: nil)
       sessions[number] = opening
     case .fault(let fault) where FaultKind(rawValue: fault.name)?.isPermanent == true:
       nodes.removeAll(where: fault.nodes.contains)
+    case .fault(let fault) where fault.completesPowerLoss:
+      for stream in logs.indices { logs[stream].powerLosses.append(event.at) }
     case .phase(.drain): isDraining = true
     default: break
     }
@@ -98,12 +102,19 @@ package struct StreamChecker: Checker {
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
     var report = CheckerReport(findings: [], measures: [])
     for log in logs {
-      let audit = StreamAudit(log, criteria: criteria)
+      let audit = StreamAudit(log, resends: resends, criteria: criteria)
       try audit.totals.reconcile()
       report.findings += audit.findings(vacuity, nodes: nodes)
       report.measures += audit.totals.measures
       report.totals.append(audit.totals)
     }
     return report
+  }
+}
+
+extension FaultEvent {
+  /// Whether its nodes may have lost their unsynced data by now.
+  package var completesPowerLoss: Bool {
+    name == FaultKind.powerLoss.rawValue && [.proved, .unproved, .superseded].contains(stage)
   }
 }

@@ -50,6 +50,8 @@ struct StreamLog: Sendable {
 
   let queue: QueueID
   var messages: [Message] = []
+
+  var powerLosses: [Instant] = []
   private(set) var pages = MessagePages()
   /// By offset: the place of the message last read there, or -1.
   private(set) var entries: [Int32] = []
@@ -143,14 +145,14 @@ struct StreamLog: Sendable {
     if earlier == place { return }
     if earlier >= 0 {
       let old = messages[earlier]
-      conflicts.addKeepingLatest(
+      conflicts.add(
         Witness(
           message: old.id, from: min(old.publishedAt, messages[place].publishedAt), to: now,
           text: """
             offset \(offset) held \(old.id), but reader \(session.client.description) on \
             \(session.node) found \(receipt.message) there at \(now.text)
             """
-        ))
+        ), distinguishedBy: powerLosses)
     }
     entries[offset] = Int32(place)
     if messages[place].offset == offset { return }

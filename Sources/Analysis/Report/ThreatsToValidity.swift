@@ -57,8 +57,21 @@ struct ThreatsToValidity {
   }
 
   private var clients: String {
-    "**Clients do not fail over.** A client reconnects to the same node, and cannot publish while "
-      + "that node is down or partitioned. Applications that fail over see shorter outages."
+    if run.judgement.application != nil {
+      return "**Only the wire is observed.** Stoat sees neither a message that never left the "
+        + "application nor what a consumer did with one."
+    }
+    let choices = run.queues.map {
+      run.groupSettings(of: $0.description) ?? run.setting("client choices") ?? ""
+    }
+    let moving = choices.count { $0.contains("failover") }
+    if moving > 0 {
+      let clients = moving == choices.count ? "Clients" : "Some clients"
+      return "**\(clients) fail over.** They move to the next node when their connection ends. A "
+        + "load balancer may choose another node, or take longer."
+    }
+    return "**Clients do not fail over.** A client reconnects to the same node, and cannot publish "
+      + "while that node is down or partitioned. Applications that fail over see shorter outages."
   }
 
   private var kills: [String] {
@@ -112,7 +125,7 @@ struct ThreatsToValidity {
   private static func backlog(of run: RunResult) -> [String] {
     run.queues.compactMap { queue in
       guard let waiting = queue.count(.mostWaiting), let confirmed = queue.count(.confirmed),
-        waiting > 0, waiting * 20 >= confirmed
+        queue.kind != .stream, waiting > 0, waiting * 20 >= confirmed
       else { return nil }
       return run.label(of: queue).filter { !"*`".contains($0) }
         + " \(Readable.count(waiting)) of \(Readable.count(confirmed))"

@@ -27,7 +27,7 @@ struct Violation {
     if finding.guarantee == .exactlyOnceEffect, let text = queue.effectViolations { return text }
     let lost = queue.count(.lost) ?? finding.violations
     return finding.guarantee.violationSentence(
-      max(1, finding.violations), undelivered: lost >= finding.violations)
+      max(1, finding.violations), undelivered: lost >= finding.violations && queue.kind != .stream)
   }
 }
 

@@ -102,6 +102,29 @@ struct FaultSpanTests {
       !ThreatsToValidity(CompareResult(run: together)).untried.contains("several faults at once"))
   }
 
+  /// n1 and n2 lose power in turn, and later all nodes do.
+  @Test(arguments: [
+    (8.0, 7.0, true), (30, 29, false), (8, 40, false), (8, 59, true), (30, 59, true),
+  ])
+  func onlyAJointPowerLossExplainsALoss(second: Double, published: Double, isExplained: Bool) {
+    let run = Self.run([
+      ("power-loss", 1, [1], .proved), ("start", 3, [1], .proved),
+      ("power-loss", second, [2], .proved), ("start", second + 2, [2], .proved),
+      ("power-loss", 60, [1, 2, 3], .proved),
+    ])
+    let loss = Witness(
+      message: .foreign, from: SampleResult.at(published), to: SampleResult.at(published + 5),
+      text: "lost")
+    let finding = Finding(
+      guarantee: .atLeastOnce, queue: QueueID(0), judgement: .violated, violations: 1,
+      witnesses: [loss])
+    let stream = QueueResult(
+      description: QueueDescription(id: QueueID(0), name: "s", kind: .stream), required: [],
+      findings: [finding], measures: [])
+    let documented = DocumentedLosses(run, includesSplits: false)
+    #expect(documented.include(.atLeastOnce, of: stream) == isExplained)
+  }
+
   @Test func aFaultThatNeverBeganHasNoSpan() {
     #expect(Self.run([("isolate", 1, [1], nil), ("heal", 3, [], .proved)]).faultSpans.isEmpty)
   }

@@ -59,6 +59,9 @@ import Testing
       "s.yaml",
       "{name: s, summary: S., tail: 3s, steps: [{at: 1s, fault: reset-clients, target: n3}]}")
     try await stoat("compare --scenario s.yaml --failover --no-control --system " + system)
+    #expect(
+      try Paths.text(of: scratch.file("runs/latest/report.html")).contains("Clients fail over."))
+
     let history = try history()
     var nodes: [ClientID: [UInt32]] = [:]
     for case .sessionOpened(let opening) in history.events.map(\.event) {
@@ -67,6 +70,42 @@ import Testing
     for client in history.header.clients {
       #expect(nodes[client.id] == (client.node == NodeID(3) ? [3, 1] : [client.node.rawValue]))
     }
+  }
+
+  @Test func aLostRoutedMessageFailsALimitOnLosses() async throws {
+    let text = try await stoat(
+      "compare --system simulated --workload routing --scenario late-mirror --rate 20 --seed 1 "
+        + "--no-control --queue-types mirrored --expect mirrored:lost=0", exits: 1)
+    #expect(text.contains("binding-routes was violated") && !text.contains("lost none"))
+  }
+
+  @Test func aReplicatedQueueIsAuditedAfterItsNodeIsLost() async throws {
+    try await stoat(
+      "compare --system simulated --workload routing --scenario node-lost --queue-types quorum "
+        + "--no-control --seed 1")
+    var audited: Set<Int> = []
+    for case .broker(let event) in try history().events.map(\.event) {
+      guard case .churn(let operation)? = event.evidence else { continue }
+      if operation.routing?.function == .receive { audited.insert(operation.number) }
+    }
+    #expect(audited == Set(0..<6))
+  }
+
+  @Test func aCutOfClientsThatHaveMovedSaysSo() async throws {
+    try scratch.write(
+      "s.yaml",
+      "{name: s, summary: S., tail: 3s, steps: [{at: 1s, fault: reset-clients, target: n1}, "
+        + "{after: 3s, fault: cut-clients, target: n1}, {after: 3s, fault: heal}]}")
+    let text = try await stoat(
+      "compare --system simulated --scenario s.yaml --failover --no-control", exits: 2)
+    #expect(text.contains("the target has no clients"))
+  }
+
+  @Test func onlyAConsumerTimeoutLetsTwoConsumersHoldAMessage() async throws {
+    let line = "plan --scenario none --queue-types quorum --stay-connected"
+    #expect(try await stoat(line).contains("exclusive-hold"))
+    let timed = try await stoat(line + " --queue-arg x-consumer-timeout=1000")
+    #expect(!timed.contains(#""exclusive-hold""#))
   }
 
   @Test func aPartitionOfRabbitMQCutsStreamReplication() async throws {

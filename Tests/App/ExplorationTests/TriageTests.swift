@@ -169,6 +169,11 @@ import Testing
     #expect(match.text.hasSuffix("at-least-once has no known match."))
   }
 
+  @Test(arguments: QueueKind.allCases) func aRoutingBugMatchesAnyQueueType(kind: QueueKind) {
+    let match = KnownMatch(finding("binding-routes", in: kind), version: "4.0.5") { $0 == .khepri }
+    #expect(match.bugs.map(\.scenario) == ["sibling-unbind"])
+  }
+
   @Test func aCrashMatchesOnlyByItsSite() {
     let sites = ["rabbit_channel:handle_deliver0/4", "rabbit_channel:other/1"]
     let bugs = sites.map { site in

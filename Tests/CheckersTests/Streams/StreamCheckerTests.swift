@@ -98,6 +98,23 @@ import Testing
     #expect(violated(model) == [.atLeastOnce, .stableOffsets])
   }
 
+  /// The first publisher's losses around each power loss would fill the log of witnesses.
+  @Test(arguments: [5, 121, 291]) func powerLossesHideNoOtherLoss(offset: Int) {
+    var model = StreamModel(messages: 300)
+    model.powerLosses = [100, 200]
+    for lost in [40..<100, 140..<200, offset..<offset + 1] { model.remove(lost) }
+    let finding = model.check().findings[0]
+    #expect(finding.violations == 121 && finding.witnesses.count < 30)
+    #expect(finding.witnesses.contains { $0.message == model.log[offset].message })
+  }
+
+  @Test func aResendIsCounted() {
+    var model = StreamModel(messages: 10)
+    (model.resends, model.publishes[2].outcome) = (true, .info(.timeout))
+    let totals = model.check().totals[0]
+    #expect([totals.resent, totals.duplicatedByResend] == [1, 1])
+  }
+
   @Test func anUnfinishedFinalReadProvesNothing() {
     var model = Retention.none.model
     model.remove(70..<101, from: [3])

@@ -26,6 +26,10 @@ struct StreamModel {
   var readers: [Reader] = []
   var arguments: QueueSettings = [:]
 
+  /// The seconds at which all nodes lose power.
+  var powerLosses: [Int] = []
+  var resends = false
+
   /// A correct stream. With a seed it has failed publishes, duplicates, unused offsets and readers
   /// that resume.
   init(messages: Int, seed: UInt64? = nil) {
@@ -92,6 +96,14 @@ struct StreamModel {
     for (message, outcome) in publishes {
       perform(.publish(message), by: message.client, outcome)
       now = now + .seconds(1)
+
+      for second in powerLosses where now == .zero + .seconds(second) {
+        add(
+          .fault(
+            FaultEvent(
+              fault: FaultID(UInt32(second)), name: "power-loss", stage: .proved,
+              nodes: [NodeID(1), NodeID(2)], detail: "")))
+      }
     }
     for (client, reader) in zip(UInt32(3)..., readers) {
       if client == 5 {
@@ -130,6 +142,7 @@ struct StreamModel {
     var criteria = Criteria(minimumConfirmed: 0, unavailabilityBound: .seconds(60))
     criteria.allowances = [QueueAllowance(queue: Self.queue)]
     criteria.allowances[0].retention = StreamRetention(plan, largestBody: 488)
+    criteria.allowances[0].resendsUnconfirmed = resends
     return CheckerSuite.check(history, criteria: criteria, checkers: checkers)
   }
 

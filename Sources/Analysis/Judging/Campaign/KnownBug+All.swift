@@ -7,6 +7,18 @@ extension KnownBug {
 
   /// Their scenarios are in docs/reports, and not in the library.
   package static let foundBySearch = [
+
+    KnownBug(
+      scenario: "stream-replica-after-power-loss", queueType: .stream,
+      title: "A stream replica with several segments does not start after a power loss",
+      links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
+      cause: "Inferred from logs.", symptoms: [.eventualDrain], conditions: [.fault(.powerLoss)]),
+    KnownBug(
+      scenario: "publisher-after-same-leader",
+      title: "Recent publishers get no confirms after their leader is elected again",
+      links: [], versions: "seen on 4.3.6", since: [4, 3], isCauseConfirmed: false,
+      cause: "Inferred from logs and source.", symptoms: [.progress],
+      conditions: [.fault(.powerLoss), .stall([.noConfirms])]),
     KnownBug(
       scenario: "exclusive-deleted-on-node-up",
       title: "A live exclusive queue is deleted, and crashes when it is declared again",

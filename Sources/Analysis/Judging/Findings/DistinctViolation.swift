@@ -115,7 +115,7 @@ package struct DistinctViolation {
   /// nil if it does not. For a loss this is when the message was published.
   package func timing(among faults: [FaultSpan]) -> String? {
     guard let witness = finding.witnesses.first else { return nil }
-    let looksAhead = isLoss || finding.guarantee == .boundedUnavailability
+    let looksAhead = isLoss || [.boundedUnavailability, .routing].contains(finding.guarantee)
     let instant = looksAhead ? witness.from : witness.to
     let verified = faults.filter(\.isProved).sorted { $0.from < $1.from }
     if let fault = verified.last(where: { $0.overlaps(instant, instant) }) {

@@ -1,3 +1,4 @@
+import Checkers
 import Environment
 import Harness
 import Operations
@@ -7,13 +8,16 @@ struct DocumentedLosses {
   /// What a mirrored queue also violates with a leader on each side of a partition.
   private static let splits: [Guarantee] = [.singleActive, .linearizableFIFO, .linearizableBag]
 
+  /// How long a stream replica is given to catch up in a cluster without faults.
+  private static let catchUp = Duration.seconds(10)
+
   /// From when on nodes may have stopped or been separated; nil if they never were.
   private let failedFrom: Instant?
   /// The classic queues of the embedded broker sync before they confirm.
   private let includesClassic: Bool
   private let includesSplits: Bool
-  /// The end of the last power loss; nil unless a majority of the nodes has had one.
-  private let powerLostAt: Instant?
+  /// The power losses after which a majority of the nodes lacked their unsynced data.
+  private let outages: [Instant]
 
   init(_ run: RunResult, includesSplits: Bool) {
     let began = run.timeline.faults.filter { $0.event.stage == .began }
@@ -31,19 +35,29 @@ struct DocumentedLosses {
     }
     includesClassic = !run.identity.isOwnBroker
     self.includesSplits = includesSplits
-    let outages = run.timeline.faults.filter {
-      $0.event.name == FaultKind.powerLoss.rawValue
-        && [.proved, .unproved, .superseded].contains($0.event.stage)
+    outages = Self.majorityOutages(in: run)
+  }
+
+  /// Power losses add up unless the replicas could catch up between them.
+  private static func majorityOutages(in run: RunResult) -> [Instant] {
+    let losses = run.timeline.faults.filter(\.event.completesPowerLoss)
+    if losses.isEmpty { return [] }
+    let spans = run.faultSpans
+    let recoveries = spans.compactMap(\.over).filter { start in
+      !spans.contains { $0.overlaps(start + .nanoseconds(1), start + catchUp) }
     }
-    let hitMajority = Set(outages.flatMap(\.event.nodes)).count * 2 > run.cluster.nodes
-    powerLostAt = hitMajority ? outages.last?.at : nil
+    return losses.map(\.at).filter { now in
+      let since = recoveries.filter { $0 < now }.max() ?? .zero
+      let nodes = losses.filter { $0.at >= since && $0.at <= now }.flatMap(\.event.nodes)
+      return Set(nodes).count * 2 > run.cluster.nodes
+    }
   }
 
   /// A reader that was ahead of a truncated log waits until the log has reached its offset again.
   /// One that hangs for another reason fails the drain.
   private func includesStalledReaders(of stream: QueueResult) -> Bool {
     let symptoms = [LivenessSymptom.starvedConsumer, .noDeliveries].map(\.rawValue)
-    guard let powerLostAt, let stalls = stream.finding(.progress)?.witnesses,
+    guard let powerLostAt = outages.first, let stalls = stream.finding(.progress)?.witnesses,
       stream.count(.droppedUnacknowledged) ?? 0 > 0, include(.atLeastOnce, of: stream)
     else { return false }
     return stalls.allSatisfy {
@@ -55,12 +69,12 @@ struct DocumentedLosses {
   func include(_ guarantee: Guarantee, of queue: QueueResult) -> Bool {
     if queue.kind == .stream {
       if guarantee == .progress { return includesStalledReaders(of: queue) }
-      // Streams confirm without a sync. The witnesses include the last message to be published.
-      guard let powerLostAt, let witnesses = queue.finding(guarantee)?.witnesses,
+      // Streams confirm without a sync. The witnesses cover each period between power losses.
+      guard !outages.isEmpty, let witnesses = queue.finding(guarantee)?.witnesses,
         [.atLeastOnce, .stableOffsets, .noSkips, .routing].contains(guarantee)
       else { return false }
-      return witnesses.allSatisfy {
-        $0.message != nil && $0.from <= powerLostAt && $0.to >= powerLostAt
+      return witnesses.allSatisfy { witness in
+        witness.message != nil && outages.contains { witness.from <= $0 && $0 <= witness.to }
       }
     }
     guard let failedFrom, queue.kind == .mirrored || (queue.kind == .plain && includesClassic),

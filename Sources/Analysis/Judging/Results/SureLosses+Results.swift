@@ -58,6 +58,10 @@ extension RunResult {
   /// The same of one queue.
   package func doubtAboutMoreLosses(of queue: QueueResult) -> String? {
     if let shortcoming = judgement.shortcomings.first { return shortcoming }
+    if queue.violates(.routing) { return "binding-routes was violated, which is counted apart" }
+    if case .unknown(let reason)? = queue.finding(.routing)?.judgement {
+      return "binding-routes is unknown, since \(reason)"
+    }
     let promise = Guarantee.atLeastOnce.rawValue
     switch judgement.judgement(of: .atLeastOnce, for: queue) {
     case .held: return nil

@@ -16,8 +16,11 @@ struct KnownMatch: Hashable, Sendable {
     let matching = (KnownBug.all + KnownBug.foundBySearch).filter { bug in
       guard bug.affects(version), bug.conditions.allSatisfy(holds) else { return false }
       if let site = bug.crashSite { return sites.contains { $0.contains(site) } }
+      // Bindings are the same for all queue types.
+      let fitsType =
+        bug.symptoms == [.routing] || [nil, bug.queueType].contains(finding.signature.queueType)
       // A stall or a partition does not explain a loss beside it.
-      return [nil, bug.queueType].contains(finding.signature.queueType)
+      return fitsType
         && bug.symptoms.contains { symptom in
           finding.symptom.guarantee == symptom.rawValue
             || (finding.isOnlyStall && finding.others.contains(symptom.rawValue))

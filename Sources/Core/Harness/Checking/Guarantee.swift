@@ -262,7 +262,7 @@ extension GuaranteeFacts {
     promise: "a confirmed message reaches exactly the queues that are bound for it",
     needs: "the workload `routing`",
     violation: "# message missed a bound queue, or reached one that was not bound.",
-    "# messages missed a bound queue, or reached one that was not bound.",
+    "# times, a message missed a bound queue, or reached one that was not bound.",
     excerpt: ExcerptRules(
       .none, reducing: .nothing("a route depends on every earlier change of the bindings"),
       keeps: .faults))

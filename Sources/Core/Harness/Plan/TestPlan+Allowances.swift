@@ -89,7 +89,18 @@ extension TestPlan {
         "Publishers resend unconfirmed messages, so consumers may receive a message more than "
           + "once, without the redelivered flag.")
     }
+    if queues.contains(where: keepsTimedOutConsumers) {
+      sentences.append(
+        "A consumer that stays connected after its timeout may hold a message that was requeued.")
+    }
     return sentences
+  }
+
+  private func keepsTimedOutConsumers(_ queue: QueuePlan) -> Bool {
+    guard traffic(of: queue.id).staysCancelled else { return false }
+    let keys = cluster.configuration.settings.map(\.key) + cluster.configuration.advanced.map(\.key)
+    return keys.contains("consumer_timeout") || queue.options.arguments["x-consumer-timeout"] != nil
+      || queue.policy["consumer-timeout"] != nil
   }
 
   /// Stops requiring the guarantees that a policy or client choice may leave untested. They stay
@@ -97,8 +108,7 @@ extension TestPlan {
   package mutating func adaptRequirements() {
     for place in queues.indices {
       let allowance = self.allowance(of: queues[place])
-      // A broker that cancels a consumer may requeue what it holds.
-      if traffic(of: queues[place].id).staysCancelled {
+      if keepsTimedOutConsumers(queues[place]) {
         queues[place].claimed.removeAll { $0 == .exclusiveHold }
       }
       var untestable: [Guarantee] = []

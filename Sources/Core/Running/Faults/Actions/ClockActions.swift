@@ -60,7 +60,10 @@ struct SkewClocks: FaultAction {
   {
     let tolerance = min(skew.magnitude / 3, .seconds(1))
     var readings: [[Duration]] = nodes.map { _ in [] }
-    return await context.repeatUntilEvidence { () async throws(SystemFailure) in
+
+    // One reading can take seconds, and shows only one of a strobe's offsets.
+    let limit = context.evidenceWithin * (skew.offsets.count > 1 ? 3 : 1)
+    return await context.repeatUntilEvidence(within: limit) { () async throws(SystemFailure) in
       var seen = Sighting(true, nodes.isEmpty ? "no target is running" : "")
       for (index, node) in nodes.enumerated() {
         let latest = try await clocks.clockOffset(of: node)

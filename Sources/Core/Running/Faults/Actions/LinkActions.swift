@@ -30,10 +30,16 @@ struct CutLinks: FaultAction {
     let isAlone = onlyStream || links.dropsPackets
     let back = isAlone ? [] : ways.map(\.reversed).filter { !ways.contains($0) }
     return {
-      await look(links, ways + back, wanted: "stalled", of: step.id) { probe in
+      var seen = await look(links, ways + back, wanted: "stalled", of: step.id) { probe in
         probe.stalled == probe.ways && probe.passedBytes == 0
           && (probe.heldBytes > 0 || probe.reportedDown == probe.ways)
       }
+      if !seen.isProved, step.fault.kind == .cutClients,
+        seen.evidence?.figures.contains(FaultFigure(.connections, 0)) == true
+      {
+        seen.words += "; the target has no clients (after a failover they do not return)"
+      }
+      return seen
     }
   }
 
