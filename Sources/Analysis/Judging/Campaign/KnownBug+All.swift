@@ -7,6 +7,12 @@ extension KnownBug {
 
   /// Their scenarios are in docs/reports, and not in the library.
   package static let foundBySearch = [
+    KnownBug(
+      scenario: "stream-small-segments", queueType: .stream,
+      title: "A reader of a stream with small segments crashes its channel",
+      links: [], versions: "seen on 4.3.6", since: [4, 2], isCauseConfirmed: false,
+      cause: "It does not occur without read-ahead.", symptoms: [.cleanLogs],
+      crashSite: "osiris_log:parse_header"),
 
     KnownBug(
       scenario: "stream-replica-after-power-loss", queueType: .stream,
