@@ -17,7 +17,7 @@ struct EmptyAnswers: Sendable {
     var sweep = EmptySweep(
       from: all.map(\.from).sorted(), to: all.map(\.to).sorted(), hidden: hidden,
       starts: queue.empties.map(\.invokedAt).sorted())
-    // By answer: the messages that its own channel had given back before it asked.
+    // Per empty reply: the messages that its channel had requeued before the get.
     let passedByAnswer = Dictionary(grouping: spans.passedOver) { Int($0.back.foundEmpty) }
     let order = queue.empties.indices.sorted {
       (queue.empties[$0].endedAt, $0) < (queue.empties[$1].endedAt, $1)

@@ -102,7 +102,7 @@ enum OperatorCommand {
   }
 
   /// What `rabbitmqctl forget_cluster_node` does. Before 4.2.6 it removes the node from the cluster
-  /// first and from its quorum queues afterwards. Stream replicas go in every version: one that is
+  /// first and from its quorum queues afterwards. Stream replicas are always deleted: one that is
   /// started again in the blank data directory would keep the node from joining.
   static func forget(_ node: String, on version: String) -> String {
     let shrinksFirst = BrokerRelease(version)?.isAtLeast(4, 2, 6) ?? true
