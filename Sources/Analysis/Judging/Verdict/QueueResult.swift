@@ -17,6 +17,8 @@ package struct QueueResult: Hashable, Sendable {
   /// The ledger's account, whose figures are among the measures; nil where that did not run or the
   /// result comes from a file.
   package var totals: LedgerTotals?
+  /// What became of each confirmed message; nil if the result comes from a file.
+  package var account: QueueAccount?
   /// Availability by side, whose figures are among the measures; likewise.
   package var availability: [AvailabilitySummary] = []
   /// Nil without publishes, for imported histories, and in results of earlier releases.

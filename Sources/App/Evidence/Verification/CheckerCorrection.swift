@@ -10,6 +10,8 @@ import Store
 /// Only these excuse a difference in `stoat verify`. Undoing a correction turns today's result into
 /// the earlier one. A change to what a checker counts or decides needs a new case here.
 enum CheckerCorrection: Hashable, Sendable {
+  // Made after the fourth release.
+  case accountRules
   // Made after the third release.
   case evidenceRules
   // Made after the second release.
@@ -23,20 +25,25 @@ enum CheckerCorrection: Hashable, Sendable {
   /// The first release wrote history format 1 and no digest of the history. The format of the
   /// history decides, not a version that the results or the environment claim.
   static func made(since recorded: CompareResult, historyFormat: Int) -> [CheckerCorrection] {
-    if recorded.rules >= .evidence { return [] }
+    if recorded.rules >= .account { return [] }
+    if recorded.rules == .evidence { return [.accountRules] }
     guard historyFormat == 1, recorded.run.identity.historyDigest.isEmpty else {
-      return [.evidenceRules, .addedLiveness, .requeuePolicy, .timeLimits, .unreachableHolders]
+      return [
+        .accountRules, .evidenceRules, .addedLiveness, .requeuePolicy, .timeLimits,
+        .unreachableHolders,
+      ]
     }
     return [
-      .evidenceRules, .addedLiveness, .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad,
-      .overtakingRules,
-      .sendOrder, .unreachableHolders,
-      .possibleLosses, .exerciseRules, .witnessChoice,
+      .accountRules, .evidenceRules, .addedLiveness, .addedFigures, .recoveryTimes, .brokerEvents,
+      .shortLoad, .overtakingRules, .sendOrder, .unreachableHolders, .possibleLosses,
+      .exerciseRules, .witnessChoice,
     ]
   }
 
   var summary: String {
     switch self {
+    case .accountRules:
+      "a late confirm is a confirm, and every confirmed message must be accounted for"
     case .evidenceRules:
       "an exemption needs evidence, a shrinking backlog is not a violation, and latency limits "
         + "count failed publishes"
@@ -61,9 +68,8 @@ enum CheckerCorrection: Hashable, Sendable {
   /// recorded answer where the history has what the change was about, so it remains unconfirmed.
   var isReproduced: Bool {
     switch self {
-    case .evidenceRules, .addedLiveness, .requeuePolicy, .timeLimits, .addedFigures, .recoveryTimes,
-      .brokerEvents,
-      .shortLoad:
+    case .accountRules, .evidenceRules, .addedLiveness, .requeuePolicy, .timeLimits, .addedFigures,
+      .recoveryTimes, .brokerEvents, .shortLoad:
       true
     case .exerciseRules, .overtakingRules, .sendOrder, .possibleLosses, .witnessChoice,
       .unreachableHolders:
@@ -74,6 +80,7 @@ enum CheckerCorrection: Hashable, Sendable {
   func undo(in result: inout CompareResult, of recheck: ResultRecheck) throws {
     // Reading results.json gives a term the earlier rule if it was recorded as not met.
     if self == .timeLimits { result.expectation = recheck.recorded.expectation }
+    if self == .accountRules { result.rules = .evidence }
     if self == .evidenceRules { result.rules = .possibility }
     try undo(in: &result.run, of: recheck.run)
     if var control = result.control, let rechecked = recheck.control {
@@ -87,7 +94,8 @@ enum CheckerCorrection: Hashable, Sendable {
     switch self {
     case .requeuePolicy: try Self.requeueToTheBack(in: &result, of: run)
     case .timeLimits: break
-    case .evidenceRules: try Self.judgeWithoutEvidence(&result, of: run)
+    case .accountRules: try Self.judge(&result, of: run, by: .evidence)
+    case .evidenceRules: try Self.judge(&result, of: run, by: .possibility)
     case .unreachableHolders: Self.acceptRepeats(in: &result, recorded: run.recorded)
     case .addedLiveness: result.removeLiveness(absentFrom: run.recorded, keepingViolations: false)
     case .addedFigures: first.removeAddedFigures(from: &result)
@@ -102,9 +110,11 @@ enum CheckerCorrection: Hashable, Sendable {
     }
   }
 
-  private static func judgeWithoutEvidence(_ result: inout RunResult, of run: RecheckedRun) throws {
+  private static func judge(
+    _ result: inout RunResult, of run: RecheckedRun, by rules: RulesVersion
+  ) throws {
     var check = try HistoryCheck(ofDirectory: run.directory.path)
-    check.rules = .possibility
+    check.rules = rules
     let earlier = try check.judged().run.queues
     for (place, queue) in earlier.enumerated() {
       let today = run.judged.run.queues[place]

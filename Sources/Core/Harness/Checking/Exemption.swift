@@ -95,8 +95,10 @@ package enum RulesVersion: Int, Comparable, Sendable {
   case possibility = 1
   /// An exemption needs evidence, and is bounded by its cause.
   case evidence = 2
+  /// Every confirmed message is accounted for, however late its confirm was.
+  case account = 3
 
-  package static let current = evidence
+  package static let current = account
 
   package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 }
