@@ -23,6 +23,7 @@ final class ChurnLoop {
   private let sink: (TimedEvent) -> Void
   private var churners: [any SideClient]
   private var sessions: [any BrokerSession] = []
+  private var lateAnswers: [LateSideAnswers]
   private var inbox = Deque<(index: Int, event: SessionEvent)>()
   private var isProcessing = false
   /// Called when `nextWake` may have changed.
@@ -35,6 +36,7 @@ final class ChurnLoop {
     self.now = now
     self.sink = sink
     churners = clients
+    lateAnswers = clients.map { _ in LateSideAnswers() }
     for index in churners.indices {
       let failover = Failover(
         from: clients[index].description.node, among: clients[index].failoverNodes)
@@ -86,7 +88,8 @@ final class ChurnLoop {
     repeat {
       while let (index, event) = inbox.popFirst() {
         let actions = churners[index].receive(event, at: now())
-        perform(actions, for: index)
+        let late = lateAnswers[index].observe(event, actions: actions)
+        perform(late.map(QueueChurner.Action.record) + actions, for: index)
       }
       for index in churners.indices {
         let actions = churners[index].advance(at: now())
