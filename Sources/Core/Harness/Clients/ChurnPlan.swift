@@ -23,6 +23,8 @@ package struct ChurnPlan: Sendable {
   package var interval: Duration
   /// Whether the session gets with `no-ack`.
   package var acknowledgesAutomatically = false
+  /// The nodes among which the client moves when its own is gone; empty if it stays.
+  var failoverNodes: [NodeID] = []
 
   package init(
     template: QueuePlan, node: NodeID, durability: Durability, queues: Int, messages: Int,

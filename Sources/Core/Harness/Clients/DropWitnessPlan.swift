@@ -5,7 +5,13 @@ import Operations
 /// Dead-lettering is at most once, so each node has its own classic queue, and all get every dead
 /// letter. A message's ID tells its queue, except after a fan-out: the queues that share messages
 /// have different routing keys, which are numbered by `lane`.
+///
+/// At-least-once dead-lettering waits for every target, so the queue of a node that never returns
+/// would block it. In such a run, its witnesses share one quorum queue.
 package struct DropWitnessPlan: Sendable {
+  /// The lanes from this one on have a quorum queue.
+  private static let firstReplicatedLane = 1_000_000
+
   private let plan: TestPlan
   private var lanes: [QueueID: Int] = [:]
 
@@ -21,8 +27,11 @@ package struct DropWitnessPlan: Sendable {
         continue
       }
       let group = queue.options.fanOut
-      lanes[queue.id] =
+      let lane =
         group == nil ? 0 : plan.queues.count { $0.options.fanOut == group && $0.id < queue.id }
+      let isReplicated =
+        queue.kind == .quorum && queue.options.deadLettersSurely && plan.schedule.losesNode
+      lanes[queue.id] = isReplicated ? Self.firstReplicatedLane + lane : lane
     }
     if lanes.isEmpty { return nil }
   }
@@ -62,9 +71,11 @@ package struct DropWitnessPlan: Sendable {
       }
       for node in plan.nodes {
         let key = Self.routingKey(lane: lane)
+        let isReplicated = lane >= Self.firstReplicatedLane
         let queue = QueuePlan(
-          id: model.id, name: "\(key).\(node)", kind: .plain, mirroring: model.mirroring,
-          groupSize: 0, required: [])
+          id: model.id, name: isReplicated ? key : "\(key).\(node)",
+          kind: isReplicated ? .quorum : .plain, mirroring: model.mirroring,
+          groupSize: isReplicated ? plan.cluster.nodes : 0, required: [])
         clients[0].witnesses.append(
           DropWitness(
             queue: queue, routingKey: key, node: node,

@@ -22,8 +22,8 @@ struct QueueChurner: SideClient, Sendable {
   static let firstClient: UInt32 = 1 << 31
 
   var description: ClientDescription
-  /// Its node is part of the identity of its queues.
-  let failoverNodes: [NodeID] = []
+  /// Its queues and events keep the name of its first node.
+  var failoverNodes: [NodeID] { plan.failoverNodes }
   let isPreparing = false
   private let plan: ChurnPlan
   private var schedule: ChurnSchedule

@@ -128,3 +128,8 @@ extension FaultSchedule {
     }
   }
 }
+
+extension FaultSchedule {
+  /// Whether a node never returns.
+  var losesNode: Bool { steps.contains { $0.fault.kind.isPermanent } }
+}

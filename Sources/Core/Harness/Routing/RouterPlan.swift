@@ -51,7 +51,6 @@ extension [ClientPlan] {
         "the workload \(plan.workload.name) needs clients, and queues that keep every message; "
         + "remove --auto-ack, --transient, and any TTL, length limit or retention"
     }
-    let losesNode = plan.schedule.steps.contains { $0.fault.kind.isPermanent }
     for var queue in plan.queues {
       if queue.groupSize == 0 { queue.groupSize = plan.cluster.nodes }
       for (number, var router) in plan.nodes.flatMap({ workload.routers(of: queue, on: $0) })
@@ -60,7 +59,8 @@ extension [ClientPlan] {
         router.seed = plan.seed &+ UInt64(number) << 32
         router.settlingTime = plan.routeSettlingTime
         // A replicated queue outlives its router's node, and must still be audited.
-        let outlivesNode = losesNode && router.lifetime == .durable && queue.kind.usesMajority
+        let outlivesNode =
+          plan.schedule.losesNode && router.lifetime == .durable && queue.kind.usesMajority
         if plan.traffic.failsOver || outlivesNode { router.failoverNodes = plan.nodes }
         self[0].routers.append(router)
       }
