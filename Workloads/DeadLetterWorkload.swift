@@ -23,8 +23,8 @@ public struct DeadLetterWorkload: Workload {
       .share("discarded-per-mille", 100, "deliveries discarded by basic.nack"),
     ]
 
-  /// That every message arrives only of quorum queues that are told to see to it: no other promises
-  /// that of dead letters. At-least-once and dead-letters are reported all the same.
+  /// Every queue requires `at-least-once`. Only quorum queues with the at-least-once strategy also
+  /// require `dead-letters`; the others may lose a dead letter when a node fails.
   ///
   /// A queue for dead letters gets them in any order, and perhaps twice if something fails.
   public static func requirements(of queue: QueuePlan, isFaulted: Bool) -> Requirements {
@@ -34,7 +34,7 @@ public struct DeadLetterWorkload: Workload {
       return Requirements(claimed: [.integrity] + calm)
     }
     let isSure = queue.kind == .quorum && queue.options.deadLettersSurely
-    let promised: [Guarantee] = isSure ? [.atLeastOnce, .deadLetters] : []
+    let promised: [Guarantee] = isSure ? [.atLeastOnce, .deadLetters] : [.atLeastOnce]
     return Requirements(
       required: promised + [.integrity, .confirmProtocol, .eventualDrain], claimed: usual.claimed)
   }

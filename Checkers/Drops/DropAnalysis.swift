@@ -192,6 +192,10 @@ struct DropAnalysis: Sendable {
 extension Exemption {
   /// The outcome of a missing message that it explains.
   var fate: Fate {
-    self == .automaticAcks || self == .transientMessages ? .lostByClientChoice : .droppedByPolicy
+    switch self {
+    case .automaticAcks, .transientMessages, .deletedQueue, .transientQueue: .lostByClientChoice
+    case .destroyedReplicas, .undoneDeclare: .undrained
+    default: .droppedByPolicy
+    }
   }
 }

@@ -163,6 +163,13 @@ struct DropLog: Sendable {
     }
   }
 
+  mutating func confirm(_ late: LateConfirm) {
+    guard let queue = try? index.place(of: late.queue),
+      let place = queues[queue].places[late.message]
+    else { return }
+    queues[queue].traces[place].confirmedAt = late.at.nanoseconds
+  }
+
   /// Collects the dequeues that never got an answer; called once, after the last event.
   mutating func finish() {
     for number in dequeues {

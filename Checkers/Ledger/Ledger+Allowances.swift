@@ -25,6 +25,25 @@ extension Ledger {
         ExemptionCount($0, count: 1, hasEvidence: analysis.proven.contains(number))
       }
     }
+    allowHandovers(&tallies, in: log)
+  }
+
+  private mutating func allowHandovers(_ tallies: inout [Tally], in log: DropLog) {
+    var explained: [MessageID: ExemptionCount] = [:]
+    for source in criteria.atMostOnceSources {
+      guard let place = try? index.place(of: source.queue) else { continue }
+      let handover = DeadLetterHandover(source: source, log: log)
+      for subject in tallies[place].lost + tallies[place].dropped + tallies[place].lostLetters {
+        // What a consumer has received from the dead-letter queue was handed over.
+        guard passage(of: subject.message, at: subject.slot).lastHop ?? 0 == 0,
+          let exemption = handover.explain(
+            missingMessage(subject), discardedAt: discards[subject.slot])
+        else { continue }
+        explained[subject.message] = exemption
+        tallies[place].handedOver.append(subject)
+      }
+    }
+    if !explained.isEmpty { allow(&tallies) { _, message in explained[message] } }
   }
 
   /// `explain` gets each missing message with its position among all of them.
@@ -43,6 +62,7 @@ extension Ledger {
       queues[place].totals[before] -= 1
       queues[place].totals[exemption.fate] += 1
       queues[place].drops.add(exemption, hasEvidence: explained.hasEvidence)
+      queues[place].place(subject.message, .init(exemption, hasEvidence: explained.hasEvidence))
       if exemption.fate == .droppedByPolicy {
         queues[place].totals.allowsPolicyDrops = true
       } else {

@@ -56,6 +56,7 @@ extension Ledger {
     }
     if fate == .undrained, passage.published.end == .confirmed {
       queues[place].totals.undrainedConfirmed += 1
+      queues[place].place(subject.message, .unaccounted(.notDrained))
     }
     if fate == .lost { tallies[place].lost.append(subject) }
     if passage.isSeen, fate == .refused || fate == .returned {
@@ -81,8 +82,10 @@ extension Ledger {
       guard passage.holds == 0 else { return }
       if !isGone(passage) {
         queues[path[0]].totals.unreturned += 1
+        queues[path[0]].place(subject.message, .unaccounted(.notDrained))
       } else if mayBeTaken {
         queues[path[0]].totals.untraced += 1
+        queues[path[0]].place(subject.message, .unaccounted(.possiblyTaken))
       } else {
         tallies[path[0]].dropped.append(subject)
       }
@@ -91,6 +94,8 @@ extension Ledger {
         tallies[path[hop]].lostLetters.append(subject)
       } else {
         queues[path[hop]].totals.undrainedLetters += 1
+        queues[path[0]].place(
+          subject.message, .unaccounted(mayBeTaken ? .possiblyTaken : .notDrained))
       }
     }
   }
@@ -110,7 +115,12 @@ extension Ledger {
     queues[place].totals.excused = excused
     guard excused > 0 else { return }
     let missing = zip(tally.lost, proofs).filter { $0.1 <= loss.proof }.map(\.0)
-    tally.lost = Array(missing.sorted { $0.operation < $1.operation }.prefix(loss.count))
+    let lost = Array(missing.sorted { $0.operation < $1.operation }.prefix(loss.count))
+    let named = Set(lost.map(\.message))
+    for subject in tally.lost where !named.contains(subject.message) {
+      queues[place].place(subject.message, .unaccounted(.possiblyTaken))
+    }
+    tally.lost = lost
     tally.missing = loss.missing
   }
 
@@ -134,7 +144,15 @@ extension Ledger {
     queues[place].totals[.failedYetDelivered].messages = tally.failed.count
     queues[place].totals[.droppedUnacknowledged].messages = tally.dropped.count
     queues[place].totals[.lostDeadLetter].messages = tally.lostLetters.count
+    for subject in tally.lost + tally.dropped + tally.lostLetters {
+      queues[Int(messages[subject.slot].queue)].place(subject.message, .lost)
+    }
     let (proof, emptied) = emptiness(of: place)
+    for subject in tally.handedOver.sorted(by: { $0.operation < $1.operation }) {
+      report(\.handedOver, of: place) {
+        $0.witness(subject, to: proof, "never reached the dead-letter queue; \(emptied)")
+      }
+    }
     for subject in tally.lost.sorted(by: { $0.operation < $1.operation }) {
       report(\.lost, of: place) {
         let date = $0.lossDates?.date(

@@ -52,7 +52,9 @@ extension Ledger {
     messages[held.slot].finishEpoch = queues[Int(held.queue)].epoch
     touched.add(held.slot, isFinish: true, at: at)
     queues[Int(held.queue)].exercise.noteFinish()
-    if kind == .discard { messages[held.slot].flags.insert(.discarded) }
+    guard kind == .discard else { return }
+    messages[held.slot].flags.insert(.discarded)
+    if !criteria.atMostOnceSources.isEmpty { discards[held.slot] = at.nanoseconds }
   }
 
   mutating func markAfterAck(

@@ -21,7 +21,7 @@ package import Operations
 ///   get, unless `CancelledDeliveries` explains it.
 /// - Two holds definitely overlap if both sessions were alive after the later receipt. Other
 ///   overlaps, and messages with over 64 holders, give unknown.
-package struct Ledger: Checker {
+package struct Ledger: AccountingChecker {
   /// The name on the command line.
   package static let name = "ledger"
   /// What it judges.
@@ -63,6 +63,8 @@ package struct Ledger: Checker {
   var disturbance = BrokerDisturbance()
   /// Nil unless a policy or client choice allows a loss.
   private(set) var drops: DropLog?
+  /// When messages were discarded, in nanoseconds; empty unless a queue dead-letters at most once.
+  var discards: [MessageSlot: Int64] = [:]
   /// Nil unless publishers resend.
   private(set) var resends: Resends?
   /// Nil unless the plan has faults.
@@ -89,7 +91,9 @@ package struct Ledger: Checker {
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { QueueLedger(queue: $0, witnessLimit: criteria.witnessLimit) }
     messages = MessageStore(clientBound: index.clientBound, hops: routes.hops)
-    if criteria.allowances.contains(where: \.canLose) { drops = DropLog(index) }
+    if criteria.allowances.contains(where: \.canLose) || !criteria.atMostOnceSources.isEmpty {
+      drops = DropLog(index)
+    }
     if criteria.allowances.contains(where: \.resendsUnconfirmed) { resends = Resends() }
     if criteria.datesLosses { lossDates = LossDates(queues: header.queues.count) }
   }
@@ -178,6 +182,14 @@ package struct Ledger: Checker {
     }
   }
 
+  package mutating func confirm(late confirms: [LateConfirm]) {
+    for late in confirms {
+      guard let slot = messages.slot(of: late.message) else { continue }
+      messages[slot].complete(.confirmed, at: late.at)
+      drops?.confirm(late)
+    }
+  }
+
   /// What was found; called once, after the last event.
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
     try losePatience()
@@ -188,9 +200,11 @@ package struct Ledger: Checker {
     try close()
     for queue in queues { try queue.totals.reconcile() }
     try reconcileLetters()
-    return CheckerReport(
+    var report = CheckerReport(
       findings: queues.flatMap { findings(of: $0) },
       measures: queues.flatMap { $0.totals.measures }, totals: queues.map(\.totals))
+    report.accounts = queues.map(\.account)
+    return report
   }
 
   /// Counts a violation; its witness is made only while there is room for it.

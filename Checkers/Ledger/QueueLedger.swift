@@ -19,6 +19,8 @@ struct QueueLedger: Sendable {
 
   let description: QueueDescription
   var totals: LedgerTotals
+  /// The confirmed messages that were published to it and that no consumer finished with.
+  var missing: [QueueAccount.Entry] = []
   /// When the queue was proved empty or gone, in order.
   private(set) var proofs: [Proof] = []
   /// What may have taken messages that nobody saw.
@@ -45,6 +47,8 @@ struct QueueLedger: Sendable {
   var overlaps: ViolationLog
   var outOfOrder: ViolationLog
   var lostLetters: ViolationLog
+  /// The losses that at-most-once dead-lettering explains, which still violate `dead-letters`.
+  var handedOver: ViolationLog
   /// What looks like a missing flag or a double hold, and may be a message that was moved twice.
   var repeatedLetters: ViolationLog
   var letterOverlaps: ViolationLog
@@ -56,6 +60,19 @@ struct QueueLedger: Sendable {
     (lost, dropped, integrity, unflagged) = (log, log, log, log)
     (resurrected, deliveredAfterAck, overlaps, outOfOrder) = (log, log, log, log)
     (lostLetters, repeatedLetters, letterOverlaps, flaggedFirst) = (log, log, log, log)
+    handedOver = log
+  }
+
+  var account: QueueAccount {
+    var account = QueueAccount(queue: description.id)
+    account.confirms = totals.confirmed
+    account.delivered = totals.confirmed - missing.count
+    account.missing = missing
+    return account
+  }
+
+  mutating func place(_ message: MessageID, _ placement: QueueAccount.Placement) {
+    missing.append(QueueAccount.Entry(message, placement))
   }
 
   var epoch: UInt8 { UInt8(proofs.count) }

@@ -18,6 +18,7 @@ struct Tally: Sendable {
   var dropped: [Subject] = []
   var failed: [Subject] = []
   var lostLetters: [Subject] = []
+  var handedOver: [Subject] = []
 
   /// For witnesses: that no single message, but so many of them are lost.
   var lossDoubt: String {

@@ -39,6 +39,8 @@ struct MetadataHazards: Sendable {
     }
   }
 
+  var hadFault: Bool { firstFault != nil }
+
   /// Whether a declare or delete that succeeded at this instant has to last.
   func isBinding(_ completed: Instant) -> Bool {
     firstSplit.map { completed < $0 } ?? true

@@ -18,6 +18,8 @@ package import Operations
 ///   queue declared before the first fault;
 /// - missing messages, if a get of the audit was indeterminate;
 /// - on an attached cluster, whether a queue older than ten minutes exists, as it may have expired.
+///
+/// `ChurnAccount` places the confirmed messages of all queues, these included.
 package struct QueueLifecycle: Checker {
   /// The name on the command line.
   package static let name = "queue-lifecycle"
@@ -38,6 +40,10 @@ package struct QueueLifecycle: Checker {
     var places: [Key: Int] = [:]
     var isHealthy = false
     var isAttached = false
+
+    func mayExpire(_ queue: ChurnedQueue) -> Bool {
+      isAttached && queue.audited - queue.began >= attachedExpiry
+    }
   }
 
   private struct Tally {
@@ -100,13 +106,20 @@ package struct QueueLifecycle: Checker {
 
   /// What was found; called once, after the last event.
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
-    var findings: [Finding] = []
+    var report = CheckerReport(findings: [], measures: [])
     for (description, template) in zip(index.header.queues, templates)
     where Guarantee.queueLifecycle.applies(to: description) {
       try index.validate()
-      findings.append(finding(of: description, template))
+      report.findings.append(finding(of: description, template))
+      report.sideAccounts.append(rules(for: description, template).account(of: template.queues))
     }
-    return CheckerReport(findings: findings, measures: [])
+    return report
+  }
+
+  private func rules(for description: QueueDescription, _ template: Template) -> ChurnAccount {
+    ChurnAccount(
+      template: description, hazards: hazards, criteria: criteria, isHealthy: template.isHealthy,
+      mayExpire: template.mayExpire)
   }
 
   private func finding(of description: QueueDescription, _ template: Template) -> Finding {
@@ -150,7 +163,7 @@ package struct QueueLifecycle: Checker {
     _ queue: ChurnedQueue, of description: QueueDescription, _ template: Template
   ) -> Bool {
     guard let declared = queue.declared, queue.isDurable, !queue.mayBeDeleted else { return false }
-    if template.isAttached, queue.audited - queue.began >= Self.attachedExpiry { return false }
+    if template.mayExpire(queue) { return false }
     return !hazards.mayHaveDestroyed(description.kind, declared: declared)
   }
 
@@ -172,12 +185,14 @@ package struct QueueLifecycle: Checker {
   ) {
     var missing: [Int] = []
     let allowance = criteria.allowance(of: description.id)
+    let rules = rules(for: description, template)
     for message in queue.missing where criteria.rules >= .evidence || allowance?.canLose != true {
-      guard let exemption = allowance.flatMap({ exemption(for: message, in: queue, $0) }) else {
+      guard let exemption = rules.exemption(for: message, in: queue) else {
         missing.append(message)
         continue
       }
-      // Nobody consumes before the audit, so a correct queue must drop it, unless a mirror kept it.
+      // Since rules 3, the account reports these.
+      guard criteria.rules < .account else { continue }
       let isCertain = exemption != .transientMessages || description.kind == .plain
       if queue.audit == .emptied { tally.exemptions.add(exemption, hasEvidence: isCertain) }
     }
@@ -198,21 +213,6 @@ package struct QueueLifecycle: Checker {
       if criteria.rules >= .evidence { loss.message = .foreign }
       tally.violations.add(loss)
     }
-  }
-
-  private func exemption(for message: Int, in queue: ChurnedQueue, _ allowance: QueueAllowance)
-    -> Exemption?
-  {
-    let age = queue.audited - (queue.published[message] ?? queue.began)
-    if allowance.canExpire(
-      within: age, isDisturbed: hazards.hadNodeFailure || hazards.hadClockFault)
-    {
-      return .messageTTL
-    }
-    if allowance.policy.dropsHead, queue.successors(of: message) >= (allowance.capacity ?? .max) {
-      return .lengthLimit
-    }
-    return allowance.isTransient && hazards.hadNodeFailure ? .transientMessages : nil
   }
 
   private func witness(

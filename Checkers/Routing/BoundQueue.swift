@@ -11,6 +11,11 @@ struct RoutedMessage: Sendable {
   /// When it was confirmed or returned; nil if it was not.
   var end: Instant?
   var isReturned = false
+
+  func witness(_ problem: String, to end: Instant) -> Witness {
+    let origin = "a message to \(RoutingTable.routes[route]), published on \(node) at \(start.text)"
+    return Witness(from: start, to: end, text: WitnessText("\(origin), \(problem)"))
+  }
 }
 
 /// The history of one queue of the routing workload: its bindings, and what it delivered.

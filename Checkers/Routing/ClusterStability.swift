@@ -13,6 +13,10 @@ struct ClusterStability: Sendable {
     var destroysData = false
     var losesPower = false
     var stopped: Set<NodeID> = []
+    /// Whether it is more than a fault of client connections.
+    var reachesNodes = false
+    /// The targets of such faults, and the nodes that were seen down.
+    var affected: Set<NodeID> = []
   }
 
   /// How long a healthy cluster may take to apply a change on all nodes. Khepri answers a client
@@ -25,6 +29,7 @@ struct ClusterStability: Sendable {
   private static let writeDelay = Duration.seconds(5)
 
   private let netTick: Duration
+  private let partitionsStopNodes: Bool
   private let nodes: Int
   private let usesKhepri: Bool
   private var condition: ClusterCondition
@@ -41,6 +46,7 @@ struct ClusterStability: Sendable {
       nodes: nodes, partitionHandling: .ignore, netTick: .seconds(60), bootDeadline: .zero)
     let plan = criteria.liveness ?? LivenessPlan(cluster: assumed, queues: [])
     netTick = plan.cluster.netTick
+    partitionsStopNodes = plan.cluster.partitionHandling != .ignore
     condition = ClusterCondition(plan, nodes: header.nodes)
     usesKhepri = criteria.usesKhepri(on: header.system)
   }
@@ -62,7 +68,10 @@ struct ClusterStability: Sendable {
       if kind?.stopsOrSeparatesNodes != false { period.failsNodes = true }
       if kind?.destroysData == true { period.destroysData = true }
       if kind == .powerLoss { period.losesPower = true }
-
+      if !fault.sparesNodes {
+        period.reachesNodes = true
+        period.affected.formUnion(fault.nodes)
+      }
       if fault.completesPowerLoss { powerLosses.append(event.at) }
       if kind?.stopsNode == true { period.stopped.formUnion(fault.nodes) }
       periods.append(period)
@@ -70,7 +79,8 @@ struct ClusterStability: Sendable {
       condition.observe(event)
       guard broker.kind == .partitioned || (condition.isPolled && !condition.isWhole) else { break }
       var period = reopen(at: event.at + (.zero - Self.detection))
-      period.failsNodes = true
+      (period.failsNodes, period.reachesNodes) = (true, true)
+      if broker.kind == .nodeDown, let node = broker.node { period.affected.insert(node) }
       if broker.kind == .partitioned { period.maySplit = true }
       periods.append(period)
     case .phase(.drain): isDraining = true
@@ -93,6 +103,16 @@ struct ClusterStability: Sendable {
 
   func disturbances(in span: ClosedRange<Instant>) -> [Disturbance] {
     periods.filter { $0.start <= span.upperBound && $0.end >= span.lowerBound }
+  }
+
+  /// Whether a channel on `node` may have been unable to reach a queue on `home`; nil stands for
+  /// any node.
+  func mayBeUnreachable(_ home: NodeID?, from node: NodeID, in span: ClosedRange<Instant>) -> Bool {
+    disturbances(in: span).contains { period in
+      guard let home, period.reachesNodes else { return period.reachesNodes }
+      if period.maySplit, home != node || partitionsStopNodes { return true }
+      return period.affected.contains(home) || period.affected.contains(node)
+    }
   }
 
   /// Whether every node has applied a change that succeeded at `completed`.

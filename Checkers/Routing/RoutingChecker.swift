@@ -103,12 +103,19 @@ package struct RoutingChecker: Checker {
   }
 
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
+    var accounts: [QueueAccount] = []
     let findings = templates.map { template in
       let empty = ViolationLog(limit: criteria.witnessLimit)
       var tally = Tally(misroutes: empty, losses: empty)
       for phantom in template.phantoms { tally.misroutes.add(phantom) }
       for message in template.messages {
         for queue in template.queues { check(message, queue, template.description, &tally) }
+      }
+      if criteria.rules >= .account {
+        let placed = RoutingAccount(
+          of: template.messages, in: template.queues, template: template.description, stability,
+          witnessLimit: criteria.witnessLimit)
+        accounts.append(placed.account)
       }
       tally.misroutes.add(tally.losses)
       // The minimum of confirmed messages is a demand on the steady traffic.
@@ -123,7 +130,9 @@ package struct RoutingChecker: Checker {
         [ExemptionCount(.destroyedReplicas, count: tally.destroyed, hasEvidence: false)],
         under: .current)
     }
-    return CheckerReport(findings: findings, measures: [])
+    var report = CheckerReport(findings: findings, measures: [])
+    report.sideAccounts = accounts
+    return report
   }
 
   private func check(
@@ -134,23 +143,17 @@ package struct RoutingChecker: Checker {
     guard let end = message.end ?? received else { return }
     let span = message.start...max(message.start, end)
     let isReplicated = queue.isDurable && template.kind.usesMajority
-    func witness(_ problem: String, to: Instant) -> Witness {
-      Witness(
-        from: message.start, to: to,
-        text: WitnessText(
-          "a message to \(RoutingTable.routes[message.route]), published on \(message.node) at "
-            + "\(message.start.text), \(problem)"
-        ))
-    }
     switch queue.route(of: message, during: span, isReplicated: isReplicated, stability) {
     case .uncertain: break
     case .unbound:
       tally.barred += 1
       guard let received else { return }
       tally.misroutes.add(
-        witness("reached \(queue.name(template)), which had no matching binding", to: received))
+        message.witness(
+          "reached \(queue.name(template)), which had no matching binding", to: received))
     case .bound(let binding, let since):
       // RabbitMQ does not route to a classic queue while it takes the queue's node for down.
+      // `RoutingAccount` decides those messages.
       guard message.end != nil, isReplicated || stability.disturbances(in: span).isEmpty else {
         return
       }
@@ -166,7 +169,7 @@ package struct RoutingChecker: Checker {
         ? [] : stability.disturbances(in: message.start...max(message.start, proof))
       if !queue.isDurable, !later.isEmpty { return }
       if !isReplicated, later.contains(where: \.destroysData) { return tally.destroyed += 1 }
-      var missing = witness(
+      var missing = message.witness(
         "was \(message.isReturned ? "returned" : "confirmed") and did not reach "
           + "\(queue.name(template)), which was bound by \(binding.pattern)"
           + (binding.isToRelay ? " through another exchange" : "") + " at \(since.text)", to: proof)

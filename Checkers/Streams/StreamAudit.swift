@@ -12,7 +12,11 @@ struct StreamAudit {
   private typealias Message = StreamLog.Message
 
   private(set) var totals: LedgerTotals
+  private(set) var account: QueueAccount
   private let log: StreamLog
+  /// Nil under earlier rules, which accepted every duplicate.
+  private let causes: StreamResendCauses?
+  private let drainBegan: Instant?
   private let allowance: QueueAllowance?
   /// The final reads that reached the end.
   private let finals: [(bit: UInt32, read: StreamLog.FinalRead, end: Instant)]
@@ -25,8 +29,14 @@ struct StreamAudit {
   private var orderedPairs = 0
   private var exemptions: [ExemptionCount] = []
 
-  init(_ log: StreamLog, resends: Resends?, criteria: Criteria) {
+  init(
+    _ log: StreamLog, resends: Resends?, causes: StreamResendCauses, drainBegan: Instant?,
+    criteria: Criteria
+  ) {
     self.log = log
+    self.causes = criteria.rules >= .account ? causes : nil
+    self.drainBegan = drainBegan
+    account = QueueAccount(queue: log.queue)
     (totals, damage) = (log.totals, log.damage)
     allowance = criteria.allowance(of: log.queue)
     losses = ViolationLog(limit: criteria.witnessLimit)
@@ -57,7 +67,8 @@ struct StreamAudit {
     totals[.unflagged].deliveries = totals.repeats
     totals.deliveries = totals.firstDeliveries + totals.repeats + totals.phantoms
     totals.settled = totals.deliveries
-
+    account.confirms = totals.confirmed + log.confirmedMarkers
+    account.delivered = totals.confirmed - account.missing.count
     guard let resends else { return }
     (totals.resent, totals.duplicatedByResend) = resends.count(of: log.queue) { message in
       log.pages.place(of: message).map { log.messages[$0].copies > 0 } ?? false
@@ -74,6 +85,7 @@ struct StreamAudit {
       if message.copies > 1 {
         totals.duplicated += 1
         totals.repeats += Int(message.copies) - 1
+        checkDuplicate(message)
       }
       guard message.state == .confirmed else {
         count(unconfirmed: message)
@@ -104,6 +116,16 @@ struct StreamAudit {
 
   private func firstUnread(after offset: Int) -> Int? {
     unread[unread.firstPlace { $0 <= offset }...].first
+  }
+
+  private mutating func checkDuplicate(_ message: Message) {
+    let end = message.state == .confirmed ? message.confirmedAt : Instant(nanoseconds: .max)
+    guard causes?.explain(message.publishedAt...end, in: log.queue) == false else { return }
+    damage.add(
+      Witness(
+        message: message.id, from: message.publishedAt, to: message.confirmedAt,
+        text: "\(message.id) is stored \(Int(message.copies)) times, first at offset "
+          + "\(Int(message.offset)); no failure or leader change explains the duplicate"))
   }
 
   private mutating func checkOrder(_ earlier: Message, _ later: Message) {
@@ -141,7 +163,10 @@ struct StreamAudit {
   ) {
     let wasRead = message.copies > 0
     var wasRemoved = false
-    for (bit, read, end) in finals where message.finalReads & bit == 0 {
+    // A message that is confirmed in the drain may follow the markers.
+    let isEarly = drainBegan.map { message.confirmedAt <= $0 + .milliseconds(1) } ?? true
+    for (bit, read, end) in finals
+    where message.finalReads & bit == 0 && (isEarly || message.confirmedAt < read.horizon) {
       if let offset = wasRead ? Int(message.offset) : possibleOffset, offset < read.first,
         !wasRead || log.messages[Int(log.entries[offset])].id == message.id,
         mayRemove(message, offset, at: end, length: log.entries.count)
@@ -151,6 +176,7 @@ struct StreamAudit {
       }
       totals[wasRead ? Fate.delivered : .lost] += 1
       if wasRead { totals[.droppedUnacknowledged].messages += 1 }
+      account.missing.append(.init(message.id, .lost))
       let history = wasRead ? "it was read at offset \(message.offset)" : "no reader received it"
       return losses.add(
         Witness(
@@ -162,7 +188,11 @@ struct StreamAudit {
     }
     if wasRemoved { exemptions.add(.streamRetention, hasEvidence: wasRead) }
     totals[wasRead ? Fate.delivered : .undrained] += 1
-    if !wasRead { totals.undrainedConfirmed += 1 }
+    if wasRead { return }
+    totals.undrainedConfirmed += 1
+    account.missing.append(
+      .init(message.id, .unaccounted(wasRemoved ? .possiblyDropped(.streamRetention) : .notDrained))
+    )
   }
 
   private func mayRemove(_ message: Message, _ offset: Int, at now: Instant, length: Int) -> Bool {

@@ -7,7 +7,7 @@ package import Operations
 /// A message published in the drain is an end marker. A reader that starts in the drain and reaches
 /// a marker has read its replica's whole log, so a message that it lacks is lost, even if others
 /// have read it. Offsets may have gaps, because RabbitMQ stores its own records in the log.
-package struct StreamChecker: Checker {
+package struct StreamChecker: AccountingChecker {
   package static let name = "stream-log"
   package static let guarantees = Guarantee.ofStreamContents
 
@@ -24,8 +24,9 @@ package struct StreamChecker: Checker {
   private var streams: [Int?] = []
   private var publishes = OperationWindow<Publish?>()
   private var sessions: [SessionOpening?] = []
-  private var isDraining = false
-
+  private var drainBegan: Instant?
+  private var isDraining: Bool { drainBegan != nil }
+  private var resendCauses: StreamResendCauses
   private var resends: Resends?
   private var nodes: [NodeID]
 
@@ -34,7 +35,7 @@ package struct StreamChecker: Checker {
     self.criteria = criteria
     vacuity = VacuityGuard(criteria: criteria)
     nodes = header.nodes
-
+    resendCauses = StreamResendCauses(header: header, criteria: criteria)
     if criteria.allowances.contains(where: \.resendsUnconfirmed) { resends = Resends() }
     for queue in header.queues {
       streams.append(queue.isStream ? logs.count : nil)
@@ -52,7 +53,7 @@ package struct StreamChecker: Checker {
   @inline(__always)
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
-
+    resendCauses.observe(event)
     if !isDraining { resends?.observe(event.event) }
     switch event.event {
     case .invoked(let invocation):
@@ -62,8 +63,10 @@ package struct StreamChecker: Checker {
       guard let publish = publishes[written.operation] ?? nil else { return }
       logs[publish.stream].messages[publish.place].session = written.session
     case .completed(let operation, let outcome):
-      guard let publish = try publishes.close(operation) else { return }
-      logs[publish.stream].complete(publish.place, outcome, isDraining: isDraining)
+      guard let publish = try publishes.close(operation),
+        !isDraining || criteria.rules >= .account
+      else { return }
+      logs[publish.stream].complete(publish.place, outcome, at: event.at)
     case .delivered(let delivery):
       guard let stream = streams[try index.place(of: delivery.queue)] else { return }
       let number = Int(delivery.receipt.session.rawValue)
@@ -78,7 +81,7 @@ package struct StreamChecker: Checker {
       nodes.removeAll(where: fault.nodes.contains)
     case .fault(let fault) where fault.completesPowerLoss:
       for stream in logs.indices { logs[stream].powerLosses.append(event.at) }
-    case .phase(.drain): isDraining = true
+    case .phase(.drain): drainBegan = event.at
     default: break
     }
   }
@@ -99,14 +102,25 @@ package struct StreamChecker: Checker {
     return nil
   }
 
+  package mutating func confirm(late confirms: [LateConfirm]) {
+    for late in confirms {
+      guard let stream = (try? index.place(of: late.queue)).flatMap({ streams[$0] }),
+        let place = logs[stream].pages.place(of: late.message)
+      else { continue }
+      logs[stream].complete(place, .ok(.confirmed), at: late.at)
+    }
+  }
+
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
     var report = CheckerReport(findings: [], measures: [])
     for log in logs {
-      let audit = StreamAudit(log, resends: resends, criteria: criteria)
+      let audit = StreamAudit(
+        log, resends: resends, causes: resendCauses, drainBegan: drainBegan, criteria: criteria)
       try audit.totals.reconcile()
       report.findings += audit.findings(vacuity, nodes: nodes)
       report.measures += audit.totals.measures
       report.totals.append(audit.totals)
+      report.accounts.append(audit.account)
     }
     return report
   }

@@ -16,7 +16,11 @@ struct StreamLog: Sendable {
     /// At how many offsets it was read.
     var copies: Int32 = 0
     var session = SessionID(.max)
+    /// Milliseconds from the publish to its confirm, rounded up.
+    fileprivate var confirmedAfter: UInt32 = 0
     var state = State.unused
+
+    var confirmedAt: Instant { publishedAt + .milliseconds(confirmedAfter) }
   }
 
   /// A read of a replica's whole log.
@@ -26,6 +30,8 @@ struct StreamLog: Sendable {
     var first = 0
     /// When it reached an end marker; nil if it did not.
     var endedAt: Instant?
+    /// When the latest marker that it read was published. It has read all that was confirmed then.
+    var horizon = Instant.zero
   }
 
   /// Offsets that a reader passed over.
@@ -62,6 +68,7 @@ struct StreamLog: Sendable {
   private(set) var totals: LedgerTotals
   private(set) var reads = 0
   private(set) var rereads = 0
+  private(set) var confirmedMarkers = 0
   private let retention: StreamRetention?
   private var readers: [Reader]
   private var allowance = PageAllowance(spare: 64)
@@ -96,11 +103,15 @@ struct StreamLog: Sendable {
     return place
   }
 
-  mutating func complete(_ place: Int, _ outcome: Outcome, isDraining: Bool) {
-    // A message that is confirmed in the drain may follow the first marker.
-    if isDraining { return }
+  mutating func complete(_ place: Int, _ outcome: Outcome, at now: Instant) {
+    guard messages[place].state != .marker else {
+      return confirmedMarkers += outcome.isConfirmed ? 1 : 0
+    }
     switch outcome {
-    case .ok: messages[place].state = .confirmed
+    case .ok:
+      let nanoseconds = now.nanoseconds - messages[place].publishedAt.nanoseconds
+      messages[place].confirmedAfter = UInt32(clamping: (nanoseconds + 999_999) / 1_000_000)
+      messages[place].state = .confirmed
     case .fail(let failure): messages[place].state = failure == .returned ? .returned : .refused
     case .info: break
     }
@@ -135,8 +146,10 @@ struct StreamLog: Sendable {
     if let finalRead {
       messages[place].finalReads |= 1 << UInt32(finalRead)
       finalReads[finalRead].node = session.node
-      if messages[place].state == .marker, finalReads[finalRead].endedAt == nil {
-        finalReads[finalRead].endedAt = now
+      if messages[place].state == .marker {
+        finalReads[finalRead].endedAt = finalReads[finalRead].endedAt ?? now
+        finalReads[finalRead].horizon = max(
+          finalReads[finalRead].horizon, messages[place].publishedAt)
       }
     }
     if offset >= entries.count { entries += repeatElement(-1, count: offset + 1 - entries.count) }

@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import Scans
 import Testing
 
 @testable import Checkers
@@ -85,17 +86,67 @@ import Testing
     #expect(try Self.findings(Self.drained, queue: "q").isEmpty)
   }
 
+  private static let transientFilled = transient + [Line.call(.publish, .ok, 0)]
+  private static let confirmedLate = unconfirmed + [Line.call(.publish, .ok, 0)]
+
+  static let placements: [([[Line]], QueueAccount.Placement?)] = [
+    ([filled, kill, drained, intact], nil),
+    ([filled, drained, empty], .lost),
+    ([confirmedLate, drained, empty], .lost),
+    ([filled, kill, drained, absent], .lost),
+    ([filled, unsentDelete, drained, absent], .lost),
+    ([partition, filled, drained, empty], .lost),
+    ([transientFilled, kill, drained, empty], .lost),
+    ([filled, deleted, drained, absent], .dropped(.deletedQueue)),
+    ([filled, maybeDeleted, drained, absent], .dropped(.deletedQueue)),
+    ([filled, maybeDeleted, drained, empty], .unaccounted(.possiblyDropped(.deletedQueue))),
+    ([transientFilled, kill, drained, absent], .dropped(.transientQueue)),
+    ([transientFilled, drained, absent], .unaccounted(.possiblyDropped(.transientQueue))),
+    ([partition, filled, drained, absent], .unaccounted(.possiblyDropped(.undoneDeclare))),
+    ([filled, wipe, drained, absent], .unaccounted(.possiblyDropped(.destroyedReplicas))),
+    ([filled, drained, lostGet, empty], .unaccounted(.possiblyTaken)),
+    ([filled, kill, unhealthy, absent], .unaccounted(.notDrained)),
+    ([filled, drained], .unaccounted(.notDrained)),
+  ]
+
+  @Test(arguments: placements)
+  func aConfirmedMessageIsPlaced(parts: [[Line]], placement: QueueAccount.Placement?) throws {
+    let report = Self.ledger(Array(parts.joined()), queue: "q.churn")
+    let account = try #require(report.accounts.first)
+    #expect(account.missing.map(\.placement) == [placement].compactMap(\.self))
+    #expect(report.measure(.confirmed, of: QueueID(0)) == .count(1))
+    #expect(report.measure(.lost, of: QueueID(0)) == .count(placement == .lost ? 1 : 0))
+    let isViolated = report.finding(.atLeastOnce, of: QueueID(0))?.judgement == .violated
+    #expect(isViolated == (placement == .lost))
+    try #require(report.totals.first).reconcile()
+  }
+
+  @Test func aConfirmThatNoCheckerPlacesIsUnaccounted() {
+    let report = Self.ledger(Self.confirmedLate + Self.drained + Self.intact, queue: "q")
+    #expect(report.accounts.first?.unaccounted == [.noRule])
+    #expect(report.measure(.unaccounted, of: QueueID(0)) == .count(1))
+    #expect(report.measure(.lateConfirms, of: QueueID(0)) == .count(1))
+  }
+
+  private static func ledger(_ lines: [Line], queue name: String) -> SuiteReport {
+    let criteria = Criteria(minimumConfirmed: 0, unavailabilityBound: .seconds(5))
+    return CheckerSuite.check(
+      history(lines, queue: name), criteria: criteria, checkers: [Ledger.self])
+  }
+
   private static func findings(_ lines: [Line], queue name: String) throws -> [Finding] {
+    let criteria = Criteria(minimumConfirmed: 100, unavailabilityBound: .seconds(5))
+    return try QueueLifecycle.check(history(lines, queue: name), criteria: criteria).findings
+  }
+
+  private static func history(_ lines: [Line], queue name: String) -> History {
     let header = HistoryHeader(
       name: "churn", seed: 1, system: "none", originUnixNanoseconds: 0, nodes: [NodeID(1)],
       queues: [QueueDescription(id: QueueID(0), name: name, kind: .plain)], clients: [])
-    let criteria = Criteria(minimumConfirmed: 100, unavailabilityBound: .seconds(5))
-    var checker = QueueLifecycle(header: header, criteria: criteria)
     let all: [Event] = lines.flatMap { events(of: $0) } + [Event.phase(.done)]
-    for (place, event) in all.enumerated() {
-      try checker.observe(TimedEvent(at: Instant(nanoseconds: Int64(place)), event))
-    }
-    return try checker.conclude().findings
+    return History(
+      header: header,
+      events: all.enumerated().map { TimedEvent(at: Instant(nanoseconds: Int64($0)), $1) })
   }
 
   private static func events(of line: Line) -> [Event] {

@@ -45,7 +45,7 @@ struct GroupTests {
     let others = [
       "Examples/PromptDelivery/Tests/PromptDeliveryKitTests",
       "Tests/App/ClusterTests", "Tests/App/CommandLineTests", "Tests/App/LiarTests",
-      "Tests/App/PipelineTests", "Tests/TidyTests", "Tests/TutorialTests",
+      "Tests/App/OracleTests", "Tests/App/PipelineTests", "Tests/TidyTests", "Tests/TutorialTests",
     ]
     let mirrors = Manifest.own.targets.map { "Tests/\($0.path.trimmingPrefix("Sources/"))Tests" }
     let tests = Manifest.own.targets.filter { $0.kind == .test }.map(\.path)

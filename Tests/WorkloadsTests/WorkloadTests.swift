@@ -168,7 +168,7 @@ import Testing
         let required = DeadLetterWorkload.requirements(of: queue, isFaulted: true).required
         let promises = queue.kind == .quorum && isSure
         #expect(required.contains(.deadLetters) == promises)
-        #expect(required.contains(.atLeastOnce) == promises)
+        #expect(required.contains(.atLeastOnce))
         #expect(required.contains(.integrity) && required.contains(.eventualDrain))
       }
       for queue in queues.suffix(3) {

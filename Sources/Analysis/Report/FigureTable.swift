@@ -54,8 +54,10 @@ struct FigureTable {
   /// The figures of this run whose names follow a pattern.
   private var derived: [ReportedMeasure] {
     let measures = keys.compactMap { key -> ReportedMeasure? in
-      if case .whole = key { return nil }
-      return MeasureCatalogue.measure(key)
+      switch key {
+      case .whole, .other: nil
+      case .node, .recovery, .log: MeasureCatalogue.measure(key)
+      }
     }
     let counts = Dictionary(grouping: measures, by: \.label)
     return measures.map { measure in

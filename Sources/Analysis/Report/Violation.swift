@@ -25,6 +25,10 @@ struct Violation {
   /// What it means, in plain words.
   var sentence: String {
     if finding.guarantee == .exactlyOnceEffect, let text = queue.effectViolations { return text }
+    if finding.guarantee == .integrity, queue.kind == .stream {
+      let count = Readable.counted(max(1, finding.violations), "message was", "messages were")
+      return "\(count) corrupt, never published, or stored twice without a failure."
+    }
     let lost = queue.count(.lost) ?? finding.violations
     return finding.guarantee.violationSentence(
       max(1, finding.violations), undelivered: lost >= finding.violations && queue.kind != .stream)

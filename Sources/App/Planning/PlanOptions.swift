@@ -290,8 +290,13 @@ package struct PlanOptions: Sendable {
   /// Asks of queues what workload, kind and faults imply and what policies and clients promise, and
   /// then what the user wants otherwise.
   private func require(of plan: inout TestPlan, isFaulted: Bool) {
+    let targets = Set(plan.queues.compactMap(\.options.deadLetters))
     for (place, queue) in plan.queues.enumerated() {
       plan.queues[place].requirements = workload.requirements(of: queue, isFaulted: isFaulted)
+      // Only the user can waive the account; a workload says which messages may go.
+      if !plan.queues[place].requirements.concern(.atLeastOnce), !targets.contains(queue.id) {
+        plan.queues[place].claimed.append(.atLeastOnce)
+      }
       // A history without its plan names no workload.
       if queue.description.isRoutingTemplate {
         plan.queues[place].requirements.set(.routing, isRequired: true)

@@ -10,7 +10,10 @@ import Testing
 /// What is said of guarantees and figures is said of all of them.
 @Suite struct FactsTests {
   @Test func everyFigureHasARowInItsPlace() {
-    #expect(MeasureCatalogue.all.map(\.key) == MeasureName.allCases.map { .whole($0) })
+    let added: [MeasureKey] = [.lateConfirms, .unaccounted]
+    let keys = MeasureCatalogue.all.map(\.key)
+    #expect(keys.filter { !added.contains($0) } == MeasureName.allCases.map { .whole($0) })
+    #expect(added.allSatisfy { MeasureCatalogue.measure($0)?.key == $0 })
     for name in MeasureName.allCases {
       let row = MeasureCatalogue.measure(name)
       #expect(row.key == .whole(name) && !row.meaning.isEmpty && row.name == name.rawValue)

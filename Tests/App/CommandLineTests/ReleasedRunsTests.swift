@@ -27,7 +27,8 @@ import Testing
     #expect(try JSONValue(parsing: report.output)["verdict"] == .string(verdict))
   }
 
-  @Test(arguments: [("consumer-churn", 150), ("queue-churn", 269)])
+  /// `queue-churn` delivered 269 steady messages, and 60 of churned queues.
+  @Test(arguments: [("consumer-churn", 150), ("queue-churn", 329)])
   func aHistoryWithLaterEventsOpens(workload: String, confirmed: Int64) async throws {
     let history = fixtures + "history-2-additions/\(workload).stoat"
     let checked = try await StoatProgram.run(["check", "--json", history])

@@ -69,6 +69,12 @@ import Testing
   private func finding(_ text: String, kind: QueueKind = .quorum, version: String = "3.13.7")
     -> Finding
   {
+    report(text, kind: kind, version: version, checker: RoutingChecker.self).findings[0]
+  }
+
+  private func report(
+    _ text: String, kind: QueueKind, version: String = "3.13.7", checker: any Checker.Type
+  ) -> SuiteReport {
     let nodes = [NodeID(1), NodeID(2), NodeID(3)]
     var (script, state) = (Script(), NodeState())
     state.isServing = true
@@ -84,8 +90,36 @@ import Testing
     return CheckerSuite.check(
       History(header: header, events: script.events),
       criteria: Criteria(minimumConfirmed: 0, unavailabilityBound: .zero),
-      checkers: [RoutingChecker.self]
-    ).findings[0]
+      checkers: [checker])
+  }
+
+  @Test(
+    arguments: [
+      (.quorum, "durable bind publish subscribe receive fence", nil),
+      (.quorum, "durable bind publish subscribe fence", .lost),
+      (.quorum, "durable bind publish", .unaccounted(.notDrained)),
+      // It was not returned, so the only queue that can have been bound had it.
+      (.quorum, "durable bind? publish subscribe fence", .lost),
+      (.mirrored, "durable bind isolate publish heal wait subscribe fence", .lost),
+      (.plain, "durable bind kill publish start wait subscribe fence", .lost),
+      (
+        .plain, "durable bind publish wipe start wait subscribe fence",
+        .unaccounted(.possiblyDropped(.destroyedReplicas))
+      ),
+      (.quorum, "subscribe bind publish fence", .lost),
+      (.quorum, "subscribe bind publish kill start wait fence", .dropped(.transientQueue)),
+      (.quorum, "durable publish subscribe fence", .unaccounted(.noRule)),
+    ] as [(QueueKind, String, QueueAccount.Placement?)])
+  func aConfirmedMessageIsPlaced(
+    kind: QueueKind, steps: String, placement: QueueAccount.Placement?
+  ) throws {
+    let report = report(steps, kind: kind, checker: Ledger.self)
+    let account = try #require(report.accounts.first)
+    #expect(account.missing.map(\.placement) == [placement].compactMap(\.self))
+    #expect(report.measure(.confirmed, of: QueueID(0)) == .count(1))
+    #expect(report.measure(.lost, of: QueueID(0)) == .count(placement == .lost ? 1 : 0))
+    let isViolated = report.finding(.atLeastOnce, of: QueueID(0))?.judgement == .violated
+    #expect(isViolated == (placement == .lost))
   }
 
   @Test(arguments: [

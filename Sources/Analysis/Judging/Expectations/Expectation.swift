@@ -177,7 +177,9 @@ extension ExpectationTerm {
     of key: MeasureKey, _ relation: Relation, _ wanted: Int64, _ run: RunResult, _ kind: QueueKind
   ) -> ExpectationOutcome {
     let losses = key == .whole(.lost) ? run.losses(of: kind) : nil
-    let figure = losses.map { .count($0.total) } ?? run.figure(key, of: kind)
+    let figure =
+      losses.map { .count($0.total) } ?? run.accountFigure(key, of: kind)
+      ?? run.figure(key, of: kind)
     let number: Int64
     switch figure {
     case .count(let count): number = Int64(count)
@@ -222,6 +224,15 @@ extension Judgement {
 }
 
 extension RunResult {
+  /// A figure that a queue with an account has only above zero; nil for any other.
+  fileprivate func accountFigure(_ key: MeasureKey, of kind: QueueKind) -> MeasureValue? {
+    guard key == .unaccounted || key == .lateConfirms, let losses = losses(of: kind) else {
+      return nil
+    }
+    let late: Int = queues(of: kind).reduce(0) { $0 + ($1.count(.lateConfirms) ?? 0) }
+    return .count(key == .unaccounted ? losses.open : late)
+  }
+
   /// Why the run cannot say that a figure of a kind of queue was no higher; nil if it can.
   fileprivate func doubtAboutMore(_ key: MeasureKey, of kind: QueueKind) -> String? {
     let gone: [MeasureKey] = [.whole(.lost), .whole(.droppedByPolicy), .whole(.lostByClientChoice)]

@@ -59,7 +59,7 @@ struct RunExcuses {
       return true
     }
     guard case .unknown = judgement else { return false }
-    return queue.lacksEvidence(for: guarantee) && queue.openConfirmed == 0
+    return queue.lacksEvidence(for: guarantee) && queue.hasOnlyPossibleDrops
       && isDocumented(guarantee, of: queue)
   }
 

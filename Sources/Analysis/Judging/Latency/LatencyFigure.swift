@@ -48,7 +48,12 @@ package struct LatencyFigure: Hashable, Sendable {
     var gone: [MeasureName] = [.lost, .undrainedConfirmed, .droppedByPolicy, .lostByClientChoice]
     if countsFailures { gone += [.refused, .returned, .vanished] }
     let absent: Int = gone.reduce(0) { $0 + (queue.count($1) ?? 0) }
-    let undelivered = absent - (queue.count(.droppedAfterDelivery) ?? 0)
+    // The messages of churned and bound queues have no latency either way.
+    let untimed: [Exemption] = [.deletedQueue, .transientQueue, .unreachableQueue]
+    let others = queue.finding(.atLeastOnce)?.exemptions.filter { untimed.contains($0.exemption) }
+    let undelivered =
+      absent - (queue.count(.droppedAfterDelivery) ?? 0)
+      - (others ?? []).reduce(0) { $0 + $1.count }
     let missing = span == .confirm ? max(latency.unanswered, unconfirmed) : undelivered
     guard missing * 1_000 > (times.count + missing) * (1_000 - percentile.perMille) else {
       return nil

@@ -15,11 +15,20 @@ package enum MeasureCatalogue {
 
   private static let fates: [ReportedMeasure] = [
     ReportedMeasure(.attempts, meaning: "messages that publishers tried to publish"),
-    ReportedMeasure(.confirmed, meaning: "the publisher received a confirm"),
+    ReportedMeasure(
+      .confirmed,
+      meaning: "the publisher received a confirm; a routed message counts once per queue"),
+    ReportedMeasure(
+      .lateConfirms, "confirmed late", shown: .whenAny,
+      meaning: "confirms that arrived after the publish had timed out; they count as confirmed"),
     ReportedMeasure(.delivered, meaning: "confirmed and received by a consumer at least once"),
     ReportedMeasure(
       .lost, concern: .grave,
       meaning: "confirmed, but gone without being consumed; the total of all kinds of loss"),
+    ReportedMeasure(
+      .unaccounted, concern: .notable, shown: .whenAny,
+      meaning: "confirmed, and not known to be delivered, dropped or lost; this includes drops "
+        + "without evidence, and keeps a run from being valid"),
     ReportedMeasure(
       .deadLettered, "dead-lettered", shown: .whenAny,
       meaning: "confirmed and received only from the dead-letter queue"),
@@ -42,12 +51,12 @@ package enum MeasureCatalogue {
       meaning: "nacked or unanswered, so the publish may or may not have taken effect"),
     ReportedMeasure(
       .droppedByPolicy, "dropped by policy", shown: .whenAny,
-      meaning: "confirmed and gone without an ack, which the queue's TTL, length limit or "
-        + "delivery limit can explain (allowed; not a loss)"),
+      meaning: "confirmed and gone without an ack, which the queue's limits, its dead-lettering "
+        + "or its routing can explain (allowed; not a loss)"),
     ReportedMeasure(
       .lostByClientChoice, "lost by client choice", concern: .notable, shown: .whenAny,
-      meaning: "confirmed and gone, which automatic acks or transient messages can explain "
-        + "(allowed)"),
+      meaning: "confirmed and gone, which automatic acks, transient messages or queues, or the "
+        + "deletion of the queue can explain (allowed)"),
     ReportedMeasure(
       .droppedAfterDelivery, "dropped after a delivery", shown: .whenAny,
       meaning: "dropped by policy or lost by client choice after a consumer had received it; not "
@@ -234,7 +243,7 @@ extension MeasureCatalogue {
       ReportedMeasure(
         key, "log: \(pattern)", shown: .detail,
         meaning: "matching lines in the logs of all nodes; the same for every queue")
-    case .other: nil
+    case .other: rows[key]
     }
   }
 

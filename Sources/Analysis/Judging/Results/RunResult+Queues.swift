@@ -66,6 +66,8 @@ extension QueueResult {
   /// The figure that a row shows; the row `lost` shows the total of all kinds of loss.
   package func figure(of measure: ReportedMeasure) -> MeasureValue? {
     if measure.isLossTotal, let losses { return .count(losses.total) }
+    if measure.key == .unaccounted, let losses { return .count(losses.open) }
+    if measure.key == .lateConfirms, losses != nil { return .count(count(.lateConfirms) ?? 0) }
     return measure.isOfWorstNode ? worstNode(measure.key) : figure(measure.key)
   }
 

@@ -24,7 +24,7 @@ extension QueueResult {
     losses.givenBack = count(.droppedUnacknowledged) ?? 0
     losses.deadLetters = count(.lostDeadLetter) ?? 0
     losses.confirmed = confirmed
-    losses.open = openConfirmed
+    losses.open = unaccounted
     return losses
   }
 
@@ -58,7 +58,8 @@ extension RunResult {
   /// The same of one queue.
   package func doubtAboutMoreLosses(of queue: QueueResult) -> String? {
     if let shortcoming = judgement.shortcomings.first { return shortcoming }
-    if queue.violates(.routing) { return "binding-routes was violated, which is counted apart" }
+    // Results from before rules 3 do not count routed messages.
+    if queue.violates(.routing), queue.losses?.total == 0 { return "binding-routes was violated" }
     if case .unknown(let reason)? = queue.finding(.routing)?.judgement {
       return "binding-routes is unknown, since \(reason)"
     }
@@ -66,9 +67,9 @@ extension RunResult {
     switch judgement.judgement(of: .atLeastOnce, for: queue) {
     case .held: return nil
     case .violated:
-      if queue.openConfirmed == 0 { return nil }
-      return "the outcome of \(Readable.counted(queue.openConfirmed, "confirmed message")) is "
-        + "unknown, since \(queue.openReason)"
+      if queue.unaccounted == 0 { return nil }
+      return Readable.counted(queue.unaccounted, "confirmed message is", "confirmed messages are")
+        + " unaccounted"
     case .unknown(let reason): return "\(promise) is unknown, since \(reason)"
     case .notExercised(let reason): return "\(promise) was not tested, since \(reason)"
     case nil: return "\(promise) was not checked"

@@ -59,6 +59,10 @@ package struct HistoryJudge: Sendable {
       plan.criteria.datesLosses = !plan.schedule.steps.isEmpty
     }
     plan.criteria.allowances = plan.queueAllowances
+    if plan.criteria.rules >= .account, isPlanKnown, plan.application == nil {
+      plan.requireAccountOfDeadLetterSources()
+      plan.criteria.atMostOnceSources = plan.atMostOnceSources
+    }
     plan.criteria.explainedLosses = attribution?.explained ?? [:]
     self.attribution = attribution
     plan.criteria.singleActiveQueues = plan.queues.filter(\.options.singleActiveConsumer).map(\.id)
@@ -159,6 +163,7 @@ package struct HistoryJudge: Sendable {
     for index in run.queues.indices {
       let times = latency?.times(of: run.queues[index].description.id)
       run.queues[index].latency = times.flatMap(QueueLatency.init)
+      if plan.criteria.rules >= .account { run.queues[index].requireAccount(isPlanKnown) }
     }
     run.doubtTimes(lag: timeline.worstLag)
     if let doubt = timeline.doubt(aboutLoad: plan.tail ?? plan.load) {

@@ -39,11 +39,13 @@ package struct QueueResult: Hashable, Sendable {
     let found = Dictionary(grouping: reports.flatMap(\.findings), by: \.queue)
     let measured = Dictionary(grouping: reports.flatMap(\.measures), by: \.queue)
     let totals = Dictionary(grouping: reports.flatMap(\.totals), by: \.queue)
+    let accounts = Dictionary(grouping: reports.flatMap(\.accounts), by: \.queue)
     let availability = Dictionary(grouping: reports.flatMap(\.availability), by: \.queue)
     return plans.map { plan in
-      let report = CheckerReport(
+      var report = CheckerReport(
         findings: found[plan.id] ?? [], measures: measured[plan.id] ?? [],
         totals: totals[plan.id] ?? [], availability: availability[plan.id] ?? [])
+      report.accounts = accounts[plan.id] ?? []
       return QueueResult(plan, reports: [report])
     }
   }
@@ -64,6 +66,7 @@ package struct QueueResult: Hashable, Sendable {
         if known.insert(measure.key).inserted { measures.append(measure) }
       }
       if totals == nil { totals = report.totals.first { $0.queue == plan.id } }
+      if account == nil { account = report.accounts.first { $0.queue == plan.id } }
       availability += report.availability.filter { $0.queue == plan.id }
     }
     for guarantee in required + claimed where guarantee.isForeign && finding(guarantee) == nil {

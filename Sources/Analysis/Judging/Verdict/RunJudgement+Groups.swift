@@ -15,7 +15,7 @@ extension RunJudgement {
       let id = queues[place].description.id
       let group = plan.group(of: id)
       guard group.traffic.bursts == nil, !deadLetterQueues.contains(id),
-        let confirmed = queues[place].count(.confirmed), confirmed < group.minimumConfirmed
+        let confirmed = queues[place].steadyConfirms, confirmed < group.minimumConfirmed
       else { continue }
       let reason =
         "\(Readable.counted(confirmed, "message")) confirmed, and group \(group.id) requires at "
@@ -25,5 +25,12 @@ extension RunJudgement {
         queues[place].findings[index].judgement = .notExercised(reason)
       }
     }
+  }
+}
+
+extension QueueResult {
+  /// The confirms of the queue itself, without those of churned and bound queues.
+  fileprivate var steadyConfirms: Int? {
+    finding(.atLeastOnce)?.exercises.first?.count ?? count(.confirmed)
   }
 }

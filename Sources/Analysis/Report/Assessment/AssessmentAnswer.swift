@@ -49,7 +49,8 @@ struct AssessmentAnswer {
       let share = open.isEmpty ? all : "\(rows.count - open.count) of \(all)"
       line += .text("\(name) lost no confirmed message in \(share)")
     }
-    let allowed = AllowedLosses.qualifier(of: rows.flatMap { $0.pooled(kind).queues })
+    let queues = rows.flatMap { $0.pooled(kind).queues }
+    let allowed = AllowedLosses.qualifier(of: queues) + AccountRemark.text(of: queues)
     if !allowed.isEmpty { line += .text(allowed) }
     if open.isEmpty { return line }
     line += .text(", and their loss is unknown in \(open.count)")

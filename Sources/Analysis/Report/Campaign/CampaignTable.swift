@@ -69,7 +69,7 @@ package struct CampaignTable {
   private static func words(_ losses: SureLosses?) -> RichText {
     guard let losses else { return .text(Readable.absent) }
     let lost = Readable.count(losses.total)
-    let open = losses.open == 0 ? "" : "\(Readable.count(losses.open)) unknown"
+    let open = losses.open == 0 ? "" : "\(Readable.count(losses.open)) unaccounted"
     let notes = [losses.kinds, open].filter { !$0.isEmpty }.joined(separator: "; ")
     return (losses.total > 0 ? .strong(lost) : .text(lost))
       + .text(notes.isEmpty ? "" : " (\(notes))")
@@ -91,7 +91,8 @@ package struct CampaignTable {
 
   private func total(_ kind: QueueKind, in cohort: CampaignSummary.Cohort) -> String {
     let runs = cohort.results.map(\.run).filter { !$0.queues(of: kind).isEmpty }
-    var text = " " + losses(kind, runs)
+    var text =
+      " " + losses(kind, runs) + AccountRemark.text(of: runs.flatMap { $0.queues(of: kind) })
     let verdicts = runs.compactMap { $0.queues(of: kind).map(\.verdict).max() }
     let isRequired = runs.contains { $0.queues(of: kind).contains(where: \.hasVerdict) }
     text += isRequired ? ". Verdict \(verdicts.tally)." : ". No claim."

@@ -12,6 +12,11 @@ struct SummaryTable {
 
   var table: TextTable {
     var rows = [count("confirmed", .confirmed)]
+    if let late = MeasureCatalogue.measure(.lateConfirms),
+      types.contains(where: { $0.hasAny(late) })
+    {
+      rows.append(row("  - after the timeout") { FigureTable.cell(late, $0.figure(of: late)) })
+    }
     if run.judgement.application == nil { rows.append(count("nacked", .nacked)) }
     rows.append(
       row(run.judgement.application == nil ? "lost" : "lost by the broker", tone: .strong, lost))
@@ -19,7 +24,7 @@ struct SummaryTable {
       rows.append(row("  - " + kind.label) { FigureTable.cell(kind, $0.figure(of: kind)) })
     }
     if types.contains(where: { ($0.losses?.open ?? 0) > 0 }) {
-      rows.append(row("confirmed, outcome unknown") { Self.cell($0.losses?.open) })
+      rows.append(row("unaccounted") { Self.cell($0.losses?.open) })
     }
     for name in [MeasureName.droppedByPolicy, .lostByClientChoice, .duplicatedByResend]
     where types.contains(where: { $0.count(name) != nil }) {

@@ -56,6 +56,9 @@ package struct ExcerptSelector: Sendable {
   var unseen: Set<SessionID> = []
   var unanswered: [SessionID: UnansweredPublishes] = [:]
   var disturbance = BrokerDisturbance()
+  /// Finds the late confirms that a loss depends on; nil for other guarantees.
+  private var census: ConfirmCensus?
+  private var keptLate = 0
   /// How many messages were published in the whole history, and how many events it has.
   var wholeMessages = 0
   var wholeEvents = 0
@@ -77,7 +80,11 @@ package struct ExcerptSelector: Sendable {
     self.guarantee = guarantee
     self.queue = queue
     self.witness = witness
-    rules = guarantee.excerptRules(of: queue, in: header)
+    let isLoss = guarantee == .atLeastOnce || guarantee == .deadLetters
+    rules =
+      isLoss && witness.message == .foreign
+      ? .ofSideClients : guarantee.excerptRules(of: queue, in: header)
+    if isLoss { census = ConfirmCensus(queues: header.queues) }
     related = Self.related(to: queue, in: header)
     namedMessages = messages.union(witness.message.map { [$0] } ?? [])
     namedOperations = Set(witness.operations)
@@ -119,9 +126,23 @@ package struct ExcerptSelector: Sendable {
     case .watched: break
     case .phase: add(event, .always)
     }
+    keepLateConfirms(after: event)
     if atoms.count >= nextCompaction {
       compact()
       nextCompaction = atoms.count * 2 + Self.compactionStep
+    }
+  }
+
+  private mutating func keepLateConfirms(after event: TimedEvent) {
+    census?.observe(event)
+    while keptLate < census?.late.count ?? 0, let message = census?.late[keptLate].message {
+      keptLate += 1
+      guard let number = number(of: message), let place = messages[Int(number)].number else {
+        continue
+      }
+      let ack = ConfirmAnswer(
+        session: place.session, sequence: place.sequence, multiple: false, positive: true)
+      add(TimedEvent(at: event.at, .answered(ack)), .message, number)
     }
   }
 

@@ -13,6 +13,7 @@ extension CheckerReport {
       if findings.contains(where: { $0.queue == stream.id }) { continue }
       measures.removeAll { $0.queue == stream.id }
       totals.removeAll { $0.queue == stream.id }
+      accounts.removeAll { $0.queue == stream.id }
     }
   }
 

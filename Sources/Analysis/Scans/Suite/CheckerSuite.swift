@@ -32,15 +32,30 @@ package struct CheckerSuite: Sendable {
   }
 
   private let header: HistoryHeader
-  private let witnessLimit: Int
+  private let criteria: Criteria
   private var running: [Running]
+  /// Nil if no checker keeps an account, and in the first half of a split suite.
+  private var census: ConfirmCensus?
 
   /// A suite of all checkers, or of these.
   package init(
     header: HistoryHeader, criteria: Criteria, checkers: [any Checker.Type] = CheckerSuite.all
   ) {
     self.header = header
-    witnessLimit = criteria.witnessLimit
+    self.criteria = criteria
+    var checkers = checkers
+    if criteria.rules >= .account, checkers.contains(where: { $0 is any AccountingChecker.Type }) {
+      census = ConfirmCensus(queues: header.queues)
+      // The account of a template needs the checker that knows its queues.
+      let needed: [(any Checker.Type, Bool)] = [
+        (QueueLifecycle.self, header.queues.contains(where: \.isChurnTemplate)),
+        (RoutingChecker.self, header.queues.contains(where: \.isRoutingTemplate)),
+      ]
+      for (checker, isNeeded) in needed
+      where isNeeded && !checkers.contains(where: { $0 == checker }) {
+        checkers.append(checker)
+      }
+    }
     running = checkers.map { Running(checker: $0.init(header: header, criteria: criteria)) }
   }
 
@@ -71,12 +86,14 @@ package struct CheckerSuite: Sendable {
     let kept = (running.count + 1) / 2
     second.running.removeFirst(kept)
     running.removeLast(running.count - kept)
+    census = nil
     return second
   }
 
   /// Takes back the checkers that `split` moved.
   package mutating func join(_ second: CheckerSuite) {
     running += second.running
+    census = second.census
   }
 
   @inline(__always)
@@ -86,6 +103,7 @@ package struct CheckerSuite: Sendable {
 
   /// Takes the next events, which include no skipped step.
   package mutating func feed(_ events: Span<TimedEvent>) {
+    census?.observe(events)
     for place in running.indices where running[place].failure == nil {
       do throws(CheckerFailure) {
         try running[place].checker.observe(events)
@@ -99,6 +117,9 @@ package struct CheckerSuite: Sendable {
   package mutating func conclude() -> SuiteReport {
     var report = SuiteReport(header: header)
     for place in running.indices { conclude(&running[place], into: &report) }
+    guard let census else { return report }
+    let closing = AccountClosing(report.answers.map(\.report), census: census, criteria: criteria)
+    for place in report.answers.indices { closing.close(&report.answers[place].report) }
     return report
   }
 
@@ -114,10 +135,17 @@ package struct CheckerSuite: Sendable {
   private func conclude(_ running: inout Running, into report: inout SuiteReport) {
     do throws(CheckerFailure) {
       if let failure = running.failure { throw failure }
+      if let late = census?.late, !late.isEmpty,
+        var checker = running.checker as? any AccountingChecker
+      {
+        checker.confirm(late: late)
+        running.checker = checker
+      }
       var found = try running.checker.conclude()
       let own = type(of: running.checker).guarantees
       if own.contains(where: { $0.added != nil }) {
-        found = try found.confined(to: own, queues: header.queues, witnessLimit: witnessLimit)
+        found = try found.confined(
+          to: own, queues: header.queues, witnessLimit: criteria.witnessLimit)
       }
       if !(running.checker is StreamChecker) {
         found.omitQueueRules(for: header.queues.filter(\.isStream))

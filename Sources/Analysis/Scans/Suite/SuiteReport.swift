@@ -37,6 +37,8 @@ package struct SuiteReport: Hashable, Sendable {
   package var measures: [Measure] { answers.flatMap(\.report.measures) }
   /// The ledger's account, a queue each; empty if the ledger did not run or failed.
   package var totals: [LedgerTotals] { answers.flatMap(\.report.totals) }
+  /// What became of the confirmed messages of each queue.
+  package var accounts: [QueueAccount] { answers.flatMap(\.report.accounts) }
   /// Availability by queue and side; empty if that checker did not run or failed.
   package var availability: [AvailabilitySummary] { answers.flatMap(\.report.availability) }
   /// The checkers that could not finish; what they judge is unknown.

@@ -1,3 +1,4 @@
+import Checkers
 package import Environment
 package import Operations
 
@@ -82,11 +83,16 @@ package struct ConfirmTrace: Sendable {
   private var takes: Set<OperationID> = []
   private var held: [SessionID: HeldTags] = [:]
   private var bin = 0
+  private var census: ConfirmCensus
+  /// The indeterminate publishes, which the broker may still confirm.
+  private var overdue: [MessageID: Publish] = [:]
+  private var countedLate = 0
 
   /// A trace of nothing; `boundaries` are in order.
   package init(queues: [QueueDescription], boundaries: [Instant] = []) {
     self.queues = queues.map { Queue(queue: $0.id) }
     self.boundaries = boundaries
+    census = ConfirmCensus(queues: queues)
     hasDeadLetters = queues.map { $0.deadLetters != nil }
     places = Dictionary(
       queues.enumerated().map { ($1.id, $0) }, uniquingKeysWith: { first, _ in first })
@@ -134,6 +140,12 @@ package struct ConfirmTrace: Sendable {
     case .sessionLost(let session, _): held[session] = nil
     default: break
     }
+    census.observe(event)
+    while countedLate < census.late.count {
+      let late = census.late[countedLate]
+      countedLate += 1
+      if let publish = overdue.removeValue(forKey: late.message) { confirm(publish, at: late.at) }
+    }
   }
 
   private mutating func invoke(_ invocation: Invocation) {
@@ -155,8 +167,16 @@ package struct ConfirmTrace: Sendable {
       if case .ok(.message(let receipt)) = outcome { receive(receipt, isTaken: isTake) }
       return
     }
+    if outcome.isConfirmed { return confirm(publish, at: at) }
+    if outcome == .info(.timeout), overdue.count < Self.messageLimit {
+      overdue[publish.message] = publish
+    } else {
+      early[publish.message] = nil
+    }
+  }
+
+  private mutating func confirm(_ publish: Publish, at: Instant) {
     let progress = early.removeValue(forKey: publish.message) ?? .undelivered
-    guard outcome.isConfirmed else { return }
     let lane = lane(of: publish.node, in: publish.queue)
     queues[publish.queue].lanes[lane].confirmed.count(in: bin)
     queues[publish.queue].lanes[lane].byStage[stage(of: at)] += 1

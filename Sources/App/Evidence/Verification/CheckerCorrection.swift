@@ -94,7 +94,7 @@ enum CheckerCorrection: Hashable, Sendable {
     switch self {
     case .requeuePolicy: try Self.requeueToTheBack(in: &result, of: run)
     case .timeLimits: break
-    case .accountRules: try Self.judge(&result, of: run, by: .evidence)
+    case .accountRules: try Self.judgeWithoutAccount(&result, of: run)
     case .evidenceRules: try Self.judge(&result, of: run, by: .possibility)
     case .unreachableHolders: Self.acceptRepeats(in: &result, recorded: run.recorded)
     case .addedLiveness: result.removeLiveness(absentFrom: run.recorded, keepingViolations: false)
@@ -110,18 +110,33 @@ enum CheckerCorrection: Hashable, Sendable {
     }
   }
 
+  private static func judgeWithoutAccount(_ result: inout RunResult, of run: RecheckedRun) throws {
+    let earlier = try judge(&result, of: run, by: .evidence)
+    result.judgement.traffic = earlier.traffic
+    for (place, queue) in earlier.queues.enumerated() {
+      result.queues[place].required = queue.required
+      result.queues[place].claimed = queue.claimed
+      result.queues[place].measures.removeAll { queue.figure($0.key) == nil }
+    }
+  }
+
+  /// Replaces the findings and measures that earlier rules decide differently.
+  @discardableResult
   private static func judge(
     _ result: inout RunResult, of run: RecheckedRun, by rules: RulesVersion
-  ) throws {
+  ) throws -> RunJudgement {
     var check = try HistoryCheck(ofDirectory: run.directory.path)
     check.rules = rules
-    let earlier = try check.judged().run.queues
-    for (place, queue) in earlier.enumerated() {
+    let earlier = try check.judged().run
+    for (place, queue) in earlier.queues.enumerated() {
       let today = run.judged.run.queues[place]
-      let changed = queue.findings.filter { $0 != today.finding($0.guarantee) }.map(\.guarantee)
+      let changed = queue.findings.filter {
+        $0 != today.finding($0.guarantee) || $0 != result.queues[place].finding($0.guarantee)
+      }.map(\.guarantee)
       result.queues[place].adopt(
         changed.filter { $0.added == nil }, queue.measures.map(\.key), from: queue)
     }
+    return earlier
   }
 
   /// The releases counted it as a violation of linearizability when such a message came again.

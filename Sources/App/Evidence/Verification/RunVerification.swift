@@ -174,6 +174,7 @@ package struct RunVerification: Sendable {
       switch correction {
       case .addedFigures, .addedLiveness:
         change.computed == "violated" || change.place.hasSuffix("verdict")
+      case .accountRules: !change.place.contains(".witnesses[")
       case .brokerEvents: change.place.hasSuffix("verdict")
       default: true
       }

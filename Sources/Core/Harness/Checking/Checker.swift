@@ -52,6 +52,8 @@ public struct Criteria: Hashable, Sendable {
   public var deliveryLimitedQueues: [QueueID] = []
   /// The losses and duplicates that policies and client choices allow. Not stored either.
   package var allowances: [QueueAllowance] = []
+  /// The queues that dead-letter at most once, with the limits at which they do. Not stored either.
+  package var atMostOnceSources: [QueueAllowance] = []
   /// The queues that were declared with a single active consumer. Not stored either.
   package var singleActiveQueues: [QueueID] = []
   /// What the liveness checkers need of the plan; nil if that is not known. Not stored either.
@@ -86,6 +88,10 @@ public struct CheckerReport: Hashable, Sendable {
   public var measures: [Measure]
   /// The account of each queue, if the checker keeps one; its figures are among the measures.
   package var totals: [LedgerTotals] = []
+  /// What became of the confirmed messages, one account for each of `totals`.
+  package var accounts: [QueueAccount] = []
+  /// The same for churned and bound queues, by their template.
+  package var sideAccounts: [QueueAccount] = []
   /// Availability by queue and side, if the checker measures it; likewise.
   package var availability: [AvailabilitySummary] = []
 

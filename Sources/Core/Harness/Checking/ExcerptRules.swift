@@ -110,6 +110,10 @@ package struct ExcerptRules: Hashable, Sendable {
     .none, reducing: .nothing("a stream is checked against the final read of its whole log"),
     keeps: .faults)
 
+  package static let ofSideClients = ExcerptRules(
+    .none, reducing: .nothing("a churned or bound queue is checked against its whole audit"),
+    keeps: .faults)
+
   /// Whether a dequeue of this kind that ends in doubt may explain what is missing.
   package func explains(_ action: Action) -> Bool {
     switch doubts {

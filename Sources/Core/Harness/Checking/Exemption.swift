@@ -16,6 +16,11 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
   case metadataPartition = "metadata-partition"
   case manualRecovery = "manual-recovery"
   case streamRetention = "stream-retention"
+  case deadLetterHandover = "at-most-once-dead-letters"
+  case deletedQueue = "deleted-queue"
+  case transientQueue = "transient-queue"
+  case undoneDeclare = "undone-declare"
+  case unreachableQueue = "unreachable-queue"
   // These leave the guarantee violated, and only keep it from failing a command.
   case documentedLoss = "documented-loss"
   case expectation
@@ -36,6 +41,11 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
     case .metadataPartition: ("queue", "declared or deleted on the losing side of a partition")
     case .manualRecovery: ("cluster failure", "left for an operator to repair")
     case .streamRetention: ("message", "removed by the stream's retention")
+    case .deadLetterHandover: ("message", "lost in at-most-once dead-lettering during a failure")
+    case .deletedQueue: ("message", "removed when a client deleted the queue")
+    case .transientQueue: ("message", "gone with a transient queue")
+    case .undoneDeclare: ("message", "gone with a queue whose declare a partition undid")
+    case .unreachableQueue: ("message", "not routed to a queue whose node was unreachable")
     case .documentedLoss: ("violation", "documented for the queue type when nodes fail")
     case .expectation: ("violation", "predicted by the expectation")
     }

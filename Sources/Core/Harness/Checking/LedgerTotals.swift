@@ -14,8 +14,12 @@ package struct LedgerTotals: Hashable, Sendable {
   package var queue: QueueID
   /// Publishes invoked.
   package var attempts = 0
-  /// Publishes that the broker confirmed in time.
+  /// Publishes that the broker confirmed.
   package var confirmed = 0
+  /// The confirms that arrived after their deadline.
+  package var lateConfirms = 0
+  /// Confirmed messages that are not known to be delivered, dropped or lost.
+  package var unaccounted = 0
   /// Publishes of which nobody can tell whether they happened.
   package var doubtful = 0
   /// Takes and drains of which nobody can tell what they took.
@@ -180,6 +184,10 @@ extension LedgerTotals {
       count(.unreturned, unreturned), count(.possibleOverlaps, possibleOverlaps),
       count(.takenInDoubt, takenInDoubt), count(.refutedProofs, refutedProofs),
     ]
+    for (key, value) in [(MeasureKey.unaccounted, unaccounted), (.lateConfirms, lateConfirms)]
+    where value > 0 {
+      measures.append(Measure(key, queue: queue, .count(value)))
+    }
     return measures
   }
 

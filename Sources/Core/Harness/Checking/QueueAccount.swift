@@ -23,8 +23,6 @@ package struct QueueAccount: Hashable, Sendable {
     case possiblyTaken
     /// The exemption could explain it, but has no evidence.
     case possiblyDropped(Exemption)
-    /// It reached other queues during a fault, and may never have been routed to this one.
-    case possiblyNotRouted
     /// No checker placed it.
     case noRule
   }
@@ -53,8 +51,34 @@ package struct QueueAccount: Hashable, Sendable {
   /// Messages that a consumer acked or discarded, or that every final read of a stream found.
   package var delivered = 0
   package var missing: [Entry] = []
+  /// How many confirms it covers. A routed message has one, however many queues owed it.
+  package var confirms = 0
+  /// The first losses of churned and bound queues; the ledger reports those of the queue itself.
+  package var witnesses: [Witness] = []
 
   package init(queue: QueueID) {
     self.queue = queue
   }
+
+  package var confirmed: Int { delivered + missing.count }
+
+  /// The cause of each unaccounted message.
+  package var unaccounted: [Cause] {
+    missing.compactMap { if case .unaccounted(let cause) = $0.placement { cause } else { nil } }
+  }
+
+  package mutating func add(_ other: QueueAccount) {
+    delivered += other.delivered
+    missing += other.missing
+    confirms += other.confirms
+    witnesses += other.witnesses
+  }
+}
+
+// `MeasureName` is public and gains no cases. A queue has these two figures only above zero.
+extension MeasureKey {
+  /// Confirmed messages that are not known to be delivered, dropped or lost.
+  package static let unaccounted = MeasureKey.other("unaccounted")
+  /// Confirms that arrived after the deadline of their publish.
+  package static let lateConfirms = MeasureKey.other("late-confirms")
 }

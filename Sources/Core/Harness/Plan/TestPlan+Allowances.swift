@@ -14,6 +14,16 @@ extension TestPlan {
     }
   }
 
+  /// The queues that may lose a dead letter on its way, with the limits at which they dead-letter.
+  /// A plan that asks for `dead-letters` allows no such loss.
+  package var atMostOnceSources: [QueueAllowance] {
+    queues.filter { $0.deadLettersAtMostOnce && !$0.requirements.concern(.deadLetters) }.map {
+      var source = allowance(of: $0)
+      source.policy = $0.dropPolicy
+      return source
+    }
+  }
+
   private func allowance(of queue: QueuePlan) -> QueueAllowance {
     let group = self.group(of: queue.id)
     let traffic = group.traffic
@@ -74,6 +84,11 @@ extension TestPlan {
       sentences.append(
         "Streams confirm without a sync, so loss in a power failure of a majority is documented.")
     }
+    if !atMostOnceSources.isEmpty, !schedule.steps.isEmpty {
+      sentences.append(
+        "With at-most-once dead-lettering, a message that expires or is discarded while a node "
+          + "fails may be lost.")
+    }
     if traffic.acknowledgesAutomatically {
       sentences.append(
         "With automatic acks, messages in flight to a consumer may be lost when its connection, a "
@@ -126,6 +141,13 @@ extension TestPlan {
       queues[place].required.removeAll { moved.contains($0) }
       queues[place].claimed += moved.filter { !claimed.contains($0) }
     }
+  }
+}
+
+extension QueuePlan {
+  /// Whether it has a dead-letter queue, and does not wait for that queue's confirms.
+  package var deadLettersAtMostOnce: Bool {
+    options.deadLetters != nil && !(kind == .quorum && options.deadLettersSurely)
   }
 }
 

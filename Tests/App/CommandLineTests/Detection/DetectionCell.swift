@@ -60,7 +60,10 @@ struct DetectionCell: Sendable {
     }
     let replay = try await onOwnThread { [spec] in try Harm.all(in: spec) }
     if command != .explore {
-      let confirmed = result.run.queues.reduce(0) { $0 + ($1.count(.confirmed) ?? 0) }
+      // The replay counts neither churned nor routed messages.
+      let confirmed = result.run.queues.reduce(0) { sum, queue in
+        sum + (queue.finding(.atLeastOnce)?.exercises.first?.count ?? queue.count(.confirmed) ?? 0)
+      }
       #expect(replay.confirmed == confirmed, "\(name): the replay differs")
     }
     let excused = RunFindings(result, for: .assessment).violations.compactMap(\.exemption)

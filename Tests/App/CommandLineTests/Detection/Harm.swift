@@ -54,11 +54,19 @@ private struct ReplicaSteps {
   var churned: Set<UInt32> = []
   /// By queue: the latest log entry that any replica has applied.
   var last: [UInt32: (index: LogIndex, messages: Int)] = [:]
+  /// After the run, the simulator publishes probes of its own, which nobody consumes.
+  var isOver = false
 
   mutating func observe(_ step: ObservedStep) {
     guard case .quorumCommand(let queue, let index, let command, let outcome) = step,
       index > last[queue]?.index ?? .zero
     else { return }
+    if case .enqueue(_, _, let payload, _) = command,
+      message(in: payload).client.rawValue >> 30 == 1
+    {
+      isOver = true
+    }
+    if isOver { return }
     last[queue] = (index, outcome.ready + outcome.unacked)
     if case .enqueue(_, _, let payload, _) = command {
       let id = message(in: payload)

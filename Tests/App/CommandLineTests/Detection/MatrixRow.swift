@@ -89,6 +89,16 @@ extension MatrixRow {
     // The simulator has no streams. Its rows are in StreamCheckerTests and
     // StreamAndRoutingLieTests.
     case .streamRetention: return nil
+    case .deadLetterHandover:
+      workload = "{name: dead-letter, set: {at-least-once: 0, message-ttl: 1h, hold: 10ms}}"
+    case .deletedQueue: workload = "{name: queue-churn, set: {churn-interval: 200ms}}"
+    case .transientQueue:
+      workload = "{name: routing, set: {hold: 1ms}}"
+      steps += ", {after: 2s, fault: restart, target: n2}"
+    // The row of `metadataPartition` has the same options.
+    case .undoneDeclare: return nil
+    case .unreachableQueue:
+      (kinds, workload) = ("classic,quorum", "{name: routing, set: {transient-per-node: 0}}")
     case .documentedLoss:
       (kinds, expectation) = ("mirrored,quorum", "quorum:confirmed>0")
       settings = "partition-handling: autoheal"

@@ -1,0 +1,132 @@
+import Environment
+import Harness
+import Operations
+
+/// Places every confirmed message of the routing workload, once for each queue that owed it.
+///
+/// A queue owes a message if its binding was certainly in force. The publishes are mandatory, so a
+/// message that was confirmed and not returned was also routed to at least one queue. If none
+/// received it, one of those that can have been bound lost it.
+struct RoutingAccount {
+  private typealias Placement = QueueAccount.Placement
+
+  /// A queue that was or may have been bound, and did not receive the message.
+  private struct Candidate {
+    var queue: Int
+    var isBound: Bool
+    /// When the queue had certainly delivered all that it had; nil if it was not audited.
+    var audit: Instant?
+    /// What became of the message if it was routed to this queue.
+    var ifRouted: Placement
+    var mayBeUnreachable: Bool
+  }
+
+  private(set) var account: QueueAccount
+  private let template: QueueDescription
+  private let queues: [BoundQueue]
+  private let stability: ClusterStability
+  private let witnessLimit: Int
+
+  init(
+    of messages: [RoutedMessage], in queues: [BoundQueue], template: QueueDescription,
+    _ stability: ClusterStability, witnessLimit: Int
+  ) {
+    account = QueueAccount(queue: template.id)
+    self.template = template
+    self.queues = queues
+    self.stability = stability
+    self.witnessLimit = witnessLimit
+    for message in messages where !message.isReturned {
+      if let end = message.end { place(message, during: message.start...max(message.start, end)) }
+    }
+  }
+
+  private mutating func place(_ message: RoutedMessage, during span: ClosedRange<Instant>) {
+    let receivers = queues.count { $0.received[message.id] != nil }
+    let candidates = queues.indices.compactMap { candidate($0, for: message, during: span) }
+    guard receivers > 0 || !candidates.isEmpty else { return }
+    account.confirms += 1
+    account.delivered += receivers
+    let isRoutedForSure = candidates.contains { $0.isBound && !$0.mayBeUnreachable }
+    // The most harmless explanation decides: the message may have gone to that queue alone.
+    let sole =
+      receivers > 0 || isRoutedForSure
+      ? nil : candidates.min { Self.rank($0) < Self.rank($1) }
+    for candidate in candidates {
+      if candidate.queue == sole?.queue {
+        record(candidate.ifRouted, of: message, candidate, isSole: true)
+      } else if candidate.isBound {
+        record(placement(in: candidate), of: message, candidate, isSole: false)
+      }
+    }
+  }
+
+  private static func rank(_ candidate: Candidate) -> (Int, Int) {
+    let bound = candidate.isBound ? 0 : 1
+    return switch candidate.ifRouted {
+    case .dropped: (0, bound)
+    case .unaccounted: (1, bound)
+    case .lost: (2, bound)
+    }
+  }
+
+  /// A classic queue gets nothing while its node is unreachable. A mirrored queue does, unless all
+  /// its replicas are, which the history does not show.
+  private func placement(in candidate: Candidate) -> Placement {
+    guard candidate.mayBeUnreachable, queues[candidate.queue].isDurable else {
+      return candidate.ifRouted
+    }
+    return Placement(.unreachableQueue, hasEvidence: template.kind == .plain)
+  }
+
+  private func candidate(
+    _ index: Int, for message: RoutedMessage, during span: ClosedRange<Instant>
+  ) -> Candidate? {
+    let queue = queues[index]
+    guard queue.received[message.id] == nil else { return nil }
+    let isReplicated = queue.isDurable && template.kind.usesMajority
+    var isBound = false
+    switch queue.route(of: message, during: span, isReplicated: isReplicated, stability) {
+    case .unbound: return nil
+    case .uncertain: break
+    case .bound: isBound = true
+    }
+    let audit = queue.audit(after: span)
+    let home: NodeID? = queue.isDurable && template.kind == .mirrored ? nil : queue.home
+    return Candidate(
+      queue: index, isBound: isBound, audit: audit,
+      ifRouted: outcome(in: queue, of: message, audit: audit, isReplicated: isReplicated),
+      mayBeUnreachable: !isReplicated
+        && stability.mayBeUnreachable(home, from: message.node, in: span))
+  }
+
+  private func outcome(
+    in queue: BoundQueue, of message: RoutedMessage, audit: Instant?, isReplicated: Bool
+  ) -> Placement {
+    let end = audit ?? Instant(nanoseconds: .max)
+    let later = stability.disturbances(in: message.start...max(message.start, end))
+    if !queue.isDurable {
+      let hasEnded = audit == nil && !queue.owesAudit(since: message.start, stability)
+      if hasEnded || !later.isEmpty { return .dropped(.transientQueue) }
+    } else if !isReplicated, later.contains(where: \.destroysData) {
+      return .unaccounted(.possiblyDropped(.destroyedReplicas))
+    }
+    return audit == nil ? .unaccounted(.notDrained) : .lost
+  }
+
+  private mutating func record(
+    _ placement: Placement, of message: RoutedMessage, _ candidate: Candidate, isSole: Bool
+  ) {
+    let queue = queues[candidate.queue]
+    account.missing.append(.init(message.id, in: .bound(number: queue.number), placement))
+    guard placement == .lost, let audit = candidate.audit, account.witnesses.count < witnessLimit
+    else { return }
+    let problem =
+      isSole
+      ? "was confirmed and not returned, but reached no queue"
+      : "was confirmed and did not reach \(queue.name(template))"
+    var witness = message.witness(problem, to: audit)
+    witness.message = .foreign
+    account.witnesses.append(witness)
+  }
+}

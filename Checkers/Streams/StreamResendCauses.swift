@@ -1,0 +1,43 @@
+import Environment
+import Harness
+import Operations
+
+/// Tells whether a channel can have sent a publish to a stream twice.
+///
+/// RabbitMQ resends the unconfirmed publishes of a channel when the stream gets a new writer, and
+/// the log may then hold both copies. That needs a fault of the nodes or a leader change.
+struct StreamResendCauses: Sendable {
+  /// How long a poll may take to notice a new leader.
+  private static let detection = Duration.seconds(10)
+
+  private var stability: ClusterStability
+  private var disturbance = BrokerDisturbance(ignoresClientFaults: true)
+  /// By stream: when it was seen with another leader than before.
+  private var leaderChanges: [QueueID: [Instant]] = [:]
+
+  init(header: HistoryHeader, criteria: Criteria) {
+    stability = ClusterStability(header: header, criteria: criteria)
+  }
+
+  @inline(__always)
+  mutating func observe(_ event: TimedEvent) {
+    disturbance.observe(event)
+    switch event.event {
+    case .fault, .phase: stability.observe(event)
+    case .broker(let broker):
+      stability.observe(event)
+      guard broker.kind == .leader, let queue = broker.queue, !disturbance.isNone else { return }
+      leaderChanges[queue, default: []].append(event.at)
+    default: break
+    }
+  }
+
+  /// Whether a writer may have changed while a publish was unconfirmed during `span`.
+  func explain(_ span: ClosedRange<Instant>, in stream: QueueID) -> Bool {
+    if disturbance.cameUnplanned { return true }
+    if stability.disturbances(in: span).contains(where: \.reachesNodes) { return true }
+    return (leaderChanges[stream] ?? []).contains { seen in
+      seen >= span.lowerBound && seen + (.zero - Self.detection) <= span.upperBound
+    }
+  }
+}
