@@ -262,8 +262,8 @@ let targets: [Target] = [
   module(
     .shell, "Sources/Analysis/Store",
     [
-      "CArchive", "CZlib", "Environment", "Locks", "Digests", "Operations", "HistoryFormats",
-      "Hosts",
+      "CArchive", "CZlib", "Environment", "Locks", "Digests", "CanonicalJSON", "Operations",
+      "HistoryFormats", "Hosts",
     ]),
   module(
     .pure, "Sources/Analysis/Linearizability", ["Environment", "HistoryFormats"]),
@@ -389,7 +389,9 @@ let targets: [Target] = [
     .tests, "Examples/PromptDelivery/Tests/PromptDeliveryKitTests",
     ["PromptDeliveryKit", "StoatKit"]),
   example(.library, "Tests/Fixtures/135d704f/KitClient", ["StoatKit"], optimized: false),
-  example(.tests, "Tests/App/StoatKitTests", ["KitClient", "StoatKit"], optimized: false),
+  example(.library, "Tests/Fixtures/8cb222e7/KitAdditions", ["StoatKit"], optimized: false),
+  example(
+    .tests, "Tests/App/StoatKitTests", ["KitClient", "KitAdditions", "StoatKit"], optimized: false),
 
   // Test support
   module(

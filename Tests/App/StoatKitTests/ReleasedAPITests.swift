@@ -1,8 +1,9 @@
+import KitAdditions
 import KitClient
 import StoatKit
 import Testing
 
-/// KitClient uses the whole API of release 135d704f, so building these tests checks that API.
+/// KitClient and KitAdditions use the whole released API, so building these tests checks it.
 @Suite struct ReleasedAPITests {
   private let queue = QueueDescription(id: QueueID(0), name: "jobs", kind: .quorum)
 

@@ -20,4 +20,15 @@ import Testing
     #expect("seed \(seed): \(trial.digest)" == released[Int(seed) - 1])
     #expect(trial.complaints == [])
   }
+
+  /// `stoat simulate --kinds mirrored --seeds 12 --digest`.
+  @Test(arguments: 1...12 as ClosedRange<UInt64>)
+  func theMirroredDigestIsThatOf8cb222e7(seed: UInt64) async throws {
+    let released = try ProjectFiles.text("Tests/Fixtures/8cb222e7/simulator-digests-mirrored.txt")
+    var options = try PlanOptions(ScenarioLibrary.none)
+    options.kinds = [.mirrored]
+    let plan = options.simulatedPlan(seed: seed, drawsFaults: true)
+    let trial = try await SeedTrial.simulate(RunSpec(plan: plan, system: SystemSpec(.simulated)))
+    #expect(released.split(separator: "\n")[Int(seed) - 1] == "seed \(seed): \(trial.digest)")
+  }
 }
