@@ -123,9 +123,9 @@ package struct ClusterRecovery: Checker {
     let symptom: LivenessSymptom = isPartition ? .partitioned : .nodeDown
     let mode = usesKhepri(condition) ? "Khepri" : plan.cluster.partitionHandling.rawValue
     let text =
-      "\(symptom.rawValue) under \(mode): \(condition.diagnosis), "
+      " under \(mode): \(condition.diagnosis), "
       + "for \((end - start).roundedText) with no fault in force (limit \(deadline.roundedText))"
-    return .violated(Witness(from: start, to: end, text: WitnessText(text)))
+    return .violated(Witness(symptom, text, from: start, to: end))
   }
 
   /// Khepri is the default from 4.2 on, and only Mnesia reports partitions.

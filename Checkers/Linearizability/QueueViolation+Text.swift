@@ -6,11 +6,13 @@ extension PolledQueue {
   /// The violation with messages and instants, for people.
   func witness(of violation: QueueViolation) -> Witness {
     let end = time(violation.rank)
-    return Witness(
+    var witness = Witness(
       message: message(of: violation.witness),
       operations: violation.witness.operations.map { OperationID(UInt32($0)) },
       from: start(of: violation.witness) ?? end, to: end,
       text: "\(violation.witness.name): \(text(of: violation))")
+    if case .empty = violation.witness { witness.isAboutOperation = true }
+    return witness
   }
 
   private func text(of violation: QueueViolation) -> WitnessText {

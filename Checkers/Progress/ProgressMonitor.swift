@@ -295,8 +295,8 @@ struct ProgressMonitor: Sendable {
     let (who, queue) = (client.description, queues[client.queue])
     let healthy = queue.healthyNodes.map(\.description).joined(separator: ", ")
     let text =
-      "\(symptom.rawValue): client \(who.id) of \(queue.plan.name) on \(who.node) \(detail), "
+      ": client \(who.id) of \(queue.plan.name) on \(who.node) \(detail), "
       + "for \((to - from).roundedText) from \(from.text) (healthy nodes: \(healthy))"
-    return Stall(queue: client.queue, witness: Witness(from: from, to: to, text: WitnessText(text)))
+    return Stall(queue: client.queue, witness: Witness(symptom, text, from: from, to: to))
   }
 }

@@ -139,8 +139,7 @@ struct Replay: AsyncParsableCommand {
 
   /// Later versions use Khepri by default.
   private static func optedIntoKhepri(_ run: RunResult) -> Bool {
-    let store = run.setting(EnvironmentSetting.metadataStore) ?? ""
-    return store.hasPrefix("Khepri")
+    run.metadataStore == .khepri
       && ["4.0.", "4.1.", "4.2."].contains { run.identity.systemVersion.hasPrefix($0) }
   }
 

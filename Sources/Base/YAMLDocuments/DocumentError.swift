@@ -10,9 +10,14 @@ package struct DocumentError: Error, Hashable, Sendable, CustomStringConvertible
   package var path: String?
   /// What was found and what was expected.
   package var problem: String
+  /// Whether a command-line option is wrong, and not the file.
+  package var isAboutOption: Bool
 
   /// An error.
-  package init(file: String, line: Int?, path: String? = nil, problem: String) {
+  package init(
+    file: String, line: Int?, path: String? = nil, problem: String, isAboutOption: Bool = false
+  ) {
+    self.isAboutOption = isAboutOption
     self.file = file
     self.line = line
     self.path = path

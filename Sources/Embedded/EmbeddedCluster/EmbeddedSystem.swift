@@ -104,9 +104,9 @@ package final class EmbeddedSystem: MountedSystem, Sendable {
       Setting("addresses", layout.addresses),
     ]
     settings += disks.settings
-    if filter != nil { settings.append(Setting("cuts between nodes", "by nftables")) }
+    if filter != nil { settings.append(Setting(.cutsBetweenNodes, "by nftables")) }
     if !options.plantedBugs.isEmpty {
-      settings.append(Setting("planted bugs", options.plantedBugs.joined(separator: ", ")))
+      settings.append(Setting(.plantedBugs, options.plantedBugs.joined(separator: ", ")))
     }
     return SystemDescription(
       name: Self.name, version: stoatVersion, settings: settings)

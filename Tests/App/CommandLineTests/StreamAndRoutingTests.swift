@@ -76,7 +76,8 @@ import Testing
     let text = try await stoat(
       "compare --system simulated --workload routing --scenario late-mirror --rate 20 --seed 1 "
         + "--no-control --queue-types mirrored --expect mirrored:lost=0", exits: 1)
-    #expect(text.contains("binding-routes was violated") && !text.contains("lost none"))
+    #expect(text.contains("Expectation NOT met: mirrored:lost=0 (70)"))
+    #expect(text.contains("(binding-routes, 70 times)") && !text.contains("lost none"))
   }
 
   @Test func aReplicatedQueueIsAuditedAfterItsNodeIsLost() async throws {
@@ -101,11 +102,11 @@ import Testing
     #expect(text.contains("the target has no clients"))
   }
 
-  @Test func onlyAConsumerTimeoutLetsTwoConsumersHoldAMessage() async throws {
+  @Test func aConsumerTimeoutKeepsTheClaimOfExclusiveHold() async throws {
     let line = "plan --scenario none --queue-types quorum --stay-connected"
     #expect(try await stoat(line).contains("exclusive-hold"))
     let timed = try await stoat(line + " --queue-arg x-consumer-timeout=1000")
-    #expect(!timed.contains(#""exclusive-hold""#))
+    #expect(timed.contains(#""exclusive-hold""#))
   }
 
   @Test func aPartitionOfRabbitMQCutsStreamReplication() async throws {
@@ -150,12 +151,19 @@ import Testing
     let progress = try #require(
       result.run.queues[0].findings.firstIndex { $0.guarantee == .progress })
     result.run.judgement.queues[0].required.append(.progress)
-    for symptom in [LivenessSymptom.starvedConsumer, .noConfirms] {
-      let stall = Witness(
-        from: .zero + .seconds(25), to: .zero + .seconds(60), text: WitnessText(symptom.rawValue))
+    let stalls: [(LivenessSymptom, Bool)] = [
+      (.starvedConsumer, false), (.starvedConsumer, true), (.noConfirms, false),
+      (.noConfirms, true),
+    ]
+    for (symptom, isReleased) in stalls {
+      var stall = Witness(
+        symptom, ": client 1", from: .zero + .seconds(25), to: .zero + .seconds(60))
+      // Releases stored only the text, and later ones may reword it.
+      if isReleased { stall.symptom = nil } else { stall.text = "reworded" }
       result.run.judgement.queues[0].findings[progress] = Finding(
         guarantee: .progress, queue: QueueID(0), judgement: .violated, violations: 1,
         witnesses: [stall])
+      result = try ResultsFile.read(ResultsFile.text(result))
       #expect(exemptions(of: .progress) == [symptom == .noConfirms ? nil : .documentedLoss])
     }
   }

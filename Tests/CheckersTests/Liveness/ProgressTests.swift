@@ -29,7 +29,8 @@ import Testing
     let report = run(after: faults, with: flaw).check()
     let finding = try #require(report.finding(.progress, of: QueueID(flaw.queue)))
     #expect(finding.judgement == .violated)
-    #expect(LivenessSymptom.clause(of: finding) == flaw.symptom.rawValue)
+    #expect(LivenessSymptom.clause(of: finding) == flaw.symptom.text)
+    #expect(finding.witnesses.first?.symptom == flaw.symptom)
     #expect(report.judgement(.progress, 1 - flaw.queue) == .held)
   }
 

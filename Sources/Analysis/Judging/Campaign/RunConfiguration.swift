@@ -59,8 +59,8 @@ struct RunConfiguration: Hashable, Sendable {
       Setting("system", text: product.joined(separator: " "), .cluster),
       Setting("bugs", text: bugs.isEmpty ? "no planted bugs" : "planted \(bugs)", .cluster),
     ]
-    if let store = run.setting(EnvironmentSetting.metadataStore) {
-      settings.append(Setting("store", text: String(store.prefix { $0.isLetter }), .cluster))
+    if let store = run.metadataStore {
+      settings.append(Setting("store", text: store.rawValue, .cluster))
     }
     let upgrade = run.upgradeVersion.map { "upgrade to \($0)" } ?? "no upgrade"
     settings.append(Setting("upgrade", text: upgrade, .cluster))

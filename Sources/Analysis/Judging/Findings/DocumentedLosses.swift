@@ -56,13 +56,11 @@ struct DocumentedLosses {
   /// A reader that was ahead of a truncated log waits until the log has reached its offset again.
   /// One that hangs for another reason fails the drain.
   private func includesStalledReaders(of stream: QueueResult) -> Bool {
-    let symptoms = [LivenessSymptom.starvedConsumer, .noDeliveries].map(\.rawValue)
+    let symptoms: [LivenessSymptom?] = [.starvedConsumer, .noDeliveries]
     guard let powerLostAt = outages.first, let stalls = stream.finding(.progress)?.witnesses,
       stream.count(.droppedUnacknowledged) ?? 0 > 0, include(.atLeastOnce, of: stream)
     else { return false }
-    return stalls.allSatisfy {
-      $0.from >= powerLostAt && symptoms.contains(where: $0.text.hasPrefix)
-    }
+    return stalls.allSatisfy { $0.from >= powerLostAt && symptoms.contains($0.symptom) }
   }
 
   /// Whether every violation of a guarantee by a queue is documented.

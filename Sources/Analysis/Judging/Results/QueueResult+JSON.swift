@@ -55,12 +55,26 @@ extension QueueResult {
 
   private static let witness = JSONCodec<Witness>.object { field in
     let operation = JSONCodec<OperationID>.converted(.count, write: \.rawValue) { OperationID($0) }
-    return try Witness(
+    var witness = try Witness(
       message: field("message", \.message, .optional(message)),
       operations: field("operations", \.operations, .list(operation)),
       from: field("from_ns", \.from, .instant), to: field("to_ns", \.to, .instant),
       text: WitnessText(field("text", \.text, .string)))
+    let symptom = try field("symptom", \.symptom, .optional(.choice), omitting: nil)
+    witness.symptom = symptom ?? releasedSymptoms.first { witness.text.hasPrefix($0.0) }?.1
+    return witness
   }
+
+  /// Results without the key `symptom` have it only as the first words of the text. These are the
+  /// words that releases stored, so they never change.
+  private static let releasedSymptoms: [(String, LivenessSymptom)] = [
+    ("the cluster stayed partitioned", .partitioned),
+    ("a node did not rejoin the cluster", .nodeDown),
+    ("publishers on healthy nodes got no confirms", .noConfirms),
+    ("publishes on an open channel were never confirmed", .unansweredPublish),
+    ("a consumer was starved beside a backlog", .starvedConsumer),
+    ("no consumer received the waiting messages", .noDeliveries),
+  ]
 
   private static let message = JSONCodec<MessageID>.converted(
     .string, expected: "a message such as \"3.17\"", write: \.description

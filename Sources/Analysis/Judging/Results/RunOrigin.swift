@@ -17,13 +17,11 @@ package struct RunOrigin: Hashable, Sendable {
 
 extension EnvironmentSetting {
   /// The bugs that were planted in the embedded broker, separated by commas.
-  package static let plantedBugs = "planted bugs"
+  package static let plantedBugs = SettingKey.plantedBugs.rawValue
   /// The client library, followed by its version.
   package static let client = "client"
-  /// Begins with `Mnesia` or `Khepri`.
-  package static let metadataStore = "metadata store"
   /// The RabbitMQ version that the fault `upgrade` switches to, followed by its Erlang.
-  package static let upgradedTo = "upgraded to"
+  package static let upgradedTo = SettingKey.upgradedTo.rawValue
   /// The position of a run in its series; absent from a single run.
   package static let series = "series"
   /// Which repeat of its plan a run of a series is, from 2.

@@ -115,7 +115,12 @@ extension RunResult {
   package var isAttached: Bool { setting(EnvironmentSetting.attachedTo) != nil }
 
   /// Whether it was attached with a faults file, so that its net tick is known.
-  package var isDisrupted: Bool { setting("disrupted cluster") != nil }
+  package var isDisrupted: Bool { setting(SettingKey.disruptedCluster.rawValue) != nil }
+
+  /// Nil unless a RabbitMQ node reported it.
+  package var metadataStore: MetadataStore? {
+    setting(SettingKey.metadataStore.rawValue).flatMap { MetadataStore(stored: $0) }
+  }
 
   /// The hosts of the nodes, each once, in the order of the nodes; empty if all nodes were on the
   /// controller's machine.
@@ -241,17 +246,17 @@ package struct EnvironmentSetting: Hashable, Sendable {
   }
 
   /// The name of the setting that a system has that was running before; its value is where.
-  package static let attachedTo = "attached to"
+  package static let attachedTo = SettingKey.attachedTo.rawValue
 
   /// How the names of settings begin that say on which host a node was: its value begins with the
   /// host's name and a comma.
   package static let hostOfNode = "host of "
 
   /// The setting that is there if something else than relays has cut the links between nodes.
-  package static let cutsBetweenNodes = "cuts between nodes"
+  package static let cutsBetweenNodes = SettingKey.cutsBetweenNodes.rawValue
 
   /// The setting that is there if kernels were to lose, double or reorder packets between nodes.
-  package static let disorderBetweenNodes = "disorder of packets between nodes"
+  package static let disorderBetweenNodes = SettingKey.packetDisorder.rawValue
   /// The name of the setting that says how long the harness waits between two looks at the cluster.
   package static let lookInterval = "pause between looks at the cluster"
 }
@@ -270,6 +275,8 @@ package struct RunWarning: Hashable, Sendable {
     case shortLoad = "short-load"
     /// Plan and history contradict each other, so that they may be of two runs.
     case otherPlan = "other-plan"
+    /// A step was skipped without which the scenario cannot reproduce its bug.
+    case skippedStep = "skipped-step"
     /// Something was left behind on the machine.
     case leftovers
     /// Anything else.
@@ -289,7 +296,7 @@ package struct RunWarning: Hashable, Sendable {
   /// Whether the run cannot be called valid because of it.
   package var spoilsRun: Bool {
     switch kind {
-    case .historyWrite, .truncated, .shortLoad, .otherPlan: true
+    case .historyWrite, .truncated, .shortLoad, .otherPlan, .skippedStep: true
     case .selfWatch, .leftovers, .other: false
     }
   }

@@ -29,6 +29,7 @@ struct WitnessDraft {
   /// The messages that the witness names, by themselves or by their publishes.
   private var named: Set<MessageID> = []
   private var published: [(message: MessageID, row: Int)] = []
+  private var failedRows: Set<Int> = []
   private var isOver = false
 
   init(_ minimal: MinimalWitness, names: HistoryNames) {
@@ -142,6 +143,7 @@ struct WitnessDraft {
     draft.rows[row].to = at
     draft.rows[row].kind = .operation
     draft.rows[row].end = .plain
+    if case .fail = outcome { failedRows.insert(row) }
     switch outcome {
     case .ok(.confirmed): draft.rows[row].result = "confirmed"
     case .ok(.accepted): draft.rows[row].result = ""
@@ -325,7 +327,7 @@ struct WitnessDraft {
   /// Says what never happened, and marks what is wrong where no event is.
   private mutating func finish() {
     for (message, row) in published where !received.contains(message) {
-      if isAboutPublishes || draft.rows[row].result.hasPrefix("failed") { continue }
+      if isAboutPublishes || failedRows.contains(row) { continue }
       draft.rows[row].result += ", never received"
     }
     for (message, row) in published where message == witness.message {

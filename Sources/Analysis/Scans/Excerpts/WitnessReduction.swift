@@ -164,7 +164,7 @@ package struct WitnessReduction {
 
   /// Whether the violation is an operation's, which a message only illustrates.
   private var isAboutOperation: Bool {
-    excerpt.guarantee == .emptyWhileReady || excerpt.witness.text.hasPrefix("EMPTY")
+    excerpt.guarantee == .emptyWhileReady || excerpt.witness.isAboutOperation
   }
 
   /// The violation of the same guarantee by the same queue, of the same message if it is about one.

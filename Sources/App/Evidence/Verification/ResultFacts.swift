@@ -19,7 +19,10 @@ struct ResultFacts {
     "verdict", "seed", "plan_digest", "history_sha256", "cluster", "schedule", "queues", "phases",
     "faults", "traffic", "broker_events", "omitted_broker_events", "application",
   ]
-  private static let proseKeys: Set<String> = ["text", "reason", "detail", "target", "occasion"]
+  /// Releases stored a witness's `symptom` as part of its text.
+  private static let proseKeys: Set<String> = [
+    "text", "reason", "detail", "target", "occasion", "symptom",
+  ]
   /// For lists whose order does not matter: the key that identifies an element.
   private static let identifiers = [
     "queues": "name", "measures": "name", "findings": "guarantee", "exercises": "kind",

@@ -75,13 +75,8 @@ struct Triage {
   }
 
   private func stalls(of names: [String]) -> Set<LivenessSymptom> {
-    let clauses = run.queues.filter { names.contains($0.description.name) }.compactMap {
-      $0.finding(.progress).flatMap(LivenessSymptom.clause)
-    }
-    return Set(
-      LivenessSymptom.allCases.filter { symptom in
-        clauses.contains { $0.hasPrefix(symptom.rawValue) }
-      })
+    let queues = run.queues.filter { names.contains($0.description.name) }
+    return Set(queues.compactMap { $0.finding(.progress)?.witnesses.first?.symptom })
   }
 
   private func holds(_ condition: KnownBug.Condition, for names: [String], crash: CrashReport?)
@@ -105,10 +100,9 @@ struct Triage {
       return plan.queues.contains {
         $0.requirements.concern(.queueLifecycle) && crash?.entry.contains($0.name) == true
       }
-    case .khepri: return run.setting(EnvironmentSetting.metadataStore)?.hasPrefix("Khepri") == true
+    case .khepri: return run.metadataStore == .khepri
     case .pauseMinority:
-      return plan.cluster.partitionHandling == .pauseMinority
-        && run.setting(EnvironmentSetting.metadataStore)?.hasPrefix("Khepri") != true
+      return plan.cluster.partitionHandling == .pauseMinority && run.metadataStore != .khepri
     case .singleActiveConsumer: return queues.contains { $0.deliversToOneConsumer }
     case .manyConsumers:
       let consumers = (plan.clients ?? []).map(\.description).filter { $0.role == .consumer }

@@ -27,7 +27,7 @@ extension PlanOptions {
     do throws(DocumentError) {
       try adopt(own: own, given: texts)
     } catch {
-      let isAboutOption = error.file.hasBytePrefix("--") || error.problem.hasBytePrefix("--like")
+      let isAboutOption = error.file.hasBytePrefix("--") || error.isAboutOption
       throw CommandFailure(isAboutOption ? ExitStatus.usage : ExitStatus.corrupt, error.description)
     }
     guard !texts.choice.isEmpty, scenario.expectation != nil else { return }

@@ -84,13 +84,13 @@ package final class ManagedSystem: System {
   package func describe() async -> SystemDescription {
     var description = await clients.describe()
     description.settings += [
-      Setting("disrupted cluster", survey.names[0]),
+      Setting(.disruptedCluster, survey.names[0]),
       Setting("net_ticktime", "\(survey.netTick.components.seconds) s"),
-      Setting("metadata store", survey.usesKhepri ? "Khepri" : "Mnesia"),
+      Setting(survey.usesKhepri ? .khepri : .mnesia),
     ]
     description.settings += nodes.map { Setting("name of \($0)", queues.nodeName($0)) }
     if access.file.usesFilter {
-      description.settings.append(Setting("cuts between nodes", "by nftables"))
+      description.settings.append(Setting(.cutsBetweenNodes, "by nftables"))
     }
     return description
   }

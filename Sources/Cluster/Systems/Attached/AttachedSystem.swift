@@ -187,7 +187,7 @@ package final class AttachedSystem: RelayedSystem, Sendable {
     return SystemDescription(
       name: greeting.product.lowercased(), version: greeting.version,
       settings: [
-        Setting("attached to", places.joined(separator: ", ")),
+        Setting(.attachedTo, places.joined(separator: ", ")),
         Setting("addresses", layout.addresses),
       ])
   }

@@ -1,3 +1,5 @@
+import Harness
+
 /// What a release of RabbitMQ has and no node can be asked: because none runs yet, or because it is
 /// about the next version. One row of a table by numbers of versions.
 ///
@@ -7,14 +9,6 @@
 ///
 /// Sources: RabbitMQ's release notes, and the table of upgrades in its documentation.
 package struct RabbitMQFeatures: Hashable, Sendable {
-  /// What keeps the metadata of a cluster.
-  package enum MetadataStore: String, Sendable {
-    /// Erlang's own database, which can split and needs `cluster_partition_handling`.
-    case mnesia = "Mnesia"
-    /// One that goes by majority, so that partition handling has no effect.
-    case khepri = "Khepri"
-  }
-
   /// The first release to which the row applies.
   let since: [Int]
   /// Whether classic queues can be mirrored.

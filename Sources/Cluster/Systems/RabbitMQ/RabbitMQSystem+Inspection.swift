@@ -40,14 +40,15 @@ extension RabbitMQSystem: JointQueueInspection {
     return ClusterQuery.view(lines, layout)
   }
 
-  /// Where the cluster keeps its metadata, as the first node says that answers; for people.
-  func metadataStore() async -> String? {
+  /// Where the cluster keeps its metadata, as the first node says that answers.
+  func metadataStore() async -> MetadataStore? {
     let expression = """
       case catch mnesia:system_info(is_running) of
-        yes -> <<"Mnesia">>;
-        _ -> <<"Khepri; cluster_partition_handling has no effect">> end
+        yes -> <<"\(MetadataStore.mnesia.rawValue)">>;
+        _ -> <<"\(MetadataStore.khepri.rawValue)">> end
       """
-    return await firstAnswer(expression, asking: "its metadata store")?.first
+    let answer = await firstAnswer(expression, asking: "its metadata store")?.first
+    return answer.flatMap { MetadataStore(rawValue: $0) }
   }
 
   /// Why nobody can say how many messages quorum queues hold, as the first node says that answers;

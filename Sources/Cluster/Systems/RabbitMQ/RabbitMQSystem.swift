@@ -131,18 +131,21 @@ package final class RabbitMQSystem: MountedSystem, StreamReplication, Sendable {
         configuration.deadLetterTimeout),
       Setting("addresses", layout.places.addresses),
     ]
-    if let store = await metadataStore() { settings.append(Setting("metadata store", store)) }
+    if let store = await metadataStore() {
+      let remark = store == .khepri ? "cluster_partition_handling has no effect" : nil
+      settings.append(Setting(store, remark: remark))
+    }
     if let obstacle = await obstacleToCounting() {
       settings.append(Setting("messages of quorum queues", obstacle))
     }
     if let next = hosts[0].next {
       settings.append(
-        Setting("upgraded to", "\(next.version) on Erlang \(next.erlangVersion)"))
+        Setting(.upgradedTo, "\(next.version) on Erlang \(next.erlangVersion)"))
     }
     settings += disks.settings
-    if filter != nil { settings.append(Setting("cuts between nodes", "by nftables")) }
+    if filter != nil { settings.append(Setting(.cutsBetweenNodes, "by nftables")) }
     if let disorder {
-      settings.append(Setting("disorder of packets between nodes", disorder.method))
+      settings.append(Setting(.packetDisorder, disorder.method))
     }
     if options.fakesClocks { settings.append(Setting("wall clocks", "from libfaketime")) }
     if hosts.contains(where: { !$0.place.isController }) {

@@ -243,14 +243,15 @@ struct DefinitionsFile {
         : NearestName.suggestion(
           for: written, among: written.contains(byte: "@") ? qualified + names : names + qualified)
       throw DocumentError(
-        file: source.name, line: nil, problem: "--like: no queue named \"\(written)\"\(hint)")
+        file: source.name, line: nil, problem: "--like: no queue named \"\(written)\"\(hint)",
+        isAboutOption: true)
     }
     guard found.allSatisfy({ $0.item.vhost == first.item.vhost }) else {
       let choices = found.prefix(8).map { "\($0.name)@\($0.item.vhost)" }.joined(separator: ", ")
       throw DocumentError(
         file: source.name, line: nil,
         problem: "--like: \(found.count) virtual hosts have a queue \"\(written)\"; "
-          + "write QUEUE@VHOST, such as \(choices)")
+          + "write QUEUE@VHOST, such as \(choices)", isAboutOption: true)
     }
     return try queue(first.item, name: first.name)
   }

@@ -54,6 +54,8 @@ public struct Criteria: Hashable, Sendable {
   package var allowances: [QueueAllowance] = []
   /// The queues that dead-letter at most once, with the limits at which they do. Not stored either.
   package var atMostOnceSources: [QueueAllowance] = []
+  /// The consumer timeout of each queue whose consumers stay connected after it. Not stored either.
+  package var consumerTimeouts: [QueueID: Duration] = [:]
   /// The queues that were declared with a single active consumer. Not stored either.
   package var singleActiveQueues: [QueueID] = []
   /// What the liveness checkers need of the plan; nil if that is not known. Not stored either.
@@ -161,6 +163,10 @@ public struct Witness: Hashable, Sendable {
     get { statement.description }
     set { statement = WitnessText(newValue) }
   }
+  /// How a liveness guarantee was violated; nil for other guarantees.
+  package var symptom: LivenessSymptom?
+  /// Whether the first operation is the violation, and the message only an example. Not stored.
+  package var isAboutOperation = false
 
   /// A witness.
   public init(

@@ -1,21 +1,38 @@
-/// The ways in which a liveness guarantee is violated.
-///
-/// A witness begins with its symptom and has the details after a colon, so that a summary can name
-/// the symptom of a stored result.
-package enum LivenessSymptom: String, Sendable, CaseIterable {
-  case partitioned = "the cluster stayed partitioned"
-  case nodeDown = "a node did not rejoin the cluster"
-  case noConfirms = "publishers on healthy nodes got no confirms"
-  case unansweredPublish = "publishes on an open channel were never confirmed"
-  case starvedConsumer = "a consumer was starved beside a backlog"
-  case noDeliveries = "no consumer received the waiting messages"
+package import Environment
 
-  /// The symptom with which the first witness of a finding begins; nil if there is none.
+/// The ways in which a liveness guarantee is violated. The raw value is the name in results.json.
+package enum LivenessSymptom: String, Sendable, CaseIterable {
+  case partitioned
+  case nodeDown = "node-down"
+  case noConfirms = "no-confirms"
+  case unansweredPublish = "unanswered-publish"
+  case starvedConsumer = "starved-consumer"
+  case noDeliveries = "no-deliveries"
+
+  /// The words with which a witness begins. Its details follow after a colon.
+  package var text: String {
+    switch self {
+    case .partitioned: "the cluster stayed partitioned"
+    case .nodeDown: "a node did not rejoin the cluster"
+    case .noConfirms: "publishers on healthy nodes got no confirms"
+    case .unansweredPublish: "publishes on an open channel were never confirmed"
+    case .starvedConsumer: "a consumer was starved beside a backlog"
+    case .noDeliveries: "no consumer received the waiting messages"
+    }
+  }
+
+  /// The first witness of a finding without its details; nil if it has no symptom.
   package static func clause(of finding: Finding) -> String? {
-    guard let text = finding.witnesses.first?.text,
-      allCases.contains(where: { text.hasPrefix($0.rawValue) })
-    else { return nil }
-    return String(text.prefix { $0 != ":" })
+    guard let witness = finding.witnesses.first, witness.symptom != nil else { return nil }
+    return String(witness.text.prefix { $0 != ":" })
+  }
+}
+
+extension Witness {
+  /// A witness whose text is that of its symptom, followed by `details`.
+  package init(_ symptom: LivenessSymptom, _ details: String, from: Instant, to: Instant) {
+    self.init(from: from, to: to, text: WitnessText(symptom.text + details))
+    self.symptom = symptom
   }
 }
 
