@@ -31,6 +31,8 @@ struct RecordedCall: Hashable, Sendable {
   var from: Int32
   var to: Int32?
   var outcome = CallOutcome.indeterminate
+  /// Whether its invocation or its completion has `:final? true`.
+  var isFinal = false
 
   var site: CallSite {
     CallSite(
@@ -105,7 +107,7 @@ struct CallPairing {
       calls.append(
         RecordedCall(
           process: process, argument: entry.value, key: entry.key, function: function,
-          invokeLine: entry.line, from: earliest))
+          invokeLine: entry.line, from: earliest, isFinal: entry.isFinal))
       return
     }
     guard let pending, calls[Int(pending)].function == function else {
@@ -121,6 +123,7 @@ struct CallPairing {
     }
     call.result = entry.value
     call.endLine = entry.line
+    if entry.isFinal { call.isFinal = true }
     if call.outcome.isReturned { call.to = latest }
     calls[Int(pending)] = call
     open[process] = entry.type == .info ? Self.retired : nil

@@ -3,7 +3,8 @@ import Environment
 /// Jepsen's `counter` checker, extended to negative deltas.
 ///
 /// A read must include every add acknowledged before its invocation, and may include any other add
-/// that was invoked before its completion and did not fail.
+/// that was invoked before its completion and did not fail. A read is evidence only if it follows
+/// an acknowledged add, or shows one.
 struct CounterChecker: InvariantChecker {
   enum Operation: Equatable {
     case add(Int128)
@@ -16,6 +17,8 @@ struct CounterChecker: InvariantChecker {
 
   let initial: Int128
   let calls: [RecordedCall]
+  /// Whether only the reads marked `:final?` count, as in Maelstrom.
+  let checksOnlyFinalReads: Bool
 
   func operation(_ said: RecordedWords) -> Operation? {
     let isAdd = said.function == .add
@@ -34,11 +37,13 @@ struct CounterChecker: InvariantChecker {
     var result = InvariantResult(tallies: [ModelTally(name: "out-of-bounds")])
     for read in key.operations {
       guard case .read(let value) = read.operation, let to = read.to else { continue }
+      if checksOnlyFinalReads, !calls[read.number].isFinal { continue }
       let certain = acknowledged[acknowledged.firstPlace { $0.position < read.from } - 1]
       let possible = attempted[attempted.firstPlace { $0.position <= to } - 1]
       let lower = initial + certain.positive + possible.negative
       let upper = initial + certain.negative + possible.positive
-      if possible.position != .min { result.isTested = true }
+      let isChanged = certain.positive != 0 || certain.negative != 0
+      if isChanged || (acknowledged.count > 1 && (value ?? 0) != initial) { result.isTested = true }
       if (lower...upper).contains(value ?? 0) { continue }
       let (call, text) = (calls[read.number], value.map { String($0) } ?? "nil")
       result.tallies[0].add("\(text) on line \(call.endLine)")

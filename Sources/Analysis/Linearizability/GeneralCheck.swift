@@ -12,7 +12,7 @@ package enum GeneralCheck {
   ) throws(GeneralHistoryError) -> GeneralOutcome {
     do throws(GeneralHistoryError) {
       var run = GeneralRun(
-        name: model, history: history,
+        name: model, history: history, checksAllReads: options.checksAllReads,
         splitter: try KeySplitter(history, model: model, options: options),
         maximumBytes: maximumBytes, executor: executor, isOver: isOver)
       return try run.outcome(from: initial ?? InitialState())
@@ -25,6 +25,7 @@ package enum GeneralCheck {
 private struct GeneralRun {
   let name: ModelName
   let history: GeneralHistory
+  let checksAllReads: Bool
   var splitter: KeySplitter
   let maximumBytes: Int
   let executor: any KeyExecutor
@@ -43,10 +44,26 @@ private struct GeneralRun {
     case .set: return try check(NumberSet(initial: numbers))
     case .fifo: return try check(FIFO(initial: numbers))
     case .kv: return try check(KeyValueStore(initial: initial.text))
-    case .counter:
-      return try tally(CounterChecker(initial: Int128(initial.number ?? 0), calls: history.calls))
+    case .counter: return try checkCounter(from: Int128(initial.number ?? 0))
     case .setFull: return try tally(SetFullChecker(initial: numbers, history: history))
     }
+  }
+
+  private mutating func checkCounter(from initial: Int128) throws(GeneralHistoryError)
+    -> GeneralOutcome
+  {
+    let read = history.functions.firstIndex { $0.name == RecordedFunction.read.rawValue }
+    let reads = history.calls.lazy.filter { Int($0.function) == read }
+    let onlyFinal = !checksAllReads && reads.contains(where: \.isFinal)
+    let skipped = onlyFinal ? reads.count { !$0.isFinal && $0.outcome.isReturned } : 0
+    var outcome = try tally(
+      CounterChecker(initial: initial, calls: history.calls, checksOnlyFinalReads: onlyFinal))
+    if onlyFinal {
+      outcome.notes.append(
+        "only the final reads (:final? true) were checked, as in Maelstrom"
+          + (skipped == 0 ? "" : "; --all-reads also checks the other \(skipped)"))
+    }
+    return outcome
   }
 
   private mutating func tally(_ unnamed: some InvariantChecker) throws(GeneralHistoryError)
@@ -152,21 +169,22 @@ private struct GeneralRun {
       ? .linearizable : .unknown(.nothingObserved)
   }
 
-  /// Whether an operation whose result depends on the state returned after another one had begun to
-  /// change it.
+  /// Whether an operation whose result depends on the state began after a change had returned, or
+  /// returned what the initial state cannot give.
   private func isTested<M: Model>(_ operations: [ConcurrentOperation<M.Operation>], _ model: M)
     -> Bool
   {
-    guard let change = operations.first(where: { !model.isReadOnly($0.operation) }) else {
-      return false
-    }
+    let changes = operations.lazy.filter { !model.isReadOnly($0.operation) }
+    let changedAt = changes.compactMap(\.to).min() ?? .max
     let blind: [RecordedFunction] = [.write, .add, .enqueue, .put, .append]
     let observes = history.functions.map { function in
       !blind.contains { $0.rawValue == function.name }
     }
     return operations.contains { other in
-      other.number != change.number && (other.to ?? .min) >= change.from
-        && observes[Int(history.calls[other.number].function)]
+      guard other.to != nil, observes[Int(history.calls[other.number].function)] else {
+        return false
+      }
+      return other.from > changedAt || !model.step(model.initial, other.operation).isPossible
     }
   }
 

@@ -14,6 +14,8 @@ package struct GeneralOptions: Hashable, Sendable {
   package var keys: KeyMode
   /// Whether a register's read of nil is legal in every state, as in Knossos.
   package var nilMatchesAny: Bool
+  /// Whether all reads of a counter are checked, even if some are marked `:final?`.
+  package var checksAllReads = false
 
   /// By default keys are detected and nil is the value of an empty register.
   package init(keys: KeyMode = .auto, nilMatchesAny: Bool = false) {

@@ -39,6 +39,9 @@ struct GeneralArguments: ParsableArguments {
   @Flag(help: "Let a register's or counter's read of nil match any value, as Knossos does.")
   var nilMatchesAny = false
 
+  @Flag(help: "Check every read of a counter, even if the history marks some as :final?.")
+  var allReads = false
+
   @Option(
     help: """
       The time limit per history, e.g. 500ms or 1.5m. The verdict is unknown if it is exceeded. \
@@ -55,7 +58,7 @@ struct GeneralArguments: ParsableArguments {
 
   /// Whether any of these options was given.
   var isGiven: Bool {
-    model != nil || initial != nil || keys != nil || nilMatchesAny || timeLimit != nil
+    model != nil || initial != nil || keys != nil || nilMatchesAny || allReads || timeLimit != nil
       || memoryLimit != nil
   }
 
@@ -72,9 +75,13 @@ struct GeneralArguments: ParsableArguments {
         throw CommandFailure.usage(
           "--nil-matches-any applies only to register, cas-register and counter")
       }
+      guard !allReads || named == .counter else {
+        throw CommandFailure.usage("--all-reads applies only to counter")
+      }
       chosen = named
     }
     var options = GeneralOptions(nilMatchesAny: nilMatchesAny)
+    options.checksAllReads = allReads
     if let keys { options.keys = try known("key mode", keys) }
     return GeneralHistoryCheck(
       model: chosen, initial: initial, options: options, functionNames: functionNames,
@@ -87,7 +94,7 @@ struct GeneralArguments: ParsableArguments {
   func requireAbsence() throws {
     guard isGiven else { return }
     throw CommandFailure.usage(
-      "--model, --initial, --keys, --nil-matches-any, --time-limit and --memory-limit apply only "
-        + "to --checker general; the other checkers need no model or limits")
+      "--model, --initial, --keys, --nil-matches-any, --all-reads, --time-limit and --memory-limit "
+        + "apply only to --checker general; the other checkers need no model or limits")
   }
 }

@@ -9,14 +9,19 @@ import Testing
     return outcome.verdict == .linearizable
   }
 
+  /// Whether it has no violation, and no operation observed a change.
+  private func isUnobserved(_ model: ModelName, _ lines: [String]) throws -> Bool {
+    try GeneralCheck.run(model, RecordedText.edn(lines)).verdict == .unknown(.nothingObserved)
+  }
+
   @Test(arguments: [ModelName.register, .casRegister]) func registers(model: ModelName) throws {
     let lines = ["0 invoke write 1", "1 invoke read", "0 ok write 1"]
-    #expect(try isLinearizable(model, lines + ["1 ok read nil"]))
+    #expect(try isUnobserved(model, lines + ["1 ok read nil"]))
     #expect(try isLinearizable(model, lines + ["1 ok read 1"]))
     #expect(try !isLinearizable(model, lines + ["1 ok read 2"]))
     let doubt = ["0 invoke write 1", "0 info write 1", "1 invoke read"]
     #expect(try isLinearizable(model, doubt + ["1 ok read 1"]))
-    #expect(try isLinearizable(model, doubt + ["1 ok read nil"]))
+    #expect(try isUnobserved(model, doubt + ["1 ok read nil"]))
     // What failed did not happen.
     let failed = ["0 invoke write 1", "0 fail write 1", "1 invoke read"]
     #expect(try !isLinearizable(model, failed + ["1 ok read 1"]))
@@ -60,7 +65,7 @@ import Testing
     #expect(try isLinearizable(.mutex, held + ["0 invoke release", "0 ok release"] + second))
     #expect(try isLinearizable(.mutex, held + ["0 invoke release", "0 info release"] + second))
     #expect(try !isLinearizable(.mutex, held + ["0 invoke release", "0 fail release"] + second))
-    #expect(try isLinearizable(.mutex, ["0 invoke acquire", "0 info acquire"] + second))
+    #expect(try isUnobserved(.mutex, ["0 invoke acquire", "0 info acquire"] + second))
   }
 
   @Test func sets() throws {

@@ -95,7 +95,7 @@ import Testing
     #expect(outcome.functions.text == "2 reads, 0 writes succeeded; 1 write failed")
     let doubt = try GeneralCheck.run(
       .register, RecordedText.edn(["1 invoke write 1", "1 info write 1"] + reads))
-    #expect(doubt.verdict == .linearizable)
+    #expect(doubt.verdict == .unknown(.nothingObserved))
     #expect(doubt.functions.text == "0 writes, 2 reads succeeded; 1 write indeterminate")
   }
 

@@ -34,7 +34,9 @@ import Testing
   @Test(arguments: [
     ("ok 2, info 3, read 5, read 2", "valid"), ("ok 2, read 1", "invalid"),
     ("ok 2, fail 3, read 5", "invalid"), ("read 0, ok 1", "unknown"),
-    ("info 2, info -3, read -3, read 2", "valid"), ("ok 2, ok -3, read 2", "invalid"),
+    ("info 2, read 0", "unknown"), ("info 2, read 2", "unknown"), ("ok 0, read 0", "unknown"),
+    ("info 2, read 0, ok 1", "unknown"), ("info 2, read 3", "invalid"),
+    ("ok 1, info 2, info -3, read -2, read 3", "valid"), ("ok 2, ok -3, read 2", "invalid"),
     ("read nil, ok 1, read 1", "valid"), ("ok 1, read 1, read nil", "invalid"),
     ("ok 9223372036854775807, ok 1, read 9223372036854775808N", "valid"),
     ("ok 9223372036854775807, ok 1, read -9223372036854775808", "invalid"),
@@ -44,6 +46,46 @@ import Testing
   ]) func counter(steps: String, expected: String) throws {
     #expect(try history(steps).inferredModel() == .counter)
     #expect(verdict(try check(.counter, steps)) == expected)
+  }
+
+  /// A stale read of 0 lies between an add of 3 and a read that `end` completes.
+  @Test(arguments: [
+    (":ok :value 3 :final? true", false, "valid"), (":ok :value 3 :final? true", true, "invalid"),
+    (":ok :value 2 :final? true", false, "invalid"),
+    (":ok :value 3 :final? false", false, "invalid"),
+    (":ok :value 3 :final? nil", false, "invalid"), (":info :final? true", false, "unknown"),
+  ]) func finalReadsDecideACounter(end: String, checksAll: Bool, expected: String) throws {
+    let start = ["0 invoke add 3", "0 ok add 3", "1 invoke read", "1 ok read 0", "2 invoke read"]
+    let text = RecordedText.edn(start) + "{:process 2 :f :read :type \(end)}".utf8
+    var options = GeneralOptions()
+    options.checksAllReads = checksAll
+    let outcome = try GeneralCheck.run(
+      model: .counter, options: options, history: GeneralHistory(parsing: text), maximumBytes: 0,
+      isOver: { false })
+    #expect(verdict(outcome) == expected)
+    #expect(outcome.notes.count == (end.hasSuffix("true") && !checksAll ? 1 : 0))
+  }
+
+  @Test func aJSONInvocationCanMarkAFinalRead() throws {
+    let text = """
+      {"process": 0, "type": "invoke", "f": "read", "final?": true}
+      {"process": 0, "type": "ok", "f": "read", "value": 0}
+      {"process": 0, "type": "invoke", "f": "read", "final?": null}
+      """
+    #expect(try GeneralHistory(parsing: Array(text.utf8)).calls.map(\.isFinal) == [true, false])
+  }
+
+  /// The only read overlaps the first change, so it is evidence only if it shows that change.
+  @Test(arguments: [
+    (ModelName.set, "add", "[]", "unknown"), (.set, "add", "[1]", "valid"),
+    (.register, "write", "nil", "unknown"), (.register, "write", "1", "valid"),
+    (.counter, "add", "0", "unknown"), (.counter, "add", "1", "valid"),
+  ]) func aConcurrentRead(model: ModelName, change: String, read: String, expected: String) throws {
+    let lines = [
+      "0 invoke \(change) 1", "1 invoke read", "1 ok read \(read)", "0 ok \(change) 1",
+      "0 invoke \(change) 2", "0 ok \(change) 2",
+    ]
+    #expect(verdict(try GeneralCheck.run(model, RecordedText.edn(lines))) == expected)
   }
 
   /// The counts are stable, lost, stale, never-read, duplicated and unexpected.

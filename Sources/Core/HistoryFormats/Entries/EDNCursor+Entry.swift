@@ -52,6 +52,9 @@ extension EDNCursor {
     case .redelivered:
       guard let flag = boolean() else { return skip("nil     ", 3) }
       entry.redelivered = flag
+    case .isFinal:
+      guard let flag = boolean() else { return false }
+      entry.isFinal = flag
     case .error, .key: return skip("nil     ", 3)
     }
     return true
@@ -69,6 +72,7 @@ extension EDNCursor {
     case .function:
       guard byte == UInt8(ascii: ":") else { throw fault(":f is not a keyword") }
       entry.function = try function(&terms)
+    case .isFinal: try skipForm()
     case .value: entry.value = try term(&terms)
     case .error: entry.rawError = try internForm(&terms)
     case .key: entry.rawKey = try internForm(&terms)
@@ -94,7 +98,9 @@ extension EDNCursor {
       if skip(":type   ", 5) { return .type }
       return skip(":time   ", 5) ? .time : nil
     case UInt8(ascii: "p"): return skip(":process", 8) ? .process : nil
-    case UInt8(ascii: "f"): return skip(":f      ", 2) ? .function : nil
+    case UInt8(ascii: "f"):
+      if skip(":f      ", 2) { return .function }
+      return skip(":final? ", 7) ? .isFinal : nil
     case UInt8(ascii: "v"): return skip(":value  ", 6) ? .value : nil
     case UInt8(ascii: "i"): return skip(":index  ", 6) ? .index : nil
     case UInt8(ascii: "e"): return skip(":error  ", 6) ? .error : nil

@@ -40,6 +40,7 @@ extension EDNCursor {
     if skipQuoted("index   ", 5) { return .index }
     if skipQuoted("error   ", 5) { return .error }
     if skipQuoted("key     ", 3) { return .key }
+    if skipQuoted("final?  ", 6) { return .isFinal }
     return skipLiteral("\"redelivered\"") ? .redelivered : nil
   }
 
@@ -66,6 +67,8 @@ extension EDNCursor {
     case .value: entry.value = try jsonTerm(&terms)
     case .error: entry.rawError = try jsonText(&terms)
     case .key: entry.rawKey = try jsonText(&terms)
+    case .isFinal:
+      if let flag = boolean() { entry.isFinal = flag } else { _ = try jsonText(&terms) }
     case .redelivered:
       if skip("null    ", 4) { return }
       guard let flag = boolean() else {

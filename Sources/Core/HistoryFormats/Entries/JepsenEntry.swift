@@ -22,6 +22,8 @@ package struct JepsenEntry: Hashable, Sendable {
   package var type = JepsenType.info
   /// Whether the broker flagged a dequeued message; nil if the history does not say.
   package var redelivered: Bool?
+  /// Whether it has `:final? true`, which marks the reads that end a Maelstrom test.
+  package var isFinal = false
 
   @inline(always)
   init(line: Int) {

@@ -1,9 +1,9 @@
 /// The keys of an operation that the readers interpret. Other keys are skipped.
 enum JepsenField: UInt8 {
-  case index, time, process, type, function, value, redelivered, error, key
+  case index, time, process, type, function, value, redelivered, error, key, isFinal
 
   /// The key without a colon or quotes.
-  var name: String { self == .function ? "f" : "\(self)" }
+  var name: String { self == .function ? "f" : self == .isFinal ? "final?" : "\(self)" }
 }
 
 /// The fields that an operation has had so far.
