@@ -30,10 +30,10 @@ package struct HeldTags: Sendable {
     return value
   }
 
-  /// Removes all tags up to one; their numbers.
+  /// Removes all tags up to one, and returns their numbers. As in AMQP, 0 stands for every tag.
   package mutating func remove(upTo tag: UInt64) -> [Int] {
     var values: [Int] = []
-    while first < tags.count, tags[first].tag <= tag {
+    while first < tags.count, tag == 0 || tags[first].tag <= tag {
       if tags[first].value >= 0 { values.append(tags[first].value) }
       first += 1
     }

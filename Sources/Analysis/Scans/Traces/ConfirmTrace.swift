@@ -205,8 +205,7 @@ package struct ConfirmTrace: Sendable {
   private mutating func settle(_ settlement: Settlement) {
     var settled: [Int] = []
     if settlement.multiple {
-      let last = settlement.tag == 0 ? UInt64.max : settlement.tag
-      settled = held[settlement.session]?.remove(upTo: last) ?? []
+      settled = held[settlement.session]?.remove(upTo: settlement.tag) ?? []
     } else if let packed = held[settlement.session]?.remove(settlement.tag) {
       settled = [packed]
     }
