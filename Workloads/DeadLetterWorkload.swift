@@ -26,7 +26,7 @@ public struct DeadLetterWorkload: Workload {
   /// Every queue requires `at-least-once`. Only quorum queues with the at-least-once strategy also
   /// require `dead-letters`; the others may lose a dead letter when a node fails.
   ///
-  /// A queue for dead letters gets them in any order, and perhaps twice if something fails.
+  /// A dead-letter queue does not claim their order, and may get them twice if something fails.
   public static func requirements(of queue: QueuePlan, isFaulted: Bool) -> Requirements {
     let usual = Requirements.usual(of: queue.kind, isFaulted: isFaulted)
     guard queue.options.deadLetters != nil else {

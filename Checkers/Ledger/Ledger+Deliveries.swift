@@ -82,6 +82,7 @@ extension Ledger {
     }
     if arrival.isFirst {
       if isHeld { judgeOrder(arrival) }
+      if isHeld, letterOrder != nil { orderLetter(arrival.receipt, arrival.slot, at: arrival.at) }
     } else {
       judgeFinished(arrival)
     }

@@ -32,7 +32,7 @@ extension Ledger {
         exercises: [Exercise(.settledAcks, exercise.settledAcks)]),
       exclusiveHold(of: queue, confirmed: received),
       finding(
-        .channelOrder, of: queue, queue.outOfOrder,
+        .channelOrder, of: queue, queue.outOfOrder, confirmed: letterOrder == nil ? nil : received,
         untested: exercise.orderedPairs > 0
           ? nil
           : "no session received two messages from the same publishing session as first deliveries",
@@ -78,7 +78,10 @@ extension Ledger {
       confirmed: confirmed,
       untested: holds > 0
         ? nil : "no message was redelivered, and no two sessions consumed concurrently",
-      doubt: overlapDoubt(of: queue), exercises: [Exercise(.holdsThatCouldOverlap, holds)])
+      doubt: overlapDoubt(of: queue), exercises: [Exercise(.holdsThatCouldOverlap, holds)]
+    ).exempting(
+      [ExemptionCount(.consumerTimeout, count: queue.timedOutHolds, hasEvidence: true)],
+      under: criteria.rules)
   }
 
   private func finding(

@@ -81,7 +81,9 @@ extension Ledger {
   private mutating func giveUp(_ suspicion: Suspicion) {
     let queue = Int(messages[suspicion.slot].queue)
     switch suspicion.kind {
-    case .overlap: if !suspicion.isTouching { queues[queue].totals.possibleOverlaps += 1 }
+    case .overlap:
+      if suspicion.isTouching || excuseTimedOutHolder(of: suspicion) { return }
+      queues[queue].totals.possibleOverlaps += 1
     case .repetition: queues[queue].totals.undecided += 1
     case .resurrection:
       markAfterAck(
@@ -95,6 +97,7 @@ extension Ledger {
     let at = Instant(nanoseconds: suspicion.at)
     switch suspicion.kind {
     case .overlap:
+      if excuseTimedOutHolder(of: suspicion) { return }
       guard !suspicion.needsCalm || disturbance.isAfter(suspicion.at) else {
         return giveUp(suspicion)
       }

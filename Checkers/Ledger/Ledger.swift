@@ -69,6 +69,10 @@ package struct Ledger: AccountingChecker {
   private(set) var resends: Resends?
   /// Nil unless the plan has faults.
   private(set) var lossDates: LossDates?
+  /// Nil unless consumers stay connected after a consumer timeout.
+  private(set) var timeouts: ConsumerTimeouts?
+  /// Nil unless a queue has a dead-letter queue.
+  var letterOrder: DeadLetterOrder?
   /// Gets that ended in doubt before they were written.
   var unwrittenGets: [OperationID: UnseenGet] = [:]
   /// What was received at the present instant of messages that nobody has published yet, and what
@@ -95,6 +99,8 @@ package struct Ledger: AccountingChecker {
       drops = DropLog(index)
     }
     if criteria.allowances.contains(where: \.resendsUnconfirmed) { resends = Resends() }
+    timeouts = ConsumerTimeouts(criteria.consumerTimeouts)
+    letterOrder = DeadLetterOrder(header: header, criteria: criteria)
     if criteria.datesLosses { lossDates = LossDates(queues: header.queues.count) }
   }
 
@@ -166,6 +172,8 @@ package struct Ledger: AccountingChecker {
     try drops?.observe(event)
     resends?.observe(event.event)
     lossDates?.observe(event)
+    timeouts?.observe(event)
+    letterOrder?.observe(event)
     switch event.event {
     case .invoked(let invocation): try invoke(invocation, at: at)
     case .written(let written): try write(written)
@@ -197,6 +205,7 @@ package struct Ledger: AccountingChecker {
     try routes.validate()
     decideLiveSessions()
     decidePending()
+    reportOvertakenLetters()
     try close()
     for queue in queues { try queue.totals.reconcile() }
     try reconcileLetters()

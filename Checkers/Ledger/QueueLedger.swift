@@ -45,6 +45,8 @@ struct QueueLedger: Sendable {
   var resurrected: ViolationLog
   var deliveredAfterAck: ViolationLog
   var overlaps: ViolationLog
+  /// The overlaps that a consumer timeout explains.
+  var timedOutHolds = 0
   var outOfOrder: ViolationLog
   var lostLetters: ViolationLog
   /// The losses that at-most-once dead-lettering explains, which still violate `dead-letters`.

@@ -105,12 +105,12 @@ import Testing
     #expect(anomalies(swapped) == [.redelivered, .deliveredAfterAck])
   }
 
-  @Test func deadLettersComeInAnyOrder() {
+  @Test func overtakenDeadLettersDoNotCountForTheirSource() {
     var story = Story(header: Story.letters)
     let messages = (0..<2).map { _ in story.publish() }
     story.deliver(messages[1], to: 5, queue: 1)
     story.deliver(messages[0], to: 5, queue: 1)
-    #expect(anomalies(story) == [])
+    #expect(anomalies(story) == [.outOfOrder])
     #expect(check(story).judgement(.channelOrder, 0)?.name == "not exercised")
   }
 }

@@ -63,6 +63,7 @@ package struct HistoryJudge: Sendable {
       plan.requireAccountOfDeadLetterSources()
       plan.criteria.atMostOnceSources = plan.atMostOnceSources
     }
+    if plan.criteria.rules >= .account { plan.criteria.consumerTimeouts = plan.consumerTimeouts }
     plan.criteria.explainedLosses = attribution?.explained ?? [:]
     self.attribution = attribution
     plan.criteria.singleActiveQueues = plan.queues.filter(\.options.singleActiveConsumer).map(\.id)
@@ -155,7 +156,9 @@ package struct HistoryJudge: Sendable {
     }
     let plan = demands
     var schedule = PlannedSchedule(plan.schedule)
-    if schedule.name == PlannedSchedule.unknownName { schedule.steps = timeline.recordedSteps }
+    if schedule.name == PlannedSchedule.unknownName, schedule.steps.isEmpty {
+      schedule.steps = timeline.recordedSteps
+    }
     var run = RunJudgement(
       queues: QueueResult.all(of: plan.queues, in: answers.map(\.report)), schedule: schedule,
       timeline: timeline,
@@ -170,6 +173,8 @@ package struct HistoryJudge: Sendable {
       run.warnings.append(RunWarning(.shortLoad, doubt))
     }
     if isPlanKnown { run.warnings += disagreements }
+    if plan.needsEveryFault { run.requireEveryFault() }
+    run.restoreHoldClaims(of: plan)
     run.requireGroupMinimums(of: plan)
     run.require(traffic.conclude(), untouched: traffic.untouchedQueues)
     run.application = attribution.map {

@@ -127,6 +127,12 @@ package struct ExcerptRules: Hashable, Sendable {
 extension Guarantee {
   package func excerptRules(of queue: QueueID, in header: HistoryHeader) -> ExcerptRules {
     let isStream = header.queues.contains { $0.id == queue && $0.isStream }
-    return isStream && Self.ofStreamContents.contains(self) ? .ofStreams : facts.excerpt
+    var rules = facts.excerpt
+    // An unseen requeue can reorder dead letters.
+    if self == .channelOrder, header.queues.contains(where: { $0.deadLetters == queue }) {
+      rules.keeps = [.faults, .disturbances, .consumes, .hiddenDeliveries]
+      rules.doubts = .all
+    }
+    return isStream && Self.ofStreamContents.contains(self) ? .ofStreams : rules
   }
 }

@@ -12,6 +12,7 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
   case rejectedPublishes = "rejected-publishes"
   case requeuedMessages = "requeued-messages"
   case cancelledConsumer = "cancelled-consumer"
+  case consumerTimeout = "consumer-timeout"
   case consumerFailover = "consumer-failover"
   case metadataPartition = "metadata-partition"
   case manualRecovery = "manual-recovery"
@@ -37,6 +38,7 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
     case .rejectedPublishes: ("nack", "sent by a queue that rejects publishes when full")
     case .requeuedMessages: ("message", "delivered again after a requeue or a node failure")
     case .cancelledConsumer: ("message", "requeued unseen when a consumer was cancelled")
+    case .consumerTimeout: ("message", "requeued while a timed-out consumer still held it")
     case .consumerFailover: ("consumer pair", "active in turns after a node failure")
     case .metadataPartition: ("queue", "declared or deleted on the losing side of a partition")
     case .manualRecovery: ("cluster failure", "left for an operator to repair")

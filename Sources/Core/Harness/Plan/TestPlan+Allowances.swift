@@ -1,5 +1,5 @@
 import Environment
-import Operations
+package import Operations
 
 extension TestPlan {
   /// An upper bound for the properties of a test message, which quorum queues count as its bytes.
@@ -104,18 +104,11 @@ extension TestPlan {
         "Publishers resend unconfirmed messages, so consumers may receive a message more than "
           + "once, without the redelivered flag.")
     }
-    if queues.contains(where: keepsTimedOutConsumers) {
+    if !consumerTimeouts.isEmpty {
       sentences.append(
         "A consumer that stays connected after its timeout may hold a message that was requeued.")
     }
     return sentences
-  }
-
-  private func keepsTimedOutConsumers(_ queue: QueuePlan) -> Bool {
-    guard traffic(of: queue.id).staysCancelled else { return false }
-    let keys = cluster.configuration.settings.map(\.key) + cluster.configuration.advanced.map(\.key)
-    return keys.contains("consumer_timeout") || queue.options.arguments["x-consumer-timeout"] != nil
-      || queue.policy["consumer-timeout"] != nil
   }
 
   /// Stops requiring the guarantees that a policy or client choice may leave untested. They stay
@@ -123,9 +116,6 @@ extension TestPlan {
   package mutating func adaptRequirements() {
     for place in queues.indices {
       let allowance = self.allowance(of: queues[place])
-      if keepsTimedOutConsumers(queues[place]) {
-        queues[place].claimed.removeAll { $0 == .exclusiveHold }
-      }
       var untestable: [Guarantee] = []
       if allowance.canLose {
         untestable += [.exactlyOnceEffect, .linearizableFIFO, .linearizableBag]
@@ -170,5 +160,25 @@ extension DropPolicy {
         "a message may be dropped when its requeues exceed \(deliveryLimit) (delivery-limit)")
     }
     return sentences
+  }
+}
+
+extension TestPlan {
+  /// Whether a correct broker may fail to deliver confirmed messages of a queue: by its policy, by
+  /// the clients' choices, or because faults erase data.
+  package func mayDrop(from queue: QueueID) -> Bool {
+    // An application chooses per message.
+    if application != nil { return true }
+    if schedule.steps.contains(where: \.fault.kind.destroysData) { return true }
+    return queueAllowances.contains { $0.queue == queue && ($0.canLose || $0.retention != nil) }
+  }
+
+  /// Whether it allows something that counts as a violation in a history without a plan.
+  package var isNeededToCheckHistory: Bool {
+    !queueAllowances.isEmpty || !consumerTimeouts.isEmpty
+      || queues.contains { queue in
+        mayDrop(from: queue.id) || !queue.declaredDeliveryLimits.isEmpty
+          || queue.options.deadLetters != nil
+      }
   }
 }

@@ -77,6 +77,8 @@ extension MatrixRow {
       (workload, settings) = (slow, "queue-args: {x-max-length: 150, x-overflow: reject-publish}")
     case .requeuedMessages: workload = "{name: linearizable, set: {hold: 50ms}}"
     case .cancelledConsumer: workload = "{name: consumer-churn}"
+    // The simulator has no consumer timeout. Its rows are in ConsumerTimeoutTests.
+    case .consumerTimeout: return nil
     case .consumerFailover:
       workload = "{name: single-active-consumer, set: {hold: 10ms, dropped-per-mille: 0}}"
       steps += ", {after: 8s, fault: isolate, target: n2}, {after: 5s, fault: heal}"
@@ -90,7 +92,10 @@ extension MatrixRow {
     // StreamAndRoutingLieTests.
     case .streamRetention: return nil
     case .deadLetterHandover:
-      workload = "{name: dead-letter, set: {at-least-once: 0, message-ttl: 1h, hold: 10ms}}"
+      let set = "at-least-once: 0, message-ttl: 1h, hold: 1ms, discarded-per-mille: 800"
+      (workload, traffic) = ("{name: dead-letter, set: {\(set)}}", "rate: 100")
+      steps +=
+        ", {after: 2s, fault: kill, target: leader}, {after: 1s, fault: start, target: step 2}"
     case .deletedQueue: workload = "{name: queue-churn, set: {churn-interval: 200ms}}"
     case .transientQueue:
       workload = "{name: routing, set: {hold: 1ms}}"
