@@ -174,8 +174,9 @@ package struct PlanOptions: Sendable {
     resolved.claimLiveness(except: changes)
     if scenario.claimsLiveness { Self.claimQuorumState(in: &resolved, except: changes) }
     // A user's scenario keeps its length unless it requires `progress`.
-    let isFromLibrary = ScenarioLibrary.named(scenario.name)?.yaml == scenario.yaml
-    if load == nil, isFromLibrary, !scenario.steps.isEmpty { resolved.extendLoadForProgress() }
+    if load == nil, scenario.isFromLibrary, !scenario.steps.isEmpty {
+      resolved.extendLoadForProgress()
+    }
     return resolved
   }
 
@@ -242,7 +243,9 @@ package struct PlanOptions: Sendable {
     if load == nil { resolved.loadExtension = scenario.loadExtension ?? .zero }
     let hasTrigger = faults.steps.contains { if case .on = $0.trigger { true } else { false } }
     // The reproduction of a known bug keeps the length with which it was measured.
-    let isMeasured = KnownBug.all.contains { $0.scenario == scenario.name }
+    let isMeasured =
+      scenario.isFromLibrary && KnownBug.all.contains { $0.scenario == scenario.name }
+    resolved.needsEveryFault = isMeasured && faults.steps.contains(where: \.isOptional)
     if load == nil, hasTrigger, !isMeasured, case .tail(let tail) = scenario.ending {
       resolved.tail = tail
     }

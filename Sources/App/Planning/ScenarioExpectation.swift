@@ -31,7 +31,7 @@ package struct ScenarioExpectation: Sendable {
     expectation = try options.expectation.map { try Expectation(parsing: $0) }
     source = "scenario \(scenario.name)"
     differences = options.changes
-    guard ScenarioLibrary.all.contains(where: { $0.yaml == scenario.yaml }) else { return }
+    guard scenario.isFromLibrary else { return }
     var written = try PlanOptions(scenario)
     written.seed = options.seed
     let (plan, intended) = (options.plan(), written.plan())

@@ -92,9 +92,7 @@ package struct AssessmentPlan: Sendable {
 
   private static func adapt(_ resolved: PlanOptions, to groups: [ModelledGroup]) -> PlanOptions {
     var options = resolved
-    let name = options.scenario.name
-    if StandardFault.withoutBacklog.contains(name),
-      ScenarioLibrary.named(name)?.yaml == options.scenario.yaml
+    if options.scenario.isFromLibrary, StandardFault.withoutBacklog.contains(options.scenario.name)
     {
       options.letConsumersKeepUp()
     }

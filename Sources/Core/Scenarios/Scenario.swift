@@ -160,3 +160,8 @@ extension ScenarioStep {
     return max(fewest, fault.kind.form.fewestNodes + targets.compactMap(\.namedNode).count - 1)
   }
 }
+
+extension Scenario {
+  /// Whether its text is that of a library scenario. Having the name of one is not enough.
+  package var isFromLibrary: Bool { ScenarioLibrary.named(name)?.yaml == yaml }
+}

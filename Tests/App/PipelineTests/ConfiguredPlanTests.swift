@@ -22,6 +22,11 @@ import Testing
     return options
   }
 
+  @Test func theStoredPlanOfAKnownBugNeedsEveryFault() throws {
+    let text = try ProjectFiles.text("Tests/Fixtures/plan-known-bug.json")
+    #expect(try TestPlan(running: text, file: "plan.json").needsEveryFault)
+  }
+
   @Test func theReleasedFileOpensWhole() throws {
     let text = try ProjectFiles.text("Tests/Fixtures/plan-configured.json")
     let plan = try TestPlan(running: text, file: "plan.json")

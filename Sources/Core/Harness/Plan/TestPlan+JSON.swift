@@ -31,6 +31,7 @@ extension TestPlan: JSONRecord {
       criteria: field("criteria", \.criteria, Criteria.codec))
     (plan.loadExtension, plan.tail) = (loadExtension, tail)
     (plan.traffic, plan.simulator, plan.groups) = (traffic, simulator, groups)
+    plan.needsEveryFault = try field("needs_every_fault", \.needsEveryFault, .bool, omitting: false)
     plan.application = try field("application", \.application, .optional(.record), omitting: nil)
     let stored = try field(RunExtensions.key, \.extensions, .record, omitting: RunExtensions())
     if stored != plan.usedExtensions { plan.storedExtensions = stored }

@@ -39,6 +39,9 @@ public struct TestPlan: Hashable, Sendable {
   /// How long the load goes on after the last step of a schedule with triggers; `load` is then only
   /// an upper bound. Nil for a load phase of fixed length.
   package var tail: Duration?
+  /// Whether the run is inconclusive if an optional fault does not happen, as in the reproduction
+  /// of a known bug.
+  package var needsEveryFault = false
   /// The longest that operations and phases may take.
   public var deadlines: Deadlines
   /// What has to be met before a guarantee counts as held.
