@@ -27,10 +27,17 @@ package struct JUnitReport {
     for (result, name) in zip(results, names.finished) {
       let outcomes = result.outcomes
       let isExpected = outcomes?.allSatisfy(\.isMet) ?? false
+      let uncovered = isExpected ? Self.uncoveredViolations(in: result) : []
       if let control = result.control {
-        suites.append(Suite(control, named: name + ".control", isExpected: isExpected))
+        suites.append(
+          Suite(
+            control, named: name + ".control", isExpected: isExpected,
+            uncovered: uncovered.filter(\.isControl)))
       }
-      suites.append(Suite(result.run, named: name, isExpected: isExpected))
+      suites.append(
+        Suite(
+          result.run, named: name, isExpected: isExpected,
+          uncovered: uncovered.filter { !$0.isControl }))
       if let outcomes {
         let cases = outcomes.map { JUnitCase($0, suite: name + ".expected") }
         suites.append(Suite(name: name + ".expected", run: result.run, cases: cases))
@@ -40,6 +47,14 @@ package struct JUnitReport {
       suites.append(Suite(name: name, cases: [JUnitCase(unfinished: run, suite: name)]))
     }
     self.suites = suites
+  }
+
+  /// The violations that are neither expected nor documented.
+  private static func uncoveredViolations(in result: CompareResult) -> [FindingSignature] {
+    func failing(_ purpose: RunFindings.Purpose) -> [FindingSignature] {
+      RunFindings(result, for: purpose).violations.filter { $0.exemption == nil }.map(\.signature)
+    }
+    return failing(.test(isExpectationExplicit: true)).filter(failing(.assessment).contains)
   }
 
   /// A report of one suite of arbitrary cases.
@@ -86,29 +101,39 @@ private struct Suite {
 }
 
 extension Suite {
-  init(_ run: RunResult, named name: String, isExpected: Bool) {
+  init(_ run: RunResult, named name: String, isExpected: Bool, uncovered: [FindingSignature]) {
+    func excusing(_ test: JUnitCase, _ guarantees: [String] = [], of kind: QueueKind? = nil)
+      -> JUnitCase
+    {
+      let isUncovered = uncovered.contains { signature in
+        guarantees.contains(signature.guarantee) && (kind == nil || signature.queueType == kind)
+      }
+      let stays = !isExpected || (test.isFailure && isUncovered)
+      return stays ? test : test.skipping("in a run that came out as expected")
+    }
     self.run = run
     self.name = name
     duration = run.identity.duration
     let added = run.addedGuarantees
     let judged = run.queues.flatMap { queue -> [JUnitCase] in
-      let deciding = queue.deciding.map { JUnitCase($0, of: queue, in: run, suite: name) }
+      let deciding = queue.deciding.map {
+        excusing(JUnitCase($0, of: queue, in: run, suite: name), [$0.rawValue], of: queue.kind)
+      }
       let others = added.filter { queue.finding($0) != nil && !queue.decides($0) }
       return deciding
         + others.map { JUnitCase($0, of: queue, in: run, suite: name).skipping("not required") }
     }
-    var cases = judged + [JUnitCase(wholeOf: run, suite: name)]
+    var cases = judged + [excusing(JUnitCase(wholeOf: run, suite: name))]
     if let failures = run.judgement.application?.findings(.invalid) {
       let lines = failures.map { "\($0.clause): \($0.example)" }
-      cases.append(
-        JUnitCase(
-          className: name, name: "application",
-          state: failures.first.map {
-            .failed(kind: $0.kind.rawValue, message: $0.clause, lines: lines)
-          } ?? .passed))
+      let test = JUnitCase(
+        className: name, name: "application",
+        state: failures.first.map {
+          .failed(kind: $0.kind.rawValue, message: $0.clause, lines: lines)
+        } ?? .passed)
+      cases.append(excusing(test, failures.map(\.kind.signature)))
     }
-    self.cases =
-      isExpected ? cases.map { $0.skipping("in a run that came out as expected") } : cases
+    self.cases = cases
   }
 
   var markup: Markup {
