@@ -1,3 +1,4 @@
+package import CanonicalJSON
 package import HistoryFormats
 package import Operations
 
@@ -82,10 +83,10 @@ package enum HistoryFile {
 
   /// Writes a JSONL copy of a history to `path`, which must not exist.
   package static func export(
-    _ reader: HistoryReader, toLines path: String
+    _ reader: HistoryReader, toLines path: String, plan: JSONValue? = nil
   ) throws -> HistoryEnding {
     let file = try OpenFile.creating(path)
-    try file.write(HistoryLines.line(of: reader.header, promisesEnd: true))
+    try file.write(HistoryLines.line(of: reader.header, promisesEnd: true, plan: plan))
     var lines = HistoryLineBuffer()
     let ending = try reader.forEach { event in
       if lines.isFull {
@@ -100,10 +101,11 @@ package enum HistoryFile {
   }
 
   /// Writes what a history says of one queue to `path`, which must not exist, as Jepsen EDN.
+  /// `mayDrop` says that its plan allows confirmed messages to be missing.
   package static func export(
-    _ reader: HistoryReader, of queue: QueueID, toJepsen path: String
+    _ reader: HistoryReader, of queue: QueueID, toJepsen path: String, mayDrop: Bool = false
   ) throws -> HistoryEnding {
-    var export = JepsenExport(queue: queue, of: reader.header)
+    var export = JepsenExport(queue: queue, of: reader.header, mayDrop: mayDrop)
     let ending = try reader.forEach { export.observe($0) }
     let history: JepsenHistory
     do throws(JepsenError) {

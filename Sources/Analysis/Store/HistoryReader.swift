@@ -1,3 +1,4 @@
+package import CanonicalJSON
 package import HistoryFormats
 package import Operations
 
@@ -37,6 +38,11 @@ package struct HistoryReader {
   /// What a Jepsen history was made to; nil for histories of Stoat's own formats.
   package var imported: JepsenImport? {
     if case .imported(let imported) = content { imported } else { nil }
+  }
+
+  /// The plan in the header of a JSONL export; nil if there is none.
+  package var embeddedPlan: JSONValue? {
+    if case .lines(let input) = content { input.plan } else { nil }
   }
 
   /// Hands all events to `body`, in order, one by one; see `forEachBatch`.
@@ -122,6 +128,7 @@ struct HistoryFileSource: HistorySource {
 extension HistoryLines {
   /// Feeds the chunks of a file to a reader of lines.
   struct Input: Sendable {
+    private(set) var plan: JSONValue?
     private var source: HistoryFileSource
     private var reader = HistoryLineReader()
     private var offset = 0
@@ -145,6 +152,7 @@ extension HistoryLines {
         throw .line(1, problem: "longer than \(HistoryLines.maximumLineBytes) bytes")
       }
       let header = try HistoryLineReader.header(of: start[..<(end ?? start.count)])
+      plan = HistoryLineReader.plan(inHeader: start[..<(end ?? start.count)])
       reader.validator = HistoryValidator(header)
       return header
     }

@@ -8,7 +8,7 @@ extension HistoryCheck {
   /// names those that were not required; a check does not depend on it being readable.
   package var foreignGuarantees: [Guarantee] {
     guard let plan else { return [] }
-    let results = RunDirectory(existing: path).results
+    let results = directory.results
     let recorded: [Guarantee] = (try? RunExtensions(declaredInFile: results))?.guarantees ?? []
     return Guarantee.sortedAdded(among: plan.addedGuarantees + recorded).filter(\.isForeign)
   }

@@ -38,21 +38,7 @@ package struct HistoryCheck {
   /// `functionNames` renames the `:f` of a Jepsen history's operations.
   package init(ofHistory path: String, functionNames: [String: String] = [:]) throws {
     let reader = try HistoryFile.open(path, acceptsStream: true, functionNames: functionNames)
-    self.init(path: path, reader: reader, plan: Self.plan(beside: path, of: reader.header))
-  }
-
-  /// The plan of a history's own run, if it lies beside the history and allows losses, duplicates
-  /// or a requeue position that the history alone would count as violations.
-  private static func plan(beside path: String, of header: HistoryHeader) -> TestPlan? {
-    let directory = RunDirectory(existing: path.cut(atLast: "/")?.before ?? ".")
-    guard Paths.isFile(path), Paths.isFile(directory.plan), ImportedKnowledge(header) == nil,
-      let plan = try? TestPlan(parsing: Paths.text(of: directory.plan)),
-      plan.seed == header.seed, plan.name == header.name,
-      plan.queues.map(\.name) == header.queues.map(\.name)
-    else { return nil }
-    if plan.application != nil { return plan }
-    let hasLimit = plan.queues.contains { !$0.declaredDeliveryLimits.isEmpty }
-    return plan.queueAllowances.isEmpty && !hasLimit ? nil : plan
+    self.init(path: path, reader: reader, plan: try TestPlan(of: reader, at: path))
   }
 
   /// A check of a history whose plan is `plan`; of one whose plan nobody knows if that is nil.
@@ -88,6 +74,11 @@ package struct HistoryCheck {
     return try judged(by: plan, checkers: checkers, measuresLatency: false)
   }
 
+  /// Where the other files of the run are.
+  var directory: RunDirectory {
+    Paths.isDirectory(path) ? RunDirectory(existing: path) : RunDirectory(containing: path)
+  }
+
   /// What is asked of the queues of a history without faults whose plan nobody knows.
   private var requirementsIfCalm: [Requirements]? {
     if plan != nil { return nil }
@@ -100,7 +91,7 @@ package struct HistoryCheck {
     var plan = plan
     plan.criteria.rules = rules
     if let requeuePolicy { plan.criteria.requeuePolicy = requeuePolicy }
-    if self.plan != nil, let spec = try? RunSpec(in: RunDirectory(existing: path)) {
+    if self.plan != nil, let spec = try? RunSpec(in: directory), spec.plan.seed == plan.seed {
       plan.criteria.enablesKhepri = spec.system.usesKhepri
     }
     let attribution = plan.application == nil ? nil : try attributeLosses(under: plan)

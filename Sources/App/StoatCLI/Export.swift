@@ -2,8 +2,10 @@ import ArgumentParser
 import Program
 import CanonicalJSON
 import Environment
+import Harness
 import HistoryFormats
 import Operations
+import RunFiles
 import Store
 
 /// `stoat export`: writes a history as JSONL or as Jepsen EDN.
@@ -95,15 +97,28 @@ struct Export: ParsableCommand {
         Terminal.complain("the EDN of \(queue.name) omits its bindings and routed messages")
       }
     }
+    let plan = try TestPlan(of: reader, at: file)
     for (output, queue) in targets {
       if let queue {
-        _ = try HistoryFile.export(reader, of: queue.id, toJepsen: output)
+        let mayDrop = plan?.mayDrop(from: queue.id) ?? false
+        _ = try HistoryFile.export(reader, of: queue.id, toJepsen: output, mayDrop: mayDrop)
         // On standard output the name would become the last line of the history.
         if !Self.standardOutputs.contains(output) { Terminal.say(output) }
       } else {
-        _ = try HistoryFile.export(reader, toLines: output)
+        _ = try HistoryFile.export(reader, toLines: output, plan: embedding(plan, in: reader))
       }
     }
+  }
+
+  /// The plan for the header of a JSONL export; nil if a check does not need it or cannot use it.
+  private func embedding(_ plan: TestPlan?, in reader: HistoryReader) -> JSONValue? {
+    guard let plan, plan.isNeededToCheckHistory else { return nil }
+    let line = HistoryLines.line(of: reader.header, promisesEnd: true, plan: plan.json)
+    if plan.application == nil, line.count <= HistoryLines.maximumLineBytes { return plan.json }
+    let files = plan.application == nil ? "plan.json" : "plan.json and apps/"
+    Terminal.complain(
+      "the export omits what the plan allows: to check it, keep it beside the run's \(files)")
+    return nil
   }
 
   /// The files to write and the queue of each; no queue for all events.

@@ -23,7 +23,8 @@ package enum HistoryError: Error, Hashable, Sendable, CustomStringConvertible {
         + "logs use --checker general)"
     case .version(let version):
       "a history of format version \(version); this program reads versions "
-        + "\(HistoryFormat.oldestVersion) to \(HistoryFormat.version)"
+        + "\(HistoryFormat.oldestVersion) to \(HistoryFormat.version), and JSONL of version "
+        + "\(HistoryLines.versionWithPlan)"
     case .noHeader:
       "it ends before the first block is complete: nothing was recorded"
     case .damaged(let block, let offset, let problem):

@@ -74,6 +74,36 @@ import Testing
     }
   }
 
+  /// Three publishes time out, and the broker returns the third. Then one answer arrives.
+  @Test(
+    arguments: [
+      (2, false, true, [1]), (2, true, true, [0, 1]), (0, true, true, [0, 1]), (3, false, true, []),
+      (2, true, false, []),
+    ] as [(UInt64, Bool, Bool, [Int])])
+  mutating func aLateConfirmIsOK(
+    sequence: UInt64, multiple: Bool, positive: Bool, confirmed: [Int]
+  ) throws {
+    let session = SessionID(0)
+    open(1, session: 0, client: 0)
+    for number in UInt32(0)..<3 {
+      invoke(10, number, 0, .publish(message(0, number)))
+      let sequence = UInt64(number) + 1
+      add(
+        10, .written(Written(operation: OperationID(number), session: session, sequence: sequence)))
+    }
+    for number in UInt32(0)..<3 { end(20, number, .info(.timeout)) }
+    add(25, .returned(session, message(0, 2)))
+    let answer = ConfirmAnswer(
+      session: session, sequence: sequence, multiple: multiple, positive: positive)
+    add(30, .answered(answer))
+    let operations = try History(header: Self.header, events: events).jepsen(of: QueueID(0))
+      .operations.filter { $0.function == .enqueue }
+    let successes = operations.filter { $0.type == .ok }
+    #expect(successes.map(\.value) == confirmed.map { .integer(Int64($0) * 2) })
+    #expect(successes.allSatisfy { $0.time == 30 })
+    #expect(operations.count { $0.type == .info } == 3 - confirmed.count)
+  }
+
   @Test mutating func publishesAndGets() throws {
     invoke(10, 0, 0, .publish(message(0, 0)))
     invoke(11, 1, 0, .publish(message(0, 1)))

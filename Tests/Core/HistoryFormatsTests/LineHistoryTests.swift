@@ -203,7 +203,7 @@ import Testing
     let cases: [(String, String)] = [
       ("", "nothing was recorded"), ("{}\n", "line 1: not the header of a history"),
       ("{\"stoat\":\"history\"}\n", "line 1: header.version: missing"),
-      ("{\"stoat\":\"history\",\"version\":3}\n", "format version 3"),
+      ("{\"stoat\":\"history\",\"version\":4}\n", "format version 4"),
       ("{\"stoat\":\"history\",\"version\":0}\n", "format version 0"),
       ("{\"stoat\":\"history\",\"version\":2}\n", "line 1: header."),
       ("{\"stoat\":\"history\",\"version\":1}\n", "line 1: header."),

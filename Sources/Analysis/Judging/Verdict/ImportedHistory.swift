@@ -43,7 +43,9 @@ extension ImportedKnowledge {
   package func adapt(_ report: CheckerReport) -> CheckerReport {
     var report = report
     report.findings = report.findings.compactMap { finding in
-      if judgeable.contains(finding.guarantee) { return allowingOtherMatches(finding) }
+      if judgeable.contains(finding.guarantee) {
+        return allowingDrops(allowingOtherMatches(finding))
+      }
       guard let reason = missing(for: finding.guarantee) else { return nil }
       return Finding(
         guarantee: finding.guarantee, queue: finding.queue, judgement: .unknown(reason))
@@ -65,6 +67,22 @@ extension ImportedKnowledge {
     return Finding(
       guarantee: finding.guarantee, queue: finding.queue, judgement: .unknown(reason),
       exercises: finding.exercises)
+  }
+
+  /// Where drops are allowed, a missing message may or may not be a loss.
+  private func allowingDrops(_ finding: Finding) -> Finding {
+    let affected: [Guarantee] = [.atLeastOnce, .linearizableFIFO, .linearizableBag]
+    guard gaps.contains(.drops), affected.contains(finding.guarantee) else { return finding }
+    switch finding.judgement {
+    case .held, .notExercised: return finding
+    case .violated, .unknown:
+      let reason =
+        "the run's plan allows drops, and the EDN export does not show which messages were "
+        + "dropped; check the run or its JSONL export"
+      return Finding(
+        guarantee: finding.guarantee, queue: finding.queue, judgement: .unknown(reason),
+        exercises: finding.exercises)
+    }
   }
 
   private static let independentOfMatching: [Guarantee] = [

@@ -26,6 +26,8 @@ package struct ImportedKnowledge: Hashable, Sendable {
     case observations = "own-proofs-only"
     /// Which enqueue a receipt belongs to, because values repeat.
     case uniqueValues = "no-unique-values"
+    /// Which messages were dropped, where a policy, a client option or a fault allows that.
+    case drops = "no-drops"
   }
 
   /// What is left out.

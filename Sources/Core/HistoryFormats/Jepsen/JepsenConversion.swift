@@ -38,9 +38,9 @@ struct JepsenConversion: Sendable {
     let mark = ExportMark(of: jepsen)
     let takes = JepsenTakes(jepsen, isExport: mark != nil)
     self.takes = takes
-    // What is gone from there may be in another queue.
+    // What is gone from there may be in another queue, or dropped by a correct broker.
     emptiness =
-      mark?.gaps.contains(.deadLetters) ?? false
+      mark?.gaps.isDisjoint(with: [.deadLetters, .drops]) == false
       ? nil : JepsenEmptiness(of: jepsen, takes: takes, provers: mark?.provers)
     numbers = Array(repeating: 0, count: jepsen.operations.count)
     places.reserveCapacity(jepsen.operations.count / 2 + 16)

@@ -8,7 +8,8 @@ package import Operations
 ///     let bytes = try export.finish().bytes
 ///
 /// - A publish is an `:enqueue`; its value is a number from which the message can be told: sequence
-///   × publishers of the queue + place of the publisher among them.
+///   × publishers of the queue + place of the publisher among them. It is `:ok` once its
+///   confirm has arrived, even after its timeout.
 /// - A get or take is a `:dequeue`, and so is every message that was pushed: it is invoked at the
 ///   instant from which the broker can have sent it, and `:ok` when it was received.
 /// - A drain is a `:drain` without values, and so is a proof of emptiness, by a process of its own,
@@ -34,13 +35,15 @@ package struct JepsenExport: Sendable {
   /// The sessions that received anything of the queue, and the gets that are open.
   private var receivers: Set<SessionID> = []
   private var gets: Set<OperationID> = []
+  private var confirms = JepsenConfirms()
 
-  /// An export of one queue.
-  package init(queue: QueueID, of header: HistoryHeader) {
+  /// An export of one queue. `mayDrop` says that confirmed messages may be missing from it.
+  package init(queue: QueueID, of header: HistoryHeader, mayDrop: Bool = false) {
     self.queue = queue
     publishers = header.clients.filter { $0.role == .publisher && $0.queue == queue }.map(\.id)
     knowledge = ImportedKnowledge(header)
     gaps = knowledge?.gaps ?? [.phases]
+    if mayDrop { gaps.insert(.drops) }
     let hasTarget = header.queues.contains { $0.id == queue && $0.deadLetters != nil }
     if hasTarget || header.queues.contains(where: { $0.deadLetters == queue }) {
       gaps.insert(.deadLetters)
@@ -56,9 +59,11 @@ package struct JepsenExport: Sendable {
       if invocation.queue == queue { begin(invocation, at: at) }
     case .written(let written):
       sending.observe(written)
+      confirms.observe(written)
       if let place = open[written.operation] { pairs[place].lane = .session(written.session) }
     case .completed(let operation, let outcome):
       noteEnd(operation, outcome)
+      let outcome = confirms.complete(operation, outcome)
       if let place = open.removeValue(forKey: operation) { end(place, outcome, at: at) }
     case .delivered(let delivery) where delivery.queue == queue:
       let from = sending.begin(of: delivery.receipt, at: at)
@@ -83,7 +88,10 @@ package struct JepsenExport: Sendable {
       var pair = JepsenPair(lane: .harness, function: .drain, value: .none, from: at)
       pair.end(.ok, value: .list([]), at: at)
       pairs.append(pair)
-    case .delivered, .answered, .returned, .broker, .watched, .phase: break
+    case .answered(let answer):
+      for place in confirms.confirmed(by: answer) { pairs[place].end(.ok, at: at) }
+    case .returned(_, let message): confirms.noteReturn(of: message)
+    case .delivered, .broker, .watched, .phase: break
     }
   }
 
@@ -123,7 +131,9 @@ package struct JepsenExport: Sendable {
     let function: JepsenFunction
     var value = JepsenValue.none
     switch invocation.action {
-    case .publish(let message): (function, value) = (.enqueue, self.value(of: message))
+    case .publish(let message):
+      (function, value) = (.enqueue, self.value(of: message))
+      confirms.publish(message, as: invocation.operation, at: pairs.count)
     case .get:
       function = .dequeue
       gets.insert(invocation.operation)

@@ -1,4 +1,4 @@
-import CanonicalJSON
+package import CanonicalJSON
 import Environment
 package import Operations
 
@@ -208,14 +208,19 @@ package struct HistoryLineReader: Sendable {
       isHistory = value["stoat"] == "history"
       let reader = JSONReader(value, path: "header")
       version = isHistory ? try reader.integer("version") : 0
-      let isKnown = HistoryFormat.oldestVersion...HistoryFormat.version ~= version
-      header = isKnown ? try HistoryLines.header(reader, format: version) : nil
+      let isKnown = HistoryFormat.oldestVersion...HistoryLines.versionWithPlan ~= version
+      header = isKnown ? try HistoryLines.header(reader, version: version) : nil
     } catch {
       throw .line(1, problem: problem(error))
     }
     if let header { return header }
     if isHistory { throw .version(version) }
     throw .line(1, problem: "not the header of a history, which has \"stoat\":\"history\"")
+  }
+
+  /// The plan in a valid header; nil if it has none.
+  package static func plan(inHeader line: ArraySlice<UInt8>) -> JSONValue? {
+    (try? JSONValue(parsing: line))?["plan"]
   }
 
   private var tooLong: HistoryError {

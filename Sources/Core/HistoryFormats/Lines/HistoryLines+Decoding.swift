@@ -4,10 +4,11 @@ import Operations
 
 extension HistoryLines {
   /// The header that the first line holds.
-  static func header(_ line: JSONReader, format: Int) throws(JSONError) -> HistoryHeader {
-    try line.rejectUnknownMembers(allowed: [
+  static func header(_ line: JSONReader, version: Int) throws(JSONError) -> HistoryHeader {
+    let keys = [
       "stoat", "version", "name", "seed", "system", "origin", "nodes", "queues", "clients", "ended",
-    ])
+    ]
+    try line.rejectUnknownMembers(allowed: keys + (version == versionWithPlan ? ["plan"] : []))
     var nodes: [NodeID] = []
     for node in try line.array("nodes") { nodes.append(try node.node()) }
     var queues: [QueueDescription] = []
@@ -36,7 +37,7 @@ extension HistoryLines {
       name: try line.string("name"), seed: try line.hex("seed"),
       system: SystemLabel(try line.string("system")).normalized,
       originUnixNanoseconds: try line.integer("origin"), nodes: nodes, queues: queues,
-      clients: clients, format: format)
+      clients: clients, format: min(version, HistoryFormat.version))
   }
 
   /// The event that a line of a format holds.

@@ -1,4 +1,4 @@
-import CanonicalJSON
+package import CanonicalJSON
 import Environment
 package import Operations
 
@@ -14,6 +14,8 @@ package import Operations
 /// `watch`. What those do not have is unknown, and members of theirs that a reader does not know
 /// are skipped; see `EvidenceTable`. In version 1 there were neither.
 ///
+/// Version 3 adds the run's `plan` to the header. Its events are those of version 2.
+///
 /// A header with `"ended":true` promises a last line `{"end":N}` with the number of events, without
 /// which the file is truncated. Who writes histories by hand may leave out both.
 ///
@@ -25,11 +27,16 @@ package enum HistoryLines {
   /// The longest line that is read, in bytes.
   package static let maximumLineBytes = 1 << 20
 
+  /// The version of a header that has a plan.
+  static let versionWithPlan = 3
+
   /// The first line, with its newline; `promisesEnd` says that there will be a last one.
-  package static func line(of header: HistoryHeader, promisesEnd: Bool) -> [UInt8] {
+  package static func line(
+    of header: HistoryHeader, promisesEnd: Bool, plan: JSONValue? = nil
+  ) -> [UInt8] {
     var members = [
       JSONMember("stoat", "history"),
-      JSONMember("version", .integer(Int64(HistoryFormat.version))),
+      JSONMember("version", .integer(Int64(plan == nil ? HistoryFormat.version : versionWithPlan))),
       JSONMember("name", .string(header.name.cut(toBytes: HistoryFormat.maximumStringBytes))),
       JSONMember("seed", .hex(header.seed)),
       JSONMember("system", .string(header.system.cut(toBytes: HistoryFormat.maximumStringBytes))),
@@ -38,6 +45,7 @@ package enum HistoryLines {
       JSONMember("queues", .array(header.queues.map { line(of: $0) })),
       JSONMember("clients", .array(header.clients.map { line(of: $0) })),
     ]
+    if let plan { members.append(JSONMember("plan", plan)) }
     if promisesEnd { members.append(JSONMember("ended", .bool(true))) }
     return JSONValue.object(members).bytes() + [UInt8(ascii: "\n")]
   }
