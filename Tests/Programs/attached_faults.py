@@ -6,6 +6,7 @@
 
 import contextlib
 import json
+import os
 import shutil
 import subprocess
 import sys
@@ -16,6 +17,7 @@ from pathlib import Path
 from staging_cluster import NODES, PASSWORD, Cluster, address, api, is_whole, wait_for
 
 STOAT = str(Path(sys.argv[1]).resolve())
+RECOUNT = Path(__file__).resolve().parents[2] / "scripts/recount"
 ACCESS = ["--attach-file", "brokers", "--attach-ca", "tls.pem", "--ssh-config", "ssh_config"]
 CONSENT = ["--disrupt", "staging", "--allow-in-use"]
 ROUTES = 'for peer in $STOAT_PEERS; do ip route {} blackhole "$peer"; done'
@@ -88,6 +90,7 @@ def refusals(cluster):
 def losing(cluster, faults="faults.yaml"):
     expect = ["--expect", "mirrored:lost>0 quorum:valid"]
     print(stoat("compare", "-q", "--no-control", *expect, *CONSENT, faults=faults))
+    subprocess.run([RECOUNT, "runs/latest"], env=os.environ | {"STOAT": STOAT}, check=True)
     assert_restored(cluster)
     for path in Path("runs/latest/").rglob("*"):
         assert not path.is_file() or PASSWORD.encode() not in path.read_bytes(), path

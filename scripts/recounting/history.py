@@ -15,7 +15,8 @@ class Message:
         self.invoked, self.order = event["at"], order
         self.session = self.sequence = self.ended = None
         self.end_order = float("inf")
-        self.end, self.answer = "doubtful", None
+        self.end, self.answer, self.answered = "doubtful", None, None
+        self.may_be_returned = False
 
 
 class Delivery:
@@ -46,6 +47,8 @@ class Session:
         self.blind = -1
         # What it has not settled, by tag; which of its publishes were not answered, by number.
         self.open, self.waiting = {}, {}
+        # Whether a message came back that the client no longer knew; its ack is the next answer.
+        self.has_unknown_return = False
 
 
 class Operation:
@@ -79,7 +82,7 @@ class History:
             "delivered": self._delivered, "settled": self._settled,
             "session-opened": self._opened, "session-lost": self._lost,
             "answered": self._answered,
-            "returned": lambda event, _: self.returned.append(event),
+            "returned": self._returned,
             "fault": lambda event, order: self.faults.extend(
                 [] if event["stage"] == "skipped" else [(event, order)]),
             "broker": lambda event, order: self.broker.append((event, order)),
@@ -158,14 +161,23 @@ class History:
                 delivery.end(event, order, event["kind"])
                 session.settled.append(event["at"])
 
+    def _returned(self, event: dict, _: int) -> None:
+        self.returned.append(event)
+        if event["message"] == "foreign":
+            self.sessions[event["session"]].has_unknown_return = True
+
     def _answered(self, event, _):
         self.answered.append(event)
-        waiting, number = self.sessions[event["session"]].waiting, event["sequence"]
+        session = self.sessions[event["session"]]
+        waiting, number = session.waiting, event["sequence"]
         numbers = [number] if number in waiting else []
         if event["multiple"]:
             numbers = list(takewhile(lambda other: other <= number or number == 0, waiting))
         for number in numbers:
-            waiting.pop(number).answer = event["positive"]
+            message = waiting.pop(number)
+            message.answer, message.answered = event["positive"], event["at"]
+            message.may_be_returned = session.has_unknown_return
+        session.has_unknown_return = False
 
     def _opened(self, event, _):
         self.sessions[event["session"]] = Session(event)
@@ -180,6 +192,16 @@ class History:
             for delivery in deliveries:
                 delivery.end(event, order, "lost")
         session.open = {}
+
+    def confirm_late(self) -> list[Message]:
+        """Confirms the indeterminate publishes that the broker acked and did not return."""
+        returned = {event["message"] for event in self.returned}
+        late = [message for message in self.messages.values()
+                if message.end == "doubtful" and message.answer
+                and message.id not in returned and not message.may_be_returned]
+        for message in late:
+            message.end, message.ended = "confirmed", message.answered
+        return late
 
     def way(self, queue):
         """The queues through which a message may pass that is published to this one."""

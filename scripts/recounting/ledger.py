@@ -78,6 +78,15 @@ class Ledger:
                     figures["dropped-unacknowledged"] += 1
         return figures
 
+    def unfinished(self, queue: int) -> int:
+        """How many confirmed messages no consumer acked, holds, or discarded for good."""
+        last = self.ways[queue][-1]
+        return sum(
+            not any(d.fate in ("ack", "held") or d.fate == "discard" and d.queue == last
+                    for d in self.received[message.id])
+            for message in self.history.messages.values()
+            if message.queue == queue and message.end == "confirmed")
+
     def _was_given_back(self, message):
         """Whether everybody gave a message back who got it; to discard it from a queue ahead of the
         last one from which it came only sent it further.

@@ -83,13 +83,8 @@ import Testing
     #expect(judgements["stoat.split-brain.quorum.polled linearizable-bag"] == "held")
   }
 
-  private func expectRecountAgrees(_ run: RunDirectory) async throws {
-    let script = ProjectFiles.root + "/scripts/recount"
-    let environment = ["PATH": "/usr/local/bin:/usr/bin:/bin", "STOAT": StoatProgram.path("stoat")]
-    let recount = try await host.run(
-      Command("/usr/bin/env", ["python3", script, run.path], environment: environment),
-      timeout: .seconds(120))
-    #expect(recount.ending == .exited(0), "\(recount.output)\(recount.errors)")
+  private func expectRecountConfirmsTheViolation(_ run: RunDirectory) async throws {
+    let recount = try await Recount.run([run.path])
     #expect(recount.output.contains("linearizable-fifo: violated, confirmed"), "\(recount.output)")
   }
 
@@ -108,7 +103,7 @@ import Testing
     let plan = try await StoatProgram.run(["plan"] + Array(demo.dropFirst())).output
     #expect(String(decoding: try SmallFile.read(run.plan), as: UTF8.self) + "\n" == plan)
     try expectLinearizabilityAndRecovery(in: run)
-    try await expectRecountAgrees(run)
+    try await expectRecountConfirmsTheViolation(run)
     let faults = try JournalFile.read(run.faults).lines
     #expect(faults.count { $0.contains("\"proved\"") } == 4, "\(faults)")
     let (_, ending) = try HistoryFile.open(run.history).readAll()

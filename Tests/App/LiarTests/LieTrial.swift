@@ -113,7 +113,12 @@ struct LieTrial {
     let comparison = ClusterRun(
       RunSpec(plan: plan, system: SystemSpec(kind)), base: directory, reproduce: "",
       makeSystem: { _ in system })
-    let run = try await comparison.run { _ in }.run
+    let run = try await Recount.comparingRuns(in: directory) {
+      let result = try await comparison.run { _ in }
+      let stored = RunDirectory(existing: result.run.identity.directory)
+      try stored.write(Array(ResultsFile.text(result).utf8), to: stored.results)
+      return result.run
+    }
     let violated = run.queues.flatMap(\.findings).filter { $0.judgement == .violated }
     return LieTrial(
       lies: lies(), violated: Set(violated.map { $0.guarantee.rawValue }), ending: nil,

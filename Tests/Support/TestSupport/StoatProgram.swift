@@ -10,17 +10,21 @@ package enum StoatProgram {
     return own.split(separator: "/").dropLast().reduce("") { "\($0)/\($1)" } + "/\(name)"
   }
 
-  /// Runs `stoat` with these arguments to its end, at most for `timeout`.
+  /// Runs `stoat` with these arguments to its end, at most for `timeout`. Throws if it has
+  /// tested RabbitMQ and the recount disagrees with its results.
   package static func run(
     _ arguments: [String], in directory: String? = nil, environment: [String: String] = [:],
     timeout: Duration = .seconds(60)
   ) async throws -> CommandResult {
     var variables = ["PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": "/tmp"]
     variables.merge(environment) { _, new in new }
-    return try await LocalHost().run(
-      Command(
-        path("stoat"), arguments, environment: variables, workingDirectory: directory),
-      timeout: timeout)
+    let command = Command(
+      path("stoat"), arguments, environment: variables, workingDirectory: directory)
+    let runs = arguments.drop { $0 != "--runs-directory" }.dropFirst().first ?? "runs"
+    let place = runs.hasPrefix("/") ? runs : "\(directory ?? ".")/\(runs)"
+    return try await Recount.comparingRuns(in: place) {
+      try await LocalHost().run(command, timeout: timeout)
+    }
   }
 
   /// Starts `stoat` in a session of its own; its output goes to the file `output`.
