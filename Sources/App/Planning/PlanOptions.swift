@@ -44,7 +44,7 @@ package struct PlanOptions: Sendable {
   var fewestConfirmed = 10
   /// The length of the load phase; nil for that of the scenario.
   package var load: Duration?
-  /// Deadlines.
+  /// The deadlines at the scenario's net tick time.
   package var deadlines = Scenario.defaultDeadlines
   /// The longest span without a success that bounded unavailability allows.
   package var unavailabilityBound = Scenario.defaultUnavailabilityBound
@@ -115,7 +115,7 @@ package struct PlanOptions: Sendable {
     if let mirroring = scenario.mirroring { self.mirroring = mirroring }
     if let groupSize = scenario.groupSize { self.groupSize = groupSize }
     if let queues = scenario.queues { queuesOfKind = queues }
-    if let deadlines = scenario.deadlines { self.deadlines = deadlines }
+    deadlines = scenario.deadlines ?? Scenario.defaultDeadlines(netTick: cluster.netTick)
     if let bound = scenario.unavailabilityBound { unavailabilityBound = bound }
     claimsLiveness = scenario.claimsLiveness
     applications = scenario.applications
@@ -261,6 +261,8 @@ package struct PlanOptions: Sendable {
     for (place, queue) in zip(queues.indices, self.queues(named: name, settings: settings)) {
       queues[place].name = queue.name
     }
+    let deadlines = self.deadlines.extended(
+      from: scenario.netTick ?? Scenario.usualNetTick, to: cluster.netTick)
     var plan = TestPlan(
       name: name, seed: seed, cluster: cluster, leader: NodeID(1), queues: queues,
       workload: WorkloadPlan(name: workload.name, settings: settings), schedule: faults,

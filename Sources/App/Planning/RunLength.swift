@@ -49,7 +49,8 @@ package struct RunLength: Hashable, Sendable {
     // Who hangs as the recovery ends is started once more, node by node.
     let recovery = deadlines.recovery + cluster.bootDeadline * 2 * cluster.nodes
     let load = plan.load + plan.loadExtension
-    return setup + load + faults + deadlines.confirm + recovery + deadlines.drain
+    let confirms = deadlines.confirm + LivenessPlan(plan).lateConfirmDeadline
+    return setup + load + faults + confirms + recovery + deadlines.drain
       * LivenessPlan.drainExtension
   }
 }

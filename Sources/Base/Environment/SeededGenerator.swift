@@ -10,7 +10,7 @@ public struct SeededGenerator: RandomNumberGenerator, Hashable, Sendable {
 
   /// The version of everything that turns a seed into a plan; it changes when the bytes of plans
   /// do.
-  public static let version = 2
+  public static let version = 3
 
   /// A generator for `seed`.
   public init(seed: UInt64) {

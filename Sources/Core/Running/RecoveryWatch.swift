@@ -87,6 +87,12 @@ final class RecoveryWatch: Sendable {
     return "testing progress needs \(needed.written) of load in a stable cluster"
   }
 
+  /// Until when a publish that is past its deadline may still be confirmed.
+  var lateConfirmDeadline: Deadline {
+    let lastChange = state.withLock { max($0.condition.lastChange, $0.lastUndo) }
+    return Deadline(after: plan.lateConfirmDeadline, from: lastChange)
+  }
+
   /// Whether running nodes have stayed partitioned beyond the deadline.
   func staysPartitioned(at now: Instant) -> Bool {
     let current = state.withLock { $0 }

@@ -56,8 +56,9 @@ struct RunPhases: Sendable {
     {
       warnings.append("the partitions count as partial for stream replication: \(reason)")
     }
-    try await awaitAnswers()
+    let hasOverdueConfirms = try await awaitAnswers()
     if let complaint = try await awaitHealth() { warnings.append(complaint) }
+    if hasOverdueConfirms, plan.generatorVersion >= 3 { try await awaitLateConfirms() }
     try await pool.enter(.drain)
     if let time = plan.routeSettlingTime { try await clock.sleep(for: time + .seconds(2)) }
     try await drain()
@@ -214,11 +215,26 @@ struct RunPhases: Sendable {
     return recovery.pendingObservation(at: clock.now())
   }
 
-  private func awaitAnswers() async throws {
+  /// Waits until every publish is answered or has timed out; returns whether a confirm is overdue.
+  private func awaitAnswers() async throws -> Bool {
     let deadline = Deadline(
       after: plan.deadlines.confirm + .seconds(1), from: clock.now())
-    while try await pool.snapshot().unansweredPublishes > 0, !deadline.hasPassed(at: clock.now()) {
+    while true {
+      let snapshot = try await pool.snapshot()
+      if snapshot.unansweredPublishes == 0 || deadline.hasPassed(at: clock.now()) {
+        return snapshot.awaitsConfirms
+      }
       try await clock.sleep(for: executor.polling.answers)
+    }
+  }
+
+  /// A message that is confirmed after its queue was found empty could not be accounted for.
+  private func awaitLateConfirms() async throws {
+    let deadline = recovery.lateConfirmDeadline
+    defer { executor.watch(.waiting(nil)) }
+    while !deadline.hasPassed(at: clock.now()), try await pool.snapshot().awaitsConfirms {
+      tellWaiting(for: "some publishes are still unconfirmed", until: deadline)
+      try await clock.sleep(for: RunExecutor.pollInterval)
     }
   }
 

@@ -51,8 +51,10 @@ enum GroupSchema {
       "open": ScenarioSchema.reference("time", "For all sessions to open (default: 60s)."),
       "operation": ScenarioSchema.reference("time", "For other operations (default: 15s)."),
       "confirm": ScenarioSchema.reference("time", "For a publish to be confirmed (default: 20s)."),
-      "recovery": ScenarioSchema.reference("time", "For the cluster to recover (default: 3m)."),
-      "drain": ScenarioSchema.reference("time", "For the final drain (default: 2m)."),
+      "recovery": ScenarioSchema.reference(
+        "time", "For the cluster to recover (default: 3m at a 5s net tick)."),
+      "drain": ScenarioSchema.reference(
+        "time", "For the final drain (default: 2m at a 5s net tick)."),
       "outage": ScenarioSchema.reference(
         "time", "The longest outage that bounded-unavailability allows (default: 60s)."),
     ]

@@ -39,7 +39,7 @@ extension ScenarioDraft {
   var advancedText: String? { advancedConfig.isEmpty ? nil : advancedConfig.fileText }
 
   private var deadlineKeys: ScenarioKeys {
-    let standard = Scenario.defaultDeadlines
+    let standard = Scenario.defaultDeadlines(netTick: netTick)
     let (own, bound) = (deadlines ?? standard, Scenario.defaultUnavailabilityBound)
     var keys = ScenarioKeys()
     keys.add("open", time: own.open, unless: standard.open)

@@ -25,12 +25,17 @@ package struct ScenarioGroup: Hashable, Sendable {
 }
 
 extension Scenario {
-  /// The deadlines of a scenario that sets none.
+  /// The deadlines of a scenario that sets none, at the default net tick time.
   package static let defaultDeadlines = Deadlines(
     open: .seconds(60), operation: .seconds(15), confirm: .seconds(20), recovery: .seconds(180),
     drain: .seconds(120))
   /// The longest outage that `bounded-unavailability` allows by default.
   package static let defaultUnavailabilityBound = Duration.seconds(60)
+
+  /// The deadlines of a scenario that sets none, at this net tick time.
+  package static func defaultDeadlines(netTick: Duration) -> Deadlines {
+    defaultDeadlines.extended(from: usualNetTick, to: netTick)
+  }
 
   /// Those of `kinds` that one of its groups has; all of them if it has no groups.
   package func groupKinds(among kinds: [QueueKind]) -> [QueueKind] {
@@ -48,6 +53,18 @@ extension Scenario {
     scenario.configuration = group.configuration
     scenario.replication = group.replication
     return scenario
+  }
+}
+
+extension Deadlines {
+  /// The deadlines for a longer net tick time than they were meant for. The liveness checkers allow
+  /// a cluster four net ticks to recover and to requeue, so a run has to wait that much longer.
+  package func extended(from intended: Duration, to netTick: Duration) -> Deadlines {
+    let extra = max(.zero, netTick - intended) * 4
+    var deadlines = self
+    deadlines.recovery += extra
+    deadlines.drain += extra
+    return deadlines
   }
 }
 
@@ -145,7 +162,7 @@ extension Scenario {
     func time(_ name: String, or standard: Duration) throws(JSONError) -> Duration {
       try reader.optional(name)?.time(atLeast: .seconds(1)) ?? standard
     }
-    let standard = Self.defaultDeadlines
+    let standard = Self.defaultDeadlines(netTick: netTick ?? Self.usualNetTick)
     deadlines = Deadlines(
       open: try time("open", or: standard.open),
       operation: try time("operation", or: standard.operation),

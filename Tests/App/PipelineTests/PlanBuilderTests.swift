@@ -24,7 +24,7 @@ import Workloads
 
   /// The text of a plan may only change together with the version of the generators.
   @Test func thePlanOfSeedOneIsKnown() throws {
-    #expect(SeededGenerator.version == 2)
+    #expect(SeededGenerator.version == 3)
     let steps = try plan(seed: 1).schedule.steps
     #expect(steps.map(\.fault.name) == ["isolate", "heal", "kill", "start"])
     #expect(steps.map(\.trigger.latest) == PlanBuilderTests.stepsOfSeedOne)

@@ -14,7 +14,7 @@ struct PlanDigests {
   let everyStep: UInt64
 
   /// All rows, the oldest first.
-  static let table = [one, two]
+  static let table = [one, two, three]
 
   private static let one = PlanDigests(
     version: 1, losing: losingOfOne, scenarios: scenariosOfOne,
@@ -201,5 +201,138 @@ struct PlanDigests {
     "sibling-unbind": 0xa95baee5ec660518,
     "exclusive-partition": 0x7a9ff809c386a5fd,
     "stream-leader-removed": 0xed5b2505a03dbfcb,
+  ]
+
+  /// The dead-letter workload requires `at-least-once` of every source, deadlines grow with the net
+  /// tick time, and some scenarios no longer depend on a short one or on a high rate.
+  private static let three = PlanDigests(
+    version: 3, losing: losingOfThree, scenarios: scenariosOfThree, everyStep: 0xd5455555c178146d)
+
+  private static let losingOfThree: [String: [UInt64]] = [
+    "queue": [
+      0xbb385b705e1b3123, 0x7e63869221fb9ff6, 0x8a59133626621487, 0x4588e7fb8d7f74fa,
+      0xb6af8d30b3936e56, 0x3cd523de2ca77f36, 0x6d1f1547a4acc324, 0x52a600bf6c6d37ff,
+      0xfe9791cf347130dd, 0x75706ac8b47a7017,
+    ],
+    "requeue": [
+      0x93911eb153ea0dba, 0x465ad3076adf02a5, 0xfb72cd45d64ed08e, 0x00239c3718851075,
+      0xbacb72ae9455ddeb, 0xf72ed9b701c26031, 0xff32e8e392976f35, 0x25b6ccd013138fd4,
+      0xcac7192112f6b8c0, 0x5c7715964d6a495a,
+    ],
+    "dead-letter": [
+      0x4f176e5adeabf670, 0xd13da247ff0ed50f, 0x6e98194b3bb14590, 0xc1f4b814ea9f1e07,
+      0xf09e32b53975bf95, 0x740a6d98c94a82a3, 0x576fb7ccced81b6b, 0x743f5bef87014cf6,
+      0x083855be1a6c798a, 0x45d0eefc2eb78f74,
+    ],
+    "single-active-consumer": [
+      0xde5801fa37f61bab, 0x76bee1c9ca1f8d64, 0xc173e74146ef2edf, 0x029be14c54687848,
+      0x69c8340ce4b075f6, 0xe0f4608fcc05e504, 0x7c96934925f94624, 0x5e25927378d1f625,
+      0x0d0f63002a6b71a5, 0x4ab86396d56aa09f,
+    ],
+    "lock": [
+      0x2058bd8c79261e33, 0xfb4bb074db59d844, 0x4b298aef39820367, 0x3295b301b0198860,
+      0xdc9ac186c13faa3e, 0xf2fe5b1e56b6362c, 0xbcb0191510b49a6c, 0xd61531276a3b466d,
+      0x55d53d395306706d, 0xbe1f13fb28509487,
+    ],
+    "tasks": [
+      0x1ec14e7ffd5361f1, 0xb70c51a396c0936c, 0xa92cbdf481cab349, 0x5d53f08a2ce73c00,
+      0xa0720dcc028681f0, 0xa76ed60fe7311304, 0xc373e780ae191f52, 0xa32d9b70ba04b415,
+      0x8afebf52badfe6d7, 0x6a307b065c0825f9,
+    ],
+    "linearizable": [
+      0x6da55deb0d5cd6ef, 0xfa51f5e14d27e6d0, 0x67cf4aae997c4943, 0x1656c1cec6861b44,
+      0x6578d5ab6ef51952, 0x37feab2470d2e960, 0x8c5436d14e5a7fc8, 0x0e2acffd0d9f1f51,
+      0xfdf20ff77018f3a9, 0xb615e909b0d722b3,
+    ],
+    "push-poll": [
+      0x0b2ee62de84d2c52, 0x939afe258175fdb1, 0xbdb5ed76abf8f552, 0x1ee4f92170fdc26d,
+      0x07c0112ce862b60b, 0x4e6ca39694be925d, 0x2eb7a391dee71b99, 0x6fae79abfd0bbf74,
+      0x8eacdf60c4aa3b28, 0x7381adb54f9db272,
+    ],
+    "consumer-churn": [
+      0xd289119f5ed32a62, 0x2a52b8ea7ae73edd, 0x1b0080f62d9ff73e, 0x3dfbe130d3cd4165,
+      0xca7b4bdf635148cb, 0xeb90b8bc9cf3bf01, 0xb17d9ee2895ee2ed, 0x87eec52bb5af2b3c,
+      0xcd5b717d65306d98, 0x4bca4dd22f535162,
+    ],
+    "fan-out": [
+      0x1268c269294c8880, 0xab3d9e2e29672967, 0x7452b9bf6a6d7758, 0xf43d9060149b060f,
+      0x2542c93bc2386cbd, 0x3a37dc63d08b5d23, 0xfcea03b7bcca497b, 0x61104267ee7bb876,
+      0x0f99df49c514e9aa, 0x21c4174fda77e6e4,
+    ],
+    "routing": [
+      0x817b892dc37999e3, 0xe65cb174852da40e, 0x4cfc0c607b01fff3, 0xfdead78cbc8fe5e6,
+      0xd479679f98cbf9e6, 0x8e201540f0eff3ee, 0xc3e8042c0f345688, 0x50bc9971baf73333,
+      0x628e3d1689b006bd, 0x689602428558b677,
+    ],
+    "queue-churn": [
+      0xa2b79607e42560ad, 0xb96f5eab0aaa5f94, 0xe9c6811d3bc3c125, 0xd1d714e3727c3ae8,
+      0x4888c6ec837cc08c, 0xab96b2d64ab72d7c, 0xd7bdd7bdb08a9d26, 0x4b2227ac6d66443d,
+      0x350605d9243cf203, 0x317613f9594cfb45,
+    ],
+  ]
+
+  private static let scenariosOfThree: [String: UInt64] = [
+    "none": 0xaddebe84359d80af,
+    "losing": 0xbb385b705e1b3123,
+    "split-brain": 0x1efd039238c67006,
+    "late-mirror": 0xf8924c9409b66ee5,
+    "autoheal": 0x95bfd8e132ad8d05,
+    "pause-minority": 0x60ed37ee2b56f381,
+    "reconnect-minority": 0xe3d80e2076c0b80c,
+    "pause-leader": 0x505be717c2249c0c,
+    "kill-leader": 0x3bb0721d57c1ad2e,
+    "kill-all": 0xd1741fd321483d81,
+    "restart-leader": 0xcfbdcb116248c5a1,
+    "rolling-upgrade": 0x9322c9790e07d34e,
+    "cold-upgrade": 0x8705b417038b4dfd,
+    "flapping": 0x0318c844b312cce3,
+    "flapping-elections": 0x7705c4a59d27badd,
+    "leader-change-while-down": 0x1f5959efc3439682,
+    "many-consumers": 0xceebb220f67fa9c4,
+    "kill-host": 0x59cc9683d9bc5c7a,
+    "one-way": 0x86d1ebcf22a8e9cc,
+    "slow-links": 0xe2a81449e6e77b74,
+    "halves-5": 0xc456e00ce692100b,
+    "bridge-5": 0xe54a47a84d746579,
+    "ring-5": 0x8f24253075402a34,
+    "reset-clients": 0x48a80b68187bde44,
+    "cut-clients": 0x9e77df5c6754a03b,
+    "transfer-leader": 0x8f1e75dde380459e,
+    "mirrors-under-load": 0x28beb215654fe2d2,
+    "named-mirrors": 0x2c76109d25f58a4e,
+    "fan-out": 0x1d3365cc939fb498,
+    "queue-churn": 0xdb1f16b3f0bb7519,
+    "consumer-churn": 0xef7e62f63c087210,
+    "power-loss": 0xa205e590ed67c9d8,
+    "power-loss-one": 0xfcabadad0b611324,
+    "slow-disk": 0xda1f8a6931282da6,
+    "disk-full": 0x8ee13935135cc351,
+    "maintenance": 0xdb2d1477aac2d5d6,
+    "membership": 0xa15eccf766092a9d,
+    "alarms": 0xd1a3b4f6336ad400,
+    "replace-node": 0xbba89ba1f6932a0b,
+    "node-lost": 0x37eecca662ee716f,
+    "uncommitted-tail": 0x0b9131cc1d69efe0,
+    "remove-during-upgrade": 0xfef8236f8df446f8,
+    "same-leader-again": 0x55b588aabb2e4da6,
+    "surviving-consumer": 0xda45f88d2957fe1f,
+    "slow-publisher": 0x353d411aa36b2b78,
+    "resubscribe": 0xcde3dd71ab9f16e3,
+    "consumer-priority": 0xeb0d6b7b43bfddc7,
+    "full-queue-failover": 0xb0eac224cb949fc2,
+    "drain-master": 0xa32e613a43fe7fc4,
+    "cut-while-resuming": 0xaf7f9698b2972b65,
+    "reset-peers": 0xd33c188cc37d09ad,
+    "clock-skew": 0x0ef6ffd54f032a15,
+    "corrupt-one": 0xd65a6d14b2c53607,
+    "packet-loss": 0xc1743c347298c424,
+    "stream-resend": 0xef3bbdf9b9231e6c,
+    "stream-sequence-gap": 0x316bfc3ab5ed3d11,
+    "stream-lost-listener": 0x0249721e3a088985,
+    "stream-election": 0xb842763c515b20b0,
+    "stream-replica-removed": 0xd13fa81b6e3495ae,
+    "sibling-unbind": 0xb710004a8e592279,
+    "exclusive-partition": 0x7660829b8ed8fc04,
+    "stream-leader-removed": 0xd7437151344497e8,
   ]
 }

@@ -4,10 +4,12 @@ import Environment
 import Harness
 import Operations
 import RemoteHosts
+import Scenarios
 import Store
 import Systems
 import TestSupport
 import Testing
+import Workloads
 
 @testable import Planning
 
@@ -20,6 +22,21 @@ import Testing
     let scratch = try ScratchDirectory()
     try scratch.write("spec.json", text)
     return try withExtendedLifetime(scratch) { try RunSpec(in: RunDirectory(existing: $0.path)) }
+  }
+
+  /// Nightly cells are identified by these digests, which release 8cb222e7 computed.
+  @Test(arguments: [
+    ("losing", "queue", 60, "fdee303cdfd643a"), ("losing", "dead-letter", 5, "c8bf8813604a62c2"),
+    ("cut-while-resuming", "queue", 5, "3606df467b681631"),
+  ])
+  func aConfigurationKeepsItsDigest(name: String, workload: String, tick: Int, digest: String)
+    throws
+  {
+    var options = try PlanOptions(#require(ScenarioLibrary.named(name)))
+    options.use(try #require(WorkloadCatalogue.named(workload)))
+    options.setNetTick(.seconds(tick))
+    let spec = RunSpec(options, withControl: false, system: SystemSpec(.simulated))
+    #expect(spec.seedlessDigest == digest)
   }
 
   @Test(arguments: SystemSpec.Broker.allCases)

@@ -37,7 +37,7 @@ import Testing
 
   /// The draws are part of what a seed means: they change with the generator's version only.
   @Test func rangesDrawInOrderAndNothingElseDraws() throws {
-    #expect(SeededGenerator.version == 2)
+    #expect(SeededGenerator.version == 3)
     for seed in 0..<100 as Range<UInt64> {
       var draws = SeededGenerator(seed: seed, stream: 0x7363_6865)
       let first = Duration.milliseconds(8_000 + draws.draw(in: 0...1_999))

@@ -158,7 +158,7 @@ struct ShrinkSearch {
       draft.deadlines == nil
     else { return draft }
     var short = draft
-    short.deadlines = Scenario.defaultDeadlines
+    short.deadlines = Scenario.defaultDeadlines(netTick: draft.netTick)
     short.deadlines?.drain = draft.netTick * 4 + .seconds(15)
     return short
   }

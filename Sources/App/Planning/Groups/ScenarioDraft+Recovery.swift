@@ -26,7 +26,7 @@ extension ScenarioDraft {
     advancedConfig = plan.cluster.configuration.advanced
     steps = plan.schedule.steps
     loadExtension = plan.loadExtension
-    if plan.deadlines != Scenario.defaultDeadlines { deadlines = plan.deadlines }
+    if plan.deadlines != Scenario.defaultDeadlines(netTick: netTick) { deadlines = plan.deadlines }
     if plan.criteria.unavailabilityBound != Scenario.defaultUnavailabilityBound {
       unavailabilityBound = plan.criteria.unavailabilityBound
     }
@@ -70,7 +70,7 @@ extension ScenarioDraft {
     loadExtension = scenario.loadExtension ?? .zero
     requirements = scenario.requirements
     claimsLiveness = scenario.claimsLiveness
-    if plan.deadlines != Scenario.defaultDeadlines { deadlines = plan.deadlines }
+    if plan.deadlines != Scenario.defaultDeadlines(netTick: netTick) { deadlines = plan.deadlines }
     if options.unavailabilityBound != Scenario.defaultUnavailabilityBound {
       unavailabilityBound = options.unavailabilityBound
     }

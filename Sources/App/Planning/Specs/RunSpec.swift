@@ -29,17 +29,7 @@ package struct RunSpec: Hashable, Sendable, JSONRecord {
       plan: options.plan(),
       control: withControl && options.applications.isEmpty ? options.controlPlan() : nil,
       system: system)
-    var seedless = options
-    seedless.seed = 0
-    // Nightly cells are identified by this digest, and keep their history across releases.
-    seedless.claimsLiveness = false
-    seedless.fewestConfirmed = 1
-    var identifying = seedless.plan()
-    // The same goes for a reworded guarantee.
-    identifying.storedExtensions = RunExtensions()
-    // The load already includes the tail.
-    identifying.tail = nil
-    seedlessDigest = identifying.digest
+    seedlessDigest = options.identifyingPlan.digest
     summary = options.scenario.summary
   }
 

@@ -54,6 +54,8 @@ package struct Snapshot: Hashable, Sendable {
   package var holdings: [ClientHoldings]
   /// Publishes without an answer.
   package var unansweredPublishes: Int
+  /// Whether an open session has a publish that the broker has neither acked nor nacked.
+  package var awaitsConfirms = false
   /// Clients without an open session.
   package var withoutSession: [ClientDescription]
   /// Why the broker refuses a client for certain; nil if it refuses none.
@@ -73,6 +75,7 @@ package struct Snapshot: Hashable, Sendable {
     progress = interpreter.progress
     holdings = interpreter.holdings
     unansweredPublishes = interpreter.unansweredPublishes
+    awaitsConfirms = interpreter.awaitsConfirms
     withoutSession = interpreter.clientsWithoutSession
     refusal = interpreter.refusal
   }

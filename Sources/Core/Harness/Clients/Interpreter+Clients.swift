@@ -25,6 +25,18 @@ extension Interpreter {
     struct Session: Sendable {
       var id: SessionID
       var incarnation: UInt32
+      /// The sequence numbers of the publishes that the broker has yet to ack or nack, ascending.
+      var unanswered = Deque<UInt64>()
+
+      mutating func noteAnswer(to sequence: UInt64, multiple: Bool) {
+        if multiple {
+          while let first = unanswered.first, first <= sequence || sequence == 0 {
+            unanswered.removeFirst()
+          }
+        } else if let place = unanswered.firstIndex(of: sequence) {
+          unanswered.remove(at: place)
+        }
+      }
     }
 
     let description: ClientDescription

@@ -1,3 +1,4 @@
+import DequeModule
 import Environment
 import Operations
 
@@ -59,6 +60,7 @@ extension Interpreter {
     switch event {
     case .written(let operation, let incarnation, let sequence):
       guard let session = clients[index].session(of: incarnation) else { return }
+      if sequence > 0 { clients[index].session?.unanswered.append(sequence) }
       record(
         .written(Written(operation: operation, session: session, sequence: sequence)),
         at: now, into: &actions)
@@ -75,6 +77,7 @@ extension Interpreter {
         at: now, into: &actions)
     case .answered(let incarnation, let sequence, let multiple, let positive):
       guard let session = clients[index].session(of: incarnation) else { return }
+      clients[index].session?.noteAnswer(to: sequence, multiple: multiple)
       record(
         .answered(
           ConfirmAnswer(

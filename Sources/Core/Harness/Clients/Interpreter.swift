@@ -1,3 +1,4 @@
+import DequeModule
 package import Environment
 package import Operations
 
@@ -97,6 +98,11 @@ package struct Interpreter: Sendable {
   /// How many publishes are unanswered.
   package var unansweredPublishes: Int {
     clients.reduce(0) { $0 + ($1.isPublisher ? $1.outstanding : 0) }
+  }
+
+  /// Whether the broker may still confirm a publish, even one whose deadline has passed.
+  package var awaitsConfirms: Bool {
+    clients.contains { $0.session?.unanswered.isEmpty == false }
   }
 
   /// Takes an input and appends what is to be done.

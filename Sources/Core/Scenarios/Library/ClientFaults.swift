@@ -3,17 +3,15 @@ extension ScenarioLibrary {
   static let clientFaults = [
     """
     name: reset-clients
-    summary: Reset client connections while many publishes are unconfirmed.
-    # Slow links around the leader delay confirms, so that many are outstanding at once.
+    summary: Reset client connections while publishes are unconfirmed.
+    # Slow links around the leader delay confirms, so that some are always outstanding.
     tail: 12s
     steps:
       - at: 6s..8s
         fault: slow-links
         target: leader
         conditions: {delay: 150ms, jitter: 50ms}
-      - when: 20 unconfirmed
-        delay: 1s
-        within: 20s
+      - after: 1500ms
         fault: reset-clients
         target: leader
       - after: 5s

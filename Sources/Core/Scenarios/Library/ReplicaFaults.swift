@@ -20,6 +20,8 @@ extension ScenarioLibrary {
     """
     name: mirrors-under-load
     summary: Add mirrors to a queue in use, synchronise them, move the leader to one of them.
+    # New mirrors are unsynchronised only if there is a backlog, so consumers take three a second.
+    workload: {name: queue, set: {hold: 1s}}
     mirroring: {replicas: 1, sync: manual, promote: always}
     tail: 12s
     steps:

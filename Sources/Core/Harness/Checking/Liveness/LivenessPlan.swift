@@ -32,6 +32,10 @@ package struct LivenessPlan: Hashable, Sendable {
   /// election and a reconnect, each of which can take more than a net tick.
   package var progressDeadline: Duration { cluster.netTick * 4 + .seconds(15) }
 
+  /// How long after the last change of the cluster a run waits for overdue confirms. A channel may
+  /// answer only once it has detected a failure and a new leader is elected.
+  package var lateConfirmDeadline: Duration { cluster.netTick * 4 }
+
   /// A drain that makes progress may last this many times its deadline.
   package static let drainExtension = 5
 
