@@ -115,6 +115,10 @@ struct Synchronise: FaultAction {
 }
 
 struct TransferLeader: FaultAction {
+  private static let streamAttempts = 10
+  /// The time for the replicas of a stream to restart and catch up after an election.
+  private static let streamPause = Duration.milliseconds(500)
+
   let context: FaultContext
   let kind: QueueKind
   let requirement = NodeRequirement.serving
@@ -143,7 +147,7 @@ struct TransferLeader: FaultAction {
     guard !moving.isEmpty else {
       throw SystemFailure(.failed, "\(node) leads every \(kind.rawValue) queue already")
     }
-    for place in moving { try await broker.transferLeader(of: queues[place], to: node) }
+    for place in moving { try await transfer(queues[place], to: node, broker) }
     return {
       await context.repeatUntilEvidence {
         let now = await leaders(of: queues)
@@ -161,6 +165,22 @@ struct TransferLeader: FaultAction {
         }
         return seen
       }
+    }
+  }
+
+  /// A stream only prefers the node. It elects the longest log among the first majority of replicas
+  /// that stop, so the request is repeated until the node wins.
+  private func transfer(
+    _ queue: QueuePlan, to node: NodeID, _ broker: any QueueAdministration
+  ) async throws(SystemFailure) {
+    try await broker.transferLeader(of: queue, to: node)
+    guard kind == .stream else { return }
+    for _ in 1..<Self.streamAttempts {
+      let seen = await context.repeatUntilEvidence(within: Self.streamPause) {
+        Sighting(await context.state(of: queue)?.leader == node)
+      }
+      if seen.isProved || Task.isCancelled { return }
+      try await broker.transferLeader(of: queue, to: node)
     }
   }
 
