@@ -43,5 +43,6 @@ matrix:
     - {scenario: sibling-unbind, queue-types: quorum, rabbitmq: 4.3.6}
     - {scenario: exclusive-partition, queue-types: quorum, rabbitmq: 4.0.5, khepri: true}
     - {scenario: exclusive-partition, queue-types: quorum, rabbitmq: 4.3.6}
+    - {scenario: stream-sequence-gap, queue-types: stream, rabbitmq: 4.2.5}
     - {scenario: stream-sequence-gap, queue-types: stream, rabbitmq: 4.3.6}
     - {scenario: stream-lost-listener, queue-types: stream, rabbitmq: 4.3.6}

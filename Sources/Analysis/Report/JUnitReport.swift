@@ -173,6 +173,7 @@ extension Suite {
         ("verdict", run.verdict.rawValue), ("directory", identity.directory),
         ("reproduce", run.reproduce),
       ] + identity.digests.map { ($0.name, $0.value) }
+      + ChangeList([run]).clauses.map { ("changed", $0) }
     return .tag(
       "properties", [:],
       joining: facts.map { .tag("property", ["name": $0.0, "value": $0.1]) })

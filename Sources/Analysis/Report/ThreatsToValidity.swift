@@ -15,19 +15,10 @@ struct ThreatsToValidity {
 
   /// One sentence or two a threat.
   var items: [String] {
-    (run.isAttached ? [attached] + (run.isDisrupted ? [netTick] : []) : [netTick, relays]) + kills
-      + disks
+    [run.isAttached ? attached : relays] + kills + disks
       + [clients] + (run.isAttached ? [] : [machines]) + backlog + [sample]
       + (control == nil ? [noControl] : [])
       + [untried]
-  }
-
-  private var netTick: String {
-    let used = Readable.setting(run.cluster.netTick)
-    let text = "**Net tick.** Nodes considered an unreachable peer down after \(used)"
-    if run.cluster.netTick == .seconds(60) { return text + ", RabbitMQ's default." }
-    return text + "; RabbitMQ's default is 60 s. With another net tick time, the same partition "
-      + "has other effects, and a short one may go undetected."
   }
 
   private var attached: String {

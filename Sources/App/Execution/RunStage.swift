@@ -60,6 +60,7 @@ struct RunStage: Sendable {
       .execute(on: system, loop: loop, clock: clock, machine: load, watch: watch)
     }
     description.settings += outcome.effectiveSettings
+    description.changes += outcome.changes
     let watch = await SelfWatch(
       loopLag: outcome.largestLag, system: system, before: figures, after: machine.figures())
     var warnings = outcome.warnings.map { RunWarning(.other, $0) }
@@ -161,6 +162,7 @@ struct FinishedStage: Sendable {
     result.identity.systemVersion = description.version
     if let duration { result.identity.duration = duration }
     result.warnings += warnings
+    result.recordedChanges = changes
     do throws(StoreError) {
       try RunRecords(directory: directory).append(result.judgement.traffic)
     } catch {

@@ -143,7 +143,7 @@ public enum Fault: Hashable, Sendable {
     case .diskError(let target, let options): self = .diskError(target.released, options)
     case .memoryAlarm(let target): self = .memoryAlarm(target.released)
     case .diskAlarm(let target): self = .diskAlarm(target.released)
-    case .wipe(let target): self = .wipe(target.released)
+    case .wipe(let target, _): self = .wipe(target.released)
     case .addMember(let target): self = .addMember(target.released)
     case .removeMember(let target): self = .removeMember(target.released)
     case .replaceNode(let target): self = .replaceNode(target.released)
@@ -151,7 +151,7 @@ public enum Fault: Hashable, Sendable {
     case .revive(let target): self = .revive(target.released)
     case .enableFeatureFlags: self = .enableFeatureFlags
     case .killForever(let target): self = .killForever(target.released)
-    case .resetLinks(let target): self = .resetLinks(target.released)
+    case .resetLinks(let target, _): self = .resetLinks(target.released)
     case .cutLink(let target): self = .cutLink(target.released)
     case .clockJump(let target, _), .clockStrobe(let target, _):
       self = .slowLinks(target.released, LinkConditions())

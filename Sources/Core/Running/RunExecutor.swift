@@ -25,6 +25,7 @@ package struct RunExecutor: Sendable {
   package var hasOperator = false
   /// Nil if no queue drops messages, and on an attached cluster, where Stoat uses no exchange.
   package var witnesses: DropWitnessPlan?
+  package let changes = SetupChangeLog()
 
   /// Makes the pool of the run's clients; every event of the history has to go to `sink`.
   package typealias MakePool =
@@ -64,7 +65,7 @@ package struct RunExecutor: Sendable {
   package func run(
     clients: [ClientPlan], recorder: RunRecorder
   ) async throws -> RunOutcome {
-    let watch = watch
+    let (watch, changes) = (watch, changes)
     let occasions = Occasions(plan.schedule, queues: plan.queueDescriptions)
     let traffic = TrafficWatch(plan, clients: clients)
     let recovery = RecoveryWatch(plan)
@@ -73,6 +74,7 @@ package struct RunExecutor: Sendable {
       paced[index].bursts = BurstTimer(of: paced[index].description.queue, in: plan)
     }
     witnesses?.join(&paced)
+    if let change = witnesses?.change { changes.add(.witness, change) }
     let pool = makePool(paced, plan.queueDescriptions) { event in
       recorder.record(event)
       if case .fault(let fault) = event.event, fault.stage == .skipped {
@@ -81,6 +83,7 @@ package struct RunExecutor: Sendable {
       occasions.observe(event.event)
       traffic.observe(event.event)
       recovery.observe(event)
+      if case .broker(let broker) = event.event { changes.observe(broker) }
       switch event.event {
       case .fault, .broker, .phase: watch(.event(event))
       default: break
@@ -100,7 +103,8 @@ package struct RunExecutor: Sendable {
       throw error
     }
     let lag = try await pool.snapshot().largestLag
-    return RunOutcome(warnings: warnings, largestLag: lag, effectiveSettings: effective)
+    return RunOutcome(
+      warnings: warnings, largestLag: lag, effectiveSettings: effective, changes: changes.all)
   }
 
   /// Declares the queues and returns the effective settings.
@@ -197,4 +201,6 @@ package struct RunOutcome: Hashable, Sendable {
   package var largestLag: Duration
   /// The user's settings as the nodes reported them once the queues were declared.
   package var effectiveSettings: [Setting] = []
+  /// What the run changed about the system beyond the steps of its plan.
+  package var changes: [SetupChange] = []
 }

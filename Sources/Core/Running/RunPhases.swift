@@ -58,7 +58,8 @@ struct RunPhases: Sendable {
     }
     let hasOverdueConfirms = try await awaitAnswers()
     if let complaint = try await awaitHealth() { warnings.append(complaint) }
-    if hasOverdueConfirms, plan.generatorVersion >= 3 { try await awaitLateConfirms() }
+    if hasOverdueConfirms, waitsForLateConfirms { try await awaitLateConfirms() }
+    executor.changes.noteRemovals(by: executor.system)
     try await pool.enter(.drain)
     if let time = plan.routeSettlingTime { try await clock.sleep(for: time + .seconds(2)) }
     try await drain()
@@ -66,6 +67,9 @@ struct RunPhases: Sendable {
     try await ChurnAudit(plan: plan, pool: pool, clock: clock, watch: executor.watch).wait()
     await readLogs()
     try await lookAtHarness()
+    for node in diskFaults.restarted {
+      executor.changes.add(.operatorStep, "started \(node) again after a disk fault crashed it")
+    }
     try await pool.enter(.done)
     try await pool.stop()
     return warnings
@@ -130,7 +134,7 @@ struct RunPhases: Sendable {
       seed: plan.seed,
       evidenceWithin: plan.cluster.netTick * 2 + (executor.system.statisticsDelay ?? .zero) * 5,
       report: { pool.observe($0) }, clients: clients,
-      diskFaults: diskFaults, lost: lost)
+      diskFaults: diskFaults, lost: lost, setup: executor.changes)
     let injector = FaultInjector(
       context: context, occasions: occasions,
       ignoresPartitions: plan.cluster.partitionHandling == .ignore,
@@ -226,6 +230,14 @@ struct RunPhases: Sendable {
       }
       try await clock.sleep(for: executor.polling.answers)
     }
+  }
+
+  /// Earlier releases did not wait. Their plans replay unchanged, and so do the seeds of `stoat
+  /// simulate`, unless the net tick is too long for the confirm deadline.
+  private var waitsForLateConfirms: Bool {
+    guard plan.generatorVersion >= 3 else { return false }
+    return plan.schedule.name != TestPlan.drawnScheduleName
+      || LivenessPlan(plan).lateConfirmDeadline > plan.deadlines.confirm
   }
 
   /// A message that is confirmed after its queue was found empty could not be accounted for.

@@ -24,11 +24,7 @@ extension QueueDeclaration {
     }
     if queue.kind == .quorum {
       arguments["x-queue-type"] = "quorum"
-      let planned = queue.options.deliveryLimit
-      // RabbitMQ lets a positive argument override a policy's -1, which means no limit.
-      let hasPolicy = [queue.policy, queue.operatorPolicy].contains { $0["delivery-limit"] != nil }
-      let fallback = hasPolicy ? nil : defaults.deliveryLimit
-      if let limit = planned > 0 ? planned : fallback {
+      if let limit = defaults.deliveryLimit(of: queue) {
         arguments["x-delivery-limit"] = .int64(Int64(limit))
       }
       if queue.groupSize > 0 {

@@ -19,6 +19,14 @@ package struct QueueDefaults: Hashable, Sendable {
   /// For a real broker without a default delivery limit.
   package static let explicitType = QueueDefaults(namesClassicType: true, deliveryLimit: nil)
 
+  /// The `x-delivery-limit` of a quorum queue, unless the user's arguments have one.
+  package func deliveryLimit(of queue: QueuePlan) -> Int? {
+    if queue.options.deliveryLimit > 0 { return queue.options.deliveryLimit }
+    // RabbitMQ lets a positive argument override a policy's -1, which means no limit.
+    let hasPolicy = [queue.policy, queue.operatorPolicy].contains { $0["delivery-limit"] != nil }
+    return hasPolicy ? nil : deliveryLimit
+  }
+
   /// The defaults for a real broker.
   ///
   /// From RabbitMQ 4.0 on, a quorum queue drops a message after 20 redeliveries, which checkers

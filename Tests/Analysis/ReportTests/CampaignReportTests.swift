@@ -160,7 +160,7 @@ struct CampaignReportTests {
       document.all("h2").map(\.text) == [
         "The strongest guarantee that held", "Guarantees by scenario and queue type",
         "At-least-once: queue types compared in the same runs",
-        "Loss rate of confirmed messages", "Counts per run", "Runs",
+        "Loss rate of confirmed messages", "Counts per run", "What Stoat changed", "Runs",
         "Threats to validity",
       ])
     #expect(document.all("td").contains { $0.text.hasPrefix("✗ violated 7 of 7") })

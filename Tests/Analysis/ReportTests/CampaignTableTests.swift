@@ -25,6 +25,13 @@ struct CampaignTableTests {
     return result
   }
 
+  @Test func noQueueTypeIsValidInARunThatIsInDoubt() {
+    var result = SampleResult.compare
+    #expect(CampaignTable([result]).totals[2].plainText.hasSuffix("Verdict valid in 1."))
+    result.run.warnings.append(RunWarning(.truncated, "the history ends early"))
+    #expect(CampaignTable([result]).totals[2].plainText.hasSuffix("Verdict unknown in 1."))
+  }
+
   @Test func seedsSideBySide() {
     let table = CampaignTable([Self.first, Self.second])
     let (text, unrequired) = (table.text, table.totals[3].plainText)
@@ -52,6 +59,7 @@ struct CampaignTableTests {
         - Control runs valid: 1 of 1. Runs in which every planned fault was verified: 2 of 2.
         - Duplicates are deliveries after the first: with the redelivered flag / definitely \
         without it / without it, but possibly sent first.
+        - Changed: Stoat set the net tick time to 5 s, not the default 60 s.
 
         """)
   }

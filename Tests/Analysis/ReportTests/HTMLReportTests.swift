@@ -23,7 +23,7 @@ struct HTMLReportTests {
     #expect(
       document.all("h2").map(\.text) == [
         "What was tested", "Verdict", "Limits of this result", "Reproduce",
-        "Guarantees under these faults", "Results by queue type",
+        "What Stoat changed", "Guarantees under these faults", "Results by queue type",
         "Throughput and latency", "Message outcomes", "Violations",
         "Not tested or unknown", "Threats to validity", "Faults", "Control run without faults",
         "Environment and events", "Files",
@@ -108,7 +108,7 @@ struct HTMLReportTests {
     "isolate n1 from 10.8 s until 24.8 s; verified",
     "stoat compare --system rabbitmq --schedule losing --seed 1", "✓ The totals reconcile",
     "means only that it found no violation", "No consumer ever received it.",
-    "4 of 4 directed links", "Net tick.",
+    "4 of 4 directed links", "What Stoat changed",
     "runs/2025-01-31-losing-1/history.stoat",
   ])
   func aReaderFinds(text: String) throws {

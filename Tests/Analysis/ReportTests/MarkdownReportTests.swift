@@ -14,7 +14,7 @@ struct MarkdownReportTests {
     #expect(
       headings == [
         "# Classic, mirrored and quorum queues of rabbitmq 3.10.8 in the scenario “losing”",
-        "## Guarantees under these faults", "## Results by queue type",
+        "## What Stoat changed", "## Guarantees under these faults", "## Results by queue type",
         "## Violations", "### mirrored: at-least-once",
         "### classic: bounded-unavailability (not required)",
         "### mirrored: flagged-redelivery (not required)", "## Not tested or unknown",
@@ -58,7 +58,7 @@ struct MarkdownReportTests {
   }
 
   @Test(arguments: [
-    "**Net tick.** Nodes considered an unreachable peer down after 5 s; RabbitMQ's default is 60",
+    "Stoat set the net tick time to 5 s, not the default 60 s.",
     "**TCP proxies, not a network.**", "**A kill is not a power failure.**", "**One machine.**",
     "**Faults not tested:** one-way partitions, slow links",
   ])

@@ -20,6 +20,7 @@ import Testing
     result.expectation = try Expectation(parsing: "mirrored:lost>0 quorum:valid")
     result.run.schedule.steps[0].occasion = "leader change of mirrored"
     result.run.schedule.steps[0].isOptional = true
+    result.run.recordedChanges = SetupChange.Kind.allCases.map { SetupChange($0, "changed it") }
     result.run.queues[0].claimed = [
       .deliveryProtocol, Guarantee("soon", promise: "a", violation: "b", violations: "c"),
     ]

@@ -1,4 +1,7 @@
+import Harness
 import Hosts
+import Judging
+import Program
 import TestSupport
 import Testing
 
@@ -17,6 +20,25 @@ import Testing
     #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
     #expect(result.output.contains("4.0.5"), "\(result.output)")
     #expect(!result.output.contains("mirrored"), "\(result.output)")
+    #expect(try changes().map(\.kind) == [.deliveryLimit, .netTick, .distribution, .resources])
+  }
+
+  private func changes() throws -> [SetupChange] {
+    try ResultsFile.read(Paths.text(of: scratch.file("runs/latest/results.json"))).run.changes
+  }
+
+  @Test func aWipedNodeGetsItsStreamReplicaBackUnderKhepri() async throws {
+    let scenario = try scratch.write(
+      "s.yaml",
+      "{name: s, summary: S., traffic: {rate: 20}, tail: 8s, steps: [{at: 1s, fault: wipe, target: "
+        + "n3}, {after: 1s, fault: start, target: n3}]}")
+    let result = try await StoatProgram.run(
+      [
+        "compare", "--rabbitmq", "4.0.5", "--khepri", "--scenario", scenario, "--no-control",
+        "--queue-types", "stream",
+      ], in: scratch.path, environment: environment, timeout: .seconds(400))
+    #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
+    #expect(try changes().first?.text.hasPrefix("removed n3") == true)
   }
 
   @Test func mirroredQueuesAreRefusedWhereThereAreNone() async throws {

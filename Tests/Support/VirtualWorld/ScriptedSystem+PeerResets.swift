@@ -4,9 +4,9 @@ package import Operations
 
 extension ScriptedSystem: PeerResets {
   /// Resets one connection to each peer.
-  package func resetPeers(of nodes: [NodeID]) async throws(SystemFailure) {
+  package func resetPeers(of nodes: [NodeID], among peers: [NodeID]) async throws(SystemFailure) {
     try act("resetPeers") { cluster in
-      for node in nodes { cluster.peerResets[node, default: 0] += cluster.nodes.count - 1 }
+      for node in nodes { cluster.peerResets[node, default: 0] += peers.count { $0 != node } }
     }
   }
 

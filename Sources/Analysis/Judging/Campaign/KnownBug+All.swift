@@ -195,8 +195,8 @@ extension KnownBug {
       conditions: [.nodeFailure, .stall([.noConfirms, .noDeliveries, .starvedConsumer])]),
     KnownBug(
       scenario: "stream-sequence-gap", queueType: .stream,
-      title: "A stream confirms messages that a partition dropped",
-      links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
+      title: "A stream confirms messages that a connection reset between nodes dropped",
+      links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: false,
       cause:
         "A channel resends only to a new leader, which takes the messages for duplicates, "
         + "because later ones were stored in the meantime.",

@@ -62,6 +62,8 @@ package enum ResultsFile {
       let cluster = try field("cluster", \.cluster, .object { try .init($0, maximumNodes: 1_000) })
       let schedule = try field("schedule", \.schedule, schedule)
       let environment = try field("environment", \.environment, .list(setting))
+      let changes = try field(
+        "changes", \.recordedChanges, .optional(SetupChange.listCodec), omitting: nil)
       let queues = try field("queues", \.queues, .list(QueueResult.codec(declared)))
       var timeline = RunTimeline()
       timeline.phases = try field("phases", \.timeline.phases, .list(phase))
@@ -78,9 +80,11 @@ package enum ResultsFile {
       judgement.traffic = traffic
       judgement.application = try field(
         "application", \.judgement.application, .optional(.record), omitting: nil)
-      return RunResult(
+      var result = RunResult(
         identity: identity, cluster: cluster, environment: environment, judgement: judgement,
         reproduce: reproduce)
+      result.recordedChanges = changes
+      return result
     }
   }
 

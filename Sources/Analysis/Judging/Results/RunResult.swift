@@ -15,6 +15,8 @@ package struct RunResult: Hashable, Sendable {
   @Boxed package var judgement: RunJudgement
   /// The command that does the same again.
   package var reproduce: String
+  /// Nil in the results of earlier releases, and if only a history was checked.
+  package var recordedChanges: [SetupChange]?
   /// Nil if it is not known; results.json does not store it.
   @Boxed package var origin: RunOrigin?
 
@@ -75,6 +77,7 @@ extension RunResult {
   /// duration, warnings, how to do it again.
   package mutating func inherit(_ before: RunResult) {
     environment = before.environment
+    recordedChanges = before.recordedChanges
     // The files may have been moved since; what is written goes where they are now.
     let (directory, digest) = (identity.directory, identity.planDigest)
     let history = identity.historyDigest

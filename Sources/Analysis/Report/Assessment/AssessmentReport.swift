@@ -81,6 +81,9 @@ package struct AssessmentReport {
     if assessment.measured.contains(where: { $0.results.count > max(1, $0.plans.count) }) {
       lines.append("Counts are sums over the runs of each scenario.")
     }
+    if let changes = ChangeList(assessment.results.map(\.run)).sentence {
+      lines += TextWrapping.lines(changes, width: style.width)
+    }
     lines.append("Exit code \(exitCode).")
     if let failed = assessment.results.first(where: { $0.verdict == .invalid }) {
       lines.append(

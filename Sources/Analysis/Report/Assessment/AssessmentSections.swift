@@ -38,6 +38,7 @@ struct AssessmentSections {
       .section(
         "Scenarios of RabbitMQ bugs",
         !assessment.isRabbitMQ && assessment.scenarios.contains { $0.bug != nil } ? bugs : []),
+      ChangeList(assessment.results.map(\.run)).section,
       .section("Configuration", settings), .section("What was not tested", untested),
     ]
   }
@@ -243,7 +244,7 @@ struct AssessmentSections {
   private var limits: [String] {
     let streams = plans.contains(where: \.hasStreams) ? "" : "streams, "
     let mayMove = plans.contains { $0.application != nil || $0.combinedTraffic().failsOver }
-    var texts = [
+    return [
       "Disk faults, power failures, resource alarms, membership changes, \(streams)and protocols "
         + "other than AMQP 0-9-1.",
       (assessment.results.first?.run.isAttached == true ? "Other" : "Your")
@@ -252,13 +253,6 @@ struct AssessmentSections {
       "Rare failures. A few runs without a loss do not show that none can occur; a larger "
         + "--budget adds seeds.",
     ]
-    let tick = assessment.plan.cluster.netTick
-    if tick < .seconds(60), assessment.results.first?.run.isAttached != true {
-      texts.append(
-        "RabbitMQ's default net tick time of 60 s. These runs used \(Readable.setting(tick)), so "
-          + "nodes detect a partition sooner.")
-    }
-    return texts
   }
 }
 

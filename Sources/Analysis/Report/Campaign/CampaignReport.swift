@@ -33,6 +33,7 @@ package struct CampaignReport {
     if !summary.results.isEmpty {
       var tables = summary.sections.map(\.block)
       tables.insert(matrix, at: min(1, tables.count))
+      tables.append(ChangeList(summary.results.map(\.run)).section)
       body += tables + [.section("Runs", [.table(runs)]), .page([threats])]
     }
     return Document(

@@ -86,14 +86,17 @@ package struct CampaignTable {
         .text(cohort.prefix) + $0
       }
     }
-    return lines + [.text(verdicts), .text(Self.legend)]
+    let changes = ChangeList(results.map(\.run)).sentence.map { [RichText.text($0)] } ?? []
+    return lines + [.text(verdicts), .text(Self.legend)] + changes
   }
 
   private func total(_ kind: QueueKind, in cohort: CampaignSummary.Cohort) -> String {
     let runs = cohort.results.map(\.run).filter { !$0.queues(of: kind).isEmpty }
     var text =
       " " + losses(kind, runs) + AccountRemark.text(of: runs.flatMap { $0.queues(of: kind) })
-    let verdicts = runs.compactMap { $0.queues(of: kind).map(\.verdict).max() }
+    let verdicts = runs.map { run in
+      run.queueTypes.first { $0.kind == kind }.map { run.verdict(of: $0) } ?? .unknown
+    }
     let isRequired = runs.contains { $0.queues(of: kind).contains(where: \.hasVerdict) }
     text += isRequired ? ". Verdict \(verdicts.tally)." : ". No claim."
     return text

@@ -78,6 +78,7 @@ package struct RunReport {
       ? [] : [.drawing(MatrixMarkup(MatrixTable(result)).markup)] + run.vendorPromises
     let threats = ThreatsToValidity(result).items.map(RichText.init(markdown:))
     return [
+      ChangeList([run]).section,
       .section(
         "Guarantees under these faults", id: "matrix",
         [.page(matrix, otherwise: figures.guarantees)]),
@@ -175,14 +176,11 @@ package struct RunReport {
   }
 
   private var limits: [RichText] {
-    let tick = run.cluster.netTick
     let open: RichText = .link("Some guarantees", to: "#open") + " were not tested or are unknown."
     let threats = RichText.link("threats to validity", to: "#threats")
     return [
       "This is one run. “Held” means only that it found no violation.",
       run.openFindings.isEmpty ? "" : open,
-      run.isAttached || tick == .seconds(60)
-        ? "" : "The net tick time was \(Readable.setting(tick)), not RabbitMQ’s default of 60 s.",
       RichText(markdown: ThreatsToValidity(result).untried),
       .text("For other differences from your deployment, see ") + threats + .text("."),
     ]

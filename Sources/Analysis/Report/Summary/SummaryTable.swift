@@ -120,13 +120,17 @@ struct SummaryTable {
 
 extension RunResult {
   /// The verdict on a queue type; none is valid in a run that is itself in doubt.
+  func verdict(of type: QueueTypeResult) -> Verdict {
+    doubts.isEmpty ? type.verdict : max(type.verdict, .unknown)
+  }
+
   func verdictCell(of type: QueueTypeResult) -> TextTable.Cell {
     guard type.queues.contains(where: \.hasVerdict) else {
       let isClaimed = type.queues.contains { !$0.claimed.isEmpty }
       return TextTable.Cell(
         text: isClaimed ? QueueResult.noViolation : QueueResult.noClaim, tone: .faint)
     }
-    let verdict: Verdict = doubts.isEmpty ? type.verdict : max(type.verdict, .unknown)
+    let verdict = verdict(of: type)
     return TextTable.Cell(text: verdict.rawValue, tone: verdict.tone)
   }
 }

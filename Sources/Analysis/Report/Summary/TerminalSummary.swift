@@ -98,6 +98,9 @@ package struct TerminalSummary {
     findings += controlLines(layout)
     findings += layout.first(of: run.exemptions, title: "Exempt", limit: 2, tone: .faint)
     findings += layout.first(of: run.remarks, title: "Warning", limit: 2, tone: .doubtful)
+    if let changes = ChangeList([run]).sentence {
+      findings += layout.paragraph(changes, limit: 8, tone: .faint)
+    }
     findings += layout.list(summary.untested.map(\.rawValue), title: "Not tested", tone: .faint)
     var closing = layout.paragraph(result.verdictLine, tone: result.verdict.tone)
     closing += footer.lines(of: result, layout)

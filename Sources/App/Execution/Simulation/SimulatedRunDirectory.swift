@@ -6,6 +6,7 @@ import Harness
 import Hosts
 import Judging
 import Operations
+import Running
 import Simulator
 import Store
 
@@ -46,6 +47,8 @@ struct SimulatedRunDirectory: Sendable {
     let stage = RunStage(
       plan: spec.plan, directory: directory, machine: machine,
       surroundings: Surroundings(of: machine, directory: directory.path))
+    var description = description
+    description.changes = (try? simulation.outcome.ending.get())?.changes ?? []
     let finished = FinishedStage(
       stage: stage, description: description, watch: SelfWatch(loopLag: .zero), warnings: [])
     let records = RunRecords(directory: directory)

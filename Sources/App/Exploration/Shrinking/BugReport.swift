@@ -36,7 +36,8 @@ package struct BugReport {
       .section("Steps", steps), .section("Counterexample", [.code(counterexample)]),
       .section("Log excerpts", [.code(LogExcerpt(of: result.evidence, about: finding).lines)]),
       .section("Scenario", [.code(result.draft.yaml.fields(separatedBy: "\n"))]),
-      .section("Version and settings", [settings]), .section("Shrinking", [.text(result.summary)]),
+      .section("Version and settings", [settings]), ChangeList([run]).section,
+      .section("Shrinking", [.text(result.summary)]),
     ]
     let signature = result.target.signature
     let name = signature.crashSite == nil ? signature.text : finding?.title ?? signature.text

@@ -33,9 +33,7 @@ package struct PlanNotices: Sendable {
         "settings left out of the test, or of some queue types (left_out in the plan):"
           + lines.joined())
     }
-    let streams = "Streams have a replica on every node, and readers a prefetch of at least 100."
-    for sentence in plan.allowances + (plan.hasStreams ? [streams] : [])
-    where sentences.insert(sentence).inserted {
+    for sentence in plan.allowances where sentences.insert(sentence).inserted {
       notices.append("note: \(sentence)")
     }
     return notices

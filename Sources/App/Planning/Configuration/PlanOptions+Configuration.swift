@@ -149,6 +149,7 @@ extension ClusterPlan {
   package func hasSameNodes(as other: ClusterPlan) -> Bool {
     var other = other
     other.configuration.omitted = configuration.omitted
+    other.configuration.netTick = configuration.netTick
     return self == other
   }
 

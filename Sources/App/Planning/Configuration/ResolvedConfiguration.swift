@@ -26,7 +26,9 @@ struct ResolvedConfiguration {
     // Files that are valid only together with the scenario's do not override its keys.
     let alone = try? NodeFiles(
       conf: given.conf, advanced: given.advanced, plugins: [], nodes: nodes)
-    broker = all.configuration
+    var configuration = all.configuration
+    configuration.netTick = all.netTick
+    broker = configuration
     warnings = own.warnings + given.warnings + all.warnings
     partitionHandling =
       alone?.partitionHandling ?? scenario.partitionHandling ?? all.partitionHandling

@@ -133,23 +133,23 @@ extension RelayedSystem {
   }
 
   /// Resets the connections between these nodes and their peers, whichever side opened them.
-  package func resetPeers(of nodes: [NodeID]) async throws(SystemFailure) {
-    let outgoing = nodes.flatMap { peerDirections(from: $0) }
-    let directions = outgoing + outgoing.map(\.reversed)
+  package func resetPeers(of nodes: [NodeID], among peers: [NodeID]) async throws(SystemFailure) {
+    let outgoing = nodes.flatMap { directions(from: $0, to: peers) }
+    let both = outgoing + outgoing.map(\.reversed)
     _ = try await relays.ask { (relay, part) async throws(RelayError) in
-      let links = part.topology.links.filter { directions.contains($0.direction) }
+      let links = part.topology.links.filter { both.contains($0.direction) }
       return try await relay.resetConnections(of: links.map(\.name))
     }
   }
 
   /// What the proxies counted on the node's links to its peers.
   package func peerResets(of node: NodeID) async throws(SystemFailure) -> Int {
-    let found = try await evidence(peerDirections(from: node))
+    let found = try await evidence(directions(from: node, to: nodes))
     return Int(clamping: found.reduce(0) { $0 + $1.resets })
   }
 
-  private func peerDirections(from node: NodeID) -> [Direction] {
-    nodes.filter { $0 != node }.map { LinkWay(from: .node(node), to: .node($0)).direction }
+  private func directions(from node: NodeID, to peers: [NodeID]) -> [Direction] {
+    peers.filter { $0 != node }.map { LinkWay(from: .node(node), to: .node($0)).direction }
   }
 
   /// What the relays and the kernels say about these ways.

@@ -33,7 +33,7 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
     return given.map { "\($0.term) ms" } ?? "\(deadLetterTimeoutSeconds) s"
   }
 
-  private static let deadLetterKey = "dead_letter_worker_publisher_confirm_timeout"
+  static let deadLetterKey = "dead_letter_worker_publisher_confirm_timeout"
 
   /// The files of a node by name, in the order in which they are to be shown.
   package func files(of node: NodeID) -> [(name: String, text: String)] {

@@ -1,5 +1,6 @@
 package import Environment
 package import Harness
+import Locks
 package import Operations
 
 extension RabbitMQSystem {
@@ -70,6 +71,7 @@ extension RabbitMQSystem: NodeReplacement {
   /// A blank node joins the cluster through peer discovery.
   package func reset(_ node: NodeID) async throws(SystemFailure) {
     try await eraseData(of: node)
+    setRepair(.rejoin, of: node)
   }
 
   /// Throws if the metadata store of `peer` is not running.
@@ -91,12 +93,26 @@ extension RabbitMQSystem: NodeReplacement {
     }
   }
 
-  /// If no peer can forget the node, `rejoinIfAlone` joins it after its boot.
+  /// Khepri takes a blank node back, but the stream coordinator does not restart its member on one
+  /// that never left. If no peer can forget the node, `rejoinIfAlone` joins it after its boot.
   private func forgetIfWiped(_ node: NodeID) async {
-    guard disks.wasErased(node), !options.usesKhepri, !hosts[0].installation.defaultsToKhepri,
+    let usesMnesia = !options.usesKhepri && !hosts[0].installation.defaultsToKhepri
+    guard disks.wasErased(node), isRepaired(node), usesMnesia || options.hasStreams,
       (try? await dataEntries(of: node)) == 0, let peer = await joinablePeer(of: node)
     else { return }
+    await remove(wiped: node, via: peer)
+  }
+
+  private func isRepaired(_ node: NodeID) -> Bool {
+    wipes.withLock { $0.repairs[node] != .omitted }
+  }
+
+  /// Forgets the node if `peer` can, and notes whether it did.
+  private func remove(wiped node: NodeID, via peer: NodeID) async {
+    guard (try? await clusterMembers(via: peer))?.contains(node) == true else { return }
     try? await forget(node, via: peer)
+    guard (try? await clusterMembers(via: peer))?.contains(node) == false else { return }
+    wipes.withLock { $0.removed.append(node) }
   }
 
   /// The first other node that runs its metadata store and is not itself a blank cluster of one.
@@ -113,14 +129,14 @@ extension RabbitMQSystem: NodeReplacement {
   func rejoinIfAlone(
     _ node: NodeID, onRetry: @Sendable (String) -> Void
   ) async throws(SystemFailure) {
-    guard nodes.count > 1, await isBlankAndAlone(node) else { return }
+    guard nodes.count > 1, isRepaired(node), await isBlankAndAlone(node) else { return }
     guard let peer = await joinablePeer(of: node) else {
       throw SystemFailure(.failed, "\(node) has no data, and no peer is running that it can join")
     }
     onRetry("\(node) booted as a cluster of its own; resetting it and joining it again")
     try await kill(node)
     // Most versions also accept a node that they still list; the outcome is checked below.
-    try? await forget(node, via: peer)
+    await remove(wiped: node, via: peer)
     try await reset(node)
     try await launch(node)
     try await processes.awaitBoot(node, onRetry: onRetry)
@@ -133,6 +149,24 @@ extension RabbitMQSystem: NodeReplacement {
   private func isBlankAndAlone(_ node: NodeID) async -> Bool {
     guard disks.wasErased(node) else { return false }
     return (try? await clusterMembers(via: node)) == [node]
+  }
+}
+
+extension RabbitMQSystem: WipedNodeRemoval {
+  struct Wipes {
+    var repairs: [NodeID: WipeRepair] = [:]
+    var removed: [NodeID] = []
+  }
+
+  package func setRepair(_ repair: WipeRepair, of node: NodeID) {
+    wipes.withLock { $0.repairs[node] = repair }
+  }
+
+  package func takeRemovedNodes() -> [NodeID] {
+    wipes.withLock { wipes in
+      defer { wipes.removed = [] }
+      return wipes.removed
+    }
   }
 }
 

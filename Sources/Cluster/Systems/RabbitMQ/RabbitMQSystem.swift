@@ -42,6 +42,7 @@ package final class RabbitMQSystem: MountedSystem, StreamReplication, Sendable {
   /// What the nodes reported after their first boot; nil before.
   let reportedSettings = Lock<NodeSettings?>(nil)
   let clocks = Lock<[NodeID: FakeClock]>([:])
+  let wipes = Lock(Wipes())
   private let end: ClusterEnd
 
   /// A system that is not started yet; its addresses are its own from now on, until `stop`.
@@ -165,20 +166,26 @@ package final class RabbitMQSystem: MountedSystem, StreamReplication, Sendable {
       }
       settings.append(Setting(name, revision))
     }
+    var installed: String?
     for (name, file) in [
       ("package of the server", installation.serverScript),
       ("package of erlang", installation.erlangRoot + "/bin/erl"),
     ] {
       guard let revision = await PackageRevision.ofFile(file, on: host) else { continue }
       settings.append(Setting(name, revision))
+      if file == installation.serverScript { installed = revision }
     }
     for node in nodes {
       for file in configuration.withoutSecrets.files(of: node) {
         settings.append(Setting("\(node)/\(file.name)", Fingerprint.text(of: file.text)))
       }
     }
-    return SystemDescription(
+    var description = SystemDescription(
       name: "rabbitmq", version: installation.version, settings: settings)
+    description.changes =
+      configuration.changes + installation.changes(installed: installed)
+      + (hosts[0].next?.changes() ?? [])
+    return description
   }
 
   /// Sets the policies of the queues, and removes those of an earlier call.

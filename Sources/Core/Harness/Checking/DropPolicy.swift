@@ -10,7 +10,7 @@ package struct DropPolicy: Hashable, Sendable {
   }
 
   /// A delivery limit from this value on stands for "no limit", which RabbitMQ 3 cannot express.
-  private static let unreachableDeliveryLimit: Int64 = 1_000_000_000
+  package static let unreachableDeliveryLimit: Int64 = 1_000_000_000
   /// Longer TTLs are cut to ten years, so that they fit into nanoseconds.
   private static let longestTTLMilliseconds: Int64 = 315_360_000_000
 

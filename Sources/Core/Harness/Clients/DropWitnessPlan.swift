@@ -46,6 +46,13 @@ package struct DropWitnessPlan: Sendable {
     }
   }
 
+  /// What the witnesses change about the queues; nil if no queue has one.
+  package var change: String? {
+    if lanes.isEmpty { return nil }
+    let queues = lanes.count == 1 ? "1 queue" : "\(lanes.count) queues"
+    return "set the dead-letter exchange of \(queues) to \(FanOutExchange.name), to witness drops"
+  }
+
   private static func routingKey(lane: Int) -> String { "stoat.witness.\(lane)" }
 
   /// The queue as it is declared. The user's own dead-letter exchange does not exist in a test.

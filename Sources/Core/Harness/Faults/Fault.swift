@@ -48,7 +48,7 @@ package enum Fault: Hashable, Sendable {
   /// Raise a free disk space alarm on the target.
   case diskAlarm(FaultTarget)
   /// Kill the target and erase its data directory.
-  case wipe(FaultTarget)
+  case wipe(FaultTarget, FaultOptions = FaultOptions())
   /// Add a replica of every quorum queue on the target.
   case addMember(FaultTarget)
   /// Remove the target's replica of every quorum queue.
@@ -64,7 +64,7 @@ package enum Fault: Hashable, Sendable {
   /// Kill the target and leave it down, even during recovery.
   case killForever(FaultTarget)
   /// Reset the connections between the target and its peers, at both ends.
-  case resetLinks(FaultTarget)
+  case resetLinks(FaultTarget, FaultOptions = FaultOptions())
   /// Cut the link between the two nodes of the target, in both directions.
   case cutLink(FaultTarget)
   /// Move the target's wall clock until it is healed.
@@ -90,7 +90,8 @@ package enum Fault: Hashable, Sendable {
   package var options: FaultOptions {
     switch self {
     case .powerLoss(_, let options), .slowDisk(_, let options), .diskError(_, let options),
-      .clockJump(_, let options), .clockStrobe(_, let options), .corruptFile(_, let options):
+      .clockJump(_, let options), .clockStrobe(_, let options), .corruptFile(_, let options),
+      .wipe(_, let options), .resetLinks(_, let options):
       options
     default: FaultOptions()
     }
@@ -125,7 +126,7 @@ package enum Fault: Hashable, Sendable {
     case .diskError(let target, _): (.diskError, target, nil)
     case .memoryAlarm(let target): (.memoryAlarm, target, nil)
     case .diskAlarm(let target): (.diskAlarm, target, nil)
-    case .wipe(let target): (.wipe, target, nil)
+    case .wipe(let target, _): (.wipe, target, nil)
     case .addMember(let target): (.addMember, target, nil)
     case .removeMember(let target): (.removeMember, target, nil)
     case .replaceNode(let target): (.replaceNode, target, nil)
@@ -133,7 +134,7 @@ package enum Fault: Hashable, Sendable {
     case .revive(let target): (.revive, target, nil)
     case .enableFeatureFlags: (.enableFeatureFlags, nil, nil)
     case .killForever(let target): (.killForever, target, nil)
-    case .resetLinks(let target): (.resetLinks, target, nil)
+    case .resetLinks(let target, _): (.resetLinks, target, nil)
     case .cutLink(let target): (.cutLink, target, nil)
     case .clockJump(let target, _): (.clockJump, target, nil)
     case .clockStrobe(let target, _): (.clockStrobe, target, nil)
@@ -177,6 +178,35 @@ extension FaultOptionKey where Value == UnsyncedData {
   /// What `power-loss` does to unsynced data.
   public static var unsynced: Self {
     .choice("unsynced", default: .drop, "What power-loss does to unsynced data (default: drop).")
+  }
+}
+
+/// What Stoat does for a wiped node.
+package enum WipeRepair: String, Hashable, Sendable, CaseIterable {
+  /// The operator's steps that bring it back into the cluster and its queues.
+  case rejoin
+  /// Nothing but starting it.
+  case omitted = "none"
+}
+
+extension FaultOptionKey where Value == WipeRepair {
+  package static var repair: Self {
+    .choice(
+      "repair", default: .rejoin,
+      "Whether Stoat helps a wiped node to rejoin the cluster and its queues (default: rejoin).")
+  }
+}
+
+/// Whose connections to the targets `reset-links` resets.
+package enum ResetPeers: String, Hashable, Sendable, CaseIterable {
+  case all, targets
+}
+
+extension FaultOptionKey where Value == ResetPeers {
+  package static var peers: Self {
+    .choice(
+      "peers", default: .all,
+      "Reset the connections to all nodes, or only those between the targets (default: all).")
   }
 }
 

@@ -195,12 +195,13 @@ extension FaultForm {
     }
   }
 
-  /// A fault that is aimed at any nodes and has options, which `option` declares.
+  /// A fault that is aimed at nodes and has options, which `option` declares.
   static func configurable(
-    endedBy: FaultKind? = nil, tries: Trouble...,
+    _ aim: FaultAim = .anyone, nodes: Int = 1, endedBy: FaultKind? = nil, tries: Trouble...,
     make: @escaping @Sendable (FaultTarget, FaultOptions) -> Fault
   ) -> FaultForm {
-    FaultForm(aim: .anyone, endedBy: endedBy, tries: tries) { target, parameter, options in
+    FaultForm(aim: aim, fewestNodes: nodes, endedBy: endedBy, tries: tries) {
+      target, parameter, options in
       guard let target, parameter == nil else { return nil }
       return make(target, options)
     }

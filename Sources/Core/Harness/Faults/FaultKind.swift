@@ -180,14 +180,16 @@ extension FaultKind {
     case .setMirroring: "Applies a new `mirroring` policy"
     case .synchronise: "Synchronises mirrors"
     case .transferLeader:
-      "Makes the target lead the `mirrored` or `quorum` queues, as `queues` says"
+      "Makes the target lead the `mirrored`, `quorum` or `stream` queues, as `queues` says"
     case .powerLoss: "Kills the target as `kill-host` does, and drops or tears what is `unsynced`"
     case .slowDisk: "Delays each sync by `sync-delay` and each write by `write-delay`, at most 60 s"
     case .diskFull: "Fails whatever needs space with ENOSPC"
     case .diskError: "Fails `operations` with EIO: `read`, `write` or `sync`"
     case .memoryAlarm: "Raises the memory alarm, which blocks publishers on all nodes"
     case .diskAlarm: "Raises the disk alarm, which blocks publishers on all nodes"
-    case .wipe: "Kills the target and empties its data directory"
+    case .wipe:
+      "Kills the target and empties its data directory; with `repair: none`, Stoat does not help "
+        + "it to rejoin"
     case .addMember: "Adds the target's replica of every quorum queue and stream"
     case .removeMember: "Removes the target's replica of every quorum queue and stream"
     case .replaceNode: "Removes the target from the cluster, erases it, and joins it again"
@@ -198,7 +200,9 @@ extension FaultKind {
     case .killForever:
       "Kills the target for the rest of the run; a majority must survive, or the plan or "
         + "step fails"
-    case .resetLinks: "Resets the target's connections to other nodes"
+    case .resetLinks:
+      "Resets the target's connections to other nodes; with `peers: targets`, only those between "
+        + "the targets"
     case .cutLink: "Partitions two nodes from each other, such as `[n1, n3]`"
     case .clockJump: "Moves the wall clock by `offset`; `direction` is `forward` or `backward`"
     case .clockStrobe: "Makes and reverts that jump in turn, one change per `period`"
@@ -280,7 +284,8 @@ extension FaultForm {
     .aimed(endedBy: .heal, tries: .alarms) { .diskAlarm($0) }
     .with(.administrative, .undoneAutomatically)
   fileprivate static let wipe: Self =
-    .aimed(.part, nodes: 2, endedBy: .start, tries: .kills, .diskFaults) { .wipe($0) }
+    .configurable(.part, nodes: 2, endedBy: .start, tries: .kills, .diskFaults) { .wipe($0, $1) }
+    .option(.repair)
     .with(.killsProcess, .damagesDisk, .destroysData, .undoneAutomatically, .irreversible)
   fileprivate static let addMember: Self =
     .aimed(.one, nodes: 2, queues: [.quorum], tries: .operatorActions) { .addMember($0) }
@@ -303,7 +308,8 @@ extension FaultForm {
     .aimed(.part, nodes: 2, tries: .kills) { .killForever($0) }
     .with(.killsProcess, .resemblesPartition, .permanent, .destroysData, .irreversible)
   fileprivate static let resetLinks: Self =
-    .aimed(nodes: 2, tries: .partitions) { .resetLinks($0) }
+    .configurable(nodes: 2, tries: .partitions) { .resetLinks($0, $1) }
+    .option(.peers)
   fileprivate static let cutLink: Self =
     .aimed(.pair, nodes: 2, endedBy: .heal, tries: .partitions) { .cutLink($0) }
     .with(.undoneAutomatically)

@@ -12,6 +12,8 @@ package struct BrokerConfiguration: Hashable, Sendable {
   package var plugins: [String] = []
   /// What the user's files contain and the test cluster does not get.
   package var omitted: [OmittedSetting] = []
+  /// The net tick time of the user's files, which an option or a scenario may override.
+  package var netTick: Duration?
 
   package init() {}
 
@@ -95,6 +97,7 @@ extension BrokerConfiguration: JSONRecord {
     configuration.advanced = try field("advanced_config", \.advanced, .list(advanced))
     configuration.plugins = try field("plugins", \.plugins, .list(.string))
     configuration.omitted = try field("left_out", \.omitted, .list(omitted))
+    configuration.netTick = try field("net_tick_ns", \.netTick, .optional(.duration), omitting: nil)
     return configuration
   }
 

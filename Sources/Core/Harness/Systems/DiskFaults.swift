@@ -77,6 +77,14 @@ package protocol DataErasure: ProcessFaults {
   func dataEntries(of node: NodeID) async throws(SystemFailure) -> Int
 }
 
+/// A system that removes a wiped node from the cluster before its start, so that it can rejoin.
+package protocol WipedNodeRemoval: DataErasure {
+  /// Sets whether it does so for a node that was just wiped.
+  func setRepair(_ repair: WipeRepair, of node: NodeID)
+  /// The nodes that it has removed since the last call.
+  func takeRemovedNodes() -> [NodeID]
+}
+
 extension Fault {
   /// The conditions that the fault imposes on disks until it is healed.
   package var diskConditions: DiskConditions {

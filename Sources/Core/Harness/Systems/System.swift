@@ -84,6 +84,8 @@ package struct SystemDescription: Hashable, Sendable {
   package var version: String
   /// Named settings and digests, in the order in which they are to be shown.
   package var settings: [Setting]
+  /// How its nodes differ from those of an ordinary installation.
+  package var changes: [SetupChange] = []
 
   /// A description.
   package init(name: String, version: String, settings: [Setting]) {

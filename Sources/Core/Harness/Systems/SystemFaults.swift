@@ -110,9 +110,9 @@ extension LinkFaults {
 
 /// A system in which the connections between nodes can be reset.
 package protocol PeerResets: LinkFaults {
-  /// Resets every connection between these nodes and any other node, at both ends. New connections
-  /// pass at once.
-  func resetPeers(of nodes: [NodeID]) async throws(SystemFailure)
+  /// Resets every connection between one of `nodes` and one of `peers`, at both ends. New
+  /// connections pass at once.
+  func resetPeers(of nodes: [NodeID], among peers: [NodeID]) async throws(SystemFailure)
   /// How many connections between the node and its peers were reset since the system started.
   func peerResets(of node: NodeID) async throws(SystemFailure) -> Int
 }

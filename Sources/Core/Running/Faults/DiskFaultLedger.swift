@@ -14,6 +14,8 @@ final class DiskFaultLedger: Sendable {
     var corrupted: [NodeID] = []
     /// The corrupted nodes that did not boot.
     var refusing: [NodeID] = []
+    /// The nodes that `restartCrashedNodes` has launched.
+    var restarted: [NodeID] = []
   }
 
   private let state = Lock(State())
@@ -28,6 +30,7 @@ final class DiskFaultLedger: Sendable {
 
   var corrupted: [NodeID] { state.withLock { $0.corrupted } }
   var refusing: [NodeID] { state.withLock { $0.refusing } }
+  var restarted: [NodeID] { state.withLock { $0.restarted } }
 
   func noteCorruption(of node: NodeID) {
     state.withLock { if !$0.corrupted.contains(node) { $0.corrupted.append(node) } }
@@ -87,6 +90,7 @@ final class DiskFaultLedger: Sendable {
         continue
       }
     }
+    state.withLock { [restarted] in $0.restarted += restarted }
     return restarted
   }
 

@@ -51,7 +51,7 @@ extension FaultStep {
     case .slowLinks(_, let conditions):
       SlowLinks(context: context, step: self, conditions: conditions)
     case .resetClients: ResetClients(context: context)
-    case .resetLinks: ResetLinks(context: context)
+    case .resetLinks(_, let options): ResetLinks(context: context, peers: options[.peers])
     case .heal(let earlier): Heal(context: context, step: earlier)
     case .kill: Kill(context: context)
     case .killHost: KillHost(context: context)
@@ -65,7 +65,7 @@ extension FaultStep {
     case .powerLoss(_, let options):
       PowerLoss(context: context, step: self, unsynced: options[.unsynced])
     case .slowDisk, .diskFull, .diskError: DegradeDisks(context: context, step: self)
-    case .wipe: Wipe(context: context)
+    case .wipe(_, let options): Wipe(context: context, repair: options[.repair])
     case .corruptFile: CorruptFiles(context: context, step: self)
     case .setMirroring(let mirroring): SetMirroring(context: context, mirroring: mirroring)
     case .synchronise: Synchronise(context: context)

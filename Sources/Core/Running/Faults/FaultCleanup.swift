@@ -20,14 +20,14 @@ struct FaultCleanup {
     for undo in context.board.takeUndos(of: nil) {
       await attempt("heal a fault") { () async throws(SystemFailure) in _ = try await undo() }
     }
-    let stopped = await targets { $0.isUndoneAutomatically && $0.stopsNode }
+    let stopped = await targets { $0.kind.isUndoneAutomatically && $0.kind.stopsNode }
     await SetMaintenance.undoAll(in: context, &self)
     await attempt("start \(stopped)") { [self] () async throws(SystemFailure) in
       try await bringBack(stopped.filter { !context.diskFaults.refusing.contains($0) })
     }
     await CorruptFiles.undoAll(in: context, &self)
     await RaiseAlarm.undoAll(in: context, &self)
-    let wiped = await targets(where: \.leavesBlankNode)
+    let wiped = await targets { $0.kind.leavesBlankNode && $0.options[.repair] == .rejoin }
     await ChangeMembership.undoAll(in: context, wiped: wiped, catchUp: catchUp, &self)
   }
 
@@ -41,9 +41,9 @@ struct FaultCleanup {
   }
 
   /// The surviving nodes that such steps were aimed at.
-  private func targets(where matches: (FaultKind) -> Bool) async -> [NodeID] {
+  private func targets(where matches: (Fault) -> Bool) async -> [NodeID] {
     var hit: [NodeID] = []
-    for step in schedule.steps where matches(step.fault.kind) {
+    for step in schedule.steps where matches(step.fault) {
       hit += await context.board.target(of: step.id)
     }
     return context.system.nodes.filter { hit.contains($0) && !context.lost.contains($0) }

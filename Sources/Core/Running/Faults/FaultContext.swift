@@ -20,6 +20,8 @@ struct FaultContext: Sendable {
   var diskFaults = DiskFaultLedger()
   /// The nodes that `kill-forever` has killed; the run shares them with its other parts.
   var lost = LostNodes()
+  /// Takes the operator steps that no step of the schedule asks for.
+  var setup = SetupChangeLog()
   let board = FaultBoard()
   let changes = OperatorChanges()
   let ledger = StepLedger()

@@ -12,14 +12,17 @@ extension ScenarioLibrary {
     """,
     """
     name: stream-sequence-gap
-    summary: Cut a publisher's node off from a stream's leader briefly, then move the leader.
+    summary: Reset a publishing node's connection to a stream's leader, then move the leader.
+    net-tick: 60s
     workload: {name: queue, set: {publish-interval: 100ms}}
     tail: 6s
     steps:
       # The stream coordinator stays on n1, and in contact with both.
       - {at: 1s, fault: transfer-leader, queues: stream, target: n2}
-      - {at: 5s, fault: cut-link, target: [n2, n3]}
-      - {after: 9s, fault: heal}
+      # The reset discards what was sent during the cut.
+      - {at: 6s, fault: cut-link, target: [n2, n3]}
+      - {after: 2s, fault: reset-links, target: [n2, n3], peers: targets}
+      - {after: 500ms, fault: heal}
       - {after: 8s, fault: transfer-leader, queues: stream, target: n1}
     """,
     """

@@ -105,7 +105,11 @@ package struct SimulatedRun {
           return try await runner.run(clients: clients, recorder: recorder)
         }
         return try await withThrowingDiscardingTaskGroup { group in
-          group.addTask { await system.endSplitBrains() }
+          group.addTask {
+            await system.endSplitBrains {
+              runner.changes.add(.operatorStep, "restarted \($0) to end a split brain")
+            }
+          }
           defer { group.cancelAll() }
           return try await runner.run(clients: clients, recorder: recorder)
         }

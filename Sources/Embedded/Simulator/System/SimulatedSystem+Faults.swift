@@ -123,9 +123,9 @@ extension SimulatedSystem: LinkFaults {
 
 extension SimulatedSystem: PeerResets {
   /// Resets the connections of these nodes to their peers.
-  package func resetPeers(of targets: [NodeID]) async throws(SystemFailure) {
+  package func resetPeers(of targets: [NodeID], among peers: [NodeID]) async throws(SystemFailure) {
     for node in targets {
-      for peer in nodes where peer != node {
+      for peer in peers where peer != node {
         guard cluster.resetConnection(between: node, and: peer) else { continue }
         // For the attribution of losses, a reset is a partition of no length.
         let way = LinkWay(from: .node(node), to: .node(peer))

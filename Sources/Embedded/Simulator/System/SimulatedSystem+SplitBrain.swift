@@ -7,7 +7,7 @@ extension SimulatedSystem {
   /// healed, it restarts the nodes outside the largest side. It runs until it is cancelled.
   ///
   /// Under `pause_minority` a partial partition, in which no node pauses, needs the same.
-  func endSplitBrains() async {
+  func endSplitBrains(onRestart: (NodeID) -> Void) async {
     guard settings.partitionHandling != .autoheal else { return }
     while !Task.isCancelled {
       await pause(.seconds(1))
@@ -16,6 +16,7 @@ extension SimulatedSystem {
       for node in losers {
         cluster.addLogLine("the operator restarts it to end a split brain", level: .info, of: node)
         cluster.kill(node)
+        onRestart(node)
       }
       // One at a time: nodes that meet each other before the winners would recover their master.
       for node in losers {

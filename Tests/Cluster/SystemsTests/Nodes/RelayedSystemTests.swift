@@ -98,7 +98,7 @@ import TestSupport
       }
       #expect(try await eventually { try await system.probe([way]).connections > 0 })
       #expect(try await system.peerResets(of: target) == 0)
-      try await system.resetPeers(of: [target])
+      try await system.resetPeers(of: [target], among: system.nodes)
       #expect(await silent.value == nil)
       #expect(try await system.peerResets(of: target) == 1)
       #expect(try await system.resetConnections(of: [n1, n2]) == 0)

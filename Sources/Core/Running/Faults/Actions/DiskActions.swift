@@ -40,6 +40,7 @@ struct PowerLoss: FaultAction {
 /// A node that is already down is erased too. The evidence counts the entries of its directory.
 struct Wipe: FaultAction {
   let context: FaultContext
+  let repair: WipeRepair
 
   func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
     cluster.obstacle(toLosing: targets)
@@ -55,6 +56,7 @@ struct Wipe: FaultAction {
     for (node, process) in zip(nodes, processes) {
       let before = try await erasure.dataEntries(of: node)
       try await erasure.eraseData(of: node)
+      (erasure as? any WipedNodeRemoval)?.setRepair(repair, of: node)
       context.diskFaults.noteReplacement(of: node)
       let after = try await erasure.dataEntries(of: node)
       let now = try await erasure.incarnation(of: node)

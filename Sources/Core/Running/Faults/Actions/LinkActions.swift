@@ -142,6 +142,7 @@ struct ResetClients: FaultAction {
 /// Verified if every target lost a connection to a peer. A target without one is tried again.
 struct ResetLinks: FaultAction {
   let context: FaultContext
+  let peers: ResetPeers
   let requirement = NodeRequirement.running
 
   func obstacle(on node: ClusterSnapshot.Node, in cluster: ClusterSnapshot) -> String? {
@@ -150,9 +151,13 @@ struct ResetLinks: FaultAction {
 
   func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
     let links: any PeerResets = try context.capability("resetting connections between nodes")
+    guard peers == .all || nodes.count > 1 else {
+      throw SystemFailure(.failed, "peers: targets needs at least two targets, such as [n2, n3]")
+    }
+    let others = peers == .all ? links.nodes : nodes
     var before: [Int] = []
     for node in nodes { before.append(try await links.peerResets(of: node)) }
-    try await links.resetPeers(of: nodes)
+    try await links.resetPeers(of: nodes, among: others)
     return { [before] in
       await context.repeatUntilEvidence { () async throws(SystemFailure) in
         var resets: [Int] = []
@@ -160,7 +165,7 @@ struct ResetLinks: FaultAction {
           resets.append(try await links.peerResets(of: node) - earlier)
         }
         let missed = zip(nodes, resets).filter { $1 == 0 }.map(\.0)
-        if !missed.isEmpty { try await links.resetPeers(of: missed) }
+        if !missed.isEmpty { try await links.resetPeers(of: missed, among: others) }
         let words = zip(nodes, resets).map { "\($1) peer connections of \($0) were reset" }
         return Sighting(
           missed.isEmpty, words.joined(separator: "; "),

@@ -74,14 +74,21 @@ struct ChangeMembership: FaultAction {
     let everywhere = context.queues.filter {
       $0.kind.usesMajority && $0.replicas(among: size) == size
     }
-    let rejoined = wiped.map {
-      OperatorChanges.Membership(node: $0, queues: everywhere.map(\.name))
-    }
     let members = QuorumMembers(context: context, broker: broker)
-    for removal in context.changes.removals + rejoined where !context.lost.contains(removal.node) {
+    for removal in context.changes.removals where !context.lost.contains(removal.node) {
       let action = "restore the members on \(removal.node)"
       await cleanup.attempt(action) { () async throws(SystemFailure) in
         try await members.set(removal.node, in: removal.queues, isMember: true, catchUp: catchUp)
+      }
+    }
+    let (names, streams) = (everywhere.map(\.name), everywhere.filter { $0.kind == .stream })
+    for node in wiped {
+      await cleanup.attempt("restore the members on \(node)") { () async throws(SystemFailure) in
+        // A stream may still list its replica on the node, which RabbitMQ does not restart.
+        try await members.set(node, in: streams.map(\.name), isMember: false)
+        if try await members.set(node, in: names, isMember: true, catchUp: catchUp) {
+          context.setup.add(.operatorStep, "added the replicas on \(node) back after the load")
+        }
       }
     }
   }

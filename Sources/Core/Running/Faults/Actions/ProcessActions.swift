@@ -91,7 +91,12 @@ struct Start: FaultAction {
     // A repair also verifies the nodes that an interrupted step has launched.
     let isIdle = launched == 0 && context.optionalStep == nil
     let refusing = try await context.awaitBootOrRefusal(of: nodes, processes)
-    return { await probe.lookForLife(isNew: isIdle, refusing: refusing) }
+    let repairs = context.setup.noteRemovals(by: context.system)
+    return {
+      var seen = await probe.lookForLife(isNew: isIdle, refusing: refusing)
+      for repair in repairs { seen.add(true, "Stoat first " + repair) }
+      return seen
+    }
   }
 }
 

@@ -15,9 +15,10 @@ struct QuorumMembers: Sendable {
 
   /// Repeats the change until every queue shows it. Throws if one does not within `patience`.
   /// A new member has to copy the queue's backlog first, so a change that the broker has accepted
-  /// gets up to `catchUp` instead, if that is longer.
+  /// gets up to `catchUp` instead, if that is longer. Returns whether any queue had to change.
+  @discardableResult
   func set(_ node: NodeID, in names: [String], isMember: Bool, catchUp: Duration = .zero)
-    async throws(SystemFailure)
+    async throws(SystemFailure) -> Bool
   {
     let began = context.clock.now()
     var deadline = began + context.patience
@@ -27,7 +28,7 @@ struct QuorumMembers: Sendable {
     while !pending.isEmpty {
       let (peer, lists) = await query(pending, skipping: attempt)
       pending = zip(pending, lists).filter { $0.1?.contains(node) != isMember }.map { $0.0 }
-      guard let first = pending.first else { return }
+      guard let first = pending.first else { break }
       if context.clock.now() >= deadline || Task.isCancelled {
         throw SystemFailure(
           .timedOut,
@@ -49,6 +50,7 @@ struct QuorumMembers: Sendable {
         reason = error.description
       }
     }
+    return attempt > 0
   }
 
   /// The members of each queue, after waiting for elections that are in progress.
