@@ -79,8 +79,9 @@ package struct LogPatterns: Checker {
     case .read: unread.removeAll { $0 == event.node }
     case .matched(let found):
       count(found.pattern)
-      if found.pattern == SimulatorViolation.pattern {
-        return add(Witness(from: read, to: read, text: "the simulator reports \(found.line)"))
+      if let violation = SimulatorViolation(event) {
+        let text: WitnessText = "the simulator reports \(violation.name): \(violation.detail)"
+        return add(Witness(from: read, to: read, text: text))
       }
       let log = event.node.map { "the log of \($0)" } ?? "a log"
       let written = index.header.instant(of: found, readAt: read)

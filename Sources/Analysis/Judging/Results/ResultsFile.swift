@@ -145,13 +145,19 @@ package enum ResultsFile {
   }
 
   private static let event = JSONCodec<BrokerRecord>.object { field in
-    try BrokerRecord(
+    var record = try BrokerRecord(
       at: field("at_ns", \.at, .instant),
       BrokerEvent(
         kind: field("kind", \.event.kind, .named),
         node: field("node", \.event.node, .optional(node)),
         queue: field("queue", \.event.queue, .optional(.queue())),
         detail: field("detail", \.event.detail, .string)))
+    let name = try field(
+      "violation", { SimulatorViolation($0.event)?.name }, .optional(.string), omitting: nil)
+    guard record.event.kind == .logged else { return record }
+    let violation = name ?? SimulatorViolation.name(inEarlierDetail: record.event.detail)
+    record.event.evidence = violation.map(SimulatorViolation.evidence)
+    return record
   }
 
   private static let close = JSONCodec<BrokerClose>.object { field in

@@ -272,8 +272,9 @@ struct WitnessDraft {
     case .bootRetried: addMoment(.brokers, "\(node) hung during boot", at)
     case .logged:
       guard case .matched(let found) = event.log else { return }
+      let text = SimulatorViolation(event) == nil ? "\(found.pattern): \(found.line)" : event.detail
       addMoment(
-        .brokers, "\(node) logged \(found.pattern): \(found.line)", at, isKey: true, isWrong: true)
+        .brokers, "\(node) logged \(text)", at, isKey: true, isWrong: true)
     case .unsynchronised: addMoment(.brokers, "a replica is unsynchronised", at, isKey: true)
     case .synchronised: addMoment(.brokers, "all replicas are synchronised", at, isKey: true)
     case .replicas:

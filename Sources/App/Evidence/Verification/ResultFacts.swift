@@ -19,9 +19,9 @@ struct ResultFacts {
     "verdict", "seed", "plan_digest", "history_sha256", "cluster", "schedule", "queues", "phases",
     "faults", "traffic", "broker_events", "omitted_broker_events", "application",
   ]
-  /// Releases stored a witness's `symptom` as part of its text.
+  /// Releases stored a witness's `symptom` and an event's `violation` as part of their text.
   private static let proseKeys: Set<String> = [
-    "text", "reason", "detail", "target", "occasion", "symptom",
+    "text", "reason", "detail", "target", "occasion", "symptom", "violation",
   ]
   /// For lists whose order does not matter: the key that identifies an element.
   private static let identifiers = [

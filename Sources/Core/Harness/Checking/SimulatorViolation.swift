@@ -4,7 +4,7 @@ package import Operations
 /// A failure that only the simulator can see, such as a violated invariant.
 ///
 /// A stored history has it as a `logged` event, so it violates `clean-logs`, which every simulated
-/// run claims.
+/// run claims. The evidence of that event has the pattern `simulator`, and the name as its line.
 package struct SimulatorViolation: Hashable, Sendable {
   /// The log pattern of such events.
   package static let pattern = "simulator"
@@ -14,6 +14,8 @@ package struct SimulatorViolation: Hashable, Sendable {
   package static let runCompletes = "run-completes"
   /// A mirrored queue lost a message without a known cause.
   package static let unexplainedLoss = "unexplained-loss"
+  /// A publisher got no confirm, although nothing gave it a reason to wait.
+  package static let blockedPublisher = "blocked-publisher"
 
   /// An invariant's name, or one of those above. It stands for the guarantee in a signature.
   package var name: String
@@ -24,17 +26,36 @@ package struct SimulatorViolation: Hashable, Sendable {
     self.detail = detail
   }
 
-  /// Nil for any other event. It reads the text, because results.json keeps no evidence.
+  /// Nil for any other event.
   package init?(_ event: BrokerEvent) {
-    let prefix = Self.pattern + ": "
-    guard event.kind == .logged, event.detail.hasPrefix(prefix),
-      let parts = String(event.detail.dropFirst(prefix.count)).cut(atFirst: ":")
-    else { return nil }
-    self.init(name: parts.before, detail: String(parts.after.dropFirst()))
+    guard case .matched(let found)? = event.log, found.pattern == Self.pattern else { return nil }
+    let name = Self.name(inEarlierLine: found.line) ?? found.line
+    let heading = Self.heading(of: name)
+    let skipped = event.detail.hasPrefix(heading) ? heading.count : 0
+    self.init(name: name, detail: String(event.detail.dropFirst(skipped)))
   }
 
   package var event: BrokerEvent {
-    let line = LogLine(pattern: Self.pattern, line: "\(name): \(detail)")
-    return BrokerEvent(kind: .logged, evidence: .log(.matched(line)))
+    BrokerEvent(
+      kind: .logged, detail: Self.heading(of: name) + detail, evidence: Self.evidence(of: name))
+  }
+
+  package static func evidence(of name: String) -> BrokerEvidence {
+    .log(.matched(LogLine(pattern: pattern, line: name)))
+  }
+
+  private static func heading(of name: String) -> String { "\(pattern): \(name): " }
+}
+
+/// Earlier releases stored the name and the detail in one string, separated by a colon.
+extension SimulatorViolation {
+  private static func name(inEarlierLine line: String) -> String? {
+    line.cut(atFirst: ":").map(\.before)
+  }
+
+  /// The name in the `detail` of an event in results.json; nil if it is no such violation.
+  package static func name(inEarlierDetail detail: String) -> String? {
+    guard let parts = detail.cut(atFirst: ":"), parts.before == pattern else { return nil }
+    return name(inEarlierLine: String(parts.after.dropFirst()))
   }
 }
