@@ -1,3 +1,4 @@
+import Environment
 package import Harness
 package import Operations
 
@@ -61,11 +62,18 @@ package struct QueueTypeResult: Hashable, Sendable {
     return count > 0
   }
 
-  /// The slowest recovery of any queue after any fault; nil if none was measured.
-  package var recovery: MeasureValue? {
+  /// The slowest recovery of any queue after any fault; nil if none was measured. The publishers of
+  /// a single node count too, unless another fault was in force before they had recovered.
+  package func recovery(in run: RunResult) -> MeasureValue? {
+    let (spans, courses) = (run.faultSpans, run.faultCourses)
     let times = queues.flatMap(\.measures).compactMap { measure -> MeasureValue? in
-      guard case .recovery(_, _, let node) = measure.key, node == nil else { return nil }
-      return measure.value
+      guard case .recovery(_, let fault, let node) = measure.key else { return nil }
+      if node == nil { return measure.value }
+      guard let start = courses.first(where: { $0.step.id == fault })?.began else { return nil }
+      var end = Instant(nanoseconds: .max)
+      if case .duration(let duration) = measure.value { end = start + duration }
+      let isDisturbed = spans.contains { $0.from < end && $0.undone.map { $0 > start } != false }
+      return isDisturbed ? nil : measure.value
     }
     return times.max(by: MeasureValue.isBetter)
   }

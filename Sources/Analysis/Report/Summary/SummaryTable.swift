@@ -37,7 +37,8 @@ struct SummaryTable {
         let scope = name == .longestUnavailability ? ", cluster-wide" : ""
         rows.append(count(name.label + scope, name))
       }
-      rows.append(row("slowest recovery") { TextTable.Cell(text: Readable.figure($0.recovery)) })
+      rows.append(
+        row("slowest recovery") { TextTable.Cell(text: Readable.figure($0.recovery(in: run))) })
     }
     if types.contains(where: { $0.latency?.confirm != nil }) {
       rows.append(row("confirm latency, p99", Self.latency))
