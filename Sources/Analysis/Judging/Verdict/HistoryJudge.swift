@@ -60,7 +60,6 @@ package struct HistoryJudge: Sendable {
     }
     plan.criteria.allowances = plan.queueAllowances
     if plan.criteria.rules >= .account, isPlanKnown, plan.application == nil {
-      plan.requireAccountOfDeadLetterSources()
       plan.criteria.atMostOnceSources = plan.atMostOnceSources
     }
     if plan.criteria.rules >= .account { plan.criteria.consumerTimeouts = plan.consumerTimeouts }
@@ -77,7 +76,7 @@ package struct HistoryJudge: Sendable {
     traffic = FaultTrafficTracker(
       header: header, mayHaveFaults: imported?.hasFaults ?? true,
       isApplication: plan.application != nil)
-    destroyed = DestroyedQueues(plan)
+    destroyed = DestroyedQueues(plan, system: header.system)
     if ImportedKnowledge(header) == nil { latency = LatencyTracker(header: header) }
     healedSteps = Dictionary(
       PlannedSchedule(plan.schedule).steps.compactMap { step in step.ends.map { (step.id, $0) } },
@@ -166,7 +165,9 @@ package struct HistoryJudge: Sendable {
     for index in run.queues.indices {
       let times = latency?.times(of: run.queues[index].description.id)
       run.queues[index].latency = times.flatMap(QueueLatency.init)
-      if plan.criteria.rules >= .account { run.queues[index].requireAccount(isPlanKnown) }
+      guard plan.criteria.rules >= .account, plan.application == nil else { continue }
+      run.queues[index].requireAccount(
+        of: plan.queues[index], generatorVersion: isPlanKnown ? plan.generatorVersion : nil)
     }
     run.doubtTimes(lag: timeline.worstLag)
     if let doubt = timeline.doubt(aboutLoad: plan.tail ?? plan.load) {

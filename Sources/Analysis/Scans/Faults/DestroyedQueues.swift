@@ -17,6 +17,11 @@ package struct DestroyedQueues: Sendable {
     .replicasAgree, .noOrphans, .stableOffsets, .noSkips, .routing,
   ]
 
+  /// The guarantees that no queue can keep without the cluster's metadata.
+  private static let needingMetadata: [Guarantee] = [
+    .eventualDrain, .boundedUnavailability, .progress,
+  ]
+
   private let queues: [QueuePlan]
   private let nodeCount: Int
   private let rules: RulesVersion
@@ -28,8 +33,14 @@ package struct DestroyedQueues: Sendable {
   /// The nodes that `remove-member` has taken out of the quorum queues.
   private var removed: Set<NodeID> = []
   private var destructions: [QueueID: Destruction] = [:]
+  /// Whether the metadata is a Raft group of all nodes, as in the embedded broker.
+  private let hasRaftMetadata: Bool
+  private var metadataDestruction: Destruction?
 
-  package init(_ plan: TestPlan) {
+  /// `system` is that of the history's header.
+  package init(_ plan: TestPlan, system: String = "") {
+    let name = system.prefix { $0 != " " }
+    hasRaftMetadata = plan.criteria.rules >= .account && ["simulated", "stoat-node"].contains(name)
     queues = plan.queues
     nodeCount = plan.cluster.nodes
     rules = plan.criteria.rules
@@ -46,10 +57,16 @@ package struct DestroyedQueues: Sendable {
     }
   }
 
+  /// Whether a Raft group, of a queue or of the metadata, may have lost its majority.
+  package var lacksMajority: Bool {
+    metadataDestruction != nil
+      || queues.contains { $0.kind.usesMajority && destructions[$0.id] != nil }
+  }
+
   /// The report with those violations made unknown that the loss of the replicas explains. It does
   /// not explain one that was certain before the destroying fault began.
   package func excusing(_ report: CheckerReport) -> CheckerReport {
-    if destructions.isEmpty { return report }
+    if destructions.isEmpty, metadataDestruction == nil { return report }
     var report = report
     report.findings = report.findings.map { finding -> Finding in
       guard finding.judgement == .violated, let cause = destruction(affecting: finding) else {
@@ -76,7 +93,8 @@ package struct DestroyedQueues: Sendable {
     {
       affected.append(target)
     }
-    return affected.compactMap { destructions[$0] }.min { $0.at < $1.at }
+    let metadata = Self.needingMetadata.contains(finding.guarantee) ? metadataDestruction : nil
+    return affected.compactMap { destructions[$0] }.min { $0.at < $1.at } ?? metadata
   }
 
   private mutating func observe(_ event: BrokerEvent) {
@@ -101,6 +119,12 @@ package struct DestroyedQueues: Sendable {
 
   private mutating func destroy(by fault: FaultEvent, at time: Instant) {
     erased.formUnion(fault.nodes)
+    if hasRaftMetadata, metadataDestruction == nil, erased.count * 2 >= nodeCount {
+      let reason =
+        "after fault \(fault.fault) (\(fault.name)), the cluster's metadata may have had no "
+        + "majority of intact replicas"
+      metadataDestruction = Destruction(at: time, reason: reason)
+    }
     for queue in queues where destructions[queue.id] == nil {
       copies[queue.id]?.subtract(fault.nodes)
       let isQuorum = queue.kind.usesMajority
