@@ -30,7 +30,10 @@ package struct ScenarioGenerator: Sendable {
     var groups = GroupGenerator(
       target: target, nodes: base.nodes, survivesNodeLoss: destroys, seed: seed)
     base.groups = groups.groups()
+    var stranded = StrandedLeader(on: target, nodes: base.nodes, seed: seed)
+    let opening = stranded?.apply(to: &base)
     var builder = DraftBuilder(base, target: target)
+    if let opening { builder.add(opening) }
     var episodes = EpisodeGenerator(for: base, on: target, seed: seed)
     if destroys {
       let attempts = draws.uniform(1, (base.nodes - 1) / 2 + 1)

@@ -73,9 +73,7 @@ import Workloads
   ])
   func aBugInStorageOrSuccessionIsFound(bug: String, guarantee: String) async throws {
     var search = settings("runs", runs: 300, bugs: [bug])
-    search.target.kinds =
-      ["durable mirror", "inherited messages"].contains(guarantee)
-      ? [.mirrored] : [.plain, .quorum]
+    search.target.kinds = QueueKind.defaults
     search.stopsAtFirstFinding = true
     #expect(try await Explorer(search).run().findings.first?.signature.guarantee == guarantee)
   }
