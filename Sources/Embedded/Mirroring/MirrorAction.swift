@@ -82,4 +82,6 @@ package struct PlantedMirrorBugs: OptionSet, Hashable, Sendable {
   package static let syncNotStored = Self(rawValue: 1 << 3)
   /// A promotion forgets which publishes were handled.
   package static let promotionDuplicates = Self(rawValue: 1 << 4)
+  /// A restarted replica does not wait for the members of its last view.
+  package static let earlyRecovery = Self(rawValue: 1 << 5)
 }

@@ -245,7 +245,9 @@ package struct MirrorGroup: Sendable {
   }
 
   private mutating func recover() {
-    guard status.isRunning, isConfigured, let epoch = peers.recoveryEpoch(of: node, with: status)
+    let waits = !planted.contains(.earlyRecovery)
+    guard status.isRunning, isConfigured,
+      let epoch = peers.recoveryEpoch(of: node, with: status, waits: waits)
     else { return }
     let messages = stored.removeAll()
     becomeMaster(epoch: epoch, depth: messages.count, position: 0)

@@ -14,7 +14,7 @@ package struct MirrorView: Hashable, Sendable {
   /// The view of a queue that has never been mirrored.
   package init() {}
 
-  var members: [UInt32] { epoch == 0 ? [] : [master] + mirrors }
+  package var members: [UInt32] { epoch == 0 ? [] : [master] + mirrors }
 
   func supersedes(_ other: MirrorView) -> Bool {
     epoch > other.epoch || epoch == other.epoch && master == other.master && version > other.version

@@ -48,7 +48,7 @@ struct PeerTable: Sendable {
   ///
   /// Like a RabbitMQ node at boot, it waits for every node that may have outlived it. The last
   /// master wins. A mirror does only if no master has kept its data.
-  func recoveryEpoch(of node: UInt32, with own: MirrorStatus) -> UInt64? {
+  func recoveryEpoch(of node: UInt32, with own: MirrorStatus, waits: Bool) -> UInt64? {
     var known = [(node: node, status: own)]
     for peer in up {
       guard let status = self[peer].status, status.role == .idle || status.role == .stopped else {
@@ -58,7 +58,7 @@ struct PeerTable: Sendable {
     }
     let views = known.map(\.status.view).filter { $0.epoch > 0 }
     let awaited = views.flatMap { $0.epoch >= own.view.epoch ? $0.members : [$0.master] }
-    guard awaited.allSatisfy({ $0 == node || self[$0].isUp }),
+    guard !waits || awaited.allSatisfy({ $0 == node || self[$0].isUp }),
       let latest = views.max(by: { $0.epoch < $1.epoch })
     else { return nil }
     func rank(_ node: UInt32, _ view: MirrorView) -> (Int, UInt64, Int, Int) {

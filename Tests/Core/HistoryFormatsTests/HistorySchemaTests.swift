@@ -36,7 +36,8 @@ import Testing
     ] {
       history.events.insert(TimedEvent(at: history.events[0].at, event), at: 0)
     }
-    for value in try values(history.linesWithEnd) {
+    let withPlan = HistoryLines.line(of: history.header, promisesEnd: true, plan: .object([]))
+    for value in try values(history.linesWithEnd + withPlan) {
       #expect(try validator.accepts(value), "\(value.text())")
       written.formUnion(try validator.properties(of: value))
     }

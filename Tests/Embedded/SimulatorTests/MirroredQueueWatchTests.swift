@@ -72,6 +72,7 @@ import Testing
 
     var cause: LossCause? {
       var attribution = LossAttribution()
+      attribution.keepingMasterOnShutdown = [QueueID(0)]
       attribution.lineages[QueueID(0)] = watch.lineage
       attribution.failures = failures
       attribution.clients = ClientRecord(history)
@@ -130,6 +131,48 @@ import Testing
     script.killMaster()
     script.promote(isSynchronised: true)
     #expect(script.cause == nil)
+  }
+
+  @Test(
+    arguments: [(false, LossCause.unsynchronisedPromotion), (true, nil)] as [(Bool, LossCause?)])
+  func aShutdownPromotesNoUnsynchronisedMirror(isGraceful: Bool, cause: LossCause?) {
+    var script = Script()
+    script.publish()
+    script.join()
+    if isGraceful { script.failures.record(.shutDown, on: NodeID(1), at: script.now) }
+    script.killMaster()
+    script.promote(isSynchronised: false)
+    #expect(script.cause == cause)
+  }
+
+  @Test(arguments: [(true, LossCause.rollingRestart), (false, nil)] as [(Bool, LossCause?)])
+  func aRunningMirrorNeedsAReasonToDiscard(hasNewPolicy: Bool, cause: LossCause?) {
+    var script = Script()
+    let view = ReplicaView(role: .mirror, master: NodeID(1), isSynchronised: true)
+    script.watch.observe([.joined(holding: 0)], on: NodeID(2), view: view, at: script.now) { [] }
+    script.publish()
+    if hasNewPolicy { script.record([.changedPolicy], on: 1) }
+    script.step(2, .absent, [.discarded])
+    script.join()
+    script.killMaster()
+    script.promote(isSynchronised: false)
+    #expect(script.cause == cause)
+  }
+
+  @Test(arguments: [(false, LossCause.singleSurvivor), (true, nil)] as [(Bool, LossCause?)])
+  func aPowerLossTakesOnlyUnsyncedMessages(hasSynced: Bool, cause: LossCause?) {
+    var script = Script()
+    script.join()
+    script.publish()
+    script.killMaster()
+    let joinedAt = script.now
+    let promotion = ReplicaEvent.promoted(candidates: [NodeID(2)], synchronised: [NodeID(2)])
+    script.step(2, .master, [promotion], holding: [Script.message])
+    script.step(2, .master, holding: [Script.message])
+    script.killMaster(2)
+    script.record([.lostPower, .lostWrites(since: hasSynced ? script.now : joinedAt)], on: 2)
+    script.step(2, .master, [.recovered])
+    #expect(script.cause == cause)
   }
 
   @Test func aPurgeExplainsTheLoss() {

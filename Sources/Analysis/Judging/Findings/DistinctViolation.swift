@@ -75,6 +75,7 @@ package struct DistinctViolation {
     case .atLeastOnce: "\(Readable.counted(count, "confirmed message")) lost"
     case .deadLetters: "\(Readable.counted(count, "dead letter")) lost"
     case .replicasAgree: "replicas diverged"
+    case .integrity where kind == .stream: "phantom, corrupt or duplicate messages were stored"
     case .integrity: "phantom or corrupt messages were delivered"
     case .noResurrection: "acked messages were delivered again"
     case .linearizableBag, .linearizableFIFO: "operations were not linearizable"
@@ -130,7 +131,7 @@ package struct DistinctViolation {
 }
 
 extension QueueResult {
-  func violates(_ guarantee: Guarantee) -> Bool {
+  package func violates(_ guarantee: Guarantee) -> Bool {
     finding(guarantee)?.judgement == .violated
   }
 }

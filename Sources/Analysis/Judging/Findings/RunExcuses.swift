@@ -31,6 +31,10 @@ struct RunExcuses {
 
   /// Why a violation by these queues does not count; nil if it does.
   func exemption(of signature: FindingSignature, by queues: [QueueResult]) -> Exemption? {
+    // `invalid` predicts the documented losses of mirrored queues, not what the simulator reports.
+    if queues.isEmpty, run.kinds.contains(.mirrored) {
+      return run.queues.allSatisfy { isNamed(.cleanLogs, of: $0) } ? .expectation : nil
+    }
     if predictedVerdict(of: .run) == .invalid {
       // Where documented losses make the run invalid, they are what was predicted.
       let lossy = run.queues.filter {
@@ -68,6 +72,14 @@ struct RunExcuses {
       if case .verdict(let verdict) = term.demand { return verdict }
     }
     return nil
+  }
+
+  /// Whether a term expects this very guarantee to be violated.
+  private func isNamed(_ guarantee: Guarantee, of queue: QueueResult) -> Bool {
+    terms.contains { term, _ in
+      guard case .judgement = term.demand else { return false }
+      return term.expects(guarantee, .violated, of: queue.kind)
+    }
   }
 
   private func isPredicted(_ guarantee: Guarantee, of queue: QueueResult) -> Bool {

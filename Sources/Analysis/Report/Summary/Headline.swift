@@ -55,6 +55,7 @@ struct Headline {
     case SimulatorViolation.nodeCrash: "a node crashed"
     case SimulatorViolation.runCompletes: "the simulated run did not complete"
     case SimulatorViolation.unexplainedLoss: "a mirrored queue lost a message without a known cause"
+    case SimulatorViolation.blockedPublisher: "a publisher stayed blocked"
     default: "the invariant \"\(name)\" was violated"
     }
   }

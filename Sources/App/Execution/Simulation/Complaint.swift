@@ -1,4 +1,6 @@
 package import Harness
+import Judging
+import Operations
 package import Simulator
 
 /// Something that was wrong in a run in virtual time.
@@ -9,8 +11,8 @@ package struct Complaint: Hashable, Sendable, CustomStringConvertible {
     case invariant(Invariant)
     /// The checker that judges this guarantee, by what clients saw.
     case guarantee(Guarantee)
-    /// The run itself: it came to no end, a node stopped, or the cluster did not recover.
-    case run
+    /// Another check of the simulator, by its name in `SimulatorViolation`.
+    case run(String)
 
     /// Who has to find a mistake that nodes make on purpose, by its name; nil for one that nobody
     /// has to find.
@@ -43,6 +45,9 @@ package struct Complaint: Hashable, Sendable, CustomStringConvertible {
       case "sync-not-stored", "early-mirror-confirm": self = .invariant(.durableMirror)
       case "promotion-duplicates", "expiry-lost": self = .invariant(.inheritance)
       case "letter-forgotten": self = .invariant(.deadLetterHandover)
+      case "early-recovery": self = .invariant(.recoveryOrder)
+      case "no-pause": self = .invariant(.minorityPause)
+      case "stays-blocked": self = .run(SimulatorViolation.blockedPublisher)
       default: return nil
       }
     }
@@ -57,7 +62,7 @@ package struct Complaint: Hashable, Sendable, CustomStringConvertible {
       switch self {
       case .invariant(let invariant): invariant.rawValue
       case .guarantee(let guarantee): guarantee.rawValue
-      case .run: "the run"
+      case .run(let name): name
       }
     }
   }
@@ -67,8 +72,14 @@ package struct Complaint: Hashable, Sendable, CustomStringConvertible {
   /// What it was, for people.
   package let description: String
 
-  init(_ finder: Finder, _ description: String) {
-    self.finder = finder
-    self.description = description
+  init(_ finding: RunFinding) {
+    let name = finding.signature.guarantee
+    if let type = finding.signature.queueType, let guarantee = Guarantee(rawValue: name) {
+      finder = .guarantee(guarantee)
+      description = "\(type.displayName): \(name) violated: \(finding.detail)"
+    } else {
+      finder = Invariant(rawValue: name).map(Finder.invariant) ?? .run(name)
+      description = "\(name): \(finding.detail)"
+    }
   }
 }

@@ -11,30 +11,48 @@ struct JudgedSimulation {
   let outcome: SimulatedRun.Outcome
   let history: History
   let judged: Judged
+  /// In the order of the plan's queues.
+  let queues: [QueueTrial]
 
-  /// Runs a spec that is adapted to the simulator, on the calling thread. Throws if the run fails
-  /// before its load without a violation: then the plan is at fault, not the broker.
+  /// Runs a spec that is adapted to the simulator, without a digest.
   init(_ spec: RunSpec) throws {
     var settings = try spec.simulationSettings()
     settings.computesDigest = false
-    let outcome = try SimulatedRun(spec.plan, settings: settings).run()
+    try self.init(spec.plan, settings: settings)
+  }
+
+  /// Runs on the calling thread. Throws if the run fails before its load without a violation: then
+  /// the plan is at fault, not the broker.
+  init(_ plan: TestPlan, settings: SimulationSettings) throws {
+    let outcome = try SimulatedRun(plan, settings: settings).run()
     var history = outcome.history
     for violation in outcome.violations {
       let name = violation.invariant?.rawValue ?? SimulatorViolation.nodeCrash
       history.insert(SimulatorViolation(name: name, detail: violation.words), at: violation.at)
     }
     let end = Instant.zero + outcome.duration
-    for detail in try Self.failures(of: outcome) {
+    let mustRecover = Self.mustRecover(history, plan: plan)
+    for detail in try Self.failures(of: outcome, mustRecover: mustRecover) {
       let violation = SimulatorViolation(name: SimulatorViolation.runCompletes, detail: detail)
       history.insert(violation, at: end)
     }
-    var plan = spec.plan
+    var plan = plan
     // Attribution needs a witness for every lost message.
     if !settings.mirroredQueues.isEmpty { plan.criteria.witnessLimit = .max }
     var judged = try HistoryJudge.judge(history, plan: plan)
-    var unexplained = Self.unexplainedLosses(in: judged, outcome.attribution)
-    if unexplained.isEmpty, !settings.isSparse {
+    queues = judged.run.queues.map {
+      QueueTrial($0, attribution: outcome.attribution, header: outcome.history.header)
+    }
+    var unexplained = queues.compactMap(\.unexplainedLoss)
+    if unexplained.isEmpty, !settings.isSparse, mustRecover {
       unexplained = Self.openOutcomes(in: judged, of: history)
+    }
+    let reportsStall = judged.run.queues.contains {
+      $0.decides(.progress) && $0.violates(.progress)
+    }
+    if let detail = outcome.blockedPublisher, !reportsStall {
+      unexplained.append(
+        SimulatorViolation(name: SimulatorViolation.blockedPublisher, detail: detail))
     }
     if !unexplained.isEmpty {
       for violation in unexplained { history.insert(violation, at: end) }
@@ -45,11 +63,42 @@ struct JudgedSimulation {
     self.judged = judged
   }
 
-  private static func failures(of outcome: SimulatedRun.Outcome) throws -> [String] {
+  /// What fails a search, or a seed of `stoat simulate`. The losses of mirrored queues are
+  /// documented; one without a known cause is a further finding.
+  var findings: RunFindings { RunFindings(result, for: .search) }
+
+  var result: CompareResult {
+    let plan = judged.plan
+    let identity = RunIdentity(
+      name: plan.name, seed: plan.seed, systemName: "simulated", systemVersion: "1", directory: "",
+      planDigest: "", startedAtUnixNanoseconds: 0, duration: outcome.duration)
+    let run = RunResult(
+      identity: identity, cluster: plan.cluster, judgement: judged.run, reproduce: "")
+    return CompareResult(run: run)
+  }
+
+  /// False if the scenario leaves a fault in force, or destroys the majority of a Raft group.
+  private static func mustRecover(_ history: History, plan: TestPlan) -> Bool {
+    var condition = ClusterCondition(LivenessPlan(plan), nodes: plan.nodes)
+    var destroyed = DestroyedQueues(plan, system: history.header.system)
+    destroyed.observe(history.events.span)
+    var hasFailedStep = false
+    for timed in history.events {
+      guard case .fault(let fault) = timed.event else { continue }
+      condition.observe(timed)
+      if fault.stage == .failed || fault.stage == .unproved { hasFailedStep = true }
+    }
+    // A node that does not start again also leaves its fault in force.
+    return !destroyed.lacksMajority && (hasFailedStep || !condition.faults.outlastsRun)
+  }
+
+  private static func failures(
+    of outcome: SimulatedRun.Outcome, mustRecover: Bool
+  ) throws -> [String] {
     // Whatever follows a violation is its consequence.
     guard outcome.violations.isEmpty else { return [] }
     switch outcome.ending {
-    case .success(let ending): return ending.warnings
+    case .success(let ending): return mustRecover ? ending.warnings : []
     case .failure(let error):
       guard outcome.history.events.contains(where: { $0.event == .phase(.load) }) else {
         throw error
@@ -58,16 +107,7 @@ struct JudgedSimulation {
     }
   }
 
-  private static func unexplainedLosses(
-    in judged: Judged, _ attribution: LossAttribution
-  ) -> [SimulatorViolation] {
-    judged.run.queues.filter { $0.kind == .mirrored }
-      .flatMap { QueueTrial($0, attribution: attribution).complaints }
-      .filter { $0.finder == .guarantee(.atLeastOnce) }
-      .map { SimulatorViolation(name: SimulatorViolation.unexplainedLoss, detail: $0.description) }
-  }
-
-  /// Confirmed messages of unknown outcome, which fail a seed of `stoat simulate` too.
+  /// Confirmed messages of unknown outcome.
   private static func openOutcomes(in judged: Judged, of history: History) -> [SimulatorViolation] {
     let queues = judged.run.queues
     if queues.contains(where: { $0.kind != .mirrored && $0.verdict == .invalid }) { return [] }

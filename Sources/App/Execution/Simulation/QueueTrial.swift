@@ -3,47 +3,39 @@ import Judging
 import Operations
 import Simulator
 
-/// One queue of a simulated run, with the expected losses of a mirrored queue set apart from the
-/// violations that fail the seed.
+/// One queue of a simulated run. The losses of a mirrored queue are attributed to their causes.
 struct QueueTrial {
   private let result: QueueResult
-  private(set) var complaints: [Complaint] = []
   private(set) var causes: [SimulatedComparison.CauseCount] = []
+  /// Nil unless a guarantee that counts is violated by a loss without a known cause.
+  private(set) var unexplainedLoss: SimulatorViolation?
 
-  init(_ result: QueueResult, attribution: LossAttribution) {
+  init(_ result: QueueResult, attribution: LossAttribution, header: HistoryHeader) {
     self.result = result
-    for var finding in result.findings where finding.judgement == .violated {
-      let isAttributable = result.kind == .mirrored && finding.guarantee == .atLeastOnce
-      if isAttributable { removeAttributed(from: &finding, attribution) }
-      guard result.concerns(finding.guarantee), !isAttributable || finding.violations > 0 else {
-        continue
+    guard result.kind == .mirrored else { return }
+    var seen: Set<MessageID> = []
+    var unexplained: [Witness] = []
+    for guarantee in [Guarantee.atLeastOnce, .deadLetters] where result.violates(guarantee) {
+      let counts = result.concerns(guarantee)
+      guard counts || guarantee == .atLeastOnce else { continue }
+      for witness in result.finding(guarantee)?.witnesses ?? [] {
+        // The simulator does not follow the messages of churned and bound queues.
+        guard let message = witness.message, message.client.rawValue < header.clients.count
+        else { continue }
+        if let cause = attribution.cause(ofLosing: message, from: result.description.id) {
+          guard seen.insert(message).inserted else { continue }
+          causes.append(SimulatedComparison.CauseCount(cause: cause.description, messages: 1))
+        } else if counts, seen.insert(message).inserted {
+          unexplained.append(witness)
+        }
       }
-      let note = isAttributable ? " without a known cause" : ""
-      let first = finding.witnesses.first.map { ", first: \($0.text)" } ?? ""
-      complaints.append(
-        Complaint(
-          .guarantee(finding.guarantee),
-          "\(result.description.name): \(finding.guarantee.rawValue) violated "
-            + "\(finding.violations) times\(note)\(first)"))
     }
-  }
-
-  private mutating func removeAttributed(
-    from finding: inout Finding, _ attribution: LossAttribution
-  ) {
-    var unattributed: [Witness] = []
-    for witness in finding.witnesses {
-      guard let message = witness.message,
-        let cause = attribution.cause(ofLosing: message, from: result.description.id)
-      else {
-        unattributed.append(witness)
-        continue
-      }
-      causes.append(SimulatedComparison.CauseCount(cause: cause.description, messages: 1))
-      finding.violations -= 1
-    }
-    finding.witnesses = unattributed
     causes = SimulatedComparison.merged(causes)
+    guard let first = unexplained.first else { return }
+    unexplainedLoss = SimulatorViolation(
+      name: SimulatorViolation.unexplainedLoss,
+      detail: "\(result.description.name) lost \(Readable.counted(unexplained.count, "message")) "
+        + "without a known cause; first: \(first.text)")
   }
 
   /// One sample for each queue type and policy; none if a confirmed message's outcome is unknown.

@@ -13,8 +13,8 @@ package import Simulator
 package struct SeedTrial: Sendable {
   /// The seed.
   package let seed: UInt64
-  /// What went wrong; empty if nothing did.
-  package private(set) var complaints: [Complaint]
+  /// The findings that the classifier does not excuse.
+  package let complaints: [Complaint]
   /// What the checkers say; a guarantee may be unknown without a complaint.
   package let verdict: Verdict
   /// The SHA-256 of the history and of every step of every node.
@@ -42,36 +42,16 @@ package struct SeedTrial: Sendable {
   /// Runs a plan on the thread that calls, and judges what comes of it.
   package init(_ plan: TestPlan, settings: SimulationSettings) throws {
     let start = Duration.ofThread
-    let outcome = try SimulatedRun(plan, settings: settings).run()
+    let run = try JudgedSimulation(plan, settings: settings)
+    let outcome = run.outcome
     seed = plan.seed
     digest = outcome.digest
     duration = outcome.duration
-    complaints = outcome.violations.map {
-      Complaint($0.invariant.map(Complaint.Finder.invariant) ?? .run, $0.description)
-    }
-    switch outcome.ending {
-    case .success(let ending): complaints += ending.warnings.map { Complaint(.run, $0) }
-    // A broken invariant ends the run.
-    case .failure where outcome.violations.contains(where: { $0.invariant != nil }): break
-    case .failure(let error):
-      complaints.append(Complaint(.run, "the run did not finish: \(error)"))
-    }
-    var judgedPlan = plan
-    // Attribution needs a witness for every lost message.
-    if !settings.mirroredQueues.isEmpty { judgedPlan.criteria.witnessLimit = .max }
-    let judged = try HistoryJudge.judge(outcome.history, plan: judgedPlan)
-    verdict = judged.verdict
-    confirmed = judged.run.queues.reduce(0) { $0 + ($1.totals?.confirmed ?? 0) }
-    let queues = judged.run.queues.map { QueueTrial($0, attribution: outcome.attribution) }
-    complaints += queues.flatMap(\.complaints)
-    attributedLosses = SimulatedComparison.merged(queues.flatMap(\.causes))
-    if case .success = outcome.ending { samples = QueueTrial.samples(of: queues, in: plan) }
-    // Checkers accuse nobody of what they cannot tell; here all can be told, and has to be.
-    for queue in judged.run.queues where complaints.isEmpty && queue.totals?.undrainedConfirmed != 0
-    {
-      complaints.append(
-        Complaint(.run, "\(queue.description.name): not all confirmed messages are accounted for"))
-    }
+    complaints = run.findings.findings.filter { !$0.isExpected }.map { Complaint($0) }
+    verdict = run.judged.verdict
+    confirmed = run.judged.run.queues.reduce(0) { $0 + ($1.count(.confirmed) ?? 0) }
+    attributedLosses = SimulatedComparison.merged(run.queues.flatMap(\.causes))
+    if case .success = outcome.ending { samples = QueueTrial.samples(of: run.queues, in: plan) }
     processorTime = Duration.ofThread - start
     if !complaints.isEmpty { story = Self.story(of: outcome) }
   }

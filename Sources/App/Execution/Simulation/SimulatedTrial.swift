@@ -6,8 +6,7 @@ import Simulator
 
 /// One plan run in virtual time and reduced to what a search needs. It writes no file.
 package struct SimulatedTrial: Sendable {
-  /// The same as for the run's directory. The losses of mirrored queues are documented; one without
-  /// a known cause is a further finding.
+  /// The same as for the run's directory.
   package let found: RunFindings
   package let situations: Situations
   /// The virtual time.
@@ -22,14 +21,8 @@ package struct SimulatedTrial: Sendable {
   /// Runs on the calling thread; any number of threads may do so at once. Throws if a planted bug
   /// is unknown or the plan's queues and clients cannot be set up.
   package init(_ spec: RunSpec) throws {
-    let plan = spec.plan
     let run = try JudgedSimulation(spec.adaptedToSimulator)
-    let identity = RunIdentity(
-      name: plan.name, seed: plan.seed, systemName: "simulated", systemVersion: "1", directory: "",
-      planDigest: "", startedAtUnixNanoseconds: 0, duration: run.outcome.duration)
-    let result = RunResult(
-      identity: identity, cluster: plan.cluster, judgement: run.judged.run, reproduce: "")
-    found = RunFindings(CompareResult(run: result), for: .search)
+    found = run.findings
     situations = run.outcome.situations
     duration = run.outcome.duration
   }

@@ -31,6 +31,7 @@ package struct TrialFinding: Hashable, Sendable {
     Guarantee.clusterRecovers.rawValue, Guarantee.eventualDrain.rawValue,
     Guarantee.progress.rawValue, Guarantee.boundedUnavailability.rawValue,
     Guarantee.cleanLogs.rawValue, SimulatorViolation.runCompletes,
+    SimulatorViolation.blockedPublisher,
   ]
 
   package init(_ signature: FindingSignature, detail: String) {

@@ -79,8 +79,9 @@ extension BrokerNode {
     if sessions[session].links[link].confirms != nil { return sendToReplicas(session, link) }
     let queue = sessions[session].links[link].queue
     guard let node = sessions[session].links[link].home ?? leaders[queue]?.node else { return }
-    // A home that is still replaying the catalogue would drop dead letters without an answer.
-    if sessions[session].client == nil, sessions[session].links[link].home != nil, node != number,
+    // A home that is still replaying the catalogue would drop orders without an answer.
+    let waits = configuration.waitsForHomes || sessions[session].client == nil
+    if waits, sessions[session].links[link].home != nil, node != number,
       peers[Int(node)].catalogueApplied < metadata.declaredAt[queue, default: 0]
     {
       return
@@ -90,9 +91,25 @@ extension BrokerNode {
     }
   }
 
+  /// Sends the orders that have waited for a home to replay its metadata.
+  mutating func sendWaitingOrders(to node: UInt32) {
+    guard configuration.waitsForHomes else { return }
+    for session in sessions.indices {
+      for link in sessions[session].links.indices
+      where sessions[session].links[link].home == node
+        && sessions[session].links[link].confirms == nil
+      {
+        send(session, link)
+      }
+    }
+  }
+
   // MARK: - Changes of leaders
 
   mutating func hearLeader(_ node: UInt32, of queue: UInt32, term: UInt64, isLeading: Bool) {
+    if !configuration.waitsForHomes, metadata.catalogue.queue(queue)?.type == .classic {
+      hasDroppedOrder = true
+    }
     let known = leaders[queue]
     guard term >= known?.term ?? 0 else { return }
     if isLeading {

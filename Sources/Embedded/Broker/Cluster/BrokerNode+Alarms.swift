@@ -1,4 +1,5 @@
 import AMQPServer
+import Mirroring
 
 /// What a node has too little of.
 package enum Shortage: UInt8, CaseIterable, Sendable {
@@ -18,6 +19,12 @@ package enum Shortage: UInt8, CaseIterable, Sendable {
 extension BrokerNode {
   /// The bytes that count towards the memory limit.
   private var memoryUse: Int { hosted.footprint + mirrored.footprint + letterBytes }
+
+  /// Whether this node has a reason of its own to hold publishers back, here or on other nodes.
+  package var mayBlockPublishers: Bool {
+    alarms.announced != nil || !acceptsClients || hasDroppedOrder
+      || mirrored.contains { $0.group.isSyncing }
+  }
 
   /// Frees Raft logs if they are large or memory is short, then raises or clears the memory alarm.
   /// Publishers go on when a fifth is free.
@@ -48,6 +55,7 @@ extension BrokerNode {
 
   /// Another node is short of something, or no longer.
   mutating func hear(_ shortage: Shortage?, of node: UInt32) {
+    if shortage == nil, configuration.planted.contains(.staysBlocked) { return }
     peers[Int(node)].shortage = shortage
     reviewAlarm()
   }

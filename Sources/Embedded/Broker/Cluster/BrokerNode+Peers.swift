@@ -94,6 +94,7 @@ extension BrokerNode {
       startGroups()
       finishChanges()
       sendWaitingLetters()
+      sendWaitingOrders(to: node)
     case .change(let bytes): propose(bytes)
     case .leads(let queue, let term, let isLeading):
       hearLeader(node, of: queue, term: term, isLeading: isLeading)

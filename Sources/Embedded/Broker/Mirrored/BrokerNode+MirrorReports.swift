@@ -50,7 +50,8 @@ extension BrokerNode {
     return MirrorReport(
       queue: name(of: id), role: status.role,
       master: route.master.map { nodeName($0) }, mirrors: mirrors.map { nodeName($0) },
-      synchronised: synchronised.map { nodeName($0) }, messageCount: mirrored[place].group.depth)
+      synchronised: synchronised.map { nodeName($0) }, messageCount: mirrored[place].group.depth,
+      members: status.view.members.map { nodeName($0) }, isSyncing: mirrored[place].group.isSyncing)
   }
 
   /// Passes a request to the master. Returns the reason if that is not possible.

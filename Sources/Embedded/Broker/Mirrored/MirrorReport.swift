@@ -14,6 +14,10 @@ package struct MirrorReport: Hashable, Sendable {
   package var synchronised: [String]
   /// The ready and unacknowledged messages of this node's replica.
   package var messageCount: Int
+  /// The master and mirrors of the view that this node stores, reachable or not.
+  package var members: [String]
+  /// Whether this node is the master, and is synchronising mirrors.
+  package var isSyncing: Bool
 }
 
 /// What a replica of a mirrored queue did, for a checker that attributes losses to their causes.

@@ -52,6 +52,8 @@ package struct BrokerNode: Sendable {
   var shutdown = Shutdown()
   /// Whether the node is in maintenance mode.
   var isDrained = false
+  /// Whether a home has dropped an order of this node; see `NodeConfiguration.waitsForHomes`.
+  var hasDroppedOrder = false
   var partitions: PartitionMonitor
   var unsupportedArguments = UnsupportedArguments()
   var transitions = TransitionCounts()
@@ -96,8 +98,10 @@ package struct BrokerNode: Sendable {
       own ?? NodeIdentity(replica: generator.next() | 1, cluster: configuration.names)
     peers = identity.cluster.map { Peer(name: $0) }
     number = UInt32(identity.cluster.firstIndex(of: configuration.name) ?? 0)
+    let handling = configuration.partitionHandling
+    let skipsPause = handling == .pauseMinority && configuration.planted.contains(.noPause)
     partitions = PartitionMonitor(
-      mode: configuration.partitionHandling, own: number, nodeCount: identity.cluster.count)
+      mode: skipsPause ? .ignore : handling, own: number, nodeCount: identity.cluster.count)
     let isBlank = !recovered.groups.contains { $0.group == Self.councilGroup }
     self.own = PeerHello(
       replica: identity.replica, life: life, isBlank: isBlank, end: recovered.end)

@@ -36,6 +36,10 @@ package struct NodeConfiguration: Sendable {
   package var planted: PlantedBugs = []
   /// Whether the node keeps its steps for `BrokerNode.takeObservedSteps`.
   package var recordsSteps = false
+  /// Whether channels hold their orders until the home of a classic queue has replayed its
+  /// metadata. Earlier releases did not, and a dropped order blocked its channel for good. The
+  /// simulator turns this off only to repeat their runs.
+  package var waitsForHomes = true
 
   /// A node with the usual settings.
   package init(name: String, cluster: [String]) {

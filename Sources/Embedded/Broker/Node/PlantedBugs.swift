@@ -6,8 +6,8 @@ import Raft
 ///
 /// Random faults rarely reach some of them. M6 needs the sequence in figure 8 of the Raft paper,
 /// which is why the simulator sometimes isolates new leaders. `scripts/soak/simulator` has the
-/// scenarios for no-rejoin, M10, stays-suspended and two-active. M11 needs automatic acks, M16
-/// `strict`, M18 `consumer-churn`, and M19 polling clients on a node that is cut off.
+/// scenarios for no-rejoin, M10, stays-suspended, two-active and stays-blocked. M11 needs automatic
+/// acks, M16 `strict`, M18 `consumer-churn`, and M19 polling clients on a node that is cut off.
 /// `PlantedRaftBugs` has M3 to M7.
 package struct PlantedBugs: OptionSet, Hashable, Sendable {
   /// The set as a number: the lowest 16 bits are the bugs of Raft members.
@@ -77,6 +77,12 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
   package static let expiryLost = Self(rawValue: 1 << 45)
   /// A classic queue does not store that a message was acked or dropped.
   package static let acksNotStored = Self(rawValue: 1 << 46)
+  /// A restarted replica becomes master without waiting for the nodes that may have outlived it.
+  package static let earlyRecovery = Self(rawValue: 1 << 29)
+  /// Under `pause_minority`, a node without a majority keeps running.
+  package static let noPause = Self(rawValue: 1 << 21)
+  /// A node ignores that a peer's alarm has ended, so its publishers stay blocked.
+  package static let staysBlocked = Self(rawValue: 1 << 22)
 
   /// Every mistake with its name, for command lines and reports, the short names first.
   package static let named: [(name: String, bug: PlantedBugs)] = {
@@ -93,6 +99,7 @@ package struct PlantedBugs: OptionSet, Hashable, Sendable {
       ("members-not-stored", .membersNotStored), ("letter-forgotten", .letterForgotten),
       ("early-mirror-confirm", .earlyMirrorConfirm),
       ("expiry-lost", .expiryLost), ("acks-not-stored", .acksNotStored),
+      ("early-recovery", .earlyRecovery), ("no-pause", .noPause), ("stays-blocked", .staysBlocked),
     ]
     let ofRaft = PlantedRaftBugs.named.map {
       (name: $0.name, bug: Self(rawValue: UInt64($0.bug.rawValue)))

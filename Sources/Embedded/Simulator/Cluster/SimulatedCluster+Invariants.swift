@@ -84,6 +84,7 @@ extension SimulatedCluster {
     checkHomes()
     tellBroken()
     compareMirrors()
+    calm.sample(isCalm: isCalm, at: executor.now)
     let interval = Duration.seconds(settings.isSparse && mirrors == nil ? 4 : 1)
     executor.schedule(at: executor.now + interval) { [self] in lookAtAll() }
   }

@@ -11,14 +11,26 @@ extension SimulatedCluster {
       && other.peers[Int(first.rawValue)].connection != nil
   }
 
+  /// Whether all nodes are connected to each other, except those that were killed forever.
+  var isFullyConnected: Bool {
+    let survivors = ids.filter { host($0).isUp || !permanentTargets.contains($0) }
+    return survivors.allSatisfy { node in
+      survivors.allSatisfy { $0 == node || areConnected(node, $0) }
+    }
+  }
+
   /// `input` is nil after a boot.
   func inspectMirrors(of host: SimulatedNode, after input: NodeInput?) {
     guard let mirrors, let process = host.process else { return }
     let now = executor.now
     if case .peerConnected(let name)? = input, let peer = node(named: name) {
-      mirrors.failures.record(.connected(to: peer.id), on: host.id, at: now)
+      mirrors.setConnected(true, to: peer.id, on: host.id, at: now)
     } else if case .peerLost(let name)? = input, let peer = node(named: name) {
-      mirrors.failures.record(.lost(peer: peer.id), on: host.id, at: now)
+      mirrors.setConnected(false, to: peer.id, on: host.id, at: now)
+    } else if case .disk(.synced)? = input, process.ask({ $0.isJournalSynced }) {
+      mirrors.noteSynced(host.id, at: now)
+    } else if case .control(_, .shutDown)? = input {
+      mirrors.failures.record(.shutDown, on: host.id, at: now)
     }
     mirrors.observe(process, on: host.id, at: now)
     reportMirrorViolations()
@@ -34,8 +46,9 @@ extension SimulatedCluster {
   /// Runs the checks that need the whole history.
   func concludeMirrors(with history: History) -> LossAttribution {
     guard let mirrors else { return LossAttribution() }
-    let attribution = mirrors.conclude(history, isFinished: phase == .done, at: executor.now)
-    for violation in mirrors.takeViolations() { record(violation) }
+    let isFinished = phase == .done && isFullyConnected
+    let attribution = mirrors.conclude(history, isFinished: isFinished, at: executor.now)
+    for violation in mirrors.brokenRules + mirrors.takeViolations() { record(violation) }
     return attribution
   }
 

@@ -82,7 +82,7 @@ extension SimulatedCluster {
     network.silence(node, true)
     if host.isUp { end(host) }
     host.disk.losePower(&generator)
-    mirrors?.failures.record(.lostPower, on: node, at: executor.now)
+    mirrors?.losePower(on: node, at: executor.now)
     if node == settings.diskLoser { replaceDisk(of: host) }
     rollback?.restore(host, in: self)
   }
@@ -100,7 +100,7 @@ extension SimulatedCluster {
       dropped = host.disk.dropUnsynced()
     }
     host.diskHealth.notePowerLoss(droppedBytes: dropped)
-    mirrors?.failures.record(.lostPower, on: node, at: executor.now)
+    mirrors?.losePower(on: node, at: executor.now)
   }
 
   private func end(_ host: SimulatedNode) {
@@ -108,7 +108,7 @@ extension SimulatedCluster {
     host.tick = nil
     // What a faulty disk had not accepted yet is lost with the process, as with the power.
     if !host.diskHealth.isHealthy || host.hasIOError {
-      mirrors?.failures.record(.lostPower, on: host.id, at: executor.now)
+      mirrors?.losePower(on: host.id, at: executor.now)
     }
     host.end()
     invariants.forget(host.id)

@@ -35,6 +35,7 @@ final class SimulatedCluster {
   private(set) var violations: [Violation] = []
   var invariants = ClusterInvariants()
   var stepChecker = StepChecker()
+  var calm = CalmPeriods()
   /// The situations that the simulator itself brings about; nodes count their own.
   var reach = Situations()
   /// Nil without mirrored queues.

@@ -16,6 +16,9 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
   case oneMaster = "one master"
   case enqueuedOnce = "enqueued once"
   case matchingAck = "matching ack"
+  case minorityPause = "minority pause"
+  case automaticSync = "automatic sync"
+  case recoveryOrder = "recovery order"
 
   // The steps of one Raft member; see `MemberChecker`.
   case monotonicState = "monotonic terms and commits"
@@ -57,7 +60,7 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
   package var isAboutMirroring: Bool {
     switch self {
     case .equalMirrors, .emptyJoin, .promotion, .oneMaster, .enqueuedOnce, .matchingAck,
-      .durableMirror, .inheritance:
+      .minorityPause, .automaticSync, .recoveryOrder, .durableMirror, .inheritance:
       true
     default: false
     }
@@ -85,6 +88,9 @@ package enum Invariant: String, Hashable, Sendable, CaseIterable {
     case .enqueuedOnce:
       "A master enqueues a publish at most once, and some master enqueues every confirmed one"
     case .matchingAck: "An ack removes only a message that a consumer has acknowledged"
+    case .minorityPause: "Under pause_minority, a node that loses its majority stops its replicas"
+    case .automaticSync: "Under automatic sync, a master synchronises each new mirror at once"
+    case .recoveryOrder: "A restarted replica waits for the nodes that may have outlived it"
     case .monotonicState:
       "A member's term and commit index never decrease, nor do the terms in its log"
     case .singleVote: "A member votes for one candidate per term, across restarts"

@@ -12,6 +12,7 @@ struct ClientRecord: Sendable {
     var confirmedAt: Instant
   }
 
+  /// Includes the publishes whose confirm came after their deadline.
   private(set) var confirmed: [MessageID: Publish] = [:]
   private(set) var delivered: Set<MessageID> = []
   /// When a consumer first acknowledged or discarded a message.
@@ -25,6 +26,9 @@ struct ClientRecord: Sendable {
   init(_ history: History) {
     var open: [OperationID: Publish] = [:]
     var unsettled: [SessionID: [Receipt]] = [:]
+    var nodes: [SessionID: NodeID] = [:]
+    var unanswered: [SessionID: [Written]] = [:]
+    var returned: Set<MessageID> = []
     for event in history.events {
       switch event.event {
       case .invoked(let invocation):
@@ -34,10 +38,18 @@ struct ClientRecord: Sendable {
           message: message, queue: invocation.queue,
           node: history.header.clients[Int(invocation.client.rawValue)].node, invokedAt: event.at,
           confirmedAt: event.at)
+      case .sessionOpened(let opening): nodes[opening.session] = opening.node
+      case .written(let written) where written.sequence > 0:
+        if let node = nodes[written.session] { open[written.operation]?.node = node }
+        unanswered[written.session, default: []].append(written)
+      case .returned(_, let message): returned.insert(message)
+      case .answered(let answer):
+        for written in unanswered[answer.session, default: []].take(coveredBy: answer) {
+          guard let publish = open.removeValue(forKey: written.operation) else { continue }
+          if answer.positive, !returned.contains(publish.message) { confirm(publish, at: event.at) }
+        }
       case .completed(let operation, .ok(.confirmed)):
-        guard var publish = open.removeValue(forKey: operation) else { continue }
-        publish.confirmedAt = event.at
-        confirmed[publish.message] = publish
+        if let publish = open.removeValue(forKey: operation) { confirm(publish, at: event.at) }
       case .completed(_, .ok(.message(let receipt))):
         delivered.insert(receipt.message)
         unsettled[receipt.session, default: []].append(receipt)
@@ -51,6 +63,12 @@ struct ClientRecord: Sendable {
       default: break
       }
     }
+  }
+
+  private mutating func confirm(_ publish: Publish, at now: Instant) {
+    var publish = publish
+    publish.confirmedAt = now
+    confirmed[publish.message] = publish
   }
 
   /// Returns the deliveries that stay unsettled.
@@ -68,5 +86,16 @@ struct ClientRecord: Sendable {
       }
     }
     return remaining
+  }
+}
+
+extension [Written] {
+  /// Removes and returns the publishes that an ack or nack answers.
+  fileprivate mutating func take(coveredBy answer: ConfirmAnswer) -> [Written] {
+    let end = answer.sequence == 0 ? count : firstPlace { $0.sequence <= answer.sequence }
+    let start = answer.multiple ? 0 : Swift.min(end, firstPlace { $0.sequence < answer.sequence })
+    let covered = Array(self[start..<end])
+    removeSubrange(start..<end)
+    return covered
   }
 }

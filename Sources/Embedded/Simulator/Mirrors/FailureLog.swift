@@ -6,7 +6,11 @@ struct FailureLog: Sendable {
   enum Kind: Hashable, Sendable {
     case booted
     case ended
+    /// It was asked to shut down gracefully.
+    case shutDown
     case lostPower
+    /// The writes since this time may not have reached the disk.
+    case lostWrites(since: Instant)
     case lostDisk
     case connected(to: NodeID)
     case lost(peer: NodeID)
@@ -15,6 +19,8 @@ struct FailureLog: Sendable {
     /// From now on the node mirrors with the peer, and its channels wait for the peer's confirms.
     case joined(peer: NodeID)
     case left(peer: NodeID)
+    /// It was given another mirroring policy.
+    case changedPolicy
   }
 
   private var entries: [(at: Instant, node: NodeID, kind: Kind)] = []
@@ -25,6 +31,37 @@ struct FailureLog: Sendable {
 
   func happened(_ kind: Kind, on node: NodeID, from start: Instant, until end: Instant) -> Bool {
     entries.contains { $0.at >= start && $0.at <= end && $0.node == node && $0.kind == kind }
+  }
+
+  /// Whether a crash or a power loss until `end` may have undone a write of `node`.
+  func mayHaveLostWrite(on node: NodeID, madeAt time: Instant, until end: Instant) -> Bool {
+    entries.contains { entry in
+      guard entry.node == node, case .lostWrites(let since) = entry.kind else { return false }
+      return since <= time && time <= entry.at && entry.at <= end
+    }
+  }
+
+  /// Whether a running mirror may have missed a change of its master's view between these times.
+  /// The end of one process is no reason: the other mirrors follow the one that is promoted.
+  func mayHaveExcludedMirror(from start: Instant, until end: Instant) -> Bool {
+    if wasDisrupted(from: start, until: end) { return true }
+    var ends = 0
+    for entry in entries where entry.at <= end {
+      switch entry.kind {
+      case .changedPolicy: return true
+      case .joined where entry.at > start: return true
+      case .ended where entry.at >= start: ends += 1
+      default: break
+      }
+    }
+    return ends > 1
+  }
+
+  /// Whether all of `nodes` mirrored with each other from `start` to `end`.
+  func wereJoined(_ nodes: [NodeID], from start: Instant, until end: Instant) -> Bool {
+    nodes.allSatisfy { node in
+      nodes.allSatisfy { $0 == node || joinTime(of: $0, on: node, start: start, end: end) != nil }
+    }
   }
 
   /// Whether `observer` had reason not to wait for `peer` at some time from `start` to `end`: it

@@ -5,35 +5,44 @@ package import Operations
 ///
 /// It follows the succession of masters back from the last one, to the first that lacked the
 /// message, and asks whether the algorithm allowed that replica to lack it. A replica that the
-/// confirm had to wait for has no excuse.
+/// confirm had to wait for has no excuse, and neither has any loss in a run whose nodes broke a
+/// rule of the algorithm.
 package struct LossAttribution: Sendable {
   var lineages: [QueueID: MasterLineage] = [:]
   var failures = FailureLog()
   var clients = ClientRecord()
   /// How long a channel may take to learn of a new mirror.
   var detectionTime = Duration.zero
+  var nodes: [NodeID] = []
+  /// Whether a node broke a rule on which the causes depend; see `SuccessionRules`.
+  var hasBrokenRule = false
   var isAutohealing = false
+  /// The queues whose policy has always said `ha-promote-on-shutdown: when-synced`.
+  var keepingMasterOnShutdown: [QueueID] = []
   var acknowledgesAutomatically = false
-  /// The queues that dead-letter what they drop.
-  var deadLettering: [QueueID] = []
+  /// For each queue that dead-letters what it drops, the target.
+  var deadLetterTargets: [QueueID: QueueID] = [:]
 
   /// Nil if nothing that mirrored queues allow explains the loss.
   package func cause(ofLosing message: MessageID, from queue: QueueID) -> LossCause? {
-    guard let lineage = lineages[queue], let publish = clients.confirmed[message],
+    guard !hasBrokenRule, let lineage = lineages[queue], let publish = clients.confirmed[message],
       let enqueue = lineage.enqueues[message]
     else { return nil }
-    if lineage.removed[message] != nil {
+    if let removedAt = lineage.removed[message] {
       if acknowledgesAutomatically { return .automaticAck }
-      return deadLettering.contains(queue) ? .deadLettering : nil
+      return mayLoseDeadLetter(from: queue, at: removedAt) ? .deadLettering : nil
     }
     let chain = lineage.survivors
     let survivors = chain.map { lineage.terms[$0] }
-    guard let holder = survivors.firstIndex(where: { $0.held.contains(message) }) else {
+    guard let holder = survivors.firstIndex(where: { $0.held[message] != nil }) else {
       return cause(ofAbandoning: message, in: lineage)
     }
     guard holder > 0 else { return nil }
     let (master, successor) = (survivors[holder], survivors[holder - 1])
     if let mirror = successor.mirror {
+      if keepingMasterOnShutdown.contains(queue), forbids(successor, afterShutdownOf: master) {
+        return nil
+      }
       return cause(ofPromoting: mirror, to: successor, after: master, publish, enqueue)
     }
     let wasEnqueuer = enqueue.term == chain[holder]
@@ -41,10 +50,31 @@ package struct LossAttribution: Sendable {
       ?? cause(ofAbandoning: message, in: lineage)
   }
 
+  /// A dead letter is lost on its way if a node or link fails, or with a master of its target.
+  private func mayLoseDeadLetter(from queue: QueueID, at time: Instant) -> Bool {
+    guard let target = deadLetterTargets[queue] else { return false }
+    let start = max(clients.loadStartedAt, time + (Duration.zero - detectionTime))
+    guard let terms = lineages[target]?.terms else { return true }
+    return terms.dropFirst().contains { $0.startedAt >= start }
+      || !failures.wereJoined(nodes, from: start, until: time + detectionTime)
+  }
+
+  /// A master that shuts down without a synchronised mirror drops its mirrors, unless it is cut off
+  /// from them.
+  private func forbids(
+    _ successor: MasterLineage.Term, afterShutdownOf master: MasterLineage.Term
+  ) -> Bool {
+    guard successor.wasPromoted, !master.hasSynchronisedMirror, let end = master.endedAt else {
+      return false
+    }
+    return failures.happened(.shutDown, on: master.node, from: end, until: end)
+      && !failures.wasDisrupted(from: end, until: successor.startedAt)
+  }
+
   /// The message was on masters that have no successor.
   private func cause(ofAbandoning message: MessageID, in lineage: MasterLineage) -> LossCause? {
     let (terms, chain) = (lineage.terms, lineage.survivors)
-    let abandoned = terms.indices.filter { !chain.contains($0) && terms[$0].held.contains(message) }
+    let abandoned = terms.indices.filter { !chain.contains($0) && terms[$0].held[message] != nil }
     let isExcused = abandoned.contains { index in
       guard let fork = lineage.fork(of: index) else { return false }
       return mayFork(fork.origin, into: fork.branches)
@@ -62,7 +92,8 @@ package struct LossAttribution: Sendable {
     let starts = branches.map(\.startedAt)
     guard let first = starts.min(), let last = starts.max() else { return false }
     let start = min(first, origin.endedAt ?? first) + (Duration.zero - detectionTime)
-    return failures.wasDisrupted(from: start, until: last)
+    let involved = [origin.node] + branches.map(\.node)
+    return failures.wasDisrupted(among: involved, from: start, until: last)
       || branches.contains { $0.wasPromoted && failures.hadUnknownPeer($0.node, at: $0.startedAt) }
   }
 
@@ -81,6 +112,7 @@ package struct LossAttribution: Sendable {
     if !mirror.isSynchronised {
       if let purgedAt = mirror.purgedAt, purgedAt >= enqueue.at { return .interruptedSync }
       if enqueue.at <= mirror.joinedAt {
+        if let former = mirror.discarded, !mayDiscard(former) { return nil }
         return mirror.hasRejoined ? .rollingRestart : .unsynchronisedPromotion
       }
     }
@@ -98,6 +130,12 @@ package struct LossAttribution: Sendable {
     }
     let isNew = mirror.joinedAt > recently || hasJustMet
     return isNew && publish.node != master.node ? .mirrorNotReady : nil
+  }
+
+  /// Whether a running, synchronised mirror had a reason to discard its messages.
+  private func mayDiscard(_ lifetime: ClosedRange<Instant>) -> Bool {
+    let start = max(lifetime.lowerBound, lifetime.upperBound + (Duration.zero - detectionTime))
+    return failures.mayHaveExcludedMirror(from: start, until: lifetime.upperBound)
   }
 
   /// Whether a partition let the publish be confirmed without the mirror.
@@ -133,7 +171,9 @@ package struct LossAttribution: Sendable {
     let (node, start, end) = (master.node, master.startedAt, successor.startedAt)
     if master.wasDiscarded, isAutohealing { return .splitBrain }
     if failures.happened(.lostDisk, on: node, from: start, until: end) { return .singleSurvivor }
-    guard failures.happened(.lostPower, on: node, from: start, until: end) else { return nil }
+    guard let storedAt = master.held[publish.message],
+      failures.mayHaveLostWrite(on: node, madeAt: storedAt, until: end)
+    else { return nil }
     // Other replicas confirmed the message before this one had synced it, and then failed too.
     let isCutOff = failures.isCutOff(
       node, from: publish.node, start: publish.invokedAt, end: publish.confirmedAt)

@@ -14,6 +14,15 @@ struct MasterLineage: Sendable {
     var isSynchronised = false
     /// The master that it follows, and since when.
     var master: (node: NodeID, since: Instant)?
+    /// The lifetime of the node's previous mirror, if that discarded its messages while it was
+    /// running and synchronised.
+    var discarded: ClosedRange<Instant>?
+  }
+
+  /// The members of a replica's view, and since when.
+  struct StoredView: Sendable {
+    var members: [NodeID]
+    var since: Instant
   }
 
   /// The time in which one replica was master without interruption.
@@ -22,14 +31,20 @@ struct MasterLineage: Sendable {
     var startedAt: Instant
     var endedAt: Instant?
     var wasDiscarded = false
+    /// When its node discarded its messages, during the term or after it.
+    var discardedAt: Instant?
+    /// Whether it had a synchronised mirror at its last step.
+    var hasSynchronisedMirror = false
+    /// The last view of a replica that became master from its disk.
+    var recoveredView: StoredView?
     /// Whether it began with a promotion rather than a declaration or a restart.
     var wasPromoted: Bool
     /// The index of the term that it succeeded.
     var parent: Int?
     /// The mirror that it was before; nil for a new queue and for a master that restarted.
     var mirror: Mirror?
-    /// Every message that it inherited or enqueued.
-    var held: Set<MessageID>
+    /// Every message that it inherited or enqueued, and when.
+    var held: [MessageID: Instant]
   }
 
   /// How a message first entered the queue.
@@ -47,6 +62,8 @@ struct MasterLineage: Sendable {
   private var mirrors: [NodeID: Mirror] = [:]
   private var openTerms: [NodeID: Int] = [:]
   private var formerHosts: Set<NodeID> = []
+  private var storedViews: [NodeID: StoredView] = [:]
+  private var discardedMirrors: [NodeID: ClosedRange<Instant>] = [:]
 
   func isMaster(_ node: NodeID) -> Bool { openTerms[node] != nil }
 
@@ -64,15 +81,26 @@ struct MasterLineage: Sendable {
     return (terms[origin], branches.map { terms[$0] })
   }
 
-  private func ancestry(of term: Int?) -> [Int] {
+  func ancestry(of term: Int?) -> [Int] {
     guard let term else { return [] }
     return Array(sequence(first: term) { terms[$0].parent })
   }
 
   mutating func join(_ node: NodeID, at now: Instant) {
-    endTerm(of: node, at: now, isDiscarded: true)
+    discard(node, wasRunning: false, at: now)
     let isFirst = formerHosts.insert(node).inserted
-    mirrors[node] = Mirror(joinedAt: now, hasRejoined: !isFirst)
+    mirrors[node] = Mirror(
+      joinedAt: now, hasRejoined: !isFirst, discarded: discardedMirrors.removeValue(forKey: node))
+  }
+
+  /// Takes the view of a replica that is running, or has stopped in this step.
+  mutating func store(_ view: ReplicaView, on node: NodeID, at now: Instant) {
+    if storedViews[node]?.members != view.members {
+      storedViews[node] = StoredView(members: view.members, since: now)
+    }
+    if let index = openTerms[node] {
+      terms[index].hasSynchronisedMirror = view.hasSynchronisedMirror
+    }
   }
 
   mutating func purge(_ node: NodeID, at now: Instant) { mirrors[node]?.purgedAt = now }
@@ -88,8 +116,14 @@ struct MasterLineage: Sendable {
     mirrors[node] = mirror
   }
 
-  mutating func discard(_ node: NodeID, at now: Instant) {
-    mirrors[node] = nil
+  mutating func discard(_ node: NodeID, wasRunning: Bool, at now: Instant) {
+    if let mirror = mirrors.removeValue(forKey: node), wasRunning, mirror.isSynchronised {
+      discardedMirrors[node] = mirror.joinedAt...now
+    }
+    storedViews[node] = nil
+    if let index = terms.lastIndex(where: { $0.node == node }), terms[index].discardedAt == nil {
+      terms[index].discardedAt = now
+    }
     endTerm(of: node, at: now, isDiscarded: true)
   }
 
@@ -97,6 +131,12 @@ struct MasterLineage: Sendable {
     guard let index = openTerms.removeValue(forKey: node) else { return }
     terms[index].endedAt = now
     terms[index].wasDiscarded = isDiscarded
+  }
+
+  /// A stopped replica becomes master with the messages on its disk.
+  mutating func recover(_ node: NodeID, holding messages: Set<MessageID>, at now: Instant) {
+    startTerm(on: node, holding: messages, wasSynchronised: nil, at: now)
+    terms[terms.count - 1].recoveredView = storedViews[node]
   }
 
   /// A replica becomes master with these messages; `wasSynchronised` is nil unless it is promoted.
@@ -114,12 +154,16 @@ struct MasterLineage: Sendable {
         ?? terms.lastIndex { $0.node == master.node }
     }
     // A classic queue that gets a policy has messages that no master was seen to enqueue.
-    for message in messages where enqueues[message] == nil {
-      enqueues[message] = Enqueue(term: terms.count, at: now, mirrors: [])
+    var held: [MessageID: Instant] = [:]
+    for message in messages {
+      held[message] = now
+      if enqueues[message] == nil {
+        enqueues[message] = Enqueue(term: terms.count, at: now, mirrors: [])
+      }
     }
     let term = Term(
       node: node, startedAt: now, wasPromoted: wasSynchronised != nil,
-      parent: parent ?? terms.indices.last, mirror: mirror, held: messages)
+      parent: parent ?? terms.indices.last, mirror: mirror, held: held)
     openTerms[node] = terms.count
     terms.append(term)
   }
@@ -133,7 +177,7 @@ struct MasterLineage: Sendable {
     if enqueues[message] == nil {
       enqueues[message] = Enqueue(term: index, at: now, mirrors: mirrors)
     }
-    return terms[index].held.insert(message).inserted || !terms[index].wasPromoted
+    return terms[index].held.updateValue(now, forKey: message) == nil || !terms[index].wasPromoted
   }
 
   mutating func remove(_ message: MessageID, at now: Instant) {

@@ -14,11 +14,21 @@ final class MirrorWatch {
   private var connectedSince: [[NodeID]: Instant] = [:]
   /// The peers with which each node mirrors.
   private var mirrorPeers: [NodeID: [NodeID]] = [:]
+  /// When each node last had all its writes on its disk.
+  private var syncedAt: [NodeID: Instant] = [:]
+  private var rules: SuccessionRules
+  private var keepingMasterOnShutdown: [QueueID]
 
   init(_ settings: SimulationSettings, nodes: [NodeID]) {
     self.settings = settings
     self.nodes = nodes
     reader = ReplicaReader(nodes: nodes, seed: settings.seed, fanOut: settings.fanOut)
+    rules = SuccessionRules(
+      nodeCount: nodes.count, pausesMinority: settings.partitionHandling == .pauseMinority,
+      syncingAutomatically: settings.mirroredQueues.filter { $0.mirroring.syncMode == .automatic }
+        .map(\.name))
+    keepingMasterOnShutdown =
+      settings.mirroredQueues.filter { $0.mirroring.promoteOnShutdown != .always }.map(\.id)
     queues = settings.mirroredQueues.map { queue in
       let isRepeating =
         settings.traffic.resendsUnconfirmed || settings.deadLetterQueues.contains(queue.id)
@@ -33,9 +43,27 @@ final class MirrorWatch {
     queues.indices.flatMap { queues[$0].takeViolations() }
   }
 
-  /// A policy that allows it may reach each node at any time from now on.
-  func allowUnsynchronisedPromotion() {
-    for index in queues.indices { queues[index].requiresSynchronisedMirror = false }
+  /// The policy may reach each node at any time from now on, so whatever it permits is allowed.
+  func allow(_ policy: Harness.Mirroring, at now: Instant) {
+    for index in queues.indices where policy.promoteOnFailure == .always {
+      queues[index].requiresSynchronisedMirror = false
+    }
+    if policy.promoteOnShutdown == .always { keepingMasterOnShutdown = [] }
+    if policy.syncMode != .automatic { rules.syncingAutomatically = [] }
+    for node in nodes { failures.record(.changedPolicy, on: node, at: now) }
+  }
+
+  /// The node has been told that its connection to a peer is established, or lost.
+  func setConnected(_ isConnected: Bool, to peer: NodeID, on node: NodeID, at now: Instant) {
+    failures.record(isConnected ? .connected(to: peer) : .lost(peer: peer), on: node, at: now)
+    rules.setConnected(isConnected, to: peer, on: node)
+  }
+
+  func noteSynced(_ node: NodeID, at now: Instant) { syncedAt[node] = now }
+
+  func losePower(on node: NodeID, at now: Instant) {
+    failures.record(.lostPower, on: node, at: now)
+    failures.record(.lostWrites(since: syncedAt[node] ?? .zero), on: node, at: now)
   }
 
   /// To be called after every step of a node.
@@ -46,6 +74,7 @@ final class MirrorWatch {
     guard process.ask({ $0.takeMirrorChanges() }) || !notices.isEmpty else { return }
     let reader = reader
     let reports = process.ask { $0.mirrorReports }
+    rules.checkPause(of: node, reports: reports, notices: notices, at: now)
     for index in queues.indices {
       let queue = queues[index].queue
       let name = queue.name
@@ -67,6 +96,7 @@ final class MirrorWatch {
       failures.record(isJoined ? .joined(peer: peer) : .left(peer: peer), on: node, at: now)
       if isJoined {
         mirrorPeers[node, default: []].append(peer)
+        rules.noteJoined(peers: mirrorPeers[node]?.count ?? 0, on: node)
       } else {
         mirrorPeers[node]?.removeAll { $0 == peer }
       }
@@ -75,7 +105,10 @@ final class MirrorWatch {
 
   func endProcess(on node: NodeID, at now: Instant) {
     failures.record(.ended, on: node, at: now)
+    // The journal holds writes back while a sync is under way.
+    failures.record(.lostWrites(since: syncedAt[node] ?? .zero), on: node, at: now)
     mirrorPeers[node] = nil
+    rules.endProcess(on: node)
     for index in queues.indices { queues[index].endProcess(on: node, at: now) }
   }
 
@@ -87,6 +120,9 @@ final class MirrorWatch {
       for second in nodes where first < second {
         checkMasters(first, second, areConnected: areConnected(first, second), at: now)
       }
+    }
+    for node in nodes where queues.contains(where: { $0.views[node]?.role == .master }) {
+      rules.checkSyncs(on: node, reports: process(node)?.ask { $0.mirrorReports } ?? [], at: now)
     }
     let limit = detectionTime
     for index in queues.indices {
@@ -126,12 +162,17 @@ final class MirrorWatch {
     }
   }
 
-  /// `isFinished` says that the run came to its end, and so that no partition should remain.
+  /// The broken rules of succession. They do not end a run, so that its losses can be counted.
+  var brokenRules: [Violation] { rules.violations }
+
+  /// `isFinished` says that the run came to its end with all its nodes connected, and so that no
+  /// partition should remain.
   func conclude(_ history: History, isFinished: Bool, at now: Instant) -> LossAttribution {
     let clients = ClientRecord(history)
     var attribution = LossAttribution(
-      failures: failures, clients: clients, detectionTime: detectionTime,
+      failures: failures, clients: clients, detectionTime: detectionTime, nodes: nodes,
       isAutohealing: settings.partitionHandling == .autoheal,
+      keepingMasterOnShutdown: keepingMasterOnShutdown,
       acknowledgesAutomatically: settings.traffic.acknowledgesAutomatically || clients.hasTaken)
     for index in queues.indices {
       let queue = queues[index].queue
@@ -140,8 +181,11 @@ final class MirrorWatch {
         against: clients, removesWithoutAck: drops || attribution.acknowledgesAutomatically)
       if isFinished { queues[index].checkMasters(on: nodes, startedBefore: now, at: now) }
       attribution.lineages[queue.id] = queues[index].lineage
-      if queue.options.deadLetters != nil { attribution.deadLettering.append(queue.id) }
+      attribution.deadLetterTargets[queue.id] = queue.options.deadLetters
+      rules.checkRecoveries(
+        of: queue.name, in: queues[index].lineage, failures: failures, detectionTime: detectionTime)
     }
+    attribution.hasBrokenRule = !rules.violations.isEmpty
     return attribution
   }
 }

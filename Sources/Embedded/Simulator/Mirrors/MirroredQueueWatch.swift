@@ -12,6 +12,9 @@ struct ReplicaView: Equatable {
   /// Oldest first.
   var mirrors: [NodeID] = []
   var isSynchronised = false
+  var hasSynchronisedMirror = false
+  /// The nodes that it must wait for after a restart.
+  var members: [NodeID] = []
 }
 
 /// What a replica did in a step.
@@ -76,6 +79,7 @@ struct MirroredQueueWatch {
       for case .removed(let message) in events { backlog[mirror]?.remove(message) }
     }
     backlogs[node] = backlog
+    let wasRunning = (views[node]?.role ?? .absent) != .absent
     for event in events {
       switch event {
       case .joined(let count):
@@ -96,9 +100,8 @@ struct MirroredQueueWatch {
         checkPromotion(of: node, among: candidates, synchronised: synchronised, at: now)
         lineage.startTerm(
           on: node, holding: inherited(), wasSynchronised: synchronised.contains(node), at: now)
-      case .recovered:
-        lineage.startTerm(on: node, holding: inherited(), wasSynchronised: nil, at: now)
-      case .discarded: lineage.discard(node, at: now)
+      case .recovered: lineage.recover(node, holding: inherited(), at: now)
+      case .discarded: lineage.discard(node, wasRunning: wasRunning, at: now)
       }
     }
     if view.role == .master, let previous = views[node], previous.role == .master {
@@ -112,6 +115,7 @@ struct MirroredQueueWatch {
     } else if !lineage.isMaster(node) {
       lineage.startTerm(on: node, holding: inherited(), wasSynchronised: nil, at: now)
     }
+    if wasRunning || view.role != .absent { lineage.store(view, on: node, at: now) }
     if view.role == .mirror {
       lineage.follow(view.master, on: node, isSynchronised: view.isSynchronised, at: now)
     }

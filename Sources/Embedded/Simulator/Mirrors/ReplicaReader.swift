@@ -18,14 +18,15 @@ struct ReplicaReader {
   }
 
   func view(of report: MirrorReport?, on node: NodeID) -> ReplicaView {
-    guard let report, report.role == .master || report.role == .mirror else {
-      return ReplicaView(role: .absent)
-    }
+    guard let report, report.role != .idle else { return ReplicaView(role: .absent) }
+    let members = report.members.compactMap { self.node(named: $0) }
+    if report.role == .stopped { return ReplicaView(role: .absent, members: members) }
     return ReplicaView(
       role: report.role == .master ? .master : .mirror,
       master: report.master.flatMap { self.node(named: $0) },
       mirrors: report.mirrors.compactMap { self.node(named: $0) },
-      isSynchronised: report.synchronised.contains { self.node(named: $0) == node })
+      isSynchronised: report.synchronised.contains { self.node(named: $0) == node },
+      hasSynchronisedMirror: !report.synchronised.isEmpty, members: members)
   }
 
   func event(of notice: MirrorNotice, in queue: QueueID) -> ReplicaEvent? {

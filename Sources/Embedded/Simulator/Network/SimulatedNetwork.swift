@@ -92,6 +92,9 @@ final class SimulatedNetwork {
   /// Forgets all that is under way.
   func clear() { for way in ways { way.clear() } }
 
+  /// Whether no fault cuts or slows any link.
+  var isUnimpaired: Bool { ways.allSatisfy(\.isUnimpaired) }
+
   /// Whether a node's host is off the network.
   func isSilent(_ node: NodeID) -> Bool { silent[Int(node.rawValue)] }
 

@@ -51,6 +51,9 @@ final class SimulatedWay {
 
   private var isStalled: Bool { cut != nil || isStarved }
 
+  /// Whether no fault cuts or slows it.
+  var isUnimpaired: Bool { !isStalled && conditions == nil }
+
   /// Sends a piece of so many bytes; `arrive` is called at the other end, or never.
   func send(_ bytes: Int, _ arrive: @escaping () -> Void) {
     if isSilent { return }

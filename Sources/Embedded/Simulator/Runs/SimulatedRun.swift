@@ -45,6 +45,8 @@ package struct SimulatedRun {
     package var duration: Duration
     /// What the nodes and the simulator counted.
     var reach = Situations()
+    /// Describes a publisher that was blocked without a reason; nil if none was.
+    package var blockedPublisher: String?
 
     /// The situations of the history and of the reach counters. Each call reads the history.
     package var situations: Situations {
@@ -88,9 +90,10 @@ package struct SimulatedRun {
         if case .event(let event) = signal, case .phase(let phase) = event.event {
           system.cluster.phase = phase
         }
-        if case .event(let event) = signal, case .fault(let fault) = event.event,
-          fault.name == FaultKind.killForever.rawValue
-        {
+        guard case .event(let event) = signal, case .fault(let fault) = event.event else { return }
+        // A fault may be over before the next sample.
+        system.cluster.calm.sample(isCalm: false, at: event.at)
+        if fault.name == FaultKind.killForever.rawValue {
           system.cluster.permanentTargets += fault.nodes
         }
       })
@@ -124,10 +127,14 @@ package struct SimulatedRun {
     if settings.computesDigest {
       digest = SHA256Digest.of(try history.encoded() + cluster.trace.digest.bytes).description
     }
-    return Outcome(
+    var outcome = Outcome(
       history: history, ending: ending, violations: cluster.violations, attribution: attribution,
       nodeLog: cluster.log, digest: digest,
       steps: cluster.trace.steps, duration: executor.now - .zero, reach: cluster.situations)
+    if case .success = ending, outcome.violations.isEmpty {
+      outcome.blockedPublisher = system.blockedPublisher(in: history, of: plan)
+    }
+    return outcome
   }
 }
 

@@ -73,7 +73,7 @@ extension SimulatedSystem: QueueAdministration {
   package func setMirroring(
     _ mirroring: Mirroring, of queues: [QueuePlan]
   ) async throws(SystemFailure) {
-    if mirroring.promoteOnFailure == .always { cluster.mirrors?.allowUnsynchronisedPromotion() }
+    cluster.mirrors?.allow(mirroring, at: executor.now)
     for queue in queues {
       guard let policy = Policy(of: queue, mirroring: mirroring) else { continue }
       _ = try await askAnyNode(.setPolicy(policy))

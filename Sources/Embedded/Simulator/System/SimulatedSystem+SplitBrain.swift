@@ -11,7 +11,7 @@ extension SimulatedSystem {
     guard settings.partitionHandling != .autoheal else { return }
     while !Task.isCancelled {
       await pause(.seconds(1))
-      guard cluster.phase > .load, isFullyConnected else { continue }
+      guard cluster.phase > .load, cluster.isFullyConnected else { continue }
       let losers = await losingSide()
       for node in losers {
         cluster.addLogLine("the operator restarts it to end a split brain", level: .info, of: node)
@@ -53,12 +53,5 @@ extension SimulatedSystem {
       if smallest.isEmpty || side.count < smallest.count { smallest = side }
     }
     return smallest
-  }
-
-  private var isFullyConnected: Bool {
-    let survivors = nodes.filter { cluster.host($0).isUp || !cluster.permanentTargets.contains($0) }
-    return survivors.allSatisfy { node in
-      survivors.allSatisfy { $0 == node || cluster.areConnected(node, $0) }
-    }
   }
 }
