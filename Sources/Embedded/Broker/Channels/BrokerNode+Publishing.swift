@@ -42,6 +42,7 @@ extension BrokerNode {
     _ message: BrokerMessage, _ sequence: UInt64?, to queue: UInt32, from session: Int
   ) {
     guard let link = sessions[session].link(to: queue) else { return }
+    observeRoute(of: message.body, to: queue)
     // A queue that never heard of the channel, and has no leader, will not take anything. Dead
     // letters wait for a leader: no publisher would send them again.
     let isLost =

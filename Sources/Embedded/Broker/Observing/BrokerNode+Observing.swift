@@ -88,6 +88,11 @@ extension BrokerNode {
     observedSteps.append(.classicCommand(group: hosted.homes[place].id, command, outcome))
   }
 
+  mutating func observeRoute(of body: [UInt8], to queue: UInt32) {
+    guard configuration.recordsSteps else { return }
+    observedSteps.append(.routed(group: queue, name: name(of: queue), body: body))
+  }
+
   mutating func observeConfirms(_ run: AppliedRun) {
     guard configuration.recordsSteps, hosted.replicas.place(of: run.queue) == nil else { return }
     let mirror = mirrored.place(of: run.queue)

@@ -24,6 +24,8 @@ package enum ObservedStep: Sendable {
   /// A mirror receives instructions from its master.
   case multicast(group: UInt32, [MirrorInstruction])
   case mirrorEvent(group: UInt32, MirrorEvent)
+  /// A channel, or the node for a dead letter, routes a message to a queue.
+  case routed(group: UInt32, name: String, body: [UInt8])
 }
 
 /// One input of a Raft member, its actions, and its state afterwards.
@@ -47,6 +49,8 @@ package struct QueueOutcome: Sendable {
   package var ready: Int
   package var unacked: Int
   package var deadLetters = 0
+  /// The number that the next enqueued message gets.
+  package var nextNumber: UInt64
   package var active: ConsumerID?
   package var isRefusing = false
   /// Classic queues: the effects that wait for the journal.
@@ -64,6 +68,7 @@ package struct QueueOutcome: Sendable {
     self.effects = effects
     ready = queue.readyCount
     unacked = queue.heldCount
+    nextNumber = queue.nextNumber
     deadLetters = queue.deadLetterCount
     active = queue.active
     isRefusing = queue.isRefusing
@@ -74,6 +79,7 @@ package struct QueueOutcome: Sendable {
     effects = output.effects
     ready = queue.readyCount
     unacked = queue.heldCount
+    nextNumber = queue.nextNumber
     active = queue.active
     deferred = output.held
     wasBuffered = queue.marksRedelivered

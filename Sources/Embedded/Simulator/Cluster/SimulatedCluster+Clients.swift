@@ -31,6 +31,7 @@ extension SimulatedCluster {
 
   /// A client sends bytes.
   func send(_ bytes: [UInt8], from client: SimulatedConnection) {
+    probe?(.clientWrote(bytes, client), self)
     let host = host(client.node)
     network.wayIn(to: host.id).send(Self.overhead + bytes.count) { [self] in
       guard client.isOpenAtNode, client.life == host.lives, host.isUp else {
@@ -88,7 +89,10 @@ extension SimulatedCluster {
   func send(_ bytes: ArraySlice<UInt8>, to link: ClientLink, of host: SimulatedNode) {
     guard let client = host.client(link) else { return }
     network.wayOut(of: host.id).send(Self.overhead + bytes.count) { [self] in
-      if client.isOpenAtClient { client.report(.bytes(Array(bytes))) }
+      if client.isOpenAtClient {
+        probe?(.clientRead(bytes, client), self)
+        client.report(.bytes(Array(bytes)))
+      }
       client.taken += bytes.count
       if client.taken >= Self.worthTelling { tellTaken(by: client, to: host) }
     }

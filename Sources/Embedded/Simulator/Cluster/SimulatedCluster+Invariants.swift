@@ -16,6 +16,8 @@ extension SimulatedCluster {
     for member in process.ask({ $0.members }) where invariants.isNews(member, of: host.id) {
       let sight = sight(of: member, on: host, withVoters: member.isLeader)
       let news = invariants.look(at: sight)
+      if news.isElection { mute(host) }
+      guard settings.checksInvariants else { continue }
       if member.isMetadata {
         invariants.noteDeletions { group in process.ask { $0.isDeleted(group) } }
       }
@@ -23,7 +25,6 @@ extension SimulatedCluster {
         checkDisks(of: member.group)
         invariants.lookForRivals(of: sight, among: members(of: member.group, except: host.id))
       }
-      if news.isElection { mute(host) }
       if news.isSnapshot { compareSnapshot(of: member.group, on: host) }
       compareContents(of: member, on: host)
     }
@@ -74,11 +75,14 @@ extension SimulatedCluster {
   }
 
   private func tellBroken() {
-    for (invariant, words) in invariants.takeBroken() { violate(words, against: invariant) }
+    for (invariant, words) in invariants.takeBroken() where settings.checksInvariants {
+      violate(words, against: invariant)
+    }
   }
 
   /// Looks at all nodes, and again a second later; four seconds in a sparse run without mirrors.
   func lookAtAll() {
+    guard settings.checksInvariants else { return }
     for group in invariants.groups { invariants.compareLogs(of: members(of: group)) }
     for node in ids { readLogs(of: host(node)) }
     checkHomes()

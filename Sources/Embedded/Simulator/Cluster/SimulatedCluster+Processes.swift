@@ -37,7 +37,8 @@ extension SimulatedCluster {
     configuration.logs = settings.logs
     configuration.memoryLimit = settings.memoryLimit
     configuration.planted = settings.planted
-    configuration.recordsSteps = settings.checksSteps || settings.observer != nil
+    configuration.waitsForHomes = !settings.repeatsRelease
+    configuration.recordsSteps = recordsSteps
     configuration.partitionHandling = settings.partitionHandling
     addLogLine("\(host.name) is listening on a simulated port", level: .info, of: host.id)
     setClock(of: host)
@@ -104,6 +105,7 @@ extension SimulatedCluster {
   }
 
   private func end(_ host: SimulatedNode) {
+    probe?(.stopping(host), self)
     if let tick = host.tick { executor.cancel(tick.timer) }
     host.tick = nil
     // What a faulty disk had not accepted yet is lost with the process, as with the power.

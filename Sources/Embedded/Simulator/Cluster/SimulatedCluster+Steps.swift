@@ -7,11 +7,10 @@ import Raft
 extension SimulatedCluster {
   /// Checks the steps that a node's Raft members and queues took in its last turn.
   func checkSteps(of host: SimulatedNode) {
-    guard settings.checksSteps || settings.observer != nil, let process = host.process else {
-      return
-    }
+    guard recordsSteps, let process = host.process else { return }
     for step in process.node.takeObservedSteps() {
       settings.observer?(step)
+      probe?(.step(step, host), self)
       guard settings.checksSteps else { continue }
       do throws(Breach) {
         try checkStorage(after: step, on: host)

@@ -36,6 +36,7 @@ final class SimulatedCluster {
   var invariants = ClusterInvariants()
   var stepChecker = StepChecker()
   var calm = CalmPeriods()
+  var probe: ClusterProbe?
   /// The situations that the simulator itself brings about; nodes count their own.
   var reach = Situations()
   /// Nil without mirrored queues.
@@ -75,7 +76,8 @@ final class SimulatedCluster {
     names = hosts.map(\.name)
     resets = Array(repeating: 0, count: settings.nodes + 1)
     generator = SeededGenerator(seed: settings.seed, stream: Self.stream)
-    mirrors = settings.mirroredQueues.isEmpty ? nil : MirrorWatch(settings, nodes: ids)
+    let watchesMirrors = settings.checksInvariants && !settings.mirroredQueues.isEmpty
+    mirrors = watchesMirrors ? MirrorWatch(settings, nodes: ids) : nil
     let faults = settings.environment
     disorder = faults.disturbsPeerMessages ? PeerDisorder(faults, seed: settings.seed) : nil
     rollback = faults.diskRollback.map { DiskRollback(of: $0) }
@@ -87,6 +89,8 @@ final class SimulatedCluster {
     guard let interval = settings.environment.backgroundInterval else { return }
     BackgroundClient(of: self, interval: interval).run()
   }
+
+  var recordsSteps: Bool { settings.checksSteps || settings.observer != nil || probe != nil }
 
   func host(_ node: NodeID) -> SimulatedNode { hosts[Int(node.rawValue)] }
 
@@ -143,6 +147,7 @@ final class SimulatedCluster {
     } else if !process.survives(input, at: reading, into: &actions) {
       violate("\(host.id) trapped: a precondition, an overflow or an index check failed")
       host.process = nil
+      guard settings.checksInvariants else { return kill(host.id) }
       host.end()
       return halt()
     }

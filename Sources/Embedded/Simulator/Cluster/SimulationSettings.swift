@@ -29,6 +29,8 @@ package struct SimulationSettings: Sendable {
   package var planted: PlantedBugs = []
   /// Whether each step of a Raft member or a queue is checked; see `Invariant.isStepCheck`.
   package var checksSteps = false
+  /// Whether invariants are checked. Without them a trap only kills its node, and the run goes on.
+  package var checksInvariants = true
   /// Is told every step of every Raft member and queue.
   package var observer: (@Sendable (ObservedStep) -> Void)?
   /// The plan's mirrored queues.
@@ -41,13 +43,16 @@ package struct SimulationSettings: Sendable {
   /// How the history numbers the messages of bound queues; nil without fan-out.
   let fanOut: FanOutCopies?
 
+  /// Whether the run must take the same steps as in earlier releases: a plan that one of them made,
+  /// or a seed of `stoat simulate`, whose digests are fixed.
+  let repeatsRelease: Bool
   let environment: EnvironmentFaults
   /// In bytes.
   var memoryLimit = Int.max
   /// Whether polls and periodic checks are rarer, to save CPU time.
   package let isSparse: Bool
   /// Whether a trap in a node's step is a violation instead of the end of the program.
-  var catchesTraps: Bool { checksSteps || !planted.isEmpty }
+  var catchesTraps: Bool { checksSteps || !checksInvariants || !planted.isEmpty }
   /// Whether the outcome has a digest.
   package var computesDigest = true
 
@@ -57,6 +62,7 @@ package struct SimulationSettings: Sendable {
     environment = EnvironmentFaults(plan)
     isSparse = options[.sparse] == 1
     seed = plan.seed
+    repeatsRelease = plan.generatorVersion < 3 || plan.schedule.name == TestPlan.drawnScheduleName
     checksSteps = plan.simulator?[.strict] == 1
     nodes = plan.cluster.nodes
     netTick = plan.cluster.netTick

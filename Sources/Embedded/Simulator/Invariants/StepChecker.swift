@@ -82,6 +82,7 @@ struct StepChecker {
       successions[group, default: SuccessionModel()].observe(event, on: node)
     // The cluster compares it with the node's disk.
     case .confirmed: break
+    case .routed: break
     }
   }
 
@@ -129,7 +130,7 @@ extension ObservedStep {
       .quorumCommand(let group, _, _, _), .snapshotTaken(let group, _, _),
       .restored(let group, _, _), .classicStarted(let group, _, _),
       .classicCommand(let group, _, _), .confirmed(let group, _, _), .multicast(let group, _),
-      .mirrorEvent(let group, _):
+      .mirrorEvent(let group, _), .routed(let group, _, _):
       group
     }
   }
@@ -139,6 +140,7 @@ extension ObservedStep {
     switch self {
     case .memberStarted, .replicaStarted, .classicStarted: "start"
     case .confirmed: "confirm"
+    case .routed: "routing"
     case .multicast, .mirrorEvent: "mirroring"
     case .member(_, let step): "term \(step.term.number)"
     case .quorumCommand(_, let index, let command, _):

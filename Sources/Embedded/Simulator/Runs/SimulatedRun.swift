@@ -16,6 +16,7 @@ import Workloads
 package struct SimulatedRun {
   private let plan: TestPlan
   private let settings: SimulationSettings
+  var probe: ClusterProbe?
 
   /// A run of `plan`; `settings` are those of its cluster unless others are given.
   package init(_ plan: TestPlan, settings: SimulationSettings? = nil) {
@@ -72,6 +73,7 @@ package struct SimulatedRun {
   package func run() throws -> Outcome {
     let executor = VirtualExecutor()
     let system = SimulatedSystem(settings, on: executor)
+    system.cluster.probe = probe
     let memory = MemorySink()
     var runner = RunExecutor(
       plan: plan, system: system, clock: VirtualClock(executor),
@@ -122,6 +124,7 @@ package struct SimulatedRun {
     let history = History(header: header, events: memory.events)
     let cluster = system.cluster
     defer { cluster.dismantle() }
+    probe?(.finished, cluster)
     let attribution = cluster.concludeMirrors(with: history)
     var digest = ""
     if settings.computesDigest {
@@ -131,7 +134,7 @@ package struct SimulatedRun {
       history: history, ending: ending, violations: cluster.violations, attribution: attribution,
       nodeLog: cluster.log, digest: digest,
       steps: cluster.trace.steps, duration: executor.now - .zero, reach: cluster.situations)
-    if case .success = ending, outcome.violations.isEmpty {
+    if case .success = ending, settings.checksInvariants, outcome.violations.isEmpty {
       outcome.blockedPublisher = system.blockedPublisher(in: history, of: plan)
     }
     return outcome
