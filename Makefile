@@ -96,6 +96,7 @@ soak: test-build
 	scripts/soak/simulator
 	scripts/soak/explore
 	scripts/soak/matrix
+	scripts/soak/oracle
 	scripts/soak/shrink
 	scripts/soak/nightly
 	scripts/soak/slurm

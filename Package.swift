@@ -539,6 +539,13 @@ let targets: [Target] = [
       "TestSupport",
     ]),
   tests(
+    "Tests/App/OracleTests",
+    [
+      "Environment", "Operations", "Harness", "Scenarios", "Running", "Workloads", "AMQP",
+      "AMQPServer", "Hosts", "Raft", "Mirroring", "Broker", "Simulator", "Judging", "Planning",
+      "Execution", "Generation",
+    ], optimized: true),
+  tests(
     "Tests/App/NightlyTests",
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Hosts",

@@ -46,6 +46,8 @@ package struct GenerationTarget: Sendable {
   package var nodes: Int?
   /// Drawn if nil.
   package var netTick: Duration?
+  /// Messages per second over all queues; drawn if nil.
+  package var rate: Int?
   /// The initial members of quorum queues, 0 for all nodes; drawn if nil.
   package var groupSize: Int?
   /// Values by full parameter name, for every workload that has the parameter.

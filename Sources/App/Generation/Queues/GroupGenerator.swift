@@ -61,6 +61,7 @@ struct GroupGenerator {
       // Traffic costs RabbitMQ far more CPU time than boots do, and bursts put it where faults are.
       rate /= 3
     }
+    rate = target.rate ?? rate
     let shares = (0..<count).map { _ in draws.logarithmic(1, 255) }
     let total = shares.reduce(0, +)
     var connections = limits.connections

@@ -1,0 +1,118 @@
+import Environment
+import Glibc
+import Harness
+import Hosts
+import Operations
+import Testing
+import Workloads
+
+@testable import Execution
+@testable import Planning
+@testable import Simulator
+
+@Suite struct OraclePropertyTests {
+  /// `scripts/soak/oracle` sets these.
+  private static let first = setting("STOAT_ORACLE_FIRST") ?? 1
+  private static let count = setting("STOAT_ORACLE_SEEDS") ?? usualCount
+  private static let jobs = setting("STOAT_ORACLE_JOBS") ?? 1
+  private static let usualCount: UInt64 = 300
+
+  private static func setting(_ name: String) -> UInt64? {
+    getenv(name).flatMap { UInt64(String(cString: $0)) }
+  }
+
+  private static func log(_ text: String) {
+    print(text)
+    fflush(nil)
+  }
+
+  private static func trial(seed: UInt64) throws -> OracleTrial {
+    let trial = try OracleTrial(DrawnRun(seed: seed))
+    if setting("STOAT_ORACLE_VERBOSE") == 1 { log(trial.description) }
+    return trial
+  }
+
+  @Test func theAccountAgreesWithTheOracle() async throws {
+    if Self.count == 1 { Self.log(DrawnRun(seed: Self.first).reproduction) }
+    let trials = try await withThrowingTaskGroup(of: [OracleTrial].self) { group in
+      for job in 0..<Self.jobs {
+        let seeds = stride(from: Self.first + job, to: Self.first + Self.count, by: Int(Self.jobs))
+        group.addTask {
+          try await onOwnThread { try seeds.map(Self.trial) }
+        }
+      }
+      return try await group.reduce(into: []) { $0 += $1 }.sorted { $0.seed < $1.seed }
+    }
+    for (place, trial) in trials.filter({ !$0.problems.isEmpty }).enumerated() {
+      let lines =
+        ["seed \(trial.seed) has \(trial.problems.count) problems"] + trial.problems.prefix(5)
+        + (place < 10 ? [DrawnRun(seed: trial.seed).reproduction] : [])
+      Issue.record("\(lines.joined(separator: "\n"))")
+    }
+    let useful = trials.filter(\.mustBeUseful)
+    let unknown = useful.filter { $0.doubt != nil }
+    print(Self.summary(of: trials, useful: useful.count, unknown: unknown))
+    guard Self.count >= Self.usualCount else { return }
+    #expect(unknown.count * 20 < useful.count, "5% or more of the honest runs are unknown")
+    for kind in AccountComparison.LossKind.allCases {
+      #expect(trials.count { $0.losses[kind] != nil } > 0, "no true loss \(kind.rawValue)")
+    }
+    let expected =
+      WorkloadCatalogue.all.map { $0.name } + QueueKind.defaults.map(\.rawValue) + [
+        "net tick 5", "net tick 60", "lowest rate", "high rate", "failover", "automatic acks",
+        "transient", "x-message-ttl", "x-max-length", "x-delivery-limit",
+      ]
+    #expect(Set(expected).subtracting(trials.flatMap(\.features)) == [])
+  }
+
+  @Test(arguments: [3, 4] as [UInt64]) func theProbeDoesNotChangeARun(seed: UInt64) async throws {
+    let digests = try await onOwnThread {
+      var spec = try DrawnRun(seed: seed).spec()
+      spec.system.plantedBugs = []
+      let probed = try OracleTrial.run(
+        spec, computesDigest: true, probe: RunRecord(seed: seed).observe)
+      return [probed.digest, try SimulatedRun(spec.plan).run().digest]
+    }
+    #expect(digests[0] == digests[1] && !digests[0].isEmpty)
+  }
+
+  private static func summary(of trials: [OracleTrial], useful: Int, unknown: [OracleTrial])
+    -> String
+  {
+    func line(_ name: String, _ counts: [Int]) -> String {
+      "  \(name): \(counts.reduce(0, +)) in \(counts.count) runs"
+    }
+    let confirmed = trials.reduce(0) { $0 + $1.confirmed }
+    let time = trials.reduce(Duration.zero) { $0 + $1.processorTime }.components.seconds
+    let slowest = trials.sorted { $0.processorTime > $1.processorTime }.prefix(5)
+      .map { "seed \($0.seed), \($0.processorTime.components.seconds) s" }
+    var lines = [
+      "\(trials.count) runs with \(confirmed) confirmed messages took \(time) s of CPU time",
+      "Slowest: \(slowest.joined(separator: "; "))", "True losses:",
+    ]
+    lines += AccountComparison.LossKind.allCases.map { kind in
+      line(kind.rawValue, trials.compactMap { $0.losses[kind] })
+    }
+    lines.append("True losses under an exception:")
+    let exceptions: [(String, AccountComparison.Exception)] =
+      Oracle.Removal.allCases.map { ("also due to go (\($0.rawValue))", .dueRemoval($0)) }
+      + [
+        ("routed by a changed binding", .changedBinding),
+        ("routed to a node that stopped", .stoppedNode), ("a fence", .fence),
+      ]
+    for (name, exception) in exceptions {
+      let counts = trials.compactMap { $0.exceptions[exception] }
+      if !counts.isEmpty { lines.append(line(name, counts)) }
+    }
+    let perMille = unknown.count * 1_000 / max(1, useful)
+    lines.append(
+      "Unknown: \(unknown.count) of \(useful) honest runs at 10 messages/s or more without "
+        + "automatic acks (\(perMille / 10).\(perMille % 10)%)")
+    let causes = Dictionary(grouping: unknown) { $0.doubt ?? "" }
+    for (cause, runs) in causes.sorted(by: { ($1.value.count, $0.key) < ($0.value.count, $1.key) })
+    {
+      lines.append("  \(runs.count): \(cause) (seeds \(runs.prefix(3).map(\.seed)))")
+    }
+    return lines.joined(separator: "\n")
+  }
+}
