@@ -26,6 +26,14 @@ struct LieTrial {
   var isDecisive = false
   /// `dropped-by-policy` of each queue that has this measure; only of attached runs.
   var dropped: [Int] = []
+  /// The IDs of the messages that the accounts call lost and unaccounted; not of attached runs.
+  var lost: Set<String> = []
+  var unaccounted: Set<String> = []
+  /// The messages that the liar confirmed and swallowed; only on one node of our own.
+  var trueLosses: Set<String> = []
+  var lateConfirms = 0
+  /// The publishes of the load.
+  var attempts = 0
   /// How the program ended; nil where it was not run as one.
   var ending: CommandResult.Ending?
   /// What it said, for the messages of tests.
@@ -80,7 +88,10 @@ struct LieTrial {
   ) async throws -> LieTrial {
     let endpoint = real.endpoint(of: NodeID(1))
     return try await LyingProxy.run(broker, before: endpoint.host, port: endpoint.port) { proxy in
-      try await judge(plan, on: LyingSystem(real, behind: [proxy]), kind, directory) { proxy.lies }
+      let system = LyingSystem(real, behind: [proxy])
+      var trial = try await judge(plan, on: system, kind, directory) { proxy.lies }
+      trial.trueLosses = Set(proxy.falselyConfirmed)
+      return trial
     }
   }
 
@@ -120,8 +131,14 @@ struct LieTrial {
       return result.run
     }
     let violated = run.queues.flatMap(\.findings).filter { $0.judgement == .violated }
+    let missing = run.queues.compactMap(\.account).flatMap(\.missing)
+    let open = missing.filter { if case .unaccounted = $0.placement { true } else { false } }
     return LieTrial(
-      lies: lies(), violated: Set(violated.map { $0.guarantee.rawValue }), ending: nil,
+      lies: lies(), violated: Set(violated.map { $0.guarantee.rawValue }),
+      lost: Set(missing.filter { $0.placement == .lost }.map(\.message.description)),
+      unaccounted: Set(open.map(\.message.description)),
+      lateConfirms: run.queues.reduce(0) { $0 + ($1.totals?.lateConfirms ?? 0) },
+      attempts: run.queues.reduce(0) { $0 + ($1.totals?.attempts ?? 0) }, ending: nil,
       words: "\(run.verdict) \(run.judgement.doubts)")
   }
 
@@ -161,6 +178,8 @@ struct LieSettings {
   var seed: UInt64 = 1
   /// The drain deadline on a cluster of our own.
   var drain = Duration.seconds(30)
+  /// The confirm deadline there; nil for the default.
+  var confirm: Duration?
   /// Further options of an attached run.
   var options: [String] = []
   var kinds: [QueueKind] = [.plain, .quorum]
@@ -182,6 +201,7 @@ struct LieSettings {
     options.load = .seconds(Self.load)
     // What is not empty by then never is.
     options.deadlines.drain = drain
+    if let confirm { options.deadlines.confirm = confirm }
     options.use(workload)
     for (name, value) in parameters { options.set(WorkloadSettings.Entry(name, value)) }
     var plan = options.plan()

@@ -127,6 +127,45 @@ import Testing
     #expect(report.measure(.repeats, of: QueueID(0)) == .count(0))
   }
 
+  /// Replicas lose messages, and some final reads end early. A true loss is a confirmed message
+  /// that some replica lacks.
+  @Test func theAccountNamesTheTrueLosses() throws {
+    var (lateLosses, openLosses) = (0, 0)
+    for seed in 0..<UInt64(2_000) {
+      var draws = SeededGenerator(seed: seed, stream: 3)
+      var model = StreamModel(messages: 1 + draws.index(of: 20), seed: seed)
+      model.remove(model.log.count / 2..<100, from: [0, 1])
+      var truth: Set<MessageID> = []
+      var isRead = true
+      for reader in [2, 3] {
+        let replica = model.log.filter {
+          $0.message == StreamModel.marker || draws.index(of: 8) > 0
+        }
+        truth.formUnion(Set(model.confirmed).subtracting(replica.map(\.message)))
+        let count = draws.index(of: 2) == 0 ? draws.index(of: replica.count) : replica.count
+        model.readers[reader].subscriptions = [Array(replica.prefix(count))]
+        if count < replica.count { isRead = false }
+      }
+      let report = model.check()
+      let account = try #require(report.accounts.first)
+      let lost = Set(account.missing.filter { $0.placement == .lost }.map(\.message))
+      let open = account.missing.filter {
+        if case .unaccounted = $0.placement { true } else { false }
+      }
+      #expect(account.confirmed == model.confirmed.count, "seed \(seed)")
+      #expect(lost.isSubset(of: truth), "seed \(seed)")
+      // What some reader received counts as delivered until a final read ends without it.
+      let received = isRead ? [] : model.readers.flatMap(\.entries).map(\.message)
+      let listed = lost.union(open.map(\.message))
+      #expect(truth.subtracting(received).isSubset(of: listed), "seed \(seed)")
+      #expect(truth.isEmpty || report.findings[0].judgement != .held, "seed \(seed)")
+      #expect(!isRead || open.isEmpty, "seed \(seed)")
+      lateLosses += lost.intersection(model.lateConfirms).count
+      openLosses += truth.intersection(open.map(\.message)).count
+    }
+    #expect(lateLosses > 20 && openLosses > 20)
+  }
+
   @Test func itAgreesWithBruteForce() {
     var counts: [Guarantee: Int] = [:]
     for seed in 0..<UInt64(10_000) {

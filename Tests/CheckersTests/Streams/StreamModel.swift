@@ -21,6 +21,8 @@ struct StreamModel {
   private static let queue = QueueID(0)
 
   var publishes: [(message: MessageID, outcome: Outcome)] = []
+  /// The publishes that timed out and were confirmed afterwards.
+  var lateConfirms: [MessageID] = []
   var log: [Entry] = []
   /// Two that follow the load, and one final read for each of the two nodes.
   var readers: [Reader] = []
@@ -29,10 +31,13 @@ struct StreamModel {
   /// The seconds at which all nodes lose power.
   var powerLosses: [Int] = []
   var resends = false
+  /// Whether a node is paused throughout, so that channels may store a publish twice.
+  private let isFaulted: Bool
 
-  /// A correct stream. With a seed it has failed publishes, duplicates, unused offsets and readers
-  /// that resume.
+  /// A correct stream. With a seed it has failed publishes, late confirms, duplicates, unused
+  /// offsets and readers that resume.
   init(messages: Int, seed: UInt64? = nil) {
+    isFaulted = seed != nil
     var draws = SeededGenerator(seed: seed ?? 0, stream: 1)
     func chance(_ odds: Int) -> Bool { seed != nil && draws.index(of: odds) == 0 }
     func append(_ message: MessageID, to log: inout [Entry]) {
@@ -45,6 +50,7 @@ struct StreamModel {
       publishes.append((message, outcome))
       if outcome.isConfirmed || (outcome == .info(.timeout) && chance(2)) {
         append(message, to: &log)
+        if !outcome.isConfirmed, chance(2) { lateConfirms.append(message) }
       }
       if chance(8), !log.isEmpty { append(log[draws.index(of: log.count)].message, to: &log) }
     }
@@ -56,6 +62,10 @@ struct StreamModel {
       readers.append(
         Reader(isFinal: isFinal, subscriptions: [Array(all.prefix(stop)), Array(resumed)]))
     }
+  }
+
+  var confirmed: [MessageID] {
+    publishes.filter { $0.outcome.isConfirmed || lateConfirms.contains($0.message) }.map(\.message)
   }
 
   mutating func remove(_ offsets: Range<Int>, from chosen: [Int] = [0, 1, 2, 3]) {
@@ -84,7 +94,9 @@ struct StreamModel {
       let id = OperationID(operations)
       operations += 1
       add(.invoked(Invocation(operation: id, client: client, queue: Self.queue, action: action)))
-      add(.written(Written(operation: id, session: SessionID(client.rawValue), sequence: 0)))
+      var sequence: UInt64 = 0
+      if case .publish(let message) = action { sequence = UInt64(message.sequence) + 1 }
+      add(.written(Written(operation: id, session: SessionID(client.rawValue), sequence: sequence)))
       add(.completed(id, outcome))
     }
     for client in clients {
@@ -92,6 +104,12 @@ struct StreamModel {
         .sessionOpened(
           SessionOpening(
             session: SessionID(client.id.rawValue), client: client.id, node: client.node)))
+    }
+    for stage in [FaultStage.began, .proved] where isFaulted {
+      add(
+        .fault(
+          FaultEvent(fault: FaultID(0), name: "pause", stage: stage, nodes: [NodeID(2)], detail: "")
+        ))
     }
     for (message, outcome) in publishes {
       perform(.publish(message), by: message.client, outcome)
@@ -104,6 +122,12 @@ struct StreamModel {
               fault: FaultID(UInt32(second)), name: "power-loss", stage: .proved,
               nodes: [NodeID(1), NodeID(2)], detail: "")))
       }
+    }
+    for message in lateConfirms {
+      let (session, sequence) = (SessionID(message.client.rawValue), UInt64(message.sequence) + 1)
+      add(
+        .answered(
+          ConfirmAnswer(session: session, sequence: sequence, multiple: false, positive: true)))
     }
     for (client, reader) in zip(UInt32(3)..., readers) {
       if client == 5 {
@@ -149,7 +173,6 @@ struct StreamModel {
   /// The violated guarantees of a stream without retention, by comparing all pairs.
   var bruteForce: Set<Guarantee> {
     let all = readers.flatMap(\.entries)
-    let confirmed = publishes.filter(\.outcome.isConfirmed).map(\.message)
     let possible =
       publishes.filter { $0.outcome != .fail(.returned) }.map(\.message) + [Self.marker]
     func first(_ message: MessageID) -> Int? {

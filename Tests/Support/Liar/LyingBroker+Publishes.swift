@@ -9,9 +9,13 @@ extension LyingBroker {
     if !queues.contains(key) { queues.append(key) }
     line.published += 1
     let number = line.published
-    if lies(.dropsConfirmed) {
-      return try line.tellClient(.ack(deliveryTag: number, multiple: false), channel: channel)
+    let isSwallowed = lies(.dropsConfirmed)
+    if isSwallowed { line.swallowed.append((number, content.properties.messageID ?? "")) }
+    if let first = line.swallowed.first, first.number + confirmLag == number {
+      falselyConfirmed.append(line.swallowed.removeFirst().id)
+      try line.tellClient(.ack(deliveryTag: first.number, multiple: false), channel: channel)
     }
+    if isSwallowed { return }
     var content = content
     if let other = queues.first(where: { $0 != key }), lies(.misroutes) {
       content.method = .publish(exchange: exchange, routingKey: other, mandatory: mandatory)

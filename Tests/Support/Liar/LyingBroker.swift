@@ -13,6 +13,10 @@ package struct LyingBroker {
   package let period: Int
   /// How often it has lied.
   package private(set) var lies = 0
+  /// The message IDs of the publishes that it has confirmed without handing them on.
+  package internal(set) var falselyConfirmed: [String] = []
+  /// How many further publishes of a connection such a confirm waits for.
+  package var confirmLag: UInt64 = 0
   private var opportunities = 0
   /// By connection, dense from zero; nil once it is gone.
   var lines: [LyingLine?] = []

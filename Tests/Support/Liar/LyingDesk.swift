@@ -32,6 +32,8 @@ final class LyingDesk: Sendable {
 
   var lies: Int { state.withLock { $0.broker.lies } }
 
+  var falselyConfirmed: [String] { state.withLock { $0.broker.falselyConfirmed } }
+
   func tell(_ lie: Lie?) { state.withLock { $0.broker.lie = lie } }
 
   func open() -> Connection {

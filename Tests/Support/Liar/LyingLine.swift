@@ -27,6 +27,8 @@ struct LyingLine {
   var forwarded: UInt64 = 0
   /// What the broker has not answered: its number, the client's, and the message.
   var unanswered: [(brokers: UInt64, clients: UInt64, content: Content)] = []
+  /// The swallowed publishes that are yet to be confirmed, by the client's number.
+  var swallowed: [(number: UInt64, id: String)] = []
   /// The last tag that the client was told.
   var lastTag: UInt64 = 0
   var held: [Held] = []

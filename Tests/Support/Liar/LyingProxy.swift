@@ -13,6 +13,9 @@ package struct LyingProxy: Sendable {
   /// How often it has lied so far.
   package var lies: Int { desk.lies }
 
+  /// The message IDs of the publishes that it has confirmed without handing them on.
+  package var falselyConfirmed: [String] { desk.falselyConfirmed }
+
   /// Changes the lie for all connections; nil makes the proxy honest.
   package func tell(_ lie: Lie?) { desk.tell(lie) }
 
