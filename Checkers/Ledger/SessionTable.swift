@@ -73,7 +73,7 @@ struct SessionTable: Sendable {
   var count: Int { sessions.count }
 
   subscript(place: Int) -> LedgerSession {
-    _read { yield sessions[place] }
+    @_transparent _read { yield sessions[place] }
     _modify { yield &sessions[place] }
   }
 

@@ -15,6 +15,19 @@ extension Rule {
     }
   }
 
+  /// Swift 6.3 can read a large value that a `_read` accessor yields after it has freed the
+  /// accessor's frame (swiftlang/swift#89836). A transparent accessor has no frame in any build.
+  static let readAccessors = Rule(
+    "A _read accessor is @_transparent",
+    samples: [
+      .bad("Sources/A/B.swift", "var a: B {\n  _read { yield b }\n}", line: 2),
+      .good("Sources/A/B.swift", "var a: B {\n  @_transparent _read { yield b }\n}"),
+    ]
+  ) { file in
+    file.places(of: "_read {").filter { !file.token($0 - 1).hasSuffix("_transparent") }
+      .map { (file.tokens[$0].line, "_read") }
+  }
+
   /// `!` after a value, a type or `as`.
   static let forceUnwraps = Rule(
     "No force unwrap, forced cast or implicitly unwrapped optional",

@@ -15,7 +15,7 @@ struct Clients: RandomAccessCollection, Sendable {
 
   /// Yields the client in place: a getter and setter would copy its buffers on every change.
   subscript(place: Int) -> Client {
-    _read { yield all[place] }
+    @_transparent _read { yield all[place] }
     _modify { yield &all[place] }
   }
 

@@ -15,7 +15,7 @@ struct Sessions: RandomAccessCollection, Sendable {
 
   /// Yields the session in place: a getter and setter would copy its buffers on every change.
   subscript(place: Int) -> ChannelSession {
-    _read { yield all[place] }
+    @_transparent _read { yield all[place] }
     _modify { yield &all[place] }
   }
 

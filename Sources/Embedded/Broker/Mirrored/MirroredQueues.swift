@@ -41,7 +41,7 @@ struct MirroredQueues: RandomAccessCollection, Sendable {
 
   /// Yields the queue in place: a getter and setter would copy its messages on every change.
   subscript(place: Int) -> MirroredQueue {
-    _read { yield all[place] }
+    @_transparent _read { yield all[place] }
     _modify { yield &all[place] }
   }
 
