@@ -111,6 +111,30 @@ import Testing
     #expect(text.contains("messages dropped from a full queue") && text.contains("with 320"))
   }
 
+  @Test func storedLateConfirmsStillVerify() async throws {
+    let fixture = ProjectFiles.root + "/Tests/Fixtures/rules-3.tar.gz"
+    try await expectRun("verify " + fixture, exits: 0)
+    #expect(try await expectRun("check " + fixture, exits: 0).contains("after the timeout 19"))
+  }
+
+  @Test func lateConfirmsOfRoutedMessagesAreRecorded() async throws {
+    try scenario(
+      "workload: {name: routing, set: {route-interval: 2s, bind-interval: 1h}}",
+      "traffic: {rate: 3, producers: 1, consumers: 1}", "tail: 3s",
+      "steps: [{at: 4s, fault: memory-alarm, target: n2}, {after: 25s, fault: heal}]")
+    let expectation = " --expect quorum:late-confirms>15 --net-tick 30s"
+    #expect(try await expectRun(Self.simulate + expectation, exits: 0).contains("quorum: valid"))
+  }
+
+  @Test func aNodeThatNeverReturnsDoesNotBlockTheWitness() async throws {
+    try scenario(
+      "queue-args: {x-message-ttl: 1000, x-overflow: reject-publish, x-dead-letter-exchange: dlx,",
+      "  x-dead-letter-strategy: at-least-once}", "tail: 6s",
+      "steps: [{at: 3s, fault: kill-forever, target: n3}]")
+    let text = try await expectRun(Self.simulate + " --expect quorum:unaccounted=0", exits: 0)
+    #expect(text.contains("messages expired") && text.contains("quorum: valid"))
+  }
+
   @Test func eachQueueOfAFanOutHasItsOwnWitness() async throws {
     try scenario(
       "workload: {name: fan-out, set: {hold: 500ms}}", "queue-args: {x-max-length: 5}", "load: 5s",
