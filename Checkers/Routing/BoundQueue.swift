@@ -110,7 +110,8 @@ struct BoundQueue: Sendable {
       guard let change = lastChange(of: binding, until: span.upperBound) else { return false }
       guard let end = change.end, end < span.lowerBound, !change.pending.contains(!change.isBound),
         change.node == message.node || stability.hasSpread(end, by: span.lowerBound),
-        !stability.mayUndo(change.start...max(change.start, end), by: span.upperBound)
+        stability.keepsBindings
+          || !stability.mayUndo(change.start...max(change.start, end), by: span.upperBound)
       else { return nil }
       if !change.isBound || isReplicated { return change.isBound }
       return survives(from: change.start, to: span.upperBound, stability) ? true : nil

@@ -32,6 +32,8 @@ struct ClusterStability: Sendable {
   private let partitionsStopNodes: Bool
   private let nodes: Int
   private let usesKhepri: Bool
+  /// The embedded broker commits a binding to a Raft log before it answers, and never undoes it.
+  let keepsBindings: Bool
   private var condition: ClusterCondition
   private var periods: [Disturbance] = []
   private var isDisturbed = false
@@ -49,6 +51,9 @@ struct ClusterStability: Sendable {
     partitionsStopNodes = plan.cluster.partitionHandling != .ignore
     condition = ClusterCondition(plan, nodes: header.nodes)
     usesKhepri = criteria.usesKhepri(on: header.system)
+    keepsBindings =
+      criteria.rules >= .account
+      && ["stoat-node", "simulated"].contains(SystemLabel(header.system).name)
   }
 
   var gone: [NodeID] { condition.faults.gone }

@@ -73,7 +73,8 @@ import Testing
   }
 
   private func report(
-    _ text: String, kind: QueueKind, version: String = "3.13.7", checker: any Checker.Type
+    _ text: String, kind: QueueKind, version: String = "3.13.7", system: String = "rabbitmq",
+    checker: any Checker.Type
   ) -> SuiteReport {
     let nodes = [NodeID(1), NodeID(2), NodeID(3)]
     var (script, state) = (Script(), NodeState())
@@ -84,7 +85,7 @@ import Testing
     for word in text.split(separator: " ") { script.step(word) }
     script.add(.phase(.done))
     let header = HistoryHeader(
-      name: "script", seed: 0, system: "rabbitmq " + version, originUnixNanoseconds: 0,
+      name: "script", seed: 0, system: "\(system) \(version)", originUnixNanoseconds: 0,
       nodes: nodes, queues: [QueueDescription(id: QueueID(0), name: "q.routing", kind: kind)],
       clients: [])
     return CheckerSuite.check(
@@ -135,6 +136,14 @@ import Testing
   ])
   func aDurableQueue(steps: String, violations: Int) {
     #expect(finding("durable \(steps) subscribe fence").violations == violations)
+  }
+
+  @Test(arguments: ["stoat-node", "simulated"])
+  func theEmbeddedBrokerKeepsABindingFromAPartition(system: String) {
+    let steps = "durable isolate bind heal wait publish subscribe fence"
+    let report = report(
+      steps, kind: .quorum, version: "1", system: system, checker: RoutingChecker.self)
+    #expect(report.findings[0].violations == 1)
   }
 
   @Test(arguments: [
