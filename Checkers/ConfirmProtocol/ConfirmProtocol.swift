@@ -23,6 +23,10 @@ package struct ConfirmProtocol: Checker {
     var highestAnswered: UInt64 = 0
     /// Lost before the run was done.
     var isLost = false
+    /// Whether a publish timed out. From then on its client may not recognise a returned message.
+    var hasTimedOut = false
+    /// Such returns, each of which lets the client record one acked publish as nacked.
+    var unknownReturns = 0
   }
   private struct OpenPublish: Sendable {
     var queue: Int
@@ -50,6 +54,7 @@ package struct ConfirmProtocol: Checker {
   }
 
   let index: HistoryIndex
+  private let rules: RulesVersion
   var vacuity: VacuityGuard
   var queues: [QueueState]
   private(set) var sessions: [Session?] = []
@@ -61,6 +66,7 @@ package struct ConfirmProtocol: Checker {
   /// A checker for one history.
   package init(header: HistoryHeader, criteria: Criteria) {
     index = HistoryIndex(header: header)
+    rules = criteria.rules
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { _ in
       QueueState(violations: ViolationLog(limit: criteria.witnessLimit))
@@ -151,12 +157,18 @@ package struct ConfirmProtocol: Checker {
       default: nil
       }
     if let answer = publish.answer {
-      if let claimed, claimed != answer { queues[publish.queue].contradictions += 1 }
+      guard let claimed, claimed != answer else { return }
+      if answer, let returns = sessions[place]?.unknownReturns, returns > 0 {
+        sessions[place]?.unknownReturns = returns - 1
+      } else {
+        queues[publish.queue].contradictions += 1
+      }
       return
     }
     let now = now
     let isLate = outcome == .info(.timeout)
     guard claimed != nil || isLate else { return }
+    if isLate { sessions[place]?.hasTimedOut = true }
     sessions[place]?.unanswered.update(publish.sequence) { entry in
       entry.claimed = claimed
       if isLate { entry.timedOutAt = now }
@@ -211,9 +223,15 @@ package struct ConfirmProtocol: Checker {
   private mutating func receiveReturn(
     _ id: SessionID, _ message: MessageID, at: Instant
   ) throws(CheckerFailure) {
-    guard let session = sessions[try place(of: id)] else { return }
+    let slot = try place(of: id)
+    guard let session = sessions[slot] else { return }
     queues[session.queue].returned += 1
-    if !session.unanswered.contains(message) {
+    let mayBeOverdue =
+      rules >= .account && message == .foreign && session.hasTimedOut
+      && session.unanswered.oldest != nil
+    if mayBeOverdue {
+      sessions[slot]?.unknownReturns += 1
+    } else if !session.unanswered.contains(message) {
       queues[session.queue].violations.add(
         Witness(
           message: message, from: at, to: at,

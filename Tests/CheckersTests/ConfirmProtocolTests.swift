@@ -184,6 +184,32 @@ import Testing
     #expect(try texts(1, [returned]).count == 1)
   }
 
+  /// A client no longer recognises the message of a publish that has timed out.
+  @Test(arguments: [(true, false, 0), (false, false, 1), (true, true, 1)])
+  func anUnknownReturnNeedsAnOverduePublish(timesOut: Bool, isAnswered: Bool, violations: Int) {
+    var story = Story()
+    let publish = story.begin()
+    if timesOut { story.end(publish, .info(.timeout)) }
+    if isAnswered { story.add(answer(1)) }
+    story.add(.returned(SessionID(0), .foreign))
+    if !isAnswered { story.add(answer(1)) }
+    #expect(story.check().finding(.confirmProtocol, of: QueueID(0))?.violations == violations)
+  }
+
+  @Test(arguments: [(true, "held"), (false, "unknown")])
+  func anUnknownReturnExplainsAnAckThatCountedAsANack(isReturned: Bool, judgement: String) {
+    var story = Story()
+    let (first, second, third) = (story.begin(), story.begin(), story.begin())
+    story.add(answer(1))
+    story.end(first, .ok(.confirmed))
+    story.end(second, .info(.timeout))
+    story.add(answer(2))
+    if isReturned { story.add(.returned(SessionID(0), .foreign)) }
+    story.add(answer(3))
+    story.end(third, .info(.nacked))
+    #expect(story.check().judgement(.confirmProtocol)?.name == judgement)
+  }
+
   @Test func answersAreMeasured() {
     let report = report(
       5, [answer(3, multiple: true), answer(4, positive: false), answer(5, positive: false)])
