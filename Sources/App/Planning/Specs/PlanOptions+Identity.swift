@@ -22,6 +22,10 @@ extension PlanOptions {
     plan.needsEveryFault = false
     plan.cluster.configuration.netTick = nil
     plan.deadlines = unscaledDeadlines
+    let timeouts = plan.consumerTimeouts
+    for (place, queue) in plan.queues.enumerated() where timeouts[queue.id] != nil {
+      plan.queues[place].claimed.removeAll { $0 == .exclusiveHold }
+    }
     let changes = scenario.requirements + requirementChanges
     for (place, queue) in plan.queues.enumerated() where queue.deadLettersAtMostOnce {
       let isAskedFor = changes.contains {
