@@ -1,5 +1,6 @@
 import Applications
 import CanonicalJSON
+import Environment
 import Harness
 @testable import Judging
 import Operations
@@ -28,6 +29,9 @@ import Testing
     result.run.queues[0].findings[0].exemptions = [
       ExemptionCount(.messageTTL, count: 2, hasEvidence: true)
     ]
+    result.run.queues[0].findings[2].witnesses[0].symptom = .noConfirms
+    let violation = SimulatorViolation(name: SimulatorViolation.blockedPublisher, detail: "on n1")
+    result.run.timeline.brokerEvents.append(BrokerRecord(at: .zero, violation.event))
     result.run.timeline.brokerCloses = [BrokerClose(code: 530, count: 14, text: "530 NOT_ALLOWED")]
     result.run.queues[0].measures += [
       Measure(.recovery(.heal, FaultID(1), node: NodeID(2)), queue: QueueID(0), .uninterrupted),
