@@ -35,7 +35,7 @@ enum Harm: String {
     let found: [Harm: Bool] = [
       .lost: !frames.confirmedByQuorum.isSubset(of: steps.applied),
       .unflagged: frames.unflagged.contains {
-        $0.value > 1 && steps.firstDeliveries[$0.key, default: 0] > 1
+        $0.value > 1 && steps.deliveredFirstTwice.contains($0.key)
       },
       .stuck: steps.last.contains { $0.value.messages > 0 && !steps.churned.contains($0.key) },
       .twoActive: steps.deliveriesToStandby > 100,
@@ -48,7 +48,9 @@ enum Harm: String {
 private struct ReplicaSteps {
   let body: MessageBody
   var applied: Set<MessageID> = []
-  var firstDeliveries: [MessageID: Int] = [:]
+  /// By queue, because a dead letter has another first delivery in its new queue.
+  var firstDeliveries: [UInt32: Set<MessageID>] = [:]
+  var deliveredFirstTwice: Set<MessageID> = []
   var deliveriesToStandby = 0
   /// The queues of churning clients, which delete them with their messages.
   var churned: Set<UInt32> = []
@@ -77,7 +79,9 @@ private struct ReplicaSteps {
       switch effect {
       case .deliver(let consumer, let delivery), .got(let consumer, let delivery?, _):
         if delivery.message.returns == 0 {
-          firstDeliveries[message(in: delivery.message.payload), default: 0] += 1
+          let id = message(in: delivery.message.payload)
+          let isNew = firstDeliveries[queue, default: []].insert(id).inserted
+          if !isNew { deliveredFirstTwice.insert(id) }
         }
         if consumer != outcome.active ?? consumer { deliveriesToStandby += 1 }
       default: break

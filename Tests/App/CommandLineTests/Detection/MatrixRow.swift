@@ -98,7 +98,7 @@ extension MatrixRow {
         ", {after: 2s, fault: kill, target: leader}, {after: 1s, fault: start, target: step 2}"
     case .deletedQueue: workload = "{name: queue-churn, set: {churn-interval: 200ms}}"
     case .transientQueue:
-      workload = "{name: routing, set: {hold: 1ms}}"
+      (kinds, workload) = ("classic,quorum", "{name: queue-churn, set: {durability: 1}}")
       steps += ", {after: 2s, fault: restart, target: n2}"
     // The row of `metadataPartition` has the same options.
     case .undoneDeclare: return nil
