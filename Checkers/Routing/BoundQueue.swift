@@ -49,6 +49,8 @@ struct BoundQueue: Sendable {
   private var changes = RoutingTable.bindings.map { _ in [Change]() }
   private var subscriptions: [Subscription] = []
   private var fences: [MessageID: Instant] = [:]
+  /// Each fence that the broker confirmed, from its publish to the confirm.
+  private(set) var confirmedFences: [(id: MessageID, span: ClosedRange<Instant>)] = []
 
   init(number: Int, home: NodeID) { (self.number, self.home) = (number, home) }
 
@@ -78,6 +80,8 @@ struct BoundQueue: Sendable {
       if let index = changes[binding].indices.last { changes[binding][index].end = now }
     case (.bind, .fail), (.unbind, .fail): _ = changes[binding].popLast()
     case (.fence, .invoke): fences[message] = now
+    case (.fence, .ok):
+      if let sent = fences[message] { confirmedFences.append((message, sent...max(sent, now))) }
     case (.fence, .returned), (.receive, _):
       received[message] = received[message] ?? now
       guard let sent = fences[message], last >= 0, subscriptions[last].isOpen else { break }
@@ -93,6 +97,9 @@ struct BoundQueue: Sendable {
     return isDurable
       || (subscriptions.last?.start ?? start < start && stability.hasRecovered(by: start))
   }
+
+  /// When a fence last came back.
+  var lastAudit: Instant? { subscriptions.compactMap { $0.audits.last?.done }.last }
 
   /// When the queue had certainly delivered a message that was published during `span`.
   func audit(after span: ClosedRange<Instant>) -> Instant? {

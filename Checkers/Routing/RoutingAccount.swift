@@ -39,6 +39,27 @@ struct RoutingAccount {
     for message in messages where !message.isReturned {
       if let end = message.end { place(message, during: message.start...max(message.start, end)) }
     }
+    for queue in queues { placeFences(of: queue) }
+  }
+
+  /// A fence is owed like any confirmed message. Those that are still on their way when another
+  /// ends the audit go when the client deletes its queue.
+  private mutating func placeFences(of queue: BoundQueue) {
+    let isReplicated = queue.isDurable && template.kind.usesMajority
+    for (id, span) in queue.confirmedFences where queue.received[id] == nil {
+      let audit = queue.audit(after: span)
+      if audit == nil, let last = queue.lastAudit, span.lowerBound <= last { continue }
+      let placement = outcome(
+        in: queue, since: span.lowerBound, audit: audit, isReplicated: isReplicated)
+      if case .dropped = placement { continue }
+      account.missing.append(.init(id, in: .bound(number: queue.number), placement))
+      guard placement == .lost, let audit, account.witnesses.count < witnessLimit else { continue }
+      let text =
+        "a message to \(queue.name(template)), published at \(span.lowerBound.text), "
+        + "was confirmed and never delivered"
+      account.witnesses.append(
+        Witness(message: .foreign, from: span.lowerBound, to: audit, text: WitnessText(text)))
+    }
   }
 
   private mutating func place(_ message: RoutedMessage, during span: ClosedRange<Instant>) {
@@ -95,18 +116,18 @@ struct RoutingAccount {
     let home: NodeID? = queue.isDurable && template.kind == .mirrored ? nil : queue.home
     return Candidate(
       queue: index, isBound: isBound, audit: audit,
-      ifRouted: outcome(in: queue, of: message, audit: audit, isReplicated: isReplicated),
+      ifRouted: outcome(in: queue, since: message.start, audit: audit, isReplicated: isReplicated),
       mayBeUnreachable: !isReplicated
         && stability.mayBeUnreachable(home, from: message.node, in: span))
   }
 
   private func outcome(
-    in queue: BoundQueue, of message: RoutedMessage, audit: Instant?, isReplicated: Bool
+    in queue: BoundQueue, since start: Instant, audit: Instant?, isReplicated: Bool
   ) -> Placement {
     let end = audit ?? Instant(nanoseconds: .max)
-    let later = stability.disturbances(in: message.start...max(message.start, end))
+    let later = stability.disturbances(in: start...max(start, end))
     if !queue.isDurable {
-      let hasEnded = audit == nil && !queue.owesAudit(since: message.start, stability)
+      let hasEnded = audit == nil && !queue.owesAudit(since: start, stability)
       if hasEnded || !later.isEmpty { return .dropped(.transientQueue) }
     } else if !isReplicated, later.contains(where: \.destroysData) {
       return .unaccounted(.possiblyDropped(.destroyedReplicas))

@@ -28,8 +28,8 @@ struct AccountComparison {
     /// The account takes one copy of a routed message for never routed, and its classic queue's
     /// node did stop while it held the copy.
     case stoppedNode
-    /// A fence, which a routing client sends to its own queue to audit it. Accounts omit fences.
-    case fence
+    /// A routing client sends fences to its own queue, and does not record their late confirms.
+    case lateFence
   }
 
   /// One message in one queue, as an account names it.
@@ -145,7 +145,9 @@ struct AccountComparison {
     for id: MessageID, _ publish: RunRecord.Publish, in queue: String,
     _ placement: QueueAccount.Placement?, _ isRouted: Bool
   ) -> Exception? {
-    if placement?.isDropped == true || (isRouted && placement == nil) {
+    var isBound = false
+    if case .bound? = key(of: id, in: queue)?.destination { isBound = true }
+    if placement?.isDropped == true || ((isRouted || isBound) && placement == nil) {
       let chain = sequence(first: queue) { oracle.deadLetterQueue(of: $0) }
       for link in chain {
         if let due = oracle.dueRemoval(of: id, publish, in: link) { return .dueRemoval(due) }
@@ -154,9 +156,7 @@ struct AccountComparison {
     if placement == .dropped(.unreachableQueue), oracle.trace(of: id, in: queue).wasOnStoppedNode {
       return .stoppedNode
     }
-    if placement == nil, !isRouted, case .bound? = key(of: id, in: queue)?.destination {
-      return .fence
-    }
+    if isBound, !isRouted, placement == nil, publish.isConfirmedLate { return .lateFence }
     guard isRouted, placement == nil else { return nil }
     // A change takes time to reach all nodes and their disks, and a fault can delay or undo it.
     let start = min(publish.sent, firstFault ?? publish.sent) + .seconds(-5)
@@ -181,7 +181,7 @@ struct AccountComparison {
   ) {
     let kind: LossKind =
       switch destination {
-      case .own where publish.confirmed ?? .zero > publish.sent + .seconds(20): .lateConfirm
+      case .own where publish.isConfirmedLate: .lateConfirm
       case .churned: .churned
       case .bound where !publish.message.exchange.isEmpty: .routed
       case .own, .bound: .other
@@ -211,6 +211,10 @@ extension QueueAccount.Placement {
   fileprivate var isDropped: Bool {
     if case .dropped = self { true } else { false }
   }
+}
+
+extension RunRecord.Publish {
+  fileprivate var isConfirmedLate: Bool { confirmed ?? .zero > sent + .seconds(20) }
 }
 
 extension RunRecord.Trace {

@@ -98,7 +98,8 @@ import Workloads
       Oracle.Removal.allCases.map { ("also due to go (\($0.rawValue))", .dueRemoval($0)) }
       + [
         ("routed by a changed binding", .changedBinding),
-        ("routed to a node that stopped", .stoppedNode), ("a fence", .fence),
+        ("routed to a node that stopped", .stoppedNode),
+        ("a fence with a late confirm", .lateFence),
       ]
     for (name, exception) in exceptions {
       let counts = trials.compactMap { $0.exceptions[exception] }

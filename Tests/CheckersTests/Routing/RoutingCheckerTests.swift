@@ -53,6 +53,12 @@ import Testing
       case "fence":
         record(.fence, .invoke, .ok, message: messages)
         record(.receive, .ok, message: messages)
+      case "lost-fence": record(.fence, .invoke, .ok, message: messages)
+      case "two-fences":
+        record(.fence, .invoke, .ok, message: messages)
+        record(.fence, .invoke, .ok, message: messages + 1)
+        record(.receive, .ok, message: messages)
+        messages += 1
       case "wait": now = now + .seconds(100)
       default:
         for stage in [FaultStage.began, .proved] {
@@ -136,6 +142,22 @@ import Testing
   ])
   func aDurableQueue(steps: String, violations: Int) {
     #expect(finding("durable \(steps) subscribe fence").violations == violations)
+  }
+
+  @Test(
+    arguments: [
+      ("durable subscribe lost-fence fence", .lost), ("subscribe lost-fence fence", .lost),
+      ("durable subscribe lost-fence", .unaccounted(.notDrained)),
+      ("subscribe fence lost-fence", .unaccounted(.notDrained)),
+      // The client deletes its queue when the first fence comes back.
+      ("durable subscribe two-fences", nil),
+      // A transient queue may have been replaced.
+      ("subscribe lost-fence kill start wait fence", nil),
+      ("subscribe lost-fence close subscribe fence", nil),
+    ] as [(String, QueueAccount.Placement?)])
+  func aConfirmedFenceIsOwed(steps: String, placement: QueueAccount.Placement?) throws {
+    let account = try #require(report(steps, kind: .quorum, checker: Ledger.self).accounts.first)
+    #expect(account.missing.map(\.placement) == [placement].compactMap(\.self))
   }
 
   @Test(arguments: ["stoat-node", "simulated"])
