@@ -52,12 +52,9 @@ struct ThreatsToValidity {
       return "**Only the wire is observed.** Stoat sees neither a message that never left the "
         + "application nor what a consumer did with one."
     }
-    let choices = run.queues.map {
-      run.groupSettings(of: $0.description) ?? run.setting("client choices") ?? ""
-    }
-    let moving = choices.count { $0.contains("failover") }
+    let moving = run.queues.count { run.failsOver($0.description) }
     if moving > 0 {
-      let clients = moving == choices.count ? "Clients" : "Some clients"
+      let clients = moving == run.queues.count ? "Clients" : "Some clients"
       return "**\(clients) fail over.** They move to the next node when their connection ends. A "
         + "load balancer may choose another node, or take longer."
     }

@@ -11,7 +11,6 @@ extension BrokerCrash {
   private static let nodeServices: Set<Substring> = ["ets", "dets", "mnesia", "persistent_term"]
 
   private var isOfChannel: Bool { process.hasPrefix("rabbit_channel:") }
-  var raisingFunction: Substring? { reason.firstMatch(of: #/ in (\w+:\S+)$/#)?.output.1 }
 
   /// Whether a correct broker can crash like this under faults. `report` is the whole log entry.
   func isExplainedByFaults(report: String, hasDamagedDisk: Bool) -> Bool {
@@ -33,7 +32,7 @@ extension BrokerCrash {
 
   /// The crash as a finding; nil unless it is in a quorum queue process or a channel.
   var signature: FindingSignature? {
-    let function: String? = isOfChannel ? raisingFunction.map { String($0) } : site(in: .quorum)
+    let function: String? = isOfChannel ? raisingFunction : site(in: .quorum)
     guard let function else { return nil }
     return FindingSignature(
       queueType: isOfChannel ? nil : .quorum, guarantee: Guarantee.cleanLogs.rawValue,

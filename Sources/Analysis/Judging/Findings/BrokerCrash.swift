@@ -7,8 +7,13 @@ package struct BrokerCrash: Hashable {
 
   /// The initial call or the name of the process: `rabbit_channel:init/1`.
   package var process: String
-  /// The exit reason, and the function that raised it if the report names it.
-  package var reason: String
+  /// The exit reason, shortened.
+  private var error = Self.unknown
+  /// The function that raised the error, if the report names it: `rabbit_fifo:apply/3`.
+  package private(set) var raisingFunction: String?
+
+  /// The exit reason, and the function that raised it.
+  package var reason: String { error + (raisingFunction.map { " in " + $0 } ?? "") }
 
   /// Nil unless the event is a crash in a log. It reads the detail, since results.json has no more.
   package init?(_ event: BrokerEvent) {
@@ -20,25 +25,23 @@ package struct BrokerCrash: Hashable {
     let name = text.firstMatch(of: #/CRASH REPORT Process ([^<\s]\S*)/#)?.output.1
     process = (call ?? name).map { String($0) } ?? Self.unknown
     let start = #/(?:exception [a-z]+|with reason|Fatal error): (.+)/#
-    let rest = text.firstMatch(of: start)?.output.1
-    reason = rest.map { Self.reason(in: String($0)) } ?? Self.unknown
+    if let rest = text.firstMatch(of: start)?.output.1 { readReason(in: String(rest)) }
   }
 
-  /// The text before the stack trace, and the top frame of that. A gen_server has the trace of the
-  /// original error inside its exit reason.
-  private static func reason(in text: String) -> String {
+  /// Reads the text before the stack trace, and the top frame of that. A gen_server has the trace
+  /// of the original error inside its exit reason.
+  private mutating func readReason(in text: String) {
     var term = text[...]
-    var site = ""
     if let frame = text.firstMatch(of: #/,\s*\[\{([a-z]\w*),\s*([a-z]\w*),\s*(\d+|\[)/#) {
       let (_, module, function, arity) = frame.output
       term = text[..<frame.range.lowerBound]
       if term.hasPrefix("{") { term = term.dropFirst() }
-      site = " in \(module):\(function)" + (arity == "[" ? "" : "/\(arity)")
+      raisingFunction = "\(module):\(function)" + (arity == "[" ? "" : "/\(arity)")
     } else if let frame = text.firstMatch(of: #/ in (?:function +)?(\w+:\S+\/\d+)/#) {
       term = text[..<frame.range.lowerBound]
-      site = " in \(frame.output.1)"
+      raisingFunction = String(frame.output.1)
     }
-    return Readable.shortened(String(term), to: 120) + site
+    error = Readable.shortened(String(term), to: 120)
   }
 
   /// The error before its stack trace, to two levels and three elements per level.
@@ -76,9 +79,9 @@ package struct BrokerCrash: Hashable {
 
   /// A reason that had to be shortened holds the state of its process, so equal crashes differ.
   fileprivate var outlined: BrokerCrash {
-    guard let cut = reason.firstIndex(of: "…") else { return self }
+    guard let cut = error.firstIndex(of: "…") else { return self }
     var crash = self
-    crash.reason = Self.outline(reason[..<cut]) + (raisingFunction.map { " in " + $0 } ?? "")
+    crash.error = Self.outline(error[..<cut])
     return crash
   }
 

@@ -28,7 +28,7 @@ extension BrokerCrash {
 
   /// The function that raised the error; nil unless the crash is a defect of this queue type.
   func site(in kind: QueueKind) -> String? {
-    guard let site = raisingFunction.map(String.init) else { return nil }
+    guard let site = raisingFunction else { return nil }
     let cause = reason.drop { !$0.isLetter }.prefix { $0.isLetter || $0 == "_" }
     if Self.faultReasons.contains(String(cause)) { return nil }
     let modules = [site, process].map { name in String(name.prefix { $0 != ":" }) }

@@ -48,11 +48,11 @@ package struct ConfigurationFacts: Hashable, Sendable {
       traffic.resendsUnconfirmed ? "unconfirmed messages are resent" : nil,
       traffic.acknowledgesAutomatically ? "automatic acks" : nil,
       traffic.isTransient ? "transient messages" : nil,
-      traffic.failsOver ? "failover to the next node" : nil,
+      traffic.failsOver ? RunResult.failoverChoice : nil,
       traffic.staysCancelled ? "cancelled consumers stay connected" : nil,
     ]
     let words = choices.compactMap(\.self).joined(separator: ", ")
-    return words.isEmpty ? [] : [EnvironmentSetting("client choices", words)]
+    return words.isEmpty ? [] : [EnvironmentSetting(RunResult.clientChoices, words)]
   }
 }
 

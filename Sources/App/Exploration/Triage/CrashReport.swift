@@ -67,7 +67,7 @@ struct CrashReport: Hashable, Sendable {
 
   func concerns(_ queue: String) -> Bool { queues.contains(queue) || churned.contains(queue) }
 
-  func isAt(_ site: String) -> Bool { crash.reason.hasSuffix(" in " + site) }
+  func isAt(_ site: String) -> Bool { crash.raisingFunction == site }
 
   /// Whether it came just after `cause`, in a process that depends on the one that crashed there:
   /// one of the same queue, or on the node whose write-ahead log or segment writer crashed.
