@@ -1,5 +1,5 @@
 import Environment
-import Harness
+package import Harness
 package import Judging
 
 /// What Stoat changed about the system in some runs, as every summary and report shows it.
@@ -12,8 +12,13 @@ package struct ChangeList {
     isIncomplete = runs.contains { $0.recordedChanges == nil }
   }
 
+  package init(changes: [SetupChange]) {
+    self.changes = changes.ordered
+    isIncomplete = false
+  }
+
   /// One sentence; nil if nothing was changed.
-  var sentence: String? {
+  package var sentence: String? {
     if changes.isEmpty { return nil }
     return "Changed: Stoat " + clauses.joined(separator: "; ") + "."
   }

@@ -22,6 +22,7 @@ func sampleRecord(_ cell: Cell, seed: UInt64, findings: [RunFinding] = []) -> Ru
     verdict: findings.isEmpty ? .valid : .invalid, system: "RabbitMQ 3.13.7",
     reproduce: "stoat compare --scenario \(cell.label) --seed \(seed)")
   outcome.findings = findings
+  outcome.changes = [SetupChange(.netTick, "set the net tick time to 2 s")]
   for kind in [QueueKind.mirrored, .quorum] {
     let signature = FindingSignature(queueType: kind, guarantee: Guarantee.atLeastOnce.rawValue)
     let isLossy = findings.contains {

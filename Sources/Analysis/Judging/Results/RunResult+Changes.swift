@@ -1,4 +1,4 @@
-import CanonicalJSON
+package import CanonicalJSON
 import Environment
 package import Harness
 
@@ -23,8 +23,8 @@ extension SetupChange {
         + "\(configured == nil ? "the default" : "your") \(Readable.setting(described))")
   }
 
-  /// The key `changes` of results.json.
-  static let listCodec = JSONCodec<[SetupChange]>.object { field in
+  /// The key `changes` of results.json and of a nightly run record.
+  package static let listCodec = JSONCodec<[SetupChange]>.object { field in
     let stated = try field("version", { _ in version }, .integer())
     try field.require(
       stated == version, "version", expected: "\(version), the only supported version")
@@ -33,7 +33,7 @@ extension SetupChange {
 
   private static let version = 1
 
-  private static let codec = JSONCodec<SetupChange>.object { field in
+  package static let codec = JSONCodec<SetupChange>.object { field in
     try SetupChange(field("kind", \.kind, .choice), field("text", \.text, .string))
   }
 }

@@ -198,6 +198,7 @@ extension RunOutcome {
     if (inconclusive == nil) != (other.inconclusive == nil) { names.append("inconclusive") }
     if held != other.held { names.append("held") }
     if figures != other.figures { names.append("figures") }
+    if !changes.isEmpty, changes != other.changes { names.append("changes") }
     return names
   }
 }

@@ -14,6 +14,7 @@ extension RunOutcome {
     inconclusive = found.inconclusive
     held = found.held
     figures = run.queueTypes.map { Figures(measuring: $0) }
+    changes = run.recordedChanges ?? []
   }
 }
 

@@ -66,6 +66,8 @@ package struct RunOutcome: Hashable, Sendable {
   /// as evidence that a finding is gone.
   package var held: [FindingSignature] = []
   package var figures: [Figures] = []
+  /// What Stoat changed about the system; empty in the records of earlier releases.
+  package var changes: [SetupChange] = []
 
   package init(verdict: Verdict, system: String, reproduce: String) {
     self.verdict = verdict

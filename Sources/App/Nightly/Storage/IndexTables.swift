@@ -14,6 +14,7 @@ final class IndexTables {
   private let errors = DecodedLists<String> { try $0.string() }
   private let findings = DecodedLists<RunFinding> { try RunOutcome.finding.read($0) }
   private let held = DecodedLists<FindingSignature> { try FindingSignature($0) }
+  private let changes = DecodedLists<SetupChange> { try SetupChange.codec.read($0) }
 
   /// Throws if the file is not an index of this version.
   init(path: String) throws {
@@ -23,7 +24,7 @@ final class IndexTables {
     let query = try SQLiteStatement("PRAGMA user_version", in: database)
     var version: Int64 = 0
     while try query.step() { version = try query.integer() }
-    guard version == 0 || version == 1 else { throw SQLiteFailure() }
+    guard version == 0 || version == 2 else { throw SQLiteFailure() }
     if version == 0 { try Self.createTables(in: database) }
     self.database = database
   }
@@ -39,12 +40,13 @@ final class IndexTables {
           night TEXT, position INTEGER, cell TEXT, seed INTEGER, purpose TEXT, round INTEGER,
           state TEXT, started INTEGER, duration_ns INTEGER, directory TEXT, cluster_directory TEXT,
           errors TEXT, verdict TEXT, system TEXT, reproduce TEXT, has_control INTEGER,
-          inconclusive TEXT, findings TEXT, held TEXT, PRIMARY KEY (night, position));
+          inconclusive TEXT, findings TEXT, held TEXT, changes TEXT,
+          PRIMARY KEY (night, position));
         CREATE TABLE IF NOT EXISTS figures (
           night TEXT, position INTEGER, queue_type TEXT, confirmed INTEGER, lost INTEGER,
           duplicated INTEGER, outage_ns INTEGER, latency_ns INTEGER);
         CREATE INDEX IF NOT EXISTS figures_by_night ON figures (night);
-        PRAGMA user_version = 1;
+        PRAGMA user_version = 2;
         """)
     }
   }
@@ -77,7 +79,7 @@ final class IndexTables {
   func insert(_ night: Night, stamp: UInt64) throws {
     let id = night.plan.id.description
     let runs = try SQLiteStatement(
-      "INSERT INTO runs VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+      "INSERT INTO runs VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
       in: database)
     let figures = try SQLiteStatement(
       "INSERT INTO figures VALUES (?, ?, ?, ?, ?, ?, ?, ?)", in: database)
@@ -127,6 +129,7 @@ final class IndexTables {
     try row.bind(text: outcome?.inconclusive)
     try row.bind(text: Self.list(outcome?.findings.map(RunOutcome.finding.write)))
     try row.bind(text: Self.list(outcome?.held.map { $0.json }))
+    try row.bind(text: Self.list(outcome?.changes.map(SetupChange.codec.write)))
   }
 
   private func bind(_ figures: RunOutcome.Figures, to row: SQLiteStatement) throws {
@@ -197,6 +200,7 @@ final class IndexTables {
     outcome.inconclusive = row.optionalText()
     outcome.findings = try findings.list(row.optionalText())
     outcome.held = try held.list(row.optionalText())
+    outcome.changes = try changes.list(row.optionalText())
     record.outcome = outcome
     return record
   }

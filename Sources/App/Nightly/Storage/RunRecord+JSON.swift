@@ -36,6 +36,7 @@ extension RunOutcome: JSONRecord {
     outcome.findings = try field("findings", \.findings, .list(finding))
     outcome.held = try field("held", \.held, .list(.record))
     outcome.figures = try field("figures", \.figures, .list(figures))
+    outcome.changes = try field("changes", \.changes, SetupChange.listCodec, omitting: [])
     return outcome
   }
 

@@ -49,7 +49,7 @@ struct SummaryScreen {
         failing.isEmpty
           ? nil
           : "To accept a finding, add {finding: \"ID\", reason: TEXT} under accepted in the file."),
-      section("Other findings", others, showing: shown - failing.count), gaps,
+      section("Other findings", others, showing: shown - failing.count), gaps, changes,
     ]
     return Document(
       title, opening: [.text(summary.headline), .text(facts.joined(separator: ", ") + ".")],
@@ -94,6 +94,12 @@ struct SummaryScreen {
       items.append("No finished run in \(Readable.counted(idle.count, "configuration")): \(labels)")
     }
     return .section("Incomplete", [.list(texts: items.map { Readable.shortened($0, to: 200) })])
+  }
+
+  /// The canary runs on the embedded broker, so its changes say nothing about the tested system.
+  private var changes: Block {
+    let records = summary.night.records.filter { $0.run.purpose != .canary }
+    return .text(ChangeList(changes: records.flatMap { $0.outcome?.changes ?? [] }).sentence)
   }
 
   private var footer: [Block] {

@@ -67,7 +67,7 @@ import Testing
     case .deleted: LocalHost().remove(file)
     case .garbage: try bed.write(String(repeating: "garbage", count: 999), to: "index.sqlite")
     case .truncated: try OpenFile.appending(file).truncate(to: 5000)
-    case .otherVersion: try execute("PRAGMA user_version = 2")
+    case .otherVersion: try execute("PRAGMA user_version = 1")
     case .changedText: try execute("UPDATE runs SET verdict = 'valid' WHERE verdict = 'invalid'")
     case .changedNumber: try execute("UPDATE figures SET lost = 0")
     case .missingRow: try execute("DELETE FROM runs WHERE position = 1")

@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Harness
 import Judging
 import Operations
 import Store
@@ -37,6 +38,19 @@ struct SummaryFileTests {
       "the time budget was spent", "cell-2", "fixed long ago",
     ]
     #expect(parts.filter { !text.contains($0) } == [])
+  }
+
+  @Test func theSummaryNamesWhatStoatChanged() throws {
+    let text = try ProjectFiles.text("Tests/Fixtures/changes-1/run-record.json")
+    let stored = try RunRecord(JSONReader(JSONValue(parsing: text), path: "$"))
+    let cell = sampleCell("cell")
+    var record = sampleRecord(cell, seed: 1)
+    record.outcome?.changes = try #require(stored.outcome?.changes)
+    var tracker = FindingTracker()
+    let summary = tracker.add(sampleNight(1, cells: [cell], records: [record]))
+    for text in [summary.markdown, summary.terminalText(store: "store")] {
+      #expect(text.contains("Changed: Stoat set the net tick time to 5 s"))
+    }
   }
 
   @Test(arguments: [0, 1, 6, 7, 8, 50])
