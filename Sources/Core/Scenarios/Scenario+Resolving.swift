@@ -38,7 +38,9 @@ extension Scenario {
     case .tail(let tail): load = (resolved.map(\.trigger.latest).max() ?? .zero) + tail
     case .load(let length): load = stretch.of(length)
     }
-    return (FaultSchedule(name: name, steps: resolved), load: load)
+    // That name marks the seeds of `stoat simulate`, which run with other settings.
+    let scheduleName = name == TestPlan.drawnScheduleName ? name + "-scenario" : name
+    return (FaultSchedule(name: scheduleName, steps: resolved), load: load)
   }
 
   /// The latest time at which a step can begin, whatever the seed, with the scenario's net-tick.

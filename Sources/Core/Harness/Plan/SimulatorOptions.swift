@@ -92,6 +92,12 @@ extension TestPlan {
   package static let drawnScheduleName = "drawn"
   private static let simulatorStream: UInt64 = 0x7369_7A65
 
+  /// Whether its run must take the same steps as in earlier releases: one of them made the plan, or
+  /// it is a seed of `stoat simulate`, whose digests are fixed.
+  package var repeatsRelease: Bool {
+    generatorVersion < 3 || schedule.name == Self.drawnScheduleName
+  }
+
   /// The settings with which the simulator runs this plan. A plan of `stoat simulate` with random
   /// faults stores none: they follow from its seed.
   package var resolvedSimulator: SimulatorOptions {

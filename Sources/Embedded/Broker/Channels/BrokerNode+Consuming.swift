@@ -205,7 +205,7 @@ extension BrokerNode {
         if let sequence { settle(sequence, isAccepted: true, of: session) }
       case .consume(let question, _): answer(question, .done)
       case .cancel(let question, let consumer): finishCancel(question, consumer, of: session)
-      case .get(let question, _, let noAck): retryGet(question, noAck: noAck, session, link)
+      case .get(let question, _, let noAck): failGet(question, noAck: noAck, session, link)
       case .purge(let question): answer(question, .count(0))
       }
     }
@@ -234,13 +234,15 @@ extension BrokerNode {
     order(.get(id), .get(question, getter: getter, noAck: noAck), session, link)
   }
 
-  /// Handles a get that was applied but whose reply was lost. A quorum queue may since have
-  /// requeued the message, so the missing reply does not mean that the queue was empty.
-  private mutating func retryGet(_ question: Question, noAck: Bool, _ session: Int, _ link: Int) {
+  /// Handles a get that was applied but whose reply was lost. A quorum queue may hold a message for
+  /// it, which only closing the channel requeues.
+  private mutating func failGet(_ question: Question, noAck: Bool, _ session: Int, _ link: Int) {
     guard sessions[session].links[link].queueType == .quorum, !sessions[session].isClosed,
       !sessions[session].isRefused
     else { return answer(question, .empty) }
-    orderGet(question, noAck: noAck, session, link)
+    if configuration.repeatsLostGets { return orderGet(question, noAck: noAck, session, link) }
+    let queue = ResourceName.queue(name(of: sessions[session].links[link].queue), in: "/")
+    refuse(question, .internalError("the reply of \(queue) to basic.get was lost"))
   }
 
   private mutating func takeGet(

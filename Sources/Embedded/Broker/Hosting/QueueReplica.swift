@@ -72,10 +72,13 @@ struct QueueReplica: HostedQueue {
   var readyCount: Int { queue.readyCount }
   var consumerCount: Int { queue.consumerCount }
 
+  /// Dead letters that await their confirms count as ready, so that the queue is not taken for
+  /// empty.
   func report(withDigest: Bool) -> ReplicaReport {
     ReplicaReport(
-      term: UInt64(raft.term.number), applied: UInt64(applied.number), ready: queue.readyCount,
-      held: queue.heldCount, digest: withDigest ? queue.digest() : nil)
+      term: UInt64(raft.term.number), applied: UInt64(applied.number),
+      ready: queue.readyCount + queue.deadLetterCount, held: queue.heldCount,
+      digest: withDigest ? queue.digest() : nil)
   }
 }
 

@@ -40,6 +40,10 @@ package struct NodeConfiguration: Sendable {
   /// metadata. Earlier releases did not, and a dropped order blocked its channel for good. The
   /// simulator turns this off only to repeat their runs.
   package var waitsForHomes = true
+  /// Whether a get is repeated if its reply was lost, as in earlier releases. The first message
+  /// then stays unacked without a client that has it. The simulator turns this on only to repeat
+  /// their runs.
+  package var repeatsLostGets = false
 
   /// A node with the usual settings.
   package init(name: String, cluster: [String]) {

@@ -38,6 +38,7 @@ extension SimulatedCluster {
     configuration.memoryLimit = settings.memoryLimit
     configuration.planted = settings.planted
     configuration.waitsForHomes = !settings.repeatsRelease
+    configuration.repeatsLostGets = settings.repeatsRelease
     configuration.recordsSteps = recordsSteps
     configuration.partitionHandling = settings.partitionHandling
     addLogLine("\(host.name) is listening on a simulated port", level: .info, of: host.id)

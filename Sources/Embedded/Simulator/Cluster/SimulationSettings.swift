@@ -43,8 +43,7 @@ package struct SimulationSettings: Sendable {
   /// How the history numbers the messages of bound queues; nil without fan-out.
   let fanOut: FanOutCopies?
 
-  /// Whether the run must take the same steps as in earlier releases: a plan that one of them made,
-  /// or a seed of `stoat simulate`, whose digests are fixed.
+  /// See `TestPlan.repeatsRelease`.
   let repeatsRelease: Bool
   let environment: EnvironmentFaults
   /// In bytes.
@@ -62,7 +61,7 @@ package struct SimulationSettings: Sendable {
     environment = EnvironmentFaults(plan)
     isSparse = options[.sparse] == 1
     seed = plan.seed
-    repeatsRelease = plan.generatorVersion < 3 || plan.schedule.name == TestPlan.drawnScheduleName
+    repeatsRelease = plan.repeatsRelease
     checksSteps = plan.simulator?[.strict] == 1
     nodes = plan.cluster.nodes
     netTick = plan.cluster.netTick

@@ -40,14 +40,14 @@ import Testing
   }
 
   @Test(arguments: [false, true])
-  func `a get whose reply was lost returns the requeued message`(noAck: Bool) throws {
+  func `a get whose reply was lost fails and leaves the message`(noAck: Bool) throws {
     var cluster = try NodeCluster()
     let maker = cluster.addGuest(at: 0)
     cluster.declare(Self.quorum, by: maker)
     let guest = cluster.addGuest(at: 2)
     cluster.publish(1, to: "q", by: guest)
     cluster.stall(from: 0, to: 2)
-    _ = cluster.submit(guest, .get(queue: "q", noAck: noAck))
+    let get = cluster.submit(guest, .get(queue: "q", noAck: noAck))
     cluster.run(for: .milliseconds(100))
     try #require(cluster.depth(of: "q", on: 0) == 0)
     cluster.cut(0, 2)
@@ -57,8 +57,10 @@ import Testing
     try #require(cluster.depth(of: "q", on: 0) == 1)
     cluster.heal()
     cluster.run(for: .seconds(3))
-    #expect(cluster.fetched(guest).count == 1)
-    #expect(cluster.depth(of: "q", on: 0) == 0)
+    let outcome = try #require(cluster.guests[guest].outcomes[get])
+    if case .ok = outcome { Issue.record("the get was answered: \(outcome)") }
+    #expect(cluster.report("q", 0)?.replica?.held == 0)
+    #expect(cluster.depth(of: "q", on: 0) == 1)
   }
 
   @Test(arguments: [false, true], [false, true])
