@@ -76,6 +76,33 @@ import Testing
     #expect(failures(of: planted) == [SimulatorViolation.blockedPublisher])
   }
 
+  /// The wipe ends the stall, so only the history before it shows the bug.
+  @Test func aLaterWipeHidesNoBlockedPublisher() throws {
+    let faults: Faults = [
+      (3, .memoryAlarm(Self.node(1))), (5, .heal(nil)), (30, .wipe(Self.node(1))),
+      (31, .start(Self.node(1))),
+    ]
+    #expect(failures(of: try run(faults, seconds: 34, kind: .quorum)) == [])
+    let planted = try run(faults, seconds: 34, kind: .quorum, bug: "stays-blocked")
+    #expect(failures(of: planted) == [SimulatorViolation.blockedPublisher])
+  }
+
+  /// The plans of releases excuse a node whose order a restarted home has dropped.
+  @Test func aPlanOfAReleaseStillFindsABlockedPublisher() throws {
+    var options = PlanOptions()
+    options.kinds = [.plain, .quorum]
+    let faults: Faults = [
+      (1, .kill(Self.node(2))), (2, .start(Self.node(2))), (8, .memoryAlarm(Self.node(1))),
+      (10, .heal(nil)),
+    ]
+    var plan = options.faultedPlan(faults, seconds: 13)
+    plan.generatorVersion = 2
+    var settings = SimulationSettings(plan)
+    settings.planted = try PlantedBugs(names: ["stays-blocked"])
+    let planted = try JudgedSimulation(plan, settings: settings)
+    #expect(failures(of: planted).contains(SimulatorViolation.blockedPublisher))
+  }
+
   /// In this seed a publish reaches a classic queue's node before it has replayed its metadata.
   @Test(arguments: [false, true]) func aRestartedHomeBlocksNoChannel(repeatsRelease: Bool) throws {
     var options = PlanOptions()

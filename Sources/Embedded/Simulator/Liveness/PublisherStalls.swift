@@ -39,6 +39,12 @@ struct PublisherStalls {
   /// Describes the first stall; nil if there is none.
   mutating func first(in history: History) -> String? {
     for timed in history.events {
+      // From here on a queue can be unavailable in a calm cluster, until it has its members again.
+      if case .fault(let fault) = timed.event, let kind = FaultKind(rawValue: fault.name),
+        kind.destroysData || kind.has(.changesMembers)
+      {
+        break
+      }
       if let stall = observe(timed.event, at: timed.at) { return stall }
       guard timed.event == .phase(.done) else { continue }
       for client in history.header.clients {

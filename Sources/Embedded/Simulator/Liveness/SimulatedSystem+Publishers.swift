@@ -29,13 +29,9 @@ extension SimulatedSystem {
       if case .broker(let event) = timed.event { event.kind == .drained } else { false }
     }
     guard drained == plan.queues.count else { return nil }
-    // A queue can be unavailable in a calm cluster until an operator has restored its members.
-    let removesReplicas = plan.schedule.steps.contains {
-      $0.fault.kind.destroysData || $0.fault.kind.has(.changesMembers)
-    }
     var stalls = PublisherStalls(
       calm: cluster.calm, acceptsNacks: plan.queues.contains { $0.dropPolicy.rejectsPublishes })
-    if !removesReplicas, let stall = stalls.first(in: history) { return stall }
+    if let stall = stalls.first(in: history) { return stall }
     guard cluster.network.isUnimpaired else { return nil }
     return try? executor.run { await self.probe(plan) }
   }

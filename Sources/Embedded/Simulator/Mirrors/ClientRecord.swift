@@ -1,4 +1,5 @@
 import Environment
+import Harness
 import Operations
 
 /// What the clients of a run saw of each message.
@@ -27,7 +28,7 @@ struct ClientRecord: Sendable {
     var open: [OperationID: Publish] = [:]
     var unsettled: [SessionID: [Receipt]] = [:]
     var nodes: [SessionID: NodeID] = [:]
-    var unanswered: [SessionID: [Written]] = [:]
+    var unanswered: [SessionID: OverduePublishes<OperationID>] = [:]
     var returned: Set<MessageID> = []
     for event in history.events {
       switch event.event {
@@ -41,11 +42,13 @@ struct ClientRecord: Sendable {
       case .sessionOpened(let opening): nodes[opening.session] = opening.node
       case .written(let written) where written.sequence > 0:
         if let node = nodes[written.session] { open[written.operation]?.node = node }
-        unanswered[written.session, default: []].append(written)
+        unanswered[written.session, default: OverduePublishes()]
+          .add(written.operation, sequence: written.sequence)
       case .returned(_, let message): returned.insert(message)
       case .answered(let answer):
-        for written in unanswered[answer.session, default: []].take(coveredBy: answer) {
-          guard let publish = open.removeValue(forKey: written.operation) else { continue }
+        let covered = unanswered[answer.session]?.answer(answer.sequence, multiple: answer.multiple)
+        for operation in covered ?? [] {
+          guard let publish = open.removeValue(forKey: operation) else { continue }
           if answer.positive, !returned.contains(publish.message) { confirm(publish, at: event.at) }
         }
       case .completed(let operation, .ok(.confirmed)):
@@ -86,16 +89,5 @@ struct ClientRecord: Sendable {
       }
     }
     return remaining
-  }
-}
-
-extension [Written] {
-  /// Removes and returns the publishes that an ack or nack answers.
-  fileprivate mutating func take(coveredBy answer: ConfirmAnswer) -> [Written] {
-    let end = answer.sequence == 0 ? count : firstPlace { $0.sequence <= answer.sequence }
-    let start = answer.multiple ? 0 : Swift.min(end, firstPlace { $0.sequence < answer.sequence })
-    let covered = Array(self[start..<end])
-    removeSubrange(start..<end)
-    return covered
   }
 }
