@@ -4,22 +4,47 @@ import Operations
 
 /// Places the confirmed messages of the queues that were churned with one template.
 struct ChurnAccount {
-  let template: QueueDescription
-  let hazards: MetadataHazards
-  let criteria: Criteria
+  private let template: QueueDescription
+  private let queues: [ChurnedQueue]
+  private let hazards: MetadataHazards
+  private let criteria: Criteria
   /// Whether the cluster was healthy during the audit, so that it hid no queue.
-  let isHealthy: Bool
+  private let isHealthy: Bool
   /// Whether an unused queue may expire, as on an attached cluster.
-  let mayExpire: (ChurnedQueue) -> Bool
+  private let mayExpire: (ChurnedQueue) -> Bool
+  private let allowance: QueueAllowance?
+  private let capacity: Int?
+  /// The nodes whose client had an indeterminate operation.
+  private let nodesInDoubt: Set<NodeID>
 
-  func account(of queues: [ChurnedQueue]) -> QueueAccount {
+  init(
+    of queues: [ChurnedQueue], template: QueueDescription, hazards: MetadataHazards,
+    criteria: Criteria, isHealthy: Bool, mayExpire: @escaping (ChurnedQueue) -> Bool
+  ) {
+    self.template = template
+    self.queues = queues
+    self.hazards = hazards
+    self.criteria = criteria
+    self.isHealthy = isHealthy
+    self.mayExpire = mayExpire
+    allowance = criteria.allowance(of: template.id)
+    capacity = allowance.flatMap { allowance in
+      guard allowance.policy.dropsHead else { return nil }
+      return criteria.rules < .account
+        ? allowance.capacity : Self.capacity(under: allowance, of: template.kind, seenIn: queues)
+    }
+    nodesInDoubt = Set(queues.filter(\.hadIndeterminate).map(\.node))
+  }
+
+  var account: QueueAccount {
     var account = QueueAccount(queue: template.id)
     for queue in queues {
       let missing = queue.missing
       account.confirms += queue.confirmed.count
       account.delivered += queue.confirmed.count - missing.count
       var lost: [Int] = []
-      for number in missing {
+      // A probe is no part of the workload, so it counts only if it is missing.
+      for number in missing + queue.missingProbes {
         let placement = place(number, in: queue)
         let message = MessageID(client: ClientID(.max), sequence: UInt32(clamping: number))
         let destination = QueueAccount.Destination.churned(node: queue.node, number: queue.number)
@@ -45,7 +70,7 @@ struct ChurnAccount {
     let isAbsent = isHealthy && queue.audit == .absent
     let isEmptied = isHealthy && queue.audit == .emptied
     // A transient queue ends with its node, and an exclusive one with its connection.
-    if !queue.isDurable, hazards.hadFault || hazards.hadNodeFailure,
+    if !queue.isDurable, mayHaveDisconnected(queue.node),
       queue.audit == .absent || (!isEmptied && hazards.goneNodes.contains(queue.node))
     {
       return .dropped(.transientQueue)
@@ -53,9 +78,8 @@ struct ChurnAccount {
     let declared = queue.declared ?? queue.began
     let mayBeDestroyed = hazards.mayHaveDestroyed(template.kind, declared: declared)
     if isAbsent || isEmptied, let exemption = exemption(for: message, in: queue) {
-      // Nobody consumes before the audit, so a correct queue must drop it, unless a mirror kept it.
-      let isCertain = exemption != .transientMessages || template.kind == .plain
-      return QueueAccount.Placement(exemption, hasEvidence: isCertain)
+      return dueDrop(of: message, in: queue).map { .dropped($0) }
+        ?? .unaccounted(.possiblyDropped(exemption))
     }
     if queue.mayBeDeleted { return .unaccounted(.possiblyDropped(.deletedQueue)) }
     if mayBeDestroyed { return .unaccounted(.possiblyDropped(.destroyedReplicas)) }
@@ -66,18 +90,54 @@ struct ChurnAccount {
     return hazards.isBinding(declared) ? .lost : .unaccounted(.possiblyDropped(.undoneDeclare))
   }
 
-  /// The policy or client choice that removes a message from a queue without consumers.
+  private func mayHaveDisconnected(_ node: NodeID) -> Bool {
+    hazards.mayHaveReached(node) || (hazards.hadFault && nodesInDoubt.contains(node))
+  }
+
+  /// The policy or client choice that can remove a message from a queue without consumers.
   func exemption(for message: Int, in queue: ChurnedQueue) -> Exemption? {
-    guard let allowance = criteria.allowance(of: template.id) else { return nil }
+    guard let allowance else { return nil }
     let age = queue.audited - (queue.published[message] ?? queue.began)
     if allowance.canExpire(
       within: age, isDisturbed: hazards.hadNodeFailure || hazards.hadClockFault)
     {
       return .messageTTL
     }
-    if allowance.policy.dropsHead, queue.successors(of: message) >= (allowance.capacity ?? .max) {
+    // A full queue drops its oldest message. In a split brain, another master may have kept that.
+    let mayBeOldest =
+      criteria.rules < .account || template.kind == .mirrored || !queue.keptPredecessor(of: message)
+    if let capacity, mayBeOldest, queue.successors(of: message) >= capacity { return .lengthLimit }
+    return allowance.isTransient && hazards.hadNodeFailure ? .transientMessages : nil
+  }
+
+  /// Why a correct queue must have dropped a message. Nobody consumes before the audit, so this
+  /// needs no witness.
+  private func dueDrop(of message: Int, in queue: ChurnedQueue) -> Exemption? {
+    guard let allowance else { return nil }
+    if let ttl = allowance.policy.messageTTL, queue.longestStay(of: message) >= ttl {
+      return .messageTTL
+    }
+    if let capacity, !queue.keptPredecessor(of: message),
+      queue.certainSuccessors(of: message) >= capacity
+    {
       return .lengthLimit
     }
-    return allowance.isTransient && hazards.hadNodeFailure ? .transientMessages : nil
+    // A classic queue lives on its client's node. A mirror may have kept the message.
+    let published = queue.published[message] ?? queue.began
+    let wasOnStoppedNode =
+      template.kind == .plain && hazards.mayHaveStopped(queue.node, after: published)
+    return allowance.isTransient && wasOnStoppedNode ? .transientMessages : nil
+  }
+
+  /// How many churned messages certainly fit into a queue with a length limit.
+  private static func capacity(
+    under allowance: QueueAllowance, of kind: QueueKind, seenIn queues: [ChurnedQueue]
+  ) -> Int? {
+    guard let bytes = allowance.policy.maxLengthBytes else { return allowance.policy.maxLength }
+    // Quorum queues may count the properties too. The fullest queue held its probe as well.
+    let size = ChurnPlan.messageBytes + (kind == .quorum ? TestPlan.propertyBytes : 0)
+    let fullest = queues.map { $0.leftovers + 1 }.max() ?? 0
+    let fitting = min(max(bytes / size, fullest), bytes / ChurnPlan.messageBytes)
+    return min(fitting, allowance.policy.maxLength ?? .max)
   }
 }

@@ -32,12 +32,17 @@ struct ChurnedQueue: Sendable {
   private(set) var audited = Instant.zero
   /// Whether a get was indeterminate, so that it may have taken any message.
   private(set) var mayHideMessages = false
+  /// Whether any operation was indeterminate, so that its client may have lost the connection.
+  private(set) var hadIndeterminate = false
   /// How many messages from before the audit it received.
   private(set) var leftovers = 0
   /// When each publish or probe that may have reached the queue was invoked.
   private(set) var published: [Int: Instant] = [:]
   private var probes: Set<Int> = []
+  private var confirmedProbes: [Int] = []
+  /// The messages and probes that the audit received, and when it first received each.
   private var received: Set<Int> = []
+  private var receipts: [(message: Int, at: Instant)] = []
   private var isProbeReceived = false
 
   init(node: NodeID, number: Int, began: Instant) {
@@ -49,12 +54,32 @@ struct ChurnedQueue: Sendable {
   /// The confirmed messages that the audit did not receive.
   var missing: [Int] { confirmed.filter { !received.contains($0) } }
 
+  /// The confirmed probes that the audit did not receive.
+  var missingProbes: [Int] { confirmedProbes.filter { !received.contains($0) } }
+
   /// How many messages can have joined the queue behind this one.
   func successors(of message: Int) -> Int { published.count { $0.key > message } }
+
+  /// How many messages have certainly joined the queue behind this one.
+  func certainSuccessors(of message: Int) -> Int {
+    Set(confirmed + confirmedProbes + receipts.map(\.message)).count { $0 > message }
+  }
+
+  /// Whether the audit received a confirmed message that was published before this one.
+  func keptPredecessor(of message: Int) -> Bool {
+    confirmed.contains { $0 < message && received.contains($0) }
+  }
+
+  /// The time from a message's publish until the audit had read past its place in the queue.
+  func longestStay(of message: Int) -> Duration {
+    let passed = receipts.first { $0.message > message }?.at ?? audited
+    return passed - (published[message] ?? began)
+  }
 
   mutating func observe(_ operation: ChurnOperation, at now: Instant) {
     if operation.stage == .invoke, let message = operation.message { published[message] = now }
     if operation.stage == .fail, let message = operation.message { published[message] = nil }
+    if operation.stage == .info { hadIndeterminate = true }
     switch (operation.function, operation.stage) {
     case (.declare, .ok), (.declareTransient, .ok):
       isDurable = operation.function == .declare
@@ -67,7 +92,9 @@ struct ChurnedQueue: Sendable {
     case (.probe, .invoke):
       if let message = operation.message { probes.insert(message) }
     case (.probe, .returned) where audit == .pending: learn(.absent, at: now)
-    case (.probe, .ok): learn(.present, at: now)
+    case (.probe, .ok):
+      if let message = operation.message { confirmedProbes.append(message) }
+      if audit != .emptied { learn(.present, at: now) }
     case (.get, .ok): receive(operation.message, at: now)
     case (.get, .info): mayHideMessages = true
     case (.get, .empty) where isProbeReceived: learn(.emptied, at: now)
@@ -83,10 +110,8 @@ struct ChurnedQueue: Sendable {
   private mutating func receive(_ message: Int?, at now: Instant) {
     guard let message else { return }
     audited = now
-    if probes.contains(message) {
-      isProbeReceived = true
-    } else if received.insert(message).inserted {
-      leftovers += 1
-    }
+    guard received.insert(message).inserted else { return }
+    receipts.append((message, now))
+    if probes.contains(message) { isProbeReceived = true } else { leftovers += 1 }
   }
 }

@@ -17,20 +17,30 @@ struct MetadataHazards: Sendable {
   private(set) var hadClockFault = false
   /// The nodes that never return, so that their clients cannot audit.
   private(set) var goneNodes: Set<NodeID> = []
+  /// When each node was last stopped, started or seen down.
+  private var lastFailures: [NodeID: Instant] = [:]
+  /// The nodes that any fault has named.
+  private var targets: Set<NodeID> = []
 
   mutating func observe(_ event: TimedEvent) {
     switch event.event {
     case .fault(let fault):
       let kind = FaultKind(rawValue: fault.name)
       firstFault = firstFault ?? event.at
-      if kind?.stopsOrSeparatesNodes != false { hadNodeFailure = true }
+      targets.formUnion(fault.nodes)
+      if kind?.stopsOrSeparatesNodes != false {
+        hadNodeFailure = true
+        for node in fault.nodes { lastFailures[node] = event.at }
+      }
       if kind?.form.tries == [.clocks] { hadClockFault = true }
       if kind?.isPermanent == true { goneNodes.formUnion(fault.nodes) }
       if kind?.destroysData == true { isDataDestroyed = true }
       if kind?.maySplitCluster != false {
         firstSplit = firstSplit ?? event.at
       }
-    case .broker(let broker) where broker.kind == .nodeDown: hadNodeFailure = true
+    case .broker(let broker) where broker.kind == .nodeDown:
+      hadNodeFailure = true
+      if let node = broker.node { lastFailures[node] = event.at }
     case .broker(let broker) where broker.kind == .partitioned:
       hadNodeFailure = true
       // A partition is reported only after it has ended, so an unplanned one has no known start.
@@ -40,6 +50,16 @@ struct MetadataHazards: Sendable {
   }
 
   var hadFault: Bool { firstFault != nil }
+
+  /// Whether a node may have stopped after an instant. A partition can make any node restart later.
+  func mayHaveStopped(_ node: NodeID, after instant: Instant) -> Bool {
+    firstSplit != nil || lastFailures[node].map { $0 >= instant } == true
+  }
+
+  /// Whether a fault or a failure can have reached a node or its client connections.
+  func mayHaveReached(_ node: NodeID) -> Bool {
+    firstSplit != nil || targets.contains(node) || lastFailures[node] != nil
+  }
 
   /// Whether a declare or delete that succeeded at this instant has to last.
   func isBinding(_ completed: Instant) -> Bool {

@@ -110,19 +110,18 @@ package struct QueueLifecycle: Checker {
     for (description, template) in zip(index.header.queues, templates)
     where Guarantee.queueLifecycle.applies(to: description) {
       try index.validate()
-      report.findings.append(finding(of: description, template))
-      report.sideAccounts.append(rules(for: description, template).account(of: template.queues))
+      let rules = ChurnAccount(
+        of: template.queues, template: description, hazards: hazards, criteria: criteria,
+        isHealthy: template.isHealthy, mayExpire: template.mayExpire)
+      report.findings.append(finding(of: description, template, rules))
+      report.sideAccounts.append(rules.account)
     }
     return report
   }
 
-  private func rules(for description: QueueDescription, _ template: Template) -> ChurnAccount {
-    ChurnAccount(
-      template: description, hazards: hazards, criteria: criteria, isHealthy: template.isHealthy,
-      mayExpire: template.mayExpire)
-  }
-
-  private func finding(of description: QueueDescription, _ template: Template) -> Finding {
+  private func finding(
+    of description: QueueDescription, _ template: Template, _ rules: ChurnAccount
+  ) -> Finding {
     var tally = Tally(violations: ViolationLog(limit: criteria.witnessLimit))
     for queue in template.queues where !hazards.goneNodes.contains(queue.node) {
       if let deleted = queue.deleted {
@@ -137,7 +136,7 @@ package struct QueueLifecycle: Checker {
           criteria.rules >= .evidence && template.isHealthy && queue.audit == .emptied
           && !queue.mayHideMessages
         if hazards.isBinding(declared) || exists {
-          judgeDeclared(queue, of: description, template, &tally)
+          judgeDeclared(queue, of: description, template, rules, &tally)
         } else if template.isHealthy, queue.audit == .absent {
           tally.exemptions.add(.metadataPartition, hasEvidence: false)
         }
@@ -181,11 +180,10 @@ package struct QueueLifecycle: Checker {
 
   private func judgeDeclared(
     _ queue: ChurnedQueue, of description: QueueDescription, _ template: Template,
-    _ tally: inout Tally
+    _ rules: ChurnAccount, _ tally: inout Tally
   ) {
     var missing: [Int] = []
     let allowance = criteria.allowance(of: description.id)
-    let rules = rules(for: description, template)
     for message in queue.missing where criteria.rules >= .evidence || allowance?.canLose != true {
       guard let exemption = rules.exemption(for: message, in: queue) else {
         missing.append(message)

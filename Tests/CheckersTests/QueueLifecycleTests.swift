@@ -11,7 +11,7 @@ import Testing
   enum Line: Sendable {
     /// An invocation and its completion.
     case call(ChurnOperation.Function, ChurnOperation.Stage, Int?)
-    case fault(String)
+    case fault(String, node: UInt32 = 1)
     case drain(isHealthy: Bool)
   }
 
@@ -46,7 +46,9 @@ import Testing
   private static let maybeDeclared: [Line] = [.call(.declare, .info, nil)]
   private static let transient: [Line] = [.call(.declareTransient, .ok, nil)]
   private static let unconfirmed: [Line] = [.call(.declare, .ok, nil), .call(.publish, .info, 0)]
-  private static let lostGet: [Line] = [.call(.probe, .ok, 2), .call(.get, .info, nil)]
+  private static let lostGet: [Line] = [
+    .call(.probe, .ok, 2), .call(.get, .info, nil), .call(.get, .ok, 2),
+  ]
   private static let earlyEmpty: [Line] = [.call(.probe, .ok, 1), .call(.get, .empty, nil)]
   private static let unhealthy: [Line] = [.drain(isHealthy: false)]
   private static let kill: [Line] = [.fault("kill")]
@@ -102,6 +104,10 @@ import Testing
     ([filled, maybeDeleted, drained, empty], .unaccounted(.possiblyDropped(.deletedQueue))),
     ([transientFilled, kill, drained, absent], .dropped(.transientQueue)),
     ([transientFilled, drained, absent], .unaccounted(.possiblyDropped(.transientQueue))),
+    (
+      [transientFilled, [.fault("kill", node: 2)], drained, absent],
+      .unaccounted(.possiblyDropped(.transientQueue))
+    ),
     ([partition, filled, drained, absent], .unaccounted(.possiblyDropped(.undoneDeclare))),
     ([filled, wipe, drained, absent], .unaccounted(.possiblyDropped(.destroyedReplicas))),
     ([filled, drained, lostGet, empty], .unaccounted(.possiblyTaken)),
@@ -119,6 +125,68 @@ import Testing
     let isViolated = report.finding(.atLeastOnce, of: QueueID(0))?.judgement == .violated
     #expect(isViolated == (placement == .lost))
     try #require(report.totals.first).reconcile()
+  }
+
+  private static let secondInDoubt: [Line] = [.call(.publish, .info, 1)]
+  private static func audit(finding messages: [Int]) -> [Line] {
+    [.call(.probe, .ok, 2)] + messages.map { .call(.get, .ok, $0) } + [.call(.get, .empty, nil)]
+  }
+
+  /// Events are 1 ns apart, so the first message of these histories stays for about 10 ns.
+  static let drops: [(DropPolicy, [Int], QueueAccount.Placement)] = [
+    (DropPolicy(messageTTL: .nanoseconds(5)), [2], .dropped(.messageTTL)),
+    (DropPolicy(messageTTL: .milliseconds(1)), [2], .unaccounted(.possiblyDropped(.messageTTL))),
+    (DropPolicy(messageTTL: .seconds(1)), [2], .lost),
+    (DropPolicy(maxLength: 2), [1, 2], .dropped(.lengthLimit)),
+    (DropPolicy(maxLength: 2), [2], .unaccounted(.possiblyDropped(.lengthLimit))),
+    (DropPolicy(maxLength: 3), [2], .lost),
+    (DropPolicy(maxLengthBytes: 128), [1, 2], .dropped(.lengthLimit)),
+    (DropPolicy(maxLengthBytes: 192), [1, 2], .lost),
+  ]
+
+  @Test(arguments: drops)
+  func aDropNeedsToBeDue(policy: DropPolicy, found: [Int], placement: QueueAccount.Placement) {
+    let lines = Self.filled + Self.secondInDoubt + Self.drained + Self.audit(finding: found)
+    let allowance = QueueAllowance(queue: QueueID(0), policy: policy)
+    #expect(Self.placed(lines, under: allowance) == [placement])
+  }
+
+  @Test func aFullQueueDropsOnlyItsOldestMessages() {
+    let lines =
+      Self.filled + [.call(.publish, .ok, 1)] + Self.drained + Self.audit(finding: [0, 2])
+    let allowance = QueueAllowance(queue: QueueID(0), policy: DropPolicy(maxLength: 1))
+    #expect(Self.placed(lines, under: allowance) == [.lost])
+  }
+
+  static let transientMessages: [([[Line]], QueueAccount.Placement)] = [
+    ([filled, kill], .dropped(.transientMessages)),
+    ([filled, partition], .dropped(.transientMessages)),
+    ([kill, filled], .unaccounted(.possiblyDropped(.transientMessages))),
+    ([filled, [.fault("kill", node: 2)]], .unaccounted(.possiblyDropped(.transientMessages))),
+    ([filled], .lost),
+  ]
+
+  @Test(arguments: transientMessages)
+  func aTransientMessageGoesOnlyWithItsNode(parts: [[Line]], placement: QueueAccount.Placement) {
+    var allowance = QueueAllowance(queue: QueueID(0))
+    allowance.isTransient = true
+    let lines = parts.joined() + Self.drained + Self.empty
+    #expect(Self.placed(lines, under: allowance) == [placement])
+  }
+
+  private static func placed(_ lines: [Line], under allowance: QueueAllowance)
+    -> [QueueAccount.Placement]?
+  {
+    var criteria = Criteria(minimumConfirmed: 0, unavailabilityBound: .seconds(5))
+    criteria.allowances = [allowance]
+    let report = CheckerSuite.check(
+      history(lines, queue: "q.churn"), criteria: criteria, checkers: [Ledger.self])
+    return report.accounts.first?.missing.map(\.placement)
+  }
+
+  @Test func aConfirmedProbeThatNeverComesBackIsUnaccounted() {
+    let lines = Self.filled + Self.drained + Self.audit(finding: [0])
+    #expect(Self.ledger(lines, queue: "q.churn").accounts.first?.unaccounted == [.notDrained])
   }
 
   @Test func aConfirmThatNoCheckerPlacesIsUnaccounted() {
@@ -159,8 +227,9 @@ import Testing
           BrokerEvent(
             kind: .queueOperation, node: NodeID(1), queue: QueueID(0), evidence: .churn(operation)))
       }
-    case .fault(let name):
-      let fault = FaultEvent(fault: FaultID(0), name: name, stage: .proved, nodes: [], detail: "")
+    case .fault(let name, let node):
+      let fault = FaultEvent(
+        fault: FaultID(0), name: name, stage: .proved, nodes: [NodeID(node)], detail: "")
       return [.fault(fault)]
     case .drain(let isHealthy):
       return [.broker(BrokerEvent(kind: isHealthy ? .drained : .undrained, queue: QueueID(0)))]

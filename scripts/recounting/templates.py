@@ -25,6 +25,7 @@ def count(history: Any, queue: int) -> SideCount:
     side = SideCount()
     stages: dict[tuple[Any, ...], list[str]] = {}
     receivers: dict[tuple[Any, ...], set[int]] = {}
+    probes: set[tuple[Any, ...]] = set()
     for event, _ in history.broker:
         if event["kind"] != "queue-operation" or event["queue"] != queue:
             continue
@@ -40,6 +41,8 @@ def count(history: Any, queue: int) -> SideCount:
             key = (event["node"], operation["number"], operation.get("message"))
         if function == "publish":
             stages.setdefault(key, []).append(operation["stage"])
+        elif function == "probe" and operation["stage"] == "ok":
+            probes.add(key)
         elif function in ("get", "receive") and operation["stage"] == "ok":
             receivers.setdefault(key, set()).add(operation["number"])
     for key, seen in stages.items():
@@ -47,6 +50,8 @@ def count(history: Any, queue: int) -> SideCount:
             side.delivered += len(receivers.get(key, ()))
             side.missing += key not in receivers
             side.late += "info" in seen
+    # The confirmed probes of the audit count only if they are missing.
+    side.missing += len(probes - receivers.keys())
     return side
 
 

@@ -13,8 +13,19 @@ import Testing
   func anAnswerAfterTheDeadlineCompletesThePublishAgain(
     script: String, stages: [ChurnOperation.Stage]
   ) {
+    let publish = ChurnOperation(number: 0, function: .publish, stage: .info, message: 7)
+    let probe = ChurnOperation(number: 0, function: .probe, stage: .info, message: 7)
+    var fence = probe
+    fence.routing = RoutingOperation(.fence)
+    for operation in [publish, probe, fence] {
+      #expect(lateStages(of: operation, after: script) == stages)
+    }
+  }
+
+  private func lateStages(of operation: ChurnOperation, after script: String)
+    -> [ChurnOperation.Stage]
+  {
     let id = OperationID(4)
-    let operation = ChurnOperation(number: 0, function: .publish, stage: .info, message: 7)
     let record = BrokerEvent(kind: .queueOperation, evidence: .churn(operation))
     var answers = LateSideAnswers()
     var recorded: [ChurnOperation.Stage] = []
@@ -32,6 +43,6 @@ import Testing
         if case .churn(let completion)? = late.evidence { recorded.append(completion.stage) }
       }
     }
-    #expect(recorded == stages)
+    return recorded
   }
 }

@@ -37,6 +37,35 @@ import Testing
     #expect(try SimulatedTrial(plan(yaml, seed: seed)).found.findings == [])
   }
 
+  @Test(arguments: ["classic", "quorum"]) func aFullQueueIsReadBeforeItsDelete(type: String) throws
+  {
+    let yaml = """
+      name: drawn
+      summary: Full queues nack the probes of the audit.
+      groups:
+        - types: [\(type)]
+          queue-args: {x-max-length: 2, x-overflow: reject-publish}
+          workload:
+            name: queue-churn
+            set: {publish-interval: 1s, queues-per-node: 2, churn-interval: 700ms}
+          min-confirmed: 1
+      load: 6s
+      steps: []
+      """
+    let plan = try plan(yaml, seed: 1)
+    // The seeds of `stoat simulate` have a schedule of this scenario's name, and an older audit.
+    #expect(!plan.repeatsRelease)
+    let outcome = try SimulatedRun(plan).run()
+    let hasNackedProbe = outcome.history.events.contains { timed in
+      guard case .broker(let event) = timed.event, case .churn(let operation)? = event.evidence
+      else { return false }
+      return operation.function == .probe && operation.stage == .info
+    }
+    #expect(hasNackedProbe)
+    let accounts = try HistoryJudge.judge(outcome.history, plan: plan).run.queues.map(\.account)
+    #expect(accounts.map { $0?.unaccounted } == [[]])
+  }
+
   @Test func theRecoveryDeadlineStartsWhenMutingEnds() throws {
     let yaml = """
       name: muted-leaders

@@ -10,6 +10,9 @@ package struct ChurnPlan: Sendable {
     case exclusive = 2
   }
 
+  /// The size of every message and probe, whatever that of the steady traffic.
+  package static let messageBytes = 64
+
   /// The queue whose type and arguments the churned queues have.
   package var template: QueuePlan
   /// The node that the client connects to.
@@ -25,6 +28,8 @@ package struct ChurnPlan: Sendable {
   package var acknowledgesAutomatically = false
   /// The nodes among which the client moves when its own is gone; empty if it stays.
   var failoverNodes: [NodeID] = []
+  /// Whether the audit empties a queue that nacks its probe, as a full `reject-publish` queue does.
+  var readsFullQueues = true
 
   package init(
     template: QueuePlan, node: NodeID, durability: Durability, queues: Int, messages: Int,

@@ -6,7 +6,8 @@ import Operations
 ///
 /// During the load it fills its slots with queues. Each round then publishes to a kept queue and
 /// replaces the oldest of the others. The audit probes every queue that was ever named, and empties
-/// and deletes those that exist.
+/// and deletes those that exist. A queue that nacks the probe may be full, so it is emptied and
+/// then probed again.
 ///
 /// Transient queues may vanish, so only their deletes can be judged. The first of them is deleted
 /// as soon as it is filled, which is usually before any fault.
@@ -32,6 +33,8 @@ struct ChurnSchedule: Sendable {
   /// The queue that the audit is at; nil before the audit.
   private var audited: Int?
   private var attempts = 0
+  /// Whether the audit is emptying a queue that has nacked its probe.
+  private var isMakingRoom = false
 
   init(_ plan: ChurnPlan) {
     self.plan = plan
@@ -79,9 +82,10 @@ struct ChurnSchedule: Sendable {
     rotating.removeAll()
   }
 
-  mutating func complete(_ request: Request, _ stage: ChurnOperation.Stage, at now: Instant) {
+  mutating func complete(_ request: Request, _ outcome: SessionOutcome, at now: Instant) {
+    let stage = ChurnOperation.Stage(outcome)
     if stage == .fail || stage == .info { notBefore = now + Self.backoff }
-    if isAuditing { return audit(after: request, stage) }
+    if isAuditing { return audit(after: request, outcome) }
     switch (request.function, stage) {
     case (.declare, .ok), (.declareTransient, .ok):
       let publish = Request(function: .publish, number: request.number)
@@ -99,10 +103,13 @@ struct ChurnSchedule: Sendable {
     }
   }
 
-  private mutating func audit(after request: Request, _ stage: ChurnOperation.Stage) {
+  private mutating func audit(after request: Request, _ outcome: SessionOutcome) {
     let number = request.number
-    switch (request.function, stage) {
+    if request.function == .probe { isMakingRoom = false }
+    switch (request.function, ChurnOperation.Stage(outcome)) {
     case (.probe, .ok), (.get, .ok): planned.append(Request(function: .get, number: number))
+    case (.get, .empty) where isMakingRoom:
+      planned.append(Request(function: .probe, number: number))
     case (.get, .empty): planned.append(Request(function: .delete, number: number))
     case (.probe, .returned), (.delete, _):
       audited = number + 1
@@ -111,6 +118,9 @@ struct ChurnSchedule: Sendable {
       attempts += 1
       if attempts >= Self.auditAttempts {
         planned.append(Request(function: .delete, number: number))
+      } else if plan.readsFullQueues, case .indefinite(.nacked, _) = outcome {
+        isMakingRoom = true
+        planned.append(Request(function: .get, number: number))
       }
     }
   }

@@ -49,7 +49,7 @@ struct LateSideAnswers: Sendable {
 
   private static func publish(in action: QueueChurner.Action) -> Publish? {
     guard case .record(.broker(let event)) = action, case .churn(let operation)? = event.evidence,
-      operation.isPublish
+      operation.isPublish || operation.isAuditPublish
     else { return nil }
     return Publish(event: event, operation: operation)
   }
@@ -68,5 +68,10 @@ extension ChurnOperation {
   /// Whether it publishes a message of the workload; probes, fences and drop reports do not.
   package var isPublish: Bool {
     witnessVersion == nil && (routing.map { $0.function == .publish } ?? (function == .publish))
+  }
+
+  /// Whether it publishes a probe or a fence.
+  fileprivate var isAuditPublish: Bool {
+    witnessVersion == nil && (routing.map { $0.function == .fence } ?? (function == .probe))
   }
 }

@@ -17,7 +17,6 @@ struct QueueChurner: SideClient, Sendable {
     var message: Int?
   }
 
-  private static let messageBytes = 64
   /// Message ids use client numbers from here on, which no client of a plan has.
   static let firstClient: UInt32 = 1 << 31
 
@@ -93,7 +92,8 @@ struct QueueChurner: SideClient, Sendable {
       let message = MessageID(client: description.id, sequence: messages)
       published = Int(messages)
       messages += 1
-      command = .publish(operation, queue: queue.name, message: message, bytes: Self.messageBytes)
+      command = .publish(
+        operation, queue: queue.name, message: message, bytes: ChurnPlan.messageBytes)
     case .delete: command = .delete(operation, queue: queue.name)
     case .get: command = .get(operation, queue: queue.name)
     }
@@ -107,7 +107,7 @@ struct QueueChurner: SideClient, Sendable {
     guard let ended = outstanding, ended.operation == operation else { return [] }
     outstanding = nil
     let stage = ChurnOperation.Stage(outcome)
-    schedule.complete(ended.request, stage, at: now)
+    schedule.complete(ended.request, outcome, at: now)
     guard case .message(let incarnation, let receipt) = outcome else {
       return [record(ended.request, stage, message: ended.message)]
     }

@@ -34,6 +34,7 @@ extension [ClientPlan] {
       if queue.groupSize == 0 { template.groupSize = plan.cluster.nodes }
       for var churner in workload.churners(of: template, nodes: plan.nodes) {
         churner.acknowledgesAutomatically = plan.traffic.acknowledgesAutomatically
+        churner.readsFullQueues = !plan.repeatsRelease
         // A replicated queue outlives its client's node, and must still be audited.
         if queue.kind != .plain, churner.durability == .durable, plan.schedule.losesNode {
           churner.failoverNodes = plan.nodes

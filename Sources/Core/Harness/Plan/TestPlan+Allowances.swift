@@ -3,7 +3,7 @@ package import Operations
 
 extension TestPlan {
   /// An upper bound for the properties of a test message, which quorum queues count as its bytes.
-  private static let propertyBytes = 256
+  package static let propertyBytes = 256
 
   /// What the checkers allow, for each queue with a dropping policy or a relevant client choice.
   package var queueAllowances: [QueueAllowance] {
