@@ -13,10 +13,6 @@ struct ClusterStability: Sendable {
     var destroysData = false
     var losesPower = false
     var stopped: Set<NodeID> = []
-    /// Whether it is more than a fault of client connections.
-    var reachesNodes = false
-    /// The targets of such faults, and the nodes that were seen down.
-    var affected: Set<NodeID> = []
   }
 
   /// How long a healthy cluster may take to apply a change on all nodes. Khepri answers a client
@@ -37,6 +33,7 @@ struct ClusterStability: Sendable {
   private var condition: ClusterCondition
   private var periods: [Disturbance] = []
   private var isDisturbed = false
+  private(set) var interruptions = NodeInterruptions()
 
   private(set) var powerLosses: [Instant] = []
   /// By then the run has undone some faults without an event.
@@ -73,9 +70,10 @@ struct ClusterStability: Sendable {
       if kind?.stopsOrSeparatesNodes != false { period.failsNodes = true }
       if kind?.destroysData == true { period.destroysData = true }
       if kind == .powerLoss { period.losesPower = true }
-      if !fault.sparesNodes {
-        period.reachesNodes = true
-        period.affected.formUnion(fault.nodes)
+      if fault.mayInterruptNodes {
+        interruptions.add(
+          fault.nodes, from: event.at, maySplit: kind?.maySplitCluster != false,
+          isSilent: kind?.has(.resemblesPartition) == true)
       }
       if fault.completesPowerLoss { powerLosses.append(event.at) }
       if kind?.stopsNode == true { period.stopped.formUnion(fault.nodes) }
@@ -83,9 +81,12 @@ struct ClusterStability: Sendable {
     case .broker(let broker):
       condition.observe(event)
       guard broker.kind == .partitioned || (condition.isPolled && !condition.isWhole) else { break }
-      var period = reopen(at: event.at + (.zero - Self.detection))
-      (period.failsNodes, period.reachesNodes) = (true, true)
-      if broker.kind == .nodeDown, let node = broker.node { period.affected.insert(node) }
+      let start = event.at + (.zero - Self.detection)
+      var period = reopen(at: start)
+      period.failsNodes = true
+      let down = broker.kind == .nodeDown ? broker.node.map { [$0] } : nil
+      interruptions.add(
+        down ?? [], from: start, maySplit: broker.kind == .partitioned, isSilent: false)
       if broker.kind == .partitioned { period.maySplit = true }
       periods.append(period)
     case .phase(.drain): isDraining = true
@@ -95,6 +96,7 @@ struct ClusterStability: Sendable {
     guard isDisturbed, condition.isWhole, !hasFault else { return }
     isDisturbed = false
     periods[periods.count - 1].end = event.at + netTick
+    interruptions.end(healthyAt: event.at, netTick: netTick)
   }
 
   /// Takes out the period that lasts until `start`, or makes one.
@@ -113,8 +115,8 @@ struct ClusterStability: Sendable {
   /// Whether a channel on `node` may have been unable to reach a queue on `home`; nil stands for
   /// any node.
   func mayBeUnreachable(_ home: NodeID?, from node: NodeID, in span: ClosedRange<Instant>) -> Bool {
-    disturbances(in: span).contains { period in
-      guard let home, period.reachesNodes else { return period.reachesNodes }
+    interruptions.during(span).contains { period in
+      guard let home else { return true }
       if period.maySplit, home != node || partitionsStopNodes { return true }
       return period.affected.contains(home) || period.affected.contains(node)
     }

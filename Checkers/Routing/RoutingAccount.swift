@@ -125,11 +125,13 @@ struct RoutingAccount {
     in queue: BoundQueue, since start: Instant, audit: Instant?, isReplicated: Bool
   ) -> Placement {
     let end = audit ?? Instant(nanoseconds: .max)
-    let later = stability.disturbances(in: start...max(start, end))
+    let later = start...max(start, end)
     if !queue.isDurable {
       let hasEnded = audit == nil && !queue.owesAudit(since: start, stability)
-      if hasEnded || !later.isEmpty { return .dropped(.transientQueue) }
-    } else if !isReplicated, later.contains(where: \.destroysData) {
+      if hasEnded || !stability.interruptions.during(later).isEmpty {
+        return .dropped(.transientQueue)
+      }
+    } else if !isReplicated, stability.disturbances(in: later).contains(where: \.destroysData) {
       return .unaccounted(.possiblyDropped(.destroyedReplicas))
     }
     return audit == nil ? .unaccounted(.notDrained) : .lost

@@ -35,7 +35,7 @@ struct StreamResendCauses: Sendable {
   /// Whether a writer may have changed while a publish was unconfirmed during `span`.
   func explain(_ span: ClosedRange<Instant>, in stream: QueueID) -> Bool {
     if disturbance.cameUnplanned { return true }
-    if stability.disturbances(in: span).contains(where: \.reachesNodes) { return true }
+    if !stability.interruptions.during(span).isEmpty { return true }
     return (leaderChanges[stream] ?? []).contains { seen in
       seen >= span.lowerBound && seen + (.zero - Self.detection) <= span.upperBound
     }

@@ -10,7 +10,8 @@ import Testing
 @Suite struct StreamDuplicateTests {
   @Test(arguments: [
     ("begin confirm", 1), ("begin confirm kill", 1), ("begin reset-clients confirm", 1),
-    ("begin kill confirm", 0), ("begin timeout kill", 0), ("kill begin confirm", 0),
+    ("begin memory-alarm confirm", 1), ("begin kill confirm", 0), ("begin timeout kill", 0),
+    ("kill begin confirm", 0),
   ])
   func onlyAFailureBeforeTheConfirmExplainsADuplicate(script: String, violations: Int) {
     var header = Story.header

@@ -59,6 +59,16 @@ import Testing
         record(.fence, .invoke, .ok, message: messages + 1)
         record(.receive, .ok, message: messages)
         messages += 1
+      case "shortly": now = now + .seconds(10)
+      case "elsewhere":
+        // Another queue received the last message, so its confirm says nothing about this one.
+        var operation = ChurnOperation(number: 1, function: .probe, stage: .ok, message: published)
+        (operation.publisher, operation.routing) = (0, RoutingOperation(.receive))
+        add(
+          .broker(
+            BrokerEvent(
+              kind: .queueOperation, node: NodeID(3), queue: QueueID(0),
+              evidence: .churn(operation))))
       case "wait": now = now + .seconds(100)
       default:
         for stage in [FaultStage.began, .proved] {
@@ -115,6 +125,7 @@ import Testing
       ),
       (.quorum, "subscribe bind publish fence", .lost),
       (.quorum, "subscribe bind publish kill start wait fence", .dropped(.transientQueue)),
+      (.quorum, "subscribe bind publish memory-alarm heal fence", .lost),
       (.quorum, "durable publish subscribe fence", .unaccounted(.noRule)),
     ] as [(QueueKind, String, QueueAccount.Placement?)])
   func aConfirmedMessageIsPlaced(
@@ -127,6 +138,22 @@ import Testing
     #expect(report.measure(.lost, of: QueueID(0)) == .count(placement == .lost ? 1 : 0))
     let isViolated = report.finding(.atLeastOnce, of: QueueID(0))?.judgement == .violated
     #expect(isViolated == (placement == .lost))
+  }
+
+  /// The faults are aimed at n2, where the message is published. The net tick time is 60 s.
+  @Test(
+    arguments: [
+      ("kill start remote", .dropped(.unreachableQueue)), ("kill start shortly remote", .lost),
+      ("isolate heal shortly remote", .dropped(.unreachableQueue)),
+      ("isolate heal wait remote", .lost), ("memory-alarm heal remote", .lost),
+      ("clock-jump remote heal", .lost), ("reset-clients remote", .lost),
+    ] as [(String, QueueAccount.Placement)])
+  func onlyAnInterruptionMakesAClassicQueueUnreachable(
+    steps: String, placement: QueueAccount.Placement
+  ) {
+    let script = "durable bind wait \(steps) elsewhere wait subscribe fence"
+    let account = report(script, kind: .plain, checker: Ledger.self).accounts.first
+    #expect(account?.missing.map(\.placement) == [placement])
   }
 
   @Test(arguments: [
