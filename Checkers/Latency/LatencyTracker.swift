@@ -29,7 +29,9 @@ package struct LatencyTracker: Sendable {
 
   /// By the number of the queue.
   private var queues: [Times]
-  private var unconfirmed = OperationWindow<Publish>()
+  private var unconfirmed = OperationWindow<(publish: Publish, message: MessageID)>()
+  /// The unanswered publishes, which may still be confirmed.
+  private var overdue: [MessageID: Publish] = [:]
   /// For each client, by the sequence number of its messages.
   private var undelivered: [OperationWindow<Publish>]
 
@@ -55,13 +57,22 @@ package struct LatencyTracker: Sendable {
     }
   }
 
+  /// Takes the confirms that came after their deadlines, once all events are observed.
+  package mutating func confirm(late confirms: [LateConfirm]) {
+    for confirm in confirms {
+      guard let publish = overdue.removeValue(forKey: confirm.message) else { continue }
+      queues[Int(publish.queue)].unanswered -= 1
+      queues[Int(publish.queue)].confirm.record(nanoseconds: publish.nanoseconds(until: confirm.at))
+    }
+  }
+
   private mutating func invoke(_ invocation: Invocation, at: Instant) {
     guard case .publish(let message) = invocation.action, invocation.queue.rawValue < queues.count
     else { return }
     let publish = Publish(
       queue: Int32(invocation.queue.rawValue),
       at: invocation.lateMilliseconds == 0 ? at : at + (.zero - invocation.late))
-    try? unconfirmed.open(invocation.operation, publish)
+    try? unconfirmed.open(invocation.operation, (publish, message))
     let client = Int(message.client.rawValue)
     guard client < undelivered.count else { return }
     try? undelivered[client].open(OperationID(message.sequence), publish)
@@ -69,13 +80,16 @@ package struct LatencyTracker: Sendable {
 
   private mutating func complete(_ operation: OperationID, _ outcome: Outcome, at: Instant) {
     if case .ok(.message(let receipt)) = outcome { return receive(receipt.message, at: at) }
-    guard unconfirmed[operation] != nil, let publish = try? unconfirmed.close(operation) else {
+    guard unconfirmed[operation] != nil, let (publish, message) = try? unconfirmed.close(operation)
+    else {
       return
     }
     switch outcome {
     case .ok: queues[Int(publish.queue)].confirm.record(nanoseconds: publish.nanoseconds(until: at))
     case .info(.nacked), .fail: break
-    case .info: queues[Int(publish.queue)].unanswered += 1
+    case .info:
+      queues[Int(publish.queue)].unanswered += 1
+      overdue[message] = publish
     }
   }
 

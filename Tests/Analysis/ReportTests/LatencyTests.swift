@@ -65,6 +65,21 @@ import Testing
     #expect(try Expectation(parsing: term).isMet(by: result) == isMet)
   }
 
+  @Test func aLateConfirmHasItsLatency() throws {
+    var story = Story()
+    let message = story.begin()
+    story.wait(.seconds(20))
+    story.end(message, .info(.timeout))
+    story.wait(.seconds(40))
+    story.add(
+      .answered(ConfirmAnswer(session: SessionID(0), sequence: 1, multiple: false, positive: true)))
+    let history = story.history
+    let judged = try HistoryJudge.judge(history, plan: .demanding([], of: history.header))
+    let latency = try #require(judged.run.queues[0].latency)
+    #expect(latency.unanswered == 0)
+    #expect(try #require(latency.confirm).max >= .seconds(60))
+  }
+
   @Test(arguments: ["quorum:p99", "quorum:p99<100", "quorum:p98<1s", "run:p99<1s"])
   func aMalformedLimitIsRefused(term: String) {
     #expect(throws: ExpectationError.self) { try Expectation(parsing: term) }

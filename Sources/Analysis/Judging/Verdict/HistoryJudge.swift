@@ -144,6 +144,7 @@ package struct HistoryJudge: Sendable {
   package mutating func conclude(truncation: String? = nil) -> Judged {
     precondition(!isSplit, "a split judge is joined before it concludes")
     let report = suite.conclude()
+    latency?.confirm(late: suite.lateConfirms)
     timeline.dateLogLines(by: header)
     let answers = report.answers.map { answer in
       var answer = answer

@@ -1,4 +1,4 @@
-import Checkers
+package import Checkers
 package import Harness
 package import Operations
 
@@ -112,6 +112,9 @@ package struct CheckerSuite: Sendable {
       }
     }
   }
+
+  /// The confirms that came after their deadlines; empty under earlier rules.
+  package var lateConfirms: [LateConfirm] { census?.late ?? [] }
 
   /// What was found; called once, after the last event.
   package mutating func conclude() -> SuiteReport {
