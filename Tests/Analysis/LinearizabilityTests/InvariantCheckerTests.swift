@@ -66,6 +66,18 @@ import Testing
     #expect(outcome.notes.count == (end.hasSuffix("true") && !checksAll ? 1 : 0))
   }
 
+  /// An add of 3 is acknowledged, one of 5 is indeterminate, and one of 10 follows the final read.
+  @Test(arguments: [(13, "valid"), (18, "valid"), (3, "invalid"), (15, "invalid")])
+  func aFinalReadIsASumOfAdds(value: Int, expected: String) throws {
+    let start = ["0 invoke add 3", "0 ok add 3", "1 invoke add 5", "1 info add 5", "2 invoke read"]
+    let end = """
+      {:process 2 :f :read :type :ok :value \(value) :final? true}
+      {:process 0 :f :add :type :invoke :value 10}
+      {:process 0 :f :add :type :ok :value 10}
+      """
+    #expect(verdict(try GeneralCheck.run(.counter, RecordedText.edn(start) + end.utf8)) == expected)
+  }
+
   @Test func aJSONInvocationCanMarkAFinalRead() throws {
     let text = """
       {"process": 0, "type": "invoke", "f": "read", "final?": true}
