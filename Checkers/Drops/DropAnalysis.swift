@@ -1,5 +1,5 @@
 import Environment
-import Harness
+package import Harness
 import Operations
 
 /// Decides which missing messages a policy or a client choice explains, in O(n log n).
@@ -191,7 +191,7 @@ struct DropAnalysis: Sendable {
 
 extension Exemption {
   /// The outcome of a missing message that it explains.
-  var fate: Fate {
+  package var fate: Fate {
     switch self {
     case .automaticAcks, .transientMessages, .deletedQueue, .transientQueue: .lostByClientChoice
     case .destroyedReplicas, .undoneDeclare: .undrained

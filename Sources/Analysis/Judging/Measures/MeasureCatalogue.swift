@@ -52,11 +52,11 @@ package enum MeasureCatalogue {
     ReportedMeasure(
       .droppedByPolicy, "dropped by policy", shown: .whenAny,
       meaning: "confirmed and gone without an ack, which the queue's limits, its dead-lettering "
-        + "or its routing can explain (allowed; not a loss)"),
+        + "or its routing can explain (allowed with evidence, otherwise also unaccounted)"),
     ReportedMeasure(
       .lostByClientChoice, "lost by client choice", concern: .notable, shown: .whenAny,
       meaning: "confirmed and gone, which automatic acks, transient messages or queues, or the "
-        + "deletion of the queue can explain (allowed)"),
+        + "deletion of the queue can explain (allowed with evidence, otherwise also unaccounted)"),
     ReportedMeasure(
       .droppedAfterDelivery, "dropped after a delivery", shown: .whenAny,
       meaning: "dropped by policy or lost by client choice after a consumer had received it; not "

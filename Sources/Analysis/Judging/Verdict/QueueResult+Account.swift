@@ -1,10 +1,19 @@
-import Harness
+import Checkers
+package import Harness
 import Operations
 
 extension QueueResult {
   /// Confirmed messages that are not known to be delivered, dropped or lost. Results from before
   /// rules 3 count only those that were never delivered.
   package var unaccounted: Int { count(.unaccounted) ?? openConfirmed }
+
+  /// How many messages have one of the two allowed outcomes, without the unaccounted ones that
+  /// its measure includes.
+  package func allowed(as fate: Fate) -> Int {
+    let exemptions = count(.unaccounted) == nil ? [] : finding(.atLeastOnce)?.exemptions ?? []
+    let possible = exemptions.filter { !$0.hasEvidence && $0.exemption.fate == fate }
+    return max(0, (count(fate.measure) ?? 0) - possible.reduce(0) { $0 + $1.count })
+  }
 
   /// Whether an exemption could explain every unaccounted message, although it has no evidence.
   var hasOnlyPossibleDrops: Bool {

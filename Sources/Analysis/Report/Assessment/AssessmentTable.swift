@@ -40,7 +40,7 @@ struct AssessmentTable {
 
   static func cell(lost: Int?, in type: QueueTypeResult) -> TextTable.Cell {
     guard let lost else { return TextTable.Cell(text: "unknown", tone: .doubtful) }
-    let allowed = (type.count(.droppedByPolicy) ?? 0) + (type.count(.lostByClientChoice) ?? 0)
+    let allowed = AllowedLosses.fates.reduce(0) { $0 + AllowedLosses.count($1, in: type.queues) }
     let note = allowed == 0 ? "" : " (+\(Readable.count(allowed)) allowed)"
     return TextTable.Cell(
       text: Readable.count(lost) + note, tone: lost > 0 ? .bad : allowed > 0 ? .plain : .good)

@@ -26,9 +26,11 @@ struct SummaryTable {
     if types.contains(where: { ($0.losses?.open ?? 0) > 0 }) {
       rows.append(row("unaccounted") { Self.cell($0.losses?.open) })
     }
-    for name in [MeasureName.droppedByPolicy, .lostByClientChoice, .duplicatedByResend]
-    where types.contains(where: { $0.count(name) != nil }) {
-      rows.append(count(MeasureCatalogue.measure(name).label, name))
+    for fate in AllowedLosses.fates where types.contains(where: { $0.count(fate.measure) != nil }) {
+      rows.append(allowed(fate))
+    }
+    if types.contains(where: { $0.count(.duplicatedByResend) != nil }) {
+      rows.append(count(MeasureCatalogue.measure(.duplicatedByResend).label, .duplicatedByResend))
     }
     rows.append(row("duplicate deliveries", Self.duplicates))
     if run.judgement.application == nil {
@@ -81,6 +83,15 @@ struct SummaryTable {
   private func count(_ label: String, _ name: MeasureName) -> TextTable.Row {
     let measure = MeasureCatalogue.measure(name)
     return row(label) { FigureTable.cell(measure, $0.figure(of: measure)) }
+  }
+
+  private func allowed(_ fate: Fate) -> TextTable.Row {
+    let measure = MeasureCatalogue.measure(fate.measure)
+    return row(measure.label) { type in
+      let count = AllowedLosses.count(fate, in: type.queues)
+      let isCounted = type.count(fate.measure) != nil
+      return FigureTable.cell(measure, isCounted ? .count(count) : type.figure(of: measure))
+    }
   }
 
   /// Zero is shown only if the run could have detected a loss.
