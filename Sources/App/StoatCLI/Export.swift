@@ -4,6 +4,7 @@ import CanonicalJSON
 import Environment
 import Harness
 import HistoryFormats
+import Judging
 import Operations
 import RunFiles
 import Store
@@ -95,6 +96,8 @@ struct Export: ParsableCommand {
       }
       if queue.isRoutingTemplate {
         Terminal.complain("the EDN of \(queue.name) omits its bindings and routed messages")
+      } else if queue.isChurnTemplate {
+        Terminal.complain("the EDN of \(queue.name) omits the churned queues and their messages")
       }
     }
     let plan = try TestPlan(of: reader, at: file)
@@ -112,13 +115,24 @@ struct Export: ParsableCommand {
 
   /// The plan for the header of a JSONL export; nil if a check does not need it or cannot use it.
   private func embedding(_ plan: TestPlan?, in reader: HistoryReader) -> JSONValue? {
-    guard let plan, plan.isNeededToCheckHistory else { return nil }
+    guard let plan, plan.isNeededToCheckHistory || changesVerdict(plan, of: reader) else {
+      return nil
+    }
     let line = HistoryLines.line(of: reader.header, promisesEnd: true, plan: plan.json)
     if plan.application == nil, line.count <= HistoryLines.maximumLineBytes { return plan.json }
     let files = plan.application == nil ? "plan.json" : "plan.json and apps/"
     Terminal.complain(
       "the export omits what the plan allows: to check it, keep it beside the run's \(files)")
     return nil
+  }
+
+  /// Whether a check without the plan would judge a queue or the run differently.
+  private func changesVerdict(_ plan: TestPlan, of reader: HistoryReader) -> Bool {
+    let verdicts = [plan, nil].map { plan in
+      let judged = try? HistoryCheck(path: reader.path, reader: reader, plan: plan).judged()
+      return judged.map { [$0.verdict] + $0.run.queues.map(\.verdict) }
+    }
+    return verdicts[0] != verdicts[1]
   }
 
   /// The files to write and the queue of each; no queue for all events.

@@ -44,7 +44,7 @@ extension ImportedKnowledge {
     var report = report
     report.findings = report.findings.compactMap { finding in
       if judgeable.contains(finding.guarantee) {
-        return allowingDrops(allowingOtherMatches(finding))
+        return doubtingSideQueues(allowingDrops(allowingOtherMatches(finding)))
       }
       guard let reason = missing(for: finding.guarantee) else { return nil }
       return Finding(
@@ -83,6 +83,17 @@ extension ImportedKnowledge {
         guarantee: finding.guarantee, queue: finding.queue, judgement: .unknown(reason),
         exercises: finding.exercises)
     }
+  }
+
+  /// The export of a template cannot show that its churned or bound queues lost nothing.
+  private func doubtingSideQueues(_ finding: Finding) -> Finding {
+    guard gaps.contains(.sideQueues), finding.guarantee == .atLeastOnce, finding.judgement == .held
+    else { return finding }
+    var finding = finding
+    finding.judgement = .unknown(
+      "the EDN export omits the messages of churned and bound queues; check the run or its JSONL "
+        + "export")
+    return finding
   }
 
   private static let independentOfMatching: [Guarantee] = [

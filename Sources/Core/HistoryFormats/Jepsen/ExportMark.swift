@@ -5,7 +5,8 @@
 ///
 /// It is something that the nemesis did, so that others leave it out. It names what the original
 /// has and the copy has not, so that nobody is accused for want of it, and the processes whose
-/// drains are proofs that the queue was empty. A mark with the gap `:no-drops` has `:version 2`.
+/// drains are proofs that the queue was empty. A mark with the gap `:no-drops` or
+/// `:no-side-queues` has `:version 2`.
 struct ExportMark: Hashable {
   private static let function = "stoat-export"
 
@@ -45,7 +46,7 @@ struct ExportMark: Hashable {
   func operation(at time: Int64?) -> JepsenOperation {
     let missing = ImportedKnowledge.Gap.allCases.filter(gaps.contains).map { ":\($0.rawValue)" }
     let numbers = provers.sorted().map(String.init)
-    let version = gaps.contains(.drops) ? ", :version 2" : ""
+    let version = gaps.isDisjoint(with: [.drops, .sideQueues]) ? "" : ", :version 2"
     return JepsenOperation(
       index: -1, time: time, process: .nemesis, type: .info, function: .other, name: Self.function,
       value: .text(

@@ -28,6 +28,8 @@ package struct ImportedKnowledge: Hashable, Sendable {
     case uniqueValues = "no-unique-values"
     /// Which messages were dropped, where a policy, a client option or a fault allows that.
     case drops = "no-drops"
+    /// The messages of the queues that were churned or bound with this queue's settings.
+    case sideQueues = "no-side-queues"
   }
 
   /// What is left out.

@@ -44,6 +44,11 @@ package struct JepsenExport: Sendable {
     knowledge = ImportedKnowledge(header)
     gaps = knowledge?.gaps ?? [.phases]
     if mayDrop { gaps.insert(.drops) }
+    if header.queues.contains(where: {
+      $0.id == queue && ($0.isChurnTemplate || $0.isRoutingTemplate)
+    }) {
+      gaps.insert(.sideQueues)
+    }
     let hasTarget = header.queues.contains { $0.id == queue && $0.deadLetters != nil }
     if hasTarget || header.queues.contains(where: { $0.deadLetters == queue }) {
       gaps.insert(.deadLetters)

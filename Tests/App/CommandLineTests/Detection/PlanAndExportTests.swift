@@ -45,10 +45,42 @@ import Testing
       "load: 3s", "steps: []", options: "--kinds quorum --require bounded-unavailability", exits: 2)
     try await expectRun("check runs/latest/history.stoat", exits: 2)
     try await expectRun("export runs/latest copy.jsonl")
+    try await expectRun("check copy.jsonl", exits: 2)
+  }
+
+  @Test func anExportOmitsAPlanThatChangesNoVerdict() async throws {
+    try await simulate("load: 3s", "steps: []", options: "--kinds quorum", exits: 0)
+    try await expectRun("export runs/latest copy.jsonl")
     #expect(try read("copy.jsonl").hasPrefix(#"{"stoat":"history","version":2,"#))
     try await expectRun("check copy.jsonl")
-    try scratch.write("plan.json", read("runs/latest/plan.json"))
-    try await expectRun("check copy.jsonl", exits: 2)
+  }
+
+  @Test(arguments: ["queue-churn", "routing"])
+  func anEDNExportDoesNotVouchForTheQueuesThatItOmits(workload: String) async throws {
+    try await simulate(
+      "load: 8s", "steps: []", options: "--kinds quorum --workload \(workload)", exits: 0)
+    for (file, code) in [("copy.jsonl", 0), ("copy.edn", 2)] as [(String, Int32)] {
+      try await expectRun("export runs/latest \(file)")
+      try await expectRun("check \(file)", exits: code)
+    }
+  }
+
+  @Test func unaccountedMessagesAreNotShownAsDropped() async throws {
+    try scratch.write(
+      "s.yaml",
+      """
+      name: s
+      summary: The planted bug loses messages that could have been dead letters.
+      net-tick: 2s
+      traffic: {rate: 20}
+      tail: 1s
+      steps: [{at: 3s, fault: isolate, target: n1}, {after: 6s, fault: heal}]
+      """)
+    let text = try await expectRun(
+      "\(Self.simulate) s.yaml --kinds quorum --workload dead-letter --set at-least-once=0 "
+        + "--plant-bug M1", exits: 2)
+    #expect(
+      text.contains(#/unaccounted +[1-9]/#) && text.contains(#/dropped by policy +(0|none)\n/#))
   }
 
   @Test(
