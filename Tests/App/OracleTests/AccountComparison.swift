@@ -28,8 +28,6 @@ struct AccountComparison {
     /// The account takes one copy of a routed message for never routed, and its classic queue's
     /// node did stop while it held the copy.
     case stoppedNode
-    /// A routing client sends fences to its own queue, and does not record their late confirms.
-    case lateFence
   }
 
   /// One message in one queue, as an account names it.
@@ -156,7 +154,6 @@ struct AccountComparison {
     if placement == .dropped(.unreachableQueue), oracle.trace(of: id, in: queue).wasOnStoppedNode {
       return .stoppedNode
     }
-    if isBound, !isRouted, placement == nil, publish.isConfirmedLate { return .lateFence }
     guard isRouted, placement == nil else { return nil }
     // A change takes time to reach all nodes and their disks, and a fault can delay or undo it.
     let start = min(publish.sent, firstFault ?? publish.sent) + .seconds(-5)

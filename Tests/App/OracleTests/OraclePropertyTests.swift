@@ -65,6 +65,13 @@ import Workloads
     #expect(Set(expected).subtracting(trials.flatMap(\.features)) == [])
   }
 
+  /// Seeds of the soak with a get whose reply was lost, a loss just before its TTL, and dead
+  /// letters that await their confirms.
+  @Test(arguments: [634, 2465, 5765] as [UInt64])
+  func aSeedOfTheSoakAgrees(seed: UInt64) async throws {
+    #expect(try await onOwnThread { try Self.trial(seed: seed).problems } == [])
+  }
+
   @Test(arguments: [3, 4] as [UInt64]) func theProbeDoesNotChangeARun(seed: UInt64) async throws {
     let digests = try await onOwnThread {
       var spec = try DrawnRun(seed: seed).spec()
@@ -99,12 +106,13 @@ import Workloads
       + [
         ("routed by a changed binding", .changedBinding),
         ("routed to a node that stopped", .stoppedNode),
-        ("a fence with a late confirm", .lateFence),
       ]
     for (name, exception) in exceptions {
       let counts = trials.compactMap { $0.exceptions[exception] }
       if !counts.isEmpty { lines.append(line(name, counts)) }
     }
+    let passed = trials.filter(\.isValidDespiteLoss).map(\.seed)
+    lines.append("  Valid runs with either of the last two: \(passed.count) \(passed.prefix(10))")
     let perMille = unknown.count * 1_000 / max(1, useful)
     lines.append(
       "Unknown: \(unknown.count) of \(useful) honest runs at 10 messages/s or more without "

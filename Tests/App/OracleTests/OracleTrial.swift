@@ -11,11 +11,17 @@ import Scenarios
 
 /// One drawn run, judged from its history alone and compared with the oracle.
 struct OracleTrial: Sendable {
+  /// Far more than any run needs. A planted bug can make a channel resend its publishes until the
+  /// drain times out, which takes gigabytes; in the program, an invariant ends such a run.
+  private static let mostSteps = 3_000_000
+
   let seed: UInt64
   /// Empty if the checkers and the oracle agree.
   private(set) var problems: [String]
   let losses: [AccountComparison.LossKind: Int]
   let exceptions: [AccountComparison.Exception: Int]
+  /// Whether it is valid, although a routed message was lost with no legal drop due.
+  let isValidDespiteLoss: Bool
   let confirmed: Int
   let processorTime: Duration
   /// Whether it is honest, has at least 10 messages per second and no automatic acks.
@@ -38,17 +44,15 @@ struct OracleTrial: Sendable {
     let comparison = AccountComparison(
       judged.run.queues.compactMap(\.account), with: Oracle(record, of: plan), plan: plan,
       firstFault: firstFault?.at)
-    let identity = RunIdentity(
-      name: plan.name, seed: plan.seed, systemName: "simulated", systemVersion: "1", directory: "",
-      planDigest: "", startedAtUnixNanoseconds: 0, duration: outcome.duration)
-    let result = RunResult(
-      identity: identity, cluster: plan.cluster, judgement: judged.run, reproduce: "")
-    let found = RunFindings(CompareResult(run: result), for: .search)
+    let found = RunFindings(CompareResult(simulated: judged, outcome), for: .search)
 
     seed = drawn.seed
     processorTime = Duration.ofThread - start
     losses = comparison.losses
     exceptions = comparison.exceptions
+    isValidDespiteLoss =
+      judged.verdict == .valid
+      && comparison.exceptions.keys.contains { $0 == .changedBinding || $0 == .stoppedNode }
     confirmed = comparison.confirmed
     mustBeUseful = drawn.bug == nil && drawn.rate >= 10 && !drawn.hasAutomaticAcks
     doubt = found.verdict == .unknown ? found.inconclusive.map(Self.withoutNumbers) : nil
@@ -81,7 +85,15 @@ struct OracleTrial: Sendable {
     settings.checksSteps = false
     settings.checksInvariants = false
     var run = SimulatedRun(spec.plan, settings: settings)
-    run.probe = probe
+    var steps = 0
+    run.probe = { event, cluster in
+      probe(event, cluster)
+      guard case .step = event else { return }
+      steps += 1
+      guard steps == mostSteps else { return }
+      cluster.violate("the replicas took \(mostSteps) steps")
+      cluster.halt()
+    }
     return try run.run()
   }
 

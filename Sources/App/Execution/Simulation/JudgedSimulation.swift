@@ -67,15 +67,7 @@ struct JudgedSimulation {
   /// documented; one without a known cause is a further finding.
   var findings: RunFindings { RunFindings(result, for: .search) }
 
-  var result: CompareResult {
-    let plan = judged.plan
-    let identity = RunIdentity(
-      name: plan.name, seed: plan.seed, systemName: "simulated", systemVersion: "1", directory: "",
-      planDigest: "", startedAtUnixNanoseconds: 0, duration: outcome.duration)
-    let run = RunResult(
-      identity: identity, cluster: plan.cluster, judgement: judged.run, reproduce: "")
-    return CompareResult(run: run)
-  }
+  var result: CompareResult { CompareResult(simulated: judged, outcome) }
 
   /// False if the scenario leaves a fault in force, or destroys the majority of a Raft group.
   private static func mustRecover(_ history: History, plan: TestPlan) -> Bool {
@@ -129,6 +121,19 @@ struct JudgedSimulation {
         name: SimulatorViolation.runCompletes,
         detail: "\(queue.description.name): not all confirmed messages are accounted for")
     }
+  }
+}
+
+extension CompareResult {
+  /// The result of a simulated run that has no directory.
+  init(simulated judged: Judged, _ outcome: SimulatedRun.Outcome) {
+    let plan = judged.plan
+    let identity = RunIdentity(
+      name: plan.name, seed: plan.seed, systemName: "simulated", systemVersion: "1", directory: "",
+      planDigest: "", startedAtUnixNanoseconds: 0, duration: outcome.duration)
+    self.init(
+      run: RunResult(
+        identity: identity, cluster: plan.cluster, judgement: judged.run, reproduce: ""))
   }
 }
 

@@ -111,7 +111,8 @@ final class SimulatedCluster {
     if invariant != nil { halt() }
   }
 
-  private func halt() {
+  /// Ends the run; nodes take no more steps.
+  func halt() {
     isHalted = true
     executor.stop()
   }
