@@ -117,6 +117,7 @@ enum CheckerCorrection: Hashable, Sendable {
       result.queues[place].required = queue.required
       result.queues[place].claimed = queue.claimed
       result.queues[place].measures.removeAll { queue.figure($0.key) == nil }
+      if result.queues[place].latency != nil { result.queues[place].latency = queue.latency }
     }
   }
 
