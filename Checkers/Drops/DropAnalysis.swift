@@ -12,6 +12,8 @@ struct DropAnalysis: Sendable {
   private var exemptionsIfUnseen: [Int: Exemption] = [:]
   /// The passed-over messages that can have been delivered unseen.
   private var possiblyUnseen: Set<Int> = []
+  /// The witnessed messages that a full queue can have dropped, if what filled it was lost later.
+  private var behindLosses: Set<Int> = []
   private let missing: [MissingMessage]
   private let log: DropLog
   private let index: HistoryIndex
@@ -48,6 +50,11 @@ struct DropAnalysis: Sendable {
             for: missing[number], wasFull: exemption == .lengthLimit && direct.contains(number))
         else { continue }
         proven.insert(number)
+      }
+      for number in numbers[place] where exemptions[number] == nil && criteria.rules >= .account {
+        exemptions[number] =
+          behindLosses.contains(number)
+          ? .lengthLimit : drops.dropBySecondMaster(of: missing[number])
       }
       // Links may fail and return between two polls, each time with an unseen delivery. The witness
       // shows the drop, but nothing shows that the limit was reached.
@@ -109,9 +116,17 @@ struct DropAnalysis: Sendable {
     guard let capacity = drops.allowance.capacity else { return }
     // Each dequeue without an answer may have removed a survivor unseen.
     let taken = drops.exposure.unansweredDequeues.count
-    let backlog = Backlog(
-      capacity: capacity - taken, survivors: survivors(numbers, drops, of: place),
-      arrivals: arrivals(numbers, drops))
+    let survivors = self.survivors(numbers, drops, of: place)
+    let arrivals = self.arrivals(numbers, drops)
+    let backlog = Backlog(capacity: capacity - taken, survivors: survivors, arrivals: arrivals)
+    var withLosses: Backlog?
+    if drops.exposure.hasWitness, !log.nodeDisturbance.isNone {
+      let lost = numbers.filter { exemptions[$0] == nil }.map { missing[$0] }
+        .filter { !log.witnessed.contains($0.message) }
+        .map { Backlog.Stay(from: $0.invokedAt, until: $0.goneAt) }
+      withLosses = Backlog(
+        capacity: capacity - taken, survivors: survivors + lost, arrivals: arrivals)
+    }
     // Dead letters arrive at times that clients cannot observe.
     let isObserved = !index.receivesDeadLetters(index.header.queues[place].id)
     for number in numbers {
@@ -123,6 +138,11 @@ struct DropAnalysis: Sendable {
         backlog.canDrop(publishedAt: publishedAt, leftAt: nil)
       {
         exemptionsIfUnseen[number] = .lengthLimit
+      }
+      if log.witnessed.contains(missing[number].message),
+        withLosses?.canDrop(publishedAt: publishedAt, leftAt: leftAt) == true
+      {
+        behindLosses.insert(number)
       }
     }
   }

@@ -62,7 +62,7 @@ private struct FirstReceipts: Sendable {
 /// Each limit is the lowest of argument, policy and operator policy. Of a dead-letter chain only
 /// the last queue drops by policy; one that receives at-most-once dead letters is judged as with
 /// `drop-head`. Requeued messages and those of a chain are never passed over. A message that a
-/// second master dropped after its publisher had moved on counts as lost.
+/// second master dropped may count as lost, unless the witness received it.
 struct QueueDrops: Sendable {
   /// A broker needs up to three heartbeat intervals to give up a silent client.
   static let heartbeatTimeout = Duration.seconds(30)
@@ -174,6 +174,15 @@ struct QueueDrops: Sendable {
       return .transientMessages
     }
     return leftAt == nil && automaticAckCanLose(missing) ? Exemption.automaticAcks : nil
+  }
+
+  /// The policy by which a second master may have dropped a message that the witness received.
+  /// What filled or delayed that master's queue may be lost, so the other rules cannot tell.
+  func dropBySecondMaster(of missing: MissingMessage) -> Exemption? {
+    guard let splitUntil, missing.invokedAt <= splitUntil, witnessed.contains(missing.message)
+    else { return nil }
+    if allowance.policy.dropsHead { return .lengthLimit }
+    return allowance.policy.messageTTL == nil ? nil : .messageTTL
   }
 
   /// Whether the history shows that a message was dropped, or that no correct queue could keep it.

@@ -34,6 +34,22 @@ import Testing
     #expect(finding.exemptions == (verdict == .invalid ? [] : [counted]))
   }
 
+  /// Three messages are gone from a mirrored queue that holds two. A broker that drops all of them
+  /// was never full, unless a second master may have had others.
+  @Test(arguments: [("kill", 1, 2), ("kill", 3, 3), ("isolate", 1, 2), ("isolate", 3, 0)])
+  func lostMessagesMayHaveFilledAQueue(fault: String, witnessed: Int, lost: Int) {
+    var story = Story()
+    story.report(.bound)
+    story.inject(fault)
+    let messages = (0..<3).map { _ in story.publish() }
+    for message in messages.prefix(witnessed) { story.report(.dropped(message)) }
+    story.drained()
+    let report = story.check(allowing: .test(DropPolicy(maxLength: 2)))
+    let placements = report.accounts.first?.missing.map(\.placement) ?? []
+    #expect(placements.count { $0 == .lost } == lost)
+    #expect(placements.count { $0 == .unaccounted(.possiblyDropped(.lengthLimit)) } == 3 - lost)
+  }
+
   @Test(arguments: [false, true]) func aDropDoesNotHideAReordering(reorders: Bool) {
     var story = Story()
     story.publish()
