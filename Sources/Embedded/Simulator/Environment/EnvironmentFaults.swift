@@ -76,7 +76,8 @@ struct EnvironmentFaults: Sendable {
       case .mirrored: return false
       case .quorum, .stream: return queue.groupSize == 0 || queue.groupSize >= 3
       case .plain:
-        return plan.group(of: queue.id).leader != node
+        // The routing workload binds a classic queue on every node.
+        return plan.group(of: queue.id).leader != node && !queue.description.isRoutingTemplate
           && queue.options.arguments["x-queue-master-locator"] == nil
       }
     }
