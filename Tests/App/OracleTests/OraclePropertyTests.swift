@@ -65,9 +65,16 @@ import Workloads
     #expect(Set(expected).subtracting(trials.flatMap(\.features)) == [])
   }
 
-  /// Seeds of the soak with a get whose reply was lost, a loss just before its TTL, and dead
-  /// letters that await their confirms.
-  @Test(arguments: [634, 2465, 5765] as [UInt64])
+  static let rareSeeds: [UInt64] = [
+    634,  // The reply to a get is lost.
+    2_465,  // A churned message is lost just before its TTL.
+    5_765,  // Dead letters await their confirms during the drain.
+    7_289,  // A second master overflows.
+    9_342,  // A queue overflows, and then loses its contents.
+    13_635,  // A disk with a bound classic queue is to be rolled back.
+  ]
+
+  @Test(arguments: rareSeeds)
   func aSeedOfTheSoakAgrees(seed: UInt64) async throws {
     #expect(try await onOwnThread { try Self.trial(seed: seed).problems } == [])
   }

@@ -11,8 +11,8 @@ import Scenarios
 
 /// One drawn run, judged from its history alone and compared with the oracle.
 struct OracleTrial: Sendable {
-  /// Far more than any run needs. A planted bug can make a channel resend its publishes until the
-  /// drain times out, which takes gigabytes; in the program, an invariant ends such a run.
+  /// Ends a run with a planted bug, which can make a channel resend its publishes until the drain
+  /// times out. That takes gigabytes; in the program, an invariant ends such a run.
   private static let mostSteps = 3_000_000
 
   let seed: UInt64
@@ -85,10 +85,11 @@ struct OracleTrial: Sendable {
     settings.checksSteps = false
     settings.checksInvariants = false
     var run = SimulatedRun(spec.plan, settings: settings)
+    let hasBug = !spec.system.plantedBugs.isEmpty
     var steps = 0
     run.probe = { event, cluster in
       probe(event, cluster)
-      guard case .step = event else { return }
+      guard case .step = event, hasBug else { return }
       steps += 1
       guard steps == mostSteps else { return }
       cluster.violate("the replicas took \(mostSteps) steps")

@@ -17,6 +17,7 @@ struct WireTap {
     case declaring(QueueDeclaration)
     case deleting(queue: String)
     /// A bind or an unbind. The destination is a queue or an exchange.
+    /// At the request, and again at its reply: the change takes effect between them.
     case rebinding(source: String, destination: String, key: String, FieldTable)
   }
 
@@ -39,6 +40,8 @@ struct WireTap {
   private var written = MethodStream()
   private var read = MethodStream()
   private var channels: [UInt16: Channel] = [:]
+  /// A client changes one binding at a time.
+  private var rebinding: Event?
 
   init(body: MessageBody) {
     self.body = body
@@ -58,11 +61,13 @@ struct WireTap {
         events.append(
           .rebinding(
             source: link.exchange, destination: link.queue, key: link.routingKey, link.arguments))
+        rebinding = events.last
       case .exchange(.bind(let link)), .exchange(.unbind(let link)):
         events.append(
           .rebinding(
             source: link.source, destination: link.destination, key: link.routingKey,
             link.arguments))
+        rebinding = events.last
       case .basic(let basic):
         guard var channel = channels.removeValue(forKey: number) else { break }
         events += write(basic, content, on: &channel)
@@ -75,10 +80,16 @@ struct WireTap {
 
   mutating func read(_ bytes: [UInt8]) -> [Event] {
     var events: [Event] = []
-    for case (let number, .basic(let method), let content) in read.methods(in: bytes) {
-      guard var channel = channels.removeValue(forKey: number) else { continue }
-      if !channel.isClosing { events += read(method, content, on: &channel) }
-      channels[number] = channel
+    for (number, method, content) in read.methods(in: bytes) {
+      switch method {
+      case .queue(.bindOk), .queue(.unbindOk), .exchange(.bindOk), .exchange(.unbindOk):
+        if let change = rebinding.take() { events.append(change) }
+      case .basic(let basic):
+        guard var channel = channels.removeValue(forKey: number) else { break }
+        if !channel.isClosing { events += read(basic, content, on: &channel) }
+        channels[number] = channel
+      default: break
+      }
     }
     return events
   }
