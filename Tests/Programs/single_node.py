@@ -50,6 +50,12 @@ def installations() -> dict[str, tuple[Path, Path]]:
     return found
 
 
+def resolved(version: str) -> str:
+    """The version itself, or for `system` that of Debian's installed package."""
+    packaged = (name for name, (home, _) in installations().items() if home.is_relative_to("/usr"))
+    return next(packaged) if version == "system" else version
+
+
 def free_ports(count: int) -> list[int]:
     with contextlib.ExitStack() as stack:
         sockets = [stack.enter_context(socket.create_server((LOOPBACK, 0))) for _ in range(count)]
@@ -126,7 +132,19 @@ class Node:
             timeout=120,
         ).stdout
 
+    def restart(self, version: str, conf: str = "") -> None:
+        """Stops the node cleanly and starts `version` on its data, or raises RuntimeError."""
+        server = self.processes[-1]
+        server.terminate()
+        server.wait(START_SECONDS)
+        self.version, self.conf = version, conf
+        self.scripts, self.erlang = installations()[version]
+        self.configure()
+        (self.directory / "output").write_bytes(b"")
+        self.wait_for_start(self.spawn(self.scripts / "rabbitmq-server"))
+
     def log(self) -> str:
+        """What the node has logged since it last started."""
         return (self.directory / "output").read_text(errors="replace")
 
     def configure(self) -> None:
@@ -182,10 +200,10 @@ class Node:
     def wait_for_start(self, server: subprocess.Popen[bytes]) -> None:
         deadline = time.monotonic() + START_SECONDS
         while server.poll() is None and time.monotonic() < deadline:
-            # The AMQP listener is the last thing that a node starts.
             with contextlib.suppress(OSError):
-                socket.create_connection((LOOPBACK, self.amqp_port)).close()
                 self.api("overview")
+                # The listeners open before the node has finished its start.
+                self.ctl("await_startup")
                 return
             time.sleep(0.2)
         raise RuntimeError(f"RabbitMQ {self.version} did not start:\n{self.log()[-4000:]}")
