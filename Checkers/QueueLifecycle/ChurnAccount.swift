@@ -125,7 +125,7 @@ struct ChurnAccount {
     // A classic queue lives on its client's node. A mirror may have kept the message.
     let published = queue.published[message] ?? queue.began
     let wasOnStoppedNode =
-      template.kind == .plain && hazards.mayHaveStopped(queue.node, after: published)
+      template.kind == .plain && hazards.wasStopped(queue.node, after: published)
     return allowance.isTransient && wasOnStoppedNode ? .transientMessages : nil
   }
 

@@ -18,7 +18,7 @@ struct MetadataHazards: Sendable {
   /// The nodes that never return, so that their clients cannot audit.
   private(set) var goneNodes: Set<NodeID> = []
   /// When each node was last stopped, started or seen down.
-  private var lastFailures: [NodeID: Instant] = [:]
+  private var lastStops: [NodeID: Instant] = [:]
   /// The nodes that any fault has named.
   private var targets: Set<NodeID> = []
 
@@ -28,9 +28,9 @@ struct MetadataHazards: Sendable {
       let kind = FaultKind(rawValue: fault.name)
       firstFault = firstFault ?? event.at
       targets.formUnion(fault.nodes)
-      if kind?.stopsOrSeparatesNodes != false {
-        hadNodeFailure = true
-        for node in fault.nodes { lastFailures[node] = event.at }
+      if kind?.stopsOrSeparatesNodes != false { hadNodeFailure = true }
+      if kind?.stopsOrSeparatesNodes != false, kind?.disconnectsPeers != true {
+        for node in fault.nodes { lastStops[node] = event.at }
       }
       if kind?.form.tries == [.clocks] { hadClockFault = true }
       if kind?.isPermanent == true { goneNodes.formUnion(fault.nodes) }
@@ -40,7 +40,7 @@ struct MetadataHazards: Sendable {
       }
     case .broker(let broker) where broker.kind == .nodeDown:
       hadNodeFailure = true
-      if let node = broker.node { lastFailures[node] = event.at }
+      if let node = broker.node { lastStops[node] = event.at }
     case .broker(let broker) where broker.kind == .partitioned:
       hadNodeFailure = true
       // A partition is reported only after it has ended, so an unplanned one has no known start.
@@ -51,14 +51,14 @@ struct MetadataHazards: Sendable {
 
   var hadFault: Bool { firstFault != nil }
 
-  /// Whether a node may have stopped after an instant. A partition can make any node restart later.
-  func mayHaveStopped(_ node: NodeID, after instant: Instant) -> Bool {
-    firstSplit != nil || lastFailures[node].map { $0 >= instant } == true
+  /// Whether a node stopped after an instant. A partition may cause that, but is no evidence of it.
+  func wasStopped(_ node: NodeID, after instant: Instant) -> Bool {
+    lastStops[node].map { $0 >= instant } == true
   }
 
   /// Whether a fault or a failure can have reached a node or its client connections.
   func mayHaveReached(_ node: NodeID) -> Bool {
-    firstSplit != nil || targets.contains(node) || lastFailures[node] != nil
+    firstSplit != nil || targets.contains(node) || lastStops[node] != nil
   }
 
   /// Whether a declare or delete that succeeded at this instant has to last.

@@ -160,7 +160,8 @@ import Testing
 
   static let transientMessages: [([[Line]], QueueAccount.Placement)] = [
     ([filled, kill], .dropped(.transientMessages)),
-    ([filled, partition], .dropped(.transientMessages)),
+    ([filled, partition], .unaccounted(.possiblyDropped(.transientMessages))),
+    ([filled, partition, kill], .dropped(.transientMessages)),
     ([kill, filled], .unaccounted(.possiblyDropped(.transientMessages))),
     ([filled, [.fault("kill", node: 2)]], .unaccounted(.possiblyDropped(.transientMessages))),
     ([filled], .lost),
