@@ -77,6 +77,14 @@ package struct ApplicationLosses: Sendable {
       if !trail.isDeadLettered {
         add(.unknownOutcome, trail, "is gone, and possibly \(limit.coverage.cause)")
       }
+    } else if !isNacked, let expiry = expiry(of: trail.queue),
+      history.idleness.wasIdle(trail.queue, for: expiry, after: trail.publishedAt, until: drainedAt)
+    {
+      explained[trail.id] = ExemptionCount(.transientQueue, count: 1, hasEvidence: false)
+      add(
+        .unknownOutcome, trail,
+        "is gone, and its queue may have expired: it had no consumer for \(expiry.written), and a "
+          + "declaration does not renew the lease of a quorum queue")
     } else if trail.outcome.isConfirmed {
       judgeConfirmed(trail, facts, isMissing: isMissing)
     } else {
@@ -139,6 +147,16 @@ package struct ApplicationLosses: Sendable {
       explained[trail.id] = ExemptionCount(.transientMessages, count: 1, hasEvidence: false)
       add(.unknownOutcome, trail, "is gone; its transient exchange may have lost its bindings")
     }
+  }
+
+  /// How long the queue may be unused before RabbitMQ deletes it.
+  private func expiry(of id: QueueID) -> Duration? {
+    guard let queue = plan.queues.dropFirst(Int(id.rawValue)).first else { return nil }
+    let limits = [
+      queue.options.arguments["x-expires"], queue.policy["expires"],
+      queue.operatorPolicy["expires"],
+    ]
+    return limits.compactMap { $0?.integer }.filter { $0 > 0 }.min().map { .milliseconds($0) }
   }
 
   /// A limit of the message or its queue that could have dropped it.

@@ -50,6 +50,7 @@ package struct MessageTrails: Sendable {
   private(set) var nodeFailures: [(at: Instant, nodes: [NodeID])] = []
   private(set) var drainedAt: [QueueID: Instant] = [:]
   private(set) var purgedAt: [QueueID: Instant] = [:]
+  private(set) var idleness = QueueIdleness()
   /// When Stoat began to stop the programs.
   private(set) var stoppedAt = Instant(nanoseconds: .max)
   private var positions: [MessageID: Int] = [:]
@@ -81,6 +82,7 @@ package struct MessageTrails: Sendable {
 
   package mutating func observe(_ timed: TimedEvent) {
     let at = timed.at
+    idleness.observe(timed)
     switch timed.event {
     case .invoked(let invocation):
       open[invocation.operation] = invocation

@@ -89,6 +89,22 @@ import Testing
     #expect(try talk.findings() == [expected: 1])
   }
 
+  @Test(arguments: [
+    (2_000, false, "unknown-outcome"), (2_000, true, "broker"), (60_000, false, "broker"),
+  ])
+  func aQueueExpiresOnlyWhileNobodyConsumes(expiry: Int32, hasConsumer: Bool, expected: String)
+    throws
+  {
+    let talk = try Conversation(arguments: ["x-expires": .int32(expiry)])
+    // An idle period before the publish explains nothing.
+    talk.wait(3)
+    if hasConsumer { try talk.subscribe() }
+    talk.wait(1)
+    try talk.publish("a")
+    try talk.confirmAll()
+    #expect(try talk.findings() == [expected: 1])
+  }
+
   @Test func aRedeliveryCountsUnlessTheProgramRequeued() throws {
     let talk = try Conversation()
     let messages = try ["requeued", "held"].map { try talk.publish($0) }
