@@ -115,7 +115,7 @@ def overlap(cluster):
 
 
 def broken(cluster, fault, undo, says, **commands):
-    cluster.write_faults("broken.yaml", timeout="2s", **commands)
+    cluster.write_faults("broken.yaml", timeout="2s", identify=None, **commands)
     stoat("compare", *scenario(fault, undo, "3s"), faults="broken.yaml", status=2, says=says)
     lines = Path("runs/latest/faults.jsonl").read_text().splitlines()
     stages = [event["stage"] for event in map(json.loads, lines) if event.get("name") == fault]
@@ -125,6 +125,33 @@ def broken(cluster, fault, undo, says, **commands):
 
 def idle_kill(cluster):
     broken(cluster, "kill", "start", "the kill command had no effect", kill="true")
+
+
+def wrong_nodes(cluster):
+    listing = f"{cluster.directory}/$STOAT_HOST/service ctl list_queues name"
+    cluster.write_faults("broken.yaml", identify=listing)
+    stoat("compare", *scenario("kill", "start"), faults="broken.yaml", status=65, says="--local")
+    faults = Path("faults.yaml").read_text()
+    Path("broken.yaml").write_text(
+        faults.replace(f"root@{address(2)}", f"root@{address(1)}").replace(
+            '\\"$STOAT_HOST\\"', "$(hostname -I | cut -d' ' -f1)"
+        )
+    )
+    says = f"for rabbit@{address(2)} reaches rabbit@{address(1)}"
+    stoat("compare", *scenario("kill", "start"), faults="broken.yaml", status=65, says=says)
+    assert_restored(cluster)
+
+
+def idle_isolate(cluster):
+    """With or without proof of identity, a partition that nobody notices is not repeated."""
+    log = cluster.directory / "isolated"
+    for duration, identity in (("3s", {"identify": None}), ("25s", {})):
+        log.write_text("")
+        cluster.write_faults("broken.yaml", isolate=f"echo >> {log}", heal="true", **identity)
+        words = [*scenario("isolate", "heal", duration), "--seeds", "1..3"]
+        stoat("compare", *words, faults="broken.yaml", status=2, says="stopped injecting")
+        assert log.read_text() == "\n"
+    assert_restored(cluster)
 
 
 def broken_commands(cluster):
@@ -154,6 +181,14 @@ def heal(cluster, faults="faults.yaml"):
 
 def heal_partition(cluster):
     kill_controller("isolate", "heal", "faults.yaml")
+    heal(cluster)
+
+
+def heal_without_statistics(cluster):
+    """On 3.10, a reconnection can crash the statistics agent of a node for good."""
+    kill_controller("isolate", "heal", "faults.yaml")
+    stop = "supervisor:terminate_child(rabbit_mgmt_agent_sup_sup, rabbit_mgmt_agent_sup)."
+    cluster.service(2, f"ctl eval '{stop}'")
     heal(cluster)
 
 
@@ -195,8 +230,9 @@ def expiry(cluster):
 
 
 def main():
-    short = [refusals, idle_kill, losing, heal_partition]
-    full = [*short, losing_by_commands, overlap, broken_commands, heal_processes, interrupt, expiry]
+    short = [refusals, losing, heal_partition]
+    full = [*short, idle_kill, wrong_nodes, idle_isolate, losing_by_commands, overlap]
+    full += [broken_commands, heal_processes, interrupt, expiry, heal_without_statistics]
     named = [check for check in full if check.__name__ in sys.argv[2].split(",")]
     checks = {"short": short, "full": full}.get(sys.argv[2], named)
     assert checks, __doc__

@@ -27,6 +27,7 @@ pid=$(cat pid 2>/dev/null)
 runs() { grep -qsaF "$PWD/data" "/proc/${pid:-0}/environ"; }
 case $1 in
   start) runs || { set -a; . ./env; setsid "$SERVER" </dev/null >>output 2>&1 & echo $! >pid; } ;;
+  ctl) shift; set -a; . ./env; exec "${SERVER%/*}/rabbitmqctl" -q "$@" ;;
   STOP | CONT) runs && kill -"$1" "$pid" ;;
   TERM | KILL) runs && kill -"$1" "$pid" && while runs; do sleep 0.05; done ;;
 esac
@@ -113,13 +114,15 @@ class Cluster:
 
     def write_faults(self, name, timeout="30s", **changes):
         actions = {"kill": "KILL", "stop": "TERM", "start": "start", "pause": "STOP"}
+        actions["identify"] = 'ctl list_queues --local -p "$STOAT_VHOST" name'
         commands = {
             key: f'{self.directory}/"$STOAT_HOST"/service {action}'
             for key, action in (actions | {"resume": "CONT"}).items()
         }
         lines = [f"partition-handling: {self.handling}", f"timeout: {timeout}", "commands:"]
         for key, command in (commands | {"isolate": "nftables"} | changes).items():
-            lines.append(f"  {key}: {json.dumps(command)}")
+            if command:
+                lines.append(f"  {key}: {json.dumps(command)}")
         lines.append("nodes:")
         for node in NODES:
             host = address(node)

@@ -147,6 +147,7 @@ package final class SeriesRunner: Sendable {
       }
     }
     if pool.isStopped { throw CancellationError() }
+    if let halt = RunPool.halt { skip(pending, because: halt.message) }
     return outcome
   }
 

@@ -73,6 +73,7 @@ struct AssessmentConsole: Sendable {
     }
     let assessment = series.assessment(endedBecause: reason)
     var code = isInterrupted ? ExitStatus.interrupted : assessment.verdict.exitCode
+    if code == 0, let halt = RunPool.halt { code = halt.status }
     var page: String? = series.page
     do {
       try series.write(assessment)

@@ -1,6 +1,7 @@
 import Environment
 import Execution
 import Harness
+import Judging
 import Management
 import Planning
 
@@ -25,6 +26,6 @@ enum FaultPreview {
     if let disruption = system.disruption {
       lines += try await [""] + system.access(by: disruption).commandListing(disruption.survey)
     }
-    for line in lines { Terminal.say(Terminal.printable(line)) }
+    for line in lines { Terminal.say(Readable.printable(line)) }
   }
 }

@@ -130,6 +130,7 @@ final class RunConsole: Sendable {
       do {
         let value = try await body(pool)
         await stop()
+        if let halt = RunPool.halt { Terminal.complain(Readable.printable(halt.message)) }
         return value
       } catch {
         // An interrupt is cleaning up, and ends the process; throwing now would cancel it.

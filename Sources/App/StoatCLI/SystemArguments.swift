@@ -116,6 +116,7 @@ struct SystemArguments: ParsableArguments {
     if let refusal = consent.refusal(of: survey), !isDryRun || disrupt != nil {
       throw CommandFailure.usage(refusal)
     }
+    RunConsole.warn(access.file.warnings + survey.warnings)
     spec.disruption = Disruption(
       file: access.file, login: try hosts.login(), consent: consent, survey: survey)
     spec.usesKhepri = survey.usesKhepri

@@ -74,7 +74,7 @@ package struct ClusterAccess: Sendable {
     let name = self[id].entry.name
     return [
       "STOAT_NODE": name, "STOAT_HOST": name.cut(atFirst: "@")?.after ?? "",
-      "STOAT_ADDRESS": self[id].address,
+      "STOAT_ADDRESS": self[id].address, "STOAT_VHOST": virtualHost,
       "STOAT_PEERS": ids.filter { $0 != id }.map { self[$0].address }.joined(separator: " "),
     ]
   }

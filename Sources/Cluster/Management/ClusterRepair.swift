@@ -21,11 +21,14 @@ package struct ClusterRepair {
   /// fails.
   private var errors: [String] = []
 
-  init(_ access: ClusterAccess, journal: ClusterJournal, bootDeadline: Duration) {
+  init(
+    _ access: ClusterAccess, journal: ClusterJournal, interlock: FaultInterlock,
+    bootDeadline: Duration
+  ) {
     self.access = access
     self.journal = journal
     self.bootDeadline = bootDeadline
-    commands = NodeCommands(access, journal: journal)
+    commands = NodeCommands(access, journal: journal, interlock: interlock, isRepair: true)
   }
 
   /// For the entries of a killed run. Throws if they are about another cluster. A day later, a
@@ -53,7 +56,7 @@ package struct ClusterRepair {
       access,
       journal: ClusterJournal(
         token: entries[0].token, cluster: cluster, file: journal, entries: entries),
-      bootDeadline: max(.seconds(90), access.file.timeout))
+      interlock: .ofProcess, bootDeadline: max(.seconds(90), access.file.timeout))
     let began = Int64(entries[0].token.fields(separatedBy: "-").dropFirst().first ?? "") ?? 0
     repair.mayRestart =
       confirmed != nil
@@ -165,8 +168,7 @@ package struct ClusterRepair {
             "it is split, and the run is over a day old: pass --disrupt to restart the smaller "
               + "side")
         }
-        // RabbitMQ can hang in its shutdown after a partition.
-        for node in losers where await !attempt(.stop, on: node) { await attempt(.kill, on: node) }
+        for node in losers { try await takeDown(node) }
         (deadline, nextStart, unsplit, restarts) = (
           clock.now() + bootDeadline, clock.now(), clock.now(), restarts + 1
         )
@@ -180,6 +182,27 @@ package struct ClusterRepair {
       }
       try? await clock.sleep(for: .seconds(1))
     }
+  }
+
+  /// Throws if the node keeps running, so that a command for another cluster runs only once.
+  private mutating func takeDown(_ node: NodeID) async throws(SystemFailure) {
+    var action = FaultsFile.Action.stop
+    if await !attempt(action, on: node) {
+      // RabbitMQ can hang in its shutdown after a partition.
+      action = .kill
+      guard await attempt(action, on: node) else {
+        throw SystemFailure(
+          .failed, "it is split, and \(access[node].entry.name) cannot be stopped")
+      }
+    }
+    let isDown = try await eventually(within: access.file.timeout) { [access] in
+      await access.reaction(of: node) != .answers
+    }
+    if isDown { return }
+    let evidence =
+      "the \(action.rawValue) command had no effect: \(access[node].entry.name) still runs"
+    commands.reportWrongTarget(evidence, of: action)
+    throw SystemFailure(.failed, evidence)
   }
 
   /// Kills the nodes that the run took down and that hang in their shutdown or boot; false if
@@ -199,7 +222,11 @@ package struct ClusterRepair {
   /// has not touched the nodes restarts none.
   private func losers(in views: [NodeID: ClusterAccess.View]) -> [NodeID] {
     let all = access.ids
-    guard all.allSatisfy({ views[$0]?.connected == all }),
+    // A reconnection can crash a node's statistics agent; then only that node sees the link.
+    func isLinked(_ first: NodeID, _ second: NodeID) -> Bool {
+      [(first, second), (second, first)].contains { views[$0]?.connected.contains($1) == true }
+    }
+    guard all.allSatisfy({ node in views[node] != nil && all.allSatisfy { isLinked(node, $0) } }),
       journal.stage(of: .rejoin, journal.cluster) != nil
     else { return [] }
     return SplitBrain.losers(

@@ -11,6 +11,10 @@ package struct ClusterSurvey: Hashable, Sendable {
   package let version: String
   package let netTick: Duration
   package let usesKhepri: Bool
+  /// Whether the management API refuses to change operator policies.
+  let locksOperatorPolicies: Bool
+  /// The operator policies of the virtual host that Stoat cannot outrank for that reason.
+  let fixedOperatorPolicies: [String]
   /// Per node: the port of the Erlang distribution.
   let peerPorts: [Int]
 
@@ -32,7 +36,7 @@ package struct ClusterSurvey: Hashable, Sendable {
     var rows: [JSONValue] = []
     _ = try await eventually(within: ClusterAccess.statisticsDelay) {
       () async throws(SystemFailure) in
-      rows = try await access.get("nodes?columns=name,net_ticktime").rows
+      rows = try await access.get("nodes?columns=name,net_ticktime,mem_alarm,disk_free_alarm").rows
       return rows.contains { $0["net_ticktime"]?.number != nil }
     }
     if let unlisted = rows.first(where: { access.id(named: $0["name"]) == nil })?["name"]?.string {
@@ -40,7 +44,13 @@ package struct ClusterSurvey: Hashable, Sendable {
         .rejected,
         "the cluster also has the node \(unlisted): add it to the faults file and the URIs")
     }
+    try Self.checkAlarms(in: rows)
     let overview = try await access.get("overview")
+    locksOperatorPolicies = overview["is_op_policy_updating_enabled"] == false
+    fixedOperatorPolicies =
+      locksOperatorPolicies
+      ? try await access.get(ClusterAccess.path("operator-policies", access.virtualHost)).rows
+        .compactMap { $0["name"]?.string } : []
     let listeners = overview["listeners"]?.rows.filter {
       $0["protocol"] == "clustering" || $0["protocol"] == "clustering/ssl"
     }
@@ -69,6 +79,24 @@ package struct ClusterSurvey: Hashable, Sendable {
 
   package var hasMirroredQueues: Bool { release.lexicographicallyPrecedes([4]) && !usesKhepri }
 
+  package var warnings: [String] {
+    if fixedOperatorPolicies.isEmpty { return [] }
+    return [
+      "the cluster locks its operator policies (\(fixedOperatorPolicies.joined(separator: ", "))), "
+        + "so they may apply to Stoat's queues, and what their limits drop counts as lost; to "
+        + "avoid that, use a virtual host without them"
+    ]
+  }
+
+  /// An alarm on one node blocks the publishers of all.
+  private static func checkAlarms(in nodes: [JSONValue]) throws(SystemFailure) {
+    for (key, resource) in [("mem_alarm", "memory"), ("disk_free_alarm", "disk")] {
+      guard let name = nodes.first(where: { $0[key] == true })?["name"]?.string else { continue }
+      throw SystemFailure(
+        .unavailable, "the cluster is not healthy: \(name) has a \(resource) alarm")
+    }
+  }
+
   private static func clusterName(at id: NodeID, _ access: ClusterAccess)
     async throws(SystemFailure) -> String
   {
@@ -90,50 +118,5 @@ package struct ClusterSurvey: Hashable, Sendable {
       )
     }
     return cluster
-  }
-}
-
-extension ClusterAccess {
-  /// Throws if there are connections, or messages in queues that are not the run's own. Call it
-  /// while the run has no connections.
-  func checkUnused(token: String) async throws(SystemFailure) {
-    func otherQueues() async throws(SystemFailure) -> [JSONValue] {
-      try await get("queues?\(Self.directly)", timeout: .seconds(120)).rows.filter {
-        $0["name"]?.string?.hasSuffix(token) != true
-      }
-    }
-    var queues = try await otherQueues()
-    if queues.allSatisfy({ $0["messages"] == 0 }),
-      queues.contains(where: { $0["type"] != "classic" })
-    {
-      try? await Task.sleep(for: Self.statisticsDelay)
-      queues = try await otherQueues()
-    }
-    var connections: [JSONValue] = []
-    // Stoat's own connections of a moment ago may still be listed.
-    _ = try await eventually(within: .seconds(2)) { () async throws(SystemFailure) in
-      connections = try await get("connections?disable_stats=true").rows
-      return connections.isEmpty
-    }
-    var uses: [String] = []
-    if let example = connections.first {
-      uses.append(
-        "other client connections (\(connections.count), such as "
-          + "\(example["name"]?.string ?? "one without a name"))"
-      )
-    }
-    // A queue without a count may hold anything.
-    let filled = queues.filter { $0["messages"] != 0 }.compactMap { $0["name"]?.string }
-    if let example = filled.first {
-      let hint =
-        example.hasPrefix("stoat.") ? ", which stoat heal removes if a killed run left it" : ""
-      uses.append("other queues that are not empty (\(filled.count), such as \(example)\(hint))")
-    }
-    if uses.isEmpty { return }
-    throw SystemFailure(
-      .unavailable,
-      "the cluster is in use: it has \(uses.joined(separator: " and ")). Faults would interrupt "
-        + "its clients and can lose their messages; to accept that, pass --allow-in-use"
-    )
   }
 }

@@ -22,14 +22,26 @@ import YAMLDocuments
     let result = try await LocalHost().run(command, timeout: .seconds(960))
     #expect(
       result.succeeded && result.output.contains("ok: heal_partition"),
-      "\(result.output)\(result.errors)")
+      "\(result.errors)\(result.output)")
   }
 
-  @Test func theTemplateAndTheFirstVersionProvideTheSameFaults() throws {
-    for text in [
-      FaultsFile.systemdTemplate, try ProjectFiles.text("Tests/Fixtures/attached-1/faults.yaml"),
-    ] {
+  @Test func faultsReachOnlyTheConfirmedCluster() async throws {
+    let script = ProjectFiles.root + "/Tests/Programs/attached_guards.py"
+    let command = Command(
+      "/usr/bin/timeout",
+      ["600", "python3", "-B", script, StoatProgram.path("stoat"), "system", "short"],
+      environment: ["PATH": "/usr/bin:/bin"])
+    let result = try await LocalHost().run(command, timeout: .seconds(660))
+    #expect(result.succeeded && result.output.contains("ok: clean_shutdown"), "\(result.errors)")
+  }
+
+  @Test func theTemplateAndEachVersionProvideTheSameFaults() throws {
+    let stored = try [1, 2].map {
+      try ProjectFiles.text("Tests/Fixtures/attached-\($0)/faults.yaml")
+    }
+    for text in stored + [FaultsFile.systemdTemplate] {
       let file = try FaultsFile(yaml: text, file: "faults.yaml")
+      #expect(file.warnings.count == (text == stored[0] ? 1 : 0))
       let provided: [FaultKind] = [
         .isolate, .bridge, .ring, .oneWay, .cutClients, .heal, .resetClients, .kill, .stop, .start,
         .restart, .pause, .resume,
@@ -45,7 +57,7 @@ import YAMLDocuments
     ("commands: {isolate: x}", "isolate without heal"),
     ("commands: {isolate: nftables}", "without ssh"), ("commands: {kil: x}", "kill"),
     ("commands: {start: [a, b]}", "a shell command"), ("timeout: 0s", "1s to 1h"),
-    ("version: 2", "newest version"),
+    ("version: 3", "newest version"),
   ])
   func aWrongFileIsRefused(line: String, message: String) {
     let error = #expect(throws: DocumentError.self) {
@@ -68,7 +80,8 @@ import YAMLDocuments
     return NodeCommands(
       access,
       journal: ClusterJournal(
-        token: "stoat-\(UInt32.random(in: 0 ... .max))-1", cluster: "c", file: journal))
+        token: "stoat-\(UInt32.random(in: 0 ... .max))-1", cluster: "c", file: journal),
+      interlock: FaultInterlock())
   }
 
   @Test func aNodeNameIsNeverShellText() async throws {
@@ -103,6 +116,18 @@ import YAMLDocuments
       await #expect(throws: SystemFailure.self) { try await commands.run(.kill, on: NodeID(1)) }
     }
     #expect(LocalHost().directoryEntries(scratch.path).isEmpty)
+  }
+
+  @Test func aCommandWithoutEffectEndsAllFaultsButNotTheRepair() async throws {
+    let run = try await commands("  kill: true\n  stop: true\n  start: true")
+    run.reportWrongTarget("it had no effect", of: .kill)
+    let repair = NodeCommands(
+      run.access, journal: run.journal, interlock: run.interlock, isRepair: true)
+    for (commands, action) in [(run, FaultsFile.Action.kill), (run, .stop), (repair, .kill)] {
+      await #expect(throws: SystemFailure.self) { try await commands.run(action, on: NodeID(1)) }
+    }
+    try await run.run(.start, on: NodeID(1))
+    try await repair.run(.stop, on: NodeID(1))
   }
 
   @Test func aPartitionByCommandExpires() async throws {

@@ -1,8 +1,9 @@
 import Workloads
-import Program
+package import Program
 package import Harness
 import Hosts
 package import Judging
+import Management
 
 /// Executes the runs of every command. Its workers own the clusters, their reuse, timeouts and
 /// clean-up; a command only chooses what runs next. It never prints and never ends the process.
@@ -48,6 +49,14 @@ package final class RunPool: Sendable {
   package var size: Int { workers.count }
   package var isStopped: Bool { workers[0].isStopped }
 
+  /// Why no pool of this process starts another run: a fault command may have reached another
+  /// cluster, or an attached cluster could not be restored. Its status is the least exit code.
+  package static var halt: CommandFailure? {
+    FaultInterlock.ofProcess.trip.map {
+      CommandFailure($0 == .failedRepair ? ExitStatus.failure : ExitStatus.unknown, $0.description)
+    }
+  }
+
   /// Keeps the workers busy until `next` has nothing for any of them and none is running. A worker
   /// that got nothing is offered again after each `finish`. The two are never called concurrently.
   package func run<Outcome: Sendable>(
@@ -56,7 +65,7 @@ package final class RunPool: Sendable {
     await withTaskGroup(of: (RunWorker, Outcome).self) { group in
       var idle = workers
       while true {
-        for worker in idle where !isStopped {
+        for worker in idle where !isStopped && Self.halt == nil {
           guard let run = next(worker) else { continue }
           idle.removeAll { $0 === worker }
           group.addTask { (worker, await run()) }

@@ -1,4 +1,5 @@
 package import Planning
+import Program
 import RunFiles
 import Harness
 package import Judging
@@ -58,17 +59,22 @@ package struct RunRequest: Sendable {
     package var remark: String?
     /// Whether the user asked for the expectation with `--expect`.
     var isExpectationExplicit: Bool
+    /// Why no run may follow this one; see `RunPool.halt`.
+    var halt: CommandFailure?
 
     package init(result: CompareResult, isExpectationExplicit: Bool) {
       self.result = result
       self.isExpectationExplicit = isExpectationExplicit
     }
 
-    /// Whether the expectation is met, or else the verdict.
+    /// Whether the expectation is met, or else the verdict. It is never 0 after a halt.
     package var exitCode: Int32 {
-      if result.outcomes?.allSatisfy(\.isMet) == true { return 0 }
-      return RunFindings(result, for: .test(isExpectationExplicit: isExpectationExplicit)).verdict
-        .exitCode
+      let code =
+        result.outcomes?.allSatisfy(\.isMet) == true
+        ? 0
+        : RunFindings(result, for: .test(isExpectationExplicit: isExpectationExplicit)).verdict
+          .exitCode
+      return code == 0 ? halt?.status ?? 0 : code
     }
   }
 }

@@ -1,4 +1,5 @@
 import Healing
+import Program
 package import Planning
 import Environment
 package import Harness
@@ -58,6 +59,7 @@ package final class RunWorker: Sendable {
     onDirectory: @escaping DirectoryHandler = { _ in }
   ) async throws -> RunRequest.Outcome {
     if isStopped { throw CancellationError() }
+    if let halt = RunPool.halt { throw halt }
     let request = try request.adapted()
     let doubts = ScheduleDoubts(request.spec.plan).sentences
     for doubt in doubts { settings.observe(.warning(doubt)) }
@@ -69,6 +71,7 @@ package final class RunWorker: Sendable {
         try await self.execute(request, onDirectory)
       }
       var outcome = request.outcome(of: result, doubts: doubts)
+      outcome.halt = RunPool.halt
       outcome.writeError = await onOwnThread { [outcome] in self.settings.write(outcome.result) }
       if let error = outcome.writeError {
         outcome.result.run.warnings.append(RunWarning(.historyWrite, error))

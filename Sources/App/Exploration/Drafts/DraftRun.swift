@@ -85,6 +85,9 @@ extension RunPool {
     } finish: {
       results[$0.0] = $0.1
     }
+    if let halt = Self.halt {
+      for index in pending { results[index] = DraftResult(error: halt.message) }
+    }
     return results
   }
 }

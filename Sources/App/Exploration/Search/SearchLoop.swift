@@ -73,7 +73,7 @@ struct SearchLoop {
       queue.finish(finished)
       while let next = queue.nextResult(planningWith: &state) { await count(next) }
     }
-    await verifyFindings()
+    if RunPool.halt == nil { await verifyFindings() } else { ending = ending ?? .errors }
     if ending == nil, pool.isStopped { ending = .interrupted }
     if ending == nil { ending = state.tally.runs == settings.runLimit ? .runs : .budget }
     saveCorpus()
@@ -112,7 +112,8 @@ struct SearchLoop {
   private var summary: ExplorationSummary {
     ExplorationSummary(
       settings: settings, directory: directory.path, ending: ending ?? .running, time: time,
-      tally: state.tally, findings: state.findings, keptRuns: kept, corpusFile: file?.path)
+      tally: state.tally, findings: state.findings, keptRuns: kept, corpusFile: file?.path,
+      halt: RunPool.halt)
   }
 
   /// The work gives nil if its run was interrupted or did not fit into the budget.

@@ -3,6 +3,7 @@ import Report
 import Environment
 import Harness
 import Judging
+import Program
 
 extension ExplorationSummary {
   /// The findings that the terminal shows in full, and those that get at least a line.
@@ -126,7 +127,8 @@ extension ExplorationSummary {
       case .budget, .runs, .found: ""
       }
     return "\(count) in \(Readable.counted(tally.runs, "run"))\(system), in "
-      + "\(Readable.duration(time.elapsed)) (\(effort)).\(remark)"
+      + "\(Readable.duration(time.elapsed)) (\(effort))."
+      + (halt.map { " \(Readable.printable($0.message))." } ?? remark)
   }
 
   private func frequency(of finding: ExploredFinding) -> String {

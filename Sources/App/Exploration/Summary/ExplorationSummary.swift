@@ -11,7 +11,7 @@ package struct ExplorationSummary: Sendable {
   /// Why the search ended.
   package enum Ending: String, Sendable {
     case running, budget, runs, found, interrupted
-    /// No run could be completed.
+    /// No run could be completed, or faults had to stop.
     case errors
   }
 
@@ -33,11 +33,13 @@ package struct ExplorationSummary: Sendable {
   package var findings: [ExploredFinding]
   package var keptRuns: [KeptRun]
   var corpusFile: String?
+  /// See `RunPool.halt`.
+  var halt: CommandFailure?
 
   /// 1 with a finding, 2 if most runs were inconclusive, and otherwise 0.
   package var exitCode: Int32 {
     if !findings.isEmpty { return 1 }
-    return tally.isInconclusive ? ExitStatus.unknown : 0
+    return tally.isInconclusive ? ExitStatus.unknown : halt?.status ?? 0
   }
 
   /// The situations that every run would have reported, and none did.

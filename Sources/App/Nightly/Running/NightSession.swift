@@ -114,6 +114,7 @@ final class NightSession: Sendable {
     } finish: {
       tick()
     }
+    if let failure = RunPool.halt { halt(because: failure.message) }
   }
 
   /// Attempts a run until it has a verdict or has failed. Returns whether its error is fatal.
@@ -135,7 +136,8 @@ final class NightSession: Sendable {
       let message = failure.message.replacing(directory + "/", with: "")
       let time = now
       let hasTime = run.purpose == .canary || !ledger.withLock { $0.isOverBudget(at: time) }
-      let isRetried = failure.isTransient && retries < Self.mostRetries && hasTime
+      let isRetried =
+        failure.isTransient && retries < Self.mostRetries && hasTime && RunPool.halt == nil
       let record = update(run) { record in
         record.errors.append(message)
         if !isRetried { record.state = .failed }

@@ -10,7 +10,7 @@ package import YAMLDocuments
 /// The file of `--faults`: the nodes of a running cluster, and the commands that disturb them.
 package struct FaultsFile: Hashable, Sendable {
   enum Action: String, CaseIterable, Sendable {
-    case kill, stop, start, pause, resume, isolate, heal
+    case identify, kill, stop, start, pause, resume, isolate, heal
 
     /// Nil for an action that does no harm.
     var undo: Action? {
@@ -18,7 +18,7 @@ package struct FaultsFile: Hashable, Sendable {
       case .kill, .stop: .start
       case .pause: .resume
       case .isolate: .heal
-      case .start, .resume, .heal: nil
+      case .identify, .start, .resume, .heal: nil
       }
     }
   }
@@ -56,6 +56,19 @@ package struct FaultsFile: Hashable, Sendable {
 
   var usesFilter: Bool { nodes[0].commands[.isolate] == Self.nftables }
 
+  package var warnings: [String] {
+    let unproven = nodes.filter { node in
+      node.commands[.identify] == nil && node.commands.keys.contains { $0.undo != nil }
+    }
+    if unproven.isEmpty { return [] }
+    let names = unproven.map(\.name).joined(separator: ", ")
+    return [
+      "the faults file has no identify command for \(names), "
+        + "so Stoat cannot prove before the first fault that its commands reach this cluster; "
+        + "stoat doctor --init-faults systemd shows one"
+    ]
+  }
+
   /// The commands that a fault runs; nil if a faults file cannot provide it.
   func actions(for kind: FaultKind) -> [Action]? {
     switch kind {
@@ -82,8 +95,8 @@ package struct FaultsFile: Hashable, Sendable {
   }
 
   private mutating func read(_ document: JSONReader) throws(JSONError) {
-    if let version = try document.optional("version"), ![1, "1"].contains(version.value) {
-      throw version.mismatch(expected: "1, the newest version that this Stoat reads")
+    if let version = try document.optional("version"), ![1, "1", 2, "2"].contains(version.value) {
+      throw version.mismatch(expected: "1 or 2, the newest version that this Stoat reads")
     }
     let root = try document.withCanonicalKeys([
       "version", "partition-handling", "timeout", "commands", "nodes",
@@ -184,16 +197,23 @@ extension FaultsFile {
   /// What `stoat doctor --init-faults systemd` prints.
   package static let systemdTemplate = """
     # For stoat compare --attach-file brokers --faults FILE; try it with --dry-run first.
-    version: 1
+    version: 2
     partition-handling: ignore   # the cluster's cluster_partition_handling
     timeout: 120s                # for each command
-    # Commands run in /bin/sh with $STOAT_NODE (rabbit@mq1), $STOAT_HOST (mq1), $STOAT_ADDRESS
-    # and $STOAT_PEERS (the other addresses). A node can have its own under the same key.
+    # Commands run in /bin/sh with $STOAT_NODE (rabbit@mq1), $STOAT_HOST (mq1), $STOAT_ADDRESS,
+    # $STOAT_PEERS (the other addresses) and $STOAT_VHOST. A node can have its own commands too.
     commands:
-      # The stop keeps Restart=on-failure from starting the node again.
-      kill: sudo -n systemctl kill -s KILL rabbitmq-server && sudo -n systemctl stop rabbitmq-server
+      # Proves that the commands reach this node: it must list a queue that Stoat declares there.
+      identify: sudo -n rabbitmqctl -q list_queues --local -p "$STOAT_VHOST" name
+      # The stop keeps Restart=on-failure from starting the node again. systemctl kill can exit
+      # with 1 although it worked, so the unit's status decides.
+      kill: sudo -n systemctl kill -s KILL rabbitmq-server; \
+    sudo -n systemctl stop rabbitmq-server && \
+    systemctl show -p ExecMainStatus rabbitmq-server | grep -qx ExecMainStatus=9
       stop: sudo -n systemctl stop rabbitmq-server
-      start: sudo -n systemctl start --no-block rabbitmq-server
+      # Without reset-failed, systemd ignores a start that comes too soon after several others.
+      start: sudo -n systemctl reset-failed rabbitmq-server; \
+    sudo -n systemctl start --no-block rabbitmq-server
       pause: sudo -n systemctl kill -s STOP rabbitmq-server
       resume: sudo -n systemctl kill -s CONT rabbitmq-server
       isolate: nftables          # Stoat's own rules, which expire; needs sudo -n nft

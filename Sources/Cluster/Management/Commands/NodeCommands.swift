@@ -13,17 +13,43 @@ final class NodeCommands: Sendable {
     rmdir "$1" && exec sh -c "$3" sh "$STOAT_NODE"' sh "$@" </dev/null >/dev/null 2>&1 &
     """
 
+  /// Runs `$2` for the node `$1`, and prints the lines of its output that contain `$3`.
+  private static let filter = """
+    output=$(sh -c "$2" sh "$1") || exit
+    printf '%s\\n' "$output" | grep -aF -- "$3" || true
+    """
+
   let access: ClusterAccess
   let journal: ClusterJournal
+  let interlock: FaultInterlock
+  /// A repair may still stop nodes after the interlock has tripped.
+  private let isRepair: Bool
   private let isClosed = Lock(false)
 
-  init(_ access: ClusterAccess, journal: ClusterJournal) {
+  init(
+    _ access: ClusterAccess, journal: ClusterJournal, interlock: FaultInterlock,
+    isRepair: Bool = false
+  ) {
     self.access = access
     self.journal = journal
+    self.interlock = interlock
+    self.isRepair = isRepair
   }
 
   /// An interrupted run must not inject further faults while the cluster is being repaired.
   func close() { isClosed.withLock { $0 = true } }
+
+  /// Ends all faults, unless the run is being stopped: its repair undoes the effect of commands.
+  func reportWrongTarget(_ evidence: String, of action: FaultsFile.Action) {
+    if Task.isCancelled || isClosed.withLock({ $0 }) { return }
+    interlock.set(.wrongTarget(evidence), by: action)
+  }
+
+  /// Throws if no fault may be injected any more.
+  func checkInterlock(for action: FaultsFile.Action) throws(SystemFailure) {
+    guard let trip = interlock.trip, !isRepair || interlock.forbids(action) else { return }
+    throw SystemFailure(.failed, trip.description)
+  }
 
   /// Journals an undo; throws after `close`.
   func announce(_ action: ClusterUndo.Action, _ target: String, _ stage: ClusterUndo.Stage)
@@ -43,6 +69,7 @@ final class NodeCommands: Sendable {
     }
     let undo = action.undo.flatMap { ClusterUndo.Action(rawValue: $0.rawValue) }
     if let undo {
+      try checkInterlock(for: action)
       try announce(.rejoin, journal.cluster, .needed)
       try announce(undo, node.name, .injecting)
     }
@@ -67,6 +94,15 @@ final class NodeCommands: Sendable {
     try await execute(
       Self.timer, arguments, on: id, as: "starting the timer of the partition with setsid")
     try await run(.isolate, on: id)
+  }
+
+  /// The output of the node's identify command; nil if it has none.
+  func identify(_ id: NodeID, keepingLinesWith text: String) async throws(SystemFailure) -> String?
+  {
+    guard let command = access[id].entry.commands[.identify] else { return nil }
+    let result = try await result(of: Self.filter, [access[id].entry.name, command, text], on: id)
+    try check(result, of: "the identify command", on: id)
+    return result.output
   }
 
   /// Logs in everywhere, so that no fault begins whose undo could not run.

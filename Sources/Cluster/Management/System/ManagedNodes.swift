@@ -4,6 +4,7 @@ import Harness
 import Hosts
 import Locks
 import Operations
+import Systems
 
 /// Process faults by the user's commands. The evidence is how each node's management API and client
 /// port react, never a command's exit code.
@@ -17,31 +18,52 @@ final class ManagedNodes: Sendable {
     case down
   }
 
+  private typealias Ending = (at: ContinuousClock.Instant, action: FaultsFile.Action)
+
   private let commands: NodeCommands
+  private let clients: AttachedSystem
   private let phases = Lock<[NodeID: Phase]>([:])
   private let deaths = Lock<[NodeID: Int]>([:])
-  /// When the node's process should have ended.
-  private let endings = Lock<[NodeID: ContinuousClock.Instant]>([:])
+  /// When the node's process should have ended, and by which command.
+  private let endings = Lock<[NodeID: Ending]>([:])
   private var access: ClusterAccess { commands.access }
 
-  init(_ commands: NodeCommands) { self.commands = commands }
+  init(_ commands: NodeCommands, clients: AttachedSystem) {
+    self.commands = commands
+    self.clients = clients
+  }
 
   /// Whether no process fault is in force on the node.
   func isUndisturbed(_ node: NodeID) -> Bool { phase(of: node) == .up }
 
   func end(_ node: NodeID, by action: FaultsFile.Action) async throws(SystemFailure) {
+    try commands.checkInterlock(for: action)
+    let limit = action == .kill ? min(.seconds(15), access.file.timeout) : access.file.timeout
+    let witness =
+      action == .kill && isUndisturbed(node) ? await clients.shutdownWitness(on: node) : nil
+    do throws(SystemFailure) {
+      try await runAndAwaitEnd(action, on: node, within: limit)
+    } catch {
+      _ = await witness?.reasonForClosing(within: .zero)
+      throw error
+    }
+    guard let reason = await witness?.reasonForClosing(within: limit) else { return }
+    throw SystemFailure(
+      .failed,
+      "the kill command shut \(access[node].entry.name) down cleanly (\(reason)): send SIGKILL to "
+        + "its Erlang process instead")
+  }
+
+  private func runAndAwaitEnd(_ action: FaultsFile.Action, on node: NodeID, within limit: Duration)
+    async throws(SystemFailure)
+  {
     // `rabbitmqctl stop_app` is a fair stop, unless the node could have stopped by itself.
     let endsProcess = action == .kill || access.file.partitionHandling != .ignore
-    endings.withLock { $0[node] = endsProcess ? .now : nil }
-    try await commands.run(action, on: node)
-    let limit = action == .kill ? min(.seconds(15), access.file.timeout) : access.file.timeout
+    endings.withLock { $0[node] = endsProcess ? (.now, action) : nil }
+    try await run(action, on: node)
     guard try await eventually(within: limit, { await isGone(node, access.reaction(of: node)) })
     else {
-      throw SystemFailure(
-        .failed,
-        "the \(action.rawValue) command had no effect: \(access[node].entry.name) still runs "
-          + "after \(limit.written)"
-      )
+      throw noEffect(of: action, "\(access[node].entry.name) still runs after \(limit.written)")
     }
     try commands.journal.record(.start, access[node].entry.name, .needed)
     phases.withLock { $0[node] = .down }
@@ -49,9 +71,35 @@ final class ManagedNodes: Sendable {
     commands.journal.finish(.resume, access[node].entry.name)
   }
 
-  func setPaused(_ isPaused: Bool, _ node: NodeID) async throws(SystemFailure) {
-    try await commands.run(isPaused ? .pause : .resume, on: node)
-    phases.withLock { if $0[node] != .down { $0[node] = isPaused ? .pausing : .resuming } }
+  /// A command that fails, and leaves its node running, may still have reached another one.
+  private func run(_ action: FaultsFile.Action, on node: NodeID) async throws(SystemFailure) {
+    do throws(SystemFailure) {
+      try await commands.run(action, on: node)
+    } catch {
+      endings.withLock { $0[node] = nil }
+      if await access.reaction(of: node) == .answers {
+        commands.reportWrongTarget(error.description, of: action)
+      }
+      throw error
+    }
+  }
+
+  @discardableResult
+  private func noEffect(of action: FaultsFile.Action, _ evidence: String) -> SystemFailure {
+    let text = "the \(action.rawValue) command had no effect: \(evidence)"
+    commands.reportWrongTarget(text, of: action)
+    return SystemFailure(.failed, text)
+  }
+
+  func pause(_ node: NodeID) async throws(SystemFailure) {
+    try await run(.pause, on: node)
+    phases.withLock { if $0[node] != .down { $0[node] = .pausing } }
+  }
+
+  func resume(_ node: NodeID) async throws(SystemFailure) {
+    // First, so that an answer does not count against the pause command.
+    phases.withLock { if $0[node] != .down { $0[node] = .resuming } }
+    try await commands.run(.resume, on: node)
   }
 
   func launch(_ node: NodeID) async throws(SystemFailure) {
@@ -78,9 +126,7 @@ final class ManagedNodes: Sendable {
   }
 
   /// A node that paused itself in a minority was absent too, but is still the same process.
-  private func checkUptime(of node: NodeID, since ending: ContinuousClock.Instant)
-    async throws(SystemFailure)
-  {
+  private func checkUptime(of node: NodeID, since ending: Ending) async throws(SystemFailure) {
     var uptime: Int?
     _ = try await eventually(within: ClusterAccess.statisticsDelay) {
       let rows = try? await access.get(
@@ -89,12 +135,9 @@ final class ManagedNodes: Sendable {
       uptime = rows?.first { access.id(named: $0["name"]) == node }?["uptime"]?.number
       return uptime != nil
     }
-    guard let uptime, .milliseconds(uptime) > .now - ending else { return }
-    throw SystemFailure(
-      .failed,
-      "\(access[node].entry.name) has been up for \(uptime / 1_000) s, so its kill or stop "
-        + "command had no effect"
-    )
+    guard let uptime, .milliseconds(uptime) > .now - ending.at else { return }
+    throw noEffect(
+      of: ending.action, "\(access[node].entry.name) has been up for \(uptime / 1_000) s")
   }
 
   /// A node that is booting or has paused itself in a minority looks absent, so killing it cannot
@@ -111,11 +154,15 @@ final class ManagedNodes: Sendable {
     if before == .paused { return true }
     let reaction = await access.reaction(of: node)
     if await isGone(node, reaction) { return nil }
-    phases.withLock { phases in
-      guard phases[node] == before else { return }
+    let isCurrent = phases.withLock { phases in
+      guard phases[node] == before else { return false }
       if (before, reaction) == (.pausing, .silent) { phases[node] = .paused }
       // After a pause without effect, a later slow answer is no evidence.
       if reaction == .answers { phases[node] = .up }
+      return true
+    }
+    if isCurrent, (before, reaction) == (.pausing, .answers) {
+      noEffect(of: .pause, "\(access[node].entry.name) still answers")
     }
     return reaction == .silent && before != .up
   }

@@ -9,17 +9,20 @@ import Systems
 /// counters, or by the user's commands, verified by what the nodes report about each other.
 final class ManagedPartitions: Sendable {
   private struct State {
-    var isolated: Set<NodeID> = []
+    /// Since when each node has been isolated.
+    var isolated: [NodeID: ContinuousClock.Instant] = [:]
     /// The links that were seen down while they were cut, and not up since.
     var down: Set<LinkWay> = []
 
-    func cuts(_ way: LinkWay) -> Bool { way.nodes.contains(where: isolated.contains) }
+    func cuts(_ way: LinkWay) -> Bool { way.nodes.contains { isolated[$0] != nil } }
   }
 
   private let commands: NodeCommands
   private let processes: ManagedNodes
   let filter: PacketFilter?
   private let lease: Duration
+  /// By when the nodes have noticed a partition, and their statistics show it.
+  private let detectionTime: Duration
   private let state = Lock(State())
   private var access: ClusterAccess { commands.access }
 
@@ -28,6 +31,7 @@ final class ManagedPartitions: Sendable {
     self.commands = commands
     self.processes = processes
     self.lease = lease
+    detectionTime = survey.netTick * 3 / 2 + ClusterAccess.statisticsDelay
     filter =
       commands.access.file.usesFilter
       ? commands.access.filter(survey, table: commands.journal.token, lease: lease) : nil
@@ -56,6 +60,7 @@ final class ManagedPartitions: Sendable {
   }
 
   func cut(_ ways: [LinkWay]) async throws(SystemFailure) {
+    try commands.checkInterlock(for: .isolate)
     try commands.announce(.rejoin, commands.journal.cluster, .needed)
     if let filter { return try await filter.cut(ways) }
     guard
@@ -67,14 +72,32 @@ final class ManagedPartitions: Sendable {
         .failed,
         "an isolate command cuts off one node: this partition needs isolate: nftables")
     }
-    guard state.withLock({ $0.isolated.insert(node).inserted }) else { return }
-    try await commands.isolate(node, forAtMost: lease)
+    let isNew = state.withLock { state in
+      defer { state.isolated[node] = state.isolated[node] ?? .now }
+      return state.isolated[node] == nil
+    }
+    guard isNew else { return }
+    do throws(SystemFailure) {
+      try await commands.isolate(node, forAtMost: lease)
+    } catch {
+      commands.reportWrongTarget(error.description, of: .isolate)
+      throw error
+    }
+    state.withLock { if $0.isolated[node] != nil { $0.isolated[node] = .now } }
   }
 
   func open(_ ways: [LinkWay]) async throws(SystemFailure) {
     if let filter { return try await filter.open(ways) }
     for node in Set(ways.flatMap(\.nodes)).sorted()
-    where state.withLock({ $0.isolated.remove(node) != nil }) {
+    where state.withLock({ $0.isolated.removeValue(forKey: node) != nil }) {
+      // A short partition goes unnoticed, but then nothing at all vouches for the command.
+      if access[node].entry.commands[.identify] == nil,
+        !commands.interlock.hasSeenEffect(of: .isolate)
+      {
+        commands.reportWrongTarget(
+          "the isolate command for \(access[node].entry.name) had no visible effect, and there is "
+            + "no identify command", of: .isolate)
+      }
       try await commands.run(.heal, on: node)
     }
   }
@@ -99,18 +122,30 @@ final class ManagedPartitions: Sendable {
   }
 
   private func observe(_ ways: [LinkWay]) async {
+    let asked = ContinuousClock.now
     let views = await access.views()
-    state.withLock { state in
+    let unaffected = state.withLock { state -> NodeID? in
+      var unaffected: NodeID?
       for way in ways {
         let ends = way.nodes
         let reports = zip(ends, ends.reversed()).compactMap { views[$0]?.connected.contains($1) }
-        if reports == [true, true] { state.down.remove(way) }
+        if reports == [true, true] {
+          state.down.remove(way)
+          unaffected =
+            unaffected ?? ends.first { asked - (state.isolated[$0] ?? asked) > detectionTime }
+        }
         // A node that was killed or paused would look the same.
         if state.cuts(way), Set(reports) == [false], ends.allSatisfy(processes.isUndisturbed) {
           state.down.insert(way)
+          commands.interlock.noteEffect(of: .isolate)
         }
       }
+      return unaffected
     }
+    guard let unaffected else { return }
+    commands.reportWrongTarget(
+      "the isolate command had no effect: \(access[unaffected].entry.name) is still connected "
+        + "after \(detectionTime.written)", of: .isolate)
   }
 
   private func outgoing(from node: NodeID) -> [LinkWay] {

@@ -21,8 +21,17 @@ struct ManagedQueues: Sendable {
 
   /// Every queue gets a policy that outranks the cluster's own. Those could mirror a classic queue,
   /// drop messages, or dead-letter them to real consumers.
-  func setPolicies(of queues: [QueuePlan], release: [Int]) async throws(SystemFailure) {
-    let hasOperatorPolicies = try await !list("operator-policies").isEmpty
+  func setPolicies(of queues: [QueuePlan], on survey: ClusterSurvey) async throws(SystemFailure) {
+    if survey.locksOperatorPolicies, queues.contains(where: { !$0.operatorPolicy.isEmpty }) {
+      throw SystemFailure(
+        .unavailable,
+        "the plan has operator policies, but the cluster forbids changing them "
+          + "(management.restrictions.operator_policy_changes.disabled): pass their keys with "
+          + "--policy instead")
+    }
+    let release = survey.release
+    let hasOperatorPolicies =
+      try await !list("operator-policies").isEmpty && !survey.locksOperatorPolicies
     let expiry = QueueSettings.Value.integer(Self.expiry.nanoseconds / 1_000_000)
     for queue in queues {
       var policy = PlannedPolicy.policy(of: queue, nodeName)

@@ -61,13 +61,14 @@ package final class ManagedSystem: System {
     try journal.add(.endMarked(token: token))
     survey = try await ClusterSurvey(of: access)
     if let refusal = consent.refusal(of: survey) { throw SystemFailure(.unavailable, refusal) }
-    if !consent.allowsInUse { try await access.checkUnused(token: token) }
+    if !consent.allowsInUse { try await ClusterUse.checkUnused(access, token: token) }
     self.clients = clients
     self.consent = consent
     self.plan = plan
     commands = NodeCommands(
-      access, journal: ClusterJournal(token: token, cluster: survey.names[0], file: journal))
-    processes = ManagedNodes(commands)
+      access, journal: ClusterJournal(token: token, cluster: survey.names[0], file: journal),
+      interlock: .ofProcess)
+    processes = ManagedNodes(commands, clients: clients)
     partitions = ManagedPartitions(
       commands, processes: processes, survey: survey, lease: plan.partitionLease)
     queues = ManagedQueues(access: access, token: token)
@@ -92,47 +93,31 @@ package final class ManagedSystem: System {
     if access.file.usesFilter {
       description.settings.append(Setting(.cutsBetweenNodes, "by nftables"))
     }
+    if !survey.fixedOperatorPolicies.isEmpty {
+      let names = survey.fixedOperatorPolicies.joined(separator: ", ")
+      description.changes.append(
+        SetupChange(.leftOut, "could not outrank the locked operator policies (\(names))"))
+    }
     return description
   }
 
   package func start() async throws(SystemFailure) {
-    try await checkAddresses()
+    let actions = plan.schedule.steps.compactMap { access.file.actions(for: $0.fault.kind) }
     try await commands.checkShells()
+    try await NodeIdentity(clients: clients, commands: commands, queues: queues).check(
+      includesCommands: actions.contains { !$0.isEmpty })
     try await clients.start()
-    if plan.schedule.steps.contains(where: { access.file.actions(for: $0.fault.kind) == [.isolate] }
-    ) {
-      try await partitions.start()
-    }
-  }
-
-  /// Each URI must lead to its node of this cluster, or the faults would hit what is not tested.
-  private func checkAddresses() async throws(SystemFailure) {
-    for node in nodes {
-      let name = "stoat.probe.\(node)"
-      let rows = try await clients.withExclusiveQueue(name + queues.suffix, on: node) {
-        () async throws(SystemFailure) in
-        try await access.get(
-          ClusterAccess.path("queues", access.virtualHost) + "?disable_stats=true", from: node
-        ).rows
-      }
-      let found = queues.row(of: name, in: rows)?["node"]
-      if access.id(named: found) == node { continue }
-      throw SystemFailure(
-        .rejected,
-        "AMQP URI \(node.rawValue) leads to \(found?.string ?? "another cluster"), not to "
-          + "\(queues.nodeName(node)): give each node's own URI, in the order of the faults file"
-      )
-    }
+    if actions.contains([.isolate]) { try await partitions.start() }
   }
 
   package func prepare(_ planned: [QueuePlan]) async throws(SystemFailure) {
     // Somebody may have connected during the control run.
     if !consent.allowsInUse, commands.journal.stage(of: .removeQueues, access.virtualHost) != nil {
-      try await access.checkUnused(token: queues.token)
+      try await ClusterUse.checkUnused(access, token: queues.token)
     }
     try await clients.prepare(planned)
     try commands.announce(.removeQueues, access.virtualHost, .needed)
-    try await queues.setPolicies(of: planned, release: survey.release)
+    try await queues.setPolicies(of: planned, on: survey)
   }
 
   /// Repairs the cluster once; other callers wait for that. Call it before the run is cancelled,
@@ -146,9 +131,13 @@ package final class ManagedSystem: System {
     let left = await clients.stop()
     if let earlier = unrepaired.withLock({ $0 }) { return left + earlier }
     var repair = ClusterRepair(
-      access, journal: commands.journal, bootDeadline: plan.cluster.bootDeadline)
+      access, journal: commands.journal, interlock: commands.interlock,
+      bootDeadline: plan.cluster.bootDeadline)
     await repair.run()
-    if !Task.isCancelled { unrepaired.withLock { [repair] in $0 = repair.left } }
+    if !Task.isCancelled {
+      unrepaired.withLock { [repair] in $0 = repair.left }
+      if !repair.left.isEmpty { commands.interlock.set(.failedRepair) }
+    }
     return left + repair.left
   }
 
@@ -176,12 +165,12 @@ extension ManagedSystem: ProcessFaults {
 
   package func suspend(_ node: NodeID) async throws(SystemFailure) {
     setBlocking(true)
-    try await processes.setPaused(true, node)
+    try await processes.pause(node)
   }
 
   package func resume(_ node: NodeID) async throws(SystemFailure) {
     setBlocking(false)
-    try await processes.setPaused(false, node)
+    try await processes.resume(node)
   }
 
   package func launch(_ node: NodeID) async throws(SystemFailure) {
@@ -306,7 +295,7 @@ extension ManagedSystem: DelayedInspection, QueueAdministration, EffectiveSettin
       changed[index].mirroring = mirroring.replacing(planned[index].mirroring)
     }
     try commands.announce(.removeQueues, access.virtualHost, .needed)
-    try await queues.setPolicies(of: changed, release: survey.release)
+    try await queues.setPolicies(of: changed, on: survey)
   }
 
   package func mirroring(of planned: [QueuePlan]) async throws(SystemFailure) -> [String] {

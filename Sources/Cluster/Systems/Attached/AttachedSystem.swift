@@ -151,6 +151,12 @@ package final class AttachedSystem: RelayedSystem, Sendable {
     return try result.get()
   }
 
+  /// Connects past the relay; nil if the node accepts no connection.
+  package func shutdownWitness(on node: NodeID) async -> ShutdownWitness? {
+    let index = Int(node.rawValue) - 1
+    return await ShutdownWitness(to: targets[index], named: places[index], credentials)
+  }
+
   /// Where a node is, as `host` finds it.
   package static func target(
     _ address: AttachedAddress, from host: any Host

@@ -18,6 +18,7 @@ final class BlockingSession {
   private var isConnecting = false
   private var timer: Instant?
   private var failedAttempt: LossReason?
+  private var loss: LossReason?
   private var outcome: CommandOutcome?
 
   /// Begins to connect. `name` is what messages call the broker.
@@ -50,6 +51,21 @@ final class BlockingSession {
       if let outcome { return outcome }
       turn()
     }
+  }
+
+  /// False if the session does not open in time; it is then of no further use.
+  func open(within limit: Duration) -> Bool {
+    let end = clock.now() + limit
+    while !machine.isOpen, failedAttempt == nil, clock.now() < end { turn() }
+    if !machine.isOpen { disconnect() }
+    return machine.isOpen
+  }
+
+  /// Why the open session ended; nil if it outlasts the limit.
+  func loss(within limit: Duration) -> LossReason? {
+    let end = clock.now() + limit
+    while loss == nil, clock.now() < end { turn() }
+    return loss
   }
 
   /// Serves the connection for a while.
@@ -106,6 +122,7 @@ final class BlockingSession {
       case .setTimer(let instant): timer = instant
       case .event(.completed(_, let result), _): outcome = result
       case .event(.attemptFailed(let reason), _): failedAttempt = reason
+      case .event(.lost(_, let reason), _): loss = loss ?? reason
       case .event: break
       }
     }

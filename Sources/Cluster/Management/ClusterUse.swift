@@ -1,0 +1,73 @@
+import CanonicalJSON
+import Environment
+
+/// The signs that somebody else uses an attached cluster.
+struct ClusterUse {
+  private let access: ClusterAccess
+  /// The run ID, with which the names of the run's own queues end.
+  private let token: String
+  private var connections: [JSONValue] = []
+  /// How many connections were opened while Stoat watched.
+  private var opened = 0
+  private var filledQueues: [String] = []
+
+  /// Throws if there are clients, or messages in queues that are not the run's own. Call it while
+  /// the run has no connections.
+  static func checkUnused(_ access: ClusterAccess, token: String) async throws(SystemFailure) {
+    var use = ClusterUse(access: access, token: token)
+    try await use.watch()
+    if use.signs.isEmpty { return }
+    throw SystemFailure(
+      .unavailable,
+      "the cluster is in use: it has \(use.signs.joined(separator: " and ")). Faults would "
+        + "interrupt its clients and can lose their messages; to accept that, pass --allow-in-use"
+    )
+  }
+
+  private init(access: ClusterAccess, token: String) {
+    self.access = access
+    self.token = token
+  }
+
+  /// A short connection may never be listed, but the cluster counts it. Lists and counts lag, so
+  /// the first period can still show Stoat's own connections; then a second one decides.
+  private mutating func watch() async throws(SystemFailure) {
+    var count = try await look()
+    for _ in 0..<2 where filledQueues.isEmpty {
+      try? await Task.sleep(for: ClusterAccess.statisticsDelay)
+      let before = count
+      count = try await look()
+      opened = max(0, count - before)
+      if connections.isEmpty, opened == 0 { return }
+    }
+  }
+
+  /// Returns how many connections the nodes have accepted since they started.
+  private mutating func look() async throws(SystemFailure) -> Int {
+    let queues = try await access.get("queues?\(ClusterAccess.directly)", timeout: .seconds(120))
+    // A queue without a count may hold anything.
+    filledQueues = queues.rows.filter { $0["messages"] != 0 }.compactMap { $0["name"]?.string }
+      .filter { !$0.hasSuffix(token) }
+    connections = try await access.get("connections?disable_stats=true").rows
+    return try await access.get("overview")["churn_rates"]?["connection_created"]?.number ?? 0
+  }
+
+  private var signs: [String] {
+    var signs: [String] = []
+    if let example = connections.first {
+      let name = example["name"]?.string ?? "one without a name"
+      signs.append("other client connections (\(connections.count), such as \(name))")
+    } else if opened > 0 {
+      signs.append(
+        "other client connections (\(opened) opened within "
+          + "\(ClusterAccess.statisticsDelay.written))")
+    }
+    if let example = filledQueues.first {
+      let hint =
+        example.hasPrefix("stoat.") ? ", which stoat heal removes if a killed run left it" : ""
+      signs.append(
+        "other queues that are not empty (\(filledQueues.count), such as \(example)\(hint))")
+    }
+    return signs
+  }
+}
