@@ -87,8 +87,10 @@ soak: test-build
 	scripts/soak/hosts
 	scripts/soak/conda-forge
 	scripts/soak/assess
+	scripts/soak/advice
 	scripts/soak/applications
 	scripts/soak/attached
+	scripts/soak/systemd
 	scripts/soak/machines
 	scripts/soak/install
 	scripts/soak/kit

@@ -574,7 +574,7 @@ let targets: [Target] = [
       "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
       "Scenarios", "AMQPServer", "Hosts", "Sockets", "Systems", "Raft", "Broker", "Simulator",
       "Store", "Judging", "Program", "Planning", "RunFiles", "Healing", "Execution", "Evidence",
-      "Nightly", "TestSupport", "prompt-stoat",
+      "Nightly", "Configurations", "TestSupport", "prompt-stoat",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
     "Tests/App/StoatCLITests",

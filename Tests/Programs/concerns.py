@@ -109,6 +109,15 @@ def overflow_dlx(host: Host) -> str:
     return "a quorum queue accepts it and drops the head instead"
 
 
+def policy_choice(host: Host) -> str:
+    host.set_policy(".*", {"queue-mode": "lazy", "max-length": 1})
+    for kind, kept in (("classic", ["b"]), ("quorum", ["a", "b"])):
+        host.create(kind, kind)
+        host.publish(kind, "a", "b")
+        expect(kind, host.drain(kind), kept)
+    return "one key of classic queues lifts the policy's limit from a quorum queue"
+
+
 def overflow_overshoot(host: Host) -> str:
     limit, confirmed = 5, {}
     for kind in TYPES:
@@ -372,6 +381,7 @@ SHARED: list[Callable[[Host], str]] = [
     priorities_clamped,
     priorities_implicit,
     overflow_dlx,
+    policy_choice,
     overflow_overshoot,
     expires,
     delivery_limit,

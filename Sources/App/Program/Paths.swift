@@ -24,6 +24,12 @@ package enum Paths {
     }
   }
 
+  /// Throws a usage error if nothing is at a path that the user has named.
+  package static func requireExisting(_ path: String) throws {
+    if access(path, F_OK) == 0 || errno != ENOENT { return }
+    throw CommandFailure.usage("\(path): no such file or directory")
+  }
+
   /// `path` from the root: what a run starts has working directories of its own.
   package static func absolute(_ path: String) -> String {
     if path.hasBytePrefix("/") { return path }

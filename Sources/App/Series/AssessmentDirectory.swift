@@ -65,10 +65,8 @@ struct AssessmentDirectory: Sendable {
 
   /// Returns the proposal as not tried.
   func write(_ proposal: MigrationProposal) throws -> ProposalTrial {
-    let (json, omitted) = proposal.export()
-    try SmallFile.replace("\(path)/\(ProposalTrial.fileName)", with: json.bytes(pretty: true))
-    return ProposalTrial(
-      queues: proposal.queues.count, policies: proposal.policies, omittedBindings: omitted)
+    try SmallFile.replace("\(path)/\(ProposalTrial.fileName)", with: proposal.export)
+    return ProposalTrial(proposal)
   }
 
   func markEnded() {

@@ -7,6 +7,8 @@ import Program
 
 /// The largest groups of an installation that a system can test.
 package struct GroupSelection {
+  /// The largest `limit`.
+  package static let mostGroups = 10
   /// On a system that refuses most settings, no more groups than this are tried.
   private static let mostAttempts = 100
 
@@ -26,7 +28,9 @@ package struct GroupSelection {
       }
       attempts += 1
       guard groups.count < limit, attempts <= Self.mostAttempts else {
-        survey.groups[index].untestedBecause = "it is not among the largest; raise --groups"
+        survey.groups[index].untestedBecause =
+          "it is not among the largest; "
+          + (limit < Self.mostGroups ? "raise --groups" : "--like QUEUE tests one of its queues")
         continue
       }
       let today: [QueueKind] =

@@ -29,8 +29,8 @@ struct Assess: AsyncParsableCommand {
 
       Exit codes: 0 complete, with no violation except loss from mirrored or classic queues under \
       faults; 1 another violation, a reproduced bug, or an unmet --expect; 2 no fault was tested, \
-      an applicable scenario did not run, a run or the trial import failed, or a run was \
-      inconclusive.
+      an applicable scenario did not run, a run or the trial import failed, a run was \
+      inconclusive, or the standard set lacked a crash, a partition or a known loss bug.
 
       Example:
         stoat assess --definitions definitions.json --dry-run
@@ -127,7 +127,7 @@ struct Assess: AsyncParsableCommand {
       )
     }
     let preview = AssessmentPreview(
-      plan.assessment(budget: total), policies: plan.proposal?.policies ?? [], runs: runs,
+      plan.assessment(budget: total), proposal: plan.proposal, runs: runs,
       workers: jobs)
     Terminal.say(
       json ? String(preview.json.text(pretty: true).dropLast()) : preview.text(Terminal.style))

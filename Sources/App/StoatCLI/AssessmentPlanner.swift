@@ -46,7 +46,7 @@ struct AssessmentPlanner {
 
   init(_ command: Assess, on system: SystemSpec) async throws {
     self.command = command
-    try checkRange("--groups", command.groups, 1...10)
+    try checkRange("--groups", command.groups, 1...GroupSelection.mostGroups)
     guard let version = command.targetVersion else {
       (current, target) = (try await Side(system, isDryRun: command.dryRun), nil)
       return

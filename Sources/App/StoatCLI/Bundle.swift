@@ -40,6 +40,7 @@ struct Bundle: AsyncParsableCommand {
   var sign: String?
 
   func run() async throws {
+    try Paths.requireExisting(directory)
     let night = try NightEvidence(at: Paths.absolute(directory))
     let assessment = night == nil ? AssessmentFiles(at: directory) : nil
     let collection = night?.collection ?? assessment?.collection

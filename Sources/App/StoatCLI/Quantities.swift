@@ -30,7 +30,11 @@ struct TimeSpan: ExpressibleByArgument {
 
   init?(argument: String) {
     guard let duration = Duration(written: argument) else {
-      RefusedValue.record(argument, expected: Duration.expectedForm(insteadOf: argument))
+      let withUnit = UInt(argument).map {
+        "a duration with a unit, such as \($0)m, \($0)s or \($0)ms"
+      }
+      RefusedValue.record(
+        argument, expected: withUnit ?? Duration.expectedForm(insteadOf: argument))
       return nil
     }
     self.duration = duration

@@ -152,6 +152,7 @@ struct ReportAgain: ParsableCommand {
 
   static func read(_ directory: String) throws -> CompareResult {
     let path = RunDirectory(existing: directory).results
+    try Paths.requireExisting(directory)
     guard Paths.isFile(path) else {
       throw CommandFailure.usage(
         "\(directory) has no results.json: it is not a run directory, or the run did not finish")

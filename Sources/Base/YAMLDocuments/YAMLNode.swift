@@ -1,3 +1,5 @@
+package import CanonicalJSON
+
 /// A node of a YAML document.
 package struct YAMLNode {
   enum Content {
@@ -14,6 +16,8 @@ package struct YAMLNode {
   var hasAnchor = false
   /// Whether it has a tag other than the default for its content, such as `!!binary`.
   var hasCustomTag = false
+  /// For a mapping in another program's file, the position of the pair that each key selects.
+  var positions: [String: Int] = [:]
 }
 
 extension YAMLNode {
@@ -27,7 +31,30 @@ extension YAMLNode {
     }
   }
 
-  package subscript(key: String) -> YAMLNode? { members.last { $0.name == key }?.value }
+  package subscript(key: String) -> YAMLNode? {
+    guard case .mapping(let pairs) = content else { return nil }
+    return positions[key].map { pairs[$0].value }
+  }
+
+  /// A scalar or a list of scalars, typed as YAML reads them. Anything deeper becomes null.
+  package var flatJSON: JSONValue {
+    if case .sequence(let nodes) = content { return .array(nodes.map(\.scalarJSON)) }
+    return scalarJSON
+  }
+
+  private var scalarJSON: JSONValue {
+    guard case .scalar(let text, let isPlain) = content else { return .null }
+    guard isPlain else { return .string(text) }
+    return Bool(text.lowercased()).map { .bool($0) } ?? Int64(text).map { .integer($0) }
+      ?? .string(text)
+  }
+
+  mutating func indexKeys() {
+    guard case .mapping(let pairs) = content else { return }
+    for (position, pair) in pairs.enumerated() where !pair.value.isNull {
+      if let key = pair.key.scalar { positions[key] = position }
+    }
+  }
 
   /// The entries of a mapping, except those that are null.
   package var members: [(name: String, value: YAMLNode)] {

@@ -84,6 +84,7 @@ struct YAMLParser {
       }
       if !isForeign { try rejectDuplicates(among: pairs.map(\.key)) }
       node.content = .mapping(isForeign ? Self.merging(pairs) : pairs)
+      if isForeign { node.indexKeys() }
     }
     if let anchor { anchors[anchor] = node }
     return node

@@ -1,6 +1,6 @@
 extension String {
   /// Decodes text in which `mark` and a number of so many digits stand for one byte.
-  init(unescaping text: [UInt8], mark: Unicode.Scalar, digits: Int, radix: Int) {
+  package init(unescaping text: [UInt8], mark: Unicode.Scalar, digits: Int, radix: Int) {
     var bytes: [UInt8] = []
     var rest = text[...]
     while let byte = rest.popFirst() {

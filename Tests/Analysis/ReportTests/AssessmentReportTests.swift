@@ -11,7 +11,8 @@ import Testing
 @Suite struct AssessmentReportTests {
   private static func result(
     _ name: String, mirrored: Judgement = .held, quorum: Judgement = .held,
-    guarantee: Guarantee = .atLeastOnce
+    guarantee: Guarantee = .atLeastOnce, faults: [String] = ["kill", "isolate"],
+    version: String = "4.2.5"
   ) -> CompareResult {
     func queue(_ id: UInt32, _ kind: QueueKind, _ judgement: Judgement) -> QueueResult {
       let isLoss = guarantee == .atLeastOnce && judgement == .violated
@@ -26,12 +27,17 @@ import Testing
     var run = SampleResult.control
     run.identity = SampleResult.identity(name, seconds: 30)
     run.schedule = PlannedSchedule(name: name, steps: [])
+    run.identity.systemVersion = version
     if name != "none" {
-      run.schedule.steps = [PlannedStep(id: FaultID(0), at: .zero, name: "restart", target: "n1")]
-      run.timeline.faults = [FaultStage.began, .proved].map {
-        FaultRecord(
-          at: .zero,
-          FaultEvent(fault: FaultID(0), name: "restart", stage: $0, nodes: [], detail: ""))
+      run.schedule.steps = faults.enumerated().map {
+        PlannedStep(id: FaultID(UInt32($0)), at: .zero, name: $1, target: "n1")
+      }
+      run.timeline.faults = run.schedule.steps.flatMap { step in
+        [FaultStage.began, .proved].map {
+          FaultRecord(
+            at: .zero, FaultEvent(fault: step.id, name: step.name, stage: $0, nodes: [], detail: "")
+          )
+        }
       }
     }
     run.queues = [queue(0, .mirrored, mirrored), queue(1, .quorum, quorum)]
@@ -90,7 +96,7 @@ import Testing
       (Self.scenario([Self.result("a")]), .valid),
       (Self.scenario([Self.result("a", mirrored: .violated)]), .valid),
       (excluded, .unknown),
-      (Self.scenario([Self.result("a")], role: bug), .valid),
+      (Self.scenario([Self.result("a")], role: bug), .unknown),
       (Self.scenario([Self.result("none", mirrored: .violated)], role: .baseline), .invalid),
       (Self.scenario([corrupt]), .invalid),
       (Self.scenario([Self.result("a", quorum: .violated)]), .invalid),
@@ -124,6 +130,41 @@ import Testing
     for assessment in [[], [lossy, half], [lossy, open]].map(Self.assessment) + [failedImport] {
       #expect(
         ![.move, .wait].contains(Recommendation(assessment)) && assessment.verdict == .unknown)
+    }
+  }
+
+  @Test(arguments: [["cut-clients"], ["kill"], ["isolate", "restart"], ["kill", "pause"]])
+  func aMoveNeedsACrashAndAPartition(faults: [String]) {
+    var assessment = Self.assessment([Self.scenario([Self.result("a", faults: faults)])])
+    #expect(![.move, .wait].contains(Recommendation(assessment)) && assessment.verdict == .unknown)
+    assessment.scenarios[1].isChosen = true
+    #expect(![.move, .wait].contains(Recommendation(assessment)) && assessment.verdict == .valid)
+    (assessment.scenarios[1].isChosen, assessment.formatVersion) = (false, 1)
+    #expect(assessment.verdict == .valid)
+  }
+
+  @Test func aMoveNeedsTheLossBugsOfItsVersion() {
+    let run = Self.result("a", version: "3.13.7")
+    var assessment = Self.assessment([Self.scenario([run])])
+    assessment.scenarios[0].results[0].run.identity.systemVersion = "3.13.7"
+    for bug in KnownBug.all.prefix(2) {
+      #expect(Self.report(assessment).markdown.contains("the known loss bug \(bug.scenario)"))
+      #expect(Recommendation(assessment) != .move)
+      assessment.scenarios.append(Self.scenario([run], role: .bug(bug)))
+    }
+    #expect(Recommendation(assessment) == .move)
+  }
+
+  @Test func theRecommendationNamesItsRouteAndMetadataStore() {
+    var (today, target) = (Self.result("a", version: "3.13.7"), Self.result("a"))
+    today.run.queues.removeLast()
+    target.run.queues.removeFirst()
+    target.run.environment = [EnvironmentSetting(SettingKey.metadataStore.rawValue, "Khepri")]
+    var assessment = Self.assessment([Self.scenario([today, target])])
+    assessment.scenarios.removeFirst()
+    let text = Self.report(assessment).markdown
+    for part in ["in a new cluster of 4.2.5 with Khepri", "bugs of 3.13.7", "keeps Mnesia"] {
+      #expect(text.contains(part))
     }
   }
 

@@ -117,4 +117,14 @@ struct MarkdownReportTests {
   func codeSpans(text: String, expected: String) {
     #expect(MarkdownText.code(text) == expected)
   }
+
+  @Test(arguments: [
+    ("~~s~~ &amp; $x$", #"\~\~s\~\~ \&amp; \$x\$"#), ("*\u{308}", "\\*\u{308}"),
+    ("https://a.example WWW.a.example", #"https\://a.example WWW\.a.example"#),
+    ("to a@b.example", "to `a@b.example`"), ("orders@shop", "orders@shop"),
+    ("1. a", #"1\. a"#), ("- a", #"\- a"#),
+  ])
+  func namesStayText(text: String, expected: String) {
+    #expect(MarkdownText.plain(text) == expected)
+  }
 }

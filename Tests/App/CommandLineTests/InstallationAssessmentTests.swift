@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Configurations
 import Foundation
 import Hosts
 import RunFiles
@@ -56,21 +57,31 @@ import Testing
       "\(result.output)\(result.errors)")
   }
 
+  @Test func aProposalRoutesLikeItsExport() async throws {
+    let script = ProjectFiles.root + "/Tests/Programs/proposal_routes.py"
+    let command = Command(
+      "/usr/bin/python3", ["-B", script, StoatProgram.path("stoat"), "system", "4.0.5", "8"],
+      environment: ["PATH": "/usr/bin:/bin", "XDG_CACHE_HOME": TestedRabbitMQ.cache])
+    let result = try await LocalHost().run(command, timeout: .seconds(600))
+    #expect(
+      result.succeeded && result.output.contains("8 of 8 topologies"),
+      "\(result.errors)\(result.output)")
+  }
+
   /// No run fits the budget. A headers exchange refuses this `x-match`.
-  @Test(arguments: [("direct", "verified"), ("headers", "failed")])
-  func theProposalIsImported(exchange: String, outcome: String) async throws {
+  @Test func aFailedImportIsReported() async throws {
     try scratch.write(
       "d.json",
       """
       {"queues": [{"name": "a \\"é\\"", "vhost": "v"}],
        "policies": [{"name": "p", "vhost": "v", "pattern": "", "definition": {"ha-mode": "all"}}],
-       "bindings": [{"source": "amq.\(exchange)", "vhost": "v", "destination": "a \\"é\\"",
+       "bindings": [{"source": "amq.headers", "vhost": "v", "destination": "a \\"é\\"",
          "destination_type": "queue", "routing_key": "", "arguments": {"x-match": "some"}}]}
       """)
     try await stoat("assess --definitions d.json --scenario none --load 1h", exit: 2)
     let record = try JSONValue(
       parsing: SmallFile.read(scratch.file(directory() + "/assessment.json")))
-    #expect(record["migration"]?["proposal"]?["outcome"] == .string(outcome))
+    #expect(record["migration"]?["proposal"]?["outcome"] == "failed")
   }
 
   @Test func aChangedPageOrARemovedRunFailsEvenWithANewManifest() async throws {
@@ -95,16 +106,39 @@ import Testing
     #expect(try await verifyWithNewManifest().contains("✗ assessment.json"))
   }
 
-  @Test func theFirstVersionOfTheRecordVerifies() async throws {
+  @Test func everyDemonstrationOfAConcernExists() throws {
+    let programs = try ["concerns", "concerns_declarations"].map {
+      try ProjectFiles.text("Tests/Programs/\($0).py")
+    }
+    for name in ConcernRule.all.compactMap(\.demonstration) {
+      #expect(programs.joined().contains("\ndef \(name)("))
+    }
+  }
+
+  @Test func otherFilesAreUnpackedOrExplained() async throws {
+    try scratch.write("d.json", #"{"rabbit_version": "3.13.7", "queues": [{"name": "packed"}]}"#)
+    let gzip = Command("/bin/gzip", [scratch.file("d.json")])
+    #expect(try await LocalHost().run(gzip, timeout: .seconds(30)).succeeded)
+    let survey = try await stoat("assess --dry-run --target-version 4.3.6 --definitions d.json.gz")
+    #expect(survey.output.contains("(packed)") && survey.output.contains("Upgrade to 4.2 first"))
+    try scratch.write("queues", "# Ours.\nresource \"rabbitmq_queue\" \"a\" {}\n")
+    #expect(
+      try await stoat("assess --definitions queues", exit: 65).errors.contains("export_definitions")
+    )
+  }
+
+  @Test(arguments: [1, 2])
+  func eachVersionOfTheRecordVerifies(version: Int) async throws {
     let result = try await StoatProgram.run([
-      "verify", ProjectFiles.root + "/Tests/Fixtures/assessment-1.tar.gz",
+      "verify", ProjectFiles.root + "/Tests/Fixtures/assessment-\(version).tar.gz",
     ])
     #expect(result.succeeded && result.output.contains("the verdict follows"), "\(result.output)")
   }
 
   @Test(arguments: [
     ("assess --json", "--dry-run"), ("assess --groups 0", "1 to 10"),
-    ("assess --target-version new", "4.2.5"),
+    ("assess --target-version new", "4.2.5"), ("assess d.json", "--definitions"),
+    ("bundle absent a.tar.gz", "no such file"), ("replay absent", "no such file"),
     ("assess --management amqp://a:Quince@127.0.0.1", "http"),
     ("compare --queue-type quorum", "--queue-types"),
   ])

@@ -22,7 +22,7 @@ package struct AssessedMigration: Sendable, JSONRecord {
 
 /// The proposed definitions, and what a test node made of them.
 package struct ProposalTrial: Sendable, JSONRecord {
-  /// Whether the imported queues had the intended settings.
+  /// Whether the imported queues had the intended settings and routes.
   package enum Outcome: String, Sendable, CaseIterable {
     case verified, failed
     case notTried = "not-tried"
@@ -33,11 +33,29 @@ package struct ProposalTrial: Sendable, JSONRecord {
   package let queues: Int
   package let policies: [ProposedPolicy]
   package let omittedBindings: Int
+  /// What it leaves out or replaces, apart from the queues that move.
+  package var differences: [InstallationItem] = []
+  /// The lines that rabbitmq.conf needs.
+  package var settings: [String] = []
+  /// The virtual hosts whose default queue type can be quorum after the move.
+  package var quorumDefaults: [String] = []
   package var outcome = Outcome.notTried
   /// What differed, or why it was not tried.
   package var details = ["the assessment ended first"]
   package var version = ""
   package var importedQueues = 0
+  /// How many messages were routed through both the export and the proposal.
+  package var probes = 0
+  /// The bindings outside the sample, or of exchanges that need a plugin.
+  package var untriedBindings = 0
+
+  package init(_ proposal: MigrationProposal) {
+    self.init(
+      queues: proposal.queues.count, policies: proposal.policies,
+      omittedBindings: proposal.omittedBindings)
+    (differences, settings) = (proposal.differences, proposal.settings)
+    quorumDefaults = proposal.vhostsFitForQuorumDefault
+  }
 
   package init(queues: Int, policies: [ProposedPolicy], omittedBindings: Int) {
     self.queues = queues
@@ -47,10 +65,16 @@ package struct ProposalTrial: Sendable, JSONRecord {
 
   package var sentence: String {
     let share = importedQueues < queues ? "a sample of \(importedQueues) of " : ""
+    let untried =
+      untriedBindings == 0
+      ? "" : "; \(Readable.counted(untriedBindings, "binding was", "bindings were")) not tried"
+    let routes =
+      probes == 0
+      ? "" : ", and routed \(Readable.counted(probes, "test message")) as your export does"
     return switch outcome {
     case .verified:
       "RabbitMQ \(version) imported \(share)the \(Readable.counted(queues, "proposed queue")) "
-        + "and reported the intended settings."
+        + "with the intended settings\(routes)\(untried)."
     case .failed: "The proposed definitions failed on RabbitMQ \(version): \(details.first ?? "")"
     case .notTried: "The proposed definitions were not tried: \(details.first ?? "")."
     }
@@ -65,6 +89,12 @@ package struct ProposalTrial: Sendable, JSONRecord {
     trial.details = try field("details", \.details, .list(.string))
     trial.version = try field("rabbitmq_version", \.version, .string)
     trial.importedQueues = try field("imported_queues", \.importedQueues, .count)
+    trial.probes = try field("probes", \.probes, .count, ifMissing: 0)
+    trial.untriedBindings = try field("untried_bindings", \.untriedBindings, .count, ifMissing: 0)
+    trial.differences = try field("differences", \.differences, .list(.record), ifMissing: [])
+    trial.settings = try field("settings", \.settings, .list(.string), ifMissing: [])
+    trial.quorumDefaults = try field(
+      "quorum_default_vhosts", \.quorumDefaults, .list(.string), ifMissing: [])
     return trial
   }
 }

@@ -12,14 +12,17 @@ extension Assessment {
     } read: {
       $0.contains(byte: "/") || $0.hasBytePrefix(".") ? nil : try load($0)
     }
-    return .object(StoredFormat("stoat-assessment")) { field in
+    return .object { field in
+      let name = "stoat-assessment"
+      _ = try field("format", { _ in name }, .string.requiring("\"\(name)\"") { $0 == name })
+      let version = try field("version", \.formatVersion, .integer(in: 1...2))
       try field.derived("verdict", \.verdict.rawValue, .string, from: "the runs")
       let migration = try field("migration", \.migration, .record)
       var assessment = try Assessment(
         plan: field("plan", \.plan, .record),
         scenarios: field("scenarios", \.scenarios, .list(scenario(run))),
         budget: field("budget_ns", \.budget, .duration))
-      assessment.migration = migration
+      (assessment.formatVersion, assessment.migration) = (version, migration)
       assessment.elapsed = try field("elapsed_ns", \.elapsed, .duration)
       assessment.command = try field("command", \.command, .string)
       assessment.isRabbitMQ = try field("is_rabbitmq", \.isRabbitMQ, .bool)

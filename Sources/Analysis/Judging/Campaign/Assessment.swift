@@ -15,6 +15,8 @@ package struct Assessment: Sendable {
   /// Such as `the simulator`; nil if only a run can name the system.
   package var systemName: String?
   package var migration = AssessedMigration()
+  /// The version of assessment.json, which decides the rules of the verdict.
+  var formatVersion = 2
 
   package init(plan: TestPlan, scenarios: [AssessedScenario], budget: Duration) {
     self.plan = plan
@@ -69,7 +71,8 @@ package struct Assessment: Sendable {
   }
 
   /// Invalid after a violation that counts, a reproduced bug or an unmet expectation. Otherwise
-  /// valid only if every scenario that applies has run, and every run was conclusive.
+  /// valid only if every scenario that applies has run, every run was conclusive, and no evidence
+  /// is missing.
   package var verdict: Verdict {
     let isViolated = scenarios.contains { scenario in
       !scenario.reproductions.isEmpty
@@ -78,6 +81,7 @@ package struct Assessment: Sendable {
     if isViolated || !unexpected.isEmpty { return .invalid }
     let isComplete =
       hasTestedFault && missing.isEmpty && failed.isEmpty && migration.trial?.outcome != .failed
+      && missingEvidence == nil
     return isComplete && scenarios.allSatisfy(\.inconclusive.isEmpty) ? .valid : .unknown
   }
 

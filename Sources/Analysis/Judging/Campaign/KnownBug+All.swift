@@ -5,6 +5,14 @@ extension KnownBug {
   /// The most harmful first. An entry states only what runs or upstream sources show.
   package static let all = losses + stalls + partitions + crashes + streams + routing
 
+  /// The bugs that lose the messages of quorum queues on one of these versions.
+  package static func quorumLosses(on versions: [String], upgrading: Bool) -> [KnownBug] {
+    losses.filter { bug in
+      bug.queueType == .quorum && versions.contains(where: bug.affects)
+        && (upgrading || !bug.conditions.contains(.fault(.upgrade)))
+    }
+  }
+
   /// Their scenarios are in docs/reports, and not in the library.
   package static let foundBySearch = [
     KnownBug(

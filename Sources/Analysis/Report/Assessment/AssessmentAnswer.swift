@@ -97,10 +97,15 @@ struct AssessmentAnswer {
     if failed > 0 { parts.append(Readable.counted(failed, "failed run")) }
     if open > 0 { parts.append(Readable.counted(open, "inconclusive run")) }
     if !parts.isEmpty { return .text("The assessment is incomplete: \(Readable.list(parts)).") }
+    if assessment.verdict == .unknown, assessment.missingEvidence != nil {
+      return "The assessment is incomplete: a recommendation needs faults that it cannot inject."
+    }
     guard assessment.verdict == .valid else { return "" }
-    let scope =
-      assessment.isSelection ? "Only the selected scenarios" : "Every scenario that applies"
-    return .text(scope + " ran, and nothing else that counts was violated.")
+    let scope = assessment.isSelection ? "Only the selected scenarios" : "Every planned scenario"
+    let skipped = assessment.scenarios.count { $0.bug != nil && $0.results.isEmpty }
+    let bugs = Readable.counted(skipped, "known bug was", "known bugs were")
+    return .text(
+      scope + " ran, with no other violation" + (skipped == 0 ? "." : "; \(bugs) not tested."))
   }
 
   /// ` (losing, pause-leader)`, each linked to a run.

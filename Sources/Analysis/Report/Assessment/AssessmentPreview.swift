@@ -11,13 +11,13 @@ package struct AssessmentPreview {
   package typealias Run = (plan: TestPlan, broker: String, estimate: Duration)
 
   private let assessment: Assessment
-  private let policies: [ProposedPolicy]
+  private let proposal: ProposalTrial?
   private let runs: [Run]
   private let total: Duration
 
-  package init(_ assessment: Assessment, policies: [ProposedPolicy], runs: [Run], workers: Int) {
+  package init(_ assessment: Assessment, proposal: MigrationProposal?, runs: [Run], workers: Int) {
     self.assessment = assessment
-    self.policies = policies
+    self.proposal = proposal.map { ProposalTrial($0) }
     self.runs = runs
     total = runs.reduce(Duration.zero) { $0 + $1.estimate } / max(1, min(workers, runs.count))
   }
@@ -39,7 +39,9 @@ package struct AssessmentPreview {
           .text(
             "From RabbitMQ \(survey.version) to quorum queues on \(survey.targetVersion). "
               + sections.summary)
-        ] + sections.blocks
+        ] + sections.blocks + [
+          .section("The proposed definitions", proposal.map(MigrationSections.requirements) ?? [])
+        ]
     }
     let rows = runs.grouped { [$0.plan.name, $0.broker] + Self.types(of: $0.plan) }.map { alike in
       let run = alike[0]
@@ -70,7 +72,9 @@ package struct AssessmentPreview {
     StoredFormat("stoat-assessment-plan").document([
       "warnings": .texts(assessment.migration.warnings),
       "installation": assessment.migration.survey?.json ?? .null,
-      "proposed_policies": .array(policies.map(\.json)),
+      "proposed_policies": .array((proposal?.policies ?? []).map(\.json)),
+      "proposed_settings": .texts(proposal?.settings ?? []),
+      "proposal_differences": .array((proposal?.differences ?? []).map(\.json)),
       "runs": .array(
         runs.map { run in
           [

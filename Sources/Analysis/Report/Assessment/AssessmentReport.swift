@@ -38,7 +38,10 @@ package struct AssessmentReport {
   }
 
   private var answer: [RichText] {
-    let sentences = AssessmentAnswer(assessment: assessment, links: links).sentences
+    var sentences = AssessmentAnswer(assessment: assessment, links: links).sentences
+    if Recommendation(assessment) == .move {
+      sentences.append(.text(TestedRoute(assessment).limits))
+    }
     return assessment.isRabbitMQ ? sentences : sentences + [.text(Self.disclaimer)]
   }
 

@@ -6,12 +6,9 @@ extension JUnitReport {
   /// is valid.
   package init(_ assessment: Assessment) {
     var states = assessment.scenarios.map { ($0.name, Self.state(of: $0)) }
+    let gap = assessment.hasTestedFault ? assessment.missingEvidence : "no fault was tested"
     states.append(
-      (
-        "faults tested",
-        assessment.hasTestedFault
-          ? .passed : .open(kind: "unknown", message: "no fault was tested", lines: [])
-      ))
+      ("faults tested", gap.map { .open(kind: "unknown", message: $0, lines: []) } ?? .passed))
     if let trial = assessment.migration.trial {
       let state: JUnitCase.State =
         switch trial.outcome {

@@ -39,13 +39,13 @@ struct MigrationAdvice {
     case "ha-promote-on-failure", "ha-promote-on-shutdown":
       "Only an up-to-date replica is elected; without a majority the queue waits."
     case "max-priority":
-      "Use one queue per priority. Quorum queues have no priorities before 4.0, and two in 4.0."
+      "Quorum queues have no priorities before 4.0, two before 4.3, and 32 from then on."
     case "queue-mode", "queue-version":
       "Quorum queues have their own storage and write every message to disk."
     case "queue-master-locator": "Use queue-leader-locator instead."
     case "overflow":
       "Use reject-publish or drop-head. With reject-publish, publishers must handle the nack."
-    default: "Keep the queues that depend on it as classic queues."
+    default: "The queues that depend on it cannot move."
     }
   }
 }

@@ -50,30 +50,41 @@ struct MigrationSections {
     let caption =
       rows.count < trial.policies.count
       ? "The first \(rows.count) of \(trial.policies.count) new policies" : "New policies"
-    let omitted =
-      "It lacks \(Readable.counted(trial.omittedBindings, "binding")) from exchanges that need a "
-      + "plugin or are not in the export."
     return [
       .paragraph(
         .link(ProposalTrial.fileName, to: ProposalTrial.fileName)
           + .text(
-            " declares \(Readable.counted(trial.queues, "quorum queue")) with their bindings. "
-              + "Its policies are new and apply to "
-              + "none of your existing queues, which keep their mirrors until RabbitMQ 4.0. "
-              + trial.sentence)
+            " is your installation with \(Readable.counted(trial.queues, "queue")) as quorum "
+              + "queues. Its new policies apply to none of your existing queues. " + trial.sentence)
       ),
-      .list(texts: trial.details.dropFirst() + (trial.omittedBindings > 0 ? [omitted] : [])),
+      .list(texts: Array(trial.details.dropFirst())),
       .table(
         DataTable(
           caption,
           ["name", "virtual host", .text("pattern"), .figure("priority"), .text("definition")],
           texts: rows)),
+    ] + Self.requirements(of: trial) + [
       .note(
         .text(
-          "An import skips a queue that exists, so drain and delete the classic queue first. "
-            + "Clients "
-            + "must then declare it as a quorum queue, and must not use global prefetch. The file "
-            + "has no users, permissions, parameters or operator policies.")),
+          "An import skips a queue that exists, and deleting a queue loses what is on its way "
+            + "there. Follow the steps in Stoat's guide to migrating."))
+    ]
+  }
+
+  /// What the file alone does not provide.
+  static func requirements(of trial: ProposalTrial) -> [Block] {
+    let vhosts = SurveySections.first(
+      trial.quorumDefaults, of: trial.quorumDefaults.count, limit: 10)
+    let later =
+      "With the default queue type classic, a queue that a client creates is not replicated on "
+      + "RabbitMQ 4."
+      + (vhosts.isEmpty
+        ? ""
+        : " Once all their queues have moved, set it to quorum in these virtual hosts: \(vhosts).")
+    let settings: [Block] = [.code(trial.settings), .text(later)]
+    return [
+      .section("Settings that unchanged clients need", trial.settings.isEmpty ? [] : settings),
+      .section("Left out or replaced", SurveySections.list(trial.differences)),
     ]
   }
 }

@@ -34,6 +34,8 @@ enum Recommendation: Hashable {
       || scenarios.contains(where: { $0.lost(.quorum) == nil })
     {
       self = .none(because: "the results are incomplete")
+    } else if let shortfall = MoveEvidence(assessment).shortfall {
+      self = .none(because: shortfall)
     } else if assessment.migration.trial?.outcome == .failed {
       self = .none(because: "the proposed definitions failed")
     } else {
@@ -57,10 +59,11 @@ enum Recommendation: Hashable {
       let ready = survey?.count { $0.readiness == .unchanged && assessment.hasTested($0) } ?? 0
       let untested = (survey?.count { $0.readiness == .unchanged } ?? 0) - ready
       let open = survey?.count { $0.readiness == .needsChanges || $0.readiness == .blocked } ?? 0
+      let place = TestedRoute(assessment).place
       var clauses = [
         ready == 0
-          ? "use quorum queues on \(version) with the tested settings"
-          : "move \(Readable.counted(ready, "queue")) to quorum queues on \(version)"
+          ? "use quorum queues \(place), with the tested settings"
+          : "move \(Readable.counted(ready, "queue")) to quorum queues \(place)"
       ]
       if open > 0 {
         clauses.append("\(Readable.counted(open, "queue needs", "queues need")) work first")

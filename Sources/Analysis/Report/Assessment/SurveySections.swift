@@ -32,7 +32,24 @@ struct SurveySections {
       .section("Queues that can move unchanged", id: "unchanged", list([.unchanged])),
       .section("Quorum queues and streams", list([.notNeeded])),
       .section("What else changes", [.list(notes)]),
+      .section("Clients and the upgrade", [.list(survey.concerns.map(\.line))]),
+      .section("Shovels, federation, plugins and dead letters", Self.list(survey.links)),
     ]
+  }
+
+  /// Each with the queues that depend on it.
+  static func list(_ items: [InstallationItem]) -> [Block] {
+    let lines = items.prefix(mostGroups).map { item -> RichText in
+      let title = Readable.sentence(item.kind.replacing("-", with: " "))
+      let name =
+        (item.kind == "dead-letters" ? " of " : " ") + Readable.shortened(item.name, to: 200)
+      let place = item.vhost.map { $0 == "/" ? "" : " in \($0)" } ?? ""
+      let queues = first(item.queues, of: item.queues.count, limit: 8)
+      return .strong(title + (item.name.isEmpty ? "" : name))
+        + .text("\(place): \(item.text)" + (queues.isEmpty ? "" : " Queues: \(queues)."))
+    }
+    let rest = items.count - lines.count
+    return [.list(lines), .text(rest == 0 ? nil : "The JSON has \(Readable.count(rest)) more.")]
   }
 
   /// Most groups have the same notes, so each stands once.
@@ -62,12 +79,7 @@ struct SurveySections {
       let source =
         policies.isEmpty ? "no policy" : "policies: " + Self.first(policies, of: policies.count)
       let settings = group.settings.isEmpty ? "defaults" : group.settings.text
-      let concerns = group.concerns.filter { $0.severity != .note }.map { concern -> RichText in
-        let line =
-          RichText.strong(Readable.sentence(concern.severity.rawValue))
-          + .text(" (\(concern.key)): \(concern.text)")
-        return line.toned(concern.severity == .blocker ? .bad : .plain)
-      }
+      let concerns = group.concerns.filter { $0.severity != .note }.map(\.line)
       return [
         .strong(title) + .text(" (\(group.examples))"), .text("Settings: \(settings) (\(source))"),
       ] + concerns
@@ -82,9 +94,16 @@ struct SurveySections {
     ]
   }
 
-  fileprivate static func first(_ names: [String], of count: Int, limit: Int = 3) -> String {
+  static func first(_ names: [String], of count: Int, limit: Int = 3) -> String {
     names.prefix(limit).joined(separator: ", ")
       + (count > limit ? " and \(Readable.count(count - limit)) more" : "")
+  }
+}
+
+extension MigrationConcern {
+  fileprivate var line: RichText {
+    let line = RichText.strong(Readable.sentence(severity.rawValue)) + .text(" (\(key)): \(text)")
+    return line.toned(severity == .blocker ? .bad : .plain)
   }
 }
 

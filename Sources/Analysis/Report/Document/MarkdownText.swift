@@ -1,15 +1,38 @@
+import Environment
 import Judging
 
 /// Pieces of GitHub-flavoured Markdown in which foreign text cannot change the layout.
 enum MarkdownText {
   /// Text that is shown as it is, in a paragraph or a table.
   static func plain(_ text: String) -> String {
-    var escaped = ""
-    for character in Readable.printable(text) {
-      if "\\`*_<>|[]#".contains(character) { escaped.append("\\") }
-      escaped.append(character)
+    Readable.printable(text).split(separator: " ", omittingEmptySubsequences: false).enumerated()
+      .map { index, word in
+        // Only at the start of a line would these begin a list, but a span does not know its place.
+        let marker = word.drop(while: \.isNumber)
+        let isMarker =
+          marker.count == word.count ? ["-", "+"].contains(word) : [".", ")"].contains(marker)
+        guard index == 0, isMarker, text.utf8.count > word.utf8.count else { return escaped(word) }
+        return word.dropLast() + "\\" + word.suffix(1)
+      }.joined(separator: " ")
+  }
+
+  private static func escaped(_ word: Substring) -> String {
+    // GitHub links an e-mail address whatever is escaped in it, but not inside a code span.
+    if let domain = word.cut(atFirst: "@")?.after, domain.dropLast().contains(byte: ".") {
+      return word.split(separator: "|", omittingEmptySubsequences: false).map { code(String($0)) }
+        .joined(separator: "\\|")
     }
-    return escaped
+    var result = String.UnicodeScalarView()
+    let scalars = Array(word.unicodeScalars)
+    for (index, scalar) in scalars.enumerated() {
+      let beginsLink =
+        scalars[index...].starts(with: "://".unicodeScalars)
+        || (scalar == "." && index >= 3
+          && scalars[index - 3..<index].allSatisfy("wW".unicodeScalars.contains))
+      if beginsLink || "\\`*_<>|[]#~&$".unicodeScalars.contains(scalar) { result.append("\\") }
+      result.append(scalar)
+    }
+    return String(result)
   }
 
   /// Text in a code span. Only a table removes the backslash before a bar.

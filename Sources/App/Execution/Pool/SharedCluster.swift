@@ -162,6 +162,7 @@ extension RunSpec {
       && plan.schedule.needsFaultFileSystem == other.plan.schedule.needsFaultFileSystem
       && plan.schedule.changesClocks == other.plan.schedule.changesClocks
       && plan.hasStreams == other.plan.hasStreams
+      && plan.mayDeclareTransientQueues == other.plan.mayDeclareTransientQueues
       && plan.schedule.disordersPackets == other.plan.schedule.disordersPackets
   }
 }

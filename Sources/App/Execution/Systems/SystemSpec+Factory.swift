@@ -46,6 +46,7 @@ extension SystemSpec {
     options.keepsDistantFiles = keepsRemoteFiles
     options.usesKhepri = usesKhepri
     options.hasStreams = plan?.hasStreams ?? false
+    options.hasTransientQueues = plan?.mayDeclareTransientQueues ?? false
     return options
   }
 
@@ -108,6 +109,13 @@ extension SystemSpec {
       }
       return system
     }
+  }
+}
+
+extension TestPlan {
+  /// An application's own declarations do not count: it must meet RabbitMQ's defaults.
+  var mayDeclareTransientQueues: Bool {
+    application == nil && queueDescriptions.contains { $0.isChurnTemplate || $0.isRoutingTemplate }
   }
 }
 

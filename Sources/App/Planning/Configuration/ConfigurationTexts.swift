@@ -47,8 +47,8 @@ struct ConfigurationTexts {
       guard found.count == 1 else {
         throw CommandFailure(
           ExitStatus.corrupt,
-          "\(file.name): found \(found.count) JSON files in its ConfigMaps and Secrets, expected "
-            + "one with definitions"
+          "\(file.name): found \(found.count) sets of definitions; expected either Topology "
+            + "Operator resources, or one JSON file in its ConfigMaps and Secrets"
         )
       }
       definitions = found[0]
@@ -146,7 +146,7 @@ struct ConfigurationTexts {
     limit: Int = ConfigurationTexts.confLimit
   ) throws -> NamedText {
     do {
-      return NamedText(name: TextInput.name(of: path), text: try Paths.text(of: path, limit: limit))
+      return try ConfigurationFile.read(path, limit: limit)
     } catch {
       let failure = CommandFailure(error)
       throw CommandFailure(failure.status, "\(place(of: entry, key: key)): \(failure.message)")

@@ -1,6 +1,7 @@
 package import Configurations
 import Environment
 package import Scenarios
+import Systems
 import YAMLDocuments
 
 /// The files of the command line, as far as they describe the user's queues.
@@ -24,7 +25,8 @@ package struct InstallationFiles {
     return try ScenarioFile.readable { () throws(DocumentError) in
       try QueueInventory(
         definitions, fallback: fallback, target: target,
-        defaults: nodes?.defaultOperatorPolicies ?? [], now: clock.now)
+        defaults: nodes?.defaultOperatorPolicies ?? [], stops: RabbitMQFeatures.stops,
+        now: clock.now)
     }
   }
 

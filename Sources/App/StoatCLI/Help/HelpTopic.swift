@@ -1,11 +1,12 @@
 import ArgumentParser
+import Configurations
 import Harness
 import Report
 import Workloads
 
 /// Reference tables, for `stoat help TOPIC` and docs/tables.md.
 enum HelpTopic: String, CaseIterable {
-  case faults, guarantees, workloads
+  case faults, guarantees, workloads, concerns
   case exitCodes = "exit-codes"
 
   /// Each row has a name, its meaning and any details. All but the name are Markdown.
@@ -74,6 +75,15 @@ enum HelpTopic: String, CaseIterable {
               [Self.assignment(of: $0), $0.help]
             } + (shared.isEmpty ? [] : [["as in queue", names]]))
         }
+    case .concerns:
+      let rows = ConcernRule.all.map { rule in
+        [
+          rule.name, rule.text, rule.severity.rawValue, rule.versions,
+          "`\(rule.source)`" + (rule.demonstration == nil ? " (read, not run)" : ""),
+        ]
+      }
+      let columns = ["Concern", "Meaning", "Severity", "Target version", "Upstream source"]
+      return [Table(title: "Migration concerns", columns: columns, rows: rows)]
     case .exitCodes: return [Self.commonExitCodes, Self.exitCodesByCommand]
     }
   }

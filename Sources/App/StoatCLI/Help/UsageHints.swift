@@ -50,9 +50,16 @@ enum UsageHints {
       if meant.isEmpty { continue }
       return "unknown option --\(name); did you mean --\(meant.joined(separator: " or --"))?"
     }
-    guard known.contains("scenario"),
-      arguments.dropFirst(path.words.count).first?.hasPrefix("-") == false
+    guard known.contains("scenario"), let word = arguments.dropFirst(path.words.count).first,
+      !word.hasPrefix("-")
     else { return nil }
+    let files = [
+      (".json", "definitions"), (".json.gz", "definitions"), (".conf", "rabbitmq-conf"),
+      (".config", "advanced-config"),
+    ]
+    if let option = files.first(where: { word.hasSuffix($0.0) && known.contains($0.1) })?.1 {
+      return "\(path.name) takes only options; write --\(option) before this file"
+    }
     return "\(path.name) takes only options; to name a scenario, write --scenario before it"
   }
 

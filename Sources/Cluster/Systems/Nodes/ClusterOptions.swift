@@ -25,6 +25,8 @@ package struct ClusterOptions: Sendable {
   package var fakesClocks = false
   /// Whether partitions must cut stream replication too.
   package var hasStreams = false
+  /// Whether Stoat's own clients may declare transient queues that are not exclusive.
+  package var hasTransientQueues = false
   /// Whether the data directories are on the fault-injecting file system, which needs FUSE.
   package var mountsDisks = false
   /// Whether RabbitMQ is told to keep its metadata in Khepri, as it does by itself since 4.3.

@@ -1,3 +1,4 @@
+import Configurations
 package import Environment
 package import Hosts
 

@@ -1,3 +1,5 @@
+import Configurations
+
 /// Carries arbitrary text from a node through `ErlangCall`, which cannot read quotes, backslashes
 /// or empty lines.
 enum EscapedLines {

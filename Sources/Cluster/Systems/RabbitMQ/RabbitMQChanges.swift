@@ -19,10 +19,21 @@ extension RabbitMQConfiguration {
   }
 }
 
+extension RabbitMQSystem {
+  /// `installed` is the package of the distribution that the server belongs to.
+  func changes(installed: String?) -> [SetupChange] {
+    let later = hosts[0].next.map { $0.changes(under: configuration.adapted(to: $0, options)) }
+    return configuration.changes
+      + hosts[0].installation.changes(under: configuration, installed: installed) + (later ?? [])
+  }
+}
+
 extension RabbitMQInstallation {
   /// How it differs from an official release on a supported Erlang. `installed` is the package of
   /// the distribution that the server belongs to.
-  func changes(installed: String? = nil) -> [SetupChange] {
+  func changes(under configuration: RabbitMQConfiguration, installed: String? = nil)
+    -> [SetupChange]
+  {
     var changes: [SetupChange] = []
     if case .unsupported(let reason) = erlangCompatibility {
       changes.append(SetupChange(.erlang, "used unsupported Erlang \(erlangVersion) (\(reason))"))
@@ -31,9 +42,11 @@ extension RabbitMQInstallation {
     let isFromDebian = packages.contains { $0.hasPrefix("erlang-base ") }
     let unpacked = isFromDebian ? packages.first { $0.hasPrefix("rabbitmq-server ") } : nil
     guard let package = unpacked ?? installed else { return changes }
-    let patches =
-      version == "4.3.6" && isFromDebian
-      ? "patched to permit transient non-exclusive queues" : "which may be patched"
+    let transient =
+      configuration.deniesTransientQueues
+      ? "set to deny transient non-exclusive queues like an official release"
+      : "patched to permit transient non-exclusive queues"
+    let patches = version == "4.3.6" && isFromDebian ? transient : "which may be patched"
     return changes + [SetupChange(.distribution, "used the package \(package), \(patches)")]
   }
 }

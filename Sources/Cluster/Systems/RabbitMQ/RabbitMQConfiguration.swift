@@ -14,11 +14,29 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
   var clockLibraries: [String] = []
   /// See `StreamLinks.names`; empty without streams.
   var machineNames: [Setting] = []
+  /// Whether rabbitmq.conf restores the default of official 4.3 releases, which Debian changes.
+  var deniesTransientQueues = false
 
   /// The same with words in place of the secrets: what a run tells of its configuration.
   var withoutSecrets: RabbitMQConfiguration {
-    RabbitMQConfiguration(layout: layout, plan: plan, secrets: .hidden)
+    var shown = RabbitMQConfiguration(layout: layout, plan: plan, secrets: .hidden)
+    shown.deniesTransientQueues = deniesTransientQueues
+    return shown
   }
+
+  /// The same for the nodes of an installation. The user's own setting takes precedence.
+  func adapted(to installation: RabbitMQInstallation, _ options: ClusterOptions) -> Self {
+    let isGiven =
+      plan.configuration.settings.contains { $0.key == Self.transientQueuesKey }
+      || plan.configuration.advanced.contains { $0.key == "permit_deprecated_features" }
+    var adapted = self
+    adapted.deniesTransientQueues =
+      !installation.release.lexicographicallyPrecedes([4, 3]) && !options.hasTransientQueues
+      && !isGiven
+    return adapted
+  }
+
+  private static let transientQueuesKey = "deprecated_features.permit.transient_nonexcl_queues"
 
   /// `net_ticktime` in whole seconds, at least one.
   package var netTickSeconds: Int64 { max(1, plan.netTick.components.seconds) }
@@ -94,6 +112,7 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
     where !given.contains(where: { $0.key.hasPrefix(limit + ".") }) {
       lines.append("\(limit).absolute = \(value)")
     }
+    if deniesTransientQueues { lines.append("\(Self.transientQueuesKey) = false") }
     lines += given.map { "\($0.key) = \(value(of: $0))" }
     return lines.map { $0 + "\n" }.joined()
   }

@@ -54,7 +54,7 @@ package struct RabbitMQFeatures: Hashable, Sendable {
 
   /// By way of which releases RabbitMQ lets data of `earlier` come to `release`, in order; empty if
   /// nothing is known against one step.
-  static func stops(from earlier: [Int], to release: [Int]) -> [String] {
+  package static func stops(from earlier: [Int], to release: [Int]) -> [String] {
     var stops: [[Int]] = []
     // Every stop is before the last one.
     while let stop = row(of: stops.last ?? release).earliestData,

@@ -1,32 +1,35 @@
-import CanonicalJSON
 package import Configurations
 package import Environment
 import Harness
 
 extension RabbitMQSystem {
-  /// Imports a proposal, and returns how the node's queues and bindings then differ from it.
-  package func differences(afterImporting proposal: MigrationProposal) async throws(SystemFailure)
-    -> [String]
+  /// Defines `Route`, which asks RabbitMQ's own router for the queues that a probe reaches in a
+  /// virtual host. The form of a message changed with 3.13.
+  private static let router = """
+    Route = fun(V, #{<<"exchange">> := Name, <<"key">> := Key, <<"headers">> := Headers}) ->
+      X = rabbit_misc:r(V, exchange, Name),
+      Content = rabbit_basic:build_content(
+        rabbit_basic:properties([{headers, rabbit_misc:to_amqp_table(Headers)}]), <<>>),
+      Message = case code:which(mc_amqpl) of
+        non_existing ->
+          {ok, Basic} = rabbit_basic:message(X, Key, Content),
+          rabbit_basic:delivery(false, false, Basic, undefined);
+        _ -> case mc_amqpl:message(X, Key, Content) of {ok, M} -> M; M -> M end end,
+      case rabbit_exchange:lookup(X) of
+        {ok, Exchange} -> lists:usort([Q || {resource, _, queue, Q} <-
+          rabbit_exchange:route(Exchange, Message)]);
+        _ -> [<<"no exchange">>] end end,
+    """
+
+  /// Imports a sample of a proposal beside the same part of its export. Returns which probes then
+  /// reach other queues, and how the moved queues differ from the proposal.
+  package func differences(afterImporting sample: ProposalSample, of proposal: MigrationProposal)
+    async throws(SystemFailure) -> [String]
   {
-    let definitions = proposal.definitions().json
-    let byVhost = proposal.queues.grouped(by: \.vhost)
-    let bindings = if case .array(let all)? = definitions["bindings"] { Set(all).count } else { 0 }
-    let expression = """
-      \(EscapedLines.prelude)
-      Vhosts = [\(byVhost.map(\.[0].vhost.erlangBinary).joined(separator: ","))],
-      [rabbit_vhost:add(V, <<"stoat">>) || V <- Vhosts, not rabbit_vhost:exists(V)],
-      Result = (catch rabbit_definitions:import_raw(\(definitions.text().erlangBinary))),
-      Bindings = length([S || V <- Vhosts,
-        {binding, {_, _, _, S}, _, _, _} <- rabbit_binding:list(V), S =/= <<>>]),
-      iolist_to_binary(case {Result, Bindings} of
-        {ok, \(bindings)} -> [];
-        {ok, _} -> Line(["the node has ", Term(Bindings), " of \(bindings) bindings"]);
-        _ -> Line(["the import failed: ", Term(Result)]) end)
-      """
-    var problems = try await call.lines(
-      expression, on: nodes[0], asking: "an import", timeout: .seconds(180)
-    ).map(EscapedLines.decode)
-    for queues in byVhost where problems.isEmpty {
+    let routes = try await routeDifferences(afterImporting: sample)
+    if !routes.isEmpty { return routes }
+    var problems: [String] = []
+    for queues in sample.queues.grouped(by: \.vhost) where problems.isEmpty {
       let query = EffectiveQueue.expression(for: queues.map(\.name), in: queues[0].vhost)
       let found = EffectiveQueue.queues(
         in: try await call.lines(query, on: nodes[0], asking: "its queues", timeout: .seconds(60)))
@@ -34,14 +37,41 @@ extension RabbitMQSystem {
         return ["the virtual host \(queues[0].vhost) has \(found.count) of \(queues.count) queues"]
       }
       for (queue, effective) in zip(queues, found) {
-        let expected =
-          "policy: \((queue.policy?.definition ?? [:]).summary); arguments: "
-          + "\(queue.arguments.summary)"
-        if effective.summary != expected {
+        let policy = proposal.effectivePolicy(of: queue).map { "policy: \($0.summary); " }
+        let expected = (policy ?? "") + "arguments: \(queue.arguments.summary)"
+        if !effective.summary.hasSuffix(expected) {
           problems.append("\(queue.name) has \(effective.summary) (expected \(expected))")
         }
       }
     }
     return problems
+  }
+
+  private func routeDifferences(afterImporting sample: ProposalSample) async throws(SystemFailure)
+    -> [String]
+  {
+    let expression = """
+      \(EscapedLines.prelude)
+      \(Self.router)
+      #{<<"original">> := Original, <<"proposed">> := Proposed, <<"probes">> := Probes} =
+        rabbit_json:decode(\(sample.json.erlangBinary)),
+      Before = fun(V) -> iolist_to_binary([\(ProposalSample.originalPrefix.erlangBinary), V]) end,
+      Vhosts = [\(sample.vhosts.map(\.erlangBinary).joined(separator: ","))],
+      [rabbit_vhost:add(V, <<"stoat">>) || V <- Vhosts ++ lists:map(Before, Vhosts),
+        not rabbit_vhost:exists(V)],
+      Import = fun(D) ->
+        catch rabbit_definitions:import_raw(iolist_to_binary(rabbit_json:encode(D))) end,
+      Names = fun([]) -> "no queue"; (Queues) -> lists:join(", ", Queues) end,
+      iolist_to_binary(case {Import(Proposed), Import(Original)} of
+        {ok, ok} -> lists:sublist([Line(["in ", V, ", a message to ", Name, " with the key '", Key,
+            "' reaches ", Names(New), " instead of ", Names(Old)])
+          || #{<<"vhost">> := V, <<"exchange">> := Name, <<"key">> := Key} = Probe <- Probes,
+            Old <- [Route(Before(V), Probe)], New <- [Route(V, Probe)], Old =/= New], 10);
+        {ok, Error} -> Line(["the import of the export's routes failed: ", Term(Error)]);
+        {Error, _} -> Line(["the import failed: ", Term(Error)]) end)
+      """
+    return try await call.lines(
+      expression, on: nodes[0], asking: "an import", timeout: .seconds(300)
+    ).map(EscapedLines.decode)
   }
 }

@@ -21,6 +21,10 @@ extension RabbitMQSystem: Upgrades {
     guard let program = configuration.programs(on: upgraded)[node] else {
       throw SystemFailure(.failed, "there is no node \(node)")
     }
+    let host = upgraded[layout.places.sitePlace(of: node)]
+    try await host.place.host.write(
+      configuration.adapted(to: host.installation, options).serverSettings(of: node),
+      to: layout.places.configDirectory(of: node) + "/rabbitmq.conf", mode: 0o600)
     processes.replace(program, of: node)
     call.upgraded.insert(node)
   }

@@ -77,7 +77,7 @@ package final class RabbitMQSystem: MountedSystem, StreamReplication, Sendable {
     configuration.machineNames = streamLinks?.names ?? []
     self.hosts = hosts
     self.layout = layout
-    self.configuration = configuration
+    self.configuration = configuration.adapted(to: hosts[0].installation, options)
     self.plan = plan
     self.options = options
     self.clock = clock
@@ -182,9 +182,7 @@ package final class RabbitMQSystem: MountedSystem, StreamReplication, Sendable {
     }
     var description = SystemDescription(
       name: "rabbitmq", version: installation.version, settings: settings)
-    description.changes =
-      configuration.changes + installation.changes(installed: installed)
-      + (hosts[0].next?.changes() ?? [])
+    description.changes = changes(installed: installed)
     return description
   }
 

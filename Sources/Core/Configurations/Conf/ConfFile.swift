@@ -32,7 +32,7 @@ struct ConfFile: Sendable {
       index += 1
       let code = Self.withoutComment(row)
       if code.isEmpty { continue }
-      let number = index
+      let number = file.line(index)
       let quoted = Self.quotedValue(of: row, continuedBy: rows[index...])
       if quoted == nil, TemplateMarker.occurs(in: code) || code.hasBytePrefix("$"),
         let problem = TemplateMarker.problem(in: code)

@@ -6,6 +6,7 @@ struct ConfLines: Sendable {
 
   /// Ends circular references, and references that multiply.
   private static let substitutionLimit = 16
+  private static let longestValue = 4_096
 
   mutating func add(_ lines: [ConfLine]) {
     for line in lines { byKey[line.key] = line }
@@ -16,7 +17,7 @@ struct ConfLines: Sendable {
   /// `line` with each `$(key)` replaced by the value of that setting.
   ///
   /// Returns nil if it refers to anything else, which RabbitMQ takes from the environment or from a
-  /// file, or to a setting whose value must not be copied.
+  /// file, or to a setting whose value must not be copied or is too long.
   func substituting(in line: ConfLine, mayCopy: (String) -> Bool) -> ConfLine? {
     var result = line
     for _ in 0..<Self.substitutionLimit {
@@ -25,7 +26,9 @@ struct ConfLines: Sendable {
         let parts = value[start.upperBound...].cut(atFirst: ")")
       else { return result }
       let name = parts.before.trimmingSpace
-      guard let source = byKey[name], mayCopy(name) else { return nil }
+      guard let source = byKey[name], mayCopy(name),
+        value.utf8.count + source.value.utf8.count <= Self.longestValue
+      else { return nil }
       result.value = String(value[..<start.lowerBound]) + source.value + parts.after
     }
     return nil

@@ -12,6 +12,7 @@ package struct DeploymentFile {
   package var replicas: Int?
   package var warnings: [String] = []
   let source: NamedText
+  private let rows: [String]
 
   /// Whether a file is YAML, or a manifest in JSON.
   package static func recognizes(_ file: NamedText) -> Bool {
@@ -31,21 +32,17 @@ package struct DeploymentFile {
 
   package init(_ source: NamedText) throws(DocumentError) {
     self.source = source
+    rows = source.content.textLines
     let documents = try parse().flatMap { $0["items"]?.elements ?? [$0] }.filter {
       !$0.members.isEmpty
     }
     let clusters = documents.filter { $0.kind == "RabbitmqCluster" }
-    let values = documents.compactMap(HelmValues.init)
-    guard clusters.count + values.count <= 1 else {
-      let names = clusters.map(\.name) + values.map { _ in "Helm values" }
-      throw DocumentError(
-        file: source.name, line: nil,
-        problem:
-          "found \(names.count) clusters (\(names.prefix(8).joined(separator: ", "))); pass a "
-          + "file with one"
-      )
-    }
-    try readFiles(in: documents)
+    let values = documents.flatMap(HelmValues.all)
+    // The operator's own StatefulSet may be in the file too.
+    let sets = clusters.isEmpty && values.isEmpty ? RabbitMQStatefulSet.all(in: documents) : []
+    let names = clusters.map(\.name) + values.map(\.path) + sets.map(\.document.name)
+    guard names.count <= 1 else { throw failure(ofSeveralClusters: names) }
+    try readFiles(in: documents, mounted: Set(sets.flatMap(\.mounts)))
     if clusters.count + values.count == 1, !conf.isEmpty {
       warnings.append(
         "\(source.name): its ConfigMaps are ignored; if the nodes mount them, pass them in a "
@@ -53,18 +50,19 @@ package struct DeploymentFile {
       )
       conf = []
     }
-    if documents.contains(where: { ["Queue", "Policy", "OperatorPolicy"].contains($0.kind) }) {
-      warnings.append(
-        "\(source.name): Queue and Policy resources are ignored; pass an export with --definitions")
+    if let topology = TopologyResources(in: documents) {
+      definitions.append(try topology.definitions(in: self))
     }
+    for set in sets { try read(set) }
     for cluster in clusters { try read(cluster: cluster) }
     for chart in values { try chart.read(into: &self) }
-    guard conf.isEmpty, definitions.isEmpty, plugins.isEmpty, warnings.isEmpty else { return }
+    guard conf.isEmpty, definitions.isEmpty, plugins.isEmpty, warnings.isEmpty, sets.isEmpty
+    else { return }
     let kinds = documents.compactMap(\.kind).grouped(by: \.self).prefix(8).map { "\"\($0[0])\"" }
     throw DocumentError(
       file: source.name, line: nil,
-      problem: "expected a RabbitmqCluster, Bitnami Helm values, or a ConfigMap or Secret with "
-        + "rabbitmq.conf or definitions"
+      problem: "expected a RabbitmqCluster, Topology Operator resources, Bitnami Helm values, or a "
+        + "ConfigMap or Secret with rabbitmq.conf or definitions"
         + (kinds.isEmpty ? "" : "; found the kinds " + kinds.joined(separator: ", ")))
   }
 
@@ -73,29 +71,40 @@ package struct DeploymentFile {
       return try YAMLNode.documents(in: source.content, file: source.name)
     } catch {
       // The parser may stop a line or two after the placeholder.
-      let rows = source.content.textLines.enumerated().prefix(error.line ?? 0).suffix(3)
-      guard let row = rows.last(where: { TemplateMarker.occurs(in: $0.element) }) else {
+      let last = rows.enumerated().prefix(error.line ?? 0).suffix(3)
+      guard let row = last.last(where: { TemplateMarker.occurs(in: $0.element) }) else {
         throw error
       }
       throw failure(at: row.offset + 1, error.problem)
     }
   }
 
+  func failure(ofSeveralClusters names: [String]) -> DocumentError {
+    DocumentError(
+      file: source.name, line: nil,
+      problem:
+        "found \(names.count) clusters (\(names.prefix(8).joined(separator: ", "))); pass a file "
+        + "with one")
+  }
+
   /// A placeholder on the line is the more likely cause.
   func failure(at line: Int, _ problem: String) -> DocumentError {
-    let row = source.content.textLines.dropFirst(line - 1).first ?? ""
+    let row = rows.dropFirst(line - 1).first ?? ""
     return DocumentError(
       file: source.name, line: line, problem: TemplateMarker.problem(in: row) ?? problem)
   }
 
-  /// A string, after empty lines that make its line numbers those of the YAML file.
+  /// A string, with its place in the YAML file.
   func text(of node: YAMLNode?) throws(DocumentError) -> NamedText? {
     guard let node, !node.isEmpty else { return nil }
     guard let text = node.scalar else { throw failure(at: node.line, "expected a string") }
-    let firstRow = source.content.textLines.dropFirst(node.line - 1).first ?? ""
-    let isBlock = firstRow.cut(atFirst: ":")?.after.trimmingSpace.hasBytePrefix("|") == true
-    return NamedText(
-      name: source.name, text: String(repeating: "\n", count: node.line - (isBlock ? 0 : 1)) + text)
+    // In flow style, one line can hold the whole file.
+    let start = String(
+      decoding: (rows.dropFirst(node.line - 1).first ?? "").utf8.prefix(500), as: UTF8.self)
+    let isBlock = start.cut(atFirst: ":")?.after.trimmingSpace.hasBytePrefix("|") == true
+    var part = NamedText(name: source.name, text: text)
+    part.firstLine = node.line + (isBlock ? 1 : 0)
+    return part
   }
 
   /// Skips a part without settings, which is usual here.
@@ -114,6 +123,26 @@ package struct DeploymentFile {
     replicas = count
   }
 
+  mutating func warnAboutStorage(_ cause: String) {
+    warnings.append(
+      "\(source.name): the nodes have no persistent storage (\(cause)), so a recreated pod loses "
+        + "its data, and any queue type can lose messages. Test nodes keep theirs; the fault wipe "
+        + "tests that case")
+  }
+
+  mutating func warnAboutForcedBoot() {
+    warnings.append(
+      "\(source.name): with forceBoot, a node starts without waiting for peers that have newer "
+        + "data, which can lose messages and definitions. Test nodes do not force their boot")
+  }
+
+  private mutating func read(_ set: RabbitMQStatefulSet) throws(DocumentError) {
+    replicas = 1
+    try read(replicas: set.document["spec"]?["replicas"])
+    if !set.hasStorage { warnAboutStorage("the StatefulSet has no volumeClaimTemplates") }
+    if set.forcesBoot { warnAboutForcedBoot() }
+  }
+
   /// Warns of keys that resemble one of `known`.
   mutating func checkSpelling(in node: YAMLNode?, of known: [String]) {
     for (name, value) in node?.members ?? [] {
@@ -130,6 +159,9 @@ package struct DeploymentFile {
     try read(replicas: cluster["spec"]?["replicas"])
     checkSpelling(in: cluster["spec"], of: ["replicas", "rabbitmq"])
     checkSpelling(in: settings, of: ["additionalConfig", "advancedConfig", "additionalPlugins"])
+    // A quantity such as 0, 0Gi or 0.0.
+    let size = cluster["spec"]?["persistence"]?["storage"]?.scalar?.prefix { !$0.isLetter }
+    if size.flatMap({ Double($0) }) == 0 { warnAboutStorage("persistence.storage is 0") }
     conf.append(NamedText(name: source.name, text: "cluster_partition_handling = pause_minority"))
     add(conf: try text(of: settings?["additionalConfig"]))
     add(conf: try text(of: settings?["advancedConfig"]))
@@ -146,14 +178,16 @@ package struct DeploymentFile {
   }
 
   /// Reads ConfigMaps and Secrets in RabbitMQ's order: rabbitmq.conf, then conf.d by name.
-  private mutating func readFiles(in documents: [YAMLNode]) throws(DocumentError) {
+  private mutating func readFiles(in documents: [YAMLNode], mounted: Set<String>)
+    throws(DocumentError)
+  {
+    var taken: Set<String> = []
     var parts: [(name: String, text: NamedText)] = []
     for document in documents {
       let isOwn =
         documents.count == 1 || document.name.contains("rabbit")
         || document.name.hasSuffix("-server-conf")
-        || document["data"]?["rabbitmq.conf"] != nil || document["data"]?["enabled_plugins"] != nil
-      if document.kind == "StatefulSet", isOwn { try read(replicas: document["spec"]?["replicas"]) }
+        || document.hasRabbitMQFiles || mounted.contains(document.name)
       guard document.kind == "ConfigMap" || document.kind == "Secret" else { continue }
       for section in ["data", "stringData"] {
         for (name, node) in document[section]?.members ?? [] {
@@ -164,7 +198,7 @@ package struct DeploymentFile {
           guard isConf || isDefinitions || name == "enabled_plugins" else { continue }
           let text = try file(
             name, in: node, isEncoded: document.kind == "Secret" && section == "data")
-          guard !parts.contains(where: { $0.name == name }) else {
+          guard !isConf || taken.insert(name).inserted else {
             throw failure(at: node.line, "found a second \(name); pass a file with one cluster")
           }
           if isConf {
@@ -205,5 +239,5 @@ package struct DeploymentFile {
 extension YAMLNode {
   var kind: String? { self["kind"]?.scalar }
 
-  fileprivate var name: String { self["metadata"]?["name"]?.scalar ?? "unnamed" }
+  var name: String { self["metadata"]?["name"]?.scalar ?? "unnamed" }
 }

@@ -1,14 +1,19 @@
+import CanonicalJSON
 import Environment
 import YAMLDocuments
 
 /// The values of Bitnami's RabbitMQ chart, with the defaults of its version 16.
-///
-/// Their strings are Helm templates. Plain `.Values` references and conditions are evaluated.
 struct HelmValues {
   private static let keys = [
     "replicaCount", "clustering", "configuration", "extraConfiguration", "advancedConfiguration",
     "extraPlugins", "loadDefinition", "memoryHighWatermark", "extraSecrets",
   ]
+  /// The keys that Bitnami's other charts lack.
+  private static let distinctiveKeys = [
+    "clustering", "advancedConfiguration", "extraPlugins", "loadDefinition", "memoryHighWatermark",
+  ]
+  /// Bounds the search for subcharts, which aliases could multiply.
+  private static let mostSearched = 10_000
   private static let secretKeys = ["configuration", "extraConfiguration", "advancedConfiguration"]
     .map { $0 + "ExistingSecret" }
   private static let defaults = [
@@ -16,17 +21,52 @@ struct HelmValues {
     "plugins": "rabbitmq_management",
   ]
 
-  private let document: YAMLNode
-  private let root: YAMLNode
+  /// The values of the outermost chart, then those of each subchart down to RabbitMQ's.
+  private let charts: [YAMLNode]
+  /// Where the values are, such as `xray.rabbitmq`.
+  let path: String
+  private var document: YAMLNode { charts[0] }
+  private var root: YAMLNode { charts[charts.count - 1] }
 
-  /// A parent chart, and the chart before version 7, has the values under `rabbitmq`.
-  init?(_ document: YAMLNode) {
-    let root = document["rabbitmq"] ?? document
-    let isChart =
-      (Self.keys + Self.secretKeys).contains { root[$0] != nil } || root["auth"]?["username"] != nil
+  /// The chart itself, or its enabled RabbitMQ subcharts under any alias. Before version 7, the
+  /// chart has its own values under `rabbitmq` too.
+  static func all(in document: YAMLNode) -> [HelmValues] {
+    guard document.kind == nil else { return [] }
+    let own = HelmValues(charts: [document], path: "Helm values")
+    var (found, level) = ([HelmValues](), [own])
+    for depth in 1...3 {
+      let nested = level.lazy.flatMap { parent in
+        parent.root.members.lazy.filter { $0.name != "global" && $0.value.scalar == nil }.map {
+          HelmValues(
+            charts: parent.charts + [$0.value],
+            path: depth == 1 ? $0.name : "\(parent.path).\($0.name)")
+        }
+      }
+      level = Array(nested.prefix(mostSearched))
+      found += level.filter(\.isRabbitMQSubchart)
+      level.removeAll(where: \.isRabbitMQSubchart)
+    }
+    let enabled = found.filter { $0.root["enabled"]?.flatJSON != false }
+    if found.isEmpty { return own.isChart ? [own] : [] }
+    return enabled.isEmpty ? found : enabled
+  }
+
+  private var isChart: Bool {
+    (Self.keys + Self.secretKeys).contains { root[$0] != nil } || root["auth"]?["username"] != nil
       || root["auth"]?["erlangCookie"] != nil
-    guard document.kind == nil, isChart else { return nil }
-    (self.document, self.root) = (document, root)
+  }
+
+  private var isRabbitMQSubchart: Bool {
+    let names = [path.cut(atLast: ".")?.after ?? path, root["image"]?["repository"]?.scalar ?? ""]
+    let isNamed = names.contains {
+      $0.lowercased().contains("rabbit") && !$0.lowercased().contains("exporter")
+    }
+    let hasSettings = ["configuration", "extraConfiguration"].contains {
+      root[$0]?.scalar?.contains("cluster_partition_handling") == true
+    }
+    return isChart
+      && (isNamed || hasSettings || root["auth"]?["erlangCookie"] != nil
+        || Self.distinctiveKeys.contains { root[$0] != nil })
   }
 
   func read(into file: inout DeploymentFile) throws(DocumentError) {
@@ -47,20 +87,25 @@ struct HelmValues {
       )
     }
     file.checkSpelling(in: root["clustering"], of: ["partitionHandling"])
+    if isSet("persistence.enabled") == false {
+      file.warnAboutStorage("persistence.enabled is false")
+    }
+    if isSet("clustering.forceBoot") == true || root["extraEnvVars"]?.forcesBoot == true {
+      file.warnAboutForcedBoot()
+    }
     for key in Self.secretKeys where isSet(key) == true {
       file.warnings.append("\(name): \(key) names a Secret; pass its contents too")
     }
+    var renderer = HelmTemplate(value: value)
     let template = try file.text(of: root["configuration"])
     if let template {
-      file.add(conf: try render(template, isStrict: false, warnings: &file.warnings))
+      file.add(conf: try renderer.render(template, isStrict: false, warnings: &file.warnings))
     } else if isSet("clustering.enabled") == true {
-      let given = try file.text(of: root["clustering"]?["partitionHandling"])?.text
-      let mode = given ?? value("clustering.partitionHandling") ?? ""
-      file.conf.append(
-        NamedText(
-          name: name,
-          text: mode.prefix(while: \.isNewline) + "cluster_partition_handling = "
-            + mode.trimmingSpace))
+      var setting =
+        try file.text(of: root["clustering"]?["partitionHandling"])
+        ?? NamedText(name: name, text: value("clustering.partitionHandling") ?? "")
+      setting.text = "cluster_partition_handling = " + setting.text.trimmingSpace
+      file.conf.append(setting)
     }
     if template == nil, isSet("memoryHighWatermark.enabled") == true {
       file.warnings.append("\(name): test nodes do not get memoryHighWatermark")
@@ -71,7 +116,7 @@ struct HelmValues {
           "\(name): the chart ignores extraConfiguration, because configuration does not include it"
         )
       } else {
-        file.add(conf: try render(extra, isStrict: true, warnings: &file.warnings))
+        file.add(conf: try renderer.render(extra, isStrict: true, warnings: &file.warnings))
       }
     }
     file.add(conf: try file.text(of: root["advancedConfiguration"]))
@@ -84,83 +129,14 @@ struct HelmValues {
     }
   }
 
+  /// A parent's `global` values override those of its subcharts.
   private func value(_ path: String) -> String? {
-    path.fields(separatedBy: ".").reduce(root as YAMLNode?) { $0?[$1] }?.scalar
-      ?? Self.defaults[path]
-  }
-
-  private func isSet(_ path: String) -> Bool? {
-    value(path).map { !["", "false", "no", "off", "0"].contains($0.lowercased()) }
-  }
-
-  /// Keeps the line numbers. A setting that cannot be rendered is an error if `isStrict` or if the
-  /// plan depends on it, and is dropped without a warning if test nodes would not get it anyway.
-  private func render(_ template: NamedText, isStrict: Bool, warnings: inout [String])
-    throws(DocumentError) -> NamedText
-  {
-    var blocks: [(row: String, isActive: Bool?)] = []
-    var rows = template.text.textLines
-    for (index, row) in rows.enumerated() {
-      rows[index] = ""
-      let code = row.trimmingSpace
-      if code.isEmpty || code.hasBytePrefix("#") || follow(code, in: &blocks)
-        || blocks.contains(where: { $0.isActive == false })
-      {
-        continue
-      }
-      let filled = fill(row)
-      guard
-        let open = TemplateMarker.occurs(in: filled)
-          ? filled : blocks.last(where: { $0.isActive == nil })?.row
-      else {
-        rows[index] = filled
-        continue
-      }
-      let key = String(filled.trimmingSpace.prefix { !"={ ".contains($0) })
-      if KeyRules.reason(for: key) != nil || (key.isEmpty && code.contains("extraConfiguration")) {
-        continue
-      }
-      let error = DocumentError(
-        file: template.name, line: index + 1, path: key.isEmpty ? nil : key,
-        problem:
-          "cannot render the placeholder \(TemplateMarker.placeholder(in: open) ?? ""); pass the "
-          + "output of helm template"
-      )
-      if isStrict || ClusterSettings.owns(confKey: key) { throw error }
-      warnings.append(error.description)
+    let keys = path.fields(separatedBy: ".")
+    for chart in keys.first == "global" ? charts : [root] {
+      if let text = keys.reduce(chart as YAMLNode?, { $0?[$1] })?.scalar { return text }
     }
-    return NamedText(name: template.name, text: rows.joined(separator: "\n"))
+    return Self.defaults[path]
   }
 
-  /// Whether `row` is only a control action, a comment or an assignment.
-  private func follow(_ row: String, in blocks: inout [(row: String, isActive: Bool?)]) -> Bool {
-    guard row.hasBytePrefix("{{"), let action = TemplateMarker.enclosed(in: row, "{{", "}}"),
-      row == "{{\(action)}}"
-    else { return false }
-    let words = action.spaceSeparatedWords.filter { $0 != "-" }
-    switch words.first {
-    case "if", "with", "range":
-      blocks.append(
-        (row, words.count == 2 ? words[1].removingBytePrefix(".Values.").flatMap(isSet) : nil))
-    case "else":
-      let wasActive = blocks.popLast()?.isActive
-      blocks.append((row, words.count == 1 ? wasActive.map(!) : nil))
-    case "end": _ = blocks.popLast()
-    default:
-      return words.contains(":=") || words.contains("=") || words.first?.hasBytePrefix("/*") == true
-    }
-    return true
-  }
-
-  private func fill(_ row: String) -> String {
-    var filled = row
-    for piece in row.split(separator: "}}") {
-      guard let action = TemplateMarker.enclosed(in: piece + "}}", "{{", "}}"),
-        let text = action.trimmingSpace.removingBytePrefix(".Values.").flatMap(value),
-        !text.contains(byte: "\n"), !text.isEmpty
-      else { continue }
-      filled.replace("{{\(action)}}", with: text)
-    }
-    return filled
-  }
+  private func isSet(_ path: String) -> Bool? { value(path).map(HelmExpression.isTrue) }
 }

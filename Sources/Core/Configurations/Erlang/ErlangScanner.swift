@@ -6,10 +6,11 @@ struct ErlangScanner {
   private let file: NamedText
   private let scalars: [Unicode.Scalar]
   private var position = 0
-  private(set) var line = 1
+  private(set) var line: Int
 
   init(_ file: NamedText) {
     self.file = file
+    line = file.line(1)
     scalars = Array(file.content.unicodeScalars)
   }
 
@@ -40,7 +41,7 @@ struct ErlangScanner {
 
   /// A syntax error at the current line, or at the template placeholder that caused it.
   func error(_ problem: String) -> DocumentError {
-    let rows = file.content.textLines.prefix(line)
+    let rows = file.content.textLines.prefix(line - file.line(0))
     let place = max(1, rows.count)
     for (index, row) in rows.enumerated() where !row.trimmingSpace.hasBytePrefix("%") {
       // Text in quotes causes no syntax error, and may be a secret.
@@ -53,11 +54,11 @@ struct ErlangScanner {
       if TemplateMarker.hasStatement(row) || (index + 1 == place && isPlaceholder),
         let problem = TemplateMarker.problem(in: code)
       {
-        return DocumentError(file: file.name, line: index + 1, problem: problem)
+        return DocumentError(file: file.name, line: file.line(index + 1), problem: problem)
       }
     }
     let ending = position < scalars.count ? "" : ", found the end of the text"
-    return DocumentError(file: file.name, line: place, problem: problem + ending)
+    return DocumentError(file: file.name, line: file.line(place), problem: problem + ending)
   }
 
   /// The atom that is next, if there is one.

@@ -22,11 +22,14 @@ package struct QueueInventory: Sendable {
     let vhost: String
     let matches: [Int]
     let declaration: [JSONValue?]
+    let owner: QueueOwner
   }
 
   package var survey: QueueSurvey
   package private(set) var warnings: [String] = []
   let file: DefinitionsFile
+  /// The version of the export, and that to which it moves.
+  let release: BrokerRelease
   let target: BrokerRelease
   /// Policies and operator policies by virtual host.
   private(set) var policies: [String: [NamedPolicy]] = [:]
@@ -34,13 +37,16 @@ package struct QueueInventory: Sendable {
   private(set) var cohorts: [[Cohort]] = []
 
   /// `fallback` is the version of an export that states none, and `defaults` are the
-  /// `default_policies` of rabbitmq.conf. `now` reads a clock for the patterns' budget.
+  /// `default_policies` of rabbitmq.conf. `stops` gives the series between two versions that an
+  /// upgrade cannot skip, and `now` reads a clock for the patterns' budget.
   package init(
     _ source: NamedText, fallback: BrokerRelease? = nil, target: BrokerRelease? = nil,
-    defaults: [ConfSetting] = [], now: () -> Instant
+    defaults: [ConfSetting] = [], stops: ([Int], [Int]) -> [String] = { _, _ in [] },
+    now: () -> Instant
   ) throws(DocumentError) {
     file = try DefinitionsFile(source)
     let release = file.release ?? fallback ?? .assumed
+    self.release = release
     self.target = target ?? release
     survey = QueueSurvey(version: "\(release)", targetVersion: "\(self.target)", groups: [])
     if file.release == nil {
@@ -64,7 +70,9 @@ package struct QueueInventory: Sendable {
     try readPolicies(of: Set(queues.map(\.vhost)), defaults: defaults)
     let matches = try match(queues, in: source.name, now: now)
     let keys = zip(queues, matches).map {
-      CohortKey(vhost: $0.vhost, matches: $1, declaration: Self.declaration(of: $0))
+      CohortKey(
+        vhost: $0.vhost, matches: $1, declaration: Self.declaration(of: $0),
+        owner: QueueOwner(ofName: $0.name))
     }
     var all: [Cohort] = []
     for indices in queues.indices.grouped(by: { keys[$0] }) {
@@ -80,6 +88,16 @@ package struct QueueInventory: Sendable {
     }
     group(all)
     warn(about: all)
+    let route = ConcernRule.Route(
+      from: release, to: self.target, stops: stops(release.numbers, self.target.numbers))
+    survey.concerns = ConcernRule.concerns(
+      about: route, hasMoves: all.contains(where: \.migration.isProposed))
+    for section in ["exchanges", "bindings", "vhosts"] { _ = try file.section(section) }
+    let links = QueueLinks(file, cohorts: all)
+    survey.links = links.items
+    if !links.isComplete {
+      warnings.append("\(source.name) has too many routes to name every queue behind a link")
+    }
   }
 
   /// The settings that test queues need to stand for a group.
@@ -161,7 +179,7 @@ package struct QueueInventory: Sendable {
       arguments = .object(members)
     }
     return ["durable", "auto_delete", "exclusive", "type"].map { queue.item.value[$0] } + [
-      arguments, .bool(queue.name.hasBytePrefix("amq.")),
+      arguments
     ]
   }
 

@@ -52,6 +52,10 @@ package struct QueueSurvey: Hashable, Sendable {
   package var version: String
   package var targetVersion: String
   package var groups: [Group]
+  /// Those about clients and the upgrade, which belong to no group.
+  package var concerns: [MigrationConcern] = []
+  /// The shovels, federation upstreams, plugin exchanges and dead-letter routes.
+  package var links: [InstallationItem] = []
 
   package var count: Int { groups.reduce(0) { $0 + $1.count } }
 
@@ -67,7 +71,9 @@ extension QueueSurvey: JSONRecord {
     return try QueueSurvey(
       version: field("rabbitmq_version", \.version, .string),
       targetVersion: field("target_version", \.targetVersion, .string),
-      groups: field("groups", \.groups, .list(group)))
+      groups: field("groups", \.groups, .list(group)),
+      concerns: field("concerns", \.concerns, .list(.record), ifMissing: []),
+      links: field("links", \.links, .list(.record), ifMissing: []))
   }
 
   private static let group = JSONCodec<Group>.object { field in

@@ -13,11 +13,10 @@ enum KeyRules {
   static func reason(for key: String) -> OmissionReason? {
     let parts = words(of: key)
     if parts.contains(where: isSecret) { return .secret }
-    let padded = "_" + parts.joined(separator: "_") + "_"
-    for (reason, phrases) in table
-    where phrases.contains(where: { padded.firstRange(of: "_\($0)_") != nil }) {
-      return reason
+    let rows = parts.indices.flatMap { start in
+      (phrases[parts[start]] ?? []).filter { parts[start...].starts(with: $0.words) }.map(\.row)
     }
+    if let row = rows.min() { return table[row].0 }
     // Elsewhere these words are harmless, as in msg_store_file_size_limit and vhost_max.
     switch parts.last ?? "" {
     case "file", "dir", "directory", "path": return .paths
@@ -38,8 +37,17 @@ enum KeyRules {
     let fragments = ["passw", "secret", "token", "cookie", "credential"]
     if whole.contains(word) || word.hasPrefix("pas") { return true }
     if endings.contains(where: { word.hasSuffix($0) }) { return true }
-    return fragments.contains { word.firstRange(of: $0) != nil }
+    let bytes = Array(word.utf8)
+    return bytes.indices.contains { start in
+      fragments.contains { bytes[start...].starts(with: $0.utf8) }
+    }
   }
+
+  /// The phrases of `table` by their first word.
+  private static let phrases = Dictionary(
+    grouping: table.indices.flatMap { row in table[row].1.map { (words: words(of: $0), row: row) }
+    },
+    by: { $0.words[0] })
 
   /// The first row with a word or phrase of the key gives the reason.
   private static let table: [(OmissionReason, [String])] = [

@@ -5,7 +5,7 @@ package struct BrokerRelease: Hashable, Comparable, Sendable, CustomStringConver
   /// For definitions that state no version: the last series with mirrored queues.
   static let assumed = BrokerRelease(numbers: [3, 13])
 
-  private let numbers: [Int]
+  package let numbers: [Int]
 
   private init(numbers: [Int]) { self.numbers = numbers }
 

@@ -49,6 +49,12 @@ struct DefinitionsFile {
     var omitted: [OmittedSetting]
     /// Which of `non-durable`, `auto_delete` and `exclusive` it is.
     var flags: [String] { omitted.filter { $0.source == .definitions }.map(\.key) }
+    /// Whether it is of the kind that RabbitMQ 4.3 refuses by default.
+    var isTransient: Bool { flags.contains("non-durable") && !flags.contains("exclusive") }
+    /// Whether an import cannot create it.
+    var isDeclaredOnlyByClients: Bool {
+      flags.contains("exclusive") || QueueOwner(ofName: name) == .server
+    }
   }
 
   private static let unusedSections = [
@@ -84,6 +90,13 @@ struct DefinitionsFile {
     }
   }
 
+  /// The same file, with numbers such as 1.5 marked so that they can be written again.
+  var withDecimalNumbers: DefinitionsFile {
+    DecimalNumbers.marking(source.text).flatMap {
+      try? DefinitionsFile(NamedText(name: source.name, text: $0))
+    } ?? self
+  }
+
   var release: BrokerRelease? {
     (root["rabbitmq_version"] ?? root["rabbit_version"])?.string.flatMap(BrokerRelease.init)
   }
@@ -109,7 +122,7 @@ struct DefinitionsFile {
       let row = source.text.textLines.dropFirst(line - 1).first ?? ""
       let rest = String(decoding: row.utf8.dropFirst(max(0, column - 2)).prefix(200), as: UTF8.self)
       throw DocumentError(
-        file: source.name, line: line,
+        file: source.name, line: source.line(line),
         problem: TemplateMarker.problem(in: rest.cut(atFirst: ",")?.before ?? rest)
           ?? "invalid JSON at column \(column): \(problem)")
     }
@@ -118,7 +131,9 @@ struct DefinitionsFile {
   func failure(at path: [String], _ problem: String) -> DocumentError {
     let steps = path.map { Int($0) == nil ? "." + $0 : "[\($0)]" }
     return DocumentError(
-      file: source.name, line: JSONValue.line(of: path, in: source.text),
+      file: source.name,
+      line: source.firstLine == nil
+        ? nil : JSONValue.line(of: path, in: source.text).map(source.line),
       path: String(steps.joined().dropFirst()), problem: problem)
   }
 
@@ -147,7 +162,7 @@ struct DefinitionsFile {
 
   // MARK: - Policies
 
-  private func policyItems(ofOperator: Bool) throws(DocumentError) -> [Item] {
+  func policyItems(ofOperator: Bool) throws(DocumentError) -> [Item] {
     let component = ofOperator ? "operator_policy" : "policy"
     let listed = try section(ofOperator ? "operator_policies" : "policies")
     let parameters = try section("parameters")
@@ -195,8 +210,7 @@ struct DefinitionsFile {
     guard let members = item["definition"]?.members else {
       throw failure(at: item.path + ["definition"], "expected an object of policy keys")
     }
-    let applyTo = (item["apply-to"] ?? item["apply_to"])?.string ?? "all"
-    guard let targets = NamedPolicy.Target.covered(by: applyTo) else {
+    guard let targets = NamedPolicy.Target.covered(by: item.applyTo) else {
       throw failure(at: item.path + ["apply-to"], "expected \(NamedPolicy.Target.forms)")
     }
     var priority: Int64 = 0

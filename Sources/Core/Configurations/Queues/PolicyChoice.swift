@@ -4,6 +4,8 @@ import Harness
 struct PolicyChoice {
   let policy: NamedPolicy?
   private(set) var warnings: [String] = []
+  /// Whether RabbitMQ may choose another policy.
+  private(set) var isTied = false
 
   /// `matches` are the policies, or the operator policies, whose patterns match the queue's name.
   init(among matches: [NamedPolicy], for type: NamedPolicy.Target, on release: BrokerRelease) {
@@ -23,6 +25,7 @@ struct PolicyChoice {
         $0.priority == policy.priority && $0.definition != policy.definition
       })
     else { return }
+    isTied = true
     warnings.append(
       "\(policy.label) and \(rival.label) have the same priority, so RabbitMQ may apply either; "
         + "Stoat assumes the first")

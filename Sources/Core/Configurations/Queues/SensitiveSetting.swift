@@ -16,4 +16,13 @@ package enum SensitiveSetting {
     let hasCredentials = value.contains(byte: ":") && value.contains(byte: "@")
     return hasCredentials || value.contains("://") ? "its value is an address" : nil
   }
+
+  /// The same for a key as RabbitMQ spells it, and fast for the keys that Stoat knows.
+  static func isSensitive(key: String, value: String) -> Bool {
+    let isKnown =
+      QueueKey.named(key, in: .policy) != nil || QueueKey.named(key, in: .argument) != nil
+    // Only an address can make the value of a known key sensitive.
+    if isKnown, !value.contains(byte: ":") { return false }
+    return reason(key: key, value: value) != nil
+  }
 }

@@ -7,6 +7,20 @@ import YAMLDocuments
   private static let cluster = "apiVersion: v1\nkind: RabbitmqCluster\nspec:\n"
   private static let map = "kind: ConfigMap\nmetadata: {name: rabbitmq}\ndata:\n"
 
+  private static func set(_ name: String, image: String, volume: String = "hostPath: {path: /}")
+    -> String
+  {
+    "kind: StatefulSet\nmetadata: {name: \(name)}\nspec:\n  replicas: 5\n  template:\n    spec:\n"
+      + "      containers: [{image: '\(image)'}]\n      volumes: [{\(volume)}]\n---\n"
+  }
+
+  private static func chart(if condition: String) -> String {
+    "global: {strict: true, tier: gold}\nrabbitmq:\n  replicaCount: 3\n  global: {strict: false}\n"
+      + "  extraConfiguration: |\n    {{- if \(condition) }}\n    heartbeat = 1\n"
+      + "    {{- else if .Values.replicaCount }}\n    heartbeat = 2\n    {{- else }}\n"
+      + "    heartbeat = 3\n    {{- end }}\n"
+  }
+
   /// Replicas, partition handling and kept settings.
   private func read(_ text: String) throws -> (summary: String, warnings: [String]) {
     let source = NamedText(name: "a.yaml", text: text)
@@ -57,6 +71,23 @@ import YAMLDocuments
       "replicaCount: 3\na: false\nconfiguration: |\n  {{- if .Values.a }}\n  frame_max = 1\n"
         + "  {{- else }}\n  heartbeat = 2\n  {{- end }}\n", "3 heartbeat=2"
     ),
+    (chart(if: ".Values.global.strict"), "3 autoheal heartbeat=1"),
+    (chart(if: "not $.Values.global.strict"), "3 autoheal heartbeat=2"),
+    (
+      chart(if: #"and .Values.replicaCount (eq .Values.global.tier "gold")"#),
+      "3 autoheal heartbeat=1"
+    ),
+    (chart(if: "and .Values.unknown (not .Values.global.strict)"), "3 autoheal heartbeat=2"),
+    (
+      "replicaCount: 2\nredis: {replicaCount: 4}\nshop:\n  broker:\n    replicaCount: 5\n"
+        + "    clustering: {partitionHandling: ignore}\n", "5 ignore"
+    ),
+    (set("mq", image: "registry:5000/rabbitmq:4"), "5"),
+    (
+      set("rabbit-stats", image: "rabbitmq-exporter").replacing("5", with: "1")
+        + set("mq", image: "own", volume: "hostPath: {path: /}}, {configMap: {name: rabbitmq}")
+        + map + "  rabbitmq.conf: heartbeat = 1\n", "5 heartbeat=1"
+    ),
   ]
 
   @Test(arguments: files)
@@ -76,6 +107,12 @@ import YAMLDocuments
       ".Values.beat"
     ),
     ("kind: Secret\ndata:\n  rabbitmq.conf: Quince!\n", 3, "Base64"),
+    (set("a", image: "rabbitmq") + set("b", image: "rabbitmq"), nil, "2 clusters (a, b)"),
+    (chart(if: ".Values.unknown"), 7, ".Values.unknown"),
+    (
+      "extraConfiguration: |\n  heartbeat = " + String(repeating: "{{ .Values.x }}", count: 200)
+        + "\nx: " + String(repeating: "a", count: 10_000), 2, "expand to more than"
+    ),
   ]
 
   @Test(arguments: refused)
@@ -89,7 +126,10 @@ import YAMLDocuments
     (cluster + "  rabbitmq: {additionalConfigs: a = 1}\n", "\"additionalConfig\""),
     ("clustering: {partition_handling: ignore}\n", "\"partitionHandling\""),
     ("replicaCount: 2\n", "another chart"), ("extraPlugins: a\n", "no replicaCount"),
-    (cluster + "---\nkind: Policy\n", "--definitions"),
+    (cluster + "  persistence: {storage: 0Gi}\n", "no persistent storage"),
+    ("replicaCount: 3\npersistence: {enabled: false}\n", "no persistent storage"),
+    (set("mq", image: "rabbitmq", volume: "emptyDir: {}"), "no persistent storage"),
+    ("clustering: {forceBoot: true}\n", "forceBoot"),
     ("extraConfigurationExistingSecret: mine\n", "Secret"),
     (map + "  rabbitmq.conf: ''\n", "no settings"),
   ])

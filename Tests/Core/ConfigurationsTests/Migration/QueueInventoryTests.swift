@@ -5,31 +5,7 @@ import Harness
 import Testing
 import YAMLDocuments
 
-@Suite struct QueueInventoryTests {
-  private func inventory(
-    _ queues: [JSONValue], policies: [JSONValue] = [], version: String = "3.13.7",
-    target: String = "4.2.5",
-    rest: [JSONMember] = [], now: () -> Instant = { .zero }
-  ) throws -> QueueInventory {
-    let export = [
-      JSONMember("rabbit_version", .string(version)), JSONMember("queues", .array(queues)),
-      JSONMember("policies", .array(policies)),
-    ]
-    return try QueueInventory(
-      NamedText(name: "export.json", text: JSONValue.object(export + rest).text()),
-      target: BrokerRelease(target), now: now)
-  }
-
-  private func queue(_ name: String, _ arguments: JSONValue = [:]) -> JSONValue {
-    ["name": .string(name), "arguments": arguments]
-  }
-
-  private func policy(
-    _ name: JSONValue, _ pattern: String, _ definition: JSONValue, priority: JSONValue = 0
-  ) -> JSONValue {
-    ["name": name, "pattern": .string(pattern), "definition": definition, "priority": priority]
-  }
-
+@Suite struct QueueInventoryTests: ExportBuilding {
   @Test func queuesAreGroupedByTheirEffectiveSettingsInAnyOrder() throws {
     let queues = [
       queue("a", ["x-message-ttl": 5]), queue("b1"), queue("b2", ["x-message-ttl": 9]),
@@ -58,6 +34,16 @@ import YAMLDocuments
     ),
     (#""arguments": {"x-queue-mode": "lazy"}"#, "4.2.5", "needs-changes queue-mode delivery-limit"),
     (#""arguments": {"x-message-ttl": 5}"#, "3.9.9", "blocked message-ttl"),
+    (#""arguments": {"x-expires": 5}"#, "4.2.5", "needs-changes expires delivery-limit"),
+    (#""durable": true"#, "3.10.8", "needs-changes queue-type delivery-limit"),
+    (
+      #""arguments": {"x-dead-letter-exchange": "e"}"#, "4.2.5",
+      "unchanged delivery-limit dead-letter-strategy"
+    ),
+    (
+      #""auto_delete": true, "arguments": {"x-queue-master-locator": "random"}"#, "4.3.6",
+      "blocked auto-delete queue-master-locator"
+    ),
     (#""type": "quorum""#, "4.2.5", "not-needed delivery-limit"),
     (#""type": "stream""#, "4.2.5", "not-needed"),
   ])
@@ -89,52 +75,35 @@ import YAMLDocuments
     #expect(group.readiness == .needsChanges && group.concerns[0].key == "max-length")
   }
 
-  @Test func theProposalSparesOtherQueuesAndHasNoSecret() throws {
-    let found = try inventory(
-      [
-        queue("a.1", ["x-dead-letter-exchange": "one", "x-token": "Quince"]),
-        queue("a.2", ["x-queue-type": "quorum"]), queue("b"), queue("c", ["x-max-priority": 3]),
-      ],
-      policies: [
-        policy("all", "", ["ha-mode": "all", "max-length": 5, "federation-upstream": "Quince"]),
-        policy("b", "^b", ["ha-mode": "all"], priority: 7),
-      ],
-      rest: [
-        JSONMember("users", [["name": "Quince"]]),
-        JSONMember("parameters", [["component": "shovel", "value": "Quince"]]),
-        JSONMember(
-          "bindings",
-          .array(
-            ["amq.topic", "delayed"].map {
-              ["source": $0, "destination": "b", "destination_type": "queue"]
-            })),
-      ])
-    let proposal = try #require(MigrationProposal(found))
-    #expect(
-      proposal.policies.map { "\($0.name) \($0.pattern) \($0.priority) \($0.definition.pairs)" }
-        == [
-          #"all-quorum ^(a\.1)$ 8 max-length=5 queue-leader-locator=balanced"#,
-          "b-quorum ^b 9 queue-leader-locator=balanced",
-        ])
-    #expect(
-      proposal.queues.map(\.arguments.pairs) == [
-        "x-dead-letter-exchange=one x-queue-type=quorum", "x-queue-type=quorum",
-      ])
-    let (json, omitted) = proposal.definitions()
-    #expect(omitted == 1 && !(json.text() + found.survey.json.text()).contains("Quince"))
+  @Test(arguments: ["audit", "orders"])
+  func aQueueOfAPluginDecidesNothingForOthers(name: String) throws {
+    let survey = try inventory([queue(name), queue("mqtt-subscription-aqos1"), queue("z")]).survey
+    #expect(survey.groups.map(\.readiness) == [.unchanged, .blocked])
+    #expect(survey.groups.map(\.count) == [2, 1])
   }
 
-  @Test func aPolicyThatIsMeantForQuorumQueuesIsKept() throws {
-    let policies = [
-      policy("ha", "", ["ha-mode": "all", "max-length": 5]),
-      policy("qq", "", ["delivery-limit": 50], priority: 5),
-    ]
-    let proposal = try #require(MigrationProposal(try inventory([queue("a")], policies: policies)))
-    #expect(proposal.policies.map(\.pattern) == ["^(a)$"])
-    #expect(
-      proposal.policies[0].definition.pairs
-        == "delivery-limit=50 max-length=5 queue-leader-locator=balanced")
-    #expect(!proposal.export().json.text().contains("\"vhost\""))
+  @Test(arguments: [
+    ("3.13.7", "3.13.7", "redeclaration global-prefetch exclusive-consumer cancel-on-ha-failover"),
+    (
+      "3.13.7", "4.2.5",
+      "redeclaration global-prefetch exclusive-consumer priority feature-flags max-message-size"
+    ),
+    (
+      "4.2.5", "4.3.6",
+      "redeclaration global-prefetch exclusive-consumer priority delivery-limit feature-flags"
+    ),
+  ])
+  func concernsAboutClientsDependOnTheVersions(version: String, target: String, keys: String) throws
+  {
+    let concerns = try inventory([queue("a")], version: version, target: target).survey.concerns
+    #expect(concerns.map(\.key).joined(separator: " ") == keys)
+    #expect(concerns.allSatisfy { $0.source?.isEmpty == false })
+  }
+
+  @Test(arguments: [("4.2.5", false), ("4.3.6", true)])
+  func aTransientQueueNeedsAPermitFrom43On(target: String, needsPermit: Bool) throws {
+    let group = try inventory([["name": "a", "durable": false]], target: target).survey.groups[0]
+    #expect(group.concerns[0].text.contains("transient_nonexcl_queues") == needsPermit)
   }
 
   @Test func aDefaultTypeDoesNotApplyToTheQueuesOfANodesExport() throws {
@@ -144,11 +113,6 @@ import YAMLDocuments
       try files.map { try inventory([queue("a")], rest: $0).survey.groups[0].type } == [
         .quorum, .classic,
       ])
-  }
-
-  @Test func aSampleHasEveryGroup() throws {
-    let found = try inventory((0..<50).map { queue("a\($0)") } + [queue("z", ["x-max-length": 1])])
-    #expect(MigrationProposal(found)?.sample(of: 3).queues.map(\.name) == ["a0", "z", "a1"])
   }
 
   @Test(arguments: ["^ab?c", "^ax*c", #"^a\.{0}c"#, "^x|c", "^ac$", "^ac", "^a(?i)C", #"^a\w"#])

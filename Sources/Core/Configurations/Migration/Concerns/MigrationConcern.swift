@@ -15,16 +15,12 @@ package struct MigrationConcern: Hashable, Sendable, JSONRecord {
   /// The setting or property, such as `max-priority` or `auto-delete`.
   package let key: String
   package let text: String
-
-  init(_ severity: Severity, _ key: String, _ text: String) {
-    self.severity = severity
-    self.key = key
-    self.text = text
-  }
+  /// Where RabbitMQ's source or documentation says so; nil in records of version 1.
+  package let source: String?
 
   package static let codec = JSONCodec<Self>.object { field in
     try Self(
-      field("severity", \.severity, .choice), field("key", \.key, .string),
-      field("text", \.text, .string))
+      severity: field("severity", \.severity, .choice), key: field("key", \.key, .string),
+      text: field("text", \.text, .string), source: field("source", \.source, .optional(.string)))
   }
 }

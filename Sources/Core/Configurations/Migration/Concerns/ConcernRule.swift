@@ -1,0 +1,127 @@
+import Environment
+import Harness
+
+/// A row of the table of concerns: a difference that a move or an upgrade makes, and its source.
+package struct ConcernRule: Sendable {
+  /// What a rule is about.
+  enum Scope {
+    /// Every classic queue, mirrored or not.
+    case classic
+    /// The classic queues with a blocker, and those without.
+    case staying, moving
+    /// The queues that move, and the quorum queues that exist.
+    case quorum
+    /// What no export shows per queue: clients, and the upgrade.
+    case installation
+  }
+
+  /// The versions of a migration.
+  struct Route {
+    let from: BrokerRelease
+    let to: BrokerRelease
+    /// The series that an upgrade must pass through.
+    var stops: [String] = []
+
+    var entersVersion4: Bool { !from.isAtLeast(4) && to.isAtLeast(4) }
+  }
+
+  /// A queue's effective settings today and as a quorum queue.
+  struct Subject {
+    let queue: DefinitionsFile.Queue
+    let type: QueueSurvey.QueueType
+    let before: QueueSettings
+    let after: QueueSettings
+    /// The policy from which that of the quorum queue is derived.
+    let basePolicy: QueueSettings
+    let route: Route
+  }
+
+  /// The key of a concern, and a sentence that precedes the rule's text.
+  struct Match {
+    let key: String
+    var lead = ""
+  }
+
+  enum Test: Sendable {
+    case queue(@Sendable (Subject) -> [Match])
+    case installation(@Sendable (Route) -> [Match])
+  }
+
+  package let name: String
+  package let severity: MigrationConcern.Severity
+  let scope: Scope
+  /// The first target version to which it applies, and the first to which it no longer does.
+  var since: [Int] = []
+  var before: [Int]?
+  package let text: String
+  /// A file and function of rabbitmq-server, or a page of its documentation.
+  package let source: String
+  /// The function of Tests/Programs/concerns.py that shows it on RabbitMQ; nil if it was only read.
+  package let demonstration: String?
+  let test: Test
+
+  /// Such as `4.0 and later`.
+  package var versions: String {
+    let (first, end) = (since.map(String.init), before?.map(String.init))
+    let bounds = [
+      first.isEmpty ? nil : "from " + first.joined(separator: "."),
+      end.map { "before " + $0.joined(separator: ".") },
+    ]
+    return bounds == [nil, nil] ? "all" : bounds.compactMap(\.self).joined(separator: ", ")
+  }
+
+  /// The concerns about a queue. Of several with one key, the first counts.
+  static func concerns(about subject: Subject) -> [MigrationConcern] {
+    guard subject.type != .stream else { return [] }
+    var found: [MigrationConcern] = []
+    for rule in all where rule.applies(to: subject.route.to) {
+      let isClassic = subject.type != .quorum
+      let isBlocked = found.contains { $0.severity == .blocker }
+      let isInScope =
+        switch rule.scope {
+        case .classic: isClassic
+        case .staying: isBlocked
+        case .moving: isClassic && !isBlocked
+        case .quorum: !isBlocked
+        case .installation: false
+        }
+      guard isInScope, case .queue(let test) = rule.test else { continue }
+      let taken = Set(found.map(\.key))
+      found += test(subject).filter { !taken.contains($0.key) }.map(rule.concern).uniqued()
+    }
+    return found
+  }
+
+  /// The concerns about the upgrade, and with `hasMoves` those about the clients of moved queues.
+  static func concerns(about route: Route, hasMoves: Bool) -> [MigrationConcern] {
+    all.filter { $0.applies(to: route.to) && (hasMoves || $0.scope == .installation) }.flatMap {
+      rule -> [MigrationConcern] in
+      if case .installation(let test) = rule.test { test(route).map(rule.concern) } else { [] }
+    }
+  }
+
+  private func applies(to target: BrokerRelease) -> Bool {
+    !target.numbers.lexicographicallyPrecedes(since)
+      && before.map(target.numbers.lexicographicallyPrecedes) != false
+  }
+
+  private func concern(_ match: Match) -> MigrationConcern {
+    MigrationConcern(
+      severity: severity, key: match.key, text: match.lead.isEmpty ? text : "\(match.lead) \(text)",
+      source: source)
+  }
+}
+
+extension ConcernRule.Test {
+  static func queue(_ key: String, if holds: @escaping @Sendable (ConcernRule.Subject) -> Bool)
+    -> Self
+  {
+    .queue { holds($0) ? [ConcernRule.Match(key: key)] : [] }
+  }
+
+  static func installation(
+    _ key: String, if holds: @escaping @Sendable (ConcernRule.Route) -> Bool = { _ in true }
+  ) -> Self {
+    .installation { holds($0) ? [ConcernRule.Match(key: key)] : [] }
+  }
+}

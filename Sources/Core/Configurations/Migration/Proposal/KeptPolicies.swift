@@ -1,0 +1,190 @@
+import CanonicalJSON
+import Environment
+import Harness
+
+/// The policies of an export, in a form that the target version accepts.
+///
+/// RabbitMQ 4 refuses a whole import because of one `ha-mode`. Such a policy gets replacements
+/// under other names that do not outrank it, so that an import into the running cluster removes no
+/// mirror. Even an empty one needs them, because it hides the policies below it.
+struct KeptPolicies {
+  private struct Policy {
+    let vhost: String
+    var name: String
+    let pattern: String
+    var applyTo: String
+    var priority: Int64
+    var definition: [JSONMember]
+
+    var members: [JSONMember] {
+      [
+        JSONMember("pattern", .string(pattern)), JSONMember("apply-to", .string(applyTo)),
+        JSONMember("priority", .integer(priority)), JSONMember("definition", .object(definition)),
+      ]
+    }
+
+    func has(_ key: String) -> Bool { definition.contains { $0.name == key } }
+  }
+
+  private static let locator = "queue-leader-locator"
+
+  private(set) var policies: [JSONValue] = []
+  /// The operator policies.
+  private(set) var parameters: [JSONValue] = []
+  /// What differs from the export.
+  private(set) var changes: [InstallationItem] = []
+  private let inventory: QueueInventory
+  private var names: Set<RouteGraph.Name>
+  /// The queues that have a policy today, by its label.
+  private var queues: [RouteGraph.Name: [String]] = [:]
+
+  /// `added` are the policies whose names are taken too.
+  init(of file: DefinitionsFile, _ inventory: QueueInventory, added: [ProposedPolicy]) {
+    self.inventory = inventory
+    let (own, operators) = (Self.read(file, ofOperator: false), Self.read(file, ofOperator: true))
+    names = Set(
+      (own + operators).map { RouteGraph.Name(vhost: $0.vhost, name: $0.name) }
+        + added.map { RouteGraph.Name(vhost: $0.vhost, name: $0.name) })
+    for members in inventory.survey.groups.flatMap(\.members) {
+      let labels = [
+        members.policy.map { "policy " + $0 },
+        members.operatorPolicy.map { "operator-policy " + $0 },
+      ]
+      for case let label? in labels {
+        queues[RouteGraph.Name(vhost: members.vhost, name: label), default: []] += members.queues
+          .map {
+            InstallationItem.name(of: $0, in: members.vhost)
+          }
+      }
+    }
+    for local in own.grouped(by: \.vhost) {
+      let hasExchangeKeys = local.flatMap(\.definition).map(\.name).contains {
+        $0 == "alternate-exchange" || QueueKey.named($0, in: .policy)?.needsPlugin != false
+      }
+      for policy in local { add(policy, vhostHasExchangeKeys: hasExchangeKeys) }
+    }
+    for local in operators.grouped(by: \.vhost) {
+      let priorities = Set(local.map(\.priority))
+      for policy in local { add(ofOperator: policy, among: priorities) }
+    }
+  }
+
+  private static func read(_ file: DefinitionsFile, ofOperator: Bool) -> [Policy] {
+    ((try? file.policyItems(ofOperator: ofOperator)) ?? []).map { item in
+      let body = item["value"] ?? item
+      return Policy(
+        vhost: item.vhost, name: item.id.name, pattern: body["pattern"]?.string ?? "",
+        applyTo: body.applyTo,
+        priority: body["priority"].flatMap { Int64($0.string ?? $0.value.text()) } ?? 0,
+        definition: body["definition"]?.members ?? [])
+    }
+  }
+
+  private func isRefused(_ key: String) -> Bool {
+    (key.hasBytePrefix("ha-") && inventory.target.isAtLeast(4))
+      || (key == "queue-master-locator" && inventory.target.isAtLeast(4, 3))
+  }
+
+  /// Returns the policy without secrets and without what the target refuses, and the refused keys.
+  private mutating func clean(_ original: Policy, as kind: String) -> (Policy, [String]) {
+    var policy = original
+    for member in original.definition where member.isSecret {
+      note(kind, original, "Its key \(member.name) is left out, because it may hold a secret.")
+    }
+    policy.definition.removeAll { $0.isSecret || isRefused($0.name) }
+    return (policy, original.definition.map(\.name).filter(isRefused))
+  }
+
+  private mutating func add(_ original: Policy, vhostHasExchangeKeys: Bool) {
+    var (policy, refused) = clean(original, as: "policy")
+    if refused.isEmpty { return append(policy) }
+    // Before 4.0 this key makes classic queues ignore the policy, so the original stays in force.
+    if !policy.has(Self.locator) {
+      let old = original.definition.first { $0.name == "queue-master-locator" }?.value
+      let isLocal = old == nil || old == "client-local"
+      policy.definition.append(JSONMember(Self.locator, isLocal ? "client-local" : "balanced"))
+    }
+    var scopes = [(suffix: "kept", applyTo: original.applyTo)]
+    if refused.contains(where: { QueueKey.named($0, in: .policy)?.disqualifiesPolicy == true }) {
+      // Quorum queues and streams ignore the original, so they must ignore its replacement too.
+      let isIgnored = original.has(Self.locator) && !inventory.release.isAtLeast(4)
+      let covered = NamedPolicy.Target.covered(by: original.applyTo) ?? []
+      scopes = covered.contains(.classic) && !isIgnored ? [("classic", "classic_queues")] : []
+      if vhostHasExchangeKeys, ["all", "exchanges"].contains(original.applyTo) {
+        scopes.append(("exchanges", "exchanges"))
+      }
+    }
+    var replacements: [String] = []
+    for (suffix, applyTo) in scopes {
+      (policy.name, policy.applyTo) = (freeName(for: original, suffix), applyTo)
+      append(policy)
+      replacements.append(policy.name)
+    }
+    noteReplacement("policy", of: original, by: replacements, without: refused)
+  }
+
+  private mutating func add(ofOperator original: Policy, among priorities: Set<Int64>) {
+    var (policy, refused) = clean(original, as: "operator-policy")
+    if !refused.isEmpty {
+      (policy.name, policy.applyTo) = (freeName(for: original, "classic"), "classic_queues")
+      // No key of an operator policy makes 3.x ignore it, so it has to yield by priority.
+      if policy.priority > .min, !priorities.contains(policy.priority - 1) { policy.priority -= 1 }
+      noteReplacement(
+        "operator-policy", of: original, by: policy.definition.isEmpty ? [] : [policy.name],
+        without: refused)
+    }
+    if policy.definition.isEmpty { return }
+    parameters.append([
+      "vhost": .string(policy.vhost), "component": "operator_policy", "name": .string(policy.name),
+      "value": .object(policy.members),
+    ])
+  }
+
+  private mutating func append(_ policy: Policy) {
+    if policy.definition.isEmpty { return }
+    let head = [
+      JSONMember("vhost", .string(policy.vhost)), JSONMember("name", .string(policy.name)),
+    ]
+    policies.append(.object(head + policy.members))
+  }
+
+  private mutating func freeName(for policy: Policy, _ suffix: String) -> String {
+    var (name, number) = ("\(policy.name)-\(suffix)", 1)
+    while !names.insert(RouteGraph.Name(vhost: policy.vhost, name: name)).inserted {
+      number += 1
+      name = "\(policy.name)-\(suffix)-\(number)"
+    }
+    return name
+  }
+
+  private mutating func noteReplacement(
+    _ kind: String, of policy: Policy, by replacements: [String], without keys: [String]
+  ) {
+    let outcome =
+      replacements.isEmpty
+      ? "It is left out" : "Replaced by \(replacements.joined(separator: " and "))"
+    note(
+      kind, policy,
+      "\(outcome), because RabbitMQ \(inventory.target) refuses \(keys.joined(separator: ", ")).")
+  }
+
+  private mutating func note(_ kind: String, _ policy: Policy, _ text: String) {
+    let label = RouteGraph.Name(vhost: policy.vhost, name: "\(kind) \(policy.name)")
+    changes.append(
+      InstallationItem(
+        kind: kind, name: policy.name, vhost: policy.vhost, queues: (queues[label] ?? []).sorted(),
+        text: text))
+  }
+}
+
+extension JSONMember {
+  /// Whether a policy key or queue argument must not be copied. The name of an upstream is no
+  /// secret, and reaches nothing without the upstream's parameter.
+  var isSecret: Bool {
+    guard let setting = try? QueueSettings.Value(JSONReader(value, path: "")) else {
+      return SensitiveSetting.reason(key: name, value: value.text()) != nil
+    }
+    let isName = name.hasBytePrefix("federation-") && !setting.description.contains("://")
+    return !isName && SensitiveSetting.isSensitive(key: name, value: setting.description)
+  }
+}
