@@ -155,6 +155,39 @@ def real_kills(node):
         assert "identify" not in text, text
 
 
+def slow_stop(node):
+    """The start comes before the stop takes effect, which is no sign of a wrong target."""
+    with supervised(node):
+        prepare(node, stop=f'sleep 4; kill -TERM "$(cat {node.directory}/data/{node.name}.pid)"')
+        faults = json.loads(Path("faults.yaml").read_text())
+        faults |= {"partition-handling": "pause_minority", "timeout": "30s"}
+        Path("faults.yaml").write_text(json.dumps(faults))
+        words = [STOAT, "compare", *ACCESS, *QUICK]
+        result = subprocess.run(words, capture_output=True, text=True, timeout=900, check=False)
+        assert "all verified" in result.stdout or "not verified" in result.stdout, result
+        assert "no effect" not in result.stdout + result.stderr, result
+
+
+def wrong_start(node):
+    prepare(node, "stop", "start", start="true", kill=ELSEWHERE)
+    words = [*QUICK, "--seeds", "1..3", "--boot-deadline", "15s"]
+    stoat("compare", *ACCESS, *words, status=2, says="the start command had no effect")
+    assert strikes() == 0
+    with supervised(node):
+        prepare(node)
+        stoat("heal", *ACCESS[:4], status=0, says="ran the start command")
+
+
+def rare_connections(node):
+    def connect():
+        node.connect().close()
+        time.sleep(20)
+
+    prepare(node, kill=ELSEWHERE)
+    with repeating(connect):
+        stoat("compare", *ACCESS, *RUN, status=69, says="other client connections")
+
+
 def short_connections(node):
     def connect():
         with node.connect():
@@ -212,7 +245,7 @@ def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     short = [wrong_identity, wrong_target, short_connections, failed_repair, clean_shutdown]
     full = [*short, real_kills, wrong_target_of_other_commands, wrong_target_of_other_series]
-    full += [alarm, locked_operator_policies]
+    full += [slow_stop, wrong_start, rare_connections, alarm, locked_operator_policies]
     named = [check for check in full if check.__name__ in sys.argv[3].split(",")]
     checks = {"short": short, "full": full}.get(sys.argv[3], named)
     assert checks, __doc__

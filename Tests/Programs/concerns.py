@@ -118,6 +118,14 @@ def policy_choice(host: Host) -> str:
     return "one key of classic queues lifts the policy's limit from a quorum queue"
 
 
+def policy_after_upgrade(host: Host) -> str:
+    host.set_policy(".*", {"queue-leader-locator": "balanced", "max-length": 1})
+    host.create("q", "classic")
+    host.publish("q", "a", "b")
+    expect("classic", host.drain("q"), ["b"] if host.since("4.0") else ["a", "b"])
+    return f"a classic queue {'obeys' if host.since('4.0') else 'ignores'} a policy with a locator"
+
+
 def overflow_overshoot(host: Host) -> str:
     limit, confirmed = 5, {}
     for kind in TYPES:
@@ -382,6 +390,7 @@ SHARED: list[Callable[[Host], str]] = [
     priorities_implicit,
     overflow_dlx,
     policy_choice,
+    policy_after_upgrade,
     overflow_overshoot,
     expires,
     delivery_limit,

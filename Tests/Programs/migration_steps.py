@@ -100,7 +100,7 @@ def check_moved(node):
 
 
 def in_place(node, proposal, settings):
-    node.restart(SOURCE, settings)
+    node.ctl("eval", "application:set_env(rabbit, quorum_relaxed_checks_on_redeclaration, true).")
     load(node, proposal)
     assert set(column(node, "policy").values()) == {"ha"}, "the import has removed mirrors"
     publish(node)

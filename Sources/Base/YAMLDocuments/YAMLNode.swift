@@ -74,6 +74,14 @@ extension YAMLNode {
     return scalar?.isEmpty ?? elements.isEmpty
   }
 
+  /// Whether YAML 1.1, which Helm and Kubernetes read, takes it as false or zero.
+  package var isPlainlyFalse: Bool {
+    guard case .scalar(let text, isPlain: true) = content, text.utf8.count <= 5 else {
+      return false
+    }
+    return ["false", "no", "off", "0"].contains(text.lowercased())
+  }
+
   private var isNull: Bool {
     guard case .scalar(let text, isPlain: true) = content else { return false }
     return ["", "~", "null", "Null", "NULL"].contains(text)

@@ -1,8 +1,12 @@
 import CanonicalJSON
 import Environment
+import Locks
 
 /// The signs that somebody else uses an attached cluster.
 struct ClusterUse {
+  /// Whether this process has opened connections that the statistics may show late.
+  static let hasOwnConnections = Lock(false)
+
   private let access: ClusterAccess
   /// The run ID, with which the names of the run's own queues end.
   private let token: String
@@ -30,15 +34,18 @@ struct ClusterUse {
   }
 
   /// A short connection may never be listed, but the cluster counts it. Lists and counts lag, so
-  /// the first period can still show Stoat's own connections; then a second one decides.
+  /// the first period can still show the last connections of a run, and then later ones decide.
+  /// Unless that was a run of this process, it may as well have been a rare client.
   private mutating func watch() async throws(SystemFailure) {
     var count = try await look()
-    for _ in 0..<2 where filledQueues.isEmpty {
+    let periods = Self.hasOwnConnections.withLock { $0 } ? 2 : 6
+    for period in 0..<periods where filledQueues.isEmpty {
       try? await Task.sleep(for: ClusterAccess.statisticsDelay)
       let before = count
       count = try await look()
       opened = max(0, count - before)
-      if connections.isEmpty, opened == 0 { return }
+      let isQuiet = connections.isEmpty && opened == 0
+      if isQuiet == (period == 0) { return }
     }
   }
 

@@ -29,7 +29,7 @@ package struct MoveEvidence: Sendable {
 
   /// Why no move can be recommended; nil if the evidence is complete.
   package var shortfall: String? {
-    gaps.isEmpty ? nil : "quorum queues were not tested with " + gaps.joined(separator: ", or ")
+    gaps.isEmpty ? nil : "quorum queues have yet to be tested with " + Readable.list(gaps)
   }
 }
 

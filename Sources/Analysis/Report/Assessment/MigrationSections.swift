@@ -76,8 +76,8 @@ struct MigrationSections {
     let vhosts = SurveySections.first(
       trial.quorumDefaults, of: trial.quorumDefaults.count, limit: 10)
     let later =
-      "With the default queue type classic, a queue that a client creates is not replicated on "
-      + "RabbitMQ 4."
+      "These are for RabbitMQ 3.13 and later; an older node may not boot with them. On 4.x, a "
+      + "queue that a client creates is replicated only if the default queue type is quorum."
       + (vhosts.isEmpty
         ? ""
         : " Once all their queues have moved, set it to quorum in these virtual hosts: \(vhosts).")

@@ -1,5 +1,6 @@
 package import Configurations
 import Environment
+import Harness
 package import Scenarios
 import Systems
 import YAMLDocuments
@@ -22,12 +23,15 @@ package struct InstallationFiles {
     // Planning reports what is wrong with these files.
     let nodes = try? NodeFiles(
       conf: texts.conf, advanced: nil, plugins: [], nodes: Scenario.usualNodes)
-    return try ScenarioFile.readable { () throws(DocumentError) in
+    var inventory = try ScenarioFile.readable { () throws(DocumentError) in
       try QueueInventory(
         definitions, fallback: fallback, target: target,
         defaults: nodes?.defaultOperatorPolicies ?? [], stops: RabbitMQFeatures.stops,
         now: clock.now)
     }
+    inventory.defaultQueueType =
+      nodes?.configuration.settings.first { $0.key == "default_queue_type" }?.value
+    return inventory
   }
 
   /// The queue that `--like` names, if it is a classic queue without mirrors.

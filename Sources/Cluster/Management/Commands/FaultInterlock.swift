@@ -24,7 +24,7 @@ package final class FaultInterlock: Sendable {
   /// The first cause; nil while faults may be injected.
   package var trip: Trip? { state.withLock { $0.trip } }
 
-  /// `action` is the command that must not run again, not even for a repair.
+  /// `action` is the command without effect. Unless it is an undo, not even a repair repeats it.
   func set(_ trip: Trip, by action: FaultsFile.Action? = nil) {
     state.withLock { state in
       state.trip = state.trip ?? trip

@@ -59,12 +59,15 @@ final class ManagedNodes: Sendable {
   {
     // `rabbitmqctl stop_app` is a fair stop, unless the node could have stopped by itself.
     let endsProcess = action == .kill || access.file.partitionHandling != .ignore
-    endings.withLock { $0[node] = endsProcess ? (.now, action) : nil }
+    let began = ContinuousClock.now
     try await run(action, on: node)
     guard try await eventually(within: limit, { await isGone(node, access.reaction(of: node)) })
     else {
       throw noEffect(of: action, "\(access[node].entry.name) still runs after \(limit.written)")
     }
+    // Only now, because the start of a slow command's node may find the old process.
+    endings.withLock { $0[node] = endsProcess ? (began, action) : nil }
+    commands.interlock.noteEffect(of: action)
     try commands.journal.record(.start, access[node].entry.name, .needed)
     phases.withLock { $0[node] = .down }
     deaths.withLock { $0[node, default: 0] += 1 }
@@ -76,7 +79,6 @@ final class ManagedNodes: Sendable {
     do throws(SystemFailure) {
       try await commands.run(action, on: node)
     } catch {
-      endings.withLock { $0[node] = nil }
       if await access.reaction(of: node) == .answers {
         commands.reportWrongTarget(error.description, of: action)
       }
@@ -113,6 +115,7 @@ final class ManagedNodes: Sendable {
       await access.reaction(of: node) == .answers ? await access.isListening(node) : false
     }
     guard isUp else {
+      noEffect(of: .start, "\(name) is still down after \(limit.written)")
       throw SystemFailure(
         .timedOut,
         "\(name) serves no clients \(limit.written) after its start command: check that "

@@ -103,6 +103,7 @@ package final class ManagedSystem: System {
 
   package func start() async throws(SystemFailure) {
     let actions = plan.schedule.steps.compactMap { access.file.actions(for: $0.fault.kind) }
+    ClusterUse.hasOwnConnections.withLock { $0 = true }
     try await commands.checkShells()
     try await NodeIdentity(clients: clients, commands: commands, queues: queues).check(
       includesCommands: actions.contains { !$0.isEmpty })

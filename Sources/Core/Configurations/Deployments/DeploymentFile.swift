@@ -1,3 +1,4 @@
+import CanonicalJSON
 import Encodings
 import Environment
 package import YAMLDocuments
@@ -36,6 +37,7 @@ package struct DeploymentFile {
     let documents = try parse().flatMap { $0["items"]?.elements ?? [$0] }.filter {
       !$0.members.isEmpty
     }
+    for document in documents { try checkKind(of: document) }
     let clusters = documents.filter { $0.kind == "RabbitmqCluster" }
     let values = documents.flatMap(HelmValues.all)
     // The operator's own StatefulSet may be in the file too.
@@ -77,6 +79,18 @@ package struct DeploymentFile {
       }
       throw failure(at: row.offset + 1, error.problem)
     }
+  }
+
+  /// Skipping a resource because its kind is misspelt would lose its queues or settings.
+  private func checkKind(of document: YAMLNode) throws(DocumentError) {
+    guard let node = document["kind"], let kind = node.scalar else { return }
+    let known = ["ConfigMap", "Secret", "StatefulSet", "RabbitmqCluster"] + TopologyResources.kinds
+    guard !known.contains(kind),
+      document.isOfRabbitMQOperator || document.hasRabbitMQFiles
+        || kind.lowercased() == "statefulset"
+    else { return }
+    let hint = NearestName.suggestion(for: kind, among: known)
+    throw failure(at: node.line, "unknown kind \"\(kind.prefix(80))\"\(hint)")
   }
 
   func failure(ofSeveralClusters names: [String]) -> DocumentError {
@@ -139,8 +153,11 @@ package struct DeploymentFile {
   private mutating func read(_ set: RabbitMQStatefulSet) throws(DocumentError) {
     replicas = 1
     try read(replicas: set.document["spec"]?["replicas"])
-    if !set.hasStorage { warnAboutStorage("the StatefulSet has no volumeClaimTemplates") }
+    if !set.hasStorage { warnAboutStorage("no volume claim holds their data") }
     if set.forcesBoot { warnAboutForcedBoot() }
+    if conf.isEmpty, !set.mounts.isEmpty {
+      warnings.append("\(source.name) has no rabbitmq.conf; pass the StatefulSet's ConfigMap too")
+    }
   }
 
   /// Warns of keys that resemble one of `known`.
@@ -162,6 +179,10 @@ package struct DeploymentFile {
     // A quantity such as 0, 0Gi or 0.0.
     let size = cluster["spec"]?["persistence"]?["storage"]?.scalar?.prefix { !$0.isLetter }
     if size.flatMap({ Double($0) }) == 0 { warnAboutStorage("persistence.storage is 0") }
+    if let override = cluster["spec"]?["override"]?["statefulSet"].map(RabbitMQStatefulSet.init) {
+      if override.removesStorage { warnAboutStorage("the override makes it an emptyDir") }
+      if override.forcesBoot { warnAboutForcedBoot() }
+    }
     conf.append(NamedText(name: source.name, text: "cluster_partition_handling = pause_minority"))
     add(conf: try text(of: settings?["additionalConfig"]))
     add(conf: try text(of: settings?["advancedConfig"]))
@@ -238,6 +259,10 @@ package struct DeploymentFile {
 
 extension YAMLNode {
   var kind: String? { self["kind"]?.scalar }
+
+  var isOfRabbitMQOperator: Bool {
+    self["apiVersion"]?.scalar?.hasBytePrefix("rabbitmq.com/") == true
+  }
 
   var name: String { self["metadata"]?["name"]?.scalar ?? "unnamed" }
 }

@@ -1,13 +1,22 @@
 import Environment
 
-/// Evaluates a Helm action of `.Values` references, literals, `not`, `and`, `or`, `eq` and `ne`.
-/// The result is nil for anything else, and for a value that only the chart's defaults could give.
+/// Evaluates a Helm action of `.Values` references, literals, `not`, `and`, `or`, `eq`, `ne` and
+/// `default`. The result is nil for anything else, and for a value that only the chart could give.
 struct HelmExpression {
+  struct Value: Hashable {
+    /// Empty for a list or a mapping.
+    let text: String
+    let isTrue: Bool
+  }
+
+  /// The value at a path such as `clustering.enabled`; nil if the file does not set it.
+  typealias Lookup = (String) -> Value?
+
   /// Bounds the recursion.
   private static let mostWords = 100
 
   private var words: ArraySlice<String>
-  private let value: (String) -> String?
+  private let lookup: Lookup
 
   /// The words and parentheses between `{{` and `}}`, without the marks that trim white space.
   static func words(of action: some StringProtocol) -> [String] {
@@ -15,57 +24,61 @@ struct HelmExpression {
       .filter { $0 != "-" }
   }
 
-  static func text(of words: ArraySlice<String>, value: @escaping (String) -> String?) -> String? {
-    guard words.count <= mostWords, !words.contains("|") else { return nil }
-    var expression = HelmExpression(words: words, value: value)
-    let result = expression.call()
+  static func value(of words: ArraySlice<String>, lookup: @escaping Lookup) -> Value? {
+    guard words.count <= mostWords else { return nil }
+    var expression = HelmExpression(words: words, lookup: lookup)
+    let result = expression.pipeline()
     return expression.words.isEmpty ? result : nil
   }
 
-  static func holds(_ words: ArraySlice<String>, value: @escaping (String) -> String?) -> Bool? {
-    text(of: words, value: value).map(isTrue)
-  }
+  private static func boolean(_ isTrue: Bool) -> Value { Value(text: "\(isTrue)", isTrue: isTrue) }
 
-  static func isTrue(_ text: String) -> Bool {
-    text.utf8.count > 5 || !["", "false", "no", "off", "0"].contains(text.lowercased())
-  }
-
-  private mutating func call() -> String? {
-    guard let name = words.first, name.first?.isLetter == true, Bool(name) == nil else {
-      return operand()
+  /// Each result is the last argument of the next call.
+  private mutating func pipeline() -> Value? {
+    let isCall = words.first.map { $0.first?.isLetter == true && Bool($0) == nil } ?? false
+    var result = isCall ? call(endingWith: []) : operand()
+    while words.first == "|" {
+      words.removeFirst()
+      result = call(endingWith: [result])
     }
-    words.removeFirst()
-    var arguments: [String?] = []
-    while let next = words.first, next != ")" { arguments.append(operand()) }
-    let truths = arguments.map { $0.map(Self.isTrue) }
-    switch name {
-    case "not" where truths.count == 1: return truths[0].map { "\(!$0)" }
-    case "and", "or":
-      // One known operand can decide, although its text is not known to be the result.
+    return result
+  }
+
+  private mutating func call(endingWith last: [Value?]) -> Value? {
+    let name = words.popFirst()
+    var arguments: [Value?] = []
+    while let next = words.first, next != ")", next != "|" { arguments.append(operand()) }
+    arguments += last
+    let truths = arguments.map { $0?.isTrue }
+    switch (name, arguments.count) {
+    case ("not", 1): return truths[0].map { Self.boolean(!$0) }
+    case ("default", 2): return truths[1].flatMap { arguments[$0 ? 1 : 0] }
+    case ("eq", 2), ("ne", 2):
+      return truths.contains(nil)
+        ? nil : Self.boolean((arguments[0] == arguments[1]) == (name == "eq"))
+    case ("and", 1...), ("or", 1...):
+      // One known operand can decide a condition, although the result's text is not known.
       let decisive = name == "or"
       if let index = truths.firstIndex(of: decisive) {
-        return truths[..<index].contains(nil) ? "\(decisive)" : arguments[index]
+        return truths[..<index].contains(nil) ? Value(text: "", isTrue: decisive) : arguments[index]
       }
-      return truths.contains(nil) ? nil : arguments.last ?? nil
-    case "eq", "ne":
-      guard arguments.count == 2, !arguments.contains(nil) else { return nil }
-      return "\((arguments[0] == arguments[1]) == (name == "eq"))"
+      return truths.contains(nil) ? nil : arguments[arguments.count - 1]
     default: return nil
     }
   }
 
-  private mutating func operand() -> String? {
+  private mutating func operand() -> Value? {
     guard let word = words.popFirst() else { return nil }
     if word == "(" {
-      let inner = call()
+      let inner = pipeline()
       return words.popFirst() == ")" ? inner : nil
     }
     if let path = word.removingBytePrefix(".Values.") ?? word.removingBytePrefix("$.Values.") {
-      return value(path)
+      return lookup(path)
     }
     if word.count >= 2, word.first == "\"", word.last == "\"" {
-      return String(word.dropFirst().dropLast())
+      return Value(text: String(word.dropFirst().dropLast()), isTrue: word.count > 2)
     }
-    return Bool(word) != nil || Int(word) != nil ? word : nil
+    return Bool(word).map(Self.boolean) ?? Int(word).map { Value(text: word, isTrue: $0 != 0) }
   }
 }

@@ -9,12 +9,11 @@ struct HelmTemplate {
   private static let expansionLimit = 1 << 20
   private static let depthLimit = 32
 
-  /// The text of a value such as `clustering.enabled`; nil if the file does not set it.
-  let value: (String) -> String?
+  private let lookup: HelmExpression.Lookup
   private var blocks: [Block] = []
   private var expansion = 0
 
-  init(value: @escaping (String) -> String?) { self.value = value }
+  init(lookup: @escaping HelmExpression.Lookup) { self.lookup = lookup }
 
   /// Keeps the line numbers. A setting that cannot be rendered is an error if `isStrict` or if the
   /// plan depends on it, and is dropped without a warning if test nodes would not get it anyway.
@@ -68,11 +67,13 @@ struct HelmTemplate {
     let words = HelmExpression.words(of: action)
     switch words.first {
     case "if", "with", "range":
-      let holds = HelmExpression.holds(words.dropFirst(), value: value)
+      let holds = HelmExpression.value(of: words.dropFirst(), lookup: lookup)?.isTrue
       blocks.append((row, holds, holds))
     case "else":
       let wasActive = blocks.popLast()?.wasActive
-      let holds = words.count == 1 ? true : HelmExpression.holds(words.dropFirst(2), value: value)
+      let holds =
+        words.count == 1
+        ? true : HelmExpression.value(of: words.dropFirst(2), lookup: lookup)?.isTrue
       if wasActive == true || holds == false {
         blocks.append((row, false, wasActive))
       } else {
@@ -91,8 +92,8 @@ struct HelmTemplate {
     var filled = ""
     for piece in pieces.dropLast() {
       guard let start = piece.lastIndex(of: "{"), piece[..<start].last == "{",
-        let text = HelmExpression.text(
-          of: HelmExpression.words(of: piece[start...].dropFirst())[...], value: value)
+        let text = HelmExpression.value(
+          of: HelmExpression.words(of: piece[start...].dropFirst())[...], lookup: lookup)?.text
       else {
         filled += piece + "}}"
         continue

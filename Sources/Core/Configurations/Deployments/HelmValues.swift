@@ -8,9 +8,10 @@ struct HelmValues {
     "replicaCount", "clustering", "configuration", "extraConfiguration", "advancedConfiguration",
     "extraPlugins", "loadDefinition", "memoryHighWatermark", "extraSecrets",
   ]
-  /// The keys that Bitnami's other charts lack.
-  private static let distinctiveKeys = [
-    "clustering", "advancedConfiguration", "extraPlugins", "loadDefinition", "memoryHighWatermark",
+  /// The values that other charts lack.
+  private static let distinctivePaths = [
+    "clustering.partitionHandling", "clustering.forceBoot", "auth.erlangCookie",
+    "advancedConfiguration", "extraPlugins", "loadDefinition", "memoryHighWatermark",
   ]
   /// Bounds the search for subcharts, which aliases could multiply.
   private static let mostSearched = 10_000
@@ -28,12 +29,25 @@ struct HelmValues {
   private var document: YAMLNode { charts[0] }
   private var root: YAMLNode { charts[charts.count - 1] }
 
-  /// The chart itself, or its enabled RabbitMQ subcharts under any alias. Before version 7, the
-  /// chart has its own values under `rabbitmq` too.
+  /// The values under `rabbitmq`, where the chart before version 7 has its own too; else the chart
+  /// itself, or its RabbitMQ subcharts under any alias.
   static func all(in document: YAMLNode) -> [HelmValues] {
     guard document.kind == nil else { return [] }
     let own = HelmValues(charts: [document], path: "Helm values")
-    var (found, level) = ([HelmValues](), [own])
+    let direct = document["rabbitmq"].map { HelmValues(charts: [document, $0], path: "rabbitmq") }
+    if let direct, direct.isEnabled, direct.isChart || direct.root["persistence"] != nil {
+      return [direct]
+    }
+    if direct == nil, own.isDistinctive || document["extraConfiguration"] != nil { return [own] }
+    let nested = own.subcharts.filter(\.isEnabled)
+    let named = nested.filter { $0.isNamedRabbitMQ && ($0.isDistinctive || $0.hasChartKeys) }
+    let found = named.isEmpty ? nested.filter(\.isDistinctive) : named
+    return found.isEmpty ? [direct ?? own].filter(\.isChart) : found
+  }
+
+  /// The mappings down to the third level.
+  private var subcharts: [HelmValues] {
+    var (found, level) = ([HelmValues](), [self])
     for depth in 1...3 {
       let nested = level.lazy.flatMap { parent in
         parent.root.members.lazy.filter { $0.name != "global" && $0.value.scalar == nil }.map {
@@ -42,31 +56,30 @@ struct HelmValues {
             path: depth == 1 ? $0.name : "\(parent.path).\($0.name)")
         }
       }
-      level = Array(nested.prefix(mostSearched))
-      found += level.filter(\.isRabbitMQSubchart)
-      level.removeAll(where: \.isRabbitMQSubchart)
+      level = Array(nested.prefix(Self.mostSearched))
+      found += level
     }
-    let enabled = found.filter { $0.root["enabled"]?.flatJSON != false }
-    if found.isEmpty { return own.isChart ? [own] : [] }
-    return enabled.isEmpty ? found : enabled
+    return found
   }
+
+  private var isEnabled: Bool { root["enabled"]?.flatJSON != false }
+  private var hasChartKeys: Bool { (Self.keys + Self.secretKeys).contains { root[$0] != nil } }
 
   private var isChart: Bool {
-    (Self.keys + Self.secretKeys).contains { root[$0] != nil } || root["auth"]?["username"] != nil
-      || root["auth"]?["erlangCookie"] != nil
+    hasChartKeys || root["auth"]?["username"] != nil || root["auth"]?["erlangCookie"] != nil
   }
 
-  private var isRabbitMQSubchart: Bool {
-    let names = [path.cut(atLast: ".")?.after ?? path, root["image"]?["repository"]?.scalar ?? ""]
-    let isNamed = names.contains {
-      $0.lowercased().contains("rabbit") && !$0.lowercased().contains("exporter")
+  private var isNamedRabbitMQ: Bool {
+    [path.cut(atLast: ".")?.after ?? path, root["image"]?["repository"]?.scalar ?? ""].contains {
+      $0.lowercased().hasSuffix("rabbitmq") || ["rabbit", "rabbitmq-ha"].contains($0.lowercased())
     }
-    let hasSettings = ["configuration", "extraConfiguration"].contains {
-      root[$0]?.scalar?.contains("cluster_partition_handling") == true
-    }
-    return isChart
-      && (isNamed || hasSettings || root["auth"]?["erlangCookie"] != nil
-        || Self.distinctiveKeys.contains { root[$0] != nil })
+  }
+
+  private var isDistinctive: Bool {
+    Self.distinctivePaths.contains { node(at: $0) != nil }
+      || ["configuration", "extraConfiguration"].contains {
+        root[$0]?.scalar?.contains("cluster_partition_handling") == true
+      }
   }
 
   func read(into file: inout DeploymentFile) throws(DocumentError) {
@@ -96,7 +109,7 @@ struct HelmValues {
     for key in Self.secretKeys where isSet(key) == true {
       file.warnings.append("\(name): \(key) names a Secret; pass its contents too")
     }
-    var renderer = HelmTemplate(value: value)
+    var renderer = HelmTemplate(lookup: operand)
     let template = try file.text(of: root["configuration"])
     if let template {
       file.add(conf: try renderer.render(template, isStrict: false, warnings: &file.warnings))
@@ -130,13 +143,23 @@ struct HelmValues {
   }
 
   /// A parent's `global` values override those of its subcharts.
-  private func value(_ path: String) -> String? {
+  private func node(at path: String) -> YAMLNode? {
     let keys = path.fields(separatedBy: ".")
     for chart in keys.first == "global" ? charts : [root] {
-      if let text = keys.reduce(chart as YAMLNode?, { $0?[$1] })?.scalar { return text }
+      if let found = keys.reduce(chart as YAMLNode?, { $0?[$1] }) { return found }
     }
-    return Self.defaults[path]
+    return nil
   }
 
-  private func isSet(_ path: String) -> Bool? { value(path).map(HelmExpression.isTrue) }
+  private func value(_ path: String) -> String? { node(at: path)?.scalar ?? Self.defaults[path] }
+
+  private func operand(_ path: String) -> HelmExpression.Value? {
+    guard let node = node(at: path) else {
+      return Self.defaults[path].map { HelmExpression.Value(text: $0, isTrue: true) }
+    }
+    return HelmExpression.Value(
+      text: node.scalar ?? "", isTrue: !node.isEmpty && !node.isPlainlyFalse)
+  }
+
+  private func isSet(_ path: String) -> Bool? { operand(path)?.isTrue }
 }

@@ -7,23 +7,25 @@ import YAMLDocuments
 /// The defaults are those of its custom resource definitions; a queue or exchange is not durable
 /// unless it says so.
 struct TopologyResources {
-  /// The section of an export that each kind of resource belongs to.
-  private static let sections = [
+  /// Each kind of resource, and the section of an export that it belongs to.
+  private static let sections: KeyValuePairs = [
     "Vhost": "vhosts", "Queue": "queues", "Exchange": "exchanges", "Binding": "bindings",
     "Policy": "policies", "OperatorPolicy": "operator_policies", "User": "users",
     "Permission": "permissions", "TopicPermission": "topic_permissions", "Shovel": "parameters",
-    "Federation": "parameters", "SuperStream": "queues",
+    "Federation": "parameters", "SuperStream": "queues", "SchemaReplication": "global_parameters",
   ]
+  static let kinds = sections.map(\.key)
 
   private let resources: [YAMLNode]
 
   /// Nil without such resources. Other operators have a kind `Policy` or `Queue` too.
   init?(in documents: [YAMLNode]) {
-    resources = documents.filter {
-      Self.sections[$0.kind ?? ""] != nil
-        && $0["apiVersion"]?.scalar?.hasBytePrefix("rabbitmq.com/") == true
-    }
+    resources = documents.filter { $0.isOfRabbitMQOperator && Self.section(of: $0) != nil }
     if resources.isEmpty { return nil }
+  }
+
+  private static func section(of resource: YAMLNode) -> String? {
+    sections.first { $0.key == resource.kind }?.value
   }
 
   func definitions(in file: DeploymentFile) throws(DocumentError) -> NamedText {
@@ -32,12 +34,19 @@ struct TopologyResources {
       return (reference?["name"] ?? reference?["connectionSecret"]?["name"])?.scalar
     }.uniqued()
     guard clusters.count <= 1 else { throw file.failure(ofSeveralClusters: clusters) }
+    let namespaces = resources.compactMap {
+      ($0["spec"]?["rabbitmqClusterReference"]?["namespace"] ?? $0["metadata"]?["namespace"])?
+        .scalar
+    }.uniqued()
+    guard namespaces.count <= 1 else {
+      throw file.failure(ofSeveralClusters: namespaces.map { "in the namespace " + $0 })
+    }
     var sections: [JSONMember] = []
-    for alike in resources.grouped(by: { Self.sections[$0.kind ?? ""] }) {
+    for alike in resources.grouped(by: Self.section) {
       let entries = try alike.map { (node) throws(DocumentError) in
         try Resource(node: node, file: file).entry()
       }
-      sections.append(JSONMember(Self.sections[alike[0].kind ?? ""] ?? "", .array(entries)))
+      sections.append(JSONMember(Self.section(of: alike[0]) ?? "", .array(entries)))
     }
     var text = NamedText(name: file.source.name, text: JSONValue.object(sections).text())
     text.firstLine = nil
@@ -54,6 +63,7 @@ private struct Resource {
 
   /// Its entry in an export.
   func entry() throws(DocumentError) -> JSONValue {
+    try checkSpelling()
     let vhost = try text("vhost", or: "/")
     switch kind {
     case "Vhost":
@@ -93,8 +103,23 @@ private struct Resource {
         at: node.line,
         "SuperStream \(node.name): Stoat does not expand super streams; remove it, or pass the "
           + "output of rabbitmqctl export_definitions")
+    case "SchemaReplication": return ["name": "schema_definition_sync_upstream"]
     // Users and permissions are only counted.
     default: return [:]
+    }
+  }
+
+  /// A misspelt key would silently get its default.
+  private func checkSpelling() throws(DocumentError) {
+    let known = [
+      "vhost", "durable", "autoDelete", "arguments", "destinationType", "routingKey", "applyTo",
+      "priority", "definition", "defaultQueueType",
+    ]
+    guard ["Vhost", "Queue", "Exchange", "Binding", "Policy", "OperatorPolicy"].contains(kind)
+    else { return }
+    for (name, value) in spec?.members ?? [] where name != "destination" {
+      guard let meant = KeySpelling.nearest(to: name, among: known), meant != name else { continue }
+      throw file.failure(at: value.line, "\(name): unknown key; did you mean \"\(meant)\"?")
     }
   }
 

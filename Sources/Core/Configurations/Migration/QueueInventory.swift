@@ -31,6 +31,8 @@ package struct QueueInventory: Sendable {
   /// The version of the export, and that to which it moves.
   let release: BrokerRelease
   let target: BrokerRelease
+  /// The `default_queue_type` of rabbitmq.conf.
+  package var defaultQueueType: String?
   /// Policies and operator policies by virtual host.
   private(set) var policies: [String: [NamedPolicy]] = [:]
   /// For each group of the survey.

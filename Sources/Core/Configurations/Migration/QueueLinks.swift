@@ -20,6 +20,7 @@ struct QueueLinks {
     for shovel in file.parameters(of: "shovel") { add(shovel: shovel) }
     addFederation(of: cohorts)
     addPluginExchanges()
+    addPluginPolicies()
     addDeadLetters(of: cohorts)
   }
 
@@ -99,7 +100,32 @@ struct QueueLinks {
     }
   }
 
+  private mutating func addPluginPolicies() {
+    for policy in file.entries("policies") {
+      let keys = (policy["definition"]?.members ?? []).map(\.name).filter {
+        QueueKey.named($0, in: .policy)?.needsPlugin != false
+      }
+      if keys.isEmpty { continue }
+      items.append(
+        InstallationItem(
+          kind: "policy", name: policy.id.name, vhost: policy.vhost,
+          text: Self.need("the plugin for \(keys.joined(separator: ", "))")))
+    }
+  }
+
+  private static func need(_ what: String) -> String {
+    "The target cluster needs \(what), or the import fails."
+  }
+
   private mutating func addPluginExchanges() {
+    let bindings = file.entries("bindings")
+    for source in bindings.map(\.source).filter({ $0.name.hasBytePrefix("amq.") }).uniqued() {
+      guard let provider = RouteGraph.optionalExchanges[source.name] else { continue }
+      items.append(
+        InstallationItem(
+          kind: "exchange", name: source.name, vhost: source.vhost,
+          queues: graph.queues(behind: source), text: Self.need(provider)))
+    }
     for exchange in file.entries("exchanges") {
       guard let type = exchange["type"]?.string, !RouteGraph.builtInTypes.contains(type) else {
         continue
@@ -111,7 +137,7 @@ struct QueueLinks {
         InstallationItem(
           kind: "exchange", name: exchange.id.name, vhost: exchange.vhost,
           queues: graph.queues(behind: exchange.id),
-          text: "The target cluster needs the plugin for \(type), or the import fails." + held))
+          text: Self.need("the plugin for \(type)") + held))
     }
   }
 

@@ -58,9 +58,14 @@ struct QueueMigration {
       id: 0, type: type, isReplicated: isReplicated, settings: settings.masking(Self.names),
       concerns: [], members: [members])
     let after = migrated.effectiveSettings(of: .quorum, on: target).masking(Self.names)
+    let unmoved = QueueSetup(
+      arguments: queue.arguments,
+      policy: PolicyChoice(among: own, for: queue.target, on: target).definition,
+      operatorPolicy: PolicyChoice(among: operators, for: queue.target, on: target).definition
+    ).effectiveSettings(of: queue.target, on: target).masking(Self.names)
     group.concerns = ConcernRule.concerns(
       about: ConcernRule.Subject(
-        queue: queue, type: type, before: group.settings, after: after,
+        queue: queue, type: type, before: group.settings, after: after, unmoved: unmoved,
         basePolicy: basePolicy?.definition ?? [:], route: .init(from: release, to: target)))
     if !queue.flags.isEmpty {
       group.untestedBecause = "temporary queues promise nothing after a failure"
@@ -90,7 +95,8 @@ struct QueueMigration {
     var kept = QueueSettings()
     for entry in settings.entries {
       guard let key = QueueKey.named(entry.key, in: place),
-        (key.scope == .all && key.omission == nil) || key.scope == .quorum, !entry.isSensitive
+        (key.scope == .all && key.omission == nil) || key.scope == .quorum,
+        !SensitiveSetting.isSecret(key: entry.key, value: entry.value.description)
       else { continue }
       kept[entry.key] =
         entry.value == .string("reject-publish-dlx") && key.name == "overflow"

@@ -28,6 +28,11 @@ struct RouteGraph {
   static let builtInTypes = ["direct", "fanout", "topic", "headers"]
   /// The exchanges of every virtual host.
   static let builtInExchanges = (builtInTypes + ["match"]).map { "amq." + $0 }
+  /// The exchanges that no export lists, with what creates them.
+  static let optionalExchanges = [
+    "amq.rabbitmq.event": "the plugin rabbitmq_event_exchange",
+    "amq.rabbitmq.log": "the setting log.exchange = true",
+  ]
 
   private var exchanges: [Name: Exchange] = [:]
   private let queues: Set<Name>

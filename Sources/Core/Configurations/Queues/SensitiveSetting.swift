@@ -17,7 +17,17 @@ package enum SensitiveSetting {
     return hasCredentials || value.contains("://") ? "its value is an address" : nil
   }
 
-  /// The same for a key as RabbitMQ spells it, and fast for the keys that Stoat knows.
+  /// Whether proposed definitions must lack it. They need the names that routes and upstreams are
+  /// known by, so those count only with credentials in them.
+  static func isSecret(key: String, value: String) -> Bool {
+    let names = ["dead-letter-exchange", "dead-letter-routing-key", "alternate-exchange"]
+    guard key.hasBytePrefix("federation-") || names.contains(where: key.hasSuffix) else {
+      return isSensitive(key: key, value: value)
+    }
+    return value.contains(byte: "@") && value.contains("://")
+  }
+
+  /// Whether there is a `reason`, for a key as RabbitMQ spells it; fast for a key that Stoat knows.
   static func isSensitive(key: String, value: String) -> Bool {
     let isKnown =
       QueueKey.named(key, in: .policy) != nil || QueueKey.named(key, in: .argument) != nil

@@ -7,7 +7,9 @@ import YAMLDocuments
   private static let cluster = "apiVersion: v1\nkind: RabbitmqCluster\nspec:\n"
   private static let map = "kind: ConfigMap\nmetadata: {name: rabbitmq}\ndata:\n"
 
-  private static func set(_ name: String, image: String, volume: String = "hostPath: {path: /}")
+  private static func set(
+    _ name: String, image: String, volume: String = "persistentVolumeClaim: {}"
+  )
     -> String
   {
     "kind: StatefulSet\nmetadata: {name: \(name)}\nspec:\n  replicas: 5\n  template:\n    spec:\n"
@@ -82,10 +84,30 @@ import YAMLDocuments
       "replicaCount: 2\nredis: {replicaCount: 4}\nshop:\n  broker:\n    replicaCount: 5\n"
         + "    clustering: {partitionHandling: ignore}\n", "5 ignore"
     ),
+    (
+      chart(if: ".Values.global.strict").replacing("strict: true", with: "strict: 'false'"),
+      "3 autoheal heartbeat=1"
+    ),
+    (chart(if: #"eq (.Values.global.tier | default "tin") "gold""#), "3 autoheal heartbeat=1"),
+    (
+      "worker: {rabbitmq: {auth: {username: a}}}\ncache: {clustering: {enabled: true}}\n"
+        + "common: &c {replicaCount: 5, clustering: {partitionHandling: ignore}}\n"
+        + "rabbitmq: {<<: *c}\n",
+      "5 ignore"
+    ),
+    (
+      "replicaCount: 3\nclustering: {partitionHandling: ignore}\n"
+        + "metrics: {rabbitmq: {replicaCount: 1}}\n", "3 ignore"
+    ),
+    (
+      set("jobs", image: "rabbitmq-consumer").replacing("5", with: "1")
+        + set("mq", image: "rabbitmq"), "5"
+    ),
     (set("mq", image: "registry:5000/rabbitmq:4"), "5"),
     (
       set("rabbit-stats", image: "rabbitmq-exporter").replacing("5", with: "1")
-        + set("mq", image: "own", volume: "hostPath: {path: /}}, {configMap: {name: rabbitmq}")
+        + set(
+          "mq", image: "own", volume: "persistentVolumeClaim: {}}, {configMap: {name: rabbitmq}")
         + map + "  rabbitmq.conf: heartbeat = 1\n", "5 heartbeat=1"
     ),
   ]
@@ -108,6 +130,8 @@ import YAMLDocuments
     ),
     ("kind: Secret\ndata:\n  rabbitmq.conf: Quince!\n", 3, "Base64"),
     (set("a", image: "rabbitmq") + set("b", image: "rabbitmq"), nil, "2 clusters (a, b)"),
+    ("kind: Configmap\ndata: {rabbitmq.conf: heartbeat = 1}\n", 1, "\"ConfigMap\""),
+    ("replicaCount: 4\nrabbitmq: {enabled: false}\n", nil, "RabbitmqCluster"),
     (chart(if: ".Values.unknown"), 7, ".Values.unknown"),
     (
       "extraConfiguration: |\n  heartbeat = " + String(repeating: "{{ .Values.x }}", count: 200)
@@ -129,6 +153,12 @@ import YAMLDocuments
     (cluster + "  persistence: {storage: 0Gi}\n", "no persistent storage"),
     ("replicaCount: 3\npersistence: {enabled: false}\n", "no persistent storage"),
     (set("mq", image: "rabbitmq", volume: "emptyDir: {}"), "no persistent storage"),
+    (
+      set("mq", image: "rabbitmq", volume: "hostPath: {path: /etc/localtime}"),
+      "no persistent storage"
+    ),
+    ("replicaCount: 9\nrabbitmq: {persistence: {enabled: false}}\n", "no persistent storage"),
+    (set("mq", image: "rabbitmq', args: [rabbitmqctl force_boot], name: 'a"), "forceBoot"),
     ("clustering: {forceBoot: true}\n", "forceBoot"),
     ("extraConfigurationExistingSecret: mine\n", "Secret"),
     (map + "  rabbitmq.conf: ''\n", "no settings"),

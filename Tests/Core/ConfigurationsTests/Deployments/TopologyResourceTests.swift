@@ -35,6 +35,16 @@ import YAMLDocuments
     #expect(survey.links.map(\.queues) == [["c"], ["d"]])
   }
 
+  @Test(arguments: [
+    ("queue", "name: a", "\"Queue\""), ("Queue", "name: a, auto_delete: true", "autoDelete"),
+  ])
+  func aMisspellingIsNotSkipped(kind: String, spec: String, hint: String) {
+    let error = #expect(throws: DocumentError.self) {
+      try definitions(("User", "tags: []"), (kind, spec))
+    }
+    #expect(error?.problem.contains(hint) == true)
+  }
+
   @Test func errorsNameTheResource() throws {
     let nameless = #expect(throws: DocumentError.self) { try definitions(("Queue", "vhost: v")) }
     #expect(nameless?.line == 1 && nameless?.problem.contains("spec.name") == true)

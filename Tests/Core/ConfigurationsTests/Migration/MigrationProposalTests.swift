@@ -57,7 +57,7 @@ import Testing
     #expect(
       proposal.differences.map { "\($0.kind) \($0.name) \($0.queues.joined(separator: ","))" } == [
         "users  ", "shovel out b", "policy all a.1,c", "policy all a.1,c", "policy b b",
-        "argument x-token a.1", "bindings absent b",
+        "argument x-token a.1", "bindings absent b", "virtual-hosts / ",
       ])
     let shown =
       text(of: proposal) + found.survey.json.text() + proposal.differences.map(\.text).joined()
@@ -92,7 +92,7 @@ import Testing
     #expect(try rows("exchanges", "name", in: proposal) == ["first", "later", "unbound"])
     #expect(
       try rows("bindings", "source", "destination", in: proposal) == ["first later", "later stays"])
-    #expect(proposal.differences.map(\.queues) == [["amq.gen-1"]])
+    #expect(proposal.differences.flatMap(\.queues) == ["amq.gen-1"])
     #expect(found.survey.links.map(\.queues) == [["stays"]])
     #expect(proposal.sample(of: 10).untriedBindings == 2)
   }
@@ -119,6 +119,57 @@ import Testing
       MigrationProposal(try inventory([queue("a")], policies: policies, target: target)))
     let found = try rows("policies", "name", "apply-to", "priority", "definition", in: proposal)
     #expect(found.dropLast() == expected)
+  }
+
+  @Test(arguments: [
+    ([true, false], ["p0-classic 8", "p1 7"]), ([false, true], ["p0 9", "p1-classic 7"]),
+    ([true, false, true], ["p1 8"]),
+  ])
+  func theReplacementOfAnOperatorPolicyOutranksNoOriginal(areMirrored: [Bool], expected: [String])
+    throws
+  {
+    let operators = areMirrored.enumerated().map { index, isMirrored in
+      policy(
+        .string("p\(index)"), "",
+        isMirrored ? ["ha-mode": "all", "max-length": 5] : ["max-length": 9],
+        priority: .count(9 - index))
+    }
+    let found = try inventory(
+      [queue("a")], rest: [JSONMember("operator_policies", .array(operators))])
+    let export = try JSONValue(parsing: try #require(MigrationProposal(found)).export)
+    let ranks = try JSONReader(export, path: "").array("parameters").map {
+      try "\($0.string("name")) \($0.member("value").member("priority").value.text())"
+    }
+    #expect(ranks == expected)
+  }
+
+  @Test func aRouteThatLooksLikeAnAddressIsKept() throws {
+    let found = try inventory(
+      [queue("a", ["x-dead-letter-routing-key": "queue://dead"])],
+      policies: [policy("p", "", ["dead-letter-exchange": "urn:dlx@shop"])])
+    let proposal = try #require(MigrationProposal(found))
+    #expect(found.survey.groups[0].readiness == .unchanged)
+    #expect(text(of: proposal).contains("queue://dead"))
+    #expect(text(of: proposal).ranges(of: "urn:dlx@shop").count == 2)
+  }
+
+  @Test(arguments: [("3.13.7", "quorum", "{default_queue_type:quorum}"), ("4.0.5", nil, "{}")])
+  func theDefaultTypeOfTheNodesIsNotOverridden(version: String, type: String?, metadata: String)
+    throws
+  {
+    var found = try inventory([["name": "a", "vhost": "v"]], version: version)
+    found.defaultQueueType = type
+    #expect(
+      try rows("vhosts", "metadata", in: try #require(MigrationProposal(found))) == [metadata])
+  }
+
+  @Test func anExchangeThatNeedsAPluginOrIsUnknownIsNamed() throws {
+    let bindings: JSONValue = [
+      binding("amq.rabbitmq.event", "#", "a"), binding("amq.own", "", "a"),
+    ]
+    let found = try inventory([queue("a")], rest: [JSONMember("bindings", bindings)])
+    #expect(found.survey.links.map(\.name) == ["amq.rabbitmq.event"])
+    #expect(MigrationProposal(found)?.differences.first?.name == "amq.own")
   }
 
   @Test func aDecimalNumberStaysANumber() throws {

@@ -27,7 +27,10 @@ import YAMLDocuments
     (#""durable": true"#, "4.2.5", "unchanged delivery-limit"),
     (#""durable": false, "auto_delete": true"#, "4.2.5", "blocked non-durable auto-delete"),
     (#""arguments": {"x-max-priority": 5}"#, "4.2.5", "blocked max-priority"),
-    (#""arguments": {"x-max-priority": 5}"#, "4.3.6", "needs-changes max-priority delivery-limit"),
+    (
+      #""arguments": {"x-max-priority": 5}"#, "4.3.6",
+      "needs-changes max-priority delivery-limit max-priority-in-place"
+    ),
     (
       #""arguments": {"x-overflow": "reject-publish-dlx"}"#, "4.2.5",
       "needs-changes overflow delivery-limit"
@@ -86,11 +89,13 @@ import YAMLDocuments
     ("3.13.7", "3.13.7", "redeclaration global-prefetch exclusive-consumer cancel-on-ha-failover"),
     (
       "3.13.7", "4.2.5",
-      "redeclaration global-prefetch exclusive-consumer priority feature-flags max-message-size"
+      "redeclaration global-prefetch exclusive-consumer cancel-on-ha-failover-in-place priority "
+        + "feature-flags max-message-size"
     ),
     (
       "4.2.5", "4.3.6",
-      "redeclaration global-prefetch exclusive-consumer priority delivery-limit feature-flags"
+      "redeclaration global-prefetch-in-place global-prefetch exclusive-consumer priority "
+        + "delivery-limit feature-flags"
     ),
   ])
   func concernsAboutClientsDependOnTheVersions(version: String, target: String, keys: String) throws
@@ -104,6 +109,13 @@ import YAMLDocuments
   func aTransientQueueNeedsAPermitFrom43On(target: String, needsPermit: Bool) throws {
     let group = try inventory([["name": "a", "durable": false]], target: target).survey.groups[0]
     #expect(group.concerns[0].text.contains("transient_nonexcl_queues") == needsPermit)
+  }
+
+  @Test func aPolicyThatTheUpgradeActivatesIsAChange() throws {
+    let policies = [policy("p", "", ["queue-leader-locator": "balanced", "message-ttl": 5])]
+    let group = try inventory([queue("a", ["x-max-priority": 3])], policies: policies).survey
+      .groups[0]
+    #expect(group.concerns.map(\.key) == ["max-priority", "message-ttl"])
   }
 
   @Test func aDefaultTypeDoesNotApplyToTheQueuesOfANodesExport() throws {

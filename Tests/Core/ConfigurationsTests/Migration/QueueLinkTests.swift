@@ -67,7 +67,7 @@ import Testing
     ]
     #expect(
       try links(policies: policies, parameters: upstreams + [set]) == [
-        "a: audit", "b: new paid", "c: ",
+        "a: audit", "b: new paid", "c: ", "q: ", "x: ",
       ])
   }
 }

@@ -121,12 +121,12 @@ extension ConcernRule {
       name: "policy-choice", severity: .change, scope: .moving,
       text: "Other policies or precedence rules apply to quorum queues.",
       source: "rabbit_queue_type:is_policy_applicable/2", demonstration: "policy_choice",
-      test: .queue { subject in
-        behaviour.filter { subject.before[$0] != subject.after[$0] }.map { key in
-          let (old, new) = (subject.before[key]?.description, subject.after[key]?.description)
-          return Match(key: key, lead: "It changes from \(old ?? "unset") to \(new ?? "unset").")
-        }
-      }),
+      test: .queue { differences(from: $0.before, to: $0.after) }),
+    ConcernRule(
+      name: "policy-after-upgrade", severity: .change, scope: .unmoved,
+      text: "The target version applies other policies or precedence rules to this queue.",
+      source: "rabbit_classic_queue:capabilities/0", demonstration: "policy_after_upgrade",
+      test: .queue { differences(from: $0.before, to: $0.unmoved) }),
     ConcernRule(
       name: "expires", severity: .change, scope: .moving,
       text: """
@@ -274,6 +274,13 @@ extension ConcernRule {
       source: "deps/rabbit/Makefile", demonstration: "message_size",
       test: .installation("max-message-size", if: \.entersVersion4)),
   ]
+
+  private static func differences(from old: QueueSettings, to new: QueueSettings) -> [Match] {
+    behaviour.filter { old[$0] != new[$0] }.map { key in
+      let (first, second) = (old[key]?.description ?? "unset", new[key]?.description ?? "unset")
+      return Match(key: key, lead: "It changes from \(first) to \(second).")
+    }
+  }
 
   private static func removal(of argument: QueueSettings.Entry) -> Match {
     Match(

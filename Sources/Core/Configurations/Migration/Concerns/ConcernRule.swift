@@ -9,8 +9,8 @@ package struct ConcernRule: Sendable {
     case classic
     /// The classic queues with a blocker, and those without.
     case staying, moving
-    /// The queues that move, and the quorum queues that exist.
-    case quorum
+    /// The quorum queues that exist, with the queues that move or with those that stay.
+    case quorum, unmoved
     /// What no export shows per queue: clients, and the upgrade.
     case installation
   }
@@ -22,6 +22,10 @@ package struct ConcernRule: Sendable {
     /// The series that an upgrade must pass through.
     var stops: [String] = []
 
+    /// The version on which a move in place creates the quorum queues.
+    var conversion: BrokerRelease {
+      from.isAtLeast(3, 13) || !to.isAtLeast(3, 13) ? from : .assumed
+    }
     var entersVersion4: Bool { !from.isAtLeast(4) && to.isAtLeast(4) }
   }
 
@@ -31,6 +35,8 @@ package struct ConcernRule: Sendable {
     let type: QueueSurvey.QueueType
     let before: QueueSettings
     let after: QueueSettings
+    /// On the target version, if it keeps its type.
+    let unmoved: QueueSettings
     /// The policy from which that of the quorum queue is derived.
     let basePolicy: QueueSettings
     let route: Route
@@ -83,21 +89,42 @@ package struct ConcernRule: Sendable {
         case .staying: isBlocked
         case .moving: isClassic && !isBlocked
         case .quorum: !isBlocked
+        case .unmoved: isBlocked || !isClassic
         case .installation: false
         }
       guard isInScope, case .queue(let test) = rule.test else { continue }
       let taken = Set(found.map(\.key))
       found += test(subject).filter { !taken.contains($0.key) }.map(rule.concern).uniqued()
     }
+    guard subject.type != .quorum, !found.contains(where: { $0.severity == .blocker }) else {
+      return found
+    }
+    for rule in all where rule.severity == .blocker && rule.appliesOnlyInPlace(on: subject.route) {
+      guard case .queue(let test) = rule.test else { continue }
+      found += test(subject).map { rule.concern($0, inPlaceOn: subject.route) }
+    }
     return found
   }
 
   /// The concerns about the upgrade, and with `hasMoves` those about the clients of moved queues.
   static func concerns(about route: Route, hasMoves: Bool) -> [MigrationConcern] {
-    all.filter { $0.applies(to: route.to) && (hasMoves || $0.scope == .installation) }.flatMap {
-      rule -> [MigrationConcern] in
-      if case .installation(let test) = rule.test { test(route).map(rule.concern) } else { [] }
+    all.filter { hasMoves || $0.scope == .installation }.flatMap { rule -> [MigrationConcern] in
+      guard case .installation(let test) = rule.test else { return [] }
+      if rule.applies(to: route.to) { return test(route).map(rule.concern) }
+      return rule.appliesOnlyInPlace(on: route)
+        ? test(route).map { rule.concern($0, inPlaceOn: route) } : []
     }
+  }
+
+  private func appliesOnlyInPlace(on route: Route) -> Bool {
+    route.conversion < route.to && applies(to: route.conversion) && !applies(to: route.to)
+  }
+
+  private func concern(_ match: Match, inPlaceOn route: Route) -> MigrationConcern {
+    MigrationConcern(
+      severity: .note, key: match.key + "-in-place",
+      text: "This applies if you convert queues on \(route.conversion), until the upgrade. " + text,
+      source: source)
   }
 
   private func applies(to target: BrokerRelease) -> Bool {

@@ -64,8 +64,8 @@ struct KeptPolicies {
       for policy in local { add(policy, vhostHasExchangeKeys: hasExchangeKeys) }
     }
     for local in operators.grouped(by: \.vhost) {
-      let priorities = Set(local.map(\.priority))
-      for policy in local { add(ofOperator: policy, among: priorities) }
+      let priorities = yieldingPriorities(of: local)
+      for (index, policy) in local.enumerated() { add(ofOperator: policy, at: priorities?[index]) }
     }
   }
 
@@ -86,17 +86,23 @@ struct KeptPolicies {
   }
 
   /// Returns the policy without secrets and without what the target refuses, and the refused keys.
-  private mutating func clean(_ original: Policy, as kind: String) -> (Policy, [String]) {
-    var policy = original
-    for member in original.definition where member.isSecret {
-      note(kind, original, "Its key \(member.name) is left out, because it may hold a secret.")
+  /// Nil if only secrets differ: under its own name, the rest would replace the running policy.
+  private mutating func clean(_ original: Policy, as kind: String) -> (Policy, [String])? {
+    let refused = original.definition.map(\.name).filter(isRefused)
+    let secrets = original.definition.filter(\.isSecret).map(\.name).joined(separator: ", ")
+    if !secrets.isEmpty {
+      let subject =
+        refused.isEmpty ? "It is left out, because \(secrets)" : "Left out: \(secrets), which"
+      note(kind, original, "\(subject) may hold a secret.")
+      if refused.isEmpty { return nil }
     }
+    var policy = original
     policy.definition.removeAll { $0.isSecret || isRefused($0.name) }
-    return (policy, original.definition.map(\.name).filter(isRefused))
+    return (policy, refused)
   }
 
   private mutating func add(_ original: Policy, vhostHasExchangeKeys: Bool) {
-    var (policy, refused) = clean(original, as: "policy")
+    guard case (var policy, let refused)? = clean(original, as: "policy") else { return }
     if refused.isEmpty { return append(policy) }
     // Before 4.0 this key makes classic queues ignore the policy, so the original stays in force.
     if !policy.has(Self.locator) {
@@ -123,15 +129,42 @@ struct KeptPolicies {
     noteReplacement("policy", of: original, by: replacements, without: refused)
   }
 
-  private mutating func add(ofOperator original: Policy, among priorities: Set<Int64>) {
-    var (policy, refused) = clean(original, as: "operator-policy")
+  /// No key of an operator policy makes 3.x ignore it, so a replacement has to rank below its
+  /// original, and push down what ranks below that. Nil if a policy would then sink to another
+  /// original that it outranks today.
+  private func yieldingPriorities(of policies: [Policy]) -> [Int64]? {
+    let isReplaced = policies.map { $0.definition.contains { isRefused($0.name) } }
+    var priorities = policies.map(\.priority)
+    var (ceiling, nextOriginal) = (Int64.max, Int64.min)
+    let ranks = policies.indices.grouped { policies[$0].priority }.sorted {
+      policies[$0[0]].priority > policies[$1[0]].priority
+    }
+    for rank in ranks {
+      for index in rank {
+        let own = max(priorities[index], .min / 2)
+        priorities[index] = min(ceiling, isReplaced[index] ? own - 1 : own)
+      }
+      ceiling = (rank.map { priorities[$0] }.min() ?? ceiling) - 1
+    }
+    for rank in ranks.reversed() {
+      if rank.contains(where: { !isReplaced[$0] && priorities[$0] <= nextOriginal }) { return nil }
+      if rank.contains(where: { isReplaced[$0] }) { nextOriginal = policies[rank[0]].priority }
+    }
+    return priorities
+  }
+
+  /// Without a `priority`, a policy that needs a replacement is left out.
+  private mutating func add(ofOperator original: Policy, at priority: Int64?) {
+    let kind = "operator-policy"
+    guard case (var policy, let refused)? = clean(original, as: kind) else { return }
+    policy.priority = priority ?? policy.priority
     if !refused.isEmpty {
       (policy.name, policy.applyTo) = (freeName(for: original, "classic"), "classic_queues")
-      // No key of an operator policy makes 3.x ignore it, so it has to yield by priority.
-      if policy.priority > .min, !priorities.contains(policy.priority - 1) { policy.priority -= 1 }
+      if priority == nil { policy.definition = [] }
       noteReplacement(
-        "operator-policy", of: original, by: policy.definition.isEmpty ? [] : [policy.name],
-        without: refused)
+        kind, of: original, by: policy.definition.isEmpty ? [] : [policy.name], without: refused)
+    } else if policy.priority != original.priority {
+      note(kind, original, "Its priority falls to \(policy.priority), to stay below a replacement.")
     }
     if policy.definition.isEmpty { return }
     parameters.append([
@@ -178,13 +211,11 @@ struct KeptPolicies {
 }
 
 extension JSONMember {
-  /// Whether a policy key or queue argument must not be copied. The name of an upstream is no
-  /// secret, and reaches nothing without the upstream's parameter.
+  /// Whether a policy key or queue argument must not be copied.
   var isSecret: Bool {
     guard let setting = try? QueueSettings.Value(JSONReader(value, path: "")) else {
       return SensitiveSetting.reason(key: name, value: value.text()) != nil
     }
-    let isName = name.hasBytePrefix("federation-") && !setting.description.contains("://")
-    return !isName && SensitiveSetting.isSensitive(key: name, value: setting.description)
+    return SensitiveSetting.isSecret(key: name, value: setting.description)
   }
 }

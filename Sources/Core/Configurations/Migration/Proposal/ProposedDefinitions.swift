@@ -29,7 +29,8 @@ struct ProposedDefinitions: Sendable {
       ("exchanges", exchanges.map(\.exchange)),
       ("bindings", bindings),
     ]
-    sections.insert(("vhosts", vhosts(withMoves: Set(moving.map(\.vhost)))), at: 0)
+    let vhosts = self.vhosts(withMoves: Set(moving.map(\.vhost)))
+    sections.insert(("vhosts", vhosts), at: 0)
   }
 
   func entries(_ section: String) -> [DefinitionsFile.Item] {
@@ -137,7 +138,9 @@ struct ProposedDefinitions: Sendable {
     between queueNames: Set<RouteGraph.Name>, and exchangeNames: Set<RouteGraph.Name>
   ) -> [JSONValue] {
     func exists(_ exchange: RouteGraph.Name) -> Bool {
-      exchangeNames.contains(exchange) || exchange.name.hasBytePrefix("amq.")
+      exchangeNames.contains(exchange) || RouteGraph.builtInExchanges.contains(exchange.name)
+        || RouteGraph.optionalExchanges[exchange.name] != nil
+        || exchange.name == "amq.rabbitmq.trace"
     }
     let exported = Set(file.entries("queues").map(\.id))
     var (kept, dangling) = ([JSONValue](), [DefinitionsFile.Item]())
@@ -167,24 +170,36 @@ struct ProposedDefinitions: Sendable {
     return kept
   }
 
-  /// An import overwrites the metadata of a virtual host, so that is kept. On 3.13, relaxed
+  /// An import overwrites the metadata of a virtual host, so that is kept. On 3.x, relaxed
   /// redeclaration works only in a virtual host with a default queue type.
-  private func vhosts(withMoves: Set<String>) -> [JSONValue] {
+  private mutating func vhosts(withMoves: Set<String>) -> [JSONValue] {
     let listed = Dictionary(grouping: file.entries("vhosts"), by: \.id.name)
     let used = sections.flatMap(\.entries).compactMap { entry -> String? in
       if case .string(let name)? = entry["vhost"] { name } else { nil }
     }
-    return (file.entries("vhosts").map(\.id.name) + used).uniqued().map { name in
+    let fallback = inventory.release.isAtLeast(4) ? nil : inventory.defaultQueueType ?? "classic"
+    var changed: [String] = []
+    let entries = (file.entries("vhosts").map(\.id.name) + used).uniqued().map {
+      name -> JSONValue in
       let vhost = listed[name]?.first
       var metadata = ["description", "tags"].compactMap { key in
         (vhost?[key] ?? vhost?["metadata"]?[key]).map { JSONMember(key, $0.value) }
       }
       let given = vhost?.defaultQueueType.flatMap { $0 == "undefined" ? nil : $0 }
-      if let type = given ?? (withMoves.contains(name) ? "classic" : nil) {
+      if let type = given ?? (withMoves.contains(name) ? fallback : nil) {
         metadata.append(JSONMember("default_queue_type", .string(type)))
+        if given == nil { changed.append(name) }
       }
       return ["name": .string(name), "metadata": .object(metadata)]
     }
+    if let fallback, !changed.isEmpty {
+      differences.append(
+        InstallationItem(
+          kind: "virtual-hosts", name: changed.joined(separator: ", "), vhost: nil,
+          text: "The default queue type becomes \(fallback). That overrides default_queue_type in "
+            + "rabbitmq.conf, so pass that file if you set it."))
+    }
+    return entries
   }
 }
 

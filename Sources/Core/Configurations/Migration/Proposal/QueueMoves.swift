@@ -85,7 +85,9 @@ struct QueueMoves {
   private static func definition(from original: QueueSettings) -> QueueSettings {
     var definition = QueueMigration.forQuorum(original, in: .policy)
     for entry in original.entries
-    where entry.isFederation && !entry.value.description.contains("://") {
+    where entry.isFederation
+      && !SensitiveSetting.isSecret(key: entry.key, value: entry.value.description)
+    {
       definition[entry.key] = entry.value
     }
     let locator = original["queue-leader-locator"] ?? original["queue-master-locator"]
