@@ -89,11 +89,15 @@ def consume_until_empty(node):
 
 
 def load(node, proposal):
-    node.api("definitions", "POST", proposal)
+    file = node.directory / "quorum-definitions.json"
+    file.write_text(json.dumps(proposal))
+    node.ctl("import_definitions", str(file))
 
 
 def check_moved(node):
     assert column(node, "type") == dict.fromkeys(MOVING, "quorum") | {"urgent": "classic"}
+    bindings = json.loads(node.ctl("list_bindings", "--formatter", "json"))
+    assert sum(row["source_name"] != "" for row in bindings) == 4, bindings
     start_shovel(node)
     publish(node)
     assert len(consume_until_empty(node)) == 2 * COUNT

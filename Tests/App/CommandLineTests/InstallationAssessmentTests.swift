@@ -68,20 +68,25 @@ import Testing
       "\(result.errors)\(result.output)")
   }
 
-  /// No run fits the budget. A headers exchange refuses this `x-match`.
-  @Test func aFailedImportIsReported() async throws {
+  /// No run fits the budget. A headers exchange refuses this `x-match`, and the policy is left out
+  /// for its password, so that its alternate exchange is missing.
+  @Test(arguments: [("headers", "0 of 1 bindings"), ("fanout", #"no queue instead of a \"é\""#)])
+  func theTrialImportFindsWhatDiffers(exchange: String, detail: String) async throws {
     try scratch.write(
       "d.json",
       """
       {"queues": [{"name": "a \\"é\\"", "vhost": "v"}],
-       "policies": [{"name": "p", "vhost": "v", "pattern": "", "definition": {"ha-mode": "all"}}],
-       "bindings": [{"source": "amq.headers", "vhost": "v", "destination": "a \\"é\\"",
+       "exchanges": [{"name": "e", "vhost": "v", "type": "direct"}],
+       "policies": [{"name": "p", "vhost": "v", "pattern": "^e$", "apply-to": "exchanges",
+         "definition": {"alternate-exchange": "amq.fanout", "password": "Quince"}}],
+       "bindings": [{"source": "amq.\(exchange)", "vhost": "v", "destination": "a \\"é\\"",
          "destination_type": "queue", "routing_key": "", "arguments": {"x-match": "some"}}]}
       """)
     try await stoat("assess --definitions d.json --scenario none --load 1h", exit: 2)
     let record = try JSONValue(
       parsing: SmallFile.read(scratch.file(directory() + "/assessment.json")))
-    #expect(record["migration"]?["proposal"]?["outcome"] == "failed")
+    let trial = record["migration"]?["proposal"]
+    #expect(trial?["outcome"] == "failed" && trial?["details"]?.text().contains(detail) == true)
   }
 
   @Test func aChangedPageOrARemovedRunFailsEvenWithANewManifest() async throws {

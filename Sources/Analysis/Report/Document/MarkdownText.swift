@@ -5,15 +5,18 @@ import Judging
 enum MarkdownText {
   /// Text that is shown as it is, in a paragraph or a table.
   static func plain(_ text: String) -> String {
-    Readable.printable(text).split(separator: " ", omittingEmptySubsequences: false).enumerated()
-      .map { index, word in
-        // Only at the start of a line would these begin a list, but a span does not know its place.
-        let marker = word.drop(while: \.isNumber)
-        let isMarker =
-          marker.count == word.count ? ["-", "+"].contains(word) : [".", ")"].contains(marker)
-        guard index == 0, isMarker, text.utf8.count > word.utf8.count else { return escaped(word) }
-        return word.dropLast() + "\\" + word.suffix(1)
-      }.joined(separator: " ")
+    let words = Readable.printable(text).split(separator: " ", omittingEmptySubsequences: false)
+    var shown = words.map(escaped)
+    // The text may stand at the start of a line.
+    if words.count > 1, beginsList(words[0]) {
+      shown[0] = words[0].dropLast() + "\\" + words[0].suffix(1)
+    }
+    return shown.joined(separator: " ")
+  }
+
+  private static func beginsList(_ word: Substring) -> Bool {
+    let rest = word.drop(while: \.isNumber)
+    return rest == word ? ["-", "+"].contains(word) : [".", ")"].contains(rest)
   }
 
   private static func escaped(_ word: Substring) -> String {

@@ -47,6 +47,7 @@ extension RabbitMQSystem {
     return problems
   }
 
+  /// Older versions skip an invalid binding on both sides, so the bindings are counted too.
   private func routeDifferences(afterImporting sample: ProposalSample) async throws(SystemFailure)
     -> [String]
   {
@@ -62,7 +63,13 @@ extension RabbitMQSystem {
       Import = fun(D) ->
         catch rabbit_definitions:import_raw(iolist_to_binary(rabbit_json:encode(D))) end,
       Names = fun([]) -> "no queue"; (Queues) -> lists:join(", ", Queues) end,
-      iolist_to_binary(case {Import(Proposed), Import(Original)} of
+      Results = {Import(Proposed), Import(Original)},
+      Wanted = length(lists:usort(maps:get(<<"bindings">>, Proposed))),
+      Bound = length([S || V <- Vhosts,
+        {binding, {_, _, _, S}, _, _, _} <- rabbit_binding:list(V), S =/= <<>>]),
+      iolist_to_binary(case Results of
+        {ok, ok} when Bound =/= Wanted ->
+          Line(["the node has ", Term(Bound), " of ", Term(Wanted), " bindings"]);
         {ok, ok} -> lists:sublist([Line(["in ", V, ", a message to ", Name, " with the key '", Key,
             "' reaches ", Names(New), " instead of ", Names(Old)])
           || #{<<"vhost">> := V, <<"exchange">> := Name, <<"key">> := Key} = Probe <- Probes,
