@@ -90,15 +90,15 @@ def repeating(action):
 
 
 def supervised(node):
-    """Starts the node again when the start command asks for it."""
+    """Starts the node again when the start command asks for it, once its shutdown has ended."""
+    request = node.directory / "start"
+    request.unlink(missing_ok=True)
 
     def start_on_request():
         time.sleep(0.1)
-        request = node.directory / "start"
         if node.processes[-1].poll() is not None and request.exists():
+            request.unlink()
             node.spawn(node.scripts / "rabbitmq-server")
-        if node.processes[-1].poll() is None:
-            request.unlink(missing_ok=True)
 
     return repeating(start_on_request)
 
