@@ -209,10 +209,6 @@ package struct ClusterRepair {
   /// none was.
   private mutating func killHungNodes() async -> Bool {
     guard mayRestart, (try? await checkName()) != nil else { return false }
-    // After a start without effect, a kill that has never been seen to work may go astray too.
-    if commands.interlock.forbids(.start), !commands.interlock.hasSeenEffect(of: .kill) {
-      return false
-    }
     var hasKilled = false
     for node in access.ids where journal.stage(of: .start, access[node].entry.name) != nil {
       if await access.reaction(of: node) != .answers, await attempt(.kill, on: node) {

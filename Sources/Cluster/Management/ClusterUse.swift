@@ -45,7 +45,8 @@ struct ClusterUse {
       count = try await look()
       opened = max(0, count - before)
       let isQuiet = connections.isEmpty && opened == 0
-      if isQuiet == (period == 0) { return }
+      if period == 0, isQuiet { return }
+      if period > 0, !isQuiet { return }
     }
   }
 

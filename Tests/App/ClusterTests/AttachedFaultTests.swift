@@ -118,15 +118,19 @@ import YAMLDocuments
     #expect(LocalHost().directoryEntries(scratch.path).isEmpty)
   }
 
-  @Test func aCommandWithoutEffectEndsAllFaultsButNotTheRepair() async throws {
+  @Test func aCommandWithoutEffectLeavesARepairOnlyTheProvenCommands() async throws {
     let run = try await commands("  kill: true\n  stop: true\n  start: true")
+    run.interlock.noteEffect(of: .kill)
     run.reportWrongTarget("it had no effect", of: .kill)
     let repair = NodeCommands(
       run.access, journal: run.journal, interlock: run.interlock, isRepair: true)
-    for (commands, action) in [(run, FaultsFile.Action.kill), (run, .stop), (repair, .kill)] {
+    for (commands, action) in [
+      (run, FaultsFile.Action.kill), (run, .stop), (repair, .kill), (repair, .stop),
+    ] {
       await #expect(throws: SystemFailure.self) { try await commands.run(action, on: NodeID(1)) }
     }
     try await run.run(.start, on: NodeID(1))
+    run.interlock.noteEffect(of: .stop)
     try await repair.run(.stop, on: NodeID(1))
   }
 

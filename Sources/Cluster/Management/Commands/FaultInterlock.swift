@@ -12,7 +12,6 @@ package final class FaultInterlock: Sendable {
 
   private struct State {
     var trip: Trip?
-    var ineffective: Set<FaultsFile.Action> = []
     var effective: Set<FaultsFile.Action> = []
   }
 
@@ -24,11 +23,11 @@ package final class FaultInterlock: Sendable {
   /// The first cause; nil while faults may be injected.
   package var trip: Trip? { state.withLock { $0.trip } }
 
-  /// `action` is the command without effect. Unless it is an undo, not even a repair repeats it.
+  /// `action` is the command without effect, whatever it seemed to do earlier.
   func set(_ trip: Trip, by action: FaultsFile.Action? = nil) {
     state.withLock { state in
       state.trip = state.trip ?? trip
-      if let action { state.ineffective.insert(action) }
+      if let action { state.effective.remove(action) }
     }
   }
 
@@ -38,10 +37,6 @@ package final class FaultInterlock: Sendable {
 
   func hasSeenEffect(of action: FaultsFile.Action) -> Bool {
     state.withLock { $0.effective.contains(action) }
-  }
-
-  func forbids(_ action: FaultsFile.Action) -> Bool {
-    state.withLock { $0.ineffective.contains(action) }
   }
 }
 

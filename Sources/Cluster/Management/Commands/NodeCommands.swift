@@ -22,7 +22,7 @@ final class NodeCommands: Sendable {
   let access: ClusterAccess
   let journal: ClusterJournal
   let interlock: FaultInterlock
-  /// A repair may still stop nodes after the interlock has tripped.
+  /// After the interlock has tripped, a repair may still use the commands that were seen to work.
   private let isRepair: Bool
   private let isClosed = Lock(false)
 
@@ -47,7 +47,9 @@ final class NodeCommands: Sendable {
 
   /// Throws if no fault may be injected any more.
   func checkInterlock(for action: FaultsFile.Action) throws(SystemFailure) {
-    guard let trip = interlock.trip, !isRepair || interlock.forbids(action) else { return }
+    guard let trip = interlock.trip, !isRepair || !interlock.hasSeenEffect(of: action) else {
+      return
+    }
     throw SystemFailure(.failed, trip.description)
   }
 

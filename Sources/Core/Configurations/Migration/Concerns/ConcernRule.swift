@@ -66,7 +66,7 @@ package struct ConcernRule: Sendable {
   package let demonstration: String?
   let test: Test
 
-  /// Such as `4.0 and later`.
+  /// Such as `from 4.0, before 4.3`.
   package var versions: String {
     let (first, end) = (since.map(String.init), before?.map(String.init))
     let bounds = [
