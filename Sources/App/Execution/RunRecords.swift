@@ -47,7 +47,7 @@ struct RunRecords: Sendable {
         JSONMember("at_ns", .integer(timed.at.nanoseconds)),
         JSONMember("fault", .integer(Int64(fault.fault.rawValue))),
         JSONMember("name", .string(fault.name)),
-        JSONMember("stage", .string("\(fault.stage)")),
+        JSONMember("stage", .string(fault.stage.name)),
         JSONMember("nodes", .array(fault.nodes.map { .string($0.description) })),
         JSONMember("detail", .string(fault.detail)),
       ]

@@ -5,14 +5,6 @@ package protocol NamedCase: CaseIterable {
   var name: String { get }
 }
 
-extension NamedCase {
-  /// The names of the cases in their order, such as `node-up` for `nodeUp`. Reflection is slow, so
-  /// a type stores them; its raw values count from 0 and serve as indices.
-  static var kebabCaseNames: [String] {
-    allCases.map { "\($0)".map { $0.isUppercase ? "-" + $0.lowercased() : String($0) }.joined() }
-  }
-}
-
 extension QueueKind: NamedCase {
   /// The word in files and reports.
   package var name: String { rawValue }
@@ -46,32 +38,99 @@ extension SettlementKind: NamedCase {
 }
 
 extension FaultStage: NamedCase {
-  private static let names = kebabCaseNames
-
   /// The word in files and reports.
-  package var name: String { Self.names[Int(rawValue)] }
+  package var name: String {
+    switch self {
+    case .began: "began"
+    case .proved: "proved"
+    case .unproved: "unproved"
+    case .failed: "failed"
+    case .skipped: "skipped"
+    case .superseded: "superseded"
+    }
+  }
 }
 
 extension BrokerEventKind: NamedCase {
-  private static let names = kebabCaseNames
-
   /// The word in files and reports.
-  package var name: String { Self.names[Int(rawValue)] }
+  package var name: String {
+    switch self {
+    case .leader: "leader"
+    case .drained: "drained"
+    case .undrained: "undrained"
+    case .nodeUp: "node-up"
+    case .nodeDown: "node-down"
+    case .bootRetried: "boot-retried"
+    case .healed: "healed"
+    case .partitioned: "partitioned"
+    case .unsynchronised: "unsynchronised"
+    case .synchronised: "synchronised"
+    case .logged: "logged"
+    case .nodeState: "node-state"
+    case .emptied: "emptied"
+    case .replicas: "replicas"
+    case .queueOperation: "queue-operation"
+    case .electionStarted: "election-started"
+    case .electionWon: "election-won"
+    case .snapshotTaken: "snapshot-taken"
+    case .snapshotInstalled: "snapshot-installed"
+    case .booting: "booting"
+    }
+  }
 }
 
 extension Phase: NamedCase {
-  private static let names = kebabCaseNames
-
   /// The word in files and reports.
-  package var name: String { Self.names[Int(rawValue)] }
+  package var name: String {
+    switch self {
+    case .setup: "setup"
+    case .load: "load"
+    case .recovery: "recovery"
+    case .drain: "drain"
+    case .done: "done"
+    }
+  }
 }
 
 extension FaultFigure.Name: NamedCase {
-  private static let names = kebabCaseNames
-
   /// The word in files.
   package var name: String {
-    Self.names[Int(rawValue)] + (self == .leastDelay || self == .greatestDelay ? "-ns" : "")
+    switch self {
+    case .ways: "ways"
+    case .stalled: "stalled"
+    case .stalledBefore: "stalled-before"
+    case .connections: "connections"
+    case .heldBytes: "held-bytes"
+    case .passedBytes: "passed-bytes"
+    case .shaped: "shaped"
+    case .shapedBefore: "shaped-before"
+    case .delayedPieces: "delayed-pieces"
+    case .leastDelay: "least-delay-ns"
+    case .stalls: "stalls"
+    case .highestRate: "highest-rate"
+    case .resetConnections: "reset-connections"
+    case .portOpen: "port-open"
+    case .silent: "silent"
+    case .suspended: "suspended"
+    case .suspendedBefore: "suspended-before"
+    case .policies: "policies"
+    case .changedPolicies: "changed-policies"
+    case .lacking: "lacking"
+    case .lackingBefore: "lacking-before"
+    case .leader: "leader"
+    case .leaderBefore: "leader-before"
+    case .silentWays: "silent-ways"
+    case .unstalledWays: "unstalled-ways"
+    case .greatestDelay: "greatest-delay-ns"
+    case .waitedPieces: "waited-pieces"
+    case .vanished: "vanished"
+    case .queues: "queues"
+    case .changedQueues: "changed-queues"
+    case .before: "before"
+    case .after: "after"
+    case .expected: "expected"
+    case .affected: "affected"
+    }
   }
 }
 

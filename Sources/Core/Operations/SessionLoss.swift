@@ -40,5 +40,14 @@ public enum ProtocolBreach: UInt8, Hashable, Sendable, CaseIterable {
 
 extension ProtocolBreach: NamedCase {
   /// The word in files.
-  package var name: String { "\(self)" }
+  package var name: String {
+    switch self {
+    case .frame: "frame"
+    case .fields: "fields"
+    case .content: "content"
+    case .method: "method"
+    case .channel: "channel"
+    case .consumer: "consumer"
+    }
+  }
 }

@@ -68,9 +68,9 @@ struct MergedTimeline {
     case .fault(let fault):
       let nodes = fault.nodes.map { " \($0)" }.joined()
       let detail = fault.detail.isEmpty ? "" : ": \(fault.displayDetail)"
-      return ("FAULT", "step \(fault.fault) \(fault.name)\(nodes) \(fault.stage)\(detail)")
+      return ("FAULT", "step \(fault.fault) \(fault.name)\(nodes) \(fault.stage.name)\(detail)")
     case .broker(let observed): return describe(observed)
-    case .phase(let phase): return ("PHASE", "\(phase)")
+    case .phase(let phase): return ("PHASE", phase.name)
     case .written, .answered, .watched: return nil
     }
   }

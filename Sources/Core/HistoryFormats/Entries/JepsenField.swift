@@ -3,7 +3,20 @@ enum JepsenField: UInt8 {
   case index, time, process, type, function, value, redelivered, error, key, isFinal
 
   /// The key without a colon or quotes.
-  var name: String { self == .function ? "f" : self == .isFinal ? "final?" : "\(self)" }
+  var name: String {
+    switch self {
+    case .index: "index"
+    case .time: "time"
+    case .process: "process"
+    case .type: "type"
+    case .function: "f"
+    case .value: "value"
+    case .redelivered: "redelivered"
+    case .error: "error"
+    case .key: "key"
+    case .isFinal: "final?"
+    }
+  }
 }
 
 /// The fields that an operation has had so far.

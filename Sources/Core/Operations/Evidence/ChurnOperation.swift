@@ -69,17 +69,31 @@ extension ChurnOperation: CustomStringConvertible {
 }
 
 extension ChurnOperation.Function: NamedCase {
-  private static let names = kebabCaseNames
-
   /// The word in files.
-  package var name: String { Self.names[Int(rawValue)] }
+  package var name: String {
+    switch self {
+    case .declare: "declare"
+    case .declareTransient: "declare-transient"
+    case .publish: "publish"
+    case .delete: "delete"
+    case .probe: "probe"
+    case .get: "get"
+    }
+  }
 }
 
 extension ChurnOperation.Stage: NamedCase {
-  private static let names = kebabCaseNames
-
   /// The word in files.
-  package var name: String { Self.names[Int(rawValue)] }
+  package var name: String {
+    switch self {
+    case .invoke: "invoke"
+    case .ok: "ok"
+    case .fail: "fail"
+    case .info: "info"
+    case .returned: "returned"
+    case .empty: "empty"
+    }
+  }
 }
 
 extension QueueDescription {

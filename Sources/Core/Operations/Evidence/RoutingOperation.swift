@@ -15,9 +15,19 @@ package struct RoutingOperation: Hashable, Sendable {
     /// The subscription or its channel has ended.
     case close
 
-    private static let names = kebabCaseNames
-
-    package var name: String { Self.names[Int(rawValue)] }
+    /// The word in files.
+    package var name: String {
+      switch self {
+      case .declare: "declare"
+      case .subscribe: "subscribe"
+      case .bind: "bind"
+      case .unbind: "unbind"
+      case .publish: "publish"
+      case .fence: "fence"
+      case .receive: "receive"
+      case .close: "close"
+      }
+    }
   }
 
   /// The version of `RoutingTable`, to which `subject` refers.

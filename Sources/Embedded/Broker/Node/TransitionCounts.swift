@@ -1,7 +1,7 @@
 import Raft
 
-/// Something rare that happens inside a node. The simulator reports each case as the situation
-/// with its name in kebab case.
+/// Something rare that happens inside a node. The simulator reports each case as a situation,
+/// which `SituationName.init(_:)` names.
 package enum Transition: Int, CaseIterable, Sendable {
   // Raft.
   case election, electionWon, voteRefused, leaderStepDown, leadershipTransfer
