@@ -218,9 +218,12 @@ extension Ledger {
     guard !arrival.receipt.redelivered, state.session != .max, !state.flags.contains(.unordered)
     else { return }
     let key = OrderKey(publisher: state.session, queue: state.queue)
-    let last = sessions[arrival.session].lastFirst[key]
-    if last != nil { queues[arrival.queue].exercise.orderedPairs += 1 }
-    guard let last, last.operation > state.operation else {
+    guard let last = sessions[arrival.session].lastFirst[key] else {
+      sessions[arrival.session].lastFirst[key] = (state.operation, arrival.receipt.tag)
+      return
+    }
+    queues[arrival.queue].exercise.orderedPairs += 1
+    guard last.operation > state.operation else {
       sessions[arrival.session].lastFirst[key] = (state.operation, arrival.receipt.tag)
       return
     }

@@ -254,11 +254,18 @@ package struct Ledger: AccountingChecker {
       throw CheckerFailure("a drained or undrained event at \(at.text) names no queue")
     }
     let place = try index.place(of: queue)
-    let isDrained = event.kind == .drained
-    guard isDrained || event.emptiness?.saysVanished(of: index.header.nodes) == true else { return }
-    // A proof of emptiness comes before all else of its instant.
+    if event.kind == .drained {
+      precede(at, of: place)
+      queues[place].prove(at: at)
+    } else if event.emptiness?.saysVanished(of: index.header.nodes) == true {
+      precede(at, of: place)
+      queues[place].vanish(at: at)
+    }
+  }
+
+  /// A proof of emptiness comes before all else of its instant.
+  private mutating func precede(_ at: Instant, of place: Int) {
     touched.letProofPrecede(at: at, of: place, number: queues[place].proofs.count, &messages)
-    queues[place].prove(at: at, isSettling: isDrained)
   }
 }
 

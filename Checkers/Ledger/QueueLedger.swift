@@ -80,11 +80,18 @@ struct QueueLedger: Sendable {
   var epoch: UInt8 { UInt8(proofs.count) }
 
   /// Notes a proof; of too many only the first count.
-  mutating func prove(at: Instant, isSettling: Bool) {
+  mutating func prove(at: Instant) {
     if proofs.count < Self.maximumProofs {
-      proofs.append(Proof(at: at.nanoseconds, isSettling: isSettling))
+      proofs.append(Proof(at: at.nanoseconds, isSettling: true))
     }
-    if isSettling { exercise.noteProof() }
+    exercise.noteProof()
+  }
+
+  /// Notes that all nodes were there and none knew the queue: what was in it is gone.
+  mutating func vanish(at: Instant) {
+    if proofs.count < Self.maximumProofs {
+      proofs.append(Proof(at: at.nanoseconds, isSettling: false))
+    }
   }
 
   /// Notes that something that came later was in the queue all the time between two instants.

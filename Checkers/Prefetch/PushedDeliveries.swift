@@ -44,7 +44,11 @@ struct PushedDeliveries: Sendable {
       consumers.append(LimitedConsumer(queue: queue, limit: limit, operation: operation))
       return
     }
-    consumers[place].limit = consumers[place].limit.flatMap { known in limit.map { known + $0 } }
+    if let known = consumers[place].limit, let limit {
+      consumers[place].limit = known + limit
+    } else {
+      consumers[place].limit = nil
+    }
     consumers[place].operation = operation
   }
 

@@ -48,7 +48,15 @@ struct QueueDeliveries: Sendable {
 
   /// A get, take or drain may have brought something that nobody saw.
   mutating func doubt(_ action: Action, since: Int64) {
-    hidden.append(Hidden(since: since, most: action == .drain ? .max : 1, session: -1))
-    if action != .get { takesInDoubt += 1 }
+    switch action {
+    case .get: hidden.append(Hidden(since: since, most: 1, session: -1))
+    case .take:
+      hidden.append(Hidden(since: since, most: 1, session: -1))
+      takesInDoubt += 1
+    case .drain:
+      hidden.append(Hidden(since: since, most: .max, session: -1))
+      takesInDoubt += 1
+    case .publish, .consume, .cancel: break
+    }
   }
 }

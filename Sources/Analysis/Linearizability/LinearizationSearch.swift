@@ -231,10 +231,13 @@ package struct LinearizationSearch<M: Model>: Sendable {
   /// Lets an operation take effect if that leads to somewhere new.
   private mutating func apply(_ place: Int, _ next: M.State, isCrashed: Bool) -> Bool {
     charge += model.footprint(of: next) >> 10
-    let isDead = deadStates?.contains(next) == true
-    if isDead, let deadState { return apply(place, leadingTo: deadState, isCrashed: isCrashed) }
+    guard deadStates?.contains(next) == true else {
+      let number = states.number(of: next)
+      return apply(place, leadingTo: number, isCrashed: isCrashed)
+    }
+    if let deadState { return apply(place, leadingTo: deadState, isCrashed: isCrashed) }
     let number = states.number(of: next)
-    if isDead { deadState = number }
+    deadState = number
     return apply(place, leadingTo: number, isCrashed: isCrashed)
   }
 

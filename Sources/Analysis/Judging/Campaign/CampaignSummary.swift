@@ -79,13 +79,14 @@ package struct CampaignSummary {
       var variant: String
       var system: [RunConfiguration.Setting]
     }
-    let groups = zip(results, columns).grouped { Key(variant: $1.variant, system: $1.system) }
+    let runs = zip(results, columns).map { (result: $0.0, column: $0.1) }
+    let groups = runs.grouped { Key(variant: $0.column.variant, system: $0.column.system) }
     return groups.map { group -> Cohort in
-      let columns = group.map(\.1).uniqued()
+      let columns = group.map(\.column).uniqued()
       let names = Readable.list(columns.map { $0.schedule ?? GuaranteeMatrix.noFault })
       let title = columns[0].variant.isEmpty ? names : "\(names) (\(columns[0].variant))"
       return Cohort(
-        title: groups.count == 1 ? "" : title, results: group.map(\.0),
+        title: groups.count == 1 ? "" : title, results: group.map(\.result),
         faults: columns.filter { $0.schedule != nil }.map(\.label))
     }
   }

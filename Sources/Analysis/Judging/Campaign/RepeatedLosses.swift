@@ -36,8 +36,10 @@ extension CampaignSummary {
   /// What was lost by plans that ran more than once, by plan and kind; nothing where no run of a
   /// plan lost anything.
   package var repeatedLosses: [RepeatedLosses] {
-    zip(results, labels).grouped { RunSeed($0.0) }.flatMap { group in
-      kinds.compactMap { repeats($0, in: group.map(\.0), label: group[0].1) }
+    let runs = zip(results, labels).map { (result: $0.0, label: $0.1) }
+    let groups = runs.grouped { RunSeed($0.result) }
+    return groups.flatMap { group in
+      kinds.compactMap { repeats($0, in: group.map(\.result), label: group[0].label) }
     }
   }
 

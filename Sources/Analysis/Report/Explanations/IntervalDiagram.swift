@@ -104,7 +104,9 @@ package struct IntervalDiagram: Hashable, Sendable {
       row.weight >= .key ? row.weight.rawValue + 1 : row.kind == .fault ? 2 : row.weight.rawValue
     }
     let order = rows.indices.sorted { (first: Int, second: Int) -> Bool in
-      (ranks[second], rows[second].from, first) < (ranks[first], rows[first].from, second)
+      if ranks[first] != ranks[second] { return ranks[first] > ranks[second] }
+      if rows[first].from != rows[second].from { return rows[first].from > rows[second].from }
+      return first < second
     }
     let kept = Set(order.prefix(count))
     var diagram = self
@@ -136,8 +138,8 @@ package struct IntervalDiagram: Hashable, Sendable {
   /// What the signs mean of those that occur.
   var legend: [(sign: Sign, words: String)] {
     let rows = lanes.flatMap(\.rows)
-    return Sign.allCases.filter { rows.contains(where: $0.meaning.isUsed) }
-      .map { ($0, $0.meaning.words) }
+    return Sign.allCases.filter { sign in rows.contains { sign.isUsed(by: $0) } }
+      .map { ($0, $0.words) }
   }
 
   /// A sign of which the legend says what it means.
@@ -145,22 +147,41 @@ package struct IntervalDiagram: Hashable, Sendable {
     case wrong, key, operation, doubt, hold, acked, returned, discarded, lost, open, later, fault
     case proof, moment
 
-    fileprivate var meaning: (words: String, isUsed: (Row) -> Bool) {
+    var words: String {
       switch self {
-      case .wrong: ("the violation", { $0.weight == .wrong })
-      case .key: ("conflicts with it", { $0.weight == .key })
-      case .operation: ("operation, from invocation to return", { $0.kind == .operation })
-      case .doubt: ("indeterminate: may take effect later or never", { $0.kind == .doubt })
-      case .hold: ("unacked since delivery", { $0.kind == .hold })
-      case .acked: ("acknowledged", { $0.end == .acked })
-      case .returned: ("requeued", { $0.end == .returned })
-      case .discarded: ("rejected", { $0.end == .discarded })
-      case .lost: ("session lost", { $0.end == .lost })
-      case .open: ("no end in the history", { $0.end == .open && $0.kind != .doubt })
-      case .later: ("returns after the last step", { $0.end == .later })
-      case .fault: ("fault", { $0.kind == .fault })
-      case .proof: ("queue confirmed empty", { $0.kind == .proof })
-      case .moment: ("observed event", { $0.kind == .moment })
+      case .wrong: "the violation"
+      case .key: "conflicts with it"
+      case .operation: "operation, from invocation to return"
+      case .doubt: "indeterminate: may take effect later or never"
+      case .hold: "unacked since delivery"
+      case .acked: "acknowledged"
+      case .returned: "requeued"
+      case .discarded: "rejected"
+      case .lost: "session lost"
+      case .open: "no end in the history"
+      case .later: "returns after the last step"
+      case .fault: "fault"
+      case .proof: "queue confirmed empty"
+      case .moment: "observed event"
+      }
+    }
+
+    fileprivate func isUsed(by row: Row) -> Bool {
+      switch self {
+      case .wrong: row.weight == .wrong
+      case .key: row.weight == .key
+      case .operation: row.kind == .operation
+      case .doubt: row.kind == .doubt
+      case .hold: row.kind == .hold
+      case .acked: row.end == .acked
+      case .returned: row.end == .returned
+      case .discarded: row.end == .discarded
+      case .lost: row.end == .lost
+      case .open: row.end == .open && row.kind != .doubt
+      case .later: row.end == .later
+      case .fault: row.kind == .fault
+      case .proof: row.kind == .proof
+      case .moment: row.kind == .moment
       }
     }
   }

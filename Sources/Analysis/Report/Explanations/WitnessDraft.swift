@@ -84,6 +84,7 @@ struct WitnessDraft {
   // MARK: - Operations
 
   private mutating func invoke(_ invocation: Invocation, _ at: Instant) {
+    if isAboutPublishes, Self.message(of: invocation) == nil { return }
     let label: String
     switch invocation.action {
     case .publish(let message):
@@ -92,7 +93,6 @@ struct WitnessDraft {
       label =
         "publish \(names.name(of: message))"
         + (invocation.queue == minimal.queue ? "" : " to \(queueName(invocation.queue))")
-    case _ where isAboutPublishes: return
     case .get: label = "get\(origin(invocation.queue))"
     case .take:
       let part = isPartOfDrain(invocation) ? " of the drain" : ""
@@ -136,6 +136,10 @@ struct WitnessDraft {
       return names.name(of: client, with: sessions)
     }
     return names.name(of: client, doing: operation)
+  }
+
+  private static func message(of invocation: Invocation) -> MessageID? {
+    if case .publish(let message) = invocation.action { message } else { nil }
   }
 
   private mutating func complete(_ operation: OperationID, _ outcome: Outcome, _ at: Instant) {
@@ -298,8 +302,11 @@ struct WitnessDraft {
           result: "not verified", kind: .fault, weight: .context, from: at, end: .open))
       return
     }
-    let row = faults[fault.fault] ?? draft.rows.count
-    if row == draft.rows.count {
+    let row: Int
+    if let known = faults[fault.fault] {
+      row = known
+    } else {
+      row = draft.rows.count
       draft.rows.append(
         DiagramDraft.Row(
           lane: .faults, label: fault.name, kind: .fault, weight: .context, from: at))

@@ -9,13 +9,12 @@ extension StoryTeller {
   func sentences(
     _ events: [LifeEvent], queue: QueueResult, from: Instant, to: Instant
   ) -> [String] {
-    let publish = publish(events)
-    return
-      (publish + [faults(from: from, to: to), leaders(queue.description.id, from: from, to: to)]
-      + (events.isEmpty ? [] : [deliveries(events)]) + [
-        proof(queue.description.id, from: from, to: to)
-      ])
-      .filter { !$0.isEmpty }
+    var sentences = publish(events)
+    sentences.append(faults(from: from, to: to))
+    sentences.append(leaders(queue.description.id, from: from, to: to))
+    if !events.isEmpty { sentences.append(deliveries(events)) }
+    sentences.append(proof(queue.description.id, from: from, to: to))
+    return sentences.filter { !$0.isEmpty }
   }
 
   private func publish(_ events: [LifeEvent]) -> [String] {
