@@ -109,10 +109,12 @@ extension Undo {
   }
 
   private func line(_ undo: String, _ rest: KeyValuePairs<String, JSONValue>) -> JSONValue {
-    let head: KeyValuePairs<String, JSONValue> = [
-      "version": 1, "undo": .string(undo), "host": .string(host),
+    var members = [
+      JSONMember("version", 1), JSONMember("undo", .string(undo)),
+      JSONMember("host", .string(host)),
     ]
-    return .object([head, rest].joined().map(JSONMember.init))
+    for (name, value) in rest { members.append(JSONMember(name, value)) }
+    return .object(members)
   }
 
   private func line(_ undo: String, _ process: ProcessIdentity, _ what: String) -> JSONValue {

@@ -121,19 +121,22 @@ extension PlanOptions {
   }
 
   private func trafficSettings(of plan: TestPlan) -> [(TrafficKey, WorkloadSettings.Entry)] {
-    var settings: [(TrafficKey, String, Int64)] = []
+    var settings: [(TrafficKey, WorkloadSettings.Entry)] = []
     if let rate = trafficParameters.rate {
       let seconds = rate == 0 ? 0 : Double(publishersPerQueue(of: plan)) / rate
-      settings.append((.rate, TrafficParameters.intervalName, Int64((seconds * 1e9).rounded())))
+      let interval = Int64((seconds * 1e9).rounded())
+      settings.append((.rate, WorkloadSettings.Entry(TrafficParameters.intervalName, interval)))
     }
     if let size = trafficParameters.size {
-      settings.append((.size, TrafficParameters.smallestName, size.lowerBound))
-      settings.append((.size, TrafficParameters.largestName, size.upperBound))
+      settings.append(
+        (.size, WorkloadSettings.Entry(TrafficParameters.smallestName, size.lowerBound)))
+      settings.append(
+        (.size, WorkloadSettings.Entry(TrafficParameters.largestName, size.upperBound)))
     }
     if let prefetch = trafficParameters.prefetch {
-      settings.append((.prefetch, TrafficParameters.prefetchName, prefetch))
+      settings.append((.prefetch, WorkloadSettings.Entry(TrafficParameters.prefetchName, prefetch)))
     }
-    return settings.map { ($0, WorkloadSettings.Entry($1, $2)) }
+    return settings
   }
 
   /// The workload's own clients, before the traffic choices.

@@ -126,7 +126,8 @@ func readChunk(
   let bytes = [UInt8](unsafeUninitializedCapacity: size) { room, filled in
     repeat {
       let count = read(room.baseAddress, size)
-      (filled, code) = count < 0 ? (0, errno) : (count, 0)
+      code = count < 0 ? errno : 0
+      filled = max(0, count)
     } while code == EINTR
   }
   return (bytes, code)

@@ -125,7 +125,11 @@ package struct RelayControl: Sendable {
     // Without directions a heal would be that of all.
     if directions.isEmpty { return [] }
     let answers = try await send(directions.map { .probe($0) } + (end.map { [$0] } ?? []))
-    return try answers.prefix(directions.count).map { $0.last ?? "" }.map(FlowEvidence.init(line:))
+    var found: [FlowEvidence] = []
+    for answer in answers.prefix(directions.count) {
+      found.append(try FlowEvidence(line: answer.last ?? ""))
+    }
+    return found
   }
 }
 

@@ -70,7 +70,8 @@ package final class SSHProcess: Sendable {
 
   /// Closes the channel and the descriptor.
   package func close() {
-    if isClosed.withLock({ exchange(&$0, with: true) }) { return }
+    let wasClosed = isClosed.withLock { exchange(&$0, with: true) }
+    if wasClosed { return }
     mailbox.post(.close(order))
     Glibc.close(descriptor)
   }

@@ -133,7 +133,8 @@ struct ScenarioReader {
   private func ending() throws(JSONError) -> Scenario.Ending {
     let load = try root.optional("load")
     guard let tail = try root.optional("tail") else {
-      return try (load?.time()).map { .load($0) } ?? .tail(Self.usualTail)
+      guard let load else { return .tail(Self.usualTail) }
+      return .load(try load.time())
     }
     if let load { throw load.superfluous("tail already sets the end of the load") }
     return .tail(try tail.time())

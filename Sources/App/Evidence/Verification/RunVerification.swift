@@ -134,7 +134,7 @@ package struct RunVerification: Sendable {
         .results, isOwn ? .failed : .unknown,
         "\(guarantee.rawValue): the added checker gives another result than the recorded one; "
           + cause + recheck.recorded.dependence(on: guarantee))
-      list(changes)
+      listChanges(changes)
     }
   }
 
@@ -181,12 +181,18 @@ package struct RunVerification: Sendable {
     }
     let verdicts = shown.filter { $0.place.hasSuffix("verdict") }
     let others = shown.filter { !$0.place.hasSuffix("verdict") }
-    list(verdicts + others)
+    listChanges(verdicts + others)
+  }
+
+  private mutating func listChanges(_ changes: [ResultFacts.Difference]) {
+    list(changes, as: .note, prefix: "  ") { recorded, computed in
+      "was recorded as \(recorded) and is now \(computed)"
+    }
   }
 
   private mutating func list(
-    _ differences: [ResultFacts.Difference], as status: Status = .note, prefix: String = "  ",
-    _ sentence: (String, String) -> String = { "was recorded as \($0) and is now \($1)" }
+    _ differences: [ResultFacts.Difference], as status: Status, prefix: String,
+    _ sentence: (String, String) -> String
   ) {
     for difference in differences.prefix(Self.listLimit) {
       let recorded = Readable.shortened(difference.recorded ?? "missing", to: 80)

@@ -23,8 +23,10 @@ package enum ScratchSpace {
       }
       guard let path else { continue }
       let isFirst = state.withLock { state -> Bool in
+        let isFirst = !state.hasExitHandler
+        state.hasExitHandler = true
         state.directories.append(path)
-        return !exchange(&state.hasExitHandler, with: true)
+        return isFirst
       }
       if isFirst { _ = atexit { ScratchSpace.removeAll() } }
       return path

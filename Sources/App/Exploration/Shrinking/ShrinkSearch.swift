@@ -67,13 +67,15 @@ struct ShrinkSearch {
     if !result.isReproduced { result.draft = result.original }
     if isSimulated, result.isReproduced { await recordBest() }
     result.ending = stopReason ?? result.ending
-    result.duration = clock.now() - Instant.zero
+    result.duration = elapsed
     return result
   }
 
   private var isSimulated: Bool { system.broker == .simulated }
   private var finalRuns: Int { isSimulated ? 3 : 5 }
-  private var remaining: Duration { budget - (clock.now() - .zero) }
+  /// The time since the search was created, which is the origin of its clock.
+  private var elapsed: Duration { clock.now() - Instant.zero }
+  private var remaining: Duration { budget - elapsed }
   private var best: DraftRun {
     DraftRun(draft: result.draft, seed: result.seed, system: system)
   }

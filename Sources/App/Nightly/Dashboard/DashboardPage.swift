@@ -80,7 +80,10 @@ enum DashboardPage {
   private static func menu(
     _ name: String, label: String, all: String, _ choices: [(String, String)]
   ) -> Markup {
-    let options = ([("", all)] + choices).map { Markup.tag("option", ["value": $0], Markup($1)) }
+    var options = [Markup.tag("option", ["value": ""], Markup(all))]
+    for (value, text) in choices {
+      options.append(Markup.tag("option", ["value": value], Markup(text)))
+    }
     return Markup.tag("select", ["name": name, "aria-label": label], joining: options)
   }
 }

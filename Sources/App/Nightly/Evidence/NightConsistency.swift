@@ -148,9 +148,12 @@ struct NightConsistency {
   /// The findings that were seen in the night itself, sorted.
   private static func findings(in summary: JSONValue) -> [String] {
     guard case .array(let findings)? = summary["findings"] else { return [] }
-    let seen = findings.filter { $0["seen_tonight"] == JSONValue.bool(true) }
-    return seen.map { found in JSONValue.array(findingKeys.map { found[$0] ?? .null }).text() }
-      .sorted()
+    var seen: [String] = []
+    for finding in findings where finding["seen_tonight"] == JSONValue.bool(true) {
+      let values: [JSONValue] = findingKeys.map { finding[$0] ?? JSONValue.null }
+      seen.append(JSONValue.array(values).text())
+    }
+    return seen.sorted()
   }
 }
 

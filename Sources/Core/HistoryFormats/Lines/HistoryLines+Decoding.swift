@@ -118,15 +118,22 @@ extension HistoryLines {
       try line.allow(members + ["message", "late_ms"])
       action = .publish(try line.member("message").message())
       late = try line.optional("late_ms")?.integer(in: 0...UInt32.max) ?? 0
-    case .get: action = .get
+    case .get:
+      try line.allow(members)
+      action = .get
     case .consume:
       try line.allow(members + ["prefetch"])
       action = .consume(prefetch: try line.integer("prefetch"))
-    case .take: action = .take
-    case .drain: action = .drain
-    case .cancel: action = .cancel
+    case .take:
+      try line.allow(members)
+      action = .take
+    case .drain:
+      try line.allow(members)
+      action = .drain
+    case .cancel:
+      try line.allow(members)
+      action = .cancel
     }
-    if name != .publish, name != .consume { try line.allow(members) }
     return Invocation(
       operation: OperationID(try line.integer("op")),
       client: ClientID(try line.integer("client")), queue: QueueID(try line.integer("queue")),

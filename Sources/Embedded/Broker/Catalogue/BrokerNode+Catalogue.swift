@@ -168,18 +168,20 @@ extension BrokerNode {
     case .deleted(let question, let count): answer(question, .count(count))
     case .deletedFor(let node, let request, let count):
       post(.deleteResult(request: request, .deleted, messages: count), to: node)
-    case .declared(let question), .declaredAgain(let question):
+    case .declared(let question):
       guard case .queue(let id) = outcome.answer, let queue = metadata.catalogue.queue(id) else {
         answer(question, .done)
-        return true
-      }
-      if case .declaredAgain = change.sequel {
-        count(queue, .declare, question)
         return true
       }
       guard queue.type == .classic || leader(of: id) != nil else { return false }
       guard isLate || hasStartedMirrors(queue) else { return false }
       answer(question, .queue(name: queue.name, messages: 0, consumers: 0))
+    case .declaredAgain(let question):
+      guard case .queue(let id) = outcome.answer, let queue = metadata.catalogue.queue(id) else {
+        answer(question, .done)
+        return true
+      }
+      count(queue, .declare, question)
     }
     return true
   }

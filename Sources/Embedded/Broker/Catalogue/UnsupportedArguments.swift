@@ -35,9 +35,13 @@ struct UnsupportedArguments: Sendable {
   }
 
   private mutating func report(_ names: [String], kind: String, of queue: String) -> [String] {
-    names.filter { reported.insert("\(kind) \($0)").inserted }.map { name in
-      "ignoring unsupported \(kind) argument \(name) on queue '\(queue)'; "
-        + "further uses are not logged"
+    var warnings: [String] = []
+    for name in names {
+      guard reported.insert("\(kind) \(name)").inserted else { continue }
+      warnings.append(
+        "ignoring unsupported \(kind) argument \(name) on queue '\(queue)'; "
+          + "further uses are not logged")
     }
+    return warnings
   }
 }

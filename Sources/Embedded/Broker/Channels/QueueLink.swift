@@ -194,7 +194,9 @@ struct QueueLink: Sendable {
 
   /// Forgets all orders but publishes, and returns what they were for.
   mutating func takeRequests() -> [Purpose] {
-    requests(in: 0...UInt64.max).flatMap { finish($0...$0) }
+    var purposes: [Purpose] = []
+    for number in requests(in: 0...UInt64.max) { purposes += finish(number...number) }
+    return purposes
   }
 
   func encodedOrder(_ number: UInt64) -> [UInt8]? { orders[number]?.bytes }

@@ -106,7 +106,9 @@ extension WireReader {
     settings.hasSingleActiveConsumer = try flag()
     settings.defaultDeliveryLimit = try count()
     var queue = QuorumQueue(settings: settings, limits: try limits())
-    (queue.now, queue.lastUse, queue.nextNumber) = try (instant(), instant(), longLong())
+    queue.now = try instant()
+    queue.lastUse = try instant()
+    queue.nextNumber = try longLong()
     queue.ready = try ReadyMessages(
       returned: list { (reader) throws(WireError) in try reader.queued() },
       arrived: list { (reader) throws(WireError) in try reader.queued() })
@@ -115,7 +117,9 @@ extension WireReader {
     queue.consumers.lines = try list { (reader) throws(WireError) in try reader.line() }
     queue.consumers.nextRank = try longLong()
     queue.consumers.active = try list { (reader) throws(WireError) in try reader.consumer() }.first
-    (queue.isRefusing, queue.deadLetters, queue.lastForwarded) = try (flag(), held(), longLong())
+    queue.isRefusing = try flag()
+    queue.deadLetters = try held()
+    queue.lastForwarded = try longLong()
     // Only a queue that activates by priority writes a further byte.
     if remaining > 0 {
       guard try octet() == 1 else { throw .truncated }
