@@ -17,8 +17,8 @@ QUICK_STOAT = .build/quick/release/stoat
 SEED = 1
 SWIFT_CODE = Package.swift Examples Sources Workloads Checkers Tests
 
-.PHONY: demo demo-rabbitmq build install package check test test-build soak bench format lint \
-  clean bootstrap bootstrap-embedded bootstrap-tests
+.PHONY: demo demo-rabbitmq build install package check test test-unit test-build soak bench \
+  format lint clean bootstrap bootstrap-embedded bootstrap-tests
 .DEFAULT_GOAL := demo
 
 define BUILD_PROGRAMS
@@ -53,20 +53,17 @@ package: bootstrap-embedded
 	$(BUILD_PROGRAMS)
 	scripts/package
 
-# Tests that start processes run one at a time within a lane, because exit tests cannot stand other
-# children in their process. Only two lanes start RabbitMQ: with more, its boots time out on two
-# cores. The third lane begins when the parallel tests have ended.
-PROCESS_TESTS = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Systems|Relays|FaultyDisk|Cluster|Clients|CommandLine|Liar|StoatCLI)Tests\.
-SECOND_LANE = ^CommandLineTests\.
-THIRD_LANE = ^(SSH|Agent|RemoteHosts|Hosts|BrokerServer|EmbeddedCluster|Relays|FaultyDisk)Tests\.|^CommandLineTests\.(DetectionMatrix|TrustedPass|Simulate|DashboardBrowser|ReleasedFindings|Shrink)Tests/
 test: test-build
-	@scripts/test/all '$(PROCESS_TESTS)' '$(SECOND_LANE)' '$(THIRD_LANE)'
+	@scripts/test/all
+
+# The unit tier of Package.swift, which needs no RabbitMQ.
+test-unit: bootstrap-embedded
+	$(BUILD) --build-tests
+	@scripts/test/all unit
 
 # One test target and only what it depends on: make check T=Broker, or with a filter F=Journal.
-# The checkers' randomised tests run a tenth of their seeds, unless QUICK=0.
-QUICK = 1
 check: bootstrap-tests
-	@STOAT_QUICK=$(QUICK) scripts/test/one '$(T)' '$(F)' '$(PROCESS_TESTS)' $(BUILD_FLAGS)
+	@scripts/test/one '$(T)' '$(F)' $(BUILD_FLAGS)
 
 test-build: bootstrap-tests
 	$(BUILD) --build-tests

@@ -35,6 +35,16 @@ enum Kind {
   case shell
 }
 
+/// What the tests of a target need. scripts/test/targets reads it from this file.
+enum Tier {
+  /// Nothing: they run side by side in one process.
+  case unit
+  /// Child processes or real time, but no RabbitMQ node.
+  case process
+  /// RabbitMQ nodes.
+  case rabbitMQ
+}
+
 /// A target is named after its folder.
 func name(of path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
@@ -57,7 +67,7 @@ func module(
 /// Test code compiles faster without optimisation. Targets that spend their time in their own loops
 /// (random and brute-force tests) are `optimized`, for size, which compiles faster than for speed.
 func tests(
-  _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [],
+  _: Tier, _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [],
   optimized: Bool = false
 ) -> Target {
   .testTarget(
@@ -159,38 +169,48 @@ let targets: [Target] = [
 
   // Core
   module(.pure, "Sources/Core/Operations", ["Environment"]),
+  module(.pure, "Sources/Core/Features", ["Environment", "Operations"], optimized: false),
   module(
     .pure, "Sources/Core/HistoryFormats",
     ["Environment", "Digests", "CanonicalJSON", "Operations"]),
   module(
-    .pure, "Sources/Core/Harness", ["Environment", "CanonicalJSON", "Operations", deque, heap]),
+    .pure, "Sources/Core/Harness",
+    ["Environment", "CanonicalJSON", "Operations", "Features", heap]),
+  module(.pure, "Sources/Core/ClientLogic", ["Environment", "Operations", "Harness", deque, heap]),
+  module(
+    .pure, "Sources/Core/SystemControl", ["Environment", "Operations", "Features", "Harness"]),
+  module(.pure, "Sources/Core/Coverage", ["Environment", "Operations", "Harness"]),
   module(
     .pure, "Sources/Core/Configurations",
     [
       "Environment", "Encodings", "Patterns", "CanonicalJSON", "YAMLDocuments", "Operations",
-      "Harness",
+      "Features", "Harness",
     ]),
   module(
     .pure, "Sources/Core/Scenarios",
     ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness"], optimized: false),
   module(
     .pure, "Sources/Core/Applications", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
-  module(.procedure, "Sources/Core/Running", ["Environment", "Locks", "Operations", "Harness"]),
+  module(
+    .procedure, "Sources/Core/Running",
+    ["Environment", "Locks", "Operations", "Harness", "ClientLogic", "SystemControl"]),
 
   // The extension points
   module(.pure, "Workloads", ["Environment", "Operations", "Harness"]),
-  module(.pure, "Checkers", ["Environment", "Operations", "Harness"]),
+  module(.pure, "Checkers", ["Environment", "Operations", "Features", "Harness"]),
 
   // Protocol
   module(.pure, "Sources/Protocol/AMQP", ["Environment", deque]),
   module(.pure, "Sources/Protocol/AMQPServer", ["Environment", "AMQP", deque]),
-  module(.pure, "Sources/Protocol/Sessions", ["Environment", "Operations", "Harness", "AMQP"]),
+  module(
+    .pure, "Sources/Protocol/Sessions",
+    ["Environment", "Operations", "Features", "Harness", "ClientLogic", "SystemControl", "AMQP"]),
 
   // Cluster
   module(.shell, "Sources/Cluster/Hosts", ["CLinux", "Environment", "Locks"]),
   module(.shell, "Sources/Cluster/Sockets", ["CLinux", "Environment", "Hosts"]),
   module(.shell, "Sources/Cluster/Relays", ["CLinux", "Environment", "Hosts", "Sockets"]),
-  module(.pure, "Sources/Cluster/LogScans", ["Operations", "Harness"]),
+  module(.pure, "Sources/Cluster/LogScans", ["Operations", "Harness", "Coverage"]),
   module(.pure, "Sources/Cluster/DiskControl"),
   module(
     .shell, "Sources/Cluster/FaultyDisk",
@@ -206,27 +226,28 @@ let targets: [Target] = [
   module(
     .shell, "Sources/Cluster/Systems",
     [
-      "CLibSSL", "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Configurations",
-      "AMQP", "Hosts", "LogScans", "Sockets", "Relays", "DiskControl",
+      "CLibSSL", "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "Harness",
+      "SystemControl", "Configurations", "AMQP", "Hosts", "Sockets", "Relays", "LogScans",
+      "DiskControl",
     ], optimized: false),
   module(
     .shell, "Sources/Cluster/Management",
     [
-      "Environment", "Encodings", "Harness", "Hosts", "Sockets", "Systems", "CanonicalJSON",
-      "Locks", "Operations", "SSH", "YAMLDocuments", "Configurations", nioCore, nioHTTP1,
-      nioPosix,
+      "Environment", "Locks", "Encodings", "CanonicalJSON", "YAMLDocuments", "Operations",
+      "Features", "Harness", "SystemControl", "Configurations", "Hosts", "Sockets", "SSH",
+      "Systems", nioCore, nioHTTP1, nioPosix,
     ], optimized: false),
   module(
     .shell, "Sources/Cluster/RecordingProxy",
     [
-      "Environment", "Locks", "Operations", "Harness", "Applications", "AMQP", "Hosts", deque,
-      nioCore, nioPosix,
+      "Environment", "Locks", "Operations", "Harness", "ClientLogic", "SystemControl",
+      "Applications", "AMQP", "Hosts", deque, nioCore, nioPosix,
     ]),
   module(
     .shell, "Sources/Cluster/Clients",
     [
-      "CRabbitMQ", "Environment", "Locks", "Operations", "Harness", "AMQP", "Sessions", "Hosts",
-      deque, nioCore, nioPosix,
+      "CRabbitMQ", "Environment", "Locks", "Operations", "Harness", "ClientLogic", "SystemControl",
+      "AMQP", "Sessions", "Hosts", deque, nioCore, nioPosix,
     ]),
 
   // Embedded
@@ -237,25 +258,28 @@ let targets: [Target] = [
     ["Environment", "Patterns", "CanonicalJSON", "AMQP", "AMQPServer", "Raft", "Mirroring", deque]),
   module(
     .pure, "Sources/Embedded/BrokerAdapter",
-    ["CanonicalJSON", "Operations", "Harness", "Configurations", "Broker"]),
+    [
+      "CanonicalJSON", "Operations", "Harness", "SystemControl", "Coverage", "Configurations",
+      "Broker",
+    ]),
   module(
     .procedure, "Sources/Embedded/BrokerControl",
-    ["Environment", "Operations", "Harness", "Broker"]),
+    ["Environment", "Operations", "Harness", "SystemControl", "Broker"]),
   module(
     .shell, "Sources/Embedded/BrokerServer",
     ["Environment", "Locks", "CanonicalJSON", "Hosts", "Sockets", "Broker"]),
   module(
     .shell, "Sources/Embedded/EmbeddedCluster",
     [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "Hosts", "LogScans", "Sockets",
-      "Systems", "Broker", "BrokerAdapter", "BrokerControl", "BrokerServer",
+      "Environment", "CanonicalJSON", "Operations", "Harness", "SystemControl", "Hosts", "Sockets",
+      "LogScans", "Systems", "Broker", "BrokerAdapter", "BrokerControl", "BrokerServer",
     ], optimized: false),
   module(
     .procedure, "Sources/Embedded/Simulator",
     [
       "CTraps", "Environment", "Locks", "Digests", "Operations", "HistoryFormats", "Harness",
-      "Running", "Workloads", "AMQP", "Sessions", "Raft", "Mirroring", "Broker", "BrokerAdapter",
-      "BrokerControl", deque, heap,
+      "ClientLogic", "SystemControl", "Coverage", "Running", "Workloads", "AMQP", "Sessions",
+      "Raft", "Mirroring", "Broker", "BrokerAdapter", "BrokerControl", deque, heap,
     ]),
 
   // Analysis
@@ -272,29 +296,38 @@ let targets: [Target] = [
   module(
     .pure, "Sources/Analysis/Judging",
     [
-      "Environment", "CanonicalJSON", "Operations", "HistoryFormats", "Harness", "Configurations",
-      "Applications", "Checkers", "Linearizability", "Statistics", "Scans",
+      "Environment", "CanonicalJSON", "Operations", "Features", "HistoryFormats", "Harness",
+      "SystemControl", "Configurations", "Applications", "Checkers", "Linearizability",
+      "Statistics", "Scans",
     ], optimized: false),
   module(
     .shell, "Sources/Analysis/Report",
     [
-      "CZlib", "Environment", "Encodings", "CanonicalJSON", "Operations", "Harness",
-      "Configurations", "Applications", "Checkers", "Linearizability", "Judging",
+      "CZlib", "Environment", "Encodings", "CanonicalJSON", "Operations", "Features", "Harness",
+      "SystemControl", "Configurations", "Applications", "Checkers", "Linearizability", "Judging",
     ], optimized: false),
 
   // App
+  module(
+    .pure, "Sources/App/Capabilities",
+    [
+      "Environment", "YAMLDocuments", "Operations", "Features", "Harness", "Coverage",
+      "Configurations", "Workloads",
+    ], optimized: false),
   module(
     .shell, "Sources/App/Program",
     ["Environment", "CanonicalJSON", "Harness", "Hosts", "Systems", "Store"], optimized: false),
   module(
     .shell, "Sources/App/Installation",
-    ["CScripts", "Environment", "Locks", "Hosts", "Systems", "Program"], optimized: false),
+    ["CScripts", "Environment", "Locks", "Features", "Hosts", "Systems", "Program"],
+    optimized: false),
   module(
     .shell, "Sources/App/Planning",
     [
-      "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats", "Harness",
-      "Configurations", "Scenarios", "Workloads", "Checkers", "Hosts", "Relays", "SSH",
-      "RemoteHosts", "Systems", "Clients", "Store", "Judging", "Program", "Management",
+      "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Features", "HistoryFormats",
+      "Harness", "Configurations", "Scenarios", "Workloads", "Checkers", "Hosts", "Relays", "SSH",
+      "RemoteHosts", "Systems", "Management", "Clients", "Store", "Judging", "Capabilities",
+      "Program",
     ], optimized: false),
   module(
     .shell, "Sources/App/RunFiles",
@@ -312,49 +345,63 @@ let targets: [Target] = [
   module(
     .shell, "Sources/App/Execution",
     [
-      "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats",
-      "Harness", "Configurations", "Scenarios", "Applications", "Running", "Workloads", "Checkers",
-      "Sessions", "Hosts", "LogScans", "RemoteHosts", "Systems", "RecordingProxy", "Clients",
-      "Broker", "BrokerServer", "EmbeddedCluster", "Simulator", "Store", "Judging", "Program",
-      "Installation", "Planning", "RunFiles", "Healing", "Management", nioCore, nioPosix,
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "HistoryFormats",
+      "Harness", "ClientLogic", "SystemControl", "Coverage", "Scenarios", "Applications", "Running",
+      "Workloads", "Checkers", "Sessions", "Hosts", "LogScans", "RemoteHosts", "Systems",
+      "Management", "RecordingProxy", "Clients", "Broker", "BrokerServer", "EmbeddedCluster",
+      "Simulator", "Store", "Judging", "Capabilities", "Program", "Installation", "Planning",
+      "RunFiles", "Healing", "Evidence", nioCore, nioPosix,
     ], optimized: false),
   module(
     .shell, "Sources/App/Evidence",
     [
-      "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
-      "Scenarios", "Checkers", "Hosts", "Store", "Linearizability", "Judging", "Report", "Program",
-      "Planning", "RunFiles",
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "HistoryFormats",
+      "Harness", "Scenarios", "Checkers", "Hosts", "Store", "Linearizability", "Judging", "Report",
+      "Program", "Planning", "RunFiles",
+    ], optimized: false),
+  module(
+    .shell, "Sources/App/Requests",
+    [
+      "Environment", "Locks", "YAMLDocuments", "Operations", "Features", "Harness", "SystemControl",
+      "Scenarios", "Workloads", "Hosts", "SSH", "RemoteHosts", "Systems", "Management", "Clients",
+      "Broker", "BrokerServer", "EmbeddedCluster", "Store", "Judging", "Report", "Capabilities",
+      "Program", "Installation", "Planning", "Execution",
     ], optimized: false),
   module(
     .shell, "Sources/App/Series",
     [
-      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Configurations",
-      "Scenarios", "Hosts", "Systems", "Store", "Judging", "Report", "Program", "Planning",
-      "RunFiles", "Healing", "Execution", "Evidence", "Management",
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "Harness",
+      "Configurations", "Scenarios", "Hosts", "Systems", "Management", "Store", "Judging", "Report",
+      "Capabilities", "Program", "Planning", "RunFiles", "Healing", "Execution", "Evidence",
+      "Requests",
     ], optimized: false),
   module(
-    .pure, "Sources/App/Generation", ["Environment", "Operations", "Harness", "Scenarios"],
+    .pure, "Sources/App/Generation",
+    ["Environment", "Operations", "Features", "Harness", "Scenarios", "Capabilities"],
     optimized: false),
   module(
     .shell, "Sources/App/Exploration",
     [
-      "Environment", "Locks", "Digests", "CanonicalJSON", "Operations", "Harness", "Scenarios",
-      "Workloads", "Hosts", "RemoteHosts", "Systems", "Clients", "Simulator", "Store", "Judging",
-      "Report", "Program", "Planning", "RunFiles", "Execution", "Evidence", "Generation",
+      "Environment", "Locks", "Digests", "CanonicalJSON", "Operations", "Features", "Harness",
+      "Coverage", "Scenarios", "Workloads", "Hosts", "RemoteHosts", "Systems", "Clients",
+      "Simulator", "Store", "Judging", "Report", "Capabilities", "Program", "Planning", "RunFiles",
+      "Execution", "Evidence", "Requests", "Generation",
     ], optimized: false),
   module(
     .shell, "Sources/App/Nightly",
     [
       "CScripts", "CSQLite", "Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments",
-      "Operations", "Harness", "Scenarios", "Applications", "Hosts", "RemoteHosts", "Systems",
-      "Store", "Judging", "Report", "Program", "Installation", "Planning", "RunFiles", "Healing",
-      "Execution", "Evidence", "Series", "Exploration", nioCore, nioHTTP1, nioPosix,
+      "Operations", "Harness", "SystemControl", "Scenarios", "Applications", "Hosts", "RemoteHosts",
+      "Systems", "Store", "Judging", "Report", "Capabilities", "Program", "Installation",
+      "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Requests", "Series",
+      "Exploration", nioCore, nioHTTP1, nioPosix,
     ], exclude: ["Assets"], optimized: false),
   module(
     .shell, "Sources/App/Benchmarks",
     [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "Checkers", "Sessions", "Hosts",
-      "Clients", "Store", "Judging", "RunFiles", "Nightly", nioCore, nioPosix,
+      "Environment", "CanonicalJSON", "Operations", "Harness", "ClientLogic", "SystemControl",
+      "Checkers", "Sessions", "Hosts", "Clients", "Store", "Judging", "RunFiles", "Nightly",
+      nioCore, nioPosix,
     ]),
   module(
     .shell, "Sources/App/NodeCLI",
@@ -362,12 +409,12 @@ let targets: [Target] = [
   module(
     .shell, "Sources/App/StoatCLI",
     [
-      "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "HistoryFormats",
-      "Harness", "Configurations", "Scenarios", "Running", "Workloads", "Checkers", "Hosts", "SSH",
-      "RemoteHosts", "Systems", "Management", "Clients", "Broker", "BrokerServer",
-      "EmbeddedCluster", "Store", "Linearizability", "Judging", "Report", "Program", "Installation",
-      "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Series", "Generation",
-      "Exploration", "Nightly", "Benchmarks", "NodeCLI", argumentParser,
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "HistoryFormats",
+      "Harness", "ClientLogic", "SystemControl", "Configurations", "Scenarios", "Running",
+      "Workloads", "Checkers", "Hosts", "RemoteHosts", "Systems", "Management", "Clients", "Broker",
+      "BrokerServer", "Store", "Linearizability", "Judging", "Report", "Capabilities", "Program",
+      "Installation", "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Requests",
+      "Series", "Generation", "Exploration", "Nightly", "Benchmarks", "NodeCLI", argumentParser,
     ], optimized: false),
   module(
     .shell, "Sources/App/StoatKit",
@@ -396,199 +443,232 @@ let targets: [Target] = [
   // Test support
   module(
     .shell, "Tests/Support/TestSupport",
-    ["Environment", "Locks", "CanonicalJSON", "Harness", "AMQP", "Hosts", "Sockets", "Agent"]),
+    [
+      "Environment", "Locks", "CanonicalJSON", "Harness", "SystemControl", "AMQP", "Hosts",
+      "Sockets", "Agent",
+    ]),
   module(
     .pure, "Tests/Support/Stories",
     ["Environment", "Operations", "Harness", "Checkers", "Judging"]),
+  module(
+    .shell, "Tests/Support/TestClusters",
+    ["Harness", "SystemControl", "Hosts", "Systems", "TestSupport"], optimized: false),
   module(.pure, "Tests/Support/MemoryHistories", ["Operations", "HistoryFormats"]),
   module(.pure, "Tests/Support/Mutations", ["Environment", "Operations", "Harness", "Checkers"]),
   module(
     .procedure, "Tests/Support/VirtualWorld",
-    ["Environment", "Locks", "Operations", "Harness", "Running", "Workloads", "Simulator", deque]),
+    [
+      "Environment", "Locks", "Operations", "Harness", "ClientLogic", "SystemControl", "Running",
+      "Workloads", "Simulator", deque,
+    ]),
   module(
     .shell, "Tests/Support/Liar",
-    ["Environment", "Locks", "Operations", "Harness", "AMQP", "Sessions", nioCore, nioPosix]),
+    [
+      "Environment", "Locks", "Operations", "Harness", "SystemControl", "AMQP", "Sessions", nioCore,
+      nioPosix,
+    ]),
 
   // Tests
-  tests("Tests/Base/EnvironmentTests", ["Environment"]),
-  tests("Tests/Base/DigestsTests", ["Digests"]),
-  tests("Tests/Base/CanonicalJSONTests", ["CanonicalJSON"]),
+  tests(.unit, "Tests/Base/EnvironmentTests", ["Environment"]),
+  tests(.unit, "Tests/Base/DigestsTests", ["Digests"]),
+  tests(.unit, "Tests/Base/CanonicalJSONTests", ["CanonicalJSON"]),
+  tests(.unit, "Tests/Core/FeaturesTests", ["Operations", "Features"]),
   tests(
-    "Tests/Core/HistoryFormatsTests",
+    .unit, "Tests/Core/HistoryFormatsTests",
     [
       "Environment", "Digests", "CanonicalJSON", "Operations", "HistoryFormats", "TestSupport",
       "MemoryHistories",
     ],
     exclude: ["FirstFormat"], optimized: true),
-  tests("Tests/Core/HarnessTests", ["Environment", "CanonicalJSON", "Operations", "Harness"]),
   tests(
-    "Tests/Core/ConfigurationsTests",
-    ["Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness", "Configurations"]),
+    .unit, "Tests/Core/HarnessTests",
+    ["Environment", "CanonicalJSON", "Operations", "Harness", "ClientLogic", "Coverage"]),
   tests(
-    "Tests/Core/ScenariosTests",
+    .unit, "Tests/Core/ConfigurationsTests",
+    [
+      "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Features", "Harness",
+      "Configurations",
+    ]),
+  tests(
+    .unit, "Tests/Core/ScenariosTests",
     [
       "Environment", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness", "Scenarios",
       "Workloads", "TestSupport",
     ]),
   tests(
-    "Tests/Core/RunningTests",
+    .unit, "Tests/Core/RunningTests",
     [
-      "Environment", "Locks", "Operations", "HistoryFormats", "Harness", "Scenarios", "Running",
-      "Workloads", "Simulator", "Judging", "Planning", "VirtualWorld",
+      "Environment", "Locks", "Operations", "HistoryFormats", "Harness", "ClientLogic",
+      "SystemControl", "Scenarios", "Running", "Workloads", "Simulator", "Judging", "Planning",
+      "VirtualWorld",
     ]),
-  tests("Tests/WorkloadsTests", ["Environment", "Operations", "Harness", "Workloads"]),
+  tests(.unit, "Tests/WorkloadsTests", ["Environment", "Operations", "Harness", "Workloads"]),
   tests(
-    "Tests/CheckersTests",
+    .unit, "Tests/CheckersTests",
     [
-      "Environment", "Operations", "HistoryFormats", "Harness", "Running", "Checkers",
-      "Linearizability", "Scans", "Judging", "Stories", "Mutations", "MemoryHistories",
+      "Environment", "Operations", "HistoryFormats", "Harness", "SystemControl", "Running",
+      "Checkers", "Linearizability", "Scans", "Judging", "Stories", "MemoryHistories", "Mutations",
     ], exclude: ["Cases", "Truth"], optimized: true),
-  tests("Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP"], optimized: true),
-  tests("Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"], optimized: true),
+  tests(.unit, "Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP"], optimized: true),
   tests(
-    "Tests/Protocol/SessionsTests", ["Environment", "Operations", "Harness", "AMQP", "Sessions"]),
-  tests(
-    "Tests/Cluster/HostsTests",
-    ["Environment", "Hosts", "Sockets", "Relays", "Agent", "TestSupport"]),
-  tests(
-    "Tests/Cluster/RelaysTests", ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays"],
+    .unit, "Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"],
     optimized: true),
   tests(
-    "Tests/Cluster/RecordingProxyTests",
+    .unit, "Tests/Protocol/SessionsTests",
+    ["Environment", "Operations", "Harness", "ClientLogic", "SystemControl", "AMQP", "Sessions"]),
+  tests(
+    .process, "Tests/Cluster/HostsTests",
+    ["Environment", "Hosts", "Sockets", "Relays", "Agent", "TestSupport"]),
+  tests(
+    .process, "Tests/Cluster/RelaysTests",
+    ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays"],
+    optimized: true),
+  tests(
+    .unit, "Tests/Cluster/RecordingProxyTests",
     [
       "Environment", "Locks", "Operations", "Harness", "Applications", "AMQP", "RecordingProxy",
       "Judging", "Planning",
     ]),
   tests(
-    "Tests/Cluster/FaultyDiskTests",
+    .process, "Tests/Cluster/FaultyDiskTests",
     ["CLinux", "Environment", "Hosts", "DiskControl", "TestSupport"], optimized: true),
   tests(
-    "Tests/Cluster/AgentTests", ["Environment", "Locks", "Hosts", "Agent", "TestSupport"],
+    .process, "Tests/Cluster/AgentTests",
+    ["Environment", "Locks", "Hosts", "Agent", "TestSupport"],
     optimized: true),
   tests(
-    "Tests/Cluster/SSHTests", ["Environment", "Locks", "Hosts", "SSH", "TestSupport"],
+    .process, "Tests/Cluster/SSHTests", ["Environment", "Locks", "Hosts", "SSH", "TestSupport"],
     optimized: true),
   tests(
-    "Tests/Cluster/RemoteHostsTests",
+    .process, "Tests/Cluster/RemoteHostsTests",
     [
       "Environment", "CanonicalJSON", "YAMLDocuments", "Hosts", "Agent", "SSH", "RemoteHosts",
       "TestSupport",
     ]),
   tests(
-    "Tests/Cluster/SystemsTests",
+    .process, "Tests/Cluster/SystemsTests",
     [
-      "Environment", "Locks", "Operations", "Harness", "Configurations", "Hosts", "LogScans",
-      "Sockets", "Relays", "Systems", "TestSupport",
+      "Environment", "Locks", "Operations", "Harness", "SystemControl", "Coverage",
+      "Configurations", "Hosts", "Sockets", "Relays", "LogScans", "Systems", "TestSupport",
     ]),
   tests(
-    "Tests/Cluster/ClientsTests",
+    .rabbitMQ, "Tests/Cluster/ClientsTests",
     [
-      "CRabbitMQ", "Environment", "Locks", "Operations", "Harness", "AMQP", "Sessions", "Hosts",
-      "Systems", "Clients", "TestSupport", nioCore, nioPosix,
+      "CRabbitMQ", "Environment", "Locks", "Operations", "Harness", "ClientLogic", "SystemControl",
+      "AMQP", "Sessions", "Systems", "Clients", "TestClusters", nioCore, nioPosix,
     ]),
-  tests("Tests/Embedded/RaftTests", ["Environment", "Raft"], optimized: true),
-  tests("Tests/Embedded/MirroringTests", ["Environment", "Mirroring"]),
+  tests(.unit, "Tests/Embedded/RaftTests", ["Environment", "Raft"], optimized: true),
+  tests(.unit, "Tests/Embedded/MirroringTests", ["Environment", "Mirroring"]),
   tests(
-    "Tests/Embedded/BrokerTests", ["Environment", "AMQP", "AMQPServer", "Broker"], optimized: true),
+    .unit, "Tests/Embedded/BrokerTests", ["Environment", "AMQP", "AMQPServer", "Broker"],
+    optimized: true),
   tests(
-    "Tests/Embedded/BrokerServerTests",
+    .process, "Tests/Embedded/BrokerServerTests",
     [
       "Environment", "CanonicalJSON", "AMQP", "Hosts", "Sockets", "Broker", "BrokerServer",
       "TestSupport",
     ]),
   tests(
-    "Tests/Embedded/EmbeddedClusterTests",
+    .process, "Tests/Embedded/EmbeddedClusterTests",
     [
-      "Environment", "Operations", "Harness", "AMQP", "Hosts", "Sockets", "Systems", "Broker",
-      "BrokerAdapter", "BrokerControl", "EmbeddedCluster", "TestSupport",
+      "Environment", "Operations", "Harness", "SystemControl", "AMQP", "Hosts", "Sockets",
+      "Systems", "Broker", "BrokerAdapter", "BrokerControl", "EmbeddedCluster", "TestSupport",
     ]),
   tests(
-    "Tests/Embedded/SimulatorTests",
+    .unit, "Tests/Embedded/SimulatorTests",
     [
-      "CTraps", "Environment", "Locks", "Operations", "Harness", "Scenarios", "Running",
-      "Workloads", "AMQP", "Raft", "Broker", "BrokerAdapter", "Simulator", "Judging", "Report",
-      "Program", "Planning", "RunFiles", "Execution", "Evidence", "TestSupport",
-    ]),
-  tests(
-    "Tests/Analysis/StoreTests",
-    ["Environment", "Locks", "Operations", "HistoryFormats", "Hosts", "Store"]),
-  tests(
-    "Tests/Analysis/LinearizabilityTests", ["Environment", "HistoryFormats", "Linearizability"],
-    optimized: true),
-  tests(
-    "Tests/Analysis/ReportTests",
-    [
-      "CZlib", "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
-      "Applications", "Checkers", "Linearizability", "Scans", "Judging", "Report", "TestSupport",
-      "Stories",
-    ]),
-  tests(
-    "Tests/App/PipelineTests",
-    [
-      "CZlib", "Environment", "Digests", "CanonicalJSON", "YAMLDocuments", "Operations",
-      "HistoryFormats", "Harness", "Scenarios", "Workloads", "Checkers", "Hosts", "RemoteHosts",
-      "Systems", "Clients", "Store", "Linearizability", "Judging", "Report", "Program",
-      "Installation", "Planning", "RunFiles", "Execution", "Evidence", "Series", "TestSupport",
-      "MemoryHistories",
-    ]),
-  tests(
-    "Tests/App/ExplorationTests",
-    [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Workloads", "Judging",
-      "Report", "Program", "Planning", "Evidence", "Generation", "Exploration", "Hosts",
+      "CTraps", "Environment", "Locks", "Operations", "Harness", "SystemControl", "Coverage",
+      "Scenarios", "Running", "Workloads", "AMQP", "Raft", "Broker", "BrokerAdapter", "Simulator",
+      "Judging", "Report", "Program", "Planning", "RunFiles", "Execution", "Evidence",
       "TestSupport",
     ]),
   tests(
-    "Tests/App/OracleTests",
+    .unit, "Tests/Analysis/StoreTests",
+    ["Environment", "Locks", "Operations", "HistoryFormats", "Hosts", "Store"]),
+  tests(
+    .unit, "Tests/Analysis/LinearizabilityTests",
+    ["Environment", "Locks", "HistoryFormats", "Linearizability"],
+    optimized: true),
+  tests(
+    .unit, "Tests/Analysis/ReportTests",
     [
-      "Environment", "Operations", "Harness", "Scenarios", "Running", "Workloads", "AMQP",
-      "AMQPServer", "Hosts", "Raft", "Mirroring", "Broker", "Simulator", "Judging", "Planning",
-      "Execution", "Generation",
+      "CZlib", "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
+      "SystemControl", "Applications", "Checkers", "Linearizability", "Scans", "Judging", "Report",
+      "TestSupport", "Stories",
+    ]),
+  tests(
+    .unit, "Tests/App/PipelineTests",
+    [
+      "CZlib", "Environment", "Digests", "CanonicalJSON", "YAMLDocuments", "Operations",
+      "HistoryFormats", "Harness", "SystemControl", "Scenarios", "Workloads", "Checkers", "Hosts",
+      "RemoteHosts", "Systems", "Clients", "Store", "Linearizability", "Judging", "Report",
+      "Capabilities", "Program", "Installation", "Planning", "RunFiles", "Execution", "Evidence",
+      "Series", "TestSupport", "MemoryHistories",
+    ]),
+  tests(
+    .unit, "Tests/App/ExplorationTests",
+    [
+      "Environment", "CanonicalJSON", "Operations", "Features", "Harness", "Coverage", "Scenarios",
+      "Workloads", "Hosts", "Judging", "Report", "Capabilities", "Program", "Planning", "Evidence",
+      "Generation", "Exploration", "TestSupport",
+    ]),
+  tests(
+    .unit, "Tests/App/OracleTests",
+    [
+      "Environment", "Operations", "Harness", "ClientLogic", "Scenarios", "Running", "Workloads",
+      "AMQP", "AMQPServer", "Hosts", "Raft", "Mirroring", "Broker", "Simulator", "Judging",
+      "Capabilities", "Planning", "Execution", "Generation",
     ], optimized: true),
   tests(
-    "Tests/App/NightlyTests",
+    .unit, "Tests/App/NightlyTests",
     [
-      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Hosts",
-      "Systems", "Store", "Judging", "Report", "Program", "Planning", "Execution", "Evidence",
-      "Nightly", "TestSupport", nioHTTP1,
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "SystemControl",
+      "Scenarios", "Hosts", "Systems", "Store", "Judging", "Report", "Program", "Planning",
+      "Execution", "Evidence", "Nightly", "TestSupport", nioHTTP1,
     ]),
   tests(
-    "Tests/App/ClusterTests",
+    .process, "Tests/App/ClusterTests",
     [
-      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Running",
-      "Workloads", "AMQP", "Hosts", "Sockets", "Systems", "EmbeddedCluster", "Store", "Judging",
-      "Program", "Planning", "Healing", "Execution", "Evidence", "Series", "TestSupport", "SSH",
-      "YAMLDocuments", "Management", nioCore,
-      nioPosix,
+      "Environment", "Locks", "CanonicalJSON", "YAMLDocuments", "Operations", "Harness",
+      "SystemControl", "Scenarios", "AMQP", "Hosts", "Sockets", "SSH", "Systems", "Management",
+      "EmbeddedCluster", "Store", "Judging", "Program", "Planning", "Healing", "Execution",
+      "Evidence", "Series", "TestSupport",
     ]),
   tests(
-    "Tests/App/LiarTests",
+    .rabbitMQ, "Tests/App/LiarTests",
     [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "Scenarios", "Workloads", "Hosts",
-      "Systems", "EmbeddedCluster", "Store", "Judging", "Planning", "Execution", "TestSupport",
-      "Liar",
+      "Environment", "CanonicalJSON", "Operations", "Harness", "SystemControl", "Scenarios",
+      "Workloads", "Hosts", "Systems", "EmbeddedCluster", "Store", "Judging", "Planning",
+      "Execution", "TestSupport", "TestClusters", "Liar",
     ]),
   tests(
-    "Tests/App/CommandLineTests",
+    .process, "Tests/App/CommandLineTests",
     [
-      "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
-      "Scenarios", "AMQPServer", "Hosts", "Sockets", "Systems", "Raft", "Broker", "Simulator",
-      "Store", "Judging", "Program", "Planning", "RunFiles", "Healing", "Execution", "Evidence",
-      "Nightly", "Configurations", "TestSupport", "prompt-stoat",
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Configurations",
+      "Scenarios", "AMQPServer", "Hosts", "Systems", "Raft", "Broker", "Simulator", "Store",
+      "Judging", "Program", "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Nightly",
+      "TestSupport", "prompt-stoat",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
-    "Tests/App/StoatCLITests",
+    .process, "Tests/App/StoatCLITests",
     [
       "CanonicalJSON", "YAMLDocuments", "Operations", "Harness", "Hosts", "Program", "Planning",
-      "Execution", "Nightly", "StoatCLI", "TestSupport", argumentParser,
+      "Execution", "Requests", "Nightly", "StoatCLI", "TestSupport", argumentParser,
     ]),
   tests(
-    "Tests/TutorialTests",
+    .rabbitMQ, "Tests/RabbitMQTests",
+    [
+      "Environment", "Locks", "CanonicalJSON", "Operations", "HistoryFormats", "Harness",
+      "SystemControl", "Running", "Workloads", "Hosts", "Sockets", "Systems", "Store", "Judging",
+      "Program", "Planning", "Execution", "TestSupport", "TestClusters", nioCore, nioPosix,
+    ]),
+  tests(
+    .unit, "Tests/TutorialTests",
     [
       "Environment", "Operations", "Harness", "Scenarios", "Workloads", "Checkers", "Judging",
       "Planning", "Stories", "VirtualWorld",
     ]),
-  tests("Tests/TidyTests", optimized: true),
+  tests(.unit, "Tests/TidyTests", optimized: true),
 ]
 
 let selected = selection(of: targets)

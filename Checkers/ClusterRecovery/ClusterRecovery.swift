@@ -1,4 +1,5 @@
 import Environment
+import Features
 package import Harness
 package import Operations
 
@@ -161,7 +162,7 @@ package struct ClusterRecovery: Checker {
 
 extension Criteria {
   func usesKhepri(on system: String) -> Bool {
-    guard let version = RequeuePolicy.rabbitMQVersion(of: system) else { return false }
-    return enablesKhepri || (version.major, version.minor ?? 0) >= (4, 2)
+    guard let release = BrokerRelease(ofSystem: system) else { return false }
+    return enablesKhepri || release.defaultStore == .khepri
   }
 }

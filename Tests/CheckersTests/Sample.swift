@@ -1,9 +1,9 @@
 import Foundation
 
-/// The seeds of a randomised test. `make check` sets STOAT_QUICK and runs the first tenth of them.
+/// The seeds of a randomised test. Without STOAT_FULL_SIZE, only the first tenth of them run.
 enum Sample {
   /// Whether all seeds run. Only then can a test require that its seeds reached every case.
-  static let isComplete = ProcessInfo.processInfo.environment["STOAT_QUICK"] != "1"
+  static let isComplete = ProcessInfo.processInfo.environment["STOAT_FULL_SIZE"] != nil
 
   static func seeds(_ all: Range<UInt64>) -> Range<UInt64> {
     isComplete ? all : all.prefix((all.count + 9) / 10)

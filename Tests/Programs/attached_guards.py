@@ -10,6 +10,7 @@ import http.server
 import json
 import os
 import shlex
+import shutil
 import signal
 import subprocess
 import sys
@@ -249,12 +250,15 @@ def main():
     named = [check for check in full if check.__name__ in sys.argv[3].split(",")]
     checks = {"short": short, "full": full}.get(sys.argv[3], named)
     assert checks, __doc__
-    with tempfile.TemporaryDirectory(prefix="guards-") as directory, Node(VERSION, CONF) as node:
+    directory = tempfile.mkdtemp(prefix="guards-")
+    print(f"if a check fails, its files stay in {directory}", flush=True)
+    with Node(VERSION, CONF) as node:
         os.chdir(directory)
         for check in checks:
             began = time.monotonic()
             check(node)
             print(f"ok: {check.__name__} ({time.monotonic() - began:.0f} s)", flush=True)
+    shutil.rmtree(directory)
 
 
 main()

@@ -54,12 +54,25 @@ struct ArchitectureTests {
 
   @Test("The extension points are all that workloads and checkers see")
   func extensionsAreNarrow() {
-    let allowed: Set<String> = ["Environment", "CanonicalJSON", "Operations", "Harness"]
+    let allowed: Set<String> = [
+      "Environment", "CanonicalJSON", "Operations", "Features", "Harness",
+    ]
     for name in ["Workloads", "Checkers"] {
       let target = manifest.targets.first { $0.name == name }
       #expect(target.map { Set($0.dependencies).isSubset(of: allowed) } == true, "\(name)")
       #expect(target?.path == name, "\(name) lies at the top of the package")
     }
+  }
+
+  @Test("docs/architecture.md says what each module is for")
+  func modulesAreDocumented() throws {
+    let page = try #require(Checkout.text("docs/architecture.md"))
+    let table = try #require(page.split(separator: "\n## Modules\n").last)
+    let modules = manifest.targets.filter {
+      $0.kind != .c && !$0.path.hasPrefix("Tests/") && !$0.path.hasPrefix("Examples/")
+    }
+    #expect(modules.count > 50)
+    #expect(modules.map(\.name).filter { !table.contains(" `\($0)`") } == [])
   }
 
   @Test("The examples see only StoatKit and their own library")

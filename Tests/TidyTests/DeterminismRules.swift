@@ -4,7 +4,7 @@ extension SourceText {
   var isDeterministic: Bool {
     isSwift && target?.kind == .pure
       && path != "Sources/Base/Environment/MonotonicClock.swift"
-      && path != "Sources/Core/Harness/Systems/RunClock.swift"
+      && path != "Sources/Core/SystemControl/RunClock.swift"
   }
 
   /// Whether the file is a procedure that runs in real and in virtual time: its module is one in
@@ -41,7 +41,7 @@ extension Rule {
       .bad("Sources/Core/Harness/B.swift", "func a() { Task { b() } }"),
       .bad("Sources/Core/Operations/B.swift", "let a = ContinuousClock.now"),
       .bad("Sources/Base/Environment/B.swift", "let a = b.hashValue"),
-      .good("Sources/Core/Harness/B.swift", "protocol P {\n  func boot() async throws\n}"),
+      .good("Sources/Core/SystemControl/B.swift", "protocol P {\n  func boot() async throws\n}"),
       .good("Workloads/B.swift", "let a = Int.random(in: 0..<3, using: &generator)"),
       .good("Sources/Protocol/AMQP/B.swift", "// Date()\nlet a = \"Task {\"\nlet b = updateDate()"),
       .good("Sources/Analysis/Store/B.swift", "let a = Date()"),
@@ -55,7 +55,9 @@ extension Rule {
       ".hashValue", "Hasher(", "ObjectIdentifier(", ".randomElement()", ".shuffled()",
       ".shuffle()", "print(", "readLine(",
     ]
-    if file.module != "Harness" { patterns.append("async") }
+    // These only declare what procedures call.
+    let mayBeAsync = file.module == "SystemControl" || file.path.hasSuffix("/ClientPool.swift")
+    if !mayBeAsync { patterns.append("async") }
     let found = patterns.flatMap { pattern in
       file.places(of: pattern).map { (file.tokens[$0].line, pattern) }
     }

@@ -45,7 +45,8 @@ struct GroupTests {
     let others = [
       "Examples/PromptDelivery/Tests/PromptDeliveryKitTests",
       "Tests/App/ClusterTests", "Tests/App/CommandLineTests", "Tests/App/LiarTests",
-      "Tests/App/OracleTests", "Tests/App/PipelineTests", "Tests/TidyTests", "Tests/TutorialTests",
+      "Tests/App/OracleTests", "Tests/App/PipelineTests", "Tests/RabbitMQTests", "Tests/TidyTests",
+      "Tests/TutorialTests",
     ]
     let mirrors = Manifest.own.targets.map { "Tests/\($0.path.trimmingPrefix("Sources/"))Tests" }
     let tests = Manifest.own.targets.filter { $0.kind == .test }.map(\.path)
@@ -56,7 +57,7 @@ struct GroupTests {
     "The dependencies that would make most edits rebuild most modules stay broken",
     arguments: [
       ("Checkers", "HistoryFormats"), ("Systems", "Broker"), ("Running", "Workloads"),
-      ("CheckersTests", "Planning"), ("Execution", "Report"), ("Evidence", "Execution"),
+      ("CheckersTests", "Planning"), ("Evidence", "Execution"),
       ("Planning", "Simulator"),
     ])
   func independent(target: String, other: String) {

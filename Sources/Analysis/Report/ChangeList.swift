@@ -1,6 +1,7 @@
 import Environment
-package import Harness
+import Harness
 package import Judging
+package import SystemControl
 
 /// What Stoat changed about the system in some runs, as every summary and report shows it.
 package struct ChangeList {

@@ -1,9 +1,11 @@
+import ClientLogic
 import Clients
 import Environment
 import Harness
 import NIOCore
 import Operations
 import Sessions
+import SystemControl
 
 /// One client's part of a round; used on the event loop only.
 final class BenchRun {

@@ -1,9 +1,10 @@
 package import Clients
 import Glibc
-package import Harness
+import Harness
 package import NIOCore
 import Operations
 import Sessions
+package import SystemControl
 
 /// How fast a client publishes and gets, beside the other one in the same process.
 ///

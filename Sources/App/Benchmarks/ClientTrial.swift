@@ -1,13 +1,14 @@
 package import Clients
-package import Harness
+import Harness
 import NIOCore
 import NIOPosix
+package import SystemControl
 
 /// Measures the client libraries beside each other on a system that it starts and stops.
 package enum ClientTrial {
   /// Runs the bench against the first node; `tell` hears of every part of a round.
   package static func run(
-    _ bench: ClientBench, on system: any Harness.System,
+    _ bench: ClientBench, on system: any SystemControl.System,
     tell: @escaping @Sendable (ClientKind, ClientBench.Figures) -> Void
   ) async throws -> ClientBench.Result {
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)

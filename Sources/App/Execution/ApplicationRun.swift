@@ -1,6 +1,7 @@
 import Applications
 import CanonicalJSON
 import Environment
+import Features
 import Glibc
 import Harness
 import Hosts
@@ -11,6 +12,7 @@ import Program
 import RecordingProxy
 import Running
 import Store
+import SystemControl
 import Systems
 
 /// Runs a plan whose clients are the user's programs.
@@ -27,7 +29,7 @@ struct ApplicationRun: Sendable {
 
   /// Returns the plan with the queues that the programs declared, which it has stored.
   func execute(
-    on system: any Harness.System, loop: any EventLoop, clock: MonotonicClock,
+    on system: any SystemControl.System, loop: any EventLoop, clock: MonotonicClock,
     machine: @escaping RunExecutor.MachineWatch, watch: @escaping @Sendable (RunSignal) -> Void
   ) async throws -> (plan: TestPlan, outcome: RunOutcome, ending: RunRecorder.Ending) {
     guard let token = (system as? any SupervisedSystem)?.processes.token else {
@@ -36,10 +38,10 @@ struct ApplicationRun: Sendable {
     try Paths.makeDirectory(directory.path + "/apps")
     try await system.prepare(plan.queues)
     let publishes = try OpenFile.creating("\(directory.path)/\(PublishFacts.path)")
-    let hasLimit = RequeuePolicy.rabbitMQVersion(of: header.system)?.major ?? 0 >= 4
+    let deliveryLimit = BrokerRelease(ofSystem: header.system)?.defaultDeliveryLimit
     // A message whose entry is missing has an unknown outcome.
     let host = ApplicationHost(
-      plan, on: system, token: token, defaultDeliveryLimit: hasLimit ? 20 : 0, loop: loop,
+      plan, on: system, token: token, defaultDeliveryLimit: deliveryLimit ?? 0, loop: loop,
       clock: clock
     ) { try? publishes.write($0) }
     let recorder = RunRecorder(try HistorySink(path: partialHistory, header: placeholders))

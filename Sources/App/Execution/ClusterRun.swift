@@ -7,16 +7,17 @@ import Clients
 import Environment
 package import Harness
 package import Hosts
-package import Judging
+import Judging
 import Locks
 import NIOCore
 import NIOPosix
 package import Running
 import Operations
 import Store
+package import SystemControl
 
-/// One run on real nodes: boots a cluster, runs the control and the plan on it, stops it and checks
-/// both histories.
+/// Records one run on real nodes: boots a cluster, runs the control and the plan on it, and stops
+/// it.
 package struct ClusterRun: Sendable {
   private let spec: RunSpec
   /// Where the run's directory is to be made.
@@ -42,17 +43,15 @@ package struct ClusterRun: Sendable {
     self.makeSystem = makeSystem
   }
 
-  /// Runs and checks. `tell` hears what happens, from any thread. The run's directory stays, also
-  /// when this throws.
-  package func run(tell: @escaping @Sendable (RunProgress) -> Void) async throws
-    -> CompareResult
-  {
+  /// `tell` receives the progress, from any thread. The run's directory stays, also when this
+  /// throws.
+  package func record(tell: @escaping @Sendable (RunProgress) -> Void) async throws -> RecordedRun {
     let clock = MonotonicClock()
     let lifetime = try RunLength(spec.plans).relayLifetime()
     let (directory, stages) = try await prepare(withControl: true, tell: tell)
     let system = try await make(in: directory, relayLifetime: lifetime)
     tell(.system(system))
-    let finished: [FinishedStage]
+    var finished: [RecordedStage]
     do {
       tell(.boot)
       try await start(system)
@@ -63,17 +62,17 @@ package struct ClusterRun: Sendable {
       throw ClusterRunFailure(cause: error, directory: directory.path, left: left)
     }
     tell(.teardown)
-    let left = await system.stop()
-    tell(.check)
-    return try await conclude(finished, left: left, duration: clock.now() - .zero)
+    let leftovers = await system.stop().map { RunWarning(.leftovers, $0) }
+    for index in finished.indices { finished[index].warnings += leftovers }
+    return RecordedRun(stages: finished, reproduce: reproduce, duration: clock.now() - .zero)
   }
 
   /// The same on a cluster that other runs use before and after; the control is run only if the
   /// cluster has had none of this workload, or `shared` needs it for `expectation`.
-  func run(
+  func record(
     on shared: SharedCluster, expecting expectation: Expectation?,
     tell: @escaping @Sendable (RunProgress) -> Void
-  ) async throws -> CompareResult {
+  ) async throws -> RecordedRun {
     let clock = MonotonicClock()
     let standing = await shared.fitting(spec)
     let hasControl = plan.allGroups.allSatisfy {
@@ -81,7 +80,6 @@ package struct ClusterRun: Sendable {
     }
     var (directory, stages) = try await prepare(
       withControl: !hasControl || shared.repeatsControl(for: expectation), tell: tell)
-    var result: CompareResult
     do {
       let cluster = if let standing { standing } else { try await boot(shared, tell: tell) }
       for place in stages.indices {
@@ -93,17 +91,14 @@ package struct ClusterRun: Sendable {
       let finished = try await run(stages, on: cluster.system, tell: tell)
       // Nodes that were being ended under it say nothing of the broker.
       if await shared.isOver { throw CancellationError() }
-      tell(.check)
-      result = try await conclude(finished, left: [], duration: clock.now() - .zero)
+      return RecordedRun(
+        stages: finished, reproduce: reproduce, duration: clock.now() - .zero, sharedCluster: shared
+      )
     } catch {
       await shared.handOn(after: [], in: directory, result: nil)
       throw error as? ClusterRunFailure
         ?? ClusterRunFailure(cause: error, directory: directory.path, left: [])
     }
-    await shared.handOn(
-      after: stages.map(\.plan), in: directory, result: result, expecting: expectation)
-    result.run.warnings += await shared.takeLeft().map { RunWarning(.leftovers, $0) }
-    return result
   }
 
   private func boot(
@@ -121,7 +116,7 @@ package struct ClusterRun: Sendable {
     return cluster
   }
 
-  private func start(_ system: any Harness.System) async throws {
+  private func start(_ system: any SystemControl.System) async throws {
     try await bootGate?.enter()
     defer { bootGate?.leave() }
     try await system.start()
@@ -166,7 +161,7 @@ package struct ClusterRun: Sendable {
 
   func make(
     in directory: RunDirectory, relayLifetime: Duration
-  ) async throws -> any Harness.System {
+  ) async throws -> any SystemControl.System {
     let request = SystemRequest(
       cluster: plan.cluster, directory: directory.path,
       journal: UndoLog(try JournalFile(directory.undo)),
@@ -180,11 +175,11 @@ package struct ClusterRun: Sendable {
   }
 
   private func run(
-    _ stages: [RunStage], on system: any Harness.System,
+    _ stages: [RunStage], on system: any SystemControl.System,
     tell: @escaping @Sendable (RunProgress) -> Void
-  ) async throws -> [FinishedStage] {
+  ) async throws -> [RecordedStage] {
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    var finished: [FinishedStage] = []
+    var finished: [RecordedStage] = []
     do {
       for stage in stages {
         tell(.run(stage.plan))
@@ -197,24 +192,6 @@ package struct ClusterRun: Sendable {
     }
     try await group.shutdownGracefully()
     return finished
-  }
-
-  /// Checks on its own thread: the cooperative pool may be timing the faults of other runs.
-  private func conclude(
-    _ finished: [FinishedStage], left: [String], duration: Duration
-  ) async throws -> CompareResult {
-    try await onOwnThread {
-      var results: [RunResult] = []
-      for (place, stage) in finished.enumerated() {
-        var stage = stage
-        // The control has the length of its own history; the run that of everything.
-        let duration = place + 1 == finished.count ? duration : nil
-        stage.warnings += left.map { RunWarning(.leftovers, $0) }
-        results.append(try stage.result(duration: duration, reproduce: reproduce))
-      }
-      guard let run = results.popLast() else { preconditionFailure("there is always one stage") }
-      return CompareResult(control: results.last, run: run)
-    }
   }
 }
 
@@ -251,7 +228,7 @@ package enum RunProgress: Sendable {
   /// The directory of a cluster that several runs share was made.
   case clusterDirectory(String)
   /// The system was made; it has to be stopped if the program ends early.
-  case system(any Harness.System)
+  case system(any SystemControl.System)
   /// The cluster boots.
   case boot
   /// A run of this plan begins.

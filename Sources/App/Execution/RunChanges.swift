@@ -3,8 +3,9 @@ import Harness
 import Judging
 import Operations
 import Sessions
+import SystemControl
 
-extension FinishedStage {
+extension RecordedStage {
   /// Every difference between the system that was tested and the one that the user described.
   var changes: [SetupChange] {
     let plan = stage.plan

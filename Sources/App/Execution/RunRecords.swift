@@ -6,6 +6,7 @@ import Harness
 import Judging
 import Operations
 import Store
+import SystemControl
 
 /// Writes what a run's directory holds beside plan and history: environment.json, faults.jsonl.
 struct RunRecords: Sendable {

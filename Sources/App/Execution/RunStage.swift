@@ -1,14 +1,17 @@
-import RunFiles
+import Capabilities
 import Clients
 import Environment
+import Features
 import Harness
 import Hosts
 import Judging
 import NIOCore
 import Operations
+import Program
 import Running
 import Sessions
 import Store
+import SystemControl
 import Systems
 import Workloads
 
@@ -24,9 +27,9 @@ struct RunStage: Sendable {
 
   /// Runs the plan on a system that is up, and records.
   func execute(
-    on system: any Harness.System, loop: any EventLoop,
+    on system: any SystemControl.System, loop: any EventLoop,
     watch: @escaping @Sendable (RunSignal) -> Void
-  ) async throws -> FinishedStage {
+  ) async throws -> RecordedStage {
     let clock = MonotonicClock()
     let origin = WallClock.unixNanoseconds()
     var description = await system.describe()
@@ -36,9 +39,12 @@ struct RunStage: Sendable {
         Setting(
           EnvironmentSetting.lookInterval, Readable.setting(RunExecutor.monitorInterval)))
     }
-    // Only now is the version of an attached cluster known.
-    if description.name == "rabbitmq" {
-      try plan.checkDeliveryLimits(onRabbitMQ: description.version)
+    // Without a management API, the version of an attached cluster is known only now.
+    if system.guest != nil, !(system is any QueueInspection),
+      let release = BrokerRelease(ofSystem: "\(description.name) \(description.version)")
+    {
+      let known = SystemCapabilities.attached(nodes: plan.cluster.nodes).confirming(release)
+      if let refusal = known.refusals(ofSettingsIn: plan).first { throw CommandFailure(refusal) }
     }
     let machine = machine
     let figures = machine.figures()
@@ -72,11 +78,12 @@ struct RunStage: Sendable {
     } catch {
       warnings.append(RunWarning(.historyWrite, error.description))
     }
-    return FinishedStage(stage: stage, description: description, watch: watch, warnings: warnings)
+    return RecordedStage(stage: stage, description: description, watch: watch, warnings: warnings)
   }
 
   private func runWorkload(
-    on system: any Harness.System, _ description: inout SystemDescription, loop: any EventLoop,
+    on system: any SystemControl.System, _ description: inout SystemDescription,
+    loop: any EventLoop,
     start: (clock: MonotonicClock, origin: Int64), machine: @escaping RunExecutor.MachineWatch,
     watch: @escaping @Sendable (RunSignal) -> Void
   ) async throws -> (RunOutcome, RunRecorder.Ending) {
@@ -96,12 +103,11 @@ struct RunStage: Sendable {
       },
       machine: machine, watch: watch)
     var clients = try plan.requireClients()
-    if let version = RequeuePolicy.rabbitMQVersion(of: "\(description.name) \(description.version)")
-    {
+    if let release = BrokerRelease(ofSystem: "\(description.name) \(description.version)") {
       executor.witnesses?.omitMirroredLengthLimits()
       // From 4.3 on, a consumer that times out is cancelled and its messages are requeued. On that
       // channel, its acks are then void, and reusing its tag closes the connection with 530.
-      let timesOutByCancel = (version.major, version.minor ?? 0) >= (4, 3)
+      let timesOutByCancel = release.has(.consumerTimeoutCancels)
       for index in clients.indices { clients[index].closesChannelWhenCancelled = timesOutByCancel }
     }
     let header = executor.header(
@@ -123,7 +129,7 @@ struct RunStage: Sendable {
   }
 
   private func connect(
-    to system: any Harness.System, clock: MonotonicClock, nonce: UInt64,
+    to system: any SystemControl.System, clock: MonotonicClock, nonce: UInt64,
     queueDefaults: QueueDefaults
   ) -> ClientHost.Connect {
     let plan = self.plan
@@ -138,37 +144,6 @@ struct RunStage: Sendable {
         report: report, locate: { system.endpoint(of: $0) })
       return guest.map { GuestSession(session, as: $0) } ?? session
     }
-  }
-}
-
-/// A run that came to its end, before its history was checked.
-struct FinishedStage: Sendable {
-  var stage: RunStage
-  var description: SystemDescription
-  var watch: SelfWatch
-  var warnings: [RunWarning]
-
-  /// Checks the history. Without a `duration`, the result has that of the history.
-  func result(duration: Duration?, reproduce: String) throws -> RunResult {
-    let (directory, plan) = (stage.directory, stage.plan)
-    let check = HistoryCheck(
-      path: directory.path, reader: try HistoryFile.open(directory.history), plan: plan)
-    let settings =
-      (description.settings + watch.settings)
-      .map { EnvironmentSetting($0.name, $0.value) } + stage.surroundings.settings
-    var result = RunResult(
-      try check.judged(), in: directory.path, environment: settings, reproduce: reproduce)
-    result.identity.systemName = description.name
-    result.identity.systemVersion = description.version
-    if let duration { result.identity.duration = duration }
-    result.warnings += warnings
-    result.recordedChanges = changes
-    do throws(StoreError) {
-      try RunRecords(directory: directory).append(result.judgement.traffic)
-    } catch {
-      result.warnings.append(RunWarning(.historyWrite, error.description))
-    }
-    return result
   }
 }
 

@@ -1,4 +1,5 @@
-package import Harness
+import Coverage
+import Harness
 import Hosts
 import LogScans
 import Operations

@@ -3,6 +3,7 @@ import Harness
 import Hosts
 import Judging
 import Store
+import SystemControl
 
 /// On which machine a run took place, and which Stoat made it.
 package struct Surroundings: Hashable, Sendable {

@@ -1,31 +1,21 @@
+package import Capabilities
 import Environment
+package import Features
 package import Harness
 package import Operations
 import Scenarios
 
 /// The system that scenarios are generated for: what it supports, and what the user has fixed.
 package struct GenerationTarget: Sendable {
-  /// What is expensive on a system.
-  package enum Profile: Sendable, CaseIterable {
-    /// Messages cost CPU time, while faults and boots cost almost none.
-    case simulator
-    /// Boots and faults cost wall time, so many queues share each run.
-    case real
-    /// Processes of the embedded broker, which boot and elect so fast that short runs pay.
-    case embedded
-  }
-
-  package var profile: Profile
+  package var profile: SystemTraits.CostProfile
   /// At least one queue type.
   package var kinds: [QueueKind]
   /// At least one workload.
   package var workloads: [any Workload.Type]
   /// The faults that may be injected. Those that end them need not be listed.
-  package var faults = FaultKind.allCases.filter {
-    $0 != .upgrade && $0 != .enableFeatureFlags && !$0.has(.needsRabbitMQ)
-  }
+  package var faults: [FaultKind]
   /// Whether Stoat can observe leaders, elections and boots; false for an attached cluster.
-  package var hasMilestones = true
+  package var hasMilestones: Bool
   /// Whether links can lose packets.
   package var hasNetem = false
   /// Empty leaves the mode to the user's configuration.
@@ -37,11 +27,11 @@ package struct GenerationTarget: Sendable {
     "max-length", "max-length-bytes", "overflow", "message-ttl", "delivery-limit",
   ]
   /// Whether a quorum queue without a delivery limit drops a message that is often requeued.
-  package var hasDefaultDeliveryLimit = false
-  /// The numbers of RabbitMQ's version; nil for another broker, or if it is unknown.
-  package var release: [Int]?
+  package var hasDefaultDeliveryLimit: Bool
+  /// RabbitMQ's version; nil for another broker, or if it is unknown.
+  package var release: BrokerRelease?
   /// Whether Raft settings of rabbitmq.conf may be drawn.
-  package var tunesBroker = false
+  package var tunesBroker: Bool
   /// Drawn if nil.
   package var nodes: Int?
   /// Drawn if nil.
@@ -53,11 +43,42 @@ package struct GenerationTarget: Sendable {
   /// Values by full parameter name, for every workload that has the parameter.
   package var fixedParameters: [String: Int64] = [:]
 
-  package init(profile: Profile, kinds: [QueueKind], workloads: [any Workload.Type]) {
-    self.profile = profile
+  /// All that the system supports. The caller narrows it to what the user has fixed.
+  package init(_ system: SystemCapabilities, kinds: [QueueKind], workloads: [any Workload.Type]) {
     self.kinds = kinds
     self.workloads = workloads
-    usesMnesia = profile == .real || (profile == .embedded && kinds.contains(.mirrored))
+    profile = system.traits.costs
+    release = system.release
+    hasMilestones = system.supports(.nodeTriggers)
+    tunesBroker = system.supports(.nodeSettings)
+    hasDefaultDeliveryLimit = [system.release, system.upgrade].contains {
+      $0?.has(.defaultDeliveryLimit) == true
+    }
+    // The embedded broker models Mnesia's partitions only where it has mirrored queues.
+    usesMnesia =
+      system.traits.isRabbitMQ
+      ? system.metadataStore != .khepri : !system.traits.isVirtual && kinds.contains(.mirrored)
+    faults = Self.faults(of: system)
+    // With Khepri the mode has no effect, and varying it would prevent the reuse of clusters.
+    if system.metadataStore == .khepri { partitionModes = [.ignore] }
+    if let cluster = system.fixedCluster {
+      nodes = cluster.nodes
+      netTick = cluster.netTick
+      partitionModes = [cluster.partitionHandling ?? .ignore]
+    }
+    if !system.supports(.sharedConnections) { fixedParameters["channels-per-connection"] = 1 }
+  }
+
+  /// The order is that of earlier releases, because draws and the IDs of corpora depend on it.
+  private static func faults(of system: SystemCapabilities) -> [FaultKind] {
+    // A generated scenario ends a split brain with a kill.
+    let canRejoin = system.metadataStore != .mnesia || system.supports(.fault(.kill))
+    let usable = system.faults.filter {
+      $0 != .enableFeatureFlags && (canRejoin || !$0.disconnectsPeers)
+    }
+    let last: [FaultKind] =
+      system.supports(.inspection) ? [.upgrade, .corruptFile, .clockJump, .clockStrobe] : [.heal]
+    return usable.filter { !last.contains($0) } + last.filter(usable.contains)
   }
 
   var isSimulated: Bool { profile == .simulator }
@@ -70,25 +91,24 @@ package struct GenerationTarget: Sendable {
   }
 
   /// Whether queues of this type accept `x-overflow`.
-  func hasOverflow(_ kind: QueueKind) -> Bool { kind != .quorum || isAtLeast([3, 8, 10]) }
+  func hasOverflow(_ kind: QueueKind) -> Bool { kind != .quorum || has(.quorumOverflow) }
 
   /// Whether queues of this type accept `x-message-ttl`.
-  func hasMessageTTL(_ kind: QueueKind) -> Bool { kind != .quorum || isAtLeast([3, 10]) }
+  func hasMessageTTL(_ kind: QueueKind) -> Bool { kind != .quorum || has(.quorumMessageTTL) }
 
   /// Whether queues of this type accept the arguments that the workload declares by default.
   /// At-least-once dead-lettering came with the message TTL.
   package func supports(_ workload: any Workload.Type, on kind: QueueKind) -> Bool {
-    if kind != .stream, hasMessageTTL(kind) { return true }
+    if !kind.isLog, hasMessageTTL(kind) { return true }
     let shape = WorkloadShape(of: QueueGroup(id: 0, kinds: [kind]), workload: workload, nodes: 1)
-    if kind == .stream { return shape.suitsStream }
+    if kind.isLog { return shape.suitsStream }
     return shape.queues.allSatisfy { queue in
       queue.options.messageTTL == .zero && !queue.options.deadLettersSurely
     }
   }
 
-  func isAtLeast(_ version: [Int]) -> Bool {
-    release?.lexicographicallyPrecedes(version) != true
-  }
+  /// A broker of unknown version counts as the newest.
+  func has(_ feature: RabbitMQFeature) -> Bool { release?.has(feature) ?? true }
 
   func workload(named name: String) -> (any Workload.Type)? {
     workloads.first { $0.name == name }

@@ -1,3 +1,4 @@
+import Capabilities
 import Harness
 import Operations
 package import Scenarios

@@ -1,3 +1,4 @@
+import Features
 import Program
 import Environment
 
@@ -81,12 +82,8 @@ package struct RabbitMQRelease: Hashable, Sendable {
 
   /// Orders versions by their numbers, then by their suffixes.
   package static func isOlder(_ first: String, _ second: String) -> Bool {
-    let (left, right) = (numbers(of: first), numbers(of: second))
-    return left == right ? first < second : left.lexicographicallyPrecedes(right)
-  }
-
-  private static func numbers(of version: String) -> [Int] {
-    numericPart(of: version).fields(separatedBy: ".").compactMap { Int($0) }
+    let (left, right) = (BrokerRelease(numbersIn: first), BrokerRelease(numbersIn: second))
+    return left == right ? first < second : left < right
   }
 
   private static func numericPart(of version: String) -> String {

@@ -285,7 +285,7 @@ package struct PlanOptions: Sendable {
             id: QueueID(UInt32(chosen.count)),
             name: "stoat.\(name).\(queueNamePrefix)\(kind.rawValue)\(suffix)",
             kind: kind, mirroring: policies[index / queuesOfKind],
-            groupSize: kind == .stream ? 0 : groupSize,
+            groupSize: kind.isLog ? 0 : groupSize,
             required: []))
       }
     }
@@ -306,7 +306,7 @@ package struct PlanOptions: Sendable {
       if queue.description.isRoutingTemplate {
         plan.queues[place].requirements.set(.routing, isRequired: true)
       }
-      guard queue.kind == .stream else { continue }
+      guard queue.kind.isLog else { continue }
       // A workload states what it expects of a queue.
       let own = plan.queues[place].required.filter { $0.applies(to: queue.description) }
       plan.queues[place].requirements = .usual(of: .stream, isFaulted: isFaulted)

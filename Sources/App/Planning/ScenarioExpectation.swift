@@ -1,3 +1,4 @@
+import Capabilities
 import Program
 import Clients
 import Harness
@@ -35,10 +36,12 @@ package struct ScenarioExpectation: Sendable {
     var written = try PlanOptions(scenario)
     written.seed = options.seed
     let (plan, intended) = (options.plan(), written.plan())
+    let traits = system.traits
     let isModel =
-      system.broker == .embedded && system.plantedBugs.isEmpty && options.kinds.contains(.mirrored)
+      !traits.isRabbitMQ && !traits.isVirtual && system.plantedBugs.isEmpty
+      && options.kinds.contains(.mirrored)
     differences += Self.names([
-      ("broker", system.broker != .rabbitmq && !isModel),
+      ("broker", !traits.startsRabbitMQ && !isModel),
       ("nodes", plan.cluster.nodes != intended.cluster.nodes),
       ("partition handling", plan.cluster.partitionHandling != intended.cluster.partitionHandling),
       ("net tick", plan.cluster.netTick != intended.cluster.netTick),
@@ -54,7 +57,7 @@ package struct ScenarioExpectation: Sendable {
       ("client", system.client != .stoat),
       ("partition method", system.cuts != .relay),
     ])
-    brokerVersion = system.broker == .rabbitmq ? Self.libraryVersion : nil
+    brokerVersion = traits.startsRabbitMQ ? Self.libraryVersion : nil
   }
 
   /// For a replay; nil if the run recorded no expectation.

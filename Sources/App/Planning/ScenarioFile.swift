@@ -45,7 +45,7 @@ package enum ScenarioFile {
     of scenario: Scenario, available: [QueueKind], optIn: [QueueKind]
   ) -> [QueueKind] {
     // A system without streams refuses a scenario that asks for them.
-    let available = available.filter { $0 != .stream } + (scenario.namesStreams ? [.stream] : [])
+    let available = available.filter { !$0.isOnRequest } + (scenario.namesStreams ? [.stream] : [])
     if !scenario.groups.isEmpty {
       let kinds = scenario.groupKinds(among: available)
       return kinds.isEmpty ? available : kinds

@@ -91,3 +91,10 @@ package func known<Choice: RawRepresentable<String> & CaseIterable>(
 ) throws -> Choice {
   try known(what, name, among: Choice.allCases.map(\.rawValue)) { Choice(rawValue: $0) }
 }
+
+/// Throws if an option has a value outside its range.
+package func checkRange(_ option: String, _ value: Int?, _ range: ClosedRange<Int>) throws {
+  guard let value, !range.contains(value) else { return }
+  throw CommandFailure.usage(
+    "\(option) takes \(range.lowerBound) to \(range.upperBound), not \(value)")
+}

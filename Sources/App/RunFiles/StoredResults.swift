@@ -20,6 +20,27 @@ package struct StoredResults: Sendable {
     return result
   }
 
+  /// The same for a directory that the user has named, with errors that say what is wrong with it.
+  package static func read(named directory: String) throws -> CompareResult {
+    let path = RunDirectory(existing: directory).results
+    try Paths.requireExisting(directory)
+    guard Paths.isFile(path) else {
+      throw CommandFailure.usage(
+        "\(directory) has no results.json: it is not a run directory, or the run did not finish")
+    }
+    let text = try Paths.text(of: path)
+    do throws(JSONError) {
+      var result = try ResultsFile.read(text)
+      // The files may have come from another machine.
+      result.run.identity.directory = directory
+      let slash = directory.utf8.last == UInt8(ascii: "/") ? "" : "/"
+      result.control?.identity.directory = directory + slash + "control"
+      return result
+    } catch {
+      throw CommandFailure(ExitStatus.corrupt, "\(path): \(error.description)")
+    }
+  }
+
   /// Returns `result` with the plans in the run's directory as its origin. Throws `PlanError` if
   /// one is not the plan by which `result` was judged, so that one of the files was changed since.
   /// A plan that is not there is no plan to compare with.

@@ -1,3 +1,4 @@
+import Capabilities
 package import Planning
 package import Harness
 import Judging
@@ -20,7 +21,7 @@ package struct AssessmentBudget: Sendable {
 
   package init(_ budget: Duration, on system: SystemSpec) {
     deadline = budget - min(.seconds(20), budget / 10)
-    defaultOverhead = .seconds(system.broker == .rabbitmq ? 30 : 5)
+    defaultOverhead = system.traits.bootTime + system.traits.runOverhead
   }
 
   /// Records how long a run took.

@@ -1,5 +1,8 @@
+import Capabilities
 import Environment
 package import Configurations
+package import Execution
+import Features
 package import Planning
 import Harness
 package import Judging
@@ -26,6 +29,7 @@ package struct AssessmentPlan: Sendable {
 
   package private(set) var entries: [Entry] = []
   let system: SystemSpec
+  private let capabilities: SystemCapabilities
   /// The baseline's options, which hold the configuration of the assessment.
   private var base: PlanOptions
   private let version: String?
@@ -38,23 +42,26 @@ package struct AssessmentPlan: Sendable {
 
   /// `chosen` replaces the standard set. `version` is RabbitMQ's; nil if only a run can tell.
   package init(
-    system: SystemSpec, version: String?, chosen: [String]?, groups: [ModelledGroup] = [],
+    system: ResolvedSystem, version: String?, chosen: [String]?, groups: [ModelledGroup] = [],
     resolve: Resolver
   ) throws {
-    (self.system, self.version, self.groups) = (system, version, groups)
+    self.system = system.spec
+    self.version = version
+    self.groups = groups
+    capabilities = system.capabilities
     base = try Self.adapt(resolve(ScenarioLibrary.none.name), to: groups)
     migration.warnings = base.configurationWarnings
     let requested = base.plan()
     var bugs = KnownBug.all.filter { bug in
-      if system.broker == .simulated { return chosen?.contains(bug.scenario) == true }
+      if system.traits.isVirtual { return chosen?.contains(bug.scenario) == true }
       // Streams and routing are assessed only on request.
       let isRequested =
-        bug.queueType == .stream
-        ? requested.hasStreams
+        bug.queueType.isOnRequest
+        ? requested.queues.contains { $0.kind == bug.queueType }
         : !bug.symptoms.contains(.routing)
           || requested.queueDescriptions.contains(where: \.isRoutingTemplate)
       guard isRequested || chosen?.contains(bug.scenario) == true else { return false }
-      return system.broker != .embedded && (version.map { bug.affects($0) } ?? true)
+      return system.traits.isRabbitMQ && (version.map { bug.affects($0) } ?? true)
     }
     var list: [Entry] = []
     if let chosen {
@@ -69,7 +76,7 @@ package struct AssessmentPlan: Sendable {
       for place in list.indices { list[place].scenario.isChosen = true }
       list += bugs.map { Self.excluded($0, because: "--scenario does not name it") }
     } else {
-      for fault in StandardFault.all(for: base.cluster.partitionHandling, on: system) {
+      for fault in StandardFault.all(for: base.cluster.partitionHandling, on: system.spec) {
         list.append(try entry(named: fault.scenario, title: fault.title, resolve))
       }
       for bug in bugs { list.append(try entry(for: bug)) }
@@ -143,7 +150,7 @@ package struct AssessmentPlan: Sendable {
     }
     var empty = Assessment(plan: base.plan(), scenarios: scenarios, budget: budget)
     empty.migration = migration
-    empty.systemName = system.ownBrokerName
+    empty.systemName = system.traits.isRabbitMQ ? nil : system.traits.name
     empty.isRabbitMQ = empty.systemName == nil
     return empty
   }
@@ -154,10 +161,10 @@ package struct AssessmentPlan: Sendable {
     if round > 0, entry.scenario.role == .baseline { return nil }
     options.seed = base.seed &+ UInt64(round)
     // A known bug has its own requirements.
-    options.claimsLiveness = system.isObservable && entry.scenario.bug == nil
+    options.claimsLiveness = capabilities.supports(.inspection) && entry.scenario.bug == nil
     var spec = RunSpec(options, withControl: false, system: system(of: entry))
     if let policy = entry.lateMirroring { mirrorLate(&spec.plan, with: policy) }
-    if !system.isObservable { Self.targetFirstNode(&spec.plan) }
+    if !capabilities.supports(.inspection) { Self.targetFirstNode(&spec.plan) }
     return spec
   }
 
@@ -216,14 +223,10 @@ package struct AssessmentPlan: Sendable {
     {
       return "Stoat does not change the policy of an application's queues"
     }
-    let isAboutClients = scenario.steps.allSatisfy(\.fault.kind.needsOnlyClientLinks)
-    if let obstacle = system.disruption?.obstacle(
-      to: scenario.resolve(seed: base.seed, netTick: base.cluster.netTick).0.steps)
-    {
-      return obstacle.reason
-    }
-    if !system.isObservable, !isAboutClients {
-      return "on an attached cluster Stoat can disturb only its own connections"
+    // Nodes that Stoat starts could have the fault with other options, so there it is an error.
+    if !system.traits.startsNodes {
+      let steps = scenario.resolve(seed: base.seed, netTick: base.cluster.netTick).0.steps
+      if let refusal = capabilities.refusals(of: steps).first { return refusal.reason }
     }
     if isStandard, base.cluster.nodes < scenario.fewestNodes {
       return "it needs \(scenario.fewestNodes) nodes"
@@ -249,7 +252,7 @@ package struct AssessmentPlan: Sendable {
       return Self.excluded(bug, because: "it needs --khepri")
     }
     if bug.conditions.contains(.pauseMinority),
-      system.usesKhepri || version.flatMap(BrokerRelease.init)?.isAtLeast(4, 2) == true
+      system.usesKhepri || version.flatMap(BrokerRelease.init(_:))?.defaultStore == .khepri
     {
       return Self.excluded(
         bug,
@@ -273,16 +276,5 @@ package struct AssessmentPlan: Sendable {
     Entry(
       scenario: AssessedScenario(
         name: bug.scenario, title: bug.title, role: .bug(bug), exclusion: reason))
-  }
-}
-
-extension SystemSpec {
-  /// Nil for a system that may be RabbitMQ.
-  fileprivate var ownBrokerName: String? {
-    switch broker {
-    case .embedded: "the embedded broker"
-    case .simulated: "the simulator"
-    case .rabbitmq, .attached: nil
-    }
   }
 }

@@ -61,9 +61,8 @@ package final class AssessmentSeries: Sendable {
       $0.spec.json.text() + ($0.expectation?.text ?? "")
     }
     let versions = try await [
-      RunManifest.thisProgram, plan.system.localVersion(), plan.target?.localVersion(),
-    ].compactMap(
-      \.self)
+      RunManifest.thisProgram, plan.system.resolved().version, plan.target?.resolved().version,
+    ].compactMap(\.self)
     let digest = String(FNV1a.hash64((versions + firstRound).joined().utf8), radix: 16)
     let earlier = resumes ? try AssessmentDirectory(resuming: digest, under: runsDirectory) : nil
     isResumed = earlier != nil
@@ -210,13 +209,5 @@ package final class AssessmentSeries: Sendable {
 
   package func write(_ assessment: Assessment) throws {
     try AssessmentFiles(RunDirectory(existing: directory)).write(assessment)
-  }
-}
-
-extension SystemSpec {
-  /// The version of the RabbitMQ that runs start on this machine; nil for any other system.
-  package func localVersion() async throws -> String? {
-    guard broker == .rabbitmq, hosts == nil else { return disruption?.survey.version }
-    return try await RabbitMQInstallation.local(home: resolvedHome()).version
   }
 }

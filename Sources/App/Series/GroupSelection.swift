@@ -1,9 +1,8 @@
+package import Capabilities
 package import Configurations
-import Execution
 import Harness
 package import Operations
 package import Planning
-import Program
 
 /// The largest groups of an installation that a system can test.
 package struct GroupSelection {
@@ -17,8 +16,9 @@ package struct GroupSelection {
   package private(set) var survey: QueueSurvey
 
   /// Each group runs as it is today, as a quorum queue and as a stream, if `kinds` has the type.
-  package init(of inventory: QueueInventory, limit: Int, kinds: [QueueKind], on system: SystemSpec)
-  {
+  package init(
+    of inventory: QueueInventory, limit: Int, kinds: [QueueKind], on system: SystemCapabilities
+  ) {
     survey = inventory.survey
     var attempts = 0
     for (index, group) in survey.groups.enumerated() where group.untestedBecause == nil {
@@ -48,15 +48,10 @@ package struct GroupSelection {
 
   package var kinds: [QueueKind] { QueueKind.allCases.filter(groups.flatMap(\.kinds).contains) }
 
-  private static func obstacle(to group: ModelledGroup, on system: SystemSpec) -> String? {
+  private static func obstacle(to group: ModelledGroup, on system: SystemCapabilities) -> String? {
     if group.kinds.isEmpty { return "--queue-types excludes it" }
     var options = PlanOptions()
     options.test([group])
-    do {
-      try system.checkConfiguration(of: options.plan())
-      return nil
-    } catch {
-      return CommandFailure(error).message
-    }
+    return system.refusals(ofSettingsIn: options.plan()).first?.message
   }
 }

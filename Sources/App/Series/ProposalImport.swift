@@ -33,7 +33,7 @@ struct ProposalImport: Sendable {
 
   /// Fills in the outcome of `trial`. `target` is the version for which the proposal was made.
   func run(_ trial: inout ProposalTrial, for target: String, on worker: RunWorker) async {
-    guard let version = try? await spec.system.localVersion() else {
+    guard let version = try? await spec.system.resolved().version else {
       return trial.details = ["the assessed system is not a RabbitMQ that this machine can start"]
     }
     guard version.fields(separatedBy: ".").prefix(2) == target.fields(separatedBy: ".").prefix(2)

@@ -177,7 +177,7 @@ package final class SeriesRunner: Sendable {
     let known = state.withLock { $0.results }
     let index = requests.indices.first { index in
       known[index] == nil && requests[index].spec.plan.seed == result.run.identity.seed
-        && (try? requests[index].adapted())?.spec.plan.digest == result.run.origin?.plan.digest
+        && requests[index].adapted().spec.plan.digest == result.run.origin?.plan.digest
           ?? result.run.identity.planDigest
     }
     guard let index else { return nil }

@@ -1,3 +1,4 @@
+import Capabilities
 import Planning
 import Harness
 
@@ -34,7 +35,7 @@ struct StandardFault {
       StandardFault("slow-links", "The leader's network is slow"),
       StandardFault(lateMirror, "The leader is killed just after mirrors are added"),
     ]
-    if system.broker == .attached {
+    if !system.traits.startsNodes {
       faults.append(StandardFault("cut-clients", "Clients are partitioned from one node"))
     }
     if system.upgradeTo != nil {

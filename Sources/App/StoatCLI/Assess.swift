@@ -4,6 +4,7 @@ import ArgumentParser
 import Execution
 import Planning
 import Program
+import Requests
 import Series
 import Environment
 import Glibc
@@ -79,6 +80,17 @@ struct Assess: AsyncParsableCommand {
   @Flag(help: "With --dry-run, print JSON that names every queue.")
   var json = false
 
+  var input: AssessmentInput {
+    var input = AssessmentInput()
+    input.plan = plan.input
+    input.expect = output.expect
+    input.targetVersion = targetVersion
+    input.groups = groups
+    input.management = management
+    input.dryRun = dryRun
+    return input
+  }
+
   func run() async throws {
     if json, !dryRun {
       throw CommandFailure.usage("--json needs --dry-run; a full assessment writes assessment.json")
@@ -88,16 +100,16 @@ struct Assess: AsyncParsableCommand {
         "--expect cannot use control: in an assessment, whose baseline is a run of its own")
     }
     plan.applications.consent(isDryRun: dryRun)
-    let spec = try await system.spec(isDryRun: dryRun)
+    let spec = try await system.input.spec(isDryRun: dryRun, notices: Terminal.notices)
     try spec.checkWorkers(jobs)
-    let planner = try await AssessmentPlanner(self, on: spec)
+    let planner = try await AssessmentPlanner(input, on: spec, notices: Terminal.notices)
     let assessment = try await planner.plan()
     if dryRun {
-      preview(assessment, planner)
+      preview(assessment, planner, on: spec)
       if !json { try await FaultPreview.show([], on: spec) }
       return
     }
-    let prefix = system.reproductionPrefix(for: spec)
+    let prefix = system.input.reproductionPrefix(for: spec)
     let arguments = ProgramArguments.ofCommand.filter { $0 != "--resume" }
     let words = Reproduction(arguments: arguments, isPlan: true).text
     let series = try await AssessmentSeries(
@@ -106,7 +118,7 @@ struct Assess: AsyncParsableCommand {
       command: "\(prefix)\(ProgramName.quoted) assess \(words)",
       runsDirectory: output.runsDirectory,
       makeRequest: {
-        try makeRequest(
+        try planner.request(
           $0, for: $1, prefix: prefix, hasTarget: assessment.entries.contains(where: \.isOnTarget))
       })
     let plans = series.requests.map(\.spec.plan)
@@ -116,9 +128,10 @@ struct Assess: AsyncParsableCommand {
     Glibc.exit(try await AssessmentConsole(series, output: output).run(workers: jobs, reuse: reuse))
   }
 
-  private func preview(_ plan: AssessmentPlan, _ planner: AssessmentPlanner) {
+  private func preview(_ plan: AssessmentPlan, _ planner: AssessmentPlanner, on system: SystemSpec)
+  {
     let total = budget?.duration ?? AssessmentBudget.standard
-    let estimates = AssessmentBudget(total, on: planner.current.system)
+    let estimates = AssessmentBudget(total, on: system)
     let runs = plan.runs(rounds: budget == nil ? 1 : estimates.rounds(of: plan, workers: jobs)).map
     { entry, spec in
       (
@@ -131,29 +144,5 @@ struct Assess: AsyncParsableCommand {
       workers: jobs)
     Terminal.say(
       json ? String(preview.json.text(pretty: true).dropLast()) : preview.text(Terminal.style))
-  }
-
-  private func makeRequest(
-    _ spec: RunSpec, for entry: AssessmentPlan.Entry, prefix: String, hasTarget: Bool
-  ) throws -> RunRequest {
-    var job = RunRequest(spec, reproduce: "")
-    // --expect is about the assessed queues, which the run of a known bug does not have.
-    if entry.scenario.bug == nil, let options = entry.options {
-      job.expectation = try output.job(
-        spec, reproduce: "", scenario: ScenarioExpectation(options, on: spec.system)
-      ).expectation
-    }
-    if hasTarget, let terms = job.expectation?.terms {
-      let own = terms.filter {
-        if case .kind(let kind) = $0.subject { kind.usesMajority == entry.isOnTarget } else { true }
-      }
-      job.expectation = try OutputArguments.expectation(
-        own.isEmpty ? nil : own.map(\.text).joined(separator: " "))
-    }
-    // No command of compare gives every plan of an assessment.
-    job.reproduceFromDirectory = {
-      "\(prefix)\(ProgramName.quoted) replay " + ShellWord.quoted($0)
-    }
-    return job
   }
 }

@@ -1,11 +1,5 @@
 import ArgumentParser
-import Environment
-import Hosts
-import Management
-import Planning
-import Program
-import Systems
-import YAMLDocuments
+import Requests
 
 /// The options that lead to an existing cluster.
 struct AttachArguments: ParsableArguments {
@@ -51,32 +45,15 @@ struct AttachArguments: ParsableArguments {
     completion: .file())
   var faults: String?
 
-  var tls: TLSSettings {
-    TLSSettings(
-      authorities: attachCA, certificate: attachCertificate, key: attachKey, serverName: attachName)
-  }
-
-  /// Empty if no cluster is attached.
-  func addresses() throws -> [AttachedAddress] {
-    try AttachedBrokers.find(option: attach, file: attachFile)?.addresses() ?? []
-  }
-
-  /// Nil without `--faults`.
-  func access(to addresses: [AttachedAddress], login: HostArguments) async throws -> ClusterAccess?
-  {
-    guard let faults else { return nil }
-    guard !addresses.isEmpty else {
-      throw CommandFailure.usage("--faults needs an attached cluster: add --attach-file")
-    }
-    do {
-      let file = try FaultsFile(yaml: Paths.text(of: faults), file: TextInput.name(of: faults))
-      return try await ClusterAccess(
-        file, addresses: addresses, tls: tls, ssh: login.login().options)
-    } catch let error as DocumentError {
-      throw CommandFailure(
-        ExitStatus.corrupt,
-        error.description.contains(byte: "@")
-          ? Passwords.hidden(in: error.description) : error.description)
-    }
+  var input: AttachInput {
+    var input = AttachInput()
+    input.attach = attach
+    input.attachFile = attachFile
+    input.attachCA = attachCA
+    input.attachCertificate = attachCertificate
+    input.attachKey = attachKey
+    input.attachName = attachName
+    input.faults = faults
+    return input
   }
 }

@@ -7,8 +7,10 @@ import Program
 import Clients
 import Harness
 import Hosts
+import Requests
 import Running
 import Store
+import SystemControl
 
 /// `stoat bench client`: our client beside rabbitmq-c, against one node.
 struct BenchClient: AsyncParsableCommand {
@@ -70,8 +72,8 @@ struct BenchClient: AsyncParsableCommand {
         + "CPU time \(Self.two(ratio.processor))")
   }
 
-  private func makeSystem() async throws -> any Harness.System {
-    let system = try await system.spec()
+  private func makeSystem() async throws -> any SystemControl.System {
+    let system = try await system.input.spec(notices: Terminal.notices)
     guard system.hosts == nil else {
       throw CommandFailure.usage(
         "this benchmark runs only on this machine: remove --hosts and --host")
@@ -81,7 +83,7 @@ struct BenchClient: AsyncParsableCommand {
       unixSeconds: Int(WallClock.unixNanoseconds() / 1_000_000_000))
     let cluster = ClusterPlan(
       nodes: 1, partitionHandling: .ignore, netTick: .seconds(60), bootDeadline: .seconds(120))
-    return try await system.factory(on: nil)(
+    return try await system.resolved().factory()(
       SystemRequest(
         cluster: cluster, directory: directory.path,
         journal: UndoLog(try JournalFile(directory.undo)),

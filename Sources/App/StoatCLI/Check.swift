@@ -1,4 +1,5 @@
 import ArgumentParser
+import Evidence
 import Program
 import RunFiles
 import CanonicalJSON
@@ -134,11 +135,16 @@ struct Check: AsyncParsableCommand {
     let files = ParallelWork(LatestLink.distinct(paths), jobs: jobs)
     let names = try FunctionMap.names(from: map)
     let model = try general.check(files: files.atATime, jobs: jobs, functionNames: names)
-    let job = CheckJob(
-      task: try task(model), json: json, partial: partial, updates: update,
-      explains: explain, isOneOfMany: paths.count > 1,
-      requeuePolicy: try requeuePolicy.map { try known("requeue policy", $0) },
-      isVerbose: verbose, functionNames: names, fallback: checker.isEmpty ? model : nil)
+    var job = CheckJob(try task(model), style: Terminal.style)
+    job.json = json
+    job.partial = partial
+    job.updates = update
+    job.explains = explain
+    job.isOneOfMany = paths.count > 1
+    job.requeuePolicy = try requeuePolicy.map { try known("requeue policy", $0) }
+    job.isVerbose = verbose
+    job.functionNames = names
+    job.fallback = checker.isEmpty ? model : nil
     var statuses: [Int32] = []
     await files.forEach(job.answer) { statuses.append($0.give()) }
     if let summary = BatchSummary(statuses) { Terminal.complain(summary.text) }
@@ -169,5 +175,17 @@ struct Check: AsyncParsableCommand {
     let order = [0, ExitStatus.unknown, 1, ExitStatus.usage, ExitStatus.corrupt]
     let rank = { (status: Int32) in order.firstIndex(of: status) ?? order.count }
     return rank(second) > rank(first) ? second : first
+  }
+}
+
+extension CheckAnswer {
+  /// Says it and writes the files; the exit code. No two answers may do that at the same time: they
+  /// may be about the same file.
+  fileprivate func give() -> Int32 {
+    // First, since somebody may close the output early.
+    let troubles = writings.compactMap { $0() }
+    text.forEach(Terminal.say)
+    (complaints + troubles).forEach(Terminal.complain)
+    return troubles.isEmpty ? status : ExitStatus.failure
   }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Capabilities
 import Execution
 import Planning
 import Program
@@ -7,6 +8,7 @@ import Environment
 import Glibc
 import Harness
 import Report
+import Requests
 import Scenarios
 
 /// `stoat compare`: the main job.
@@ -65,12 +67,36 @@ struct Compare: AsyncParsableCommand {
   var dryRun = false
 
   private static let mostSeeds = 10_000
-  private static let mostRuns = 100_000
+
+  var input: ComparisonInput {
+    var input = ComparisonInput()
+    input.plan = plan.input
+    input.system = system.input
+    input.expect = output.expect
+    input.noControl = noControl
+    input.checksLiveness = checkLiveness
+    return input
+  }
 
   func run() async throws {
     plan.applications.consent(isDryRun: dryRun)
-    let spec = try await system.spec(isDryRun: dryRun)
-    if oneCluster, spec.broker != .rabbitmq || spec.hosts != nil {
+    let notices = Terminal.notices
+    let resolved = try await system.input.resolved(isDryRun: dryRun, notices: notices)
+    try checkOptions(on: resolved.spec)
+    let requests = try input.requests(
+      seeds: chosenSeeds(), repetitions: repetitions, on: resolved,
+      words: ProgramArguments.ofCommand, notices: notices)
+    let plans = requests.map(\.spec.plan)
+    notices.warn(try await resolved.preflight(plans, isDryRun: dryRun))
+    if dryRun { return try await FaultPreview.show(plans, on: resolved.spec) }
+    let console = RunConsole(output)
+    if requests.count == 1 { Glibc.exit(try await console.run(requests[0]).exitCode) }
+    Glibc.exit(
+      try await console.run(requests, sharingCluster: oneCluster, budget: budget?.duration))
+  }
+
+  private func checkOptions(on spec: SystemSpec) throws {
+    if oneCluster, !spec.isLocalRabbitMQ {
       throw CommandFailure.usage(
         "--one-cluster requires a RabbitMQ that Stoat starts on this machine")
     }
@@ -78,55 +104,7 @@ struct Compare: AsyncParsableCommand {
       throw CommandFailure.usage(
         "--expect cannot use control: with --one-cluster, because not every run has a control")
     }
-    let jobs = try await makeJobs(on: spec)
-    for job in jobs where job.spec.plan.application != nil {
-      try spec.checkConfiguration(of: job.spec.plan)
-    }
-    if dryRun { return try await FaultPreview.show(jobs.map(\.spec.plan), on: spec) }
-    let console = RunConsole(output)
-    if jobs.count == 1 { Glibc.exit(try await console.run(jobs[0]).exitCode) }
-    Glibc.exit(try await console.run(jobs, sharingCluster: oneCluster, budget: budget?.duration))
-  }
-
-  /// Schedules alternate, so that a series that ends early has covered all of them equally.
-  private func makeJobs(on spec: SystemSpec) async throws -> [RunRequest] {
     try checkRange("--repeat", repetitions, 1...1_000)
-    let seeds = try chosenSeeds()
-    let schedules = try plan.scenarioNames()
-    let count = seeds.count * schedules.count * repetitions
-    guard count <= Self.mostRuns else {
-      throw CommandFailure.usage("a series has at most \(Self.mostRuns) runs, not \(count)")
-    }
-    let kinds = try await spec.availableKinds()
-    // Each scenario is read once: it may come from a pipe.
-    let templates = try schedules.map {
-      try RunTemplate.all(self, scenario: $0, seed: seeds[0], on: spec, available: kinds)
-    }
-    let command = system.reproductionPrefix(for: spec) + "\(ProgramName.quoted) compare "
-    var all: [RunRequest] = []
-    for seed in seeds {
-      var round: [RunRequest] = []
-      for (schedule, templates) in zip(schedules, templates) {
-        let name = schedule ?? templates[0].options.scenario.name
-        let again = count == 1 ? Reproduction(arguments: words) : reproduction(name, seed)
-        round += try templates.map {
-          try $0.job(
-            seed: seed, reproduce: command + again.text + (templates.count > 1 ? $0.selector : ""))
-        }
-      }
-      for _ in 0..<repetitions { all += round }
-    }
-    return all
-  }
-
-  /// The options that run one job of a series alone.
-  private func reproduction(_ schedule: String, _ seed: UInt64) -> Reproduction {
-    var reproduction = Reproduction(
-      arguments: words.filter { $0 != "--one-cluster" }, isPlan: true,
-      without: ["--repeat", "--seeds", "--seed", "--schedule", "--scenario", "--budget"])
-    reproduction.add("--scenario", schedule)
-    reproduction.add("--seed", "\(seed)")
-    return reproduction
   }
 
   private func chosenSeeds() throws -> [UInt64] {
@@ -140,9 +118,6 @@ struct Compare: AsyncParsableCommand {
     Terminal.complain("--seeds is read as \(list.reading)\(hint)")
     return list.all
   }
-
-  /// What the user has written behind `compare`.
-  private var words: [String] { ProgramArguments.ofCommand }
 }
 
 /// `stoat test`: one plan on one system.
@@ -168,13 +143,15 @@ struct Test: AsyncParsableCommand {
 
   func run() async throws {
     applications.consent()
-    let spec = try await RunSpec(plan: PlanFile.read(planFile), system: system.spec())
+    let plan = try PlanFile.read(planFile)
+    let resolved = try await system.input.resolved(notices: Terminal.notices)
     let words = Reproduction(arguments: ProgramArguments.ofCommand, isPlan: true).text
-    let job = try output.job(
-      spec,
-      reproduce: system.reproductionPrefix(for: spec.system) + "\(ProgramName.quoted) test \(words)"
-    )
-    Glibc.exit(try await RunConsole(output).run(job).exitCode)
+    let prefix = system.input.reproductionPrefix(for: resolved.spec)
+    let request = try RunRequest(
+      RunSpec(plan: plan, system: resolved.spec),
+      reproduce: "\(prefix)\(ProgramName.quoted) test \(words)", expect: output.expect)
+    Terminal.notices.warn(try await resolved.preflight([plan], isDryRun: false))
+    Glibc.exit(try await RunConsole(output).run(request).exitCode)
   }
 }
 
@@ -204,15 +181,21 @@ struct Plan: AsyncParsableCommand {
   var rabbitmq: String?
 
   func run() async throws {
-    var system = SystemSpec(.rabbitmq)
-    system.version = rabbitmq
-    let options = try plan.options(on: system, available: try await system.availableKinds())
+    var spec = SystemSpec(.rabbitmq)
+    spec.version = rabbitmq
+    let system = try await spec.resolved()
+    if rabbitmq != nil, let missing = system.missingBroker {
+      // The name of a version is enough to plan for it.
+      guard system.capabilities.release != nil else { throw missing }
+      Terminal.notices.warn([missing.message])
+    }
+    let options = try plan.input.options(on: system, notices: Terminal.notices)
     guard options.applications.isEmpty || (options.kinds.count == 1 && !control) else {
       throw CommandFailure.usage(
         "the plan of an application has one queue type and no control: pass --queue-types TYPE")
     }
     let resolved = control ? options.controlPlan() : options.plan()
-    RunConsole.warn(about: resolved)
+    Terminal.notices.warn(ScheduleDoubts(resolved).sentences)
     Terminal.say(resolved.canonicalText)
   }
 }

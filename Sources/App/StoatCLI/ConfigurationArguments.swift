@@ -1,8 +1,5 @@
 import ArgumentParser
-import Program
-import Environment
-import Hosts
-import Scenarios
+import Requests
 
 /// The options that give the test cluster and its queues the user's own configuration.
 struct ConfigurationArguments: ParsableArguments {
@@ -61,20 +58,15 @@ struct ConfigurationArguments: ParsableArguments {
       """, valueName: "names"))
   var plugin: [String] = []
 
-  /// What the options ask for; `scenario` is the value of `--scenario`.
-  func choice(scenario: String?) throws -> ConfigurationChoice {
-    let paths = rabbitmqConf + plugin + [advancedConfig, definitions, scenario].compactMap(\.self)
-    guard paths.count(where: { $0 == TextInput.standardInput }) <= 1 else {
-      throw CommandFailure.usage("only one option can read standard input (-)")
-    }
-    var choice = ConfigurationChoice()
-    choice.conf = rabbitmqConf.map { .path(ConfigurationChoice.Entry($0)) }
-    choice.advancedConfig = advancedConfig.map { ConfigurationChoice.Entry($0) }
-    choice.definitions = definitions.map { ConfigurationChoice.Entry($0) }
-    choice.like = like.map { ConfigurationChoice.Entry($0) }
-    choice.policy = policy.map { ConfigurationChoice.Entry($0) }
-    choice.queueArguments = queueArg.map { ConfigurationChoice.Entry($0) }
-    choice.plugins = plugin.map { ConfigurationChoice.Entry($0) }
-    return choice
+  var input: ConfigurationInput {
+    var input = ConfigurationInput()
+    input.rabbitmqConf = rabbitmqConf
+    input.advancedConfig = advancedConfig
+    input.definitions = definitions
+    input.like = like
+    input.policy = policy
+    input.queueArg = queueArg
+    input.plugin = plugin
+    return input
   }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Environment
 import Execution
+import Features
 import Hosts
 import Installation
 import Management
@@ -8,6 +9,7 @@ import Operations
 import Planning
 import Program
 import RemoteHosts
+import Requests
 import Systems
 
 /// `stoat doctor`: what this machine and others support, and how to get the rest.
@@ -54,7 +56,7 @@ struct Doctor: AsyncParsableCommand {
     }
     if hostsSchema { return Terminal.say(String(InventorySchema.text.dropLast())) }
     if initHosts { return Terminal.say(HostInventory.example) }
-    if let spec = try hosts.spec() {
+    if let spec = try hosts.input.spec() {
       let missing = try await HostsReview(spec: spec).run()
       for text in missing { Terminal.say("missing  \(Terminal.printable(text))") }
       if !missing.isEmpty { throw ExitCode(ExitStatus.unavailable) }
@@ -62,7 +64,8 @@ struct Doctor: AsyncParsableCommand {
     }
     var findings = await [attempt(machine), attempt { try await rabbitMQ(home: rabbitmqHome) }]
     for version in UnpackedRabbitMQ.versions {
-      let (home, name) = (try? UnpackedRabbitMQ.home(version), "--rabbitmq \(version)")
+      let home = try? UnpackedRabbitMQ.home(version)
+      let name = "--rabbitmq \(version)"
       findings.append(await attempt { try await rabbitMQ(home: home, name: name) })
     }
     findings += await [attempt(nodeProgram), attempt(loopback), attempt(openFiles)]
@@ -104,10 +107,10 @@ struct Doctor: AsyncParsableCommand {
   private func rabbitMQ(home: String?, name: String? = nil) async throws -> Finding {
     let found = try await RabbitMQInstallation.local(home: home)
     try found.checkErlang()
-    let kinds = found.kinds.map(\.displayName).joined(separator: ", ")
+    let kinds = found.release.queueTypes.map(\.displayName).joined(separator: ", ")
     var finding = Finding(
       text: "RabbitMQ \(found.version) on Erlang \(found.erlangVersion), with \(kinds) queues; "
-        + found.features.summary + (name.map { " (\($0))" } ?? ""))
+        + found.release.featureSummary + (name.map { " (\($0))" } ?? ""))
     if case .unsupported(let reason) = found.erlangCompatibility {
       finding.warning = "\(reason); nodes may not run on Erlang \(found.erlangVersion)"
     }

@@ -79,8 +79,24 @@ struct Explore: AsyncParsableCommand {
   @OptionGroup(title: "Search space") var space: SearchSpaceArguments
   @OptionGroup(title: "System") var system: SystemArguments
 
+  var input: SearchInput {
+    var input = SearchInput()
+    input.plan = space.input
+    input.system = system.input
+    input.seed = seed.value
+    input.budget = budget?.duration
+    input.runs = runs
+    input.jobs = jobs
+    input.verifyOn = verifyOn
+    return input
+  }
+
   func run() async throws {
-    let settings = try await searchSettings()
+    try checkOptions()
+    var settings = try await input.settings(isDryRun: dryRun, notices: Terminal.notices)
+    settings.stopsAtFirstFinding = untilFound
+    settings.runsDirectory = runsDirectory
+    settings.corpusDirectory = corpus ?? (untilFound ? nil : runsDirectory + "/explore/corpus")
     if dryRun {
       Terminal.say("Faults: " + settings.target.faults.map(\.rawValue).joined(separator: ", "))
       return try await FaultPreview.show([], on: settings.system)
@@ -100,41 +116,7 @@ struct Explore: AsyncParsableCommand {
     if summary.exitCode != 0 { throw ExitCode(summary.exitCode) }
   }
 
-  /// Checks the options and the system, without starting a node.
-  func searchSettings() async throws -> SearchSettings {
-    try checkOptions()
-    let spec = try await system.spec(isDryRun: dryRun)
-    var settings = try await space.searchSettings(on: spec)
-    settings.seed = seed.value
-    settings.jobs = try workers(on: spec)
-    settings.budget = budget?.duration ?? settings.budget
-    if jobs == nil, spec.broker != .simulated, !spec.isExclusive { settings.jobLimit = 8 }
-    settings.verification = try await verification(of: spec)
-    settings.runLimit = runs
-    settings.stopsAtFirstFinding = untilFound
-    settings.runsDirectory = runsDirectory
-    settings.corpusDirectory = corpus ?? (untilFound ? nil : runsDirectory + "/explore/corpus")
-    return settings
-  }
-
-  private func verification(of spec: SystemSpec) async throws -> SystemSpec? {
-    guard let verifyOn else { return nil }
-    guard spec.broker == .rabbitmq, spec.upgradeTo == nil else {
-      throw CommandFailure.usage(
-        "--verify-on needs RabbitMQ nodes that Stoat starts, and no --upgrade-to")
-    }
-    var other = spec
-    (other.version, other.home) = (verifyOn, nil)
-    _ = try await other.resolvedHome()
-    return other
-  }
-
   private func checkOptions() throws {
-    if let budget, budget.duration <= .zero {
-      throw CommandFailure.usage("--budget takes a duration above zero")
-    }
-    if let runs, runs < 1 { throw CommandFailure.usage("--runs takes at least 1, not \(runs)") }
-    try checkRange("--jobs", jobs, 1...64)
     if corpus == "" || runsDirectory.isEmpty {
       throw CommandFailure.usage(
         "--corpus and --runs-directory take a directory, not an empty name")
@@ -143,14 +125,6 @@ struct Explore: AsyncParsableCommand {
       throw CommandFailure.usage(
         "--json cannot be combined with --shrink; read explore.json instead")
     }
-  }
-
-  private func workers(on spec: SystemSpec) throws -> Int {
-    let cores = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
-    if spec.broker == .simulated { return jobs ?? min(64, cores) }
-    let count = jobs ?? (spec.isExclusive ? 1 : min(8, cores / 2 + 1))
-    try spec.checkWorkers(count)
-    return count
   }
 
   /// A finding that cannot be shrunk does not keep the others from it.

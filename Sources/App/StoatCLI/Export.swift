@@ -1,4 +1,5 @@
 import ArgumentParser
+import Evidence
 import Program
 import CanonicalJSON
 import Environment

@@ -7,11 +7,9 @@ import Planning
 
 /// What `--dry-run` prints about faults.
 enum FaultPreview {
-  /// Throws if a plan cannot run.
   static func show(_ plans: [TestPlan], on system: SystemSpec) async throws {
     var lines: [String] = []
     for plan in plans {
-      try system.checkSupport(of: plan)
       lines.append("\(plan.name), seed \(plan.seed), \(plan.load.written) of load:")
       for step in plan.schedule.steps {
         let time = (step.trigger.occasion == nil ? "at " : "by ") + step.trigger.latest.written

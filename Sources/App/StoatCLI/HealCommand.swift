@@ -9,6 +9,7 @@ import Nightly
 import Planning
 import Program
 import RemoteHosts
+import Requests
 import Running
 import Store
 
@@ -59,9 +60,10 @@ struct Heal: AsyncParsableCommand {
   @OptionGroup(title: "Attached cluster") var attached: AttachArguments
 
   func run() async throws {
-    let cluster = try await attached.access(
-      to: attached.faults == nil ? [] : attached.addresses(), login: hosts)
-    let reached = try await hosts.spec(hasFaultsFile: cluster != nil)?.reach(isAlone: !force)
+    let cluster = try await attached.input.access(
+      to: attached.faults == nil ? [] : attached.input.addresses(notices: Terminal.notices),
+      login: hosts.input)
+    let reached = try await hosts.input.spec(hasFaultsFile: cluster != nil)?.reach(isAlone: !force)
     do {
       try await heal(reached?.hosts ?? [], cluster)
       if purge {

@@ -1,16 +1,10 @@
 import ArgumentParser
-import Environment
 import Harness
-import Management
-import Operations
 import Planning
-import Program
-import Scenarios
-import Systems
+import Requests
 import Workloads
 
-/// The options that make a plan. Explicit options override the configuration files and policies of
-/// the command line, which override the scenario, which overrides the defaults.
+/// The options that make a plan.
 struct PlanArguments: ParsableArguments {
   @Option(help: "The seed for all random choices: decimal, or hexadecimal with 0x.")
   var seed = Seed(value: 1)
@@ -143,164 +137,30 @@ struct PlanArguments: ParsableArguments {
 
   private static let workloads = WorkloadCatalogue.all.map { $0.name }
 
-  /// The options as the campaign takes them; throws for values that cannot be.
-  ///
-  /// On an attached cluster, what cannot be done there is not
-  /// asked for unless the user does. `available` are the kinds that the broker has; those of
-  /// `optIn` run only if the user or the scenario asks for them.
-  func options(
-    on system: SystemSpec, available: [QueueKind] = QueueKind.allCases,
-    optIn: [QueueKind] = []
-  ) throws -> PlanOptions {
-    let isAttached = system.broker == .attached
-    let usual =
-      system.isObservable
-      ? system.disruption?.defaultScenario ?? ScenarioLibrary.losing : ScenarioLibrary.none
-    let chosen = try chosenKinds
-    var configuration = try brokerConfiguration.choice(scenario: schedule)
-    let scenario = try ScenarioFile.find(schedule ?? usual.name)
-    let kinds =
-      chosen
-      ?? ScenarioFile.defaultKinds(
-        of: scenario, available: system.isObservable ? available : [.plain, .quorum], optIn: optIn)
-    var options = try ScenarioFile.options(of: scenario, aimedAtOneOf: kinds)
-    options.seed = seed.value
-    options.kinds = kinds
-    if isAttached { options.cluster.nodes = system.addresses.count }
-    guard !options.kinds.isEmpty, Set(options.kinds).count == options.kinds.count else {
-      throw CommandFailure.usage("--kinds needs at least one queue type, each at most once")
-    }
-    try checkRange("--nodes", nodes, 1...9)
-    if let nodes { options.cluster.nodes = nodes }
-    options.adoptsReplicas = nodes == nil && !isAttached
-    let arguments = try resolveWorkload(&options)
-    configuration.queueArguments = arguments + configuration.queueArguments
-    try options.configure(configuration)
-    try resolveCluster(&options)
-    if let disruption = system.disruption { try adopt(disruption, in: &options) }
-    try resolveReplication(&options)
-    let assigned = settings.flatMap(\.choices)
-    try options.changeTraffic { try traffic.apply(to: &$0, settings: assigned) }
-    options.load = try load.map { try Self.atLeastOneSecond("--load", $0) }
-    options.requirementChanges =
-      try Self.changes("--require", require, isRequired: true)
-      + Self.changes("--not-require", notRequire, isRequired: false)
-    let changed = options.requirementChanges.map { ($0.kind, $0.guarantee) }
-    for place in changed.indices {
-      for other in changed[..<place] where other == changed[place] {
-        throw CommandFailure.usage(
-          "\(other.1.rawValue) is named twice by --require and --not-require")
-      }
-    }
-    try applyApplications(to: &options)
-    RunConsole.noteConfiguration(of: options)
-    try options.checkFit()
-    RunConsole.note(options.plan())
-    return options
-  }
-
-  /// The kinds that the user names; nil if none are named.
-  var chosenKinds: [QueueKind]? {
-    get throws { try kinds?.listItems.map { try Self.queueKind($0) } }
-  }
-
-  private static func queueKind(_ name: String) throws -> QueueKind {
-    let names = QueueKind.allCases.map(\.displayName)
-    return try known("queue type", name, among: names) { QueueKind(written: $0) }
-  }
-
-  /// The changes that the values of an option ask for.
-  static func changes(
-    _ option: String, _ values: [String], isRequired: Bool
-  ) throws -> [RequirementChange] {
-    try values.flatMap { $0.fields(separatedBy: ",", omittingEmpty: false) }.map { word in
-      let parts = word.cut(atFirst: ":")
-      let name = (parts?.after ?? word).trimmingSpace
-      let kind = try parts.map { try queueKind($0.before) }
-      return RequirementChange(
-        kind: kind, guarantee: try known("guarantee", name), isRequired: isRequired)
-    }
-  }
-
-  private func resolveCluster(_ options: inout PlanOptions) throws {
-    if let partitionHandling {
-      options.cluster.partitionHandling = try known("partition handling", partitionHandling)
-    }
-    if let netTick {
-      options.setNetTick(try Self.atLeastOneSecond("--net-tick", netTick))
-    }
-    if let bootDeadline {
-      options.cluster.bootDeadline = try Self.atLeastOneSecond("--boot-deadline", bootDeadline)
-    }
-  }
-
-  /// An attached cluster keeps its own net tick and partition handling.
-  private func adopt(_ disruption: Disruption, in options: inout PlanOptions) throws {
-    let (tick, handling) = (disruption.survey.netTick, disruption.file.partitionHandling)
-    if netTick?.duration ?? tick != tick
-      || (partitionHandling != nil && options.cluster.partitionHandling != handling)
-    {
-      throw CommandFailure.usage(
-        "remove --net-tick and --partition-handling: the cluster has \(tick.written), and its "
-          + "faults file says \(handling.rawValue)"
-      )
-    }
-    if let written = options.scenario.partitionHandling, written != handling {
-      RunConsole.warn([
-        "the scenario \(options.scenario.name) is written for \(written.rawValue), but runs "
-          + "under the cluster's \(handling.rawValue)"
-      ])
-    }
-    options.setNetTick(tick)
-    options.cluster.partitionHandling = handling
-  }
-
-  private static func atLeastOneSecond(_ option: String, _ time: TimeSpan) throws -> Duration {
-    guard time.duration >= .seconds(1) else {
-      throw CommandFailure.usage("\(option) takes at least 1s")
-    }
-    return time.duration
-  }
-
-  private func resolveReplication(_ options: inout PlanOptions) throws {
-    let nodes = options.cluster.nodes
-    for (name, value) in [("--mirrors", mirrors?.value), ("--group-size", groupSize?.value)] {
-      guard let value, !(0...nodes).contains(value) else { continue }
-      throw CommandFailure.usage(
-        "\(name) takes all, or 0 to the number of nodes (\(nodes)), not \(value)")
-    }
-    var choice = ReplicationChoice()
-    choice.replicas = mirrors?.value
-    choice.syncMode = try syncMode.map { try known("sync mode", $0) }
-    choice.promoteOnFailure = try promoteOnFailure.map { try known("promotion", $0) }
-    choice.promoteOnShutdown = try promoteOnShutdown.map { try known("promotion", $0) }
-    choice.groupSize = groupSize?.value
-    options.set(choice)
-    try checkRange("--queues", queues, 1...Scenario.mostQueues)
-    if let queues { options.queuesOfKind = queues }
-  }
-
-  /// Returns the queue arguments among the values of `--set`.
-  private func resolveWorkload(_ options: inout PlanOptions) throws -> [ConfigurationChoice.Entry] {
-    if let workload {
-      options.use(
-        try known(
-          "workload", workload, among: Self.workloads, WorkloadCatalogue.named))
-    }
-    var arguments: [ConfigurationChoice.Entry] = []
-    for choice in settings.flatMap(\.choices) {
-      do throws(ParameterError) {
-        let type = options.workload(taking: choice)
-        if let argument = try choice.queueArgument(of: type) {
-          arguments.append(ConfigurationChoice.Entry(argument))
-        } else {
-          options.set(try choice.entry(of: type))
-        }
-      } catch {
-        throw CommandFailure.usage(error.description)
-      }
-    }
-    return arguments
+  var input: PlanInput {
+    var input = PlanInput()
+    input.seed = seed.value
+    input.schedule = schedule
+    input.kinds = kinds
+    input.nodes = nodes
+    input.partitionHandling = partitionHandling
+    input.netTick = netTick?.duration
+    input.mirrors = mirrors?.value
+    input.syncMode = syncMode
+    input.promoteOnFailure = promoteOnFailure
+    input.promoteOnShutdown = promoteOnShutdown
+    input.groupSize = groupSize?.value
+    input.queues = queues
+    input.workload = workload
+    input.settings = settings.flatMap(\.choices)
+    input.load = load?.duration
+    input.bootDeadline = bootDeadline?.duration
+    input.require = require
+    input.notRequire = notRequire
+    input.brokerConfiguration = brokerConfiguration.input
+    input.traffic = traffic.input
+    input.applications = applications.app
+    return input
   }
 }
 

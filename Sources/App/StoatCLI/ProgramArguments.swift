@@ -8,11 +8,6 @@ enum ProgramArguments {
   /// All of them.
   static let all = processArguments()
 
-  /// The program as it was called: what can be typed again.
-  static var program: String {
-    ShellWord.quoted(Readable.printable(Swift.CommandLine.arguments.first ?? "stoat"))
-  }
-
   /// Those behind the name of the command, without the secrets of queue settings.
   static var ofCommand: [String] { QueueOptionSecrets.hidden(in: Array(all.dropFirst())) }
 }

@@ -1,3 +1,4 @@
+import ClientLogic
 import Execution
 import Environment
 import Harness
@@ -5,12 +6,13 @@ import Operations
 import Report
 import Running
 import Locks
+import SystemControl
 
 /// Hears what happens during a comparison, from any thread, and shows it as progress.
 final class ProgressDesk: Sendable {
   private struct State {
     var writer: ProgressWriter
-    var system: (any Harness.System)?
+    var system: (any SystemControl.System)?
     var plan: TestPlan
     var active: [FaultID: ActiveFault] = [:]
     var down: [NodeID] = []
@@ -102,8 +104,11 @@ final class ProgressDesk: Sendable {
   }
 
   private static func tick(_ snapshot: Snapshot, _ state: State) -> ProgressTick {
-    let confirmed = zip(state.plan.queues, snapshot.progress.queues).grouped(by: \.0.kind).map {
-      ConfirmedCount($0[0].0.kind, $0.map(\.1.confirmed).reduce(0, +))
+    let queues = zip(state.plan.queues, snapshot.progress.queues).map { plan, progress in
+      (kind: plan.kind, confirmed: progress.confirmed)
+    }
+    let confirmed = queues.grouped(by: \.kind).map { group in
+      ConfirmedCount(group[0].kind, group.map(\.confirmed).reduce(0, +))
     }
     var tick = ProgressTick(
       phase: snapshot.phase, elapsed: snapshot.now - .zero,

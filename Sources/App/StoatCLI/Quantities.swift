@@ -3,6 +3,7 @@ import ArgumentParser
 import Planning
 import Environment
 import Locks
+import Requests
 import Scenarios
 
 /// The forms that an option accepts, for the message about a value that it refused.
@@ -13,6 +14,18 @@ enum RefusedValue {
 
   static func record(_ argument: String, expected: String) {
     last.withLock { $0 = (argument, expected) }
+  }
+
+  /// Nil if `read` refuses the argument.
+  static func value<Value>(
+    of argument: String, _ read: (String) throws(OptionText.Mismatch) -> Value
+  ) -> Value? {
+    do {
+      return try read(argument)
+    } catch {
+      record(argument, expected: error.expected)
+      return nil
+    }
   }
 
   /// The parser's message with the accepted forms; nil if it is not about a refused value.
@@ -29,14 +42,7 @@ struct TimeSpan: ExpressibleByArgument {
   var duration: Duration
 
   init?(argument: String) {
-    guard let duration = Duration(written: argument) else {
-      let withUnit = UInt(argument).map {
-        "a duration with a unit, such as \($0)m, \($0)s or \($0)ms"
-      }
-      RefusedValue.record(
-        argument, expected: withUnit ?? Duration.expectedForm(insteadOf: argument))
-      return nil
-    }
+    guard let duration = RefusedValue.value(of: argument, OptionText.duration) else { return nil }
     self.duration = duration
   }
 }
@@ -96,11 +102,7 @@ struct Seed: ExpressibleByArgument {
   var defaultValueDescription: String { "\(value)" }
 
   init?(argument: String) {
-    guard let number = SeedList.number(argument) else {
-      RefusedValue.record(
-        argument, expected: "an integer from 0 to \(UInt64.max), or hexadecimal with 0x")
-      return nil
-    }
+    guard let number = RefusedValue.value(of: argument, OptionText.seed) else { return nil }
     value = number
   }
 }
@@ -110,10 +112,7 @@ struct ReplicaOption: ExpressibleByArgument {
   var value: Int
 
   init?(argument: String) {
-    guard let number = WrittenName.matches(argument, "all") ? 0 : Int(argument.trimmingSpace) else {
-      RefusedValue.record(argument, expected: "a number of nodes, or all")
-      return nil
-    }
+    guard let number = RefusedValue.value(of: argument, OptionText.replicas) else { return nil }
     value = number
   }
 }
@@ -123,24 +122,7 @@ struct Assignments: ExpressibleByArgument {
   var choices: [ParameterChoice]
 
   init?(argument: String) {
-    let items = argument.fields(separatedBy: ",")
-    // A comma may also be part of a value, as in `1,024 bytes`.
-    let isList = items.count > 1 && items.allSatisfy { $0.contains(byte: "=") }
-    var found: [ParameterChoice] = []
-    for item in isList ? items : [argument] {
-      guard let parts = item.cut(atFirst: "=") else {
-        RefusedValue.record(argument, expected: "name=value, such as prefetch=10 or hold=80ms")
-        return nil
-      }
-      found.append(ParameterChoice(parts.before.trimmingSpace, parts.after.trimmingSpace))
-    }
+    guard let found = RefusedValue.value(of: argument, OptionText.parameters) else { return nil }
     choices = found
   }
-}
-
-/// Throws if an option has a value outside its range.
-func checkRange(_ option: String, _ value: Int?, _ range: ClosedRange<Int>) throws {
-  guard let value, !range.contains(value) else { return }
-  throw CommandFailure.usage(
-    "\(option) takes \(range.lowerBound) to \(range.upperBound), not \(value)")
 }

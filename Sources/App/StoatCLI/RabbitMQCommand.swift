@@ -1,5 +1,6 @@
 import Execution
 import ArgumentParser
+import Features
 import Installation
 import Program
 import Environment
@@ -167,9 +168,7 @@ struct RabbitMQList: AsyncParsableCommand {
     _ version: String, status: String, source: String, _ found: RabbitMQInstallation?
   ) -> [String] {
     let erlang = found?.erlangVersion ?? ErlangCompatibility.majorVersions(for: version) ?? "-"
-    let hasMirrors =
-      found?.kinds.contains(.mirrored)
-      ?? RabbitMQRelease.isOlder(version, RabbitMQFeatures.endOfMirrors)
+    let hasMirrors = BrokerRelease(numbersIn: version).has(.mirroredQueues)
     return [version, status, source, erlang, hasMirrors ? "yes" : "no"]
   }
 }

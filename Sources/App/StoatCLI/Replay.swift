@@ -1,17 +1,16 @@
 import Evidence
 import Execution
 import ArgumentParser
-import Installation
 import Planning
 import Program
-import Clients
-import EmbeddedCluster
 import Environment
 import Glibc
 import Harness
 import Judging
 import Operations
 import Report
+import Requests
+import RunFiles
 import Store
 
 /// `stoat replay`: the plan of a run once more, and what came out then and now.
@@ -44,103 +43,27 @@ struct Replay: AsyncParsableCommand {
 
   func run() async throws {
     applications.consent()
-    let changes = try PlanArguments.changes("--require", require, isRequired: true)
+    let changes = try PlanInput.changes("--require", require, isRequired: true)
     let source = try RunSource(directory)
-    let before = try source.namingErrors { try ReportAgain.read(source.directory) }
-    let chosen = try await system.spec()
+    let before = try source.namingErrors { try StoredResults.read(named: source.directory) }
+    let input = try await ReplayInput(system)
     var spec = try source.namingErrors {
-      try makeSpec(of: before.run, in: source.directory, on: chosen)
+      try input.spec(of: before.run, in: source.directory, withControl: !noControl)
     }
-    for change in changes { try Self.apply(change, to: &spec) }
+    for change in changes { try ReplayInput.apply(change, to: &spec) }
     var reproduce = before.run.reproduce
     if !changes.isEmpty {
       let words =
         [ProgramName.current, "replay", directory] + require.flatMap { ["--require", $0] }
       reproduce = words.map { ShellWord.quoted($0) }.joined(separator: " ")
     }
-    let job = try output.job(
-      spec, reproduce: reproduce, scenario: ScenarioExpectation(recordedIn: before))
+    let job = try RunRequest(
+      spec, reproduce: reproduce, expect: output.expect,
+      scenario: ScenarioExpectation(recordedIn: before))
+    Terminal.notices.warn(try await spec.system.resolved().preflight(spec.plans, isDryRun: false))
     let outcome = try await RunConsole(output).run(job, reserved: 4)
     tell(before, outcome.result)
     Glibc.exit(outcome.exitCode)
-  }
-
-  /// Throws if the requirement applies to no queue.
-  private static func apply(_ change: RequirementChange, to spec: inout RunSpec) throws {
-    spec.plan.queues.apply(change)
-    spec.seedlessDigest = nil
-    let queues = spec.plan.queues.filter { change.kind == nil || $0.kind == change.kind }
-    if queues.contains(where: { $0.required.contains(change.guarantee) }) { return }
-    throw CommandFailure.usage(
-      "--require \(change.guarantee.rawValue): no queue of the run can be checked for it")
-  }
-
-  private func makeSpec(of run: RunResult, in path: String, on system: SystemSpec) throws -> RunSpec
-  {
-    let stored = try RunSpec(in: RunDirectory(existing: path))
-    let control = RunDirectory(existing: path + "/control")
-    var spec = try RunSpec(
-      plan: PlanFile.read(path),
-      control: noControl || !Paths.isFile(control.plan) ? nil : PlanFile.read(control.path),
-      system: Self.makeSystem(of: run, stored: stored?.system, options: system))
-    if stored?.plan == spec.plan.asRequested { spec.seedlessDigest = stored?.seedlessDigest }
-    spec.summary = stored?.summary
-    return spec
-  }
-
-  /// The options, with what the run had where they say nothing. A run without spec.json has the
-  /// same facts in its environment. Hosts, addresses and paths are never taken from the run: its
-  /// directory may come from somebody else.
-  static func makeSystem(
-    of run: RunResult, stored: SystemSpec?, options: SystemSpec
-  ) throws -> SystemSpec {
-    var chosen = options
-    let isChosen =
-      chosen.broker == .attached || chosen.version != nil || chosen.home != nil
-      || ProgramArguments.has("--system") || (chosen.hosts != nil && run.isAttached)
-    if !isChosen {
-      chosen.broker = try Self.broker(of: run)
-      // Other hosts have their own installations.
-      if chosen.broker == .rabbitmq, chosen.hosts == nil {
-        chosen.version = run.identity.systemVersion
-      }
-    }
-    if !ProgramArguments.has("--client") {
-      let name = run.setting(EnvironmentSetting.client)?.fields(separatedBy: " ").first
-      chosen.client = stored?.client ?? name.flatMap { ClientKind(rawValue: $0) } ?? chosen.client
-    }
-    if chosen.broker == .simulated { chosen.diskLoser = stored?.diskLoser }
-    if chosen.broker == .embedded || chosen.broker == .simulated, chosen.plantedBugs.isEmpty {
-      chosen.plantedBugs = stored?.plantedBugs ?? run.plantedBugs
-      if !chosen.plantedBugs.isEmpty {
-        let names = chosen.plantedBugs.joined(separator: ", ")
-        Terminal.complain("planting the bugs of the original run: \(names)")
-      }
-    }
-    guard !isChosen, chosen.broker == .rabbitmq else { return chosen }
-    chosen.upgradeTo =
-      chosen.upgradeTo
-      ?? RabbitMQRelease.replayTarget(requested: stored?.upgradeTo, recorded: run.upgradeVersion)
-    if stored?.usesKhepri ?? Self.optedIntoKhepri(run) { chosen.usesKhepri = true }
-    return chosen
-  }
-
-  private static func broker(of run: RunResult) throws -> SystemSpec.Broker {
-    let identity = run.identity
-    let name = identity.systemName == EmbeddedSystem.name ? "embedded" : identity.systemName
-    guard !run.isAttached, SystemArguments.systems.contains(name) else {
-      throw CommandFailure.usage(
-        "the original run used an attached cluster (\(identity.system)): pass its URIs with "
-          + "--attach-file"
-      )
-    }
-    return try known("system", name)
-  }
-
-  /// Later versions use Khepri by default.
-  private static func optedIntoKhepri(_ run: RunResult) -> Bool {
-    run.metadataStore == .khepri
-      && ["4.0.", "4.1.", "4.2."].contains { run.identity.systemVersion.hasPrefix($0) }
   }
 
   /// What each queue lost then and now, and how much of it is the same.
@@ -166,5 +89,13 @@ struct Replay: AsyncParsableCommand {
       }
       Terminal.say("\(Readable.sentence(kind.displayName)) \(text).")
     }
+  }
+}
+
+extension ReplayInput {
+  init(_ arguments: SystemArguments) async throws {
+    try await self.init(
+      arguments.input, namesSystem: ProgramArguments.has("--system"),
+      namesClient: ProgramArguments.has("--client"), notices: Terminal.notices)
   }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Evidence
 import Program
+import Requests
 import RunFiles
 import CanonicalJSON
 import Judging
@@ -57,7 +58,7 @@ struct ReportAgain: ParsableCommand {
   var verbose = false
 
   func run() throws {
-    let expectation = try OutputArguments.expectation(expect)
+    let expectation = try Expectation.ofOption(expect)
     let selection = try RunSelection(paths)
     let unfinished = selection.unfinished
     var runs = selection.runs
@@ -148,25 +149,5 @@ struct ReportAgain: ParsableCommand {
     var lost: [String: LostMessages] = [:]
     for run in runs { lost[run.source.name] = found[run.source.directory] }
     return lost
-  }
-
-  static func read(_ directory: String) throws -> CompareResult {
-    let path = RunDirectory(existing: directory).results
-    try Paths.requireExisting(directory)
-    guard Paths.isFile(path) else {
-      throw CommandFailure.usage(
-        "\(directory) has no results.json: it is not a run directory, or the run did not finish")
-    }
-    let text = try Paths.text(of: path)
-    do throws(JSONError) {
-      var result = try ResultsFile.read(text)
-      // The files may have come from another machine.
-      result.run.identity.directory = directory
-      let slash = directory.utf8.last == UInt8(ascii: "/") ? "" : "/"
-      result.control?.identity.directory = directory + slash + "control"
-      return result
-    } catch {
-      throw CommandFailure(ExitStatus.corrupt, "\(path): \(error.description)")
-    }
   }
 }

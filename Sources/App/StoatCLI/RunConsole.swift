@@ -1,4 +1,5 @@
 import Operations
+import Requests
 import Store
 import Evidence
 import Execution
@@ -17,9 +18,6 @@ final class RunConsole: Sendable {
   private let desk = Lock<ProgressDesk?>(nil)
   /// A series prints each remark once.
   private let remarks = Lock<Set<String>>([])
-  /// A command prints each notice once.
-  private static let notices = Lock(PlanNotices())
-  private static let latestLink = Lock(())
 
   init(_ output: OutputArguments) {
     self.output = output
@@ -27,7 +25,7 @@ final class RunConsole: Sendable {
 
   /// Makes a run and prints its summary or report. The caller may print `reserved` more lines.
   func run(_ request: RunRequest, reserved: Int = 0) async throws -> RunRequest.Outcome {
-    Self.note(request.spec.plan)
+    Terminal.notices.note(request.spec.plan)
     let outcome = try await withPool { try await $0.workers[0].run(request) }
     let (result, style) = (outcome.result, Terminal.style)
     var footer = SummaryFooter(
@@ -76,40 +74,6 @@ final class RunConsole: Sendable {
     }
   }
 
-  /// Prints what in a plan will probably not do what its author means.
-  static func warn(about plan: TestPlan) {
-    for doubt in ScheduleDoubts(plan).sentences { Terminal.complain("warning: \(doubt)") }
-  }
-
-  /// Prints the settings that a plan leaves out, and the losses and duplicates that it allows.
-  static func note(_ plan: TestPlan) {
-    for notice in notices.withLock({ $0.add(plan) }) { Terminal.complain(notice) }
-  }
-
-  /// Prints what is surprising about the effect of the user's configuration files.
-  static func noteConfiguration(of options: PlanOptions) {
-    warn(options.configurationWarnings)
-    if let notice = notices.withLock({ $0.addNetTick(of: options) }) { Terminal.complain(notice) }
-    if let notice = notices.withLock({ $0.addMirroring(of: options) }) { Terminal.complain(notice) }
-  }
-
-  /// Prints those that have not been printed yet.
-  static func warn(_ warnings: [String]) {
-    for warning in notices.withLock({ $0.add(warnings: warnings) }) { Terminal.complain(warning) }
-  }
-
-  /// Writes a run's files, and points `latest` to it.
-  static func publish(_ result: CompareResult) -> String? {
-    let error = ResultFiles.write(result)
-    do {
-      let directory = RunDirectory(existing: result.run.identity.directory)
-      try latestLink.withLock { _ in try LatestLink.update(to: directory) }
-    } catch {
-      Terminal.complain("warning: \(error)")
-    }
-    return error
-  }
-
   /// Calls `body` with a pool that is stopped afterwards, or when a signal arrives.
   func withPool<Value: Sendable>(
     size: Int = 1, reuse: ClusterReuse = .never,
@@ -117,7 +81,7 @@ final class RunConsole: Sendable {
     afterInterrupt: @escaping @Sendable () throws -> Void = {}
   ) async throws -> Value {
     let pool = RunPool(
-      size: size, runsDirectory: output.runsDirectory, reuse: reuse, write: Self.publish
+      size: size, runsDirectory: output.runsDirectory, reuse: reuse, linksLatest: true
     ) { event in
       // The progress of several runs does not fit on one line.
       if case .began = event, size > 1 { return }

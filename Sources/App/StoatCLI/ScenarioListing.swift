@@ -1,5 +1,6 @@
 import ArgumentParser
 import Planning
+import Requests
 import Scenarios
 
 /// `stoat scenarios`: the library of fault schedules, and what one is written like.
@@ -42,9 +43,9 @@ struct ScenarioListing: ParsableCommand {
       try options.configure()
       try options.checkWorkload()
       try options.checkPartitionHandling()
-      RunConsole.noteConfiguration(of: options)
-      RunConsole.note(options.plan())
-      RunConsole.warn(about: options.plan())
+      Terminal.notices.noteConfiguration(of: options)
+      Terminal.notices.note(options.plan())
+      Terminal.notices.warn(ScheduleDoubts(options.plan()).sentences)
       Terminal.say(found.yaml)
     } else {
       for scenario in ScenarioLibrary.all {

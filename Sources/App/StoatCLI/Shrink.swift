@@ -1,7 +1,10 @@
+import Evidence
 import Program
 import ArgumentParser
 import Planning
 import Judging
+import Requests
+import RunFiles
 import Store
 
 /// `stoat shrink`: reduces a failing run to a small scenario and a bug report.
@@ -63,15 +66,15 @@ struct Shrink: AsyncParsableCommand {
 
   func run() async throws {
     let source = try RunSource(directory)
-    let chosen = try await system.spec()
+    let input = try await ReplayInput(system)
     let spec = try source.namingErrors {
-      let run = try ReportAgain.read(source.directory).run
+      let run = try StoredResults.read(named: source.directory).run
       guard run.judgement.application == nil else {
         throw CommandFailure.usage(
           "shrink cannot reduce a run with --app: remove steps from its scenario by hand")
       }
       let stored = try RunSpec(in: RunDirectory(existing: source.directory))
-      return try Replay.makeSystem(of: run, stored: stored?.system, options: chosen)
+      return try input.system(of: run, stored: stored?.system)
     }
     QuickBuild.warn(about: "shrink")
     let session = ShrinkSession(

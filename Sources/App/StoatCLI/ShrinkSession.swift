@@ -1,3 +1,6 @@
+import Capabilities
+import Evidence
+import Requests
 import RunFiles
 import Planning
 import Program
@@ -20,7 +23,7 @@ struct ShrinkSession {
   let runsDirectory: String
   let isQuiet: Bool
 
-  private var isSimulated: Bool { system.broker == .simulated }
+  private var isSimulated: Bool { system.traits.isVirtual }
 
   /// Handles Ctrl-C itself: it writes the best result so far, and then throws.
   func run() async throws {
@@ -84,7 +87,7 @@ struct ShrinkSession {
 
   private func makeShrinker() throws -> Shrinker {
     // Parallel trials would share the cluster, or the addresses.
-    let isExclusive = system.broker == .attached || system.netOctet != nil
+    let isExclusive = !system.traits.startsNodes || system.netOctet != nil
     if isExclusive, (jobs ?? 1) > 1 {
       throw CommandFailure.usage("--jobs must be 1 with an attached cluster or with --net-octet")
     }
@@ -105,29 +108,11 @@ struct ShrinkSession {
     }
   }
 
-  /// Placeholders stand for the files that hold addresses and credentials.
   private func command(seed: UInt64) -> String {
     var words = [
       ProgramName.current, "compare", "--scenario", output, "--seed", String(seed), "--no-control",
     ]
-    switch system.broker {
-    case .rabbitmq: break
-    case .embedded, .simulated: words += ["--system", system.broker.rawValue]
-    case .attached: words += ["--attach-file", "URI_FILE"]
-    }
-    if system.disruption != nil {
-      words += ["--faults", "FAULTS_FILE", "--disrupt", "CLUSTER_NAME"]
-    }
-    for bug in system.plantedBugs { words += ["--plant-bug", bug] }
-    if system.broker == .rabbitmq {
-      if let version = system.version { words += ["--rabbitmq", version] }
-      if let home = system.home { words += ["--rabbitmq-home", home] }
-      if let next = system.upgradeTo { words += ["--upgrade-to", next] }
-      if system.usesKhepri { words.append("--khepri") }
-    }
-    if system.hosts != nil { words += ["--hosts", "HOSTS_FILE"] }
-    if system.cuts != .relay { words += ["--cuts", system.cuts.rawValue] }
-    if system.client != .stoat { words += ["--client", system.client.rawValue] }
+    words += system.arguments
     return words.map { ShellWord.quoted($0) }.joined(separator: " ")
   }
 }

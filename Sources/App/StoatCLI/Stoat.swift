@@ -5,6 +5,7 @@ import Environment
 import Glibc
 package import Harness
 import NodeCLI
+import Requests
 
 /// Runs the command that the process was started with; an error ends the process.
 package func runCommandLine(adding extensions: Extensions) async {

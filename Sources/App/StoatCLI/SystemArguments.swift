@@ -1,25 +1,16 @@
 import ArgumentParser
-import Broker
-import BrokerServer
 import Clients
-import Environment
 import Installation
-import Management
-import Planning
-import Program
-import Systems
+import Requests
 
 /// The options that choose and configure the system under test.
 struct SystemArguments: ParsableArguments {
-  /// The systems that can be started.
-  static let systems = ["rabbitmq", "embedded", "simulated"]
-
   @Option(
     help: """
       The system under test: rabbitmq, embedded (Stoat's own broker), or simulated (that broker in \
       virtual time).
       """,
-    completion: .list(Self.systems))
+    completion: .list(SystemInput.systems))
   var system = "rabbitmq"
 
   @Option(help: "Plant a bug in the embedded broker; may be repeated. (default: none)")
@@ -61,7 +52,7 @@ struct SystemArguments: ParsableArguments {
     completion: .custom { _, _, _ in UnpackedRabbitMQ.versions })
   var upgradeTo: String?
 
-  @Flag(help: "Use the Khepri metadata store on RabbitMQ 4.0 to 4.2; 4.3 uses it by default.")
+  @Flag(help: "Use the Khepri metadata store on RabbitMQ 4.0 and 4.1; it is the default from 4.2.")
   var khepri = false
 
   @Option(help: "The second octet of the run's 127.x.y.z addresses. (default: any free one)")
@@ -82,61 +73,23 @@ struct SystemArguments: ParsableArguments {
 
   @OptionGroup var hosts: HostArguments
 
-  /// The system that these options and the environment describe.
-  /// With `--faults`, it reads the cluster's settings.
-  func spec(isDryRun: Bool = false) async throws -> SystemSpec {
-    let addresses = try attached.addresses()
-    var spec = SystemSpec(.attached)
-    if addresses.isEmpty {
-      spec.broker = try known("system", system.lowercased(), among: Self.systems) {
-        Self.systems.contains($0) ? SystemSpec.Broker(rawValue: $0) : nil
-      }
-      spec.cuts = try known("partition method", cuts.lowercased())
-    }
-    spec.client = try known("client", client.lowercased())
-    spec.hosts = try hosts.spec(hasFaultsFile: attached.faults != nil)
-    spec.netOctet = netOctet
-    spec.keepsData = keepData
-    spec.keepsRemoteFiles = keepRemote
-    spec.version = rabbitmq
-    spec.home = rabbitmqHome
-    spec.upgradeTo = upgradeTo.map { Self.upgradeTarget($0) }
-    spec.usesKhepri = khepri
-    spec.plantedBugs = plantBug.map { bug in
-      PlantedBugs.allNames.first { $0.lowercased() == bug.lowercased() } ?? bug
-    }
-    spec.addresses = addresses
-    spec.tls = attached.tls
-    guard let access = try await attached.access(to: addresses, login: hosts) else {
-      if disrupt == nil, !allowInUse { return spec }
-      throw CommandFailure.usage("--disrupt and --allow-in-use need --faults")
-    }
-    let survey = try await ClusterSurvey(of: access)
-    let consent = ManagedSystem.Consent(clusterName: disrupt, allowsInUse: allowInUse)
-    if let refusal = consent.refusal(of: survey), !isDryRun || disrupt != nil {
-      throw CommandFailure.usage(refusal)
-    }
-    RunConsole.warn(access.file.warnings + survey.warnings)
-    spec.disruption = Disruption(
-      file: access.file, login: try hosts.login(), consent: consent, survey: survey)
-    spec.usesKhepri = survey.usesKhepri
-    return spec
-  }
-
-  /// A version as it is, or a directory as an absolute path. An installed version takes precedence
-  /// over a directory of the same name.
-  private static func upgradeTarget(_ text: String) -> String {
-    let isDirectory =
-      text.contains(byte: "/") || (Paths.isDirectory(text) && !UnpackedRabbitMQ.has(text))
-    return isDirectory ? Paths.absolute(text) : text
-  }
-
-  /// What has to be in the environment so that a command does the same again, passwords left out.
-  func reproductionPrefix(for spec: SystemSpec) -> String {
-    guard spec.broker == .attached, attached.attach == nil, attached.attachFile == nil else {
-      return ""
-    }
-    let uris = spec.addresses.map { $0.uri(login: "USER:PASSWORD@") }
-    return "\(AttachedBrokers.variable)=\(uris.joined(separator: ",")) "
+  var input: SystemInput {
+    var input = SystemInput()
+    input.system = system
+    input.plantBug = plantBug
+    input.attached = attached.input
+    input.disrupt = disrupt
+    input.allowInUse = allowInUse
+    input.client = client
+    input.rabbitmqHome = rabbitmqHome
+    input.rabbitmq = rabbitmq
+    input.upgradeTo = upgradeTo
+    input.khepri = khepri
+    input.netOctet = netOctet
+    input.keepData = keepData
+    input.keepRemote = keepRemote
+    input.cuts = cuts
+    input.hosts = hosts.input
+    return input
   }
 }

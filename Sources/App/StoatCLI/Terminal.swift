@@ -4,6 +4,7 @@ import Glibc
 import Judging
 import Report
 import Locks
+import Requests
 
 /// The terminal that the program talks to.
 enum Terminal {
@@ -70,6 +71,9 @@ enum Terminal {
     text.fields(separatedBy: "\n", omittingEmpty: false)
       .map { Readable.printable(String($0)) }.joined(separator: "\n")
   }
+
+  /// What planning has to say goes to standard error.
+  static let notices = Notices(show: complain)
 
   /// Writes an error message to standard error.
   static func complain(_ message: String) {

@@ -1,7 +1,5 @@
 import ArgumentParser
-import Planning
-import Program
-import Scenarios
+import Requests
 
 /// The options that shape the clients' traffic; they override the scenario's.
 struct TrafficArguments: ParsableArguments {
@@ -59,38 +57,18 @@ struct TrafficArguments: ParsableArguments {
     help: "A consumer that the broker cancels idles on its open channel until the drain.")
   var stayConnected: Bool?
 
-  /// Applies these options. `settings` are the values of `--set`, which must not contradict them.
-  func apply(to options: inout PlanOptions, settings: [ParameterChoice] = []) throws {
-    var choice = TrafficChoice()
-    choice.parameters.rate = try Self.parse(
-      "--rate", rate, by: TrafficParameters.rate(written:), TrafficParameters.rateForms)
-    choice.parameters.size = try Self.parse(
-      "--size", size, by: TrafficParameters.size(written:), TrafficParameters.sizeForms)
-    choice.parameters.prefetch = try Self.parse(
-      "--prefetch", prefetch, by: TrafficParameters.prefetch(written:),
-      TrafficParameters.prefetchForms)
-    choice.producers = producers
-    choice.consumers = consumers
-    choice.resend = resend
-    choice.autoAck = autoAck
-    choice.transient = transient
-    choice.failover = failover
-    choice.stayConnected = stayConnected
-    if let conflict = choice.conflict(with: settings) {
-      throw CommandFailure.usage(
-        "--\(conflict.key.rawValue) conflicts with --set \(conflict.name); use only one of them")
-    }
-    options.dropTraffic(overriddenBy: settings)
-    try options.apply(choice)
-  }
-
-  private static func parse<Value>(
-    _ option: String, _ text: String?, by parser: (String) -> Value?, _ forms: String
-  ) throws -> Value? {
-    guard let text else { return nil }
-    guard let value = parser(text) else {
-      throw CommandFailure.usage("\(option) takes \(forms), not \"\(text)\"")
-    }
-    return value
+  var input: TrafficInput {
+    var input = TrafficInput()
+    input.rate = rate
+    input.size = size
+    input.producers = producers
+    input.consumers = consumers
+    input.prefetch = prefetch
+    input.resend = resend
+    input.autoAck = autoAck
+    input.transient = transient
+    input.failover = failover
+    input.stayConnected = stayConnected
+    return input
   }
 }

@@ -1,8 +1,10 @@
+package import ClientLogic
 package import Environment
-package import Harness
+import Harness
 package import NIOCore
 package import Operations
 package import Sessions
+package import SystemControl
 
 /// Which client library speaks to the brokers.
 ///

@@ -1,8 +1,10 @@
+import ClientLogic
 import Environment
 import Harness
 import NIOCore
 import Operations
 import Sessions
+import SystemControl
 
 /// A session as a value, which a shell on an event loop feeds.
 protocol ShelledMachine: SendableMetatype {

@@ -1,4 +1,5 @@
-package import Harness
+package import Coverage
+import Harness
 
 /// Finds situations in the logs of RabbitMQ nodes: events of Raft, and kinds of log line.
 ///

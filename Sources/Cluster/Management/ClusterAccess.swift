@@ -6,6 +6,7 @@ import NIOHTTP1
 import Operations
 package import SSH
 import Sockets
+import SystemControl
 package import Systems
 
 /// The management API and the shell of each node of an attached cluster.

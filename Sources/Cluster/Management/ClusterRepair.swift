@@ -3,6 +3,7 @@ package import Environment
 import Harness
 package import Hosts
 import Operations
+import SystemControl
 import Systems
 
 /// Restores an attached cluster from a run's journal, at the end of the run or in `stoat heal`:

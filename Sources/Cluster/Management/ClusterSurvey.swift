@@ -1,5 +1,6 @@
 import CanonicalJSON
 package import Environment
+package import Features
 import Operations
 
 /// What an attached cluster reports about itself before a run is planned.
@@ -73,11 +74,8 @@ package struct ClusterSurvey: Hashable, Sendable {
     }
   }
 
-  package var release: [Int] {
-    version.fields(separatedBy: ".").compactMap { Int($0.prefix(while: \.isNumber)) }
-  }
-
-  package var hasMirroredQueues: Bool { release.lexicographicallyPrecedes([4]) && !usesKhepri }
+  /// Nil if the API reports no version.
+  package var release: BrokerRelease? { BrokerRelease(version) }
 
   package var warnings: [String] {
     if fixedOperatorPolicies.isEmpty { return [] }

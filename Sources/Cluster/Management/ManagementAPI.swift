@@ -1,13 +1,14 @@
 import CanonicalJSON
 import Encodings
 package import Environment
-package import Harness
+import Harness
 import Hosts
 import Locks
 import NIOCore
 import NIOHTTP1
 import NIOPosix
 import Sockets
+package import SystemControl
 package import Systems
 
 /// A client of RabbitMQ's HTTP API. It follows no redirect.

@@ -1,4 +1,5 @@
-package import Harness
+import Harness
+package import SystemControl
 
 extension Credentials {
   /// What only a run's own clients know, from the kernel's random numbers.

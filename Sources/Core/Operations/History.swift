@@ -38,27 +38,6 @@ public struct HistoryHeader: Hashable, Sendable {
   }
 }
 
-/// How a queue is replicated. StoatKit has the public type of this name, which gains no cases.
-package enum QueueKind: String, Hashable, Sendable, CaseIterable {
-  /// A durable classic queue that lives on one node.
-  case plain
-  /// A classic queue with a master and mirrors.
-  case mirrored
-  /// A queue replicated by Raft.
-  case quorum
-  /// A replicated log, which readers do not consume.
-  case stream
-
-  /// The types of a run that names none. Streams run only on request.
-  package static let defaults: [QueueKind] = [.plain, .mirrored, .quorum]
-
-  /// Whether it has members, a majority of which confirms a message.
-  package var usesMajority: Bool { self == .quorum || self == .stream }
-
-  /// RabbitMQ's name for the queue type, for text that users read. Flags and files use `rawValue`.
-  package var displayName: String { self == .plain ? "classic" : rawValue }
-}
-
 /// A queue under test.
 public struct QueueDescription: Hashable, Sendable {
   /// Its number in the history.

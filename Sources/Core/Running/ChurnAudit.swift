@@ -1,6 +1,8 @@
+import ClientLogic
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 /// Waits while the churning clients probe, empty and delete their queues after the drain.
 struct ChurnAudit: Sendable {

@@ -1,6 +1,7 @@
 import Environment
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 
 /// Watches the cluster from outside the protocol and reports what changes: leaders, partitions,
 /// nodes that stop or begin to answer, and what can be seen of them.

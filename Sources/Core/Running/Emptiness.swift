@@ -1,5 +1,7 @@
-package import Harness
+import ClientLogic
+import Harness
 package import Operations
+package import SystemControl
 
 /// The proof that queues are empty: on every node's view, and on every replica that can be asked,
 /// nothing is ready and nothing is unacknowledged.
@@ -12,7 +14,7 @@ package struct Emptiness: Hashable, Sendable {
   private var isStranded: [Bool]
 
   /// Whether this look found the queue empty.
-  package func isProved(_ queue: QueueID) -> Bool { seen[Int(queue.rawValue)].isEmptyEverywhere }
+  package func isVerified(_ queue: QueueID) -> Bool { seen[Int(queue.rawValue)].isEmptyEverywhere }
 
   /// Whether it found all of them empty, except those that lost nodes have made unavailable.
   package var allProved: Bool {
@@ -102,7 +104,7 @@ package struct Emptiness: Hashable, Sendable {
     for queue: QueueID, isWell: Bool, before: Emptiness?
   ) -> EmptinessEvidence {
     var evidence = seen[Int(queue.rawValue)]
-    let wasProved = before?.isProved(queue) == true
+    let wasProved = before?.isVerified(queue) == true
     evidence.isWell = isWell
     evidence.looks = isWell && evidence.isEmptyEverywhere ? (wasProved ? 2 : 1) : 0
     evidence.isOpen =

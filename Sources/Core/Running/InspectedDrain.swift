@@ -1,6 +1,8 @@
+import ClientLogic
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 /// Waits until the nodes count no message in any queue, twice in a row, in a healthy cluster. A
 /// drain that has stopped making progress ends before its deadline.
@@ -49,7 +51,7 @@ struct InspectedDrain {
         return conclude(emptiness, before: last, health, diagnosis: diagnosis, laggards: laggards)
       }
       last = health.isWell ? emptiness : nil
-      if let queue = queues.first(where: { !emptiness.isProved($0.id) }) {
+      if let queue = queues.first(where: { !emptiness.isVerified($0.id) }) {
         let found = laggards[queue.id] ?? emptiness.event(for: queue.id, health, before: nil).detail
         tellWaiting("\(queue.name): \(found)", deadline)
       } else if !health.isWell {

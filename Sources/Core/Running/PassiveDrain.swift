@@ -1,6 +1,8 @@
+import ClientLogic
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 /// The drain of a cluster that cannot be asked but through the protocol: consumers work until a
 /// passive declaration of every queue, through every node, counts nothing and their own hands are

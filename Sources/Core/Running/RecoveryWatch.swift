@@ -1,3 +1,4 @@
+import ClientLogic
 import Environment
 import Harness
 import Locks
@@ -110,7 +111,7 @@ final class RecoveryWatch: Sendable {
     if staysPartitioned(at: now) {
       return idle >= Self.partitionedDrainLimit ? Self.diagnosis(Self.partitionedDrainLimit) : nil
     }
-    guard isHealthy, found.showsMessagesLeft, queuesWithSlowTimers.allSatisfy(found.isProved)
+    guard isHealthy, found.showsMessagesLeft, queuesWithSlowTimers.allSatisfy(found.isVerified)
     else { return nil }
     let limit = healthyDrainLimit
     let lastLoss = max(current.lastSessionLoss, current.condition.lastChange, current.lastUndo)

@@ -1,6 +1,8 @@
+package import ClientLogic
 import Environment
 package import Harness
 package import Operations
+package import SystemControl
 
 /// Runs one plan on a system that is up: declaration, phases, clients, faults, monitor, drain.
 ///
@@ -66,7 +68,7 @@ package struct RunExecutor: Sendable {
     clients: [ClientPlan], recorder: RunRecorder
   ) async throws -> RunOutcome {
     let (watch, changes) = (watch, changes)
-    let occasions = Occasions(plan.schedule, queues: plan.queueDescriptions)
+    let triggers = Triggers(plan.schedule, queues: plan.queueDescriptions)
     let traffic = TrafficWatch(plan, clients: clients)
     let recovery = RecoveryWatch(plan)
     var paced = clients
@@ -80,7 +82,7 @@ package struct RunExecutor: Sendable {
       if case .fault(let fault) = event.event, fault.stage == .skipped {
         return watch(.event(event))
       }
-      occasions.observe(event.event)
+      triggers.observe(event.event)
       traffic.observe(event.event)
       recovery.observe(event)
       if case .broker(let broker) = event.event { changes.observe(broker) }
@@ -93,7 +95,8 @@ package struct RunExecutor: Sendable {
     try await pool.enter(.setup)
     try await pool.start()
     let phases = RunPhases(
-      executor: self, pool: pool, clients: clients.map(\.description), occasions: occasions,
+      executor: self, pool: pool, clients: clients.map(\.description), triggers: triggers,
+      faults: FaultState(plan.schedule),
       traffic: traffic, recovery: recovery)
     let warnings: [String]
     do {

@@ -1,19 +1,21 @@
+import ClientLogic
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 /// Takes a run through its phases; every wait has a deadline of the plan.
 struct RunPhases: Sendable {
   let executor: RunExecutor
   let pool: any ClientPool
   let clients: [ClientDescription]
-  let occasions: Occasions
+  let triggers: Triggers
+  let faults: FaultState
   let traffic: TrafficWatch
   let recovery: RecoveryWatch
   /// What the nodes were seen to be, by the monitor and by those who wait for the cluster.
   private let states = NodeStateLog()
   private let rejection = FirstRejection()
-  private let diskFaults = DiskFaultLedger()
   private let lost = LostNodes()
   private var application: (any ApplicationPool)? {
     executor.plan.application == nil ? nil : pool as? any ApplicationPool
@@ -67,7 +69,7 @@ struct RunPhases: Sendable {
     try await ChurnAudit(plan: plan, pool: pool, clock: clock, watch: executor.watch).wait()
     await readLogs()
     try await lookAtHarness()
-    for node in diskFaults.restarted {
+    for node in faults.current.damage.restarted {
       executor.changes.add(.operatorStep, "started \(node) again after a disk fault crashed it")
     }
     try await pool.enter(.done)
@@ -129,14 +131,15 @@ struct RunPhases: Sendable {
   private func load() async throws -> [String] {
     let pool = pool
     let rejection = rejection
-    let context = FaultContext(
+    let cluster = FaultedCluster(
       system: executor.system, clock: clock, queues: application?.faultTargets ?? plan.queues,
       seed: plan.seed,
-      evidenceWithin: plan.cluster.netTick * 2 + (executor.system.statisticsDelay ?? .zero) * 5,
+      verificationTimeout: plan.cluster.netTick * 2 + (executor.system.statisticsDelay ?? .zero)
+        * 5,
       report: { pool.observe($0) }, clients: clients,
-      diskFaults: diskFaults, lost: lost, setup: executor.changes)
+      lost: lost, setup: executor.changes)
     let injector = FaultInjector(
-      context: context, occasions: occasions,
+      cluster: cluster, state: faults, triggers: triggers,
       ignoresPartitions: plan.cluster.partitionHandling == .ignore,
       recordsElections: plan.allGroups.contains { $0.traffic.bursts != nil },
       onRejection: { rejection.record($0) })
@@ -158,7 +161,8 @@ struct RunPhases: Sendable {
       return []
     }
     defer { recovery.noteUndo(at: clock.now()) }
-    var cleanup = FaultCleanup(context: context, schedule: plan.schedule)
+    var cleanup = FaultCleanup(
+      step: ActiveStep(unrecordedOn: cluster, state: faults), schedule: plan.schedule)
     await cleanup.run(catchUp: plan.deadlines.drain)
     return cleanup.warnings
   }
@@ -202,14 +206,14 @@ struct RunPhases: Sendable {
     while let reason = reasonToExtendLoad, !deadline.hasPassed(at: clock.now()) {
       tellWaiting(for: reason, until: deadline)
       // A node can exit long after its disk fault was healed.
-      if traffic.isScheduleDone { await diskFaults.restartCrashedNodes(of: executor.system) }
+      if traffic.isScheduleDone { await faults.restartCrashedNodes(of: executor.system) }
       try await clock.sleep(for: RunExecutor.pollInterval)
     }
   }
 
   /// Where `progress` is checked, a publisher without confirms is a finding and not waited for.
   private var reasonToExtendLoad: String? {
-    if traffic.isScheduleDone, !diskFaults.refusing.isEmpty { return nil }
+    if traffic.isScheduleDone, !faults.current.damage.refusing.isEmpty { return nil }
     if let application, traffic.isScheduleDone {
       return recovery.pendingObservation(at: clock.now()) == nil ? nil : application.pendingRecovery
     }
@@ -259,7 +263,7 @@ struct RunPhases: Sendable {
     var patience = Deadline(after: plan.cluster.bootDeadline, from: clock.now())
     defer { executor.watch(.waiting(nil)) }
     while true {
-      await diskFaults.restartCrashedNodes(of: executor.system)
+      await faults.restartCrashedNodes(of: executor.system)
       let health = await lookAtCluster()
       if health.complaints.isEmpty { return nil }
       tellWaiting(for: health.complaints.joined(separator: "; "), until: deadline)

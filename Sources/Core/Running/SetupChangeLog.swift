@@ -1,6 +1,7 @@
-package import Harness
+import Harness
 import Locks
 import Operations
+package import SystemControl
 
 /// Collects what a run changes about its system beyond the steps of its plan.
 package final class SetupChangeLog: Sendable {

@@ -1,6 +1,7 @@
 package import Broker
-package import Harness
+import Harness
 package import Operations
+import SystemControl
 
 extension ClusterView {
   /// A paused node sees no running node, as in RabbitMQ.

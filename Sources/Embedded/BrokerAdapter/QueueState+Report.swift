@@ -1,6 +1,7 @@
 package import Broker
-package import Harness
+import Harness
 package import Operations
+import SystemControl
 
 extension QueueState {
   /// A queue as the node sees it that made `report`. `replica` is what a node itself holds of the

@@ -1,4 +1,5 @@
-package import Harness
+import Harness
+import SystemControl
 
 extension ReachedMilestone {
   private static let queuePhrases: [(text: String, milestone: Milestone)] = [

@@ -1,5 +1,6 @@
 package import Broker
-package import Harness
+import Coverage
+import Harness
 
 extension SituationName {
   /// The situation that a run reaches when `transition` happens.

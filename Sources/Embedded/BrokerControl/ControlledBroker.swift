@@ -1,7 +1,8 @@
 package import Broker
 package import Environment
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 
 /// A cluster of the embedded broker, real or simulated, whose operator faults are control requests.
 package protocol ControlledBroker: NodeReplacement, MaintenanceMode, ResourceAlarms, DataErasure {

@@ -7,6 +7,7 @@ package import Harness
 package import Operations
 import Hosts
 import Sockets
+package import SystemControl
 package import Systems
 
 /// What the nodes of our own broker are told: a function of the layout, the plan and the secrets.

@@ -4,6 +4,7 @@ import BrokerServer
 package import Environment
 package import Harness
 package import Operations
+package import SystemControl
 import Systems
 
 extension EmbeddedSystem: QueueAdministration {

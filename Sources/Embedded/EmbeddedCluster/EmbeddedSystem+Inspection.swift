@@ -2,8 +2,9 @@ import Broker
 import BrokerAdapter
 import BrokerServer
 package import Environment
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 import Systems
 
 extension EmbeddedSystem: QueueInspection {

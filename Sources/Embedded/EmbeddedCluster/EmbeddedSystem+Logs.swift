@@ -1,6 +1,7 @@
-package import Harness
+import Harness
 import LogScans
 package import Operations
+package import SystemControl
 import Systems
 
 extension EmbeddedSystem: LogFiles {

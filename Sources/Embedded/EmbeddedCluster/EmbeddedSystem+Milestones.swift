@@ -1,6 +1,7 @@
 import BrokerAdapter
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 import Systems
 
 extension EmbeddedSystem: MilestoneWatch {

@@ -3,6 +3,7 @@ package import Environment
 package import Harness
 package import Hosts
 import Operations
+package import SystemControl
 package import Systems
 
 /// A cluster of nodes of our own broker, each a process `stoat-node broker`.

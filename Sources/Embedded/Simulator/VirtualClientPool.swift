@@ -1,3 +1,4 @@
+package import ClientLogic
 import Environment
 package import Harness
 package import Operations

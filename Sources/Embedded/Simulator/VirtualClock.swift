@@ -1,5 +1,6 @@
 package import Environment
 import Harness
+import SystemControl
 
 /// The time of a virtual run.
 package struct VirtualClock: RunClock {

@@ -1,4 +1,5 @@
-package import Harness
+package import ClientLogic
+import Harness
 
 /// The session of a client on the connection of another one, with which it starts and stops.
 package final class AddedSession: BrokerSession {

@@ -1,4 +1,5 @@
-package import Harness
+package import ClientLogic
+import Harness
 
 /// The commands that a client hands over in one turn of its loop: they leave together.
 ///

@@ -1,4 +1,5 @@
 package import AMQP
+import ClientLogic
 package import Harness
 package import Operations
 

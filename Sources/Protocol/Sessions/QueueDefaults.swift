@@ -1,5 +1,7 @@
 import Environment
+import Features
 package import Harness
+package import SystemControl
 
 /// Queue arguments that a plan leaves open and that clients send anyway, because the broker's own
 /// default would change what a run tests.
@@ -33,8 +35,8 @@ package struct QueueDefaults: Hashable, Sendable {
   /// would count as a loss. Earlier versions get no limit, because there it changes the position of
   /// requeued messages.
   package static func suiting(_ system: SystemDescription) -> QueueDefaults {
-    let major = system.version.fields(separatedBy: ".").first.flatMap { Int($0) } ?? 0
-    guard system.name.contains("rabbitmq"), major >= 4 else { return explicitType }
+    let hasLimit = BrokerRelease(system.version)?.has(.defaultDeliveryLimit) == true
+    guard system.name.contains("rabbitmq"), hasLimit else { return explicitType }
     return QueueDefaults(namesClassicType: true, deliveryLimit: 1_000_000_000)
   }
 }

@@ -1,6 +1,7 @@
 import AMQP
+package import ClientLogic
 package import Environment
-package import Harness
+import Harness
 
 /// A client's whole session as a value: commands of the harness and bytes of a broker go in, events
 /// of the harness and bytes for the broker come out.

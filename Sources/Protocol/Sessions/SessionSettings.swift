@@ -1,5 +1,6 @@
 package import AMQP
 package import Harness
+package import SystemControl
 
 /// What a client's session needs to know besides where to connect.
 package struct SessionSettings: Sendable {

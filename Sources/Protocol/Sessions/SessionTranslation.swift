@@ -1,4 +1,5 @@
 package import AMQP
+package import ClientLogic
 import Environment
 package import Harness
 import Operations

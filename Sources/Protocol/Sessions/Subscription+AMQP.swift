@@ -1,5 +1,6 @@
 package import AMQP
-package import Harness
+import ClientLogic
+import Harness
 
 extension Subscription {
   /// The arguments table of its basic.consume.

@@ -1,5 +1,6 @@
 import Foundation
 @testable import Linearizability
+import Locks
 import Testing
 
 /// Histories with which Porcupine and Knossos are tested, where they lie beside the checkout.
@@ -50,9 +51,16 @@ import Testing
   func theVerdictIsTheExpectedOne(_ expectation: Expectation) throws {
     let data = try Data(contentsOf: Self.folder.appending(path: expectation.path))
     let history = try GeneralHistory(parsing: [UInt8](data))
+    // The search asks after each slice of steps, so this bounds its work and not its time.
+    let slices = Lock(0)
     let outcome = try GeneralCheck.run(
       model: expectation.model, history: history, maximumBytes: 1 << 28
-    ) { false }
+    ) {
+      slices.withLock { count in
+        count += 1
+        return count > 100_000
+      }
+    }
     switch outcome.verdict {
     case .linearizable: #expect(expectation.isLinearizable)
     case .notLinearizable(let report):

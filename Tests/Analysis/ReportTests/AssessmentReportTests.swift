@@ -2,6 +2,7 @@ import Environment
 import Harness
 @testable import Judging
 import Operations
+import SystemControl
 import TestSupport
 import Testing
 

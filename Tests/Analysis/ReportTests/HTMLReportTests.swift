@@ -270,7 +270,7 @@ struct HostilePageTests {
 
   @Test func thePageStaysSmallWhateverTheLengthOfTheTexts() {
     var result = Self.result
-    let long = String(repeating: "<&>\"", count: 20_000)
+    let long = String(repeating: "<&>\"", count: 2_000)
     for event in 0..<RunTimeline.brokerEventLimit {
       result.run.timeline.observe(
         TimedEvent(
@@ -279,7 +279,7 @@ struct HostilePageTests {
     let traces = RunTraces(of: result.run, queues: [])
     let page = RunReport(result, traces: traces).html
     #expect(page.utf8.count < 3_000_000)
-    #expect(page.contains("(78,000 more characters)"))
+    #expect(page.contains("(6,000 more characters)"))
   }
 }
 

@@ -4,10 +4,13 @@ import Operations
 import Testing
 
 @testable import Judging
+@testable import Scans
 
-/// Histories with more faults than anybody plans are judged in a time that grows with their length.
+/// Histories with more faults than anybody plans cost work in proportion to their length.
 @Suite struct ManyFaultsTests {
-  private static let count: UInt32 = 100_000
+  private static let count: UInt32 = 2_000
+  /// Comparing each fault with all others would exceed this a hundredfold.
+  private static let workLimit = 40 * Int(count)
   private static let queue = QueueID(0)
   private static let header = HistoryHeader(
     name: "faults", seed: 1, system: "simulated 1", originUnixNanoseconds: 0,
@@ -41,7 +44,6 @@ import Testing
     }
   }
 
-  /// A comparison of each fault with all others would take hours.
   @Test func eachMeetsItsOwnTraffic() {
     var tracker = FaultTrafficTracker(header: Self.header)
     var now = Instant.zero
@@ -57,6 +59,7 @@ import Testing
     // Of two, the first lasts over its publish until the second is undone; the second meets none.
     let publishes = traffic.map { $0.queues[0].publishes }
     #expect(publishes == (0..<Self.count).flatMap { $0.isMultiple(of: 2) ? [1, 1] : [0, 0] })
+    #expect((Int(Self.count)...Self.workLimit).contains(tracker.work))
   }
 
   /// Nor is there a limit in what was never undone.
@@ -71,5 +74,6 @@ import Testing
     let publishes = tracker.conclude().map { $0.queues[0].publishes }
     let count = Int(Self.count)
     #expect(publishes == (0..<count).flatMap { [count - $0, count - $0] })
+    #expect((count...Self.workLimit).contains(tracker.work))
   }
 }

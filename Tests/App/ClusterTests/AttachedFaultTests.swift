@@ -14,27 +14,6 @@ import YAMLDocuments
 @Suite struct AttachedFaultTests {
   private static let node = "{name: rabbit@a, management: 'http://127.0.0.1:1'}"
 
-  @Test func aClusterThatStoatDidNotStart() async throws {
-    let script = ProjectFiles.root + "/Tests/Programs/attached_faults.py"
-    let command = Command(
-      "/usr/bin/timeout", ["900", "python3", "-B", script, StoatProgram.path("stoat"), "short"],
-      environment: ["PATH": "/usr/bin:/bin"])
-    let result = try await LocalHost().run(command, timeout: .seconds(960))
-    #expect(
-      result.succeeded && result.output.contains("ok: heal_partition"),
-      "\(result.errors)\(result.output)")
-  }
-
-  @Test func faultsReachOnlyTheConfirmedCluster() async throws {
-    let script = ProjectFiles.root + "/Tests/Programs/attached_guards.py"
-    let command = Command(
-      "/usr/bin/timeout",
-      ["600", "python3", "-B", script, StoatProgram.path("stoat"), "system", "short"],
-      environment: ["PATH": "/usr/bin:/bin"])
-    let result = try await LocalHost().run(command, timeout: .seconds(660))
-    #expect(result.succeeded && result.output.contains("ok: clean_shutdown"), "\(result.errors)")
-  }
-
   @Test func theTemplateAndEachVersionProvideTheSameFaults() throws {
     let stored = try [1, 2].map {
       try ProjectFiles.text("Tests/Fixtures/attached-\($0)/faults.yaml")

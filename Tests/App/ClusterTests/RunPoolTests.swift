@@ -1,3 +1,4 @@
+import SystemControl
 import Systems
 import AMQP
 import EmbeddedCluster
@@ -35,7 +36,7 @@ import Testing
   private func pool(sharing: Bool) -> RunPool {
     var reuse = ClusterReuse.whileHealthy
     reuse.serves = { _ in sharing }
-    return RunPool(runsDirectory: scratch.path, reuse: reuse, write: ResultFiles.write)
+    return RunPool(runsDirectory: scratch.path, reuse: reuse)
   }
 
   /// The processes whose arguments name this directory of the test.
@@ -79,7 +80,7 @@ import Testing
   }
 
   @Test func aWorkerWithoutARunIsAskedAgain() async {
-    let pool = RunPool(size: 3, runsDirectory: scratch.path, write: ResultFiles.write)
+    let pool = RunPool(size: 3, runsDirectory: scratch.path)
     var (available, finished) = (1, [Int]())
     await pool.run { worker -> (@Sendable () async -> Int)? in
       guard available > 0 else { return nil }

@@ -32,7 +32,7 @@ import Testing
   @Test func aSeriesStoresTheSpecOfEachRunAndKeepsToItsBudget() async throws {
     let jobs = try [job(seed: 4), job(seed: 5)]
     var skipped: [Int] = []
-    let runner = RunPool(runsDirectory: scratch.path, write: ResultFiles.write)
+    let runner = RunPool(runsDirectory: scratch.path)
     let outcome = try await SeriesRunner(jobs, budget: .seconds(1)).run(
       on: runner, observe: { if case .budgetSpent(let index) = $0 { skipped.append(index) } })
     #expect(outcome.exitCode == 0)
@@ -50,7 +50,7 @@ import Testing
     let refused = RunRequest(RunSpec(plan: upgrade, system: SystemSpec(.embedded)), reproduce: "")
     let series = SeriesRunner(try [refused, job()])
     let outcome = try await series.run(
-      on: RunPool(runsDirectory: scratch.path, write: ResultFiles.write),
+      on: RunPool(runsDirectory: scratch.path),
       observe: { if case .failed(let index, _) = $0 { failed.append(index) } })
     #expect(outcome.exitCode == ExitStatus.usage)
     #expect(failed == [0])
@@ -61,7 +61,7 @@ import Testing
   @Test(arguments: [false, true])
   func aStoppedRunnerEndsItsNodesAndWritesNoResults(isBooting: Bool) async throws {
     let (booting, continuation) = AsyncStream<Void>.makeStream()
-    let runner = RunPool(runsDirectory: scratch.path, write: ResultFiles.write) { event in
+    let runner = RunPool(runsDirectory: scratch.path) { event in
       if case .began = event, !isBooting { continuation.finish() }
       if case .progress(.boot) = event { continuation.finish() }
     }

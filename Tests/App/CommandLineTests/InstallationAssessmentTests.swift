@@ -47,48 +47,6 @@ import Testing
     #expect(LocalHost().directoryEntries(scratch.path) == [])
   }
 
-  @Test func policiesResolveAsOnRabbitMQ() async throws {
-    let command = Command(
-      ProjectFiles.root + "/scripts/test/policies", [StoatProgram.path("stoat")],
-      environment: ["PATH": "/usr/bin:/bin"])
-    let result = try await LocalHost().run(command, timeout: .seconds(600))
-    #expect(
-      result.succeeded && result.output.contains("effective policies: 200 of 200"),
-      "\(result.output)\(result.errors)")
-  }
-
-  @Test func aProposalRoutesLikeItsExport() async throws {
-    let script = ProjectFiles.root + "/Tests/Programs/proposal_routes.py"
-    let command = Command(
-      "/usr/bin/python3", ["-B", script, StoatProgram.path("stoat"), "system", "4.0.5", "8"],
-      environment: ["PATH": "/usr/bin:/bin", "XDG_CACHE_HOME": TestedRabbitMQ.cache])
-    let result = try await LocalHost().run(command, timeout: .seconds(600))
-    #expect(
-      result.succeeded && result.output.contains("8 of 8 topologies"),
-      "\(result.errors)\(result.output)")
-  }
-
-  /// No run fits the budget. A headers exchange refuses this `x-match`, and the policy is left out
-  /// for its password, so that its alternate exchange is missing.
-  @Test(arguments: [("headers", "0 of 1 bindings"), ("fanout", #"no queue instead of a \"é\""#)])
-  func theTrialImportFindsWhatDiffers(exchange: String, detail: String) async throws {
-    try scratch.write(
-      "d.json",
-      """
-      {"queues": [{"name": "a \\"é\\"", "vhost": "v"}],
-       "exchanges": [{"name": "e", "vhost": "v", "type": "direct"}],
-       "policies": [{"name": "p", "vhost": "v", "pattern": "^e$", "apply-to": "exchanges",
-         "definition": {"alternate-exchange": "amq.fanout", "password": "Quince"}}],
-       "bindings": [{"source": "amq.\(exchange)", "vhost": "v", "destination": "a \\"é\\"",
-         "destination_type": "queue", "routing_key": "", "arguments": {"x-match": "some"}}]}
-      """)
-    try await stoat("assess --definitions d.json --scenario none --load 1h", exit: 2)
-    let record = try JSONValue(
-      parsing: SmallFile.read(scratch.file(directory() + "/assessment.json")))
-    let trial = record["migration"]?["proposal"]
-    #expect(trial?["outcome"] == "failed" && trial?["details"]?.text().contains(detail) == true)
-  }
-
   @Test func aChangedPageOrARemovedRunFailsEvenWithANewManifest() async throws {
     try await stoat("assess --system simulated --definitions EXAMPLE --scenario losing -q")
     let folder = try directory()

@@ -1,4 +1,3 @@
-import CanonicalJSON
 import Hosts
 import Store
 import TestSupport
@@ -11,19 +10,8 @@ import Testing
 
   init() throws { scratch = try ScratchDirectory() }
 
-  /// Writes an inventory and what ssh has to know; returns the options that name them.
   private func options(for servers: [SSHServer]) throws -> [String] {
-    var lines = ["hosts:"]
-    for (place, server) in servers.enumerated() {
-      lines.append("  - name: h\(place + 1)")
-      lines.append("    ssh: \(server.address):\(server.port)")
-      lines.append("    directory: \(scratch.file("h\(place + 1)"))")
-      lines.append("    identities: [\(server.key)]")
-    }
-    let inventory = try scratch.write("hosts.yaml", lines.joined(separator: "\n"))
-    let known = servers.map(\.knownHosts).joined(separator: " ")
-    let config = try scratch.write("ssh_config", "Host *\n  UserKnownHostsFile \(known)\n")
-    return ["--hosts", inventory, "--ssh-config", config]
+    try SSHServer.options(for: servers, in: scratch)
   }
 
   private func run() throws -> RunDirectory {
@@ -38,39 +26,6 @@ import Testing
       let names = host.directoryEntries(scratch.file("h\(place + 1)"))
       #expect(Set(names).isSubset(of: ["bin", "run.lock"]), "\(names)")
     }
-  }
-
-  /// The same verdicts as on this machine alone.
-  @Test func mirroredLosesOnThreeHosts() async throws {
-    var servers: [SSHServer] = []
-    for number in 1...3 { try await servers.append(SSHServer(at: "127.0.0.\(number)")) }
-    let options = try options(for: servers)
-    // Neither setting changes the outcome, but with them the scenario's expectation does not apply.
-    let conf = try scratch.write("my.conf", "raft.wal_max_size_bytes = 64000000\n")
-    let words = [
-      "compare", "--schedule", "losing", "--no-control", "--rabbitmq-conf", conf, "--policy",
-      "dead-letter-exchange=unused", "--expect", "mirrored:lost>0 quorum:valid",
-    ]
-    let result = try await StoatProgram.run(
-      words + options, in: scratch.path, timeout: .seconds(500))
-    #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
-    #expect(result.output.contains("As expected: mirrored:lost>0 quorum:valid"))
-    let faults = try JournalFile.read(run().faults).lines
-    #expect(faults.count { $0.contains("\"proved\"") } == 4, "\(faults)")
-    let text = try #require(host.readText(try run().environment))
-    let environment = try JSONReader(JSONValue(parsing: text), path: "environment")
-    let settings = try environment.object("system").object("settings")
-    #expect(try settings.string("effective raft.wal_max_size_bytes") == "64000000")
-    for kind in ["mirrored", "quorum"] {
-      let queue = try settings.string("effective queue stoat.losing.\(kind)")
-      // Nodes that disagree are listed one by one instead.
-      #expect(queue.hasPrefix("policy: dead-letter-exchange=unused"), "\(queue)")
-    }
-    // The logs of all nodes came home.
-    for node in 1...3 {
-      #expect(host.directoryEntries("\(try run().path)/nodes/n\(node)/logs").count > 1)
-    }
-    expectNothingLeft(on: servers)
   }
 
   /// Our own broker comes with the program that hosts are given: nothing is installed there.

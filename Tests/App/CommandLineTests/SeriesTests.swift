@@ -55,25 +55,6 @@ import Testing
     #expect(all.output.ranges(of: "Verdict: valid").count == 3, "\(all.output)")
   }
 
-  /// Its workers share a connection, too.
-  @Test func runsShareOneRabbitMQAfterOneControl() async throws {
-    let series = try await StoatProgram.run(
-      ["compare", "--one-cluster", "--seeds", "1..2", "--schedule", "none", "--load", "5s"]
-        + ["--nodes", "1", "--kinds", "plain,quorum", "--workload", "tasks", "--quiet"]
-        + ["--runs-directory", scratch.file("runs")], timeout: .seconds(300))
-    #expect(series.ending == .exited(0), "\(series.output)\(series.errors)")
-    let clusters = try runs.filter { $0.contains("-cluster-") }
-    #expect(clusters.count == 1)
-    for seed in 1...2 {
-      let run = scratch.file(
-        "runs/" + (try #require(try runs.first { $0.hasSuffix("none-\(seed)") })))
-      let environment = try #require(LocalHost().readText(run + "/environment.json"))
-      #expect(environment.contains("\"earlier runs in the cluster\": \"\(seed - 1)\""))
-      #expect(FileManager.default.fileExists(atPath: run + "/control") == (seed == 1))
-      #expect(try await StoatProgram.run(["verify", run]).ending == .exited(0))
-    }
-  }
-
   @Test func noRunBeginsOnceTheBudgetIsSpent() async throws {
     let series = try await StoatProgram.run(
       ["compare", "--schedule", "none", "--load", "2s", "--seeds", "1..3", "--no-control"] + system

@@ -109,20 +109,6 @@ import Testing
     #expect(timed.contains(#""exclusive-hold""#))
   }
 
-  @Test func aPartitionOfRabbitMQCutsStreamReplication() async throws {
-    try scratch.write(
-      "s.yaml",
-      "{name: s, summary: S., net-tick: 20s, tail: 3s, steps: [{at: 2s, fault: isolate, target: "
-        + "n3}, {after: 3s, fault: heal}]}"
-    )
-    try await stoat(
-      "compare --scenario s.yaml --queue-types stream --workload routing --no-control")
-    let details = try history().events.compactMap { timed -> String? in
-      if case .fault(let fault) = timed.event, fault.stage == .proved { fault.detail } else { nil }
-    }
-    #expect(details.first?.contains("bytes of stream replication dropped") == true)
-  }
-
   /// The stored run cut the power of all nodes under a stream, with routing and failover.
   @Test func aStoredRunOpensAndOnlyItsPowerLossIsDocumented() async throws {
     let fixture = ProjectFiles.root + "/Tests/Fixtures/streams-1.tar.gz"

@@ -1,3 +1,5 @@
+import Capabilities
+import Coverage
 import Planning
 import CanonicalJSON
 import Generation

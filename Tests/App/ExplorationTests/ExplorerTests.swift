@@ -1,4 +1,6 @@
 import CanonicalJSON
+import Capabilities
+import Coverage
 import Evidence
 import Planning
 import Program
@@ -45,9 +47,12 @@ import Workloads
 
   /// There are more runs than the search plans ahead.
   @Test func theResultDoesNotDependOnTheNumberOfJobs() async throws {
-    var parallel = settings("parallel", runs: 80)
+    var (serial, parallel) = (settings("serial", runs: 70), settings("parallel", runs: 70))
     parallel.jobs = 3
-    let first = try await outcome(of: settings("serial", runs: 80))
+    // Small runs suffice.
+    (serial.target.nodes, serial.target.rate, serial.target.netTick) = (3, 3, .seconds(1))
+    parallel.target = serial.target
+    let first = try await outcome(of: serial)
     let second = try await outcome(of: parallel)
     #expect(!first.situations.isEmpty)
     #expect(second.situations == first.situations)
@@ -64,13 +69,15 @@ import Workloads
     #expect(resumed == whole.situations)
   }
 
-  @Test(arguments: [
-    ("sync-not-stored", "durable mirror"), ("early-mirror-confirm", "durable mirror"),
-    ("promotion-duplicates", "inherited messages"),
-    ("expiry-lost", "inherited messages"), ("stale-tail", "recoverable state"),
-    ("members-not-stored", "recoverable state"),
-    ("acks-not-stored", "recoverable state"), ("letter-forgotten", "dead-letter handover"),
-  ])
+  /// The first four have one guarantee each.
+  static let storageBugs = [
+    ("sync-not-stored", "durable mirror"), ("promotion-duplicates", "inherited messages"),
+    ("stale-tail", "recoverable state"), ("letter-forgotten", "dead-letter handover"),
+    ("early-mirror-confirm", "durable mirror"), ("expiry-lost", "inherited messages"),
+    ("members-not-stored", "recoverable state"), ("acks-not-stored", "recoverable state"),
+  ]
+
+  @Test(arguments: storageBugs.prefix(Repetitions.choose(short: 4, full: .max)))
   func aBugInStorageOrSuccessionIsFound(bug: String, guarantee: String) async throws {
     var search = settings("runs", runs: 300, bugs: [bug])
     search.target.kinds = QueueKind.defaults

@@ -1,19 +1,18 @@
+import Capabilities
+import Features
 import Planning
 import Generation
 import Harness
 import Operations
 import Scenarios
+import TestSupport
 import Testing
 import Workloads
 
 /// Generated drafts are valid, survivable, affordable and varied.
 @Suite struct GeneratorTests {
-  private static func target(_ profile: GenerationTarget.Profile) -> GenerationTarget {
-    var target = GenerationTarget(
-      profile: profile, kinds: QueueKind.defaults, workloads: WorkloadCatalogue.all)
-    target.tunesBroker = profile == .real
-    if profile == .real { target.faults += [.corruptFile, .clockJump, .clockStrobe] }
-    return target
+  private static func target(_ profile: SystemTraits.CostProfile) -> GenerationTarget {
+    GenerationTarget(profile: profile, kinds: QueueKind.defaults, workloads: WorkloadCatalogue.all)
   }
 
   private static let simulated = generate(for: target(.simulator), count: 500)
@@ -30,13 +29,15 @@ import Workloads
     var target = Self.target(.real)
     target.kinds = [.stream, .quorum]
     let drafts = Self.generate(for: target, count: 100)
-    for draft in drafts { expectValid(draft, on: target) }
+    for draft in drafts.prefix(Repetitions.choose(short: 20, full: .max)) {
+      expectValid(draft, on: target)
+    }
     let streams = drafts.flatMap(\.groups).filter { $0.kinds == [.stream] }
     #expect(Set(streams.map(\.workload)).isSuperset(of: ["queue", "consumer-churn", "routing"]))
     #expect(streams.contains { $0.traffic.failsOver && !$0.arguments.isEmpty })
   }
 
-  private func drafts(_ profile: GenerationTarget.Profile) -> [ScenarioDraft] {
+  private func drafts(_ profile: SystemTraits.CostProfile) -> [ScenarioDraft] {
     profile == .simulator ? Self.simulated : profile == .real ? Self.real : Self.embedded
   }
 
@@ -52,20 +53,23 @@ import Workloads
     #expect(cost.connections <= (isReal ? 400 : 120), yaml)
   }
 
-  @Test(arguments: GenerationTarget.Profile.allCases)
-  func everyDraftIsValid(profile: GenerationTarget.Profile) {
-    for draft in drafts(profile) { expectValid(draft, on: Self.target(profile)) }
+  @Test(arguments: SystemTraits.CostProfile.allCases)
+  func everyDraftIsValid(profile: SystemTraits.CostProfile) {
+    let checked = drafts(profile).prefix(Repetitions.choose(short: 40, full: .max))
+    for draft in checked { expectValid(draft, on: Self.target(profile)) }
   }
 
-  @Test(arguments: GenerationTarget.Profile.allCases)
-  func aSeedDeterminesItsDraft(profile: GenerationTarget.Profile) {
-    let isRepeated = Self.generate(for: Self.target(profile), count: 500) == drafts(profile)
+  @Test(arguments: SystemTraits.CostProfile.allCases)
+  func aSeedDeterminesItsDraft(profile: SystemTraits.CostProfile) {
+    let again = Self.generate(
+      for: Self.target(profile), count: Repetitions.choose(short: 50, full: 500))
+    let isRepeated = again == Array(drafts(profile).prefix(again.count))
     #expect(isRepeated)
     #expect(Set(drafts(profile).map(\.steps)).count == 500)
   }
 
-  @Test(arguments: [GenerationTarget.Profile.simulator, .real])
-  func everyFeatureAppears(profile: GenerationTarget.Profile) {
+  @Test(arguments: [SystemTraits.CostProfile.simulator, .real])
+  func everyFeatureAppears(profile: SystemTraits.CostProfile) {
     let all = drafts(profile)
     let target = Self.target(profile)
     let groups = all.flatMap(\.groups)
@@ -148,11 +152,12 @@ import Workloads
     }
   }
 
-  @Test(arguments: [
-    ([3, 8, 9], false, false), ([3, 8, 10], true, false), ([3, 10, 0], true, true),
-  ])
+  @Test(
+    arguments: [
+      ([3, 8, 9], false, false), ([3, 8, 10], true, false), ([3, 10, 0], true, true),
+    ] as [(BrokerRelease, Bool, Bool)])
   func quorumQueuesGetOnlyTheArgumentsOfTheirVersion(
-    release: [Int], hasOverflow: Bool, hasTTL: Bool
+    release: BrokerRelease, hasOverflow: Bool, hasTTL: Bool
   ) {
     var target = GenerationTarget(
       profile: .real, kinds: [.quorum], workloads: WorkloadCatalogue.all)

@@ -1,3 +1,4 @@
+import Capabilities
 import Generation
 import Harness
 import Operations

@@ -1,15 +1,18 @@
 import CanonicalJSON
 import Hosts
 import Liar
+import SystemControl
+import TestClusters
 import TestSupport
 import Testing
 
 extension AttachedLiarTests {
   @Test func aLossInOneOfThreeNightsIsNewAndThenNotSeenAgain() async throws {
-    let broker = try #require(SharedBroker.current)
-    let (login, scratch) = (broker.user, try ScratchDirectory())
-    let nights = try await LyingProxy.run(LyingBroker(nil), before: broker.host, port: broker.port)
-    { (proxy: LyingProxy) -> [NightTrial] in
+    let broker = try SharedCluster.current
+    let (login, scratch) = (broker.login, try ScratchDirectory())
+    let node = broker.endpoint
+    let nights = try await LyingProxy.run(LyingBroker(nil), before: node.host, port: node.port) {
+      (proxy: LyingProxy) -> [NightTrial] in
       try scratch.write("nightly.yaml", NightTrial.file(login: login, port: proxy.port))
       var nights: [NightTrial] = []
       for lie in [nil, .dropsConfirmed, nil] as [Lie?] {

@@ -1,6 +1,7 @@
 import Harness
 import Hosts
 import Liar
+import TestClusters
 import TestSupport
 import Testing
 import Workloads
@@ -8,7 +9,7 @@ import Workloads
 extension AttachedLiarTests {
   /// RabbitMQ drops by each policy and is not accused; a drop that no limit explains is found.
   @Test func aPolicyExcusesOnlyItsOwnDrops() async throws {
-    let broker = try #require(SharedBroker.current)
+    let broker = try SharedCluster.current
     // With a delivery limit, RabbitMQ 3.10.8 itself sometimes exceeds a consumer's prefetch.
     let requeuing = LieSettings(
       workload: RequeueWorkload.self, parameters: [("dropped-per-mille", 0)],

@@ -8,7 +8,9 @@ import Liar
 import Operations
 import Scenarios
 import Store
+import SystemControl
 import Systems
+import TestClusters
 import TestSupport
 import Workloads
 
@@ -41,13 +43,14 @@ struct LieTrial {
 
   /// Runs `stoat compare --attach` against a broker that runs already.
   static func attached(
-    _ broker: LyingBroker, settings: LieSettings, to real: LoneBroker, in scratch: ScratchDirectory
+    _ broker: LyingBroker, settings: LieSettings, to real: TestCluster, in scratch: ScratchDirectory
   ) async throws -> LieTrial {
-    try await LyingProxy.run(broker, before: real.host, port: real.port) { proxy in
+    try await LyingProxy.run(broker, before: real.endpoint.host, port: real.endpoint.port) {
+      proxy in
       let runs = scratch.file("attached-\(proxy.port)")
       let result = try await StoatProgram.run(
         [
-          "compare", "--attach", "amqp://\(real.user)@127.0.0.1:\(proxy.port)", "--no-control",
+          "compare", "--attach", "amqp://\(real.login)@127.0.0.1:\(proxy.port)", "--no-control",
           "--verbose", "--runs-directory", runs,
         ] + settings.arguments, timeout: .seconds(300))
       let found = try violations(of: runs)
@@ -67,8 +70,8 @@ struct LieTrial {
   ) async throws -> LieTrial {
     defer { withExtendedLifetime(scratch) {} }
     let (directory, plan) = (scratch.file("own"), settings.plan)
-    if LyingBrokerTests.areAll || plan.hasStreams {
-      let real = try await LoneBroker.system(in: scratch)
+    if LyingBrokerTests.areAll {
+      let real = try await TestCluster(TestCluster.plan(nodes: 1), in: scratch).system
       return try await proxied(broker, before: real, .rabbitmq, plan: plan, directory: directory)
     }
     let (host, cluster) = (LocalHost(), scratch.file("cluster"))
@@ -82,13 +85,26 @@ struct LieTrial {
     return try await proxied(broker, before: real, .embedded, plan: plan, directory: directory)
   }
 
+  /// The same on the RabbitMQ node that the suite shares, with queues of its own.
+  static func shared(
+    _ broker: LyingBroker, settings: LieSettings, in scratch: ScratchDirectory
+  ) async throws -> LieTrial {
+    defer { withExtendedLifetime(scratch) {} }
+    var plan = settings.plan
+    let suffix = "-\(UInt32.random(in: 0 ... .max))"
+    for index in plan.queues.indices { plan.queues[index].name += suffix }
+    return try await proxied(
+      broker, before: TestClusters.SharedCluster.current.system, .rabbitmq, plan: plan,
+      directory: scratch.file("own"), isShared: true)
+  }
+
   private static func proxied(
     _ broker: LyingBroker, before real: some QueueInspection, _ kind: SystemSpec.Broker,
-    plan: TestPlan, directory: String
+    plan: TestPlan, directory: String, isShared: Bool = false
   ) async throws -> LieTrial {
     let endpoint = real.endpoint(of: NodeID(1))
     return try await LyingProxy.run(broker, before: endpoint.host, port: endpoint.port) { proxy in
-      let system = LyingSystem(real, behind: [proxy])
+      let system = LyingSystem(real, behind: [proxy], isShared: isShared)
       var trial = try await judge(plan, on: system, kind, directory) { proxy.lies }
       trial.trueLosses = Set(proxy.falselyConfirmed)
       return trial
@@ -103,8 +119,11 @@ struct LieTrial {
     var options = try PlanOptions(scenario.aimed(atOneOf: [.quorum]))
     options.kinds = [.quorum]
     let (directory, plan) = (scratch.file("own"), options.plan())
-    let real = try await LoneBroker.system(
-      in: scratch, home: TestedRabbitMQ.home(of: "4.0.5"), plan: plan.cluster, usesKhepri: true)
+    let home = TestedRabbitMQ.home(of: "4.0.5")
+    let cluster = try await TestCluster(plan.cluster, home: home, in: scratch) {
+      $0.usesKhepri = true
+    }
+    let real = cluster.system
     let places = real.nodes.map { real.endpoint(of: $0) }
     return try await LyingProxy.run(lie, period: period, before: places) { proxies in
       try await judge(plan, on: LyingSystem(real, behind: proxies), .rabbitmq, directory) {
@@ -125,7 +144,7 @@ struct LieTrial {
       RunSpec(plan: plan, system: SystemSpec(kind)), base: directory, reproduce: "",
       makeSystem: { _ in system })
     let run = try await Recount.comparingRuns(in: directory) {
-      let result = try await comparison.run { _ in }
+      let result = try await RunCheck.result(of: comparison.record { _ in })
       let stored = RunDirectory(existing: result.run.identity.directory)
       try stored.write(Array(ResultsFile.text(result).utf8), to: stored.results)
       return result.run

@@ -1,11 +1,12 @@
 import Harness
 import Liar
 import Operations
+import TestClusters
 import TestSupport
 import Testing
 import Workloads
 
-@Suite(.serialized) struct StreamAndRoutingLieTests {
+@Suite(.serialized, SharedCluster(nodes: 1)) struct StreamAndRoutingLieTests {
   private static let streamLies: [(Lie?, Guarantee?)] = [
     (nil, nil), (.dropsConfirmed, .atLeastOnce), (.shiftsOffset, .stableOffsets),
     (.swallowsDelivery, .noSkips), (.corruptsBody, .integrity), (.neverConfirms, .confirmProtocol),
@@ -29,7 +30,7 @@ import Workloads
       queueArguments: [
         "x-max-length-bytes": .integer(40_000), "x-stream-max-segment-size-bytes": .integer(8_000),
       ])
-    let trial = try await LieTrial.own(
+    let trial = try await LieTrial.shared(
       LyingBroker(lie, period: 7), settings: settings, in: ScratchDirectory())
     #expect(trial.words.hasPrefix(lie == nil ? "valid" : "invalid"), "\(trial.words)")
     if let expected { #expect(trial.violated.contains(expected.rawValue)) }
@@ -43,7 +44,7 @@ import Workloads
       kinds: [.stream])
     var broker = LyingBroker(.dropsConfirmed, period: 7)
     broker.confirmLag = 100
-    let trial = try await LieTrial.own(broker, settings: settings, in: ScratchDirectory())
+    let trial = try await LieTrial.shared(broker, settings: settings, in: ScratchDirectory())
     #expect(trial.words.hasPrefix("invalid") && trial.lateConfirms > 0, "\(trial.words)")
     expectTrueLosses(in: trial)
     #expect(!trial.lost.isEmpty)

@@ -2,6 +2,7 @@ import Harness
 import Judging
 import Nightly
 import Operations
+import SystemControl
 
 /// A loss of confirmed messages in mirrored queues.
 let sampleLoss = RunFinding(

@@ -1,5 +1,6 @@
 import AMQP
 import AMQPServer
+import ClientLogic
 import Environment
 import Harness
 import Operations

@@ -1,3 +1,4 @@
+import Capabilities
 import Environment
 import Harness
 import Operations
@@ -28,7 +29,7 @@ struct DrawnRun {
     let bugs = draws.percent(50) ? Self.losingBugs : PlantedBugs.named.map(\.name)
     bug = draws.percent(50) ? draws.pick(bugs) : nil
     var target = GenerationTarget(
-      profile: .simulator, kinds: QueueKind.defaults, workloads: WorkloadCatalogue.all)
+      .simulated(queueArguments: []), kinds: QueueKind.defaults, workloads: WorkloadCatalogue.all)
     if let finder = bug.flatMap({ Complaint.Finder(ofPlanted: $0) }) {
       target.kinds = finder.needsMirroredQueue ? [.mirrored] : [.plain, .quorum]
     }

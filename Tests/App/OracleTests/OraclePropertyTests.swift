@@ -13,9 +13,11 @@ import Workloads
 @Suite struct OraclePropertyTests {
   /// `scripts/soak/oracle` sets these.
   private static let first = setting("STOAT_ORACLE_FIRST") ?? 1
-  private static let count = setting("STOAT_ORACLE_SEEDS") ?? usualCount
+  private static let count = setting("STOAT_ORACLE_SEEDS") ?? (isFull ? fullCount : 40)
   private static let jobs = setting("STOAT_ORACLE_JOBS") ?? 1
-  private static let usualCount: UInt64 = 300
+  private static let isFull = setting("STOAT_FULL_SIZE") != nil
+  /// This many seeds reach every feature and every kind of loss.
+  private static let fullCount: UInt64 = 300
 
   private static func setting(_ name: String) -> UInt64? {
     getenv(name).flatMap { UInt64(String(cString: $0)) }
@@ -52,7 +54,8 @@ import Workloads
     let useful = trials.filter(\.mustBeUseful)
     let unknown = useful.filter { $0.doubt != nil }
     print(Self.summary(of: trials, useful: useful.count, unknown: unknown))
-    guard Self.count >= Self.usualCount else { return }
+    if Self.count > 1 { #expect(trials.contains { !$0.losses.isEmpty }, "no true loss") }
+    guard Self.count >= Self.fullCount else { return }
     #expect(unknown.count * 20 < useful.count, "5% or more of the honest runs are unknown")
     for kind in AccountComparison.LossKind.allCases {
       #expect(trials.count { $0.losses[kind] != nil } > 0, "no true loss \(kind.rawValue)")

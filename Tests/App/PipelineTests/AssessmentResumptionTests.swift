@@ -20,8 +20,9 @@ import Testing
 
   /// A baseline and two scenarios in the simulator.
   private func series(resumes: Bool, seed: UInt64 = 1) async throws -> AssessmentSeries {
-    let plan = try AssessmentPlan(
-      system: SystemSpec(.simulated), version: nil, chosen: ["kill-leader", "reset-clients"]
+    let plan = try await AssessmentPlan(
+      system: SystemSpec(.simulated).resolved(), version: nil,
+      chosen: ["kill-leader", "reset-clients"]
     ) { name in
       var options = try PlanOptions(#require(ScenarioLibrary.named(name)))
       (options.seed, options.kinds) = (seed, [.quorum])
@@ -34,7 +35,7 @@ import Testing
 
   private func interruptAfterOneRun() async throws -> String {
     let first = try await series(resumes: false)
-    let pool = RunPool(runsDirectory: first.directory, write: ResultFiles.write)
+    let pool = RunPool(runsDirectory: first.directory)
     await #expect(throws: CancellationError.self) {
       try await first.run(on: pool, observe: { _ in pool.cancel() }, skipped: { _ in })
     }
@@ -53,7 +54,7 @@ import Testing
     #expect(try await resumed.recover() == [])
     #expect(Paths.isDirectory(unfinished.path))
     var made: [Int] = []
-    let pool = RunPool(size: 2, runsDirectory: directory, write: ResultFiles.write)
+    let pool = RunPool(size: 2, runsDirectory: directory)
     _ = try await resumed.run(
       on: pool, observe: { if case .finished(let index, _) = $0 { made.append(index) } },
       skipped: { _ in })

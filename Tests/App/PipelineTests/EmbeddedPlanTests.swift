@@ -1,3 +1,4 @@
+import Capabilities
 import Harness
 import Operations
 import Scenarios
@@ -15,7 +16,7 @@ import Testing
     var mirrored: [String] = []
     for scenario in ScenarioLibrary.all {
       let kinds = ScenarioFile.defaultKinds(
-        of: scenario, available: QueueKind.defaults, optIn: system.optInKinds)
+        of: scenario, available: QueueKind.defaults, optIn: system.traits.optInTypes)
       #expect(kinds.contains(.plain) && kinds.contains(.quorum))
       if kinds.contains(.mirrored) { mirrored.append(scenario.name) }
     }
@@ -25,13 +26,14 @@ import Testing
     #expect(mirrored == expected)
   }
 
-  @Test func aPolicyThatItImplementsIsAccepted() {
+  @Test func aPolicyThatItImplementsIsAccepted() async throws {
     var plan = PlanOptions().plan()
     plan.queues[0].policy["max-length"] = .integer(5)
-    #expect(throws: Never.self) { try system.checkConfiguration(of: plan) }
+    #expect(try await system.resolved().capabilities.refusals(of: plan) == [])
   }
 
-  @Test func whatItLacksIsRefused() {
+  @Test func whatItLacksIsRefused() async throws {
+    let resolved = try await system.resolved()
     let changes: [(part: String, apply: (inout TestPlan) -> Void)] = [
       ("queue-version", { $0.queues[0].policy["queue-version"] = .integer(2) }),
       ("operator policies", { $0.queues[0].operatorPolicy["max-length"] = .integer(5) }),
@@ -40,7 +42,7 @@ import Testing
     for change in changes {
       var plan = PlanOptions().plan()
       change.apply(&plan)
-      let failure = #expect(throws: CommandFailure.self) { try system.checkConfiguration(of: plan) }
+      let failure = #expect(throws: CommandFailure.self) { try resolved.requireSupport(of: plan) }
       #expect(failure?.status == ExitStatus.usage)
       let part = change.part
       #expect(failure?.message.contains(part) == true)

@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Hosts
 import Store
+import SystemControl
 import TestSupport
 import Testing
 

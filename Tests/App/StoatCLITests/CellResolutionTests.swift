@@ -111,7 +111,7 @@ import Testing
     ("  mirrors: [2, 4]", "add it to exclude"), ("  kinds: quorom", "did you mean"),
     ("  scenario: absent.yaml", "absent.yaml"), ("  scenario: cold-upgrade", "upgrade"),
     ("  hosts: absent.yaml", "absent.yaml"), ("  expect: 'quorum:lots=0'", "--expect"),
-    ("  plant-bug: M999", "unknown bug"), ("  khepri: true", "--khepri"),
+    ("  plant-bug: M999", "unknown planted bug"), ("  khepri: true", "--khepri"),
     ("  set: {prefech: 1}", "prefetch"), ("options: {scenario: all, nodes: 12}", "1 to 9"),
   ]
 

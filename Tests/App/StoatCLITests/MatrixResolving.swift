@@ -3,14 +3,17 @@ import CanonicalJSON
 import ArgumentParser
 import Planning
 import Nightly
+import Requests
 
 // No test is declared in this file, because StoatCLI has a type named `Test`.
 @testable import StoatCLI
 
+private var silence: Notices { Notices { _ in } }
+
 func resolvedMatrix(
   at path: String
 ) async throws -> (file: NightlyFile, cells: [RunnableCell], skipped: [String]) {
-  let matrix = try await ResolvedMatrix(path: path)
+  let matrix = try await ResolvedMatrix(path: path, notices: silence)
   return (matrix.file, matrix.cells, matrix.skipped)
 }
 
@@ -37,10 +40,9 @@ extension ParsableCommand {
 
 /// The spec that `stoat compare` makes of these arguments.
 func specOfCompare(_ arguments: [String]) async throws -> RunSpec {
-  let command = try Compare.ofCell(arguments)
-  let system = try await command.system.spec()
-  let (seed, kinds) = (command.plan.seed.value, try await system.availableKinds())
-  let template = try RunTemplate(
-    command, scenario: command.plan.schedule, seed: seed, on: system, available: kinds)
-  return try template.job(seed: seed, reproduce: "").spec
+  let input = try Compare.parse(arguments).input
+  let system = try await input.system.resolved(notices: silence)
+  let requests = try input.requests(
+    seeds: [input.plan.seed], repetitions: 1, on: system, words: arguments, notices: silence)
+  return requests[0].spec
 }

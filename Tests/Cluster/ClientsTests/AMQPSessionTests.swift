@@ -1,3 +1,4 @@
+import ClientLogic
 import Environment
 import Harness
 import NIOCore
@@ -5,6 +6,7 @@ import NIOPosix
 import Operations
 import Sessions
 import Locks
+import SystemControl
 import Testing
 
 @testable import Clients

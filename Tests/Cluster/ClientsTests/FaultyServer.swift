@@ -3,6 +3,7 @@ import NIOCore
 import NIOPosix
 import Locks
 import Synchronization
+import SystemControl
 import Testing
 
 /// A server on loopback that misbehaves as it is told: connection after connection, either on its

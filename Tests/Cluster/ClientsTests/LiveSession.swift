@@ -1,4 +1,5 @@
 import AMQP
+import ClientLogic
 import Clients
 import Environment
 import Harness
@@ -7,6 +8,7 @@ import NIOPosix
 import Operations
 import Sessions
 import Locks
+import SystemControl
 import Testing
 
 /// A started session of one of the clients, and all that it has reported.

@@ -1,4 +1,5 @@
 import AMQP
+import ClientLogic
 import Clients
 import Glibc
 import Harness

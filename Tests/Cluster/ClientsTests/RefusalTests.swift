@@ -1,6 +1,8 @@
+import ClientLogic
 import Clients
 import Harness
 import Operations
+import SystemControl
 import Testing
 
 extension LiveBrokerTests {

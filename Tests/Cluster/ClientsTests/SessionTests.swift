@@ -1,3 +1,4 @@
+import ClientLogic
 import Clients
 import Harness
 import Operations

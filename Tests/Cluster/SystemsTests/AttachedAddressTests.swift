@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import SystemControl
 import Testing
 
 @testable import Systems

@@ -1,4 +1,5 @@
 import Harness
+import SystemControl
 import Testing
 
 @testable import Systems

@@ -2,6 +2,7 @@ import Configurations
 import Environment
 import Harness
 import Operations
+import SystemControl
 import Testing
 
 @testable import Systems

@@ -2,6 +2,7 @@ import Harness
 import Relays
 import Operations
 import Sockets
+import SystemControl
 import Testing
 
 @testable import Systems

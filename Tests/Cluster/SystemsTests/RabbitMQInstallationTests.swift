@@ -1,7 +1,6 @@
 import Environment
 import Harness
 import Hosts
-import Operations
 import TestSupport
 import Testing
 
@@ -50,36 +49,14 @@ import Testing
     let found = try await tree.find(home: "four/home")
     #expect(found.erlangRoot == "\(tree.path)/four/erlang")
     #expect(found.packages == ["erlang-base 1:27", "rabbitmq-server 4.0.5-6"])
-    #expect(found.kinds == [.plain, .quorum, .stream])
-    // Since 4.0 only its name is left of the module that kept policies of mirrors.
-    try tree.file("four/home/plugins/rabbit-4.0.5/ebin/rabbit_mirror_queue_misc.beam", "")
-    #expect(try await tree.find(home: "four/home").kinds == [.plain, .quorum, .stream])
-    try tree.file("four/home/plugins/rabbit-4.0.5/ebin/rabbit_mirror_queue_slave.beam", "")
-    #expect(try await tree.find(home: "four/home").kinds == QueueKind.allCases)
   }
 
   /// Before 3.9 the server itself is an archive.
-  @Test func anArchiveSaysWhatIsInIt() async throws {
+  @Test func anArchiveGivesTheVersion() async throws {
     try tree.erlang()
     try tree.script("old/sbin/rabbitmq-server")
     try tree.file("old/plugins/rabbit-3.8.9.ez", "PK rabbit-3.8.9/ebin/rabbit.beam")
-    let found = try await tree.find(home: "old")
-    #expect(found.version == "3.8.9" && found.kinds == [.plain, .quorum])
-    try tree.file(
-      "old/plugins/rabbit-3.8.9.ez", "PK rabbit-3.8.9/ebin/rabbit_mirror_queue_slave.beam")
-    #expect(try await tree.find(home: "old").kinds == QueueKind.defaults)
-  }
-
-  @Test(arguments: [
-    ("3.8.9", "3.10.8", true), ("3.10.8", "3.8.9", false), ("3.10.8", "3.10.8", false),
-    ("4.0.5", "4.3.6", false), ("4.2.1", "4.3.6", true), ("3.10.8", "4.0.5", false),
-    ("3.13.7", "4.0.5", true),
-  ])
-  func upgradesThatAreKnownToBeRefused(from: String, to: String, isPossible: Bool) async throws {
-    try tree.erlang()
-    for version in Set([from, to]) { try tree.rabbitMQ("v\(version)", version: version) }
-    let (old, new) = (try await tree.find(home: "v\(from)"), try await tree.find(home: "v\(to)"))
-    #expect((new.refusal(ofDataFrom: old) == nil) == isPossible)
+    #expect(try await tree.find(home: "old").version == "3.8.9")
   }
 
   private func failure(home: String? = nil) async throws -> String {
@@ -139,7 +116,7 @@ import Testing
           serverScript: "/usr/lib/rabbitmq/bin/rabbitmq-server", version: "3.10.8",
           erlangRoot: "/usr/lib/erlang", erlangVersion: "25.2.3",
           erlCall: "/usr/lib/erlang/lib/erl_interface-5.3/bin/erl_call",
-          epmd: "/usr/lib/erlang/erts-13.1.5/bin/epmd", kinds: [.plain, .quorum, .stream]))
+          epmd: "/usr/lib/erlang/erts-13.1.5/bin/epmd"))
     host.refuse(SystemFailure(.timedOut, "h1 is out of reach"))
     let silent = await #expect(throws: SystemFailure.self) {
       try await RabbitMQInstallation.find(home: nil, on: host)

@@ -48,24 +48,4 @@ import Testing
       failure.description
         == "n1 (RabbitMQ 4.8.0) did not answer a request for its queue status within 1 s")
   }
-
-  /// The installed version has all functions that count; an Erlang without RabbitMQ has none.
-  @Test(needsRabbitMQ) func missingFunctionsAreNamed() async throws {
-    let installation = try #require(await realInstallation())
-    let version = installation.version
-    let code =
-      RabbitMQInstallation.packagedHome
-      + "/lib/rabbitmq_server-\(version)/plugins/rabbit-\(version)/ebin"
-    let names = ["query_messages_ready", "query_messages_checked_out"]
-    for (path, missing) in [(code, []), (tree.path, names)] as [(String, [String])] {
-      let result = try await LocalHost().run(
-        Command(
-          "\(installation.erlangRoot)/bin/erl",
-          [
-            "-noshell", "-pa", path, "-eval",
-            "io:put_chars(begin \(QueueQuery.missingFunctions) end), halt().",
-          ], environment: ["PATH": "/usr/bin:/bin", "HOME": "/tmp"]), timeout: .seconds(60))
-      #expect(result.output == missing.map { "rabbit_fifo:\($0)/1\n" }.joined())
-    }
-  }
 }

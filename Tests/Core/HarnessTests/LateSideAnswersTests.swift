@@ -1,6 +1,7 @@
 import Operations
 import Testing
 
+@testable import ClientLogic
 @testable import Harness
 
 @Suite struct LateSideAnswersTests {

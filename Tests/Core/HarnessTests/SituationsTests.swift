@@ -1,3 +1,4 @@
+import Coverage
 import Environment
 import Harness
 import Operations

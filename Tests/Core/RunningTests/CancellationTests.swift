@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Operations
 import Simulator
+import SystemControl
 import Testing
 import VirtualWorld
 
@@ -53,27 +54,28 @@ import VirtualWorld
     #expect(outcome.failure != nil && ended.age < .seconds(11))
   }
 
-  /// The same on the board alone: the waiter is let go, and whoever was resolved before is known.
+  /// The same on the shared state alone: the waiter resumes, and resolved targets stay known.
   @Test func whoWaitsForATargetIsLetGo() throws {
     let executor = VirtualExecutor()
-    let board = FaultBoard()
+    let steps = (0...5).map { FaultStep(id: FaultID($0), at: .zero, fault: .kill(RunSamples.n2)) }
+    let state = FaultState(FaultSchedule(name: "kills", steps: steps))
     let nodes = try executor.run {
       await withTaskGroup(of: [NodeID].self) { group in
-        group.addTask { await board.target(of: FaultID(0)) }
-        group.addTask { await board.target(of: FaultID(1)) }
+        group.addTask { await state.targets(of: FaultID(0)) }
+        group.addTask { await state.targets(of: FaultID(1)) }
         try? await executor.sleep(until: .zero + .seconds(1))
-        board.resolve(FaultID(1), [NodeID(3)])
+        state.update { $0.begin(steps[1], on: [NodeID(3)], at: executor.now) }
         let known = await group.next() ?? []
         group.cancelAll()
         let cancelled = await group.next() ?? [NodeID(9)]
-        return known + cancelled + (await board.target(of: FaultID(1)))
+        return known + cancelled + (await state.targets(of: FaultID(1)))
       }
     }
     #expect(nodes == [NodeID(3), NodeID(3)])
     let late = try executor.run {
       await withTaskGroup(of: [NodeID].self) { group in
         group.cancelAll()
-        group.addTask { await board.target(of: FaultID(5)) }
+        group.addTask { await state.targets(of: FaultID(5)) }
         return await group.next() ?? [NodeID(9)]
       }
     }
@@ -94,9 +96,9 @@ import VirtualWorld
       ])
     let system = run.system
     let injector = FaultInjector(
-      context: FaultContext(
-        system: system, clock: clock, queues: [], seed: 1, evidenceWithin: .seconds(1),
-        report: { _ in }), occasions: Occasions(schedule, queues: []))
+      cluster: FaultedCluster(
+        system: system, clock: clock, queues: [], seed: 1, verificationTimeout: .seconds(1),
+        report: { _ in }), state: FaultState(schedule), triggers: Triggers(schedule, queues: []))
     let targets = try run.executor.run {
       await withTaskGroup(of: Void.self) { group in
         group.addTask { await injector.run(schedule) }
@@ -104,8 +106,8 @@ import VirtualWorld
         group.cancelAll()
       }
       return [
-        await injector.context.board.target(of: FaultID(0)),
-        await injector.context.board.target(of: FaultID(1)),
+        await injector.state.targets(of: FaultID(0)),
+        await injector.state.targets(of: FaultID(1)),
       ]
     }
     #expect(targets == [[], []])
@@ -116,21 +118,15 @@ import VirtualWorld
     let run = VirtualRun(RunSamples.plan())
     let clock = VirtualClock(run.executor)
     let told = ToldEvents()
-    let injector = FaultInjector(
-      context: FaultContext(
-        system: run.system, clock: clock, queues: [], seed: 1, evidenceWithin: .seconds(1),
-        report: { told.add($0) }))
-    try run.executor.run {
-      await injector.run(
-        FaultSchedule(
-          name: "x",
-          steps: [
-            FaultStep(
-              id: FaultID(0),
-              trigger: .on(.unsynchronised(.mirrored), delay: .zero, bound: .seconds(9)),
-              fault: .kill(RunSamples.n2))
-          ]))
-    }
+    let step = FaultStep(
+      id: FaultID(0), trigger: .on(.unsynchronised(.mirrored), delay: .zero, bound: .seconds(9)),
+      fault: .kill(RunSamples.n2))
+    let schedule = FaultSchedule(name: "x", steps: [step])
+    let cluster = FaultedCluster(
+      system: run.system, clock: clock, queues: [], seed: 1, verificationTimeout: .seconds(1),
+      report: { told.add($0) })
+    let injector = FaultInjector(cluster: cluster, state: FaultState(schedule))
+    try run.executor.run { await injector.run(schedule) }
     #expect(told.faults.map(\.stage) == [.failed])
   }
 }

@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Operations
 import Locks
+import SystemControl
 import Testing
 
 @testable import Running

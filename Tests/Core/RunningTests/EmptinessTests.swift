@@ -1,5 +1,6 @@
 import Harness
 import Operations
+import SystemControl
 import Testing
 
 @testable import Running
@@ -37,14 +38,14 @@ import Testing
   @Test func zeroOnEveryReplicaAndEveryNodesViewIsAProof() {
     let emptiness = look([[state()], [state()]])
     #expect(emptiness.allProved)
-    #expect(emptiness.isProved(QueueID(0)))
+    #expect(emptiness.isVerified(QueueID(0)))
     #expect(stuck([[state()], [state()]]).isEmpty)
   }
 
   /// A replica that did not answer may hold anything, or nothing.
   @Test func aCountThatIsMissingProvesNothing() {
     #expect(stuck([[state(depth: nil)], [state()]]) == "n1 has no count of the replica on n2")
-    #expect(!look([[state(depth: nil)], [state()]]).isProved(QueueID(0)))
+    #expect(!look([[state(depth: nil)], [state()]]).isVerified(QueueID(0)))
     #expect(evidence([[state()], nil]).isOpen)
     #expect(evidence([[state(depth: nil)], [state()]]).isOpen)
     #expect(!evidence([[state(ready: 3)], nil]).isOpen)

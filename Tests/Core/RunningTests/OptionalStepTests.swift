@@ -2,6 +2,7 @@ import Simulator
 import Environment
 import Harness
 import Operations
+import SystemControl
 import Testing
 import VirtualWorld
 
@@ -72,7 +73,7 @@ import VirtualWorld
     schedule.steps[1].armedFrom = .step(FaultID(0))
     let election = Event.broker(BrokerEvent(kind: .electionWon, node: NodeID(3)))
     let kill = FaultEvent(fault: FaultID(0), name: "kill", stage: .began, nodes: [], detail: "")
-    var book = OccasionBook(schedule, queues: [])
+    var book = TriggerMatcher(schedule, queues: [])
     var woken: [[FaultID]] = []
     for event in [Event.phase(.load), election, .fault(kill), election] {
       woken.append(book.observe(event))
@@ -111,12 +112,14 @@ import VirtualWorld
   @Test(arguments: FaultKind.allCases.filter { $0.form.parameter == nil })
   func everyKindHasAnAction(kind: FaultKind) throws {
     let run = VirtualRun(RunSamples.plan())
-    let context = FaultContext(
+    let cluster = FaultedCluster(
       system: run.system, clock: VirtualClock(run.executor), queues: [], seed: 1,
-      evidenceWithin: .zero, report: { _ in })
-    let step = FaultStep(id: FaultID(0), at: .zero, fault: try #require(kind.form.fault(.all, nil)))
+      verificationTimeout: .zero, report: { _ in })
+    let step = ActiveStep(
+      id: FaultID(0), fault: try #require(kind.form.fault(.all, nil)), cluster: cluster,
+      state: FaultState(FaultSchedule(name: "none", steps: [])))
     let down = ClusterSnapshot.Node(id: NodeID(1), process: .down)
-    let obstacle = step.action(in: context).requirement.obstacle(on: down)
+    let obstacle = step.action.requirement.obstacle(on: down)
     if kind.isCrash || kind == .start { #expect((obstacle == nil) == (kind == .start)) }
   }
 

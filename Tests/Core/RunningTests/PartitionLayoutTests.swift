@@ -1,5 +1,6 @@
 import Harness
 import Operations
+import SystemControl
 import Testing
 
 @testable import Running

@@ -1,5 +1,7 @@
+import ClientLogic
 import Harness
 import Operations
+import SystemControl
 import Testing
 
 @testable import Running
@@ -15,6 +17,6 @@ import Testing
     let state = QueueState(name: "q", leader: NodeID(1), replicas: [], ready: 0, unacknowledged: 0)
     var emptiness = Emptiness(queues: [queue], nodes: [NodeID(1)], views: [[state]])
     emptiness.refresh(with: [count], from: NodeID(1))
-    #expect(emptiness.isProved(queue.id) == isEmpty)
+    #expect(emptiness.isVerified(queue.id) == isEmpty)
   }
 }

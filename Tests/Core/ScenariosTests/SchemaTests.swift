@@ -79,7 +79,8 @@ import YAMLDocuments
   @Test(arguments: FaultKind.allCases)
   func parametersAreThoseOfTheReader(kind: FaultKind) throws {
     var accepted = 0
-    for choice in 0..<(2 << FaultParameter.Kind.allCases.count) {
+    for choice in 0..<(2 << FaultParameter.Kind.allCases.count)
+    where choice.nonzeroBitCount <= Repetitions.choose(short: 2, full: .max) {
       var step = "after: 1s, fault: \(kind.rawValue)"
       if choice & 1 == 1 { step += ", target: \(Sample.target(of: kind))" }
       for (bit, parameter) in FaultParameter.Kind.allCases.enumerated()

@@ -2,6 +2,7 @@ import Broker
 import BrokerAdapter
 import Harness
 import Operations
+import SystemControl
 import Testing
 
 /// The conversions between the harness and the embedded broker.

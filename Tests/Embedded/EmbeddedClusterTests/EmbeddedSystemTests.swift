@@ -6,6 +6,7 @@ import Harness
 import Hosts
 import Operations
 import Sockets
+import SystemControl
 import TestSupport
 import Testing
 

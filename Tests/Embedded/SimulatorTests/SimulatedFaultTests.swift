@@ -82,10 +82,12 @@ import Testing
     #expect(confirms.contains { $0 > end })
   }
 
-  @Test func featureFlagsAreRefusedBeforeTheRun() {
+  @Test func featureFlagsAreRefusedBeforeTheRun() async {
     let plan = makePlan([(second: 3, fault: .enableFeatureFlags)], kinds: [.quorum])
     for system in [SystemSpec(.simulated), SystemSpec(.embedded)] {
-      #expect(throws: CommandFailure.self) { try system.checkSupport(of: plan) }
+      await #expect(throws: CommandFailure.self) {
+        try await system.resolved().requireSupport(of: plan)
+      }
     }
   }
 }

@@ -1,3 +1,4 @@
+import Coverage
 import Environment
 import Harness
 import Judging
@@ -121,7 +122,7 @@ import Testing
     let signatures = try SimulatedTrial(spec).found.findings.map(\.signature)
     #expect(signatures.contains { Invariant(rawValue: $0.guarantee) != nil })
 
-    let runner = RunPool(runsDirectory: scratch.path, write: ResultFiles.write).workers[0]
+    let runner = RunPool(runsDirectory: scratch.path).workers[0]
     let outcome = try await runner.run(RunRequest(spec, reproduce: "stoat replay"))
     #expect(outcome.exitCode == 1)
     let directory = outcome.result.run.identity.directory

@@ -2,6 +2,7 @@ import Environment
 import Foundation
 import Harness
 import Locks
+import SystemControl
 import Testing
 
 @testable import Simulator

@@ -1,3 +1,4 @@
+import ClientLogic
 import Harness
 import Operations
 import Testing

@@ -1,7 +1,9 @@
 import AMQP
+import ClientLogic
 import Harness
 import Operations
 import Sessions
+import SystemControl
 import Testing
 
 @Suite struct QueueDefaultsTests {

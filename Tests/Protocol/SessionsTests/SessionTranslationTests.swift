@@ -1,4 +1,5 @@
 import AMQP
+import ClientLogic
 import Harness
 import Operations
 import Testing

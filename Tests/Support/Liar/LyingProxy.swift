@@ -1,6 +1,7 @@
-package import Harness
+import Harness
 import NIOCore
 import NIOPosix
+package import SystemControl
 
 /// A `LyingBroker` at an address of its own, in front of a real broker.
 package struct LyingProxy: Sendable {

@@ -1,6 +1,7 @@
 package import Environment
 package import Harness
 package import Operations
+package import SystemControl
 
 extension LyingSystem: ProcessFaults where Real: ProcessFaults {
   package func kill(_ node: NodeID) async throws(SystemFailure) { try await real.kill(node) }

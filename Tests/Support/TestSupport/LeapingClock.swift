@@ -1,6 +1,7 @@
 package import Environment
 import Harness
 import Locks
+import SystemControl
 
 /// A clock that leaps: a sleep is over at once, and then it is as late as it should have become.
 ///

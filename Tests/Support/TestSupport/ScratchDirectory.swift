@@ -2,22 +2,34 @@ import Hosts
 import Glibc
 
 /// A directory of one test, removed with all its files when the test is over.
+///
+/// If STOAT_TEST_DIRECTORY is set, it lies there and stays. scripts/test/all removes that directory
+/// only after a suite has passed, so that the runs of a failure are kept.
 package final class ScratchDirectory: Sendable {
+  private static let keptIn = getenv("STOAT_TEST_DIRECTORY").map { String(cString: $0) }
+
   /// Its path.
   package let path: String
 
   /// A new, empty directory.
   package init() throws {
-    path = "/tmp/stoat-test-\(getpid())-\(UInt64.random(in: 0 ... .max))"
+    let name = "\(getpid())-\(UInt64.random(in: 0..<1_000_000_000_000))"
+    path = Self.keptIn.map { "\($0)/\(name)" } ?? "/tmp/stoat-test-\(name)"
     try LocalHost().makeDirectory(path)
   }
 
   deinit {
-    LocalHost().remove(path)
+    if Self.keptIn == nil { LocalHost().remove(path) }
   }
 
   /// The path of `name` in the directory.
   package func file(_ name: String) -> String { "\(path)/\(name)" }
+
+  /// Writes a shell script and returns its path.
+  package func script(_ name: String, _ body: String) throws -> String {
+    try LocalHost().write("#!/bin/sh\n\(body)\n", to: file(name), mode: 0o755)
+    return file(name)
+  }
 
   /// Writes a file and returns its path.
   @discardableResult

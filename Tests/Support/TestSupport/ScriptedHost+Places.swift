@@ -1,6 +1,7 @@
 package import Environment
 import Harness
 package import Hosts
+import SystemControl
 
 /// What lies on a scripted host, who listens there, and which addresses are taken.
 extension ScriptedHost {

@@ -1,8 +1,9 @@
 package import Environment
 import Glibc
-package import Harness
+import Harness
 package import Hosts
 import Locks
+package import SystemControl
 
 /// What a process of a scripted host does; by default it runs until it is told to end.
 package struct ScriptedProcess: Sendable {

@@ -1,8 +1,9 @@
 import Environment
 import Glibc
-package import Harness
+import Harness
 import Hosts
 import Sockets
+package import SystemControl
 
 /// A port that speaks TLS in front of one that does not, as `socat` makes it, with a certificate
 /// for `localhost`.

@@ -1,6 +1,7 @@
 package import Environment
 package import Harness
 package import Operations
+package import SystemControl
 
 /// A scripted cluster of which nothing is known and to which nothing can be done, as one that
 /// belongs to somebody else.

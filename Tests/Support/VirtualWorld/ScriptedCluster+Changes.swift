@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Operations
 import Simulator
+import SystemControl
 
 /// What is done to a scripted cluster.
 extension ScriptedCluster {

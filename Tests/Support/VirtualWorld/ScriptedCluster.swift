@@ -3,6 +3,7 @@ import Environment
 import Harness
 import Operations
 import Simulator
+import SystemControl
 
 /// A node of a scripted cluster.
 struct ScriptedNode {

@@ -1,3 +1,4 @@
+import ClientLogic
 import DequeModule
 import Environment
 import Harness

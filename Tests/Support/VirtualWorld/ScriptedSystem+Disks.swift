@@ -1,6 +1,7 @@
 package import Environment
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 
 extension ScriptedSystem: DiskFaults, DataErasure {
   /// Kills the hosts; the script can pretend that their disks lose power.

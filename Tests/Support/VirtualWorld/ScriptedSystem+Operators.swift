@@ -1,6 +1,7 @@
 package import Environment
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 
 extension ScriptedSystem: NodeReplacement {
   private func copies(of names: [String]) -> [QueueCopy] {

@@ -1,6 +1,7 @@
 package import Environment
 import Harness
 package import Operations
+import SystemControl
 
 extension ScriptedSystem: PeerResets {
   /// Resets one connection to each peer.

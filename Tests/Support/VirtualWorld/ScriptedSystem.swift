@@ -1,7 +1,9 @@
+package import ClientLogic
 package import Environment
 package import Harness
 package import Operations
 package import Simulator
+package import SystemControl
 
 /// A scripted cluster as the harness sees it: everything a system can do, in virtual time, in the
 /// way that its script says.

@@ -1,9 +1,11 @@
+package import ClientLogic
 import Environment
 package import Harness
 package import Operations
 package import Running
 package import Simulator
 import Locks
+package import SystemControl
 import Workloads
 
 /// A run of a plan on a scripted cluster in virtual time.

@@ -1,3 +1,4 @@
+import Features
 package import Harness
 package import Operations
 
@@ -28,11 +29,11 @@ package struct KnownBug: Hashable, Sendable {
   /// The affected versions, in words.
   package var versions: String
   /// The first affected release; empty if no lower bound is known.
-  var since: [Int] = []
+  var since: BrokerRelease = []
   /// The first release with the fix; nil if none is known.
-  var fixedIn: [Int]?
+  var fixedIn: BrokerRelease?
   /// The first releases with the fix in later series, if they began without it.
-  var alsoFixedIn: [[Int]] = []
+  var alsoFixedIn: [BrokerRelease] = []
   /// Whether an experiment isolated the cause.
   package var isCauseConfirmed: Bool
   /// The cause and the evidence for it.
@@ -47,7 +48,7 @@ package struct KnownBug: Hashable, Sendable {
 
   /// Such as `#13971, fixed in 4.1.1 (many-consumers)`.
   package var reference: String {
-    let fix = fixedIn.map { "fixed in " + $0.map(String.init).joined(separator: ".") }
+    let fix = fixedIn.map { "fixed in \($0)" }
     let path = links.last?.split(separator: "/").suffix(3).map(String.init) ?? []
     guard path.count == 3 else {
       return "the unreported bug of \(scenario), \(fix ?? "no fix known")"
@@ -60,12 +61,10 @@ package struct KnownBug: Hashable, Sendable {
 
   /// Whether a RabbitMQ version, such as `3.13.7` or `4.1.0-rc.1`, has the bug.
   package func affects(_ version: String) -> Bool {
-    let release = version.prefix { $0.isNumber || $0 == "." }
-    let numbers = release.split(separator: ".").compactMap { Int($0) }
-    if numbers.isEmpty || numbers.lexicographicallyPrecedes(since) { return false }
-    guard let fixedIn = alsoFixedIn.first(where: { $0.prefix(2) == numbers.prefix(2) }) ?? fixedIn
-    else { return true }
-    return numbers.lexicographicallyPrecedes(fixedIn)
+    let release = BrokerRelease(numbersIn: version)
+    guard !release.numbers.isEmpty else { return false }
+    let fix = alsoFixedIn.first { $0.series == release.series } ?? fixedIn
+    return ReleaseRange.from(since, before: fix).contains(release)
   }
 
   /// Whether a run shows the bug's symptoms.

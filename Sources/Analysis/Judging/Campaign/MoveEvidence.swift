@@ -1,5 +1,6 @@
 import Harness
 import Operations
+import SystemControl
 
 /// What the runs of quorum queues must include before a move can be recommended.
 package struct MoveEvidence: Sendable {

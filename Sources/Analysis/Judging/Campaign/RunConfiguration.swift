@@ -1,4 +1,5 @@
 import Environment
+import Features
 import Harness
 import Operations
 

@@ -2,6 +2,7 @@ package import CanonicalJSON
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 /// results.json: a `CompareResult` as canonical JSON. docs/results.schema.json explains its keys.
 ///

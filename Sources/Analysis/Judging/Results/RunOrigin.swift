@@ -1,4 +1,5 @@
 package import Harness
+import SystemControl
 
 /// What a run was started with, as far as results.json does not hold it.
 package struct RunOrigin: Hashable, Sendable {

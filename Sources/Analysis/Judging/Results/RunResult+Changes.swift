@@ -1,6 +1,7 @@
 package import CanonicalJSON
 import Environment
 package import Harness
+package import SystemControl
 
 extension RunResult {
   /// What Stoat changed about the system. Of a run without that list, only the net tick is known.

@@ -1,7 +1,9 @@
 package import Environment
+package import Features
 package import Harness
 import HistoryFormats
 import Operations
+package import SystemControl
 
 /// Everything that people are told about one run, as plain values.
 package struct RunResult: Hashable, Sendable {

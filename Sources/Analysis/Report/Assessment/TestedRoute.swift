@@ -1,4 +1,5 @@
 import Configurations
+import Features
 import Harness
 import Judging
 import Operations
@@ -18,7 +19,7 @@ struct TestedRoute {
       assessment.kinds.filter { !$0.usesMajority }.compactMap(assessment.version).first
       ?? assessment.migration.survey?.version
     let isSame =
-      today.flatMap(BrokerRelease.init).flatMap { BrokerRelease(version)?.matches($0) } ?? true
+      today.flatMap(BrokerRelease.init(_:)).flatMap { BrokerRelease(version)?.matches($0) } ?? true
     self.version = Readable.printable(version)
     origin = isSame ? nil : today.map(Readable.printable)
     store =
@@ -49,7 +50,7 @@ struct TestedRoute {
       let names = bugs.joined(separator: ", ")
       risks.append("exposes quorum queues to the known loss bugs of \(origin) (\(names))")
     }
-    if store == .khepri, BrokerRelease(origin)?.isAtLeast(4, 2) == false {
+    if store == .khepri, BrokerRelease(origin)?.defaultStore == .mnesia {
       risks.append("keeps Mnesia until you enable Khepri")
     }
     return "Neither the move of your messages nor an upgrade in place was tested."

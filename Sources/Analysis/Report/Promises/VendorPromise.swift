@@ -1,3 +1,4 @@
+import Features
 import Harness
 import Judging
 import Operations
@@ -23,7 +24,7 @@ struct VendorPromise {
   /// The address of its page for a version; that of the oldest documentation that is still there
   /// for earlier ones.
   func address(version: String) -> String {
-    let folder = version.hasPrefix("3.") ? "3.13/" : ""
+    let folder = BrokerRelease(version)?.has(.mirroredQueues) == true ? "3.13/" : ""
     return "https://www.rabbitmq.com/docs/\(folder)\(page)"
   }
 

@@ -106,6 +106,9 @@ package struct FaultTrafficTracker: Sendable {
     }
   }
 
+  /// See `FaultsInForce.work`.
+  var work: Int { watched.work }
+
   /// The queues to which nobody published and from which nobody got anything.
   package var untouchedQueues: [QueueID] {
     let width = nodes.count + 1

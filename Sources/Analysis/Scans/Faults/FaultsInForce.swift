@@ -25,7 +25,7 @@ struct FaultsInForce<Note: Sendable>: Sendable {
   }
 
   /// In the order in which they began; nil once they are over.
-  private var entries: [Entry?] = []
+  private var entries = CountedList<Entry?>()
   private var places = NumberedTable<Int>()
   /// Those that a heal ends, and those that wait for a step aimed at their node.
   private var links: [Int] = []
@@ -38,6 +38,9 @@ struct FaultsInForce<Note: Sendable>: Sendable {
 
   /// How many there have been.
   var count: Int { entries.count }
+
+  /// How often an entry was read or written; tests bound it by the number of events.
+  var work: Int { entries.accesses }
 
   /// A fault begins.
   mutating func begin(_ event: FaultEvent, _ kind: FaultKind?, note: Note) {
@@ -99,7 +102,7 @@ struct FaultsInForce<Note: Sendable>: Sendable {
 
   /// Removes all that are left.
   mutating func removeAll() -> [Entry] {
-    let left = entries.indices.compactMap { remove($0) }
+    let left = (0..<entries.count).compactMap { remove($0) }
     (links, processes) = ([], [:])
     (undone, passing, nextEnd) = (EndQueue(), EndQueue(), nil)
     return left
@@ -125,6 +128,24 @@ struct FaultsInForce<Note: Sendable>: Sendable {
 
   private mutating func findNextEnd() {
     nextEnd = [undone.first?.at, passing.first?.at].compactMap(\.self).min()
+  }
+}
+
+/// An array that counts the accesses to its elements.
+private struct CountedList<Element: Sendable>: Sendable {
+  private var elements: [Element] = []
+  private(set) var accesses = 0
+
+  var count: Int { elements.count }
+
+  mutating func append(_ element: Element) { elements.append(element) }
+
+  subscript(place: Int) -> Element {
+    mutating get {
+      accesses += 1
+      return elements[place]
+    }
+    set { elements[place] = newValue }
   }
 }
 

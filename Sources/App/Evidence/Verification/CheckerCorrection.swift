@@ -1,3 +1,4 @@
+import Features
 import RunFiles
 import Environment
 import Harness
@@ -155,7 +156,7 @@ enum CheckerCorrection: Hashable, Sendable {
   /// The second release assumed the back for every quorum queue, except from RabbitMQ 4.0 on.
   private static func requeueToTheBack(in result: inout RunResult, of run: RecheckedRun) throws {
     let system = run.judged.header.system
-    if let version = RequeuePolicy.rabbitMQVersion(of: system), version.major >= 4 { return }
+    if BrokerRelease(ofSystem: system)?.has(.defaultDeliveryLimit) == true { return }
     let affected = run.judged.plan.queues.filter { queue in
       let isLimited = queue.options.deliveryLimit > 0
       let policy = RequeuePolicy.declared(by: queue.kind, of: system, hasDeliveryLimit: isLimited)

@@ -7,10 +7,11 @@ final class BootGate: Sendable {
 
   /// Waits for the boots of others, each of which has a deadline.
   func enter() async throws {
-    while isTaken.withLock({ exchange(&$0, with: true) }) {
-      try await Task.sleep(for: .milliseconds(100))
-    }
+    while !take() { try await Task.sleep(for: .milliseconds(100)) }
   }
+
+  /// False if another boot has the gate.
+  private func take() -> Bool { !isTaken.withLock { exchange(&$0, with: true) } }
 
   func leave() { isTaken.withLock { $0 = false } }
 }

@@ -3,6 +3,7 @@ import Harness
 import Judging
 import Operations
 import Running
+import SystemControl
 import Systems
 
 /// Decides whether a used cluster is as good as a new one.
@@ -11,7 +12,7 @@ struct HealthProbe: Sendable {
   /// end can be observed.
   private static let crashes = ["crash", "crash-report", "global-hang"]
 
-  let system: any Harness.System
+  let system: any SystemControl.System
 
   /// Whether all nodes run, see each other, report no partition or alarm, have logged no crash
   /// since the last run began, and have none of `queues`.

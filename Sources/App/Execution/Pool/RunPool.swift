@@ -2,7 +2,7 @@ import Workloads
 package import Program
 package import Harness
 import Hosts
-package import Judging
+import Judging
 import Management
 
 /// Executes the runs of every command. Its workers own the clusters, their reuse, timeouts and
@@ -10,7 +10,7 @@ import Management
 package final class RunPool: Sendable {
   /// What workers report, from any thread.
   package enum Event: Sendable {
-    /// The plan will probably not do what its author means.
+    /// Such as that the plan will probably not do what its author means.
     case warning(String)
     /// The run of this plan is about to boot.
     case began(TestPlan)
@@ -19,15 +19,12 @@ package final class RunPool: Sendable {
     case ended
   }
 
-  /// Stores a result with its reports, and returns what went wrong.
-  package typealias Writer = @Sendable (CompareResult) -> String?
-
   /// What the workers have in common.
   struct Settings: Sendable {
     let runsDirectory: String
     let reuse: ClusterReuse
     let scratch: ScratchRuns?
-    let write: Writer
+    let linksLatest: Bool
     let observe: @Sendable (Event) -> Void
     let bootGate = BootGate()
   }
@@ -35,13 +32,15 @@ package final class RunPool: Sendable {
   package let workers: [RunWorker]
 
   /// With `scratch`, the directories of shared clusters are removed, and failed runs are healed.
+  /// With `linksLatest`, the link `latest` follows the finished runs.
   package init(
     size: Int = 1, runsDirectory: String, reuse: ClusterReuse = .never, scratch: ScratchRuns? = nil,
-    write: @escaping Writer, observe: @escaping @Sendable (Event) -> Void = { _ in }
+    linksLatest: Bool = false, observe: @escaping @Sendable (Event) -> Void = { _ in }
   ) {
     precondition(size >= 1, "a pool has a worker")
     let settings = Settings(
-      runsDirectory: Paths.absolute(runsDirectory), reuse: reuse, scratch: scratch, write: write,
+      runsDirectory: Paths.absolute(runsDirectory), reuse: reuse, scratch: scratch,
+      linksLatest: linksLatest,
       observe: observe)
     workers = (0..<size).map { RunWorker(index: $0, settings) }
   }

@@ -1,3 +1,4 @@
+import Capabilities
 package import Planning
 import Program
 import RunFiles
@@ -24,10 +25,12 @@ package struct RunRequest: Sendable {
     self.reproduce = reproduce
   }
 
-  /// The request as its system runs it; throws if the simulator cannot.
-  package func adapted() throws -> RunRequest {
-    guard spec.system.broker == .simulated else { return self }
-    try spec.system.checkSimulator(for: spec.plan)
+  /// The user's expectation, or else the scenario's.
+  var anyExpectation: Expectation? { expectation ?? scenarioExpectation?.expectation }
+
+  /// The request as its system runs it.
+  package func adapted() -> RunRequest {
+    guard spec.system.traits.isVirtual else { return self }
     var adapted = self
     adapted.spec = spec.adaptedToSimulator
     return adapted

@@ -1,12 +1,16 @@
+import Capabilities
+import Evidence
 import Healing
 import Program
 package import Planning
 import Environment
-package import Harness
+import Harness
 import Hosts
 import Judging
 import Locks
 import RemoteHosts
+import Store
+package import SystemControl
 
 /// A run that its worker stopped because it took too long.
 package struct RunTimeout: Error, CustomStringConvertible {
@@ -14,15 +18,15 @@ package struct RunTimeout: Error, CustomStringConvertible {
   package var description: String { "the run timed out after \(Readable.duration(limit))" }
 }
 
-/// A place in a `RunPool`. It executes one run at a time: reaches the hosts, runs the plans and
-/// checks the histories. After a run that fails or times out, the next one gets a new cluster.
+/// A place in a `RunPool`. It takes one run at a time through its steps: preflight, record, check
+/// and report. After a run that fails or times out, the next one gets a new cluster.
 package final class RunWorker: Sendable {
   /// Receives the path of the run directory as soon as that exists.
   package typealias DirectoryHandler = @Sendable (String) -> Void
 
   private struct State: Sendable {
     var shared: SharedCluster
-    var system: (any Harness.System)?
+    var system: (any SystemControl.System)?
     var hosts: ReachedHosts?
     /// The directory of the current run.
     var directory: String?
@@ -37,6 +41,8 @@ package final class RunWorker: Sendable {
   }
 
   private static let pollInterval = Duration.milliseconds(200)
+  /// Held while a worker replaces the link `latest`.
+  private static let latestLink = Lock(())
 
   package let index: Int
   private let settings: RunPool.Settings
@@ -60,7 +66,7 @@ package final class RunWorker: Sendable {
   ) async throws -> RunRequest.Outcome {
     if isStopped { throw CancellationError() }
     if let halt = RunPool.halt { throw halt }
-    let request = try request.adapted()
+    let request = request.adapted()
     let doubts = ScheduleDoubts(request.spec.plan).sentences
     for doubt in doubts { settings.observe(.warning(doubt)) }
     defer {
@@ -68,14 +74,13 @@ package final class RunWorker: Sendable {
     }
     do {
       let result = try await supervise(timeout: timeout) {
-        try await self.execute(request, onDirectory)
+        defer { self.settings.observe(.ended) }
+        let recording = try await self.record(request) { self.report($0, onDirectory) }
+        return try await self.check(recording, of: request)
       }
       var outcome = request.outcome(of: result, doubts: doubts)
       outcome.halt = RunPool.halt
-      outcome.writeError = await onOwnThread { [outcome] in self.settings.write(outcome.result) }
-      if let error = outcome.writeError {
-        outcome.result.run.warnings.append(RunWarning(.historyWrite, error))
-      }
+      await writeReports(of: &outcome)
       // Each run has a copy of its part of the cluster's logs.
       await removeClusters(keepingLast: true)
       return outcome
@@ -87,9 +92,9 @@ package final class RunWorker: Sendable {
 
   /// Boots a local cluster for `body` alone. Its logs stay in a directory with this name.
   package func withCluster<Value>(
-    of spec: RunSpec, named name: String, _ body: (any Harness.System) async throws -> Value
+    of spec: RunSpec, named name: String, _ body: (any SystemControl.System) async throws -> Value
   ) async throws -> Value {
-    let factory = try await spec.system.factory(on: nil)
+    let factory = try await spec.system.resolved().factory()
     let run = ClusterRun(spec, base: settings.runsDirectory, reproduce: "", makeSystem: factory)
     let system = try await run.make(
       in: run.makeDirectory(named: name), relayLifetime: RunLength(spec.plans).relayLifetime())
@@ -131,42 +136,54 @@ package final class RunWorker: Sendable {
     }
   }
 
-  private func execute(_ request: RunRequest, _ onDirectory: @escaping DirectoryHandler)
-    async throws -> CompareResult
-  {
+  /// Reaches the hosts, if there are any, for as long as the nodes run.
+  private func record(
+    _ request: RunRequest, tell: @escaping @Sendable (RunProgress) -> Void
+  ) async throws -> RecordedRun {
     let spec = request.spec
-    if spec.system.broker != .simulated { try RunPool.ensureDescriptors(for: spec.plans) }
+    if spec.system.traits.isVirtual { return try await simulate(request, tell: tell) }
+    try RunPool.ensureDescriptors(for: spec.plans)
     let hosts = try await spec.system.hosts?.reach()
     guard adopt({ $0.hosts = hosts }) else {
       await hosts?.close()
       throw CancellationError()
     }
-    let result: Result<CompareResult, any Error>
+    let recording: Result<RecordedRun, any Error>
     do {
-      result = .success(try await execute(request, on: hosts) { self.report($0, onDirectory) })
+      let system = try await preflight(spec, on: hosts)
+      recording = .success(try await record(request, on: system, tell: tell))
     } catch {
-      result = .failure(error)
+      recording = .failure(error)
     }
     guard adopt({ ($0.system, $0.hosts) = (nil, nil) }) else { throw CancellationError() }
     await hosts?.close()
-    return try result.get()
+    return try recording.get()
   }
 
-  private func execute(
-    _ request: RunRequest, on hosts: ReachedHosts?, tell: @escaping @Sendable (RunProgress) -> Void
-  ) async throws -> CompareResult {
+  /// The command has checked this too, but without the hosts, and a stored spec has no command.
+  private func preflight(_ spec: RunSpec, on hosts: ReachedHosts?) async throws -> ResolvedSystem {
+    let system = try await spec.system.resolved(on: hosts)
+    for plan in spec.plans { try system.admit(plan) }
+    return system
+  }
+
+  private func simulate(
+    _ request: RunRequest, tell: (RunProgress) -> Void
+  ) async throws -> RecordedRun {
+    _ = try await preflight(request.spec, on: nil)
+    let directory = try SimulatedRunDirectory(request.spec, under: settings.runsDirectory)
+    settings.observe(.began(request.spec.plan))
+    tell(.directory(directory.path))
+    let reproduce = request.reproduceFromDirectory?(directory.path) ?? request.reproduce
+    return try await onOwnThread { try directory.record(reproduce: reproduce) }
+  }
+
+  private func record(
+    _ request: RunRequest, on system: ResolvedSystem,
+    tell: @escaping @Sendable (RunProgress) -> Void
+  ) async throws -> RecordedRun {
     let spec = request.spec
-    defer { settings.observe(.ended) }
-    if spec.system.broker == .simulated {
-      let directory = try SimulatedRunDirectory(spec, under: settings.runsDirectory)
-      settings.observe(.began(spec.plan))
-      tell(.directory(directory.path))
-      let reproduce = request.reproduceFromDirectory?(directory.path) ?? request.reproduce
-      return try await onOwnThread { try directory.run(reproduce: reproduce) }
-    }
-    try await spec.system.check(spec.plan, on: hosts)
-    if let control = spec.control { try spec.system.checkApplication(of: control) }
-    let factory = try await spec.system.factory(on: hosts, for: spec.plan)
+    let factory = try await system.factory(for: spec.plan)
     // An application's exchanges and processes go only with its cluster.
     if spec.plan.application != nil { await state.withLock { $0.shared }.takeDown() }
     let cluster =
@@ -181,9 +198,45 @@ package final class RunWorker: Sendable {
     }
     if spec.system.isLocalRabbitMQ { run.bootGate = settings.bootGate }
     settings.observe(.began(spec.plan))
-    guard let cluster else { return try await run.run(tell: tell) }
-    let expectation = request.expectation ?? request.scenarioExpectation?.expectation
-    return try await run.run(on: cluster, expecting: expectation, tell: tell)
+    guard let cluster else { return try await run.record(tell: tell) }
+    return try await run.record(on: cluster, expecting: request.anyExpectation, tell: tell)
+  }
+
+  /// The result decides whether a shared cluster serves the next run.
+  private func check(_ recording: RecordedRun, of request: RunRequest) async throws -> CompareResult
+  {
+    if !request.spec.system.traits.isVirtual { settings.observe(.progress(.check)) }
+    guard let cluster = recording.sharedCluster else {
+      return try await RunCheck.result(of: recording)
+    }
+    var result: CompareResult
+    do {
+      result = try await RunCheck.result(of: recording)
+    } catch {
+      await cluster.handOn(after: [], in: recording.directory, result: nil)
+      throw ClusterRunFailure(cause: error, directory: recording.directory.path, left: [])
+    }
+    await cluster.handOn(
+      after: recording.stages.map(\.stage.plan), in: recording.directory, result: result,
+      expecting: request.anyExpectation)
+    result.run.warnings += await cluster.takeLeft().map { RunWarning(.leftovers, $0) }
+    return result
+  }
+
+  /// Writes results.json and the reports. A failure leaves the verdict as it is.
+  private func writeReports(of outcome: inout RunRequest.Outcome) async {
+    let result = outcome.result
+    outcome.writeError = await onOwnThread { ResultFiles.write(result) }
+    if let error = outcome.writeError {
+      outcome.result.run.warnings.append(RunWarning(.historyWrite, error))
+    }
+    guard settings.linksLatest else { return }
+    do {
+      let directory = RunDirectory(existing: result.run.identity.directory)
+      try Self.latestLink.withLock { _ in try LatestLink.update(to: directory) }
+    } catch {
+      settings.observe(.warning("\(error)"))
+    }
   }
 
   private func report(_ progress: RunProgress, _ onDirectory: DirectoryHandler) {

@@ -4,6 +4,7 @@ package import Harness
 package import Judging
 import Operations
 import Store
+import SystemControl
 
 /// When consecutive runs of a worker share a cluster. Each must be free of warnings and have undone
 /// its faults.
@@ -31,7 +32,7 @@ package struct ClusterReuse: Sendable {
 actor SharedCluster {
   /// A cluster that was made and not ended.
   struct Standing: Sendable {
-    var system: any Harness.System
+    var system: any SystemControl.System
     /// The spec of the run that booted it.
     var spec: RunSpec
     var directory: String
@@ -124,7 +125,7 @@ actor SharedCluster {
   }
 
   /// Deletes the queues. Their policies are replaced when the next run prepares its own.
-  private func reset(_ system: any Harness.System, queues: [QueuePlan]) async -> Bool {
+  private func reset(_ system: any SystemControl.System, queues: [QueuePlan]) async -> Bool {
     guard let removal = system as? any QueueRemoval, (try? await removal.remove(queues)) != nil
     else { return false }
     guard probesHealth else { return true }
@@ -148,8 +149,6 @@ actor SharedCluster {
 }
 
 extension SystemSpec {
-  package var isLocalRabbitMQ: Bool { broker == .rabbitmq && hosts == nil }
-
   /// Whether `ClusterReuse.whileHealthy` keeps such a cluster. Kept databases belong to one run,
   /// and an idle cluster must not occupy addresses that another run asks for.
   package var isReusable: Bool { isLocalRabbitMQ && !keepsData && netOctet == nil }

@@ -9,6 +9,7 @@ import Operations
 import Running
 import Simulator
 import Store
+import SystemControl
 
 /// Runs a spec in the simulator and stores it like a run on real nodes, with a merged timeline.
 struct SimulatedRunDirectory: Sendable {
@@ -28,8 +29,8 @@ struct SimulatedRunDirectory: Sendable {
     try directory.write(Array(spec.plan.canonicalText.utf8), to: directory.plan)
   }
 
-  /// Runs on the calling thread, writes everything but the results, and checks the stored history.
-  func run(reproduce: String) throws -> CompareResult {
+  /// Runs on the calling thread, and writes everything but the results.
+  func record(reproduce: String) throws -> RecordedRun {
     let started = WallClock.unixNanoseconds()
     let simulation: JudgedSimulation
     do {
@@ -49,15 +50,13 @@ struct SimulatedRunDirectory: Sendable {
       surroundings: Surroundings(of: machine, directory: directory.path))
     var description = description
     description.changes = (try? simulation.outcome.ending.get())?.changes ?? []
-    let finished = FinishedStage(
+    let finished = RecordedStage(
       stage: stage, description: description, watch: SelfWatch(loopLag: .zero), warnings: [])
     let records = RunRecords(directory: directory)
     try records.write(finished.description, stage.surroundings, watch: finished.watch)
     try records.write(history.events)
-    var result = try finished.result(duration: nil, reproduce: reproduce)
     // The history has no date, so that equal runs have equal digests.
-    result.identity.startedAtUnixNanoseconds = started
-    return CompareResult(run: result)
+    return RecordedRun(stages: [finished], reproduce: reproduce, startedAtUnixNanoseconds: started)
   }
 
   private func write(_ log: [NodeLogLine], _ history: History, reproduce: String) throws {

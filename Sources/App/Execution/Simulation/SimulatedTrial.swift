@@ -1,3 +1,4 @@
+package import Coverage
 package import Planning
 package import Harness
 package import Judging

@@ -2,7 +2,6 @@ import Environment
 import Harness
 import Judging
 import Locks
-import Planning
 import Program
 
 /// The commands that the user has allowed on this process's command line. Every run checks them, so
@@ -14,25 +13,11 @@ package enum ApplicationConsent {
     granted.withLock { $0 = (all, commands) }
   }
 
-  fileprivate static func covers(_ command: String) -> Bool {
-    granted.withLock { $0.all || $0.commands.contains(command) }
-  }
-}
-
-extension SystemSpec {
-  /// Throws if the plan has programs that must not or cannot run here.
-  func checkApplication(of plan: TestPlan) throws {
-    guard let application = plan.application else { return }
-    guard broker == .rabbitmq || broker == .embedded else {
-      throw CommandFailure.usage(
-        "--app needs real nodes that Stoat starts, because it drains the application's queues: "
-          + "use --system rabbitmq or embedded"
-      )
+  /// Throws if the plan has a program that the user has not allowed.
+  static func check(_ plan: TestPlan) throws {
+    let refused = (plan.application?.commands ?? []).filter { command in
+      !granted.withLock { $0.all || $0.commands.contains(command) }
     }
-    guard plan.groups.isEmpty, plan.schedule.first(.setMirroring) == nil else {
-      throw CommandFailure.usage("--app cannot run a scenario with groups or set-mirroring")
-    }
-    let refused = application.commands.filter { !ApplicationConsent.covers($0) }
     guard refused.isEmpty else {
       throw CommandFailure.usage(
         "\(plan.name) would start these commands; if you trust them, pass --allow-apps:"

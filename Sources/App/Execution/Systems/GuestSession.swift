@@ -1,5 +1,7 @@
+import ClientLogic
 import Harness
 import Operations
+import SystemControl
 
 /// A session on a cluster that belongs to somebody else: its queues have names of their own and
 /// expire.
@@ -32,7 +34,7 @@ extension GuestQueues {
     var queue = planned
     queue.name += suffix
     // A stream cannot expire; the management API deletes it.
-    if queue.kind == .stream { return queue }
+    if queue.kind.isLog { return queue }
     queue.options.expiry = expiry
     // The user's own x-expires must not keep the queue on the cluster for longer.
     let given = queue.options.arguments["x-expires"]?.integer ?? 0

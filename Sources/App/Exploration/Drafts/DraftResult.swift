@@ -1,6 +1,7 @@
+package import Coverage
 import Report
 import Execution
-package import Harness
+import Harness
 package import Judging
 import Operations
 

@@ -1,4 +1,5 @@
-import Evidence
+import Capabilities
+import Coverage
 import Execution
 import Planning
 import Program
@@ -29,7 +30,7 @@ struct DraftRun: Sendable {
     var result: DraftResult
     do {
       let spec = try overrides.spec(of: draft, seed: seed, on: system)
-      if system.broker == .simulated, !isRecorded {
+      if system.traits.isVirtual, !isRecorded {
         result = DraftResult(try await onOwnThread { try SimulatedTrial(spec) })
       } else {
         result = try await record(spec, on: worker) { path in directory.withLock { $0 = path } }
@@ -72,7 +73,7 @@ extension RunPool {
   static func forDrafts(size: Int, runsDirectory: String, markers: String? = nil) -> RunPool {
     RunPool(
       size: size, runsDirectory: runsDirectory, reuse: .whileHealthy,
-      scratch: ScratchRuns(markers: markers), write: ResultFiles.write)
+      scratch: ScratchRuns(markers: markers))
   }
 
   /// In the order of the runs.

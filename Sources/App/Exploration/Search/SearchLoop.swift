@@ -1,3 +1,4 @@
+import Capabilities
 import Hosts
 import Execution
 import Program
@@ -94,7 +95,8 @@ struct SearchLoop {
       var counts: [VersionCount] = []
       var draft = finding.draft
       // Steps that aim at a queue type would be skipped on a version that lacks it.
-      if let kinds = try? await other.availableKinds(), !draft.kinds.allSatisfy(kinds.contains),
+      if let kinds = try? await other.resolved().capabilities.queueTypes,
+        !draft.kinds.allSatisfy(kinds.contains),
         let run = try? finding.directory.map(FailingRun.init(in:))
       {
         draft = draft.pinned(to: run.steps)

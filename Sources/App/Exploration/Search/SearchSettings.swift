@@ -1,3 +1,4 @@
+import Capabilities
 package import Planning
 import CanonicalJSON
 import Clients
@@ -41,7 +42,7 @@ package struct SearchSettings: Sendable {
     self.target = target
   }
 
-  var isSimulated: Bool { system.broker == .simulated }
+  var isSimulated: Bool { system.traits.isVirtual }
 
   /// Identifies the system and all that restricts its drafts. Configuration files count by their
   /// names, so a corpus outlives an edit.
@@ -74,15 +75,5 @@ package struct SearchSettings: Sendable {
     if !added.isEmpty { parts.append(added.sorted()) }
     let digest = SHA256Digest.of(JSONValue.array(parts.map(JSONValue.texts)).bytes())
     return "\(system.broker.rawValue)-\(digest.description.prefix(12))"
-  }
-}
-
-extension SystemSpec {
-  package var generationProfile: GenerationTarget.Profile {
-    switch broker {
-    case .simulated: .simulator
-    case .embedded: .embedded
-    case .rabbitmq, .attached: .real
-    }
   }
 }

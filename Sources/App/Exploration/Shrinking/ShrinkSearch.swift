@@ -1,3 +1,4 @@
+import Capabilities
 import Execution
 import Planning
 import Environment
@@ -41,7 +42,7 @@ struct ShrinkSearch {
   ) {
     self.pool = pool
     self.system = system
-    let isSimulated = system.broker == .simulated
+    let isSimulated = system.traits.isVirtual
     self.budget = budget
     self.isInterrupted = isInterrupted
     self.observe = observe
@@ -71,7 +72,7 @@ struct ShrinkSearch {
     return result
   }
 
-  private var isSimulated: Bool { system.broker == .simulated }
+  private var isSimulated: Bool { system.traits.isVirtual }
   private var finalRuns: Int { isSimulated ? 3 : 5 }
   /// The time since the search was created, which is the origin of its clock.
   private var elapsed: Duration { clock.now() - Instant.zero }

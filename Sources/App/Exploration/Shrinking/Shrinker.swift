@@ -1,4 +1,6 @@
+import Capabilities
 import Execution
+import Features
 package import Planning
 import Generation
 import Harness
@@ -44,11 +46,10 @@ package final class Shrinker: Sendable {
     draft.name = "shrunk"
     draft.summary = "Reproduces the finding \(Readable.printable(target.signature.text))."
     try draft.check()
+    let capabilities = try await system.resolved().capabilities
     var cluster = GenerationTarget(
-      profile: system.generationProfile, kinds: draft.kinds,
-      workloads: WorkloadCatalogue.all)
-    let usesKhepri = await system.startsWithKhepri()
-    cluster.usesMnesia = (system.broker == .rabbitmq || system.disruption != nil) && !usesKhepri
+      capabilities, kinds: draft.kinds, workloads: WorkloadCatalogue.all)
+    cluster.usesMnesia = capabilities.metadataStore == .mnesia
     let start = ShrinkCase(
       draft, observation: original.observation(of: target), target: cluster,
       isValid: { (try? $0.check()) != nil })
@@ -57,7 +58,7 @@ package final class Shrinker: Sendable {
       budget: budget, isInterrupted: { self.interruption.withLock { $0 } }, observe: observe)
     var result = await search.run()
     // The simulator counts every finding by itself.
-    if system.broker != .simulated { result.requireFinding() }
+    if !system.traits.isVirtual { result.requireFinding() }
     for leftover in await pool.stop() { observe(.warning("left behind: \(leftover)")) }
     return result
   }
@@ -66,7 +67,7 @@ package final class Shrinker: Sendable {
   package func interrupt() async {
     interruption.withLock { $0 = true }
     // Simulated trials are short, and the result still needs its run directory.
-    if system.broker != .simulated { pool.cancel() }
+    if !system.traits.isVirtual { pool.cancel() }
   }
 }
 

@@ -1,3 +1,4 @@
+import Coverage
 import Simulator
 import Report
 import Environment

@@ -1,3 +1,5 @@
+import Capabilities
+import Coverage
 import Planning
 import Program
 package import CanonicalJSON
@@ -52,24 +54,13 @@ package struct ExplorationSummary: Sendable {
     unreported.filter { reportedOnlyByTriggers.contains($0.situation) }
   }
 
-  /// With default logging, a run reports these only if one of its steps waits for them.
   private var reportedOnlyByTriggers: [SituationName] {
-    switch settings.system.broker {
-    case .rabbitmq: [.snapshotTaken, .snapshotInstalled]
-    case .embedded: [.election, .electionWon, .snapshotTaken, .snapshotInstalled]
-    case .simulated, .attached: []
-    }
+    settings.system.traits.situationsSeenOnlyByTriggers
   }
 
   /// The situations of the catalogue that this system has and no run reported.
   private var unreported: [SituationCatalogue.Entry] {
-    let target: SituationCatalogue.Target =
-      switch settings.system.broker {
-      case .rabbitmq: .rabbitMQ
-      case .embedded: .embedded
-      case .simulated: .simulated
-      case .attached: .attached
-      }
+    let target = settings.system.traits.coverage
     var reached = Situations()
     for situation in tally.situations.keys.sorted() { reached.record(situation) }
     return SituationCatalogue.unreached(by: reached, on: target, kinds: settings.target.kinds)

@@ -1,3 +1,4 @@
+import Features
 import Workloads
 import Harness
 import Judging

@@ -1,5 +1,7 @@
 import CanonicalJSON
+import Capabilities
 import Execution
+import Features
 import Judging
 import Planning
 import Scenarios
@@ -45,13 +47,14 @@ struct VersionCount: Hashable, Sendable {
   /// Queue types that the version lacks are left out, and a finding in one of them gets no run.
   init(of finding: TrialFinding, repeating original: DraftRun, on pool: RunPool, jobs: Int) async {
     var run = original
-    let kinds = (try? await run.system.availableKinds()) ?? run.draft.kinds
+    let capabilities = try? await run.system.resolved().capabilities
+    let kinds = capabilities?.queueTypes ?? run.draft.kinds
     run.draft.groups.removeAll { !$0.kinds.allSatisfy(kinds.contains) }
     let applies = finding.signature.queueType.map(kinds.contains) ?? !run.draft.groups.isEmpty
     let results = await pool.results(
       of: Array(repeating: run, count: applies ? Self.repetitions : 0), jobs: jobs)
     for result in results { await pool.discard(result.directory) }
-    let release = await run.system.rabbitMQRelease()?.map(String.init).joined(separator: ".")
+    let release = capabilities?.release?.description
     self.init(
       version: run.system.version ?? release ?? "the hosts' version", of: finding, in: results)
   }

@@ -78,7 +78,7 @@ struct EpisodeGenerator {
     var known: [(Occasion, Int)] = [(.milestone(.boot), 2)]
     for kind in kinds {
       known.append((.unconfirmed(kind, count: draws.logarithmic(1, 8)), 2))
-      if kind != .plain { known.append((.leaderChange(kind), 2)) }
+      if kind.isReplicated { known.append((.leaderChange(kind), 2)) }
     }
     if kinds.contains(.mirrored) { known.append((.unsynchronised(.mirrored), 2)) }
     guard kinds.contains(.quorum) else { return known }

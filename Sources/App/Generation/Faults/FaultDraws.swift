@@ -74,7 +74,7 @@ struct FaultDraws {
     guard target.hasMilestones else { return named }
     // With many groups, every node leads some queues and follows others.
     let namedWeight = target.isSimulated ? 3 : 12
-    let followerWeight = kind == .plain || nodes == 1 ? 0 : 2
+    let followerWeight = !kind.isReplicated || nodes == 1 ? 0 : 2
     let choices: [(FaultTarget, Int)] = [
       (named, namedWeight), (.leader(kind), 5), (.mirror(kind), followerWeight),
     ]
@@ -144,14 +144,14 @@ struct FaultDraws {
     }
     let leavesOthers = nodes > 3 || (nodes == 3 && kind.form.aim == .anyone)
     guard leavesOthers else { return node }
-    if case .leader(let queue) = node, queue != .plain { return .list([node, .mirror(queue)]) }
+    if case .leader(let queue) = node, queue.isReplicated { return .list([node, .mirror(queue)]) }
     return .minority
   }
 
   private func parameter(_ kind: FaultParameter.Kind?, _ draws: inout Draws) -> FaultParameter? {
     switch kind {
     case nil, .step: return nil
-    case .queues: return .queues(draws.pick(queueKinds.filter { $0 != .plain }))
+    case .queues: return .queues(draws.pick(queueKinds.filter(\.isReplicated)))
     case .mirroring: return .mirroring(draws.mirroring(nodes: nodes))
     case .conditions: return .conditions(conditions(&draws))
     }

@@ -1,3 +1,4 @@
+import Capabilities
 import Harness
 import Operations
 import Scenarios
@@ -100,7 +101,7 @@ struct GroupGenerator {
     if hasClientChoices, shape.isPaced, shape.queues.count == 1 {
       group.traffic.resendsUnconfirmed = draws.percent(25)
       group.traffic.acknowledgesAutomatically =
-        !shape.needsManualAcks && !shape.hasRouters && kind != .stream && draws.percent(12)
+        !shape.needsManualAcks && !shape.hasRouters && !kind.isLog && draws.percent(12)
       group.traffic.isTransient = !shape.hasRouters && draws.percent(12)
     }
     // The first group keeps clients on every node, so that faults of any node meet traffic.
@@ -198,7 +199,7 @@ struct GroupGenerator {
     let options = shape.queues.map(\.options)
     var settings = QueueSettings()
     let length = draws.logarithmic(2, max(8, rate * 8))
-    if kind == .stream {
+    if kind.isLog {
       // Retention that overtakes every reader would leave the run inconclusive.
       settings["x-max-age"] = .string("\(draws.uniform(60, 100))s")
       settings["x-stream-max-segment-size-bytes"] = .integer(Int64(length * 1_024))

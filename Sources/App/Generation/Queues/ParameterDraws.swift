@@ -1,3 +1,4 @@
+import Features
 import Harness
 import Scenarios
 
@@ -118,7 +119,7 @@ struct ParameterDraws {
     }
     // Recent versions of RabbitMQ refuse transient queues that are not exclusive.
     if parameter.name == "durability", !target.isSimulated { return draws.pick([0, 2]) }
-    if parameter.name == "transient-type", target.isAtLeast([4, 3]), !target.isSimulated {
+    if parameter.name == "transient-type", target.has(.transientQueuesDenied), !target.isSimulated {
       return 0
     }
     if parameter.name == "durable-per-node" { return 1 }

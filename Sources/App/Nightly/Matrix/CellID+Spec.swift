@@ -1,7 +1,9 @@
+import Capabilities
 package import Planning
 import CanonicalJSON
 import Digests
 import Harness
+import SystemControl
 import Systems
 
 extension CellID {
@@ -24,7 +26,7 @@ extension CellID {
     normal.system.home = written("rabbitmq-home")
     normal.system.upgradeTo = written("upgrade-to")
     normal.system.plantedBugs = Set(spec.system.plantedBugs).sorted()
-    if spec.system.broker != .rabbitmq {
+    if !spec.system.traits.startsRabbitMQ {
       normal.system.version = nil
       normal.system.home = nil
       normal.system.upgradeTo = nil

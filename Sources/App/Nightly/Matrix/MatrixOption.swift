@@ -1,3 +1,6 @@
+import Exploration
+import Requests
+
 /// An option of `stoat compare`, as far as a nightly file has to know it.
 package struct MatrixOption: Hashable, Sendable {
   /// How it is written on the command line.
@@ -35,50 +38,17 @@ package struct MatrixOption: Hashable, Sendable {
 
 // NightlySchemaTests compares these lists with the options that the commands declare.
 extension MatrixOption {
+  /// With those that a night refuses.
   package static let ofCompare =
-    options(
-      .single,
-      [
-        "scenario", "mirrors", "sync-mode", "promote-on-failure", "promote-on-shutdown", "queues",
-        "load", "rate", "size", "producers", "consumers", "prefetch", "runs-directory", "expect",
-        "repeat", "seeds",
-      ]) + options(.repeatable, ["set", "app"])
+    OptionReader<ComparisonInput>.all.map(\.option)
+    + options(.single, ["runs-directory", "repeat", "seeds", "seed", "budget"])
     + options(
-      .flag,
-      [
-        "resend", "no-resend", "auto-ack", "no-auto-ack", "transient", "no-transient", "verbose",
-        "failover", "no-failover", "stay-connected", "no-stay-connected",
-        "no-control", "check-liveness", "one-cluster", "allow-apps",
-      ]) + shared
+      .flag, ["verbose", "quiet", "check-liveness", "one-cluster", "allow-apps", "dry-run"])
 
   package static let ofExplore =
-    options(.single, ["runs", "jobs", "verify-on"])
-    + options(.flag, ["until-found", "shrink", "json"])
-    + options(.single, isPath: true, ["corpus", "runs-directory"]) + shared
-
-  private static let shared =
-    options(
-      .single,
-      [
-        "seed", "kinds", "nodes", "partition-handling", "net-tick", "group-size", "workload",
-        "boot-deadline", "like", "system", "attach", "attach-name", "client", "rabbitmq",
-        "upgrade-to", "net-octet", "cuts", "host", "budget", "disrupt",
-      ])
-    + options(
-      .repeatable, ["require", "not-require", "policy", "queue-arg", "plugin", "plant-bug"])
-    + options(.repeatable, isPath: true, ["rabbitmq-conf", "identity"])
-    + options(
-      .single, isPath: true,
-      [
-        "advanced-config", "definitions", "attach-file", "attach-ca", "attach-certificate",
-        "attach-key", "rabbitmq-home", "hosts", "ssh-config", "faults",
-      ])
-    + options(
-      .flag,
-      [
-        "khepri", "keep-data", "keep-remote", "accept-new-host-keys", "quiet", "allow-in-use",
-        "dry-run",
-      ])
+    OptionReader<SearchInput>.all.map(\.option) + options(.single, ["budget"])
+    + options(.flag, ["until-found", "shrink", "json", "quiet"])
+    + options(.single, isPath: true, ["corpus", "runs-directory"])
 
   private static func options(_ form: Form, isPath: Bool = false, _ names: [String]) -> [Self] {
     names.map { MatrixOption($0, form, isPath: isPath) }

@@ -9,18 +9,18 @@ import Scenarios
 /// One combination of a matrix, before `stoat compare` has checked it.
 package struct MatrixCombination: Sendable {
   package let values: [MatrixValue]
-  /// The arguments for each value.
-  let words: [[String]]
+  /// The options that the values set, with absolute paths. They may contain credentials.
+  let assignments: [OptionAssignment]
 
-  /// The arguments of `stoat compare`, with absolute paths. They may contain credentials.
-  package var arguments: [String] { words.flatMap(\.self) }
+  /// The same for `stoat compare`, with which a user repeats a run.
+  package var arguments: [String] { assignments.flatMap(\.words) }
 
   package subscript(name: String) -> MatrixValue? { values.first { $0.name == name } }
 
   package func removing(_ name: String) -> MatrixCombination {
     MatrixCombination(
       values: values.filter { $0.name != name },
-      words: zip(values, words).filter { $0.0.name != name }.map(\.1))
+      assignments: assignments.filter { $0.key != name })
   }
 }
 
@@ -45,13 +45,13 @@ extension NightlyFile {
         at: nil, "the night has \(runs) runs; the limit is \(Self.mostRuns): use fewer seeds")
     }
     return try cells.map { values -> MatrixCombination in
-      let words = try values.map { try arguments(for: $0, options: options) }
-      return MatrixCombination(values: values, words: words)
+      let assignments = try values.flatMap { try self.assignments(for: $0, options: options) }
+      return MatrixCombination(values: values, assignments: assignments)
     }
   }
 
-  /// The arguments of `stoat explore`, whose options these are. They may contain credentials.
-  package func arguments(of entry: ExploreEntry, options: [MatrixOption]) throws -> [String] {
+  /// `options` are those of `stoat explore`. The values may contain credentials.
+  func assignments(of entry: ExploreEntry, options: [MatrixOption]) throws -> [OptionAssignment] {
     let names = options.map(\.name).filter { !ExploreEntry.reservedOptions.contains($0) }
     for value in entry.options where !names.contains(value.name) {
       let hint = NearestName.suggestion(for: value.name, among: names + ["queue-types"])
@@ -62,7 +62,7 @@ extension NightlyFile {
           : "unknown option \"\(value.name)\"\(hint); stoat explore --help-all lists them")
     }
     let given = entry.options.filter { !$0.items.isEmpty }
-    return try given.flatMap { try arguments(for: $0, options: options) }
+    return try given.flatMap { try assignments(for: $0, options: options) }
   }
 
   /// A warning for each option of an `accepted` entry that no cell has.
@@ -89,14 +89,17 @@ extension NightlyFile {
       "unknown option \"\(value.name)\"\(hint); stoat compare --help-all lists them")
   }
 
-  private func arguments(for value: MatrixValue, options: [MatrixOption]) throws -> [String] {
+  private func assignments(for value: MatrixValue, options: [MatrixOption]) throws
+    -> [OptionAssignment]
+  {
     guard let option = options.first(where: { $0.name == value.name }) else { return [] }
     if option.form == .flag {
       switch value.text.lowercased() {
-      case "true", "yes", "on": return ["--\(option.name)"]
+      case "true", "yes", "on": return [OptionAssignment(key: value.name, option: option.name)]
       case "false", "no", "off":
         let inverse = "no-\(option.name)"
-        return options.contains(where: { $0.name == inverse }) ? ["--\(inverse)"] : []
+        guard options.contains(where: { $0.name == inverse }) else { return [] }
+        return [OptionAssignment(key: value.name, option: inverse)]
       default:
         throw failure(at: value.line, "\(option.name) takes true or false, not \"\(value.shown)\"")
       }
@@ -105,10 +108,9 @@ extension NightlyFile {
       throw failure(at: value.line, "\(option.name) takes a single value, not a map")
     }
     let items = option.form == .single ? [value.text] : value.items
-    return try items.flatMap { item -> [String] in
+    return try items.map { item in
       let text = try located(item, of: option, line: value.line)
-      // The parser would take such a value for another option.
-      return text.hasBytePrefix("-") ? ["--\(option.name)=\(text)"] : ["--\(option.name)", text]
+      return OptionAssignment(key: value.name, option: option.name, value: text)
     }
   }
 

@@ -1,3 +1,4 @@
+import Capabilities
 package import Planning
 import Harness
 
@@ -5,12 +6,11 @@ import Harness
 package enum RunEstimate {
   /// A run on a reused cluster has no boot and no control run.
   package static func duration(of spec: RunSpec, bootsCluster: Bool) -> Duration {
-    let isRabbitMQ = spec.system.broker == .rabbitmq
-    // Setup, recovery, drain and checking.
-    let overhead = Duration.seconds(isRabbitMQ ? 10 : 3)
+    let traits = spec.system.traits
+    let overhead = traits.runOverhead
     guard bootsCluster else { return spec.plan.load + overhead }
     let nodes = max(3, spec.plan.cluster.nodes)
-    var total = Duration.seconds(isRabbitMQ ? 20 : 2) * nodes / 3
+    var total = traits.bootTime * nodes / 3
     for plan in spec.plans { total += plan.load + overhead }
     return total
   }

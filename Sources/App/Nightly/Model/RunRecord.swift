@@ -1,6 +1,7 @@
 package import Harness
 package import Judging
 package import Operations
+package import SystemControl
 
 /// What became of a planned run. It outlives the run directory, which retention may remove.
 package struct RunRecord: Hashable, Sendable {

@@ -1,3 +1,4 @@
+import Capabilities
 import Execution
 import Planning
 import Program
@@ -17,7 +18,7 @@ struct AttemptFailure: Sendable {
   init(_ error: any Error, on system: SystemSpec?) {
     // The record names the directory, which may be moved or removed.
     let failure = CommandFailure((error as? ClusterRunFailure)?.cause ?? error)
-    let isRemote = system?.hosts != nil || system?.broker == .attached
+    let isRemote = system?.hosts != nil || system?.traits.startsNodes == false
     let isUnreachable = failure.status == ExitStatus.unavailable && isRemote
     message = failure.message
     isTransient = failure.status == ExitStatus.failure || isUnreachable

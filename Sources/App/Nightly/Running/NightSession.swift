@@ -37,8 +37,7 @@ final class NightSession: Sendable {
     self.machine = machine
     self.observe = observe
     origin = machine.now()
-    pool = RunPool(size: jobs, runsDirectory: path, reuse: .whileHealthy, write: ResultFiles.write)
-    {
+    pool = RunPool(size: jobs, runsDirectory: path, reuse: .whileHealthy) {
       if case .warning(let text) = $0 { observe(.warning(text)) }
     }
     let state = NightLedger(

@@ -3,6 +3,7 @@ import Environment
 import Harness
 import Judging
 import Operations
+import SystemControl
 
 /// Nights as rows of an SQLite database.
 ///

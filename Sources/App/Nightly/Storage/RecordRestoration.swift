@@ -1,3 +1,4 @@
+import Capabilities
 import Execution
 import Planning
 import Program
@@ -79,7 +80,7 @@ enum RecordRestoration {
     let expectation: String? = found.result.expectation?.text
     var planned = spec
     // The simulator has no control run, so its spec does not say whether the cell asked for one.
-    if spec.system.broker == .simulated { planned.control = spec.plan }
+    if spec.system.traits.isVirtual { planned.control = spec.plan }
     return [spec, planned].contains {
       CellID(of: $0, settings: cell.settings, expectation: expectation) == run.cell
     }

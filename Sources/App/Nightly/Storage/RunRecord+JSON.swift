@@ -3,6 +3,7 @@ import Environment
 import Harness
 import Judging
 import Operations
+import SystemControl
 
 extension RunRecord: JSONRecord {
   /// The run's file in `records`.

@@ -1,8 +1,8 @@
 package import Configurations
 import Environment
+package import Features
 import Harness
 package import Scenarios
-import Systems
 import YAMLDocuments
 
 /// The files of the command line, as far as they describe the user's queues.
@@ -26,8 +26,7 @@ package struct InstallationFiles {
     var inventory = try ScenarioFile.readable { () throws(DocumentError) in
       try QueueInventory(
         definitions, fallback: fallback, target: target,
-        defaults: nodes?.defaultOperatorPolicies ?? [], stops: RabbitMQFeatures.stops,
-        now: clock.now)
+        defaults: nodes?.defaultOperatorPolicies ?? [], now: clock.now)
     }
     inventory.defaultQueueType =
       nodes?.configuration.settings.first { $0.key == "default_queue_type" }?.value

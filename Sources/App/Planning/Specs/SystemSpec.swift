@@ -1,10 +1,11 @@
+package import Capabilities
 import Program
 package import Clients
 package import Operations
 package import Systems
 
-/// The system under test. Settings that do not apply to the chosen broker are ignored or refused
-/// when the run starts.
+/// The system under test. `resolved()` finds out what it supports, and which of its settings do
+/// not apply.
 package struct SystemSpec: Hashable, Sendable {
   /// Where the nodes come from.
   package enum Broker: String, CaseIterable, Sendable {
@@ -56,8 +57,19 @@ package struct SystemSpec: Hashable, Sendable {
     self.broker = broker
   }
 
+  package var traits: SystemTraits {
+    switch broker {
+    case .rabbitmq: .rabbitMQ
+    case .embedded: .embedded
+    case .attached: .attached
+    case .simulated: .simulated
+    }
+  }
+
+  package var isLocalRabbitMQ: Bool { traits.startsRabbitMQ && hosts == nil }
+
   /// Whether it serves only one run at a time.
-  package var isExclusive: Bool { broker == .attached || hosts != nil || netOctet != nil }
+  package var isExclusive: Bool { !traits.startsNodes || hosts != nil || netOctet != nil }
 
   /// Throws if `--jobs` cannot have this value.
   package func checkWorkers(_ count: Int) throws {

@@ -97,7 +97,9 @@ struct CtlSession {
       ("Network Partitions", partitions),
     ]
     if cluster.isPaused { sections.append(("Paused Nodes", [cluster.node])) }
-    let paragraphs = sections.flatMap { [$0, $1.isEmpty ? "(none)" : $1.joined(separator: "\n")] }
+    let paragraphs = sections.flatMap { title, lines in
+      [title, lines.isEmpty ? "(none)" : lines.joined(separator: "\n")]
+    }
     Terminal.say(Terminal.printable(paragraphs.joined(separator: "\n\n")))
   }
 

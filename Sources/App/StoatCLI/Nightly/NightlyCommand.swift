@@ -8,6 +8,7 @@ import Judging
 import Nightly
 import Planning
 import Program
+import Requests
 import Systems
 
 /// `stoat nightly`: runs, resumes, merges or republishes a night.
@@ -91,7 +92,7 @@ struct NightlyCommand: AsyncParsableCommand {
     try checkOptions()
     if printsTemplate { return Terminal.say(String(await Self.template().dropLast())) }
     if rebuild { return try rebuildStore() }
-    let code = try await merge ? mergeShards() : runNight()
+    let code = if merge { try mergeShards() } else { try await runNight() }
     if code != 0 { throw ExitCode(code) }
   }
 
@@ -108,7 +109,8 @@ struct NightlyCommand: AsyncParsableCommand {
   private func runNight() async throws -> Int32 {
     let id = try nightID()
     let part = try shard.map { try Shard(parsing: $0) }
-    let matrix = try await ResolvedMatrix(path: paths[0])
+    let matrix = try await ResolvedMatrix(
+      path: paths[0], isDryRun: dryRun, notices: Terminal.notices)
     QuickBuild.warn(about: "nightly")
     var file = matrix.file
     file.budget = budget?.duration ?? file.budget
@@ -172,7 +174,9 @@ struct NightlyCommand: AsyncParsableCommand {
       throw CommandFailure.usage(
         "a search cannot be sharded: move explore to a nightly file of its own")
     }
-    return try await NightExploration.resolve(in: file, isQuiet: quiet)
+    let console = ExplorationConsole(isQuiet: quiet)
+    return try await NightExploration.resolve(
+      in: file, isDryRun: dryRun, notices: Terminal.notices, observe: console.show)
   }
 
   /// The options that each shard of a Slurm job inherits.

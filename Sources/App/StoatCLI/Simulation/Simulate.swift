@@ -9,6 +9,7 @@ import Harness
 import Judging
 import Operations
 import Report
+import Requests
 import Scenarios
 import Store
 
@@ -89,16 +90,13 @@ struct Simulate: AsyncParsableCommand {
 
   func run() async throws {
     try checkOptions()
-    _ = try PlantedBugs(names: plantBug)
-    let bugs = plantBug.map { WrittenName.find($0, among: PlantedBugs.allNames) ?? $0 }
-    let hasMirroringBug = bugs.contains {
-      Complaint.Finder(ofPlanted: $0)?.needsMirroredQueue == true
-    }
-    let searches = untilFound && hasMirroringBug && !ProgramArguments.has("--seeds")
+    let input = try SimulationInput(
+      plan: plan.input, plantBug: plantBug, loseDisk: loseDisk, compare: compare)
+    let searches = untilFound && input.hasMirroringBug && !ProgramArguments.has("--seeds")
     let chosenSeeds = try readSeeds(searches ? String(Self.searchedSeeds) : seeds)
-    let runner = try makeRunner(bugs: bugs, hasMirroringBug: hasMirroringBug)
+    let runner = try await input.runner(jobs: jobs, notices: Terminal.notices)
     QuickBuild.warn(about: "simulate")
-    if untilFound { return try await search(chosenSeeds, for: bugs, with: runner) }
+    if untilFound { return try await search(chosenSeeds, for: input.bugs, with: runner) }
     var console = SimulationConsole(
       seeds: chosenSeeds.count, printsDigests: digest, compares: compare)
     await runner.run(chosenSeeds) { seed, result in console.add(result, of: seed) }
@@ -116,7 +114,11 @@ struct Simulate: AsyncParsableCommand {
     let job = RunRequest(
       spec, reproduce: "\(ProgramName.quoted) simulate \(SimulationConsole.reproduction(of: seed))")
     do {
-      let pool = RunPool(runsDirectory: runsDirectory, write: RunConsole.publish)
+      let doubts = ScheduleDoubts(spec.plan).sentences
+      let pool = RunPool(runsDirectory: runsDirectory, linksLatest: true) { event in
+        guard case .warning(let text) = event, !doubts.contains(text) else { return }
+        Terminal.complain("warning: \(text)")
+      }
       let outcome = try await pool.workers[0].run(job)
       let directory = outcome.result.run.identity.directory
       Terminal.say("run of seed \(seed): \(Terminal.printable(directory))")
@@ -138,38 +140,6 @@ struct Simulate: AsyncParsableCommand {
     guard Paths.isDirectory("\(output.cut(atLast: "/")?.before ?? ".")/") else {
       throw CommandFailure.usage("--output: the directory of \(output) does not exist")
     }
-  }
-
-  private func makeRunner(bugs: [String], hasMirroringBug: Bool) throws -> SeedRunner {
-    // Faults that are drawn fit into any load.
-    var arguments = plan
-    arguments.schedule = plan.schedule ?? ScenarioLibrary.none.name
-    if hasMirroringBug, !compare, plan.kinds == nil, plan.schedule == nil {
-      arguments.kinds = QueueKind.mirrored.rawValue
-    }
-    var options = try arguments.options(
-      on: SystemSpec(.simulated), available: QueueKind.allCases,
-      optIn: compare || hasMirroringBug ? [] : [.mirrored])
-    if compare { options.comparePolicies() }
-    // A guarantee that is not required by default could not report its bug.
-    for guarantee in Guarantee.alwaysReported
-    where bugs.contains(where: { Complaint.Finder(ofPlanted: $0) == .guarantee(guarantee) }) {
-      let change = RequirementChange(kind: nil, guarantee: guarantee, isRequired: true)
-      options.requirementChanges.insert(change, at: 0)
-    }
-    var system = SystemSpec(.simulated)
-    try system.checkConfiguration(of: options.plan())
-    try system.checkEmbeddedFaults(of: options.plan())
-    system.plantedBugs = bugs
-    if let loseDisk {
-      let nodes = options.plan().nodes
-      system.diskLoser = try known("node", loseDisk, among: nodes.map(\.description)) { name in
-        nodes.first { $0.description == name }
-      }
-    }
-    return SeedRunner(
-      options: options, system: system, drawsFaults: plan.schedule == nil,
-      keepsPartitionHandling: plan.partitionHandling != nil, jobs: jobs)
   }
 
   /// A single number is a count.

@@ -3,6 +3,7 @@ import Program
 import Harness
 import Judging
 import Report
+import Requests
 
 /// Prints each failing seed as it finishes, and the totals at the end.
 struct SimulationConsole {

@@ -1,9 +1,11 @@
+import ClientLogic
 import Environment
 import Harness
 import NIOCore
 import NIOPosix
 import Operations
 import Sessions
+import SystemControl
 
 /// A broker session over TCP: the shell around `SessionDriver` on one NIO event loop.
 ///

@@ -1,3 +1,4 @@
+package import ClientLogic
 package import Environment
 package import Harness
 package import NIOCore

@@ -4,6 +4,7 @@ import Glibc
 import Harness
 import Hosts
 import Locks
+import SystemControl
 
 /// The mailbox between a session's event loop and the thread of one connection.
 ///

@@ -3,6 +3,7 @@ import CRabbitMQ
 import Environment
 import Glibc
 import Harness
+import SystemControl
 
 extension LineWorker {
   /// A connected socket, non-blocking; gives up at `connectTimeout`, or when the session does.

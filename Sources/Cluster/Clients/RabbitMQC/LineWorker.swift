@@ -3,6 +3,7 @@ import CRabbitMQ
 import Environment
 import Glibc
 import Harness
+import SystemControl
 
 /// What the thread of one connection does: connects, logs in, then sends what its line has and
 /// reports what comes, until one side ends it. All calls of rabbitmq-c are here.

@@ -1,4 +1,5 @@
 import AMQP
+import ClientLogic
 import DequeModule
 import Environment
 import Harness

@@ -1,9 +1,11 @@
 import AMQP
 import CRabbitMQ
+import ClientLogic
 import Environment
 import Harness
 import NIOCore
 import Sessions
+import SystemControl
 
 /// A broker session over rabbitmq-c: another codec, another way to connect, another machine than
 /// `AMQPSession`, with the same outcomes.

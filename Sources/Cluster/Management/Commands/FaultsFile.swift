@@ -39,6 +39,7 @@ package struct FaultsFile: Hashable, Sendable {
   private static let nftables = "nftables"
 
   private(set) var nodes: [Node] = []
+  package var nodeIDs: [NodeID] { nodes.map(\.id) }
   /// For each command.
   private(set) var timeout = Duration.seconds(120)
   /// The management API does not report it.

@@ -4,6 +4,7 @@ import Harness
 import Hosts
 import Locks
 import Operations
+import SystemControl
 import Systems
 
 /// Process faults by the user's commands. The evidence is how each node's management API and client

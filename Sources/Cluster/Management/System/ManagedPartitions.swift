@@ -3,6 +3,7 @@ import Harness
 import Hosts
 import Locks
 import Operations
+import SystemControl
 import Systems
 
 /// Partitions between the nodes of an attached cluster: by nftables, verified by the kernels'

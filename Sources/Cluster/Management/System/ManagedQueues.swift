@@ -1,9 +1,11 @@
 import CanonicalJSON
 import Configurations
 import Environment
+import Features
 import Harness
 import NIOHTTP1
 import Operations
+import SystemControl
 
 /// The queues and policies of one run on an attached cluster. Their names end with the run ID.
 struct ManagedQueues: Sendable {
@@ -29,13 +31,14 @@ struct ManagedQueues: Sendable {
           + "(management.restrictions.operator_policy_changes.disabled): pass their keys with "
           + "--policy instead")
     }
-    let release = survey.release
     let hasOperatorPolicies =
       try await !list("operator-policies").isEmpty && !survey.locksOperatorPolicies
     let expiry = QueueSettings.Value.integer(Self.expiry.nanoseconds / 1_000_000)
     for queue in queues {
       var policy = PlannedPolicy.policy(of: queue, nodeName)
-      if !release.lexicographicallyPrecedes(queue.kind.usesMajority ? [3, 10] : [4]) {
+      let locator: RabbitMQFeature =
+        queue.kind.usesMajority ? .quorumLeaderLocator : .classicLeaderLocator
+      if survey.release?.has(locator) == true {
         policy["queue-leader-locator"] = .string("client-local")
       } else if !queue.kind.usesMajority {
         policy["queue-master-locator"] = .string("client-local")

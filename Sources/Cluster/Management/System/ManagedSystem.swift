@@ -1,10 +1,12 @@
 import CanonicalJSON
 import Configurations
 package import Environment
+import Features
 package import Harness
 package import Hosts
 import Locks
 package import Operations
+package import SystemControl
 package import Systems
 
 /// An attached cluster whose nodes Stoat disturbs with the commands of a faults file, and observes

@@ -1,11 +1,13 @@
 import AMQP
 package import Applications
+package import ClientLogic
 package import Environment
 package import Harness
 import Locks
 package import NIOCore
 import NIOPosix
 package import Operations
+package import SystemControl
 
 /// Runs a user's programs behind the recording proxy, as the clients of a run.
 package final class ApplicationHost: ApplicationPool {
@@ -24,7 +26,7 @@ package final class ApplicationHost: ApplicationPool {
 
   /// `plan` has the template queue. `store` appends to apps/publishes.bin.
   package init(
-    _ plan: TestPlan, on system: any Harness.System, token: String, defaultDeliveryLimit: Int,
+    _ plan: TestPlan, on system: any SystemControl.System, token: String, defaultDeliveryLimit: Int,
     loop: any EventLoop, clock: MonotonicClock,
     store: @escaping @Sendable ([UInt8]) -> Void
   ) {

@@ -1,6 +1,7 @@
 import AMQP
 import Harness
 import NIOCore
+import SystemControl
 
 /// Consumes and acks all that the programs left in their queues, with a channel per queue. It keeps
 /// no body, and closes its connection on any error so that the pool starts another.

@@ -2,6 +2,7 @@ import Harness
 import NIOCore
 import NIOPosix
 import Operations
+import SystemControl
 
 /// Joins a program's connection to a node. It is the handler of both sockets, on one event loop,
 /// and reads from each only while the other can take more.

@@ -4,6 +4,7 @@ import Locks
 import NIOCore
 import NIOPosix
 import Operations
+import SystemControl
 
 /// The loopback ports of the programs. Each program has its own, which tell its connections apart.
 final class ProxyServer: Sendable {

@@ -1,5 +1,6 @@
 package import Environment
-package import Harness
+import Harness
+package import SystemControl
 
 /// Where a broker is that already runs: `amqp://user:password@host:port/virtual-host?query`.
 ///

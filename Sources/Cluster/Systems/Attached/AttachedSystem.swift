@@ -6,6 +6,7 @@ import Locks
 package import Operations
 import Relays
 package import Sockets
+package import SystemControl
 
 /// A cluster that already runs, and that belongs to somebody else.
 ///

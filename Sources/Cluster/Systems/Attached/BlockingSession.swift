@@ -3,6 +3,7 @@ import Environment
 import Glibc
 import Harness
 import Sockets
+import SystemControl
 
 /// An AMQP session for a few short commands, one at a time, on a thread that may block.
 ///

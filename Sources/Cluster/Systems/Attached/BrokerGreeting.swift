@@ -1,5 +1,6 @@
 import AMQP
 package import Environment
+import Features
 import Hosts
 import Operations
 import Relays
@@ -55,11 +56,10 @@ package struct BrokerGreeting: Hashable, Sendable {
       version: properties["version"]?.text ?? "unknown")
   }
 
-  /// The first part of the version; nil if it does not begin with a number.
-  package var major: Int? { version.fields(separatedBy: ".").first.flatMap { Int($0) } }
-
   /// Whether classic queues can be mirrored: RabbitMQ up to 3.13.
-  package var hasMirroredQueues: Bool { product == "RabbitMQ" && (major ?? 4) < 4 }
+  package var hasMirroredQueues: Bool {
+    product == "RabbitMQ" && BrokerRelease(version)?.has(.mirroredQueues) == true
+  }
 
   /// Whether a plan can be run on this broker; throws the reason why not.
   package func check(_ queues: [QueuePlan]) throws(SystemFailure) {

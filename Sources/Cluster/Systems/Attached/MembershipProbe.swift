@@ -2,6 +2,7 @@ import AMQP
 import Environment
 import Harness
 import Sockets
+import SystemControl
 
 /// Decides whether brokers are nodes of one cluster: a queue that is declared through the first
 /// must be visible through all others.

@@ -4,6 +4,7 @@ import Harness
 import Hosts
 import Locks
 import Sockets
+import SystemControl
 
 /// An idle connection that tells a crash from a clean shutdown: only a node that shuts down or
 /// enters maintenance mode closes it with `connection.close`.

@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Hosts
+import SystemControl
 
 /// Finds addresses and ports that no other run and no other program uses on any host of a run.
 struct AddressBlock {

@@ -1,8 +1,9 @@
 package import Environment
-package import Harness
+import Harness
 package import Hosts
 import Operations
 import Relays
+package import SystemControl
 
 /// The addresses and links of a run that starts nodes of its own, on one host or on several.
 package struct ClusterNetwork {

@@ -1,8 +1,9 @@
 import Environment
-package import Harness
+import Harness
 package import Hosts
 import Locks
 import Operations
+package import SystemControl
 
 /// The files of a run on hosts other than the controller's. At the end, however the run went, what
 /// its nodes were configured with and what they logged is brought into the run directory, and the

@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Hosts
+import SystemControl
 
 /// The rules of one host in the words of nft.
 struct FilterRules {

@@ -4,6 +4,7 @@ package import Hosts
 package import Relays
 import Locks
 import Sockets
+import SystemControl
 
 /// The relay of one host: it carries the links that begin there.
 package struct HostRelay: Sendable {

@@ -1,8 +1,9 @@
 import Environment
-package import Harness
+import Harness
 import Hosts
 import Locks
 package import Relays
+package import SystemControl
 
 /// The relays of a run: each carries the links that begin on its host, those of clients on the
 /// controller's.

@@ -1,5 +1,6 @@
 package import Environment
 import Harness
+import SystemControl
 
 extension MonotonicClock: RunClock {
   /// Waits in real time, to about a millisecond.

@@ -1,7 +1,8 @@
 import DiskControl
 package import Environment
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 
 /// A supervised system whose data directories can be put on the fault-injecting file system.
 package protocol MountedSystem: SilencedSystem, DiskFaults, DataErasure {

@@ -1,5 +1,6 @@
 package import Harness
 import Operations
+import SystemControl
 
 /// Which band of the sender's root qdisc holds the netem of each shaped way.
 ///

@@ -4,6 +4,7 @@ import Harness
 import Hosts
 import Locks
 import Operations
+import SystemControl
 
 /// One node's data directory, and the file system daemon that may be mounted over it.
 final class NodeDisk: Sendable {

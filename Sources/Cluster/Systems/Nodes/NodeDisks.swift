@@ -1,8 +1,9 @@
 import DiskControl
 package import Environment
-package import Harness
+import Harness
 import Hosts
 package import Operations
+package import SystemControl
 
 /// The data directories of a cluster's nodes. They are on the fault-injecting file system only if
 /// the options ask for it.

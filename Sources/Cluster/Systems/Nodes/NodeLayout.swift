@@ -1,7 +1,8 @@
-package import Harness
+import Harness
 package import Operations
 import Relays
 import Sockets
+package import SystemControl
 
 /// Where everything of one run is, whatever the broker: addresses, ports and paths, all of them
 /// functions of the run's octet, its directory and its hosts.

@@ -4,6 +4,7 @@ import Harness
 import Hosts
 package import Operations
 import Locks
+import SystemControl
 
 extension NodeProcesses {
   private static let killTimeout = Duration.seconds(10)

@@ -3,6 +3,7 @@ import Harness
 import Hosts
 import LogScans
 package import Operations
+import SystemControl
 
 extension NodeProcesses {
   private static let followInterval = Duration.milliseconds(10)

@@ -1,8 +1,9 @@
-package import Harness
+import Harness
 import Hosts
 package import LogScans
 package import Operations
 import Locks
+package import SystemControl
 
 extension NodeProcesses {
   /// The bytes of a log that are read at once, and of all of it: more than a disk has room for.

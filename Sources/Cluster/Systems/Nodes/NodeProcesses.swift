@@ -1,8 +1,9 @@
 package import Environment
-package import Harness
+import Harness
 package import Hosts
 package import Operations
 import Locks
+package import SystemControl
 
 /// The processes of a run's nodes, and of what the nodes need: started, signalled, watched, ended.
 ///

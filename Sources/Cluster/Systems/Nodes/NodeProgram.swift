@@ -1,5 +1,6 @@
-package import Harness
+import Harness
 package import Hosts
+package import SystemControl
 
 /// How one node runs: where, as which program, and by what it is seen to serve clients.
 package struct NodeProgram: Sendable {

@@ -3,6 +3,7 @@ import Harness
 package import Hosts
 import Locks
 import Operations
+import SystemControl
 
 /// What the kernels of several hosts do to the packets between their nodes: `tc` with netem.
 ///

@@ -1,8 +1,9 @@
 package import Environment
-package import Harness
+import Harness
 package import Hosts
 import Locks
 package import Operations
+package import SystemControl
 
 /// Cuts links between nodes that are on hosts of their own: nftables drops the packets where they
 /// arrive. Whoever does it has to be root there, or may be by `sudo -n`.

@@ -2,6 +2,7 @@ package import Environment
 import Harness
 package import Hosts
 import Locks
+import SystemControl
 
 /// Packet loss by nftables' random drop, for kernels without netem and for nodes on this machine.
 package final class RandomLoss: Sendable {

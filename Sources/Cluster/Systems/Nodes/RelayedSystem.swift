@@ -3,6 +3,7 @@ package import Harness
 import Relays
 package import Operations
 import Locks
+package import SystemControl
 
 /// A system whose links go through relays of its own.
 package protocol RelayedSystem: PeerResets, LinkWatch {

@@ -1,8 +1,9 @@
 package import Environment
-package import Harness
+import Harness
 package import Operations
 import Relays
 import Locks
+package import SystemControl
 
 /// A supervised system whose relays can take a node off the network in the moment of its death.
 package protocol SilencedSystem: SupervisedSystem, RelayedSystem, HostFaults {

@@ -3,6 +3,7 @@ import Harness
 import Hosts
 import Locks
 import Operations
+import SystemControl
 
 /// Cuts stream replication with nftables, which no proxy can: a replica listens on a random port of
 /// every address.

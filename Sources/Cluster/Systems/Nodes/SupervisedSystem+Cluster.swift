@@ -1,6 +1,7 @@
 package import Environment
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 
 extension SupervisedSystem {
   /// Waits until every node sees all nodes; `log` says for people where a node has logged.

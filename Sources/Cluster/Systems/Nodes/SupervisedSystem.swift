@@ -1,6 +1,7 @@
 package import Environment
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 
 /// A system whose nodes are `NodeProcesses`: their faults and evidence are the same for all.
 package protocol SupervisedSystem: ProcessFaults {

@@ -1,5 +1,6 @@
 import Harness
 import Operations
+import SystemControl
 
 /// One question to one node about the cluster.
 enum ClusterQuery {

@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 /// Asks a running node for the values of the settings that the user gave.
 struct EffectiveNodeSettings {

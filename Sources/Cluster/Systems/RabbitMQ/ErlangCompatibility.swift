@@ -1,4 +1,5 @@
 package import Environment
+import Features
 
 /// Whether an Erlang version suits a RabbitMQ version.
 ///
@@ -13,7 +14,7 @@ package enum ErlangCompatibility: Hashable, Sendable {
   case tooOld(String)
 
   /// From which RabbitMQ release on a row applies, the oldest Erlang, and the newest major version.
-  private static let matrix: [(since: [Int], oldest: [Int], newest: Int)] = [
+  private static let matrix: [(since: BrokerRelease, oldest: [Int], newest: Int)] = [
     ([3, 8], [21, 3], 22), ([3, 8, 4], [21, 3], 23), ([3, 8, 9], [22, 3], 23),
     ([3, 8, 16], [23, 2], 24), ([3, 9, 15], [23, 3], 24), ([3, 9, 22], [24, 2], 24),
     ([3, 9, 28], [24, 3, 4, 2], 25), ([3, 10], [23, 2], 24), ([3, 10, 5], [23, 2], 25),
@@ -24,24 +25,25 @@ package enum ErlangCompatibility: Hashable, Sendable {
   ]
 
   /// Later series than this have no known upper bound.
-  private static let lastSeries = [4, 3]
+  private static let lastSeries: BrokerRelease = [4, 3]
 
   init(rabbitMQ: String, erlang: String) {
-    let (release, found) = (Self.numbers(of: rabbitMQ), Self.numbers(of: erlang))
-    let series = Array(release.prefix(2))
+    let release = BrokerRelease(numbersIn: rabbitMQ)
+    let series = release.series
+    let found = Self.numbers(of: erlang)
     guard let major = found.first,
-      let row = Self.matrix.last(where: { !release.lexicographicallyPrecedes($0.since) }),
-      let first = Self.matrix.last(where: { !series.lexicographicallyPrecedes($0.since) })
+      let row = Self.matrix.last(where: { $0.since <= release }),
+      let first = Self.matrix.last(where: { $0.since <= series })
     else {
       self = .supported
       return
     }
     let needs = "needs Erlang \(Self.text(of: row.oldest)) or later"
     if major < first.oldest[0] {
-      self = .tooOld("RabbitMQ \(Self.text(of: series)) \(needs)")
+      self = .tooOld("RabbitMQ \(series) \(needs)")
     } else if found.lexicographicallyPrecedes(row.oldest) {
       self = .unsupported("RabbitMQ \(rabbitMQ) \(needs)")
-    } else if major > row.newest, !Self.lastSeries.lexicographicallyPrecedes(series) {
+    } else if major > row.newest, series <= Self.lastSeries {
       self = .unsupported("RabbitMQ \(rabbitMQ) supports Erlang up to \(row.newest)")
     } else {
       self = .supported
@@ -50,16 +52,16 @@ package enum ErlangCompatibility: Hashable, Sendable {
 
   /// The major Erlang versions that a release supports, e.g. `26` or `25 to 26`; nil if unknown.
   package static func majorVersions(for rabbitMQ: String) -> String? {
-    let release = numbers(of: rabbitMQ)
-    guard let row = matrix.last(where: { !release.lexicographicallyPrecedes($0.since) }) else {
+    let release = BrokerRelease(numbersIn: rabbitMQ)
+    guard let row = matrix.last(where: { $0.since <= release }) else {
       return nil
     }
     let oldest = row.oldest[0]
-    if lastSeries.lexicographicallyPrecedes(release.prefix(2)) { return "\(oldest) or later" }
+    if release.series > lastSeries { return "\(oldest) or later" }
     return oldest == row.newest ? "\(oldest)" : "\(oldest) to \(row.newest)"
   }
 
-  /// The numbers before any suffix: 4, 1 and 0 for `4.1.0-beta.1`.
+  /// The numbers of Erlang's version before any suffix.
   private static func numbers(of version: String) -> [Int] {
     version.prefix(while: { $0.isNumber || $0 == "." }).fields(separatedBy: ".")
       .compactMap { Int($0) }

@@ -1,4 +1,5 @@
 import Harness
+import SystemControl
 
 /// A long poll of a node's boot state and of Ra's counters for some quorum queues.
 ///

@@ -1,5 +1,7 @@
 import Configurations
+import Features
 import Harness
+import SystemControl
 
 /// The Erlang expressions of operator actions, for RabbitMQ 3.8 and later. A command yields no line
 /// if it succeeds, and otherwise the reason. Node names come from `RabbitMQLayout`.
@@ -105,7 +107,7 @@ enum OperatorCommand {
   /// first and from its quorum queues afterwards. Stream replicas are always deleted: one that is
   /// started again in the blank data directory would keep the node from joining.
   static func forget(_ node: String, on version: String) -> String {
-    let shrinksFirst = BrokerRelease(version)?.isAtLeast(4, 2, 6) ?? true
+    let shrinksFirst = BrokerRelease(version)?.has(.shrinkBeforeForgetting) ?? true
     return command(
       """
       _ = [catch rabbit_stream_coordinator:delete_replica(Id, '\(node)')

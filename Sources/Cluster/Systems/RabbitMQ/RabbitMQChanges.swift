@@ -1,4 +1,5 @@
 import Harness
+import SystemControl
 
 extension RabbitMQConfiguration {
   /// What Stoat sets that neither the user's files nor RabbitMQ's defaults do.

@@ -1,6 +1,8 @@
+import Features
 package import Harness
 import Hosts
 package import Operations
+import SystemControl
 
 /// The files and the environment of one node, as text.
 package struct RabbitMQConfiguration: Hashable, Sendable {
@@ -31,7 +33,7 @@ package struct RabbitMQConfiguration: Hashable, Sendable {
       || plan.configuration.advanced.contains { $0.key == "permit_deprecated_features" }
     var adapted = self
     adapted.deniesTransientQueues =
-      !installation.release.lexicographicallyPrecedes([4, 3]) && !options.hasTransientQueues
+      installation.release.has(.transientQueuesDenied) && !options.hasTransientQueues
       && !isGiven
     return adapted
   }

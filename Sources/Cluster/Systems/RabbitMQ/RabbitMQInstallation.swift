@@ -1,8 +1,8 @@
-import Configurations
 package import Environment
+package import Features
 import Harness
 package import Hosts
-package import Operations
+import Operations
 
 /// A RabbitMQ on a host and the Erlang that runs it; found without starting a node.
 package struct RabbitMQInstallation: Hashable, Sendable {
@@ -18,11 +18,11 @@ package struct RabbitMQInstallation: Hashable, Sendable {
   package var erlCall: String
   /// `epmd`: Erlang's port mapper.
   package var epmd: String
-  /// The kinds of queue that it has: the code of mirrors is gone since 4.0.
-  package var kinds = QueueKind.allCases
   /// The packages that `stoat rabbitmq install` made it from, with their revisions; otherwise
   /// empty.
   package var packages: [String] = []
+
+  package var release: BrokerRelease { BrokerRelease(numbersIn: version) }
 
   /// Where Debian's and RPM packages put the scripts.
   package static let packagedHome = "/usr/lib/rabbitmq"
@@ -84,27 +84,11 @@ private struct InstallationSearch {
       throw noErlang
     }
     let erlang = try await Erlang(root: grandparent(of: erl), host: host)
-    let hasMirrors = try await hasMirrors(tree, version)
     let packages = above.map { "\($0)/packages" } ?? ""
     return RabbitMQInstallation(
       serverScript: script, version: version, erlangRoot: erlang.root,
       erlangVersion: erlang.version, erlCall: erlang.erlCall, epmd: erlang.epmd,
-      kinds: QueueKind.allCases.filter { $0 != .mirrored || hasMirrors }
-        .filter { $0 != .stream || BrokerRelease(version)?.isAtLeast(3, 9) != false },
       packages: try await (host.text(of: packages) ?? "").textLines)
-  }
-
-  /// Whether the server has the code of mirrors: as a file, or in an archive, as before 3.9.
-  private func hasMirrors(
-    _ tree: String, _ version: String
-  ) async throws(SystemFailure) -> Bool {
-    let name = "rabbit_mirror_queue_slave.beam"
-    let plugin = "\(tree)/plugins/rabbit-\(version)"
-    let found = try await host.files(at: ["\(plugin)/ebin/\(name)", "\(plugin).ez"])
-    guard found[0] == nil, found[1] != nil else { return found[0] != nil }
-    // An archive names its files in plain text.
-    let search = Command("/bin/grep", ["-q", "-F", name, "\(plugin).ez"])
-    return try await host.run(search, timeout: .seconds(10)).succeeded
   }
 
   /// Which of these paths are programs, and where each really lies.

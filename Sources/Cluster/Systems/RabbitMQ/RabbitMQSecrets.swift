@@ -1,4 +1,5 @@
-package import Harness
+import Harness
+package import SystemControl
 
 /// What only the run's own processes may know, drawn anew for each run.
 ///

@@ -2,6 +2,7 @@ import Configurations
 package import Environment
 package import Harness
 package import Operations
+import SystemControl
 
 extension RabbitMQSystem: QueueAdministration {
   private static let commandTimeout = Duration.seconds(30)

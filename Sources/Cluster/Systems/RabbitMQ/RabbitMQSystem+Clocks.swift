@@ -3,6 +3,7 @@ package import Harness
 import Hosts
 import Locks
 package import Operations
+import SystemControl
 
 extension RabbitMQSystem: ClockFaults {
   package func setClock(of node: NodeID, to skew: ClockSkew) async throws(SystemFailure) {

@@ -2,6 +2,7 @@ package import Environment
 package import Harness
 import Hosts
 package import Operations
+import SystemControl
 
 extension RabbitMQSystem: FileCorruption {
   /// The endings of the files of quorum queues, and of those of classic queues.

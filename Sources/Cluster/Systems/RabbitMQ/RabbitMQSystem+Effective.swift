@@ -3,6 +3,7 @@ package import Environment
 package import Harness
 import Locks
 import Operations
+package import SystemControl
 
 extension RabbitMQSystem: EffectiveSettings {
   private static let effectiveTimeout = Duration.seconds(30)

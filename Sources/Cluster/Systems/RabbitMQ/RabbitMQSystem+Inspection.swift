@@ -1,6 +1,8 @@
 package import Environment
-package import Harness
+import Features
+import Harness
 package import Operations
+package import SystemControl
 
 extension RabbitMQSystem: JointQueueInspection {
   /// How long a node may take to answer; it waits at most 1 s for its own processes.

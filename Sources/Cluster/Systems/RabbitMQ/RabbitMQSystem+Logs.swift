@@ -1,7 +1,8 @@
-package import Harness
+import Harness
 import Locks
 import LogScans
 package import Operations
+package import SystemControl
 
 extension RabbitMQSystem: LogFiles {
   /// What the node has logged about trouble since the queues were prepared last.

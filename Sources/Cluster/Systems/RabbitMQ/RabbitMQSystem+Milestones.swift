@@ -1,6 +1,7 @@
 import Environment
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 
 extension RabbitMQSystem: MilestoneWatch {
   /// Keeps one long poll open on the node, and retries while the node does not answer.

@@ -1,7 +1,9 @@
 package import Environment
+import Features
 package import Harness
 import Locks
 package import Operations
+package import SystemControl
 
 extension RabbitMQSystem {
   private static let actionTimeout = Duration.seconds(60)
@@ -96,7 +98,7 @@ extension RabbitMQSystem: NodeReplacement {
   /// Khepri takes a blank node back, but the stream coordinator does not restart its member on one
   /// that never left. If no peer can forget the node, `rejoinIfAlone` joins it after its boot.
   private func forgetIfWiped(_ node: NodeID) async {
-    let usesMnesia = !options.usesKhepri && !hosts[0].installation.defaultsToKhepri
+    let usesMnesia = !options.usesKhepri && hosts[0].installation.release.defaultStore == .mnesia
     guard disks.wasErased(node), isRepaired(node), usesMnesia || options.hasStreams,
       (try? await dataEntries(of: node)) == 0, let peer = await joinablePeer(of: node)
     else { return }

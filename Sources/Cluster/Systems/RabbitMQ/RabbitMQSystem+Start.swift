@@ -4,6 +4,7 @@ import Hosts
 import Locks
 import Operations
 import Relays
+import SystemControl
 
 extension RabbitMQSystem {
   private static let portMapperTimeout = Duration.seconds(10)
@@ -57,8 +58,7 @@ extension RabbitMQSystem {
     guard refused.isEmpty else {
       throw SystemFailure(
         .unavailable,
-        "RabbitMQ \(hosts[0].installation.version) could not enable Khepri, which is available "
-          + "since \(RabbitMQFeatures.firstWithKhepri): "
+        "RabbitMQ \(hosts[0].installation.version) could not enable Khepri: "
           + "\(refused.joined(separator: " ").prefix(200))")
     }
   }

@@ -2,6 +2,7 @@ package import Environment
 import Harness
 import Hosts
 package import Operations
+import SystemControl
 
 extension RabbitMQSystem: Upgrades {
   private static let questionTimeout = Duration.seconds(5)
@@ -35,23 +36,5 @@ extension RabbitMQSystem: Upgrades {
       "{ok, V} = application:get_key(rabbit, vsn), iolist_to_binary(V)", on: node,
       asking: "its version", timeout: Self.questionTimeout)
     return lines.joined()
-  }
-}
-
-extension RabbitMQInstallation {
-  /// Why nodes of this version are not to go on with the data of another, and which way RabbitMQ
-  /// allows; nil if nothing is known against it.
-  ///
-  /// RabbitMQ refuses to go back, and 4.0 does not boot on data from before 3.13. That only 4.2 can
-  /// be upgraded to 4.3 is said in the notes for 4.3.0, and no program checks it.
-  package func refusal(ofDataFrom earlier: RabbitMQInstallation) -> String? {
-    guard earlier.release.lexicographicallyPrecedes(release) else {
-      return "RabbitMQ \(version) is not newer than \(earlier.version)"
-    }
-    let stops = RabbitMQFeatures.stops(from: earlier.release, to: release)
-    if stops.isEmpty { return nil }
-    let way = [earlier.version] + stops + [version]
-    return "RabbitMQ allows no upgrade from \(earlier.version) to \(version) in one step, only "
-      + way.joined(separator: " -> ")
   }
 }

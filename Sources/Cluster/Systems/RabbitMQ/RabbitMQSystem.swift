@@ -1,9 +1,11 @@
 package import Environment
+import Features
 package import Harness
 package import Hosts
 import Locks
 import Operations
 import Relays
+package import SystemControl
 
 /// A cluster of real RabbitMQ nodes, started as an ordinary user.
 ///

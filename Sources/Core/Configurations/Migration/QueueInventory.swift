@@ -1,5 +1,6 @@
 import CanonicalJSON
 package import Environment
+package import Features
 package import Harness
 import Patterns
 package import YAMLDocuments
@@ -39,12 +40,10 @@ package struct QueueInventory: Sendable {
   private(set) var cohorts: [[Cohort]] = []
 
   /// `fallback` is the version of an export that states none, and `defaults` are the
-  /// `default_policies` of rabbitmq.conf. `stops` gives the series between two versions that an
-  /// upgrade cannot skip, and `now` reads a clock for the patterns' budget.
+  /// `default_policies` of rabbitmq.conf. `now` reads a clock for the patterns' budget.
   package init(
     _ source: NamedText, fallback: BrokerRelease? = nil, target: BrokerRelease? = nil,
-    defaults: [ConfSetting] = [], stops: ([Int], [Int]) -> [String] = { _, _ in [] },
-    now: () -> Instant
+    defaults: [ConfSetting] = [], now: () -> Instant
   ) throws(DocumentError) {
     file = try DefinitionsFile(source)
     let release = file.release ?? fallback ?? .assumed
@@ -90,8 +89,7 @@ package struct QueueInventory: Sendable {
     }
     group(all)
     warn(about: all)
-    let route = ConcernRule.Route(
-      from: release, to: self.target, stops: stops(release.numbers, self.target.numbers))
+    let route = ConcernRule.Route(from: release, to: self.target)
     survey.concerns = ConcernRule.concerns(
       about: route, hasMoves: all.contains(where: \.migration.isProposed))
     for section in ["exchanges", "bindings", "vhosts"] { _ = try file.section(section) }

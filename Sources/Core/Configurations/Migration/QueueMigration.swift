@@ -1,4 +1,5 @@
 import Environment
+import Features
 import Harness
 
 /// One queue as it is today, and as the quorum queue that would replace it.
@@ -46,7 +47,8 @@ struct QueueMigration {
     let size = settings["quorum-initial-group-size"] ?? settings["initial-cluster-size"]
     let (type, isReplicated): (QueueSurvey.QueueType, Bool) =
       switch queue.target {
-      case .classic where settings["ha-mode"] == nil || release.isAtLeast(4): (.classic, false)
+      case .classic where settings["ha-mode"] == nil || !release.has(.mirroredQueues):
+        (.classic, false)
       case .classic: (.mirrored, MirroringKeys(settings).replicates)
       case .quorum: (.quorum, size != .integer(1))
       case .stream: (.stream, size != .integer(1))

@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Environment
+import Features
 import Harness
 import YAMLDocuments
 
@@ -98,7 +99,7 @@ struct DefinitionsFile {
   }
 
   var release: BrokerRelease? {
-    (root["rabbitmq_version"] ?? root["rabbit_version"])?.string.flatMap(BrokerRelease.init)
+    (root["rabbitmq_version"] ?? root["rabbit_version"])?.string.flatMap(BrokerRelease.init(_:))
   }
 
   var isOfOneVhost: Bool {

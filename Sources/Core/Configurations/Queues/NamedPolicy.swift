@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Environment
+import Features
 import Harness
 import YAMLDocuments
 
@@ -42,16 +43,16 @@ struct NamedPolicy: Sendable {
     -> Bool
   {
     guard let key = QueueKey.named(name, in: .policy) else {
-      return target == .quorum && !release.isAtLeast(3, 9)
+      return target == .quorum && !release.has(.policyKeyBlocklists)
     }
     switch (target, name) {
-    case (.classic, _) where !release.isAtLeast(3, 9): return false
-    case (.classic, "queue-leader-locator"): return !release.isAtLeast(4)
+    case (.classic, _) where !release.has(.policyKeyBlocklists): return false
+    case (.classic, "queue-leader-locator"): return !release.has(.classicLeaderLocator)
     case (.classic, "max-in-memory-length"), (.classic, "max-in-memory-bytes"):
-      return release.isAtLeast(3, 12)
+      return release.has(.classicQueuesRejectMemoryLimits)
     case (.classic, _):
       return key.disqualifiesPolicy && key.scope != .classic && key.scope != .mirrored
-    case (.quorum, "message-ttl"): return !release.isAtLeast(3, 10)
+    case (.quorum, "message-ttl"): return !release.has(.quorumMessageTTL)
     case (.quorum, _): return key.disqualifiesPolicy && key.scope != .quorum
     case (.stream, "max-length-bytes"), (.stream, "consumer-timeout"): return false
     case (.stream, _):

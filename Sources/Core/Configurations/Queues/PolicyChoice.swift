@@ -1,3 +1,4 @@
+import Features
 import Harness
 
 /// The policy that RabbitMQ applies to a queue, and what its owner may not expect about that.

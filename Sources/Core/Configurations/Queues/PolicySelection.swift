@@ -1,3 +1,4 @@
+import Features
 import Harness
 
 /// Chooses the policy of each test queue, and remembers why the others were not chosen.

@@ -1,3 +1,4 @@
+import Features
 import Harness
 import Operations
 

@@ -1,4 +1,5 @@
 import Environment
+import Features
 package import Harness
 import Operations
 package import YAMLDocuments

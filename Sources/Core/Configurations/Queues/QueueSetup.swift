@@ -1,4 +1,5 @@
 import Environment
+import Features
 import Harness
 
 /// The three sources of a queue's settings, and how RabbitMQ combines them.
@@ -34,7 +35,8 @@ struct QueueSetup: Hashable, Sendable {
     for entry in arguments.entries where entry.key != "x-queue-type" {
       let key = entry.key.removingBytePrefix("x-") ?? entry.key
       let policyWins =
-        type == .quorum && (key == "overflow" || (key == "expires" && !release.isAtLeast(4)))
+        type == .quorum
+        && (key == "overflow" || (key == "expires" && release.has(.quorumExpiryFromPolicy)))
       if policyWins, merged[key] != nil { continue }
       merged[key] =
         merged[key].flatMap { Self.stricter(key, $0, entry.value, on: release) } ?? entry.value
@@ -51,7 +53,7 @@ struct QueueSetup: Hashable, Sendable {
       return nil
     }
     let lower = min(first, second)
-    return .integer(lower < 0 && release.isAtLeast(4) ? max(first, second) : lower)
+    return .integer(lower < 0 && release.has(.negativeLimits) ? max(first, second) : lower)
   }
 
   /// Orders the values of one key by the number of replicas that they ask for.

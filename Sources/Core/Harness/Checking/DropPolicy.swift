@@ -81,7 +81,7 @@ package struct DropPolicy: Hashable, Sendable {
 
 extension QueuePlan {
   /// The limits that follow from its options, arguments, policy and operator policy.
-  package var dropPolicy: DropPolicy { kind == .stream ? DropPolicy() : DropPolicy(self) }
+  package var dropPolicy: DropPolicy { kind.isLog ? DropPolicy() : DropPolicy(self) }
 
   /// The delivery limits of its argument, policy and operator policy, whatever their size or sign.
   package var declaredDeliveryLimits: [Int64] {

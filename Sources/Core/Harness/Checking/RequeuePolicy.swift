@@ -1,4 +1,5 @@
 import Environment
+import Features
 package import Operations
 
 /// Where a broker says that it puts a message that a consumer gives back.
@@ -26,16 +27,7 @@ public enum RequeuePolicy: String, Hashable, Sendable, CaseIterable {
   ) -> RequeuePolicy {
     guard kind == .quorum else { return .original }
     if hasDeliveryLimit { return .front }
-    guard let version = rabbitMQVersion(of: system) else { return .back }
-    return version.major == 3 && (version.minor ?? 10) >= 10 ? .back : .front
-  }
-
-  /// The release series in a label such as `rabbitmq 3.9.29`; nil for any other system.
-  package static func rabbitMQVersion(of system: String) -> (major: Int, minor: Int?)? {
-    let words = system.fields(separatedBy: " ")
-    guard words.count > 1, words[0].lowercased() == "rabbitmq" else { return nil }
-    let numbers: [Int?] = words[1].fields(separatedBy: ".").map { Int($0) }
-    guard !numbers.isEmpty, let major = numbers[0] else { return nil }
-    return (major, numbers.count > 1 ? numbers[1] : nil)
+    guard let release = BrokerRelease(ofSystem: system) else { return .back }
+    return release.has(.requeueToTheBack) ? .back : .front
   }
 }

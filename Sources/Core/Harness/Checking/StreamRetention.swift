@@ -18,7 +18,7 @@ package struct StreamRetention: Hashable, Sendable {
       [queue.policy[key] ?? queue.options.arguments["x-" + key], queue.operatorPolicy[key]]
         .compactMap(\.self)
     }
-    guard queue.kind == .stream else { return nil }
+    guard queue.kind.isLog else { return nil }
     maxBytes = values("max-length-bytes").compactMap(\.integer).min()
     maxAge = values("max-age").compactMap { Self.age($0.description) }.min()
     segmentBytes = Double(values("stream-max-segment-size-bytes").first?.integer ?? 500_000_000)

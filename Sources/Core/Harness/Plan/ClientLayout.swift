@@ -24,7 +24,7 @@ package struct ClientLayout: Sendable {
     if let routing = workload as? any BindingWorkload {
       problem = clients.addRouters(of: routing, in: plan) ?? problem
     }
-    for stream in plan.queues where stream.kind == .stream {
+    for stream in plan.queues where stream.kind.isLog {
       problem = clients.adapt(toStream: stream, in: plan) ?? problem
     }
   }

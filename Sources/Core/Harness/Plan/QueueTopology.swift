@@ -36,7 +36,7 @@ extension [ClientPlan] {
         churner.acknowledgesAutomatically = plan.traffic.acknowledgesAutomatically
         churner.readsFullQueues = !plan.repeatsRelease
         // A replicated queue outlives its client's node, and must still be audited.
-        if queue.kind != .plain, churner.durability == .durable, plan.schedule.losesNode {
+        if queue.kind.isReplicated, churner.durability == .durable, plan.schedule.losesNode {
           churner.failoverNodes = plan.nodes
         }
         self[index].churners.append(churner)

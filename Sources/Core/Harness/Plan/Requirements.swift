@@ -22,7 +22,7 @@ public struct Requirements: Hashable, Sendable {
   /// queues whatever fails. One holder at a time and the prefetch are claimed by none once
   /// something fails: a new leader does not know what its consumers hold.
   package static func usual(of kind: QueueKind, isFaulted: Bool) -> Requirements {
-    if kind == .stream {
+    if kind.isLog {
       return Requirements(
         required: [
           .atLeastOnce, .integrity, .channelOrder, .confirmProtocol, .eventualDrain, .stableOffsets,

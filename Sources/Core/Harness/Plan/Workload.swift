@@ -143,9 +143,9 @@ public struct ClientPlan: Sendable {
   /// Whether it opens a new channel when the broker cancels its consumer.
   package var closesChannelWhenCancelled = false
   /// Whether it idles until the drain when the broker cancels its consumer.
-  var staysCancelled = false
+  package var staysCancelled = false
   /// The nodes among which it fails over; empty if it stays with its own.
-  var failoverNodes: [NodeID] = []
+  package var failoverNodes: [NodeID] = []
   /// Every so many publishes go to a queue that does not exist; 0 for none.
   package var unroutableEvery: UInt32 = 0
   /// The clients that change bindings beside this client's queue; not listed in a history.
@@ -155,7 +155,7 @@ public struct ClientPlan: Sendable {
   /// The clients that churn queues beside this client's queue; they are not listed in a history.
   package var churners: [ChurnPlan] = []
   /// The consumers of the dead-letter queues that witness drops; not listed in a history either.
-  var witnesses: [DropWitness] = []
+  package var witnesses: [DropWitnessPlan.Consumer] = []
   /// Nil for a consumer that subscribes at the start, without a priority, and stays.
   package var lifecycle: ConsumerLifecycle?
   /// Nil unless it is a publisher with bursts.

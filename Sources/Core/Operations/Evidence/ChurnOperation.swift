@@ -106,3 +106,15 @@ extension QueueDescription {
   /// The name of a queue that is churned with this one as its template.
   package func churnedName(node: NodeID, number: Int) -> String { "\(name).\(node).\(number)" }
 }
+
+extension ChurnOperation {
+  /// Whether it publishes a message of the workload; probes, fences and drop reports do not.
+  package var isPublish: Bool {
+    witnessVersion == nil && (routing.map { $0.function == .publish } ?? (function == .publish))
+  }
+
+  /// Whether it publishes a probe or a fence.
+  package var isAuditPublish: Bool {
+    witnessVersion == nil && (routing.map { $0.function == .fence } ?? (function == .probe))
+  }
+}

@@ -1,5 +1,6 @@
 import Harness
 import Operations
+import SystemControl
 
 /// The state of a cluster when an optional step is due.
 struct ClusterSnapshot: Sendable {

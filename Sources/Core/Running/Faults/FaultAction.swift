@@ -1,17 +1,15 @@
 import Environment
 import Harness
 import Operations
-
-/// Looks for the effect of a fault.
-typealias Proof = @Sendable () async -> Sighting
+import SystemControl
 
 /// How one fault is injected, verified and undone, and when an optional step with it applies. What
 /// it can do to a cluster is in its row of `FaultKind.form`.
 ///
 /// Each `obstacle` is the reason why the fault does not apply, or nil.
 protocol FaultAction: Sendable {
-  /// The system and the state that the steps share.
-  var context: FaultContext { get }
+  /// The step that it carries out.
+  var step: ActiveStep { get }
   /// The state that a target must be in.
   var requirement: NodeRequirement { get }
   /// Whether its rules read the state of every queue. A fault that `removesReplica` always may.
@@ -20,66 +18,68 @@ protocol FaultAction: Sendable {
   /// Asks the system for what its rules need besides a `ClusterSnapshot`.
   mutating func inspect() async
   /// The obstacle on one node that meets the `requirement`.
-  func obstacle(on node: ClusterSnapshot.Node, in cluster: ClusterSnapshot) -> String?
+  func obstacle(on node: ClusterSnapshot.Node, in snapshot: ClusterSnapshot) -> String?
   /// The obstacle to hitting these nodes together.
-  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String?
+  func obstacle(onAll targets: [NodeID], in snapshot: ClusterSnapshot) -> String?
   /// Why it would change nothing. Unlike an obstacle, this does not steer the choice of a target.
-  func redundancy(on targets: [NodeID], in cluster: ClusterSnapshot) async -> String?
+  func redundancy(on targets: [NodeID], in snapshot: ClusterSnapshot) async -> String?
   /// The queues that it would change; nil if it does not select among queues.
-  func affectedQueues(of targets: [NodeID], in cluster: ClusterSnapshot) -> [QueuePlan]?
-  /// Injects the fault and returns its verification. A fault that `heal` ends first registers its
-  /// undo, or its links, on the context's `board`.
-  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof
+  func affectedQueues(of targets: [NodeID], in snapshot: ClusterSnapshot) -> [QueuePlan]?
+  /// Injects the fault and returns its verification. A fault that `heal` ends first imposes its
+  /// effect on the `state`: with an undo, except for link faults, which `Heal` lifts together.
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Verification
 }
 
 extension FaultAction {
+  var cluster: FaultedCluster { step.cluster }
+  var state: FaultState { step.state }
   var requirement: NodeRequirement { .anyState }
   var dependsOnQueues: Bool { false }
 
   func inspect() async {}
-  func obstacle(on node: ClusterSnapshot.Node, in cluster: ClusterSnapshot) -> String? { nil }
-  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? { nil }
-  func redundancy(on targets: [NodeID], in cluster: ClusterSnapshot) async -> String? { nil }
-  func affectedQueues(of targets: [NodeID], in cluster: ClusterSnapshot) -> [QueuePlan]? { nil }
+  func obstacle(on node: ClusterSnapshot.Node, in snapshot: ClusterSnapshot) -> String? { nil }
+  func obstacle(onAll targets: [NodeID], in snapshot: ClusterSnapshot) -> String? { nil }
+  func redundancy(on targets: [NodeID], in snapshot: ClusterSnapshot) async -> String? { nil }
+  func affectedQueues(of targets: [NodeID], in snapshot: ClusterSnapshot) -> [QueuePlan]? { nil }
 }
 
-extension FaultStep {
+extension ActiveStep {
   /// Each file in Actions implements the faults of one capability.
-  func action(in context: FaultContext) -> any FaultAction {
+  var action: any FaultAction {
     switch fault {
-    case .partition, .cutLink, .cutClients: CutLinks(context: context, step: self)
+    case .partition, .cutLink, .cutClients: CutLinks(step: self)
     case .slowLinks(_, let conditions):
-      SlowLinks(context: context, step: self, conditions: conditions)
-    case .resetClients: ResetClients(context: context)
-    case .resetLinks(_, let options): ResetLinks(context: context, peers: options[.peers])
-    case .heal(let earlier): Heal(context: context, step: earlier)
-    case .kill: Kill(context: context)
-    case .killHost: KillHost(context: context)
-    case .killForever: KillForever(context: context)
-    case .stop: Stop(context: context)
-    case .start: Start(context: context)
-    case .restart: Restart(context: context)
-    case .pause: Pause(context: context, isPaused: true)
-    case .resume: Pause(context: context, isPaused: false)
-    case .upgrade: Upgrade(context: context)
+      SlowLinks(step: self, conditions: conditions)
+    case .resetClients: ResetClients(step: self)
+    case .resetLinks(_, let options): ResetLinks(step: self, peers: options[.peers])
+    case .heal(let earlier): Heal(step: self, healed: earlier)
+    case .kill: Kill(step: self)
+    case .killHost: KillHost(step: self)
+    case .killForever: KillForever(step: self)
+    case .stop: Stop(step: self)
+    case .start: Start(step: self)
+    case .restart: Restart(step: self)
+    case .pause: Pause(step: self, isPaused: true)
+    case .resume: Pause(step: self, isPaused: false)
+    case .upgrade: Upgrade(step: self)
     case .powerLoss(_, let options):
-      PowerLoss(context: context, step: self, unsynced: options[.unsynced])
-    case .slowDisk, .diskFull, .diskError: DegradeDisks(context: context, step: self)
-    case .wipe(_, let options): Wipe(context: context, repair: options[.repair])
-    case .corruptFile: CorruptFiles(context: context, step: self)
-    case .setMirroring(let mirroring): SetMirroring(context: context, mirroring: mirroring)
-    case .synchronise: Synchronise(context: context)
-    case .transferLeader(let kind, _): TransferLeader(context: context, kind: kind)
-    case .addMember: ChangeMembership(context: context, isMember: true)
-    case .removeMember: ChangeMembership(context: context, isMember: false)
-    case .replaceNode: ReplaceNode(context: context)
-    case .memoryAlarm: RaiseAlarm(context: context, step: id, alarm: .memory)
-    case .diskAlarm: RaiseAlarm(context: context, step: id, alarm: .disk)
-    case .drain: SetMaintenance(context: context, isDrained: true)
-    case .revive: SetMaintenance(context: context, isDrained: false)
-    case .enableFeatureFlags: EnableFeatureFlags(context: context)
+      PowerLoss(step: self, unsynced: options[.unsynced])
+    case .slowDisk, .diskFull, .diskError: DegradeDisks(step: self)
+    case .wipe(_, let options): Wipe(step: self, repair: options[.repair])
+    case .corruptFile: CorruptFiles(step: self)
+    case .setMirroring(let mirroring): SetMirroring(step: self, mirroring: mirroring)
+    case .synchronise: Synchronise(step: self)
+    case .transferLeader(let kind, _): TransferLeader(step: self, kind: kind)
+    case .addMember: ChangeMembership(step: self, isMember: true)
+    case .removeMember: ChangeMembership(step: self, isMember: false)
+    case .replaceNode: ReplaceNode(step: self)
+    case .memoryAlarm: RaiseAlarm(step: self, alarm: .memory)
+    case .diskAlarm: RaiseAlarm(step: self, alarm: .disk)
+    case .drain: SetMaintenance(step: self, isDrained: true)
+    case .revive: SetMaintenance(step: self, isDrained: false)
+    case .enableFeatureFlags: EnableFeatureFlags(step: self)
     case .clockJump, .clockStrobe:
-      SkewClocks(context: context, step: id, skew: fault.clockSkew ?? ClockSkew())
+      SkewClocks(step: self, skew: fault.clockSkew ?? ClockSkew())
     }
   }
 }

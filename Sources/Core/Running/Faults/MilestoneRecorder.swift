@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 /// Records the milestones that steps wait for, and the elections that start bursts.
 struct MilestoneRecorder: Sendable {
@@ -11,27 +12,29 @@ struct MilestoneRecorder: Sendable {
   private let bound: Duration
   private let recordsElections: Bool
   /// Tells which later occurrences are awaited; nil if only first ones can be.
-  private let occasions: Occasions?
+  private let triggers: Triggers?
 
   /// Nil if no milestone is needed, or the system reports none.
   init?(_ schedule: FaultSchedule, for injector: FaultInjector) {
     let awaited = schedule.steps.compactMap(\.trigger.milestone)
     var latest = Duration.zero
-    for case .on(let occasion, _, let bound) in schedule.steps.map(\.trigger)
-    where occasion.nodeEvent != nil {
+    for step in schedule.steps {
+      guard case .on(let event, _, let bound) = step.trigger, event.nodeEvent != nil else {
+        continue
+      }
       latest = max(latest, bound)
     }
     let awaitsOperation = schedule.steps.contains { $0.trigger.occasion?.operation != nil }
     guard !awaited.isEmpty || awaitsOperation || injector.recordsElections,
-      let watch = injector.context.system as? any MilestoneWatch
+      let watch = injector.cluster.system as? any MilestoneWatch
     else { return nil }
     if injector.recordsElections { latest = schedule.latestStart + ScheduleRepair.delay }
     recordsElections = injector.recordsElections
-    occasions =
+    triggers =
       awaitsOperation || schedule.steps.contains(where: { $0.armedFrom != nil })
-      ? injector.occasions : nil
+      ? injector.triggers : nil
     self.system = watch
-    self.queues = injector.context.queues.filter { $0.kind == .quorum }
+    self.queues = injector.cluster.queues.filter { $0.kind == .quorum }
     self.awaited = awaited
     bound = latest
   }
@@ -44,7 +47,7 @@ struct MilestoneRecorder: Sendable {
         group.addTask {
           await system.watchMilestones(of: node, queues: queues.map(\.name)) { reached in
             if let operation = reached.occasion.operation {
-              occasions?.observe(operation, on: node)
+              triggers?.observe(operation, on: node)
             }
             guard case .milestone(let milestone) = reached.occasion else { return }
             let queue = queues.first { $0.name == reached.queue }
@@ -58,11 +61,11 @@ struct MilestoneRecorder: Sendable {
       }
       var missing = awaited.map(\.eventKind)
       for await event in events {
-        let isAwaited = occasions?.isAwaited(event.kind) ?? missing.contains(event.kind)
+        let isAwaited = triggers?.isAwaited(event.kind) ?? missing.contains(event.kind)
         guard isAwaited || (recordsElections && event.kind == .electionWon) else { continue }
         report(.broker(event))
         missing.removeAll { $0 == event.kind }
-        if missing.isEmpty, occasions == nil, !recordsElections { break }
+        if missing.isEmpty, triggers == nil, !recordsElections { break }
       }
       group.cancelAll()
     }

@@ -1,64 +1,56 @@
 import Environment
 import Harness
 import Operations
+import SystemControl
 
-/// An optional step that is due: inspects the cluster, chooses the target, and injects the fault or
-/// records why it is skipped: its target is not resolved in time, another step is operating on the
-/// node (a booting one can be killed or paused), or its `FaultAction` finds an obstacle.
+/// Decides about an optional step that is due: inspects the cluster, and chooses its target or the
+/// reason to skip it. It is skipped if its target is not resolved in time, another step operates on
+/// the node (a booting one can be killed or paused), or its `FaultAction` finds an obstacle.
 struct OptionalStep: Sendable {
   /// How long a target such as `leader` may stay unresolved.
   private static let resolutionLimit = Duration.seconds(1)
 
-  private struct Skip: Error {
+  struct Skip: Error {
     let reason: String
 
     init(_ reason: String) { self.reason = reason }
   }
 
-  private let step: FaultStep
-  private let injector: FaultInjector
+  struct Choice {
+    let targets: [NodeID]
+    /// The queues that the fault is to change.
+    let queues: [QueuePlan]
+    /// When the inspection began on which the choice rests.
+    let inspected: Instant
+  }
+
+  private let step: ActiveStep
+  private let triggers: Triggers?
   private var action: any FaultAction
 
-  private var context: FaultContext { injector.context }
   private var kind: FaultKind { step.fault.kind }
   private var members: [FaultTarget] { step.fault.target?.members ?? [] }
-  private var draws: TargetDraws { TargetDraws(seed: context.seed, step: step.id) }
+  private var draws: TargetDraws { TargetDraws(seed: step.cluster.seed, step: step.id) }
 
-  init(_ step: FaultStep, by injector: FaultInjector) {
+  init(_ step: ActiveStep, triggers: Triggers?) {
     self.step = step
-    self.injector = injector
-    action = step.action(in: injector.context)
+    self.triggers = triggers
+    action = step.action
   }
 
-  mutating func run() async {
-    do throws(Skip) {
-      try await inject()
-    } catch {
-      if Task.isCancelled { return context.board.giveUp(step.id) }
-      injector.skip(step, because: error.reason)
-    }
-  }
-
-  private mutating func inject() async throws(Skip) {
-    var acting = injector
-    acting.context.optionalStep = step.id
+  mutating func choose() async throws(Skip) -> Choice {
     // Queues first: asking for them can be slow, and the state of the nodes must be fresh.
-    let inspected = context.clock.now()
+    let inspected = step.cluster.clock.now()
     let queueStates = await inspectQueues()
     await action.inspect()
     let nodes = await inspectNodes()
     let cluster = ClusterSnapshot(
-      nodes: nodes, queues: queueStates, hasUnhealedFault: context.ledger.canHeal(nil))
+      nodes: nodes, queues: queueStates, hasUnhealedFault: step.state.current.canHeal(nil))
     let targets = try await chooseTargets(in: cluster)
     if let reason = await action.redundancy(on: targets, in: cluster) { throw Skip(reason) }
     if let reason = obstacle(targets, in: cluster) { throw Skip(reason) }
-    if let affected = action.affectedQueues(of: targets, in: cluster) {
-      acting.context.queues = affected
-    }
-    guard !Task.isCancelled,
-      context.ledger.claim(step, on: targets, inspected: inspected, at: context.clock.now())
-    else { throw Skip("another step began at the same time") }
-    await acting.perform(claimed: step, on: targets)
+    let queues = action.affectedQueues(of: targets, in: cluster) ?? step.cluster.queues
+    return Choice(targets: targets, queues: queues, inspected: inspected)
   }
 
   private func obstacle(_ targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
@@ -102,8 +94,8 @@ extension OptionalStep {
     case .mirror(let type):
       return choose(among: Self.followers(of: type, in: cluster), besides: chosen, in: cluster)
     case .oldestMirror(let type): return Array(Self.followers(of: type, in: cluster).prefix(1))
-    case .sameAs(let earlier): return await context.board.target(of: earlier)
-    case .trigger: return injector.occasions?.triggeringNode(of: step.id).map { [$0] } ?? []
+    case .sameAs(let earlier): return await step.state.targets(of: earlier)
+    case .trigger: return triggers?.triggeringNode(of: step.id).map { [$0] } ?? []
     case .node, .minority, .half, .all, .list: return draws.resolve(target, among: survivors) ?? []
     }
   }
@@ -136,13 +128,13 @@ extension OptionalStep {
 
 extension OptionalStep {
   private func inspectNodes() async -> [ClusterSnapshot.Node] {
-    let (system, ledger) = (context.system, context.ledger)
-    let wiped = ledger.nodes(hitBy: \.leavesBlankNode)
+    let system = step.cluster.system
+    let wiped = step.state.current.nodes(hitBy: \.leavesBlankNode)
     var nodes: [ClusterSnapshot.Node] = []
     for id in system.nodes {
       var node = ClusterSnapshot.Node(id: id)
       node.wasWiped = wiped.contains(id)
-      if context.lost.contains(id) {
+      if step.cluster.lost.contains(id) {
         node.process = .lost
       } else if let processes = system as? any ProcessFaults {
         let isPaused = await processes.isSuspended(id)
@@ -150,7 +142,7 @@ extension OptionalStep {
         if isPaused == true { node.process = .paused }
         if isPaused == false { node.acceptsClients = await processes.acceptsClients(id) }
       }
-      node.occupant = ledger.occupant(of: id, blocking: kind)
+      node.occupant = step.state.current.occupant(of: id, blocking: kind)
       nodes.append(node)
     }
     return nodes
@@ -158,22 +150,22 @@ extension OptionalStep {
 
   /// The queues that the target or the decision depends on, in the order of the plan.
   private var relevantQueues: [QueuePlan] {
-    if action.dependsOnQueues || kind.removesReplica { return context.queues }
+    if action.dependsOnQueues || kind.removesReplica { return step.cluster.queues }
     let types = members.compactMap(\.arguments.queue)
-    let named = types.compactMap { type in context.queues.first { $0.kind == type }?.id }
-    return context.queues.filter { named.contains($0.id) }
+    let named = types.compactMap { type in step.cluster.queues.first { $0.kind == type }?.id }
+    return step.cluster.queues.filter { named.contains($0.id) }
   }
 
   /// Asks the running nodes until each queue has a leader, for at most `resolutionLimit`.
   private func inspectQueues() async -> [ClusterSnapshot.Queue] {
     var queues = relevantQueues.map { ClusterSnapshot.Queue(plan: $0) }
-    guard !queues.isEmpty, let inspected = context.system as? any QueueInspection else {
+    guard !queues.isEmpty, let inspected = step.cluster.system as? any QueueInspection else {
       return queues
     }
-    let clock = context.clock
+    let clock = step.cluster.clock
     let deadline = clock.now() + Self.resolutionLimit
     while true {
-      for node in await context.runningNodes() {
+      for node in await step.cluster.runningNodes() {
         let names = queues.filter { $0.state == nil }.map(\.plan.name)
         let states = (try? await inspected.queueStates(names, on: node)) ?? []
         for state in states where state.leader != nil {
@@ -185,7 +177,7 @@ extension OptionalStep {
         if queues.allSatisfy({ $0.state != nil }) { return queues }
       }
       if clock.now() >= deadline || Task.isCancelled { return queues }
-      try? await clock.sleep(for: FaultContext.probeInterval)
+      try? await clock.sleep(for: FaultedCluster.pollInterval)
     }
   }
 }

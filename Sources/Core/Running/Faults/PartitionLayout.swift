@@ -1,5 +1,6 @@
 import Harness
 import Operations
+import SystemControl
 
 /// Which ways a partition cuts, as a function of the nodes, what its target resolved to, and the
 /// draws of its step.

@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Locks
 import Operations
+import SystemControl
 
 /// Ends whatever a schedule with optional steps has left broken, so that any subset of its steps
 /// ends in a healthy cluster. Each repair is recorded as a step, numbered after the schedule's.
@@ -18,7 +19,10 @@ final class ScheduleRepair: Sendable {
   private let injector: FaultInjector
   private let schedule: FaultSchedule
   private let nextID: Lock<UInt32>
-  private var context: FaultContext { injector.context }
+  private var cluster: FaultedCluster { injector.cluster }
+  private var state: FaultState { injector.state }
+  /// What it acts as between its steps.
+  private var step: ActiveStep { ActiveStep(unrecordedOn: cluster, state: state) }
 
   init(of schedule: FaultSchedule, by injector: FaultInjector) {
     self.injector = injector
@@ -28,7 +32,7 @@ final class ScheduleRepair: Sendable {
 
   /// Repairs while steps may still be running: a boot or a membership change may wait for it.
   func begin(after start: Instant) async {
-    try? await context.clock.sleep(until: start + schedule.latestStart + Self.delay)
+    try? await cluster.clock.sleep(until: start + schedule.latestStart + Self.delay)
     await repair(isFinal: false)
   }
 
@@ -41,7 +45,7 @@ final class ScheduleRepair: Sendable {
   /// The parts run concurrently, because the verification of each may depend on the others.
   private func repair(isFinal: Bool) async {
     if Task.isCancelled { return }
-    let heal: FaultID? = context.ledger.canHeal(nil) ? makeID() : nil
+    let heal: FaultID? = state.current.canHeal(nil) ? makeID() : nil
     await withDiscardingTaskGroup { group in
       if let heal {
         group.addTask { await self.perform(.heal(nil), as: heal, on: [], isFinal: isFinal) }
@@ -49,16 +53,16 @@ final class ScheduleRepair: Sendable {
       group.addTask { await self.resumeNodes(isFinal: isFinal) }
       group.addTask {
         // A node cannot boot from a failing disk.
-        if let heal { _ = await self.context.board.target(of: heal, untilDone: true) }
+        if let heal { await self.state.waitUntilActed(heal) }
         await self.startNodes(isFinal: isFinal)
       }
     }
-    let drained = await context.drainedNodes(among: context.runningNodes())
+    let drained = await step.drainedNodes(among: cluster.runningNodes())
     await perform(.revive, on: drained, isFinal: isFinal)
   }
 
   private func resumeNodes(isFinal: Bool) async {
-    guard let processes = context.system as? any ProcessFaults else { return }
+    guard let processes = cluster.system as? any ProcessFaults else { return }
     var paused: [NodeID] = []
     for node in processes.nodes where await processes.isSuspended(node) == true {
       paused.append(node)
@@ -69,22 +73,22 @@ final class ScheduleRepair: Sendable {
   /// A node that crashed by itself is left down: that is a finding.
   private func startNodes(isFinal: Bool) async {
     // The others may need the node that goes down last in order to boot.
-    let deadline = context.clock.now() + context.patience
-    while context.ledger.isStoppingNode, context.clock.now() < deadline, !Task.isCancelled {
-      try? await context.clock.sleep(for: FaultContext.probeInterval)
+    let deadline = cluster.clock.now() + cluster.patience
+    while state.current.isStoppingNode, cluster.clock.now() < deadline, !Task.isCancelled {
+      try? await cluster.clock.sleep(for: FaultedCluster.pollInterval)
     }
-    let awaited = context.ledger.nodesAwaitingStart
-    let drained = await context.drainedNodes(among: context.runningNodes())
+    let awaited = cluster.system.nodes.filter(state.current.awaitsStart)
+    let drained = await step.drainedNodes(among: cluster.runningNodes())
     let nodes = available(awaited.filter { !drained.contains($0) }, for: .start)
     for node in nodes where await isDown(node) {
       // If this fails, so does the start.
-      try? await ReplaceNode(context: context).resetIfForgotten(node)
+      try? await ReplaceNode(step: step).resetIfForgotten(node)
     }
     await perform(.start, on: nodes, isFinal: isFinal)
   }
 
   private func isDown(_ node: NodeID) async -> Bool {
-    guard let processes = context.system as? any ProcessFaults else { return false }
+    guard let processes = cluster.system as? any ProcessFaults else { return false }
     return await processes.isSuspended(node) == nil
   }
 
@@ -92,10 +96,10 @@ final class ScheduleRepair: Sendable {
   private func endSplitBrain() async {
     let mayPartition = schedule.steps.contains { $0.fault.kind.mayDisconnectPeers }
     guard injector.ignoresPartitions, mayPartition,
-      let inspected = context.system as? any QueueInspection
+      let inspected = cluster.system as? any QueueInspection
     else { return }
-    try? await context.clock.sleep(for: Self.partitionDetection)
-    let running = await context.runningNodes()
+    try? await cluster.clock.sleep(for: Self.partitionDetection)
+    let running = await cluster.runningNodes()
     var partitions: [NodeID: [NodeID]] = [:]
     for node in running {
       guard let view = try? await inspected.clusterView(of: node) else { continue }
@@ -108,9 +112,9 @@ final class ScheduleRepair: Sendable {
   }
 
   private func available(_ nodes: [NodeID], for kind: FaultKind) -> [NodeID] {
-    context.system.nodes.filter { node in
-      nodes.contains(node) && !context.lost.contains(node)
-        && context.ledger.occupant(of: node, blocking: kind) == nil
+    cluster.system.nodes.filter { node in
+      nodes.contains(node) && !cluster.lost.contains(node)
+        && state.current.occupant(of: node, blocking: kind) == nil
     }
   }
 
@@ -125,11 +129,8 @@ final class ScheduleRepair: Sendable {
 
   /// No later repair makes up for a final one, so an overlap does not excuse its failure.
   private func perform(_ fault: Fault, as id: FaultID, on nodes: [NodeID], isFinal: Bool) async {
-    let step = FaultStep(id: id, trigger: .at(.zero), fault: fault, isOptional: !isFinal)
-    var acting = injector
-    acting.context.optionalStep = id
-    context.ledger.begin(step, on: nodes, at: context.clock.now())
-    await acting.perform(claimed: step, on: nodes, detail: "repair after the last step")
+    let repair = FaultStep(id: id, trigger: .at(.zero), fault: fault, isOptional: !isFinal)
+    await StepRunner(repair, by: injector).runRepair(on: nodes)
   }
 
   private func makeID() -> FaultID {

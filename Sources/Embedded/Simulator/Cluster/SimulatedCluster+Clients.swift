@@ -2,6 +2,7 @@ import Broker
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 /// Connections of clients.
 extension SimulatedCluster {

@@ -1,5 +1,6 @@
 import Broker
 import BrokerAdapter
+import Coverage
 import Harness
 import Operations
 

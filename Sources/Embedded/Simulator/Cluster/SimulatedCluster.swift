@@ -1,4 +1,5 @@
 import Broker
+import Coverage
 package import Environment
 import Harness
 import Operations

@@ -1,5 +1,6 @@
 package import Broker
 import BrokerAdapter
+import ClientLogic
 import Environment
 package import Harness
 package import Operations

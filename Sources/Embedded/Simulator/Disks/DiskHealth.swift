@@ -1,4 +1,5 @@
 import Harness
+import SystemControl
 
 /// The faults in force on a simulated disk, and counts of the operations that they affected.
 struct DiskHealth {

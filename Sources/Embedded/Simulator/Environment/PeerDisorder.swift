@@ -1,4 +1,5 @@
 import Broker
+import Coverage
 import Environment
 import Harness
 import Operations

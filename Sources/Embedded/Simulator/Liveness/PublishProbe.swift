@@ -1,3 +1,4 @@
+import ClientLogic
 import Environment
 import Harness
 import Operations

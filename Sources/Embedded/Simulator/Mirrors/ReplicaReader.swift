@@ -1,4 +1,5 @@
 import Broker
+import ClientLogic
 import Harness
 import Mirroring
 import Operations

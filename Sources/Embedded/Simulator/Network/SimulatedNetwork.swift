@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 /// All links of a simulated cluster: between every two nodes, and between each node and its
 /// clients.

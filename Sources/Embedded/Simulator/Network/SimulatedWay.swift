@@ -1,6 +1,7 @@
 import DequeModule
 import Environment
 import Harness
+import SystemControl
 
 /// One direction of a link: pieces of streams that arrive in order, each when its time has come.
 ///

@@ -1,3 +1,4 @@
+package import Coverage
 import Digests
 import Environment
 package import Harness
@@ -6,6 +7,7 @@ import Locks
 package import Operations
 package import Running
 import Sessions
+import SystemControl
 import Workloads
 
 /// A run of a plan on a simulated cluster: a function of the plan alone.

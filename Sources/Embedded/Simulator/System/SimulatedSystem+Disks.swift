@@ -1,6 +1,7 @@
 package import Environment
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 
 extension SimulatedSystem: DiskFaults {
   package func cutPower(of nodes: [NodeID], tearSeed: UInt64?) async throws(SystemFailure) {

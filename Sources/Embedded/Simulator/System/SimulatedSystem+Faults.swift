@@ -2,6 +2,7 @@ import Broker
 package import Environment
 package import Harness
 package import Operations
+package import SystemControl
 
 extension SimulatedSystem: ProcessFaults, HostFaults {
   /// Kills the node's process.

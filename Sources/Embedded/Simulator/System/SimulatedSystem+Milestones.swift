@@ -1,6 +1,7 @@
 import BrokerAdapter
-package import Harness
+import Harness
 package import Operations
+package import SystemControl
 
 extension SimulatedSystem: MilestoneWatch {
   /// Reports each milestone at the virtual instant at which the node logs it.

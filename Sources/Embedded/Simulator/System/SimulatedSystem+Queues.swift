@@ -3,6 +3,7 @@ import BrokerAdapter
 package import Environment
 package import Harness
 package import Operations
+package import SystemControl
 
 extension SimulatedSystem: QueueInspection {
   /// The queues as `node` sees them; what other replicas hold is asked of their own nodes.

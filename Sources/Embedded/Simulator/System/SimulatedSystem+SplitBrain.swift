@@ -1,6 +1,7 @@
 import Broker
 import Harness
 import Operations
+import SystemControl
 
 extension SimulatedSystem {
   /// Does what an operator must do under `ignore`: once the load has ended and the network has

@@ -1,9 +1,11 @@
 import Broker
 import BrokerAdapter
+package import ClientLogic
 package import Environment
 package import Harness
 package import Operations
 package import Sessions
+package import SystemControl
 
 /// A cluster of our own broker in virtual time, as the harness sees any cluster.
 ///

@@ -196,6 +196,6 @@ import Testing
     #expect(plan.contains("delayed-retry-min") && !plan.contains("\"delayed-retry-min\": 300000"))
     let refusal = try await expectRun(
       "compare --kinds quorum --queue-arg delivery-limit=-1", exits: 64)
-    #expect(refusal.contains("only from RabbitMQ 4.0"))
+    #expect(refusal.contains("only in versions from 4.0"))
   }
 }

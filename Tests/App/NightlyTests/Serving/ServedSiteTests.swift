@@ -5,6 +5,7 @@ import Harness
 import Hosts
 import NIOHTTP1
 import Store
+import SystemControl
 import Systems
 import TestSupport
 import Testing

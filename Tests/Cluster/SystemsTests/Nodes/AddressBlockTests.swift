@@ -2,6 +2,7 @@ import Environment
 import Glibc
 import Harness
 import Hosts
+import SystemControl
 import TestSupport
 import Testing
 

@@ -3,6 +3,7 @@ import Harness
 import Hosts
 import Operations
 import Relays
+import SystemControl
 import TestSupport
 import Testing
 

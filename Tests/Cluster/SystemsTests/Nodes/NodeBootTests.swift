@@ -3,6 +3,7 @@ import Glibc
 import Harness
 import Hosts
 import Operations
+import SystemControl
 import TestSupport
 import Testing
 

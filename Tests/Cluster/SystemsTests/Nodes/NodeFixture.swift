@@ -3,6 +3,7 @@ import Harness
 import Hosts
 import Operations
 import Locks
+import SystemControl
 import TestSupport
 
 @testable import Systems

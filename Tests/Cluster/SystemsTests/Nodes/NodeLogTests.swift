@@ -2,6 +2,7 @@ import Harness
 import Hosts
 import LogScans
 import Operations
+import SystemControl
 import TestSupport
 import Testing
 

@@ -2,6 +2,7 @@ import Environment
 import Harness
 import Hosts
 import Operations
+import SystemControl
 import TestSupport
 import Testing
 

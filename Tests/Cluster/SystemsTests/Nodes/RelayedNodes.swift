@@ -4,6 +4,7 @@ import Hosts
 import Operations
 import Relays
 import Locks
+import SystemControl
 import TestSupport
 
 @testable import Systems

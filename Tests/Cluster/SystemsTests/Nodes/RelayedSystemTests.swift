@@ -4,6 +4,7 @@ import Harness
 import Operations
 import Relays
 import Sockets
+import SystemControl
 import TestSupport
 import Testing
 

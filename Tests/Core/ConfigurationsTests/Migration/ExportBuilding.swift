@@ -1,6 +1,7 @@
 import CanonicalJSON
 import Configurations
 import Environment
+import Features
 
 /// Builds small definitions exports.
 protocol ExportBuilding {}

@@ -1,4 +1,5 @@
 import Environment
+import Features
 import Harness
 
 extension ConcernRule {
@@ -17,7 +18,8 @@ extension ConcernRule {
 
   private static let blockers = [
     ConcernRule(
-      name: "transient-denied", severity: .blocker, scope: .classic, since: [4, 3],
+      name: "transient-denied", severity: .blocker, scope: .classic,
+      releases: RabbitMQFeature.transientQueuesDenied.releases,
       text: """
         RabbitMQ 4.3 refuses a non-durable queue that is not exclusive, and closes the connection. \
         Declare it durable or exclusive, or set \(RequiredSettings.transientQueues) on all nodes \
@@ -57,12 +59,14 @@ extension ConcernRule {
           || subject.queue.omitted.contains { $0.key == "x-internal-purpose" }
       }),
     ConcernRule(
-      name: "priorities-missing", severity: .blocker, scope: .classic, before: [4, 0],
+      name: "priorities-missing", severity: .blocker, scope: .classic,
+      releases: RabbitMQFeature.quorumPriorities.earlierReleases,
       text: "Quorum queues have no priorities. To move it, use one queue per priority.",
       source: capabilities, demonstration: "priorities_missing",
       test: .queue("max-priority", if: \.hasPriorities)),
     ConcernRule(
-      name: "priorities-two", severity: .blocker, scope: .classic, since: [4, 0], before: [4, 3],
+      name: "priorities-two", severity: .blocker, scope: .classic,
+      releases: RabbitMQFeature.twoQuorumPriorities.releases,
       text: """
         Quorum queues have two priorities: above 4 is high, and gets two deliveries for each other \
         one. To move it, remove x-max-priority if that is enough, or use one queue per priority.
@@ -70,19 +74,22 @@ extension ConcernRule {
       source: "rabbit_fifo:priority_tag/1", demonstration: "priorities_two",
       test: .queue("max-priority", if: \.hasPriorities)),
     ConcernRule(
-      name: "message-ttl", severity: .blocker, scope: .classic, before: [3, 10],
+      name: "message-ttl", severity: .blocker, scope: .classic,
+      releases: RabbitMQFeature.quorumMessageTTL.earlierReleases,
       text: "Quorum queues support it from RabbitMQ 3.10 on.", source: guide, demonstration: nil,
       test: .queue("message-ttl") { $0.before["message-ttl"] != nil }),
   ]
 
   private static let changes = [
     ConcernRule(
-      name: "denied-arguments", severity: .change, scope: .staying, since: [4, 3],
+      name: "denied-arguments", severity: .change, scope: .staying,
+      releases: RabbitMQFeature.deprecatedArguments.laterReleases,
       text: "RabbitMQ 4.3 refuses it for classic queues too.",
       source: "release-notes/4.3.0.md", demonstration: "classic_arguments",
       test: .queue { $0.queue.arguments.entries.filter(\.isDeniedFrom43).map(removal) }),
     ConcernRule(
-      name: "priorities-clamped", severity: .change, scope: .moving, since: [4, 3],
+      name: "priorities-clamped", severity: .change, scope: .moving,
+      releases: RabbitMQFeature.twoQuorumPriorities.laterReleases,
       text: """
         Remove x-max-priority, and check the priorities that you publish: a quorum queue takes any \
         above 31 as 31, and none as 4 instead of 0.
@@ -137,7 +144,7 @@ extension ConcernRule {
       test: .queue("expires") { $0.after["expires"] != nil }),
     ConcernRule(
       name: "strict-redeclaration", severity: .change, scope: .moving,
-      before: RequiredSettings.firstWithRelaxedChecks,
+      releases: RabbitMQFeature.relaxedRedeclaration.earlierReleases,
       text: "Its clients must declare it with x-queue-type: quorum, or they get error 406.",
       source: "rabbit_amqqueue:assert_equivalence/5", demonstration: "redeclaration",
       test: .queue("queue-type") { _ in true }),
@@ -164,7 +171,7 @@ extension ConcernRule {
       demonstration: "delivery_limit",
       test: .queue { subject in
         guard subject.after["delivery-limit"] == nil,
-          subject.type != .quorum || !subject.route.from.isAtLeast(4)
+          subject.type != .quorum || !subject.route.from.has(.defaultDeliveryLimit)
         else { return [] }
         let lead = "A quorum queue \(subject.discards) a message that is requeued too often."
         return [Match(key: "delivery-limit", lead: lead)]
@@ -181,7 +188,8 @@ extension ConcernRule {
       test: .queue("ha-params") { $0.type == .mirrored && $0.before["ha-params"]?.integer ?? 0 > 3 }
     ),
     ConcernRule(
-      name: "dead-letter-strategy", severity: .note, scope: .quorum, since: [3, 10],
+      name: "dead-letter-strategy", severity: .note, scope: .quorum,
+      releases: RabbitMQFeature.atLeastOnceDeadLettering.releases,
       text: """
         Dead letters are lost while their target is unavailable, unless the queue has both \
         dead-letter-strategy at-least-once and overflow reject-publish. Retry queues need both.
@@ -210,7 +218,7 @@ extension ConcernRule {
   private static let clients = [
     ConcernRule(
       name: "redeclaration", severity: .change, scope: .moving,
-      since: RequiredSettings.firstWithRelaxedChecks,
+      releases: RabbitMQFeature.relaxedRedeclaration.releases,
       text: """
         A client that declares a moved queue as before gets error 406, unless every node has \
         \(RequiredSettings.relaxedChecks) and the virtual host has a default queue type. Set that \
@@ -219,34 +227,39 @@ extension ConcernRule {
       source: "rabbit_amqqueue:equivalence_check_level/2", demonstration: "redeclaration",
       test: .installation("redeclaration")),
     ConcernRule(
-      name: "global-prefetch", severity: .note, scope: .moving, before: [4, 3],
+      name: "global-prefetch", severity: .note, scope: .moving,
+      releases: RabbitMQFeature.globalPrefetch.releases,
       text: "Consuming from a quorum queue with global prefetch closes the connection.",
       source: "rabbit_quorum_queue:consume/3", demonstration: "global_prefetch",
       test: .installation("global-prefetch")),
     ConcernRule(
-      name: "global-prefetch-ignored", severity: .note, scope: .installation, since: [4, 3],
+      name: "global-prefetch-ignored", severity: .note, scope: .installation,
+      releases: RabbitMQFeature.globalPrefetch.laterReleases,
       text: "Global prefetch becomes a limit per consumer, for all queue types.",
       source: "rabbit_channel:handle_method/3", demonstration: "global_prefetch",
-      test: .installation("global-prefetch") { !$0.from.isAtLeast(4, 3) }),
+      test: .installation("global-prefetch") { $0.from.has(.globalPrefetch) }),
     ConcernRule(
       name: "exclusive-consumer", severity: .note, scope: .moving,
       text: "A quorum queue ignores a consumer's exclusive flag; use x-single-active-consumer.",
       source: "rabbitmq.com/docs/consumers", demonstration: "exclusive_consumer",
       test: .installation("exclusive-consumer")),
     ConcernRule(
-      name: "cancel-on-ha-failover", severity: .note, scope: .moving, before: [4, 0],
+      name: "cancel-on-ha-failover", severity: .note, scope: .moving,
+      releases: RabbitMQFeature.mirroredQueues.releases,
       text: "A quorum queue refuses a consumer with the argument x-cancel-on-ha-failover.",
       source: "rabbit_amqqueue:check_consume_arguments/3", demonstration: "cancel_on_ha_failover",
       test: .installation("cancel-on-ha-failover")),
     ConcernRule(
-      name: "priorities-implicit", severity: .note, scope: .moving, since: [4, 0],
+      name: "priorities-implicit", severity: .note, scope: .moving,
+      releases: RabbitMQFeature.quorumPriorities.releases,
       text: "The priority of a message reorders a quorum queue even without x-max-priority.",
       source: guide, demonstration: "priorities_implicit", test: .installation("priority")),
     ConcernRule(
-      name: "delivery-limit-nacks", severity: .note, scope: .installation, since: [4, 3],
+      name: "delivery-limit-nacks", severity: .note, scope: .installation,
+      releases: RabbitMQFeature.deliveryLimitIgnoresNacks.releases,
       text: "A requeue by basic.nack does not count towards the delivery limit; basic.reject does.",
       source: guide, demonstration: "delivery_limit_nacks",
-      test: .installation("delivery-limit") { !$0.from.isAtLeast(4, 3) }),
+      test: .installation("delivery-limit") { !$0.from.has(.deliveryLimitIgnoresNacks) }),
   ]
 
   private static let upgrades = [
@@ -266,10 +279,11 @@ extension ConcernRule {
         """,
       source: upgradeGuide, demonstration: nil,
       test: .installation("feature-flags") {
-        $0.from.numbers.prefix(2).lexicographicallyPrecedes($0.to.numbers.prefix(2))
+        $0.from.series < $0.to.series
       }),
     ConcernRule(
-      name: "message-size", severity: .note, scope: .installation, since: [4, 0],
+      name: "message-size", severity: .note, scope: .installation,
+      releases: RabbitMQFeature.smallerMessageSizeLimit.releases,
       text: "The default of max_message_size falls from 128 MiB to 16 MiB.",
       source: "deps/rabbit/Makefile", demonstration: "message_size",
       test: .installation("max-message-size", if: \.entersVersion4)),

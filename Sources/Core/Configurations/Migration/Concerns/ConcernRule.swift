@@ -1,4 +1,5 @@
 import Environment
+import Features
 import Harness
 
 /// A row of the table of concerns: a difference that a move or an upgrade makes, and its source.
@@ -19,14 +20,15 @@ package struct ConcernRule: Sendable {
   struct Route {
     let from: BrokerRelease
     let to: BrokerRelease
+
     /// The series that an upgrade must pass through.
-    var stops: [String] = []
+    var stops: [String] { to.upgradeStops(from: from).map(\.description) }
 
     /// The version on which a move in place creates the quorum queues.
     var conversion: BrokerRelease {
-      from.isAtLeast(3, 13) || !to.isAtLeast(3, 13) ? from : .assumed
+      from >= .assumed || to < .assumed ? from : .assumed
     }
-    var entersVersion4: Bool { !from.isAtLeast(4) && to.isAtLeast(4) }
+    var entersVersion4: Bool { from.has(.mirroredQueues) && !to.has(.mirroredQueues) }
   }
 
   /// A queue's effective settings today and as a quorum queue.
@@ -56,9 +58,8 @@ package struct ConcernRule: Sendable {
   package let name: String
   package let severity: MigrationConcern.Severity
   let scope: Scope
-  /// The first target version to which it applies, and the first to which it no longer does.
-  var since: [Int] = []
-  var before: [Int]?
+  /// The target versions to which it applies.
+  var releases = ReleaseRange.all
   package let text: String
   /// A file and function of rabbitmq-server, or a page of its documentation.
   package let source: String
@@ -67,20 +68,13 @@ package struct ConcernRule: Sendable {
   let test: Test
 
   /// Such as `from 4.0, before 4.3`.
-  package var versions: String {
-    let (first, end) = (since.map(String.init), before?.map(String.init))
-    let bounds = [
-      first.isEmpty ? nil : "from " + first.joined(separator: "."),
-      end.map { "before " + $0.joined(separator: ".") },
-    ]
-    return bounds == [nil, nil] ? "all" : bounds.compactMap(\.self).joined(separator: ", ")
-  }
+  package var versions: String { releases.description }
 
   /// The concerns about a queue. Of several with one key, the first counts.
   static func concerns(about subject: Subject) -> [MigrationConcern] {
     guard subject.type != .stream else { return [] }
     var found: [MigrationConcern] = []
-    for rule in all where rule.applies(to: subject.route.to) {
+    for rule in all where rule.releases.contains(subject.route.to) {
       let isClassic = subject.type != .quorum
       let isBlocked = found.contains { $0.severity == .blocker }
       let isInScope =
@@ -110,14 +104,15 @@ package struct ConcernRule: Sendable {
   static func concerns(about route: Route, hasMoves: Bool) -> [MigrationConcern] {
     all.filter { hasMoves || $0.scope == .installation }.flatMap { rule -> [MigrationConcern] in
       guard case .installation(let test) = rule.test else { return [] }
-      if rule.applies(to: route.to) { return test(route).map(rule.concern) }
+      if rule.releases.contains(route.to) { return test(route).map(rule.concern) }
       return rule.appliesOnlyInPlace(on: route)
         ? test(route).map { rule.concern($0, inPlaceOn: route) } : []
     }
   }
 
   private func appliesOnlyInPlace(on route: Route) -> Bool {
-    route.conversion < route.to && applies(to: route.conversion) && !applies(to: route.to)
+    route.conversion < route.to && releases.contains(route.conversion)
+      && !releases.contains(route.to)
   }
 
   private func concern(_ match: Match, inPlaceOn route: Route) -> MigrationConcern {
@@ -125,11 +120,6 @@ package struct ConcernRule: Sendable {
       severity: .note, key: match.key + "-in-place",
       text: "This applies if you convert queues on \(route.conversion), until the upgrade. " + text,
       source: source)
-  }
-
-  private func applies(to target: BrokerRelease) -> Bool {
-    !target.numbers.lexicographicallyPrecedes(since)
-      && before.map(target.numbers.lexicographicallyPrecedes) != false
   }
 
   private func concern(_ match: Match) -> MigrationConcern {

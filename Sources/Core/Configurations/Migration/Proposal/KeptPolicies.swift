@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Environment
+import Features
 import Harness
 
 /// The policies of an export, in a form that the target version accepts.
@@ -81,8 +82,8 @@ struct KeptPolicies {
   }
 
   private func isRefused(_ key: String) -> Bool {
-    (key.hasBytePrefix("ha-") && inventory.target.isAtLeast(4))
-      || (key == "queue-master-locator" && inventory.target.isAtLeast(4, 3))
+    (key.hasBytePrefix("ha-") && !inventory.target.has(.mirroredQueues))
+      || (key == "queue-master-locator" && !inventory.target.has(.masterLocator))
   }
 
   /// Returns the policy without secrets and without what the target refuses, and the refused keys.
@@ -113,7 +114,7 @@ struct KeptPolicies {
     var scopes = [(suffix: "kept", applyTo: original.applyTo)]
     if refused.contains(where: { QueueKey.named($0, in: .policy)?.disqualifiesPolicy == true }) {
       // Quorum queues and streams ignore the original, so they must ignore its replacement too.
-      let isIgnored = original.has(Self.locator) && !inventory.release.isAtLeast(4)
+      let isIgnored = original.has(Self.locator) && !inventory.release.has(.classicLeaderLocator)
       let covered = NamedPolicy.Target.covered(by: original.applyTo) ?? []
       scopes = covered.contains(.classic) && !isIgnored ? [("classic", "classic_queues")] : []
       if vhostHasExchangeKeys, ["all", "exchanges"].contains(original.applyTo) {

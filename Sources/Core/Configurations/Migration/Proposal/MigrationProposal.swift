@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Environment
+import Features
 package import Harness
 
 /// A whole installation in which the movable queues are quorum queues.
@@ -24,7 +25,7 @@ package struct MigrationProposal: Sendable {
   /// Nil if no queue can move, or the target is older than 3.10 and so cannot keep a policy from
   /// classic queues.
   package init?(_ inventory: QueueInventory) {
-    guard inventory.target.isAtLeast(3, 10) else { return nil }
+    guard inventory.target.has(.atLeastOnceDeadLettering) else { return nil }
     let moves = QueueMoves(inventory)
     if moves.queues.isEmpty { return nil }
     (self.inventory, queues, policies) = (inventory, moves.queues, moves.policies)

@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Environment
+import Features
 import Harness
 
 /// A whole export with the changes of a proposal, and a list of all that it leaves out.
@@ -121,7 +122,7 @@ struct ProposedDefinitions: Sendable {
         if isFit {
           kept.append(JSONMember(member.name, moved.arguments[member.name]?.json ?? member.value))
         }
-      } else if !inventory.target.isAtLeast(4, 3)
+      } else if inventory.target.has(.deprecatedArguments)
         || !model.arguments.entries.contains(where: { $0.key == member.name && $0.isDeniedFrom43 })
       {
         kept.append(member)
@@ -177,7 +178,8 @@ struct ProposedDefinitions: Sendable {
     let used = sections.flatMap(\.entries).compactMap { entry -> String? in
       if case .string(let name)? = entry["vhost"] { name } else { nil }
     }
-    let fallback = inventory.release.isAtLeast(4) ? nil : inventory.defaultQueueType ?? "classic"
+    let fallback =
+      inventory.release.has(.untypedQueuesInExports) ? inventory.defaultQueueType ?? "classic" : nil
     var changed: [String] = []
     let entries = (file.entries("vhosts").map(\.id.name) + used).uniqued().map {
       name -> JSONValue in

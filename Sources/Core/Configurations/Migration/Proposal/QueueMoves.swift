@@ -1,5 +1,6 @@
 import CanonicalJSON
 import Environment
+import Features
 import Harness
 
 /// The quorum queues that replace the movable queues, and the copies of policies that they need.
@@ -20,7 +21,7 @@ struct QueueMoves {
   private mutating func add(_ cohorts: [QueueInventory.Cohort], of inventory: QueueInventory) {
     let vhost = cohorts[0].migration.queue.vhost
     let originals = (inventory.policies[vhost] ?? []).filter { !$0.isOperatorPolicy }
-    let hasTypes = inventory.target.isAtLeast(3, 12)
+    let hasTypes = inventory.target.has(.policiesPerQueueType)
     var names = Set(originals.map(\.name))
     var priority = min(originals.map(\.priority).max() ?? 0, Int64.max / 2)
     // The policies whose patterns match a queue that their copies must not capture.

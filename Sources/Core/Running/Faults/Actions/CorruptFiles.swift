@@ -1,33 +1,33 @@
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 /// Kills the nodes that still run and damages their files. The evidence is each file's size
 /// (`before`, `after`) and the number of files whose checksum has changed (`affected`).
 struct CorruptFiles: FaultAction {
-  let context: FaultContext
-  let step: FaultStep
+  let step: ActiveStep
 
-  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
-    cluster.obstacle(toLosing: targets)
+  func obstacle(onAll targets: [NodeID], in snapshot: ClusterSnapshot) -> String? {
+    snapshot.obstacle(toLosing: targets)
   }
 
-  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
-    let system: any FileCorruption = try context.capability("corrupting files")
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Verification {
+    let system: any FileCorruption = try cluster.capability("corrupting files")
     let (roles, damage) = (step.fault.options[.files], step.fault.options[.damage])
-    try await context.together(nodes) { (node) async throws(SystemFailure) in
+    try await cluster.together(nodes) { (node) async throws(SystemFailure) in
       try await system.kill(node)
     }
     var draws = SeededGenerator(
-      seed: context.seed, stream: 0x636F_7272, index: UInt64(step.id.rawValue))
-    var seen = Sighting()
+      seed: cluster.seed, stream: 0x636F_7272, index: UInt64(step.id.rawValue))
+    var result = VerificationResult()
     for node in nodes {
       guard try await system.incarnation(of: node) == nil else {
-        return { Sighting(false, "\(node) still runs, so its files change anyway") }
+        return { VerificationResult(false, "\(node) still runs, so its files change anyway") }
       }
       let files = try await system.dataFiles(roles, of: node)
       if files.isEmpty {
-        seen.add(
+        result.add(
           false,
           "\(node) has no \(roles.map(\.rawValue).joined(separator: " or ")) file with data yet")
       }
@@ -38,37 +38,40 @@ struct CorruptFiles: FaultAction {
         let after = try await system.fingerprint(of: file, on: node)
         if after != before {
           changed += 1
-          context.diskFaults.noteCorruption(of: node)
+          state.update { $0.damage.corrupt(node) }
         }
-        seen.add(
+        result.add(
           after != before,
           "\(node): \(file) \(after == before ? "is unchanged" : "has changed"), \(before.size) "
             + "bytes before, \(after.size) after"
         )
-        seen.record([.before: before.size, .after: after.size], of: node)
+        result.record([.before: before.size, .after: after.size], of: node)
       }
-      seen.record([.affected: changed], of: node)
+      result.record([.affected: changed], of: node)
     }
-    return { [seen] in seen }
+    return { [result] in result }
   }
 
   /// Replaces the corrupted nodes that do not work, as an operator would, if the others are a
   /// majority.
-  static func undoAll(in context: FaultContext, _ cleanup: inout FaultCleanup) async {
-    let corrupted = context.diskFaults.corrupted.filter { !context.lost.contains($0) }
-    guard let system = context.system as? any NodeReplacement,
-      (corrupted.count + context.lost.all.count) * 2 < system.nodes.count
+  static func undoAll(_ cleanup: inout FaultCleanup) async {
+    let step = cleanup.step
+    let cluster = step.cluster
+    let corrupted = step.state.current.damage.corrupted.filter { !cluster.lost.contains($0) }
+    guard let system = cluster.system as? any NodeReplacement,
+      (corrupted.count + cluster.lost.all.count) * 2 < system.nodes.count
     else { return }
     for node in corrupted {
-      let seen = await context.repeatUntilEvidence { () async throws(SystemFailure) in
-        let defect = try await defect(of: node, system, queues: context.queues)
-        return Sighting(defect == nil, defect ?? "")
+      let result = await cluster.poll { () async throws(SystemFailure) in
+        let defect = try await defect(of: node, system, queues: cluster.queues)
+        return VerificationResult(defect == nil, defect ?? "")
       }
-      if seen.isProved { continue }
-      let detail = "it is replaced with an empty node, because after the corruption \(seen.words)"
-      context.report(.broker(BrokerEvent(kind: .bootRetried, node: node, detail: detail)))
+      if result.isVerified { continue }
+      let detail =
+        "it is replaced with an empty node, because after the corruption \(result.detail)"
+      cluster.report(.broker(BrokerEvent(kind: .bootRetried, node: node, detail: detail)))
       await cleanup.attempt("replace \(node)") { () async throws(SystemFailure) in
-        _ = try await ReplaceNode(context: context).inject(on: [node])
+        _ = try await ReplaceNode(step: step).inject(on: [node])
       }
     }
   }
@@ -92,17 +95,17 @@ struct CorruptFiles: FaultAction {
   }
 }
 
-extension FaultContext {
+extension ActiveStep {
   /// Waits for nodes to boot, and returns the corrupted ones that refuse to, which they may.
   func awaitBootOrRefusal(of nodes: [NodeID], _ processes: any ProcessFaults)
     async throws(SystemFailure) -> [NodeID]
   {
-    let corrupted = nodes.filter(diskFaults.corrupted.contains)
+    let corrupted = nodes.filter(state.current.damage.corrupted.contains)
     try await awaitBoot(of: nodes.filter { !corrupted.contains($0) }, processes)
     var refusing: [NodeID] = []
     for node in corrupted where (try? await awaitBoot(of: [node], processes)) == nil {
       refusing.append(node)
-      diskFaults.noteRefusal(of: node)
+      state.update { $0.damage.refusing.append(node) }
     }
     return refusing
   }

@@ -1,6 +1,7 @@
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 extension LinkProbe {
   /// What was seen, as values.

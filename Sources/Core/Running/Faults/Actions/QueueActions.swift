@@ -1,87 +1,88 @@
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 struct SetMirroring: FaultAction {
-  let context: FaultContext
+  let step: ActiveStep
   let mirroring: Mirroring
   /// The queues with another policy; nil if no node reports the policies.
   var changing: [QueuePlan]?
 
   mutating func inspect() async {
-    let mirrored = context.queues.filter { $0.kind == .mirrored }
-    guard let broker = context.system as? any QueueAdministration,
+    let mirrored = cluster.queues.filter { $0.kind == .mirrored }
+    guard let broker = cluster.system as? any QueueAdministration,
       let policies = try? await broker.mirroring(of: mirrored)
     else { return }
     changing = zip(mirrored, policies)
       .filter { $1 != broker.words(for: mirroring.replacing($0.mirroring)) }.map(\.0)
   }
 
-  func affectedQueues(of targets: [NodeID], in cluster: ClusterSnapshot) -> [QueuePlan]? {
+  func affectedQueues(of targets: [NodeID], in snapshot: ClusterSnapshot) -> [QueuePlan]? {
     changing
   }
 
-  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
+  func obstacle(onAll targets: [NodeID], in snapshot: ClusterSnapshot) -> String? {
     guard let changing else { return "no node reports the policies" }
     return changing.isEmpty ? "every mirrored queue has this policy already" : nil
   }
 
-  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
-    let broker: any QueueAdministration = try context.capability("changing policies")
-    let mirrored = try context.queues(of: .mirrored)
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Verification {
+    let broker: any QueueAdministration = try cluster.capability("changing policies")
+    let mirrored = try cluster.queues(of: .mirrored)
     let before = try await broker.mirroring(of: mirrored)
     let wanted = mirrored.map { broker.words(for: mirroring.replacing($0.mirroring)) }
     try await broker.setMirroring(mirroring, of: mirrored)
     return {
-      await context.repeatUntilEvidence { () async throws(SystemFailure) in
+      await cluster.poll { () async throws(SystemFailure) in
         let now = try await broker.mirroring(of: mirrored)
         let changed = zip(before, zip(now, wanted)).count { old, new in
           old != new.0 && new.0 == new.1
         }
-        var seen = Sighting(
+        var result = VerificationResult(
           changed == mirrored.count && now.count == mirrored.count,
           "policies \(before) before, \(now) after, wanted '\(wanted[0])'")
-        seen.record([.policies: mirrored.count, .changedPolicies: changed])
-        return seen
+        result.record([.policies: mirrored.count, .changedPolicies: changed])
+        return result
       }
     }
   }
 }
 
 struct Synchronise: FaultAction {
-  let context: FaultContext
+  let step: ActiveStep
   let dependsOnQueues = true
 
-  func affectedQueues(of targets: [NodeID], in cluster: ClusterSnapshot) -> [QueuePlan]? {
-    cluster.queues(of: .mirrored) { state in
+  func affectedQueues(of targets: [NodeID], in snapshot: ClusterSnapshot) -> [QueuePlan]? {
+    snapshot.queues(of: .mirrored) { state in
       state.replicas.allSatisfy(\.online) && !state.replicas.allSatisfy(\.synchronised)
     }
   }
 
-  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
-    affectedQueues(of: targets, in: cluster) == [] ? "no mirror is unsynchronised" : nil
+  func obstacle(onAll targets: [NodeID], in snapshot: ClusterSnapshot) -> String? {
+    affectedQueues(of: targets, in: snapshot) == [] ? "no mirror is unsynchronised" : nil
   }
 
-  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
-    let broker: any QueueAdministration = try context.capability("synchronising mirrors")
-    let mirrored = try context.queues(of: .mirrored)
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Verification {
+    let broker: any QueueAdministration = try cluster.capability("synchronising mirrors")
+    let mirrored = try cluster.queues(of: .mirrored)
     let before = await replicas(of: mirrored)?.filter { !$0.isWhole }
     for queue in mirrored { try await broker.synchronise(queue) }
     return {
-      await context.repeatUntilEvidence {
+      await cluster.poll {
         let now = await replicas(of: mirrored)
         let lacking = now?.count { !$0.isWhole }
         let vanished = now.map { now in
           before.map { $0.count { old in !now.contains { $0.isOf(old) } } } ?? 0
         }
-        var seen = Sighting(
+        var result = VerificationResult(
           before.map { !$0.isEmpty } == true && lacking == 0 && vanished == 0,
           "\(before.map { "\($0.count)" } ?? "an unknown number of") "
             + "mirrors unsynchronised before, "
             + "\(lacking.map(String.init) ?? "an unknown number") after, "
             + "\(vanished.map(String.init) ?? "an unknown number") of them gone")
-        seen.record([.lackingBefore: before?.count, .lacking: lacking, .vanished: vanished])
-        return seen
+        result.record([.lackingBefore: before?.count, .lacking: lacking, .vanished: vanished])
+        return result
       }
     }
   }
@@ -98,8 +99,8 @@ struct Synchronise: FaultAction {
   /// The replicas of these queues, as the first node sees them that knows all of them; nil if none
   /// does.
   private func replicas(of queues: [QueuePlan]) async -> [SeenReplica]? {
-    guard let inspected = context.system as? any QueueInspection else { return nil }
-    for node in context.system.nodes {
+    guard let inspected = cluster.system as? any QueueInspection else { return nil }
+    for node in cluster.system.nodes {
       guard let states = try? await inspected.queueStates(queues.map(\.name), on: node),
         states.count == queues.count
       else { continue }
@@ -119,28 +120,28 @@ struct TransferLeader: FaultAction {
   /// The time for the replicas of a stream to restart and catch up after an election.
   private static let streamPause = Duration.milliseconds(500)
 
-  let context: FaultContext
+  let step: ActiveStep
   let kind: QueueKind
   let requirement = NodeRequirement.serving
   let dependsOnQueues = true
 
-  func affectedQueues(of targets: [NodeID], in cluster: ClusterSnapshot) -> [QueuePlan]? {
-    cluster.queues(of: kind) { state in
+  func affectedQueues(of targets: [NodeID], in snapshot: ClusterSnapshot) -> [QueuePlan]? {
+    snapshot.queues(of: kind) { state in
       state.replicas.contains {
         targets.contains($0.node) && $0.node != state.leader && $0.online && $0.synchronised
       }
     }
   }
 
-  func obstacle(onAll targets: [NodeID], in cluster: ClusterSnapshot) -> String? {
-    affectedQueues(of: targets, in: cluster) == []
+  func obstacle(onAll targets: [NodeID], in snapshot: ClusterSnapshot) -> String? {
+    affectedQueues(of: targets, in: snapshot) == []
       ? "the target is not an online follower of any queue" : nil
   }
 
-  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Proof {
+  func inject(on nodes: [NodeID]) async throws(SystemFailure) -> Verification {
     let node = nodes[0]
-    let broker: any QueueAdministration = try context.capability("moving leaders")
-    let queues = try context.queues(of: kind)
+    let broker: any QueueAdministration = try cluster.capability("moving leaders")
+    let queues = try cluster.queues(of: kind)
     let before = await leaders(of: queues)
     // A queue that the node leads already needs no change, and shows none.
     let moving = queues.indices.filter { before[$0] != node }
@@ -149,21 +150,22 @@ struct TransferLeader: FaultAction {
     }
     for place in moving { try await transfer(queues[place], to: node, broker) }
     return {
-      await context.repeatUntilEvidence {
+      await cluster.poll {
         let now = await leaders(of: queues)
         let moved = moving.count { before[$0] != nil && now[$0] == node }
-        var seen = Sighting(moved == moving.count)
-        seen.record([.queues: moving.count, .changedQueues: moved])
-        for (queue, (old, new)) in zip(queues, zip(before, now)) {
-          seen.add(
+        var result = VerificationResult(moved == moving.count)
+        result.record([.queues: moving.count, .changedQueues: moved])
+        for (index, queue) in queues.enumerated() {
+          let (old, new) = (before[index], now[index])
+          result.add(
             new == node,
             "\(queue.name) was led by \(old?.description ?? "nobody") before, "
               + "by \(new?.description ?? "nobody") after")
           guard old != node else { continue }
-          if let old { seen.record([.leaderBefore: Int(old.rawValue)]) }
-          if let new { seen.record([.leader: Int(new.rawValue)]) }
+          if let old { result.record([.leaderBefore: Int(old.rawValue)]) }
+          if let new { result.record([.leader: Int(new.rawValue)]) }
         }
-        return seen
+        return result
       }
     }
   }
@@ -176,10 +178,10 @@ struct TransferLeader: FaultAction {
     try await broker.transferLeader(of: queue, to: node)
     guard kind == .stream else { return }
     for _ in 1..<Self.streamAttempts {
-      let seen = await context.repeatUntilEvidence(within: Self.streamPause) {
-        Sighting(await context.state(of: queue)?.leader == node)
+      let result = await cluster.poll(within: Self.streamPause) {
+        VerificationResult(await cluster.state(of: queue)?.leader == node)
       }
-      if seen.isProved || Task.isCancelled { return }
+      if result.isVerified || Task.isCancelled { return }
       try await broker.transferLeader(of: queue, to: node)
     }
   }
@@ -187,7 +189,7 @@ struct TransferLeader: FaultAction {
   /// Who leads each of these queues, as the first node sees it that knows.
   private func leaders(of queues: [QueuePlan]) async -> [NodeID?] {
     var leaders: [NodeID?] = []
-    for queue in queues { leaders.append(await context.state(of: queue)?.leader) }
+    for queue in queues { leaders.append(await cluster.state(of: queue)?.leader) }
     return leaders
   }
 }

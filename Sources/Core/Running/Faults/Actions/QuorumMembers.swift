@@ -1,17 +1,18 @@
 import Environment
 import Harness
 import Operations
+import SystemControl
 
 /// Reads and changes the members of quorum queues while elections may be in progress.
 struct QuorumMembers: Sendable {
   /// The pause before a rejected membership change is requested again.
   static let retryInterval = Duration.milliseconds(500)
 
-  let context: FaultContext
+  let cluster: FaultedCluster
   let broker: any MembershipChanges
 
   /// The names of the plan's quorum queues and streams, dead-letter queues included.
-  var queueNames: [String] { context.queues.filter(\.kind.usesMajority).map(\.name) }
+  var queueNames: [String] { cluster.queues.filter(\.kind.usesMajority).map(\.name) }
 
   /// Repeats the change until every queue shows it. Throws if one does not within `patience`.
   /// A new member has to copy the queue's backlog first, so a change that the broker has accepted
@@ -20,8 +21,8 @@ struct QuorumMembers: Sendable {
   func set(_ node: NodeID, in names: [String], isMember: Bool, catchUp: Duration = .zero)
     async throws(SystemFailure) -> Bool
   {
-    let began = context.clock.now()
-    var deadline = began + context.patience
+    let began = cluster.clock.now()
+    var deadline = began + cluster.patience
     var pending = names
     var reason = "no request was sent"
     var attempt = 0
@@ -29,13 +30,13 @@ struct QuorumMembers: Sendable {
       let (peer, lists) = await query(pending, skipping: attempt)
       pending = zip(pending, lists).filter { $0.1?.contains(node) != isMember }.map { $0.0 }
       guard let first = pending.first else { break }
-      if context.clock.now() >= deadline || Task.isCancelled {
+      if cluster.clock.now() >= deadline || Task.isCancelled {
         throw SystemFailure(
           .timedOut,
           "\(node) could not be \(isMember ? "added to" : "removed from") \(pending.count) quorum "
             + "queues, such as \(first): \(reason)")
       }
-      if attempt > 0 { try? await context.clock.sleep(for: Self.retryInterval) }
+      if attempt > 0 { try? await cluster.clock.sleep(for: Self.retryInterval) }
       attempt += 1
       do throws(SystemFailure) {
         guard let peer else { throw SystemFailure(.failed, "no node answers") }
@@ -44,7 +45,7 @@ struct QuorumMembers: Sendable {
         } else {
           try await broker.removeMember(node, from: pending, via: peer)
         }
-        deadline = began + max(context.patience, catchUp)
+        deadline = began + max(cluster.patience, catchUp)
         reason = "the request was accepted, but the change was not committed in time"
       } catch {
         reason = error.description
@@ -55,12 +56,12 @@ struct QuorumMembers: Sendable {
 
   /// The members of each queue, after waiting for elections that are in progress.
   func awaitLists(of names: [String]) async -> [[NodeID]?] {
-    let deadline = context.clock.now() + context.evidenceWithin
+    let deadline = cluster.clock.now() + cluster.verificationTimeout
     while true {
       let lists = await query(names).lists
       let isComplete = lists.allSatisfy { $0 != nil }
-      if isComplete || context.clock.now() >= deadline || Task.isCancelled { return lists }
-      try? await context.clock.sleep(for: FaultContext.probeInterval)
+      if isComplete || cluster.clock.now() >= deadline || Task.isCancelled { return lists }
+      try? await cluster.clock.sleep(for: FaultedCluster.pollInterval)
     }
   }
 
@@ -70,7 +71,7 @@ struct QuorumMembers: Sendable {
     var bestPeer: NodeID?
     var best = [[NodeID]?](repeating: nil, count: names.count)
     if names.isEmpty { return (nil, []) }
-    let peers = await context.runningNodes()
+    let peers = await cluster.runningNodes()
     for index in peers.indices {
       let peer = peers[(index + skipping) % peers.count]
       guard let lists = try? await broker.members(of: names, via: peer) else { continue }

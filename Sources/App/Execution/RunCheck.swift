@@ -1,0 +1,46 @@
+import Environment
+import Harness
+import Hosts
+package import Judging
+import RunFiles
+import Store
+import SystemControl
+
+/// The step that turns the histories of a run into its result.
+package enum RunCheck {
+  /// Checks on its own thread: the cooperative pool may be timing the faults of other runs.
+  package static func result(of recording: RecordedRun) async throws -> CompareResult {
+    try await onOwnThread {
+      var results = try recording.stages.map { try result(of: $0, reproduce: recording.reproduce) }
+      guard var run = results.popLast() else { preconditionFailure("there is always one stage") }
+      if let duration = recording.duration { run.identity.duration = duration }
+      if let start = recording.startedAtUnixNanoseconds {
+        run.identity.startedAtUnixNanoseconds = start
+      }
+      return CompareResult(control: results.last, run: run)
+    }
+  }
+
+  private static func result(of recorded: RecordedStage, reproduce: String) throws -> RunResult {
+    let directory = recorded.stage.directory
+    let description = recorded.description
+    let check = HistoryCheck(
+      path: directory.path, reader: try HistoryFile.open(directory.history),
+      plan: recorded.stage.plan)
+    let settings =
+      (description.settings + recorded.watch.settings)
+      .map { EnvironmentSetting($0.name, $0.value) } + recorded.stage.surroundings.settings
+    var result = RunResult(
+      try check.judged(), in: directory.path, environment: settings, reproduce: reproduce)
+    result.identity.systemName = description.name
+    result.identity.systemVersion = description.version
+    result.warnings += recorded.warnings
+    result.recordedChanges = recorded.changes
+    do throws(StoreError) {
+      try RunRecords(directory: directory).append(result.judgement.traffic)
+    } catch {
+      result.warnings.append(RunWarning(.historyWrite, error.description))
+    }
+    return result
+  }
+}

@@ -1,0 +1,58 @@
+import Capabilities
+package import Execution
+import Judging
+import Operations
+package import Planning
+
+/// A comparison, resolved for one scenario. It makes the request of any seed.
+package struct RunTemplate: Sendable {
+  package let options: PlanOptions
+  private let system: SystemSpec
+  private let withControl: Bool
+  private let expect: String?
+
+  /// Reads the scenario and the configuration files.
+  private init(_ input: ComparisonInput, on system: ResolvedSystem, notices: Notices) throws {
+    var chosen = try input.plan.options(
+      on: system, optIn: system.traits.optInTypes, notices: notices)
+    chosen.claimsLiveness = input.checksLiveness
+    options = chosen
+    self.system = system.spec
+    withControl = !input.noControl
+    expect = input.expect
+  }
+
+  /// One for all queue types, or one for each if an application runs.
+  package static func all(_ input: ComparisonInput, on system: ResolvedSystem, notices: Notices)
+    throws -> [RunTemplate]
+  {
+    let whole = try RunTemplate(input, on: system, notices: notices)
+    guard !whole.options.applications.isEmpty, whole.options.kinds.count > 1 else { return [whole] }
+    return try whole.options.kinds.map { kind in
+      var single = input
+      single.plan.kinds = kind.displayName
+      if let text = input.expect, let terms = try? Expectation(parsing: text).terms {
+        let own = terms.filter {
+          guard case .kind(let named) = $0.subject else { return true }
+          return named == kind || !whole.options.kinds.contains(named)
+        }
+        single.expect = own.isEmpty ? nil : own.map(\.text).joined(separator: " ")
+      }
+      return try RunTemplate(single, on: system, notices: notices)
+    }
+  }
+
+  package func request(seed: UInt64, reproduce: String) throws -> RunRequest {
+    var seeded = options
+    seeded.seed = seed
+    try seeded.checkFit()
+    return try RunRequest(
+      RunSpec(seeded, withControl: withControl, system: system), reproduce: reproduce,
+      expect: expect, scenario: ScenarioExpectation(seeded, on: system))
+  }
+
+  /// The option that selects the run of an application among those of its command.
+  package var selector: String {
+    options.applications.isEmpty ? "" : " --queue-types " + options.kinds[0].displayName
+  }
+}

@@ -1,0 +1,121 @@
+package import Operations
+
+/// Something that only some releases of RabbitMQ have or do. `releases` is the one table of them.
+///
+/// Sources: RabbitMQ's release notes, its table of upgrades, and `capabilities/0` of its queue
+/// types.
+package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
+  // Queue types.
+  case mirroredQueues
+  case streams
+
+  // Metadata stores.
+  case mnesia
+  /// Khepri can be enabled. In 3.13 it is an experiment, whose data no other release reads.
+  case experimentalKhepri
+  case khepri
+  case khepriByDefault
+
+  // Quorum queues.
+  case quorumOverflow
+  case quorumMessageTTL
+  case quorumPriorities
+  /// A message has either normal or high priority.
+  case twoQuorumPriorities
+  case atLeastOnceDeadLettering
+  /// A quorum queue without a delivery limit requeues a message behind all others.
+  case requeueToTheBack
+  /// A quorum queue drops a message after `BrokerRelease.defaultDeliveryLimit` redeliveries.
+  case defaultDeliveryLimit
+  /// A negative limit means no limit.
+  case negativeLimits
+  case deliveryLimitIgnoresNacks
+  /// A client may declare a quorum queue as a classic one, if the nodes are configured for it.
+  case relaxedRedeclaration
+  /// `forget_cluster_node` removes the node from its quorum queues first.
+  case shrinkBeforeForgetting
+
+  // Policies and arguments.
+  /// A queue ignores a policy with a key that its type rejects, and applies one with an unknown
+  /// key.
+  case policyKeyBlocklists
+  /// `apply-to` can name one queue type.
+  case policiesPerQueueType
+  case classicQueuesRejectMemoryLimits
+  case quorumLeaderLocator
+  case classicLeaderLocator
+  case masterLocator
+  /// Arguments that are deprecated for classic queues are accepted.
+  case deprecatedArguments
+  /// For a quorum queue, the policy's `expires` overrides the argument.
+  case quorumExpiryFromPolicy
+  /// An exported queue without `x-queue-type` has the default type of its virtual host or node.
+  case untypedQueuesInExports
+
+  // Clients.
+  case transientQueuesDenied
+  case globalPrefetch
+  /// The default `max_message_size` is 16 MiB.
+  case smallerMessageSizeLimit
+  /// A consumer that times out is cancelled, and its channel stays open.
+  case consumerTimeoutCancels
+
+  package var releases: ReleaseRange {
+    switch self {
+    case .mirroredQueues: .before([4, 0])
+    case .streams: .from([3, 9])
+    case .mnesia: .before([4, 3])
+    case .experimentalKhepri: .from([3, 13])
+    case .khepri: .from([4, 0])
+    case .khepriByDefault: .from([4, 2])
+    case .quorumOverflow: .from([3, 8, 10])
+    case .quorumMessageTTL: .from([3, 10])
+    case .quorumPriorities: .from([4, 0])
+    case .twoQuorumPriorities: .from([4, 0], before: [4, 3])
+    case .atLeastOnceDeadLettering: .from([3, 10])
+    case .requeueToTheBack: .from([3, 10], before: [4, 0])
+    case .defaultDeliveryLimit: .from([4, 0])
+    case .negativeLimits: .from([4, 0])
+    case .deliveryLimitIgnoresNacks: .from([4, 3])
+    case .relaxedRedeclaration: .from([3, 11, 16])
+    case .shrinkBeforeForgetting: .from([4, 2, 6])
+    case .policyKeyBlocklists: .from([3, 9])
+    case .policiesPerQueueType: .from([3, 12])
+    case .classicQueuesRejectMemoryLimits: .from([3, 12])
+    case .quorumLeaderLocator: .from([3, 10])
+    case .classicLeaderLocator: .from([4, 0])
+    case .masterLocator: .before([4, 3])
+    case .deprecatedArguments: .before([4, 3])
+    case .quorumExpiryFromPolicy: .before([4, 0])
+    case .untypedQueuesInExports: .before([4, 0])
+    case .transientQueuesDenied: .from([4, 3])
+    case .globalPrefetch: .before([4, 3])
+    case .smallerMessageSizeLimit: .from([4, 0])
+    case .consumerTimeoutCancels: .from([4, 3])
+    }
+  }
+
+  /// The releases before the feature came.
+  package var earlierReleases: ReleaseRange { .before(releases.first ?? []) }
+
+  /// The releases since the feature was removed.
+  package var laterReleases: ReleaseRange { releases.end.map { .from($0) } ?? .before([]) }
+
+  /// For each series, the earliest one whose data it takes over. From 3.8 to 3.10 the documentation
+  /// goes by way of 3.9, but a direct upgrade works.
+  static let earliestData: [(series: BrokerRelease, earliest: BrokerRelease)] = [
+    ([3, 11], [3, 10]), ([3, 12], [3, 11]), ([3, 13], [3, 12]), ([4, 0], [3, 13]),
+    ([4, 3], [4, 2]),
+  ]
+}
+
+extension QueueKind {
+  /// What a release needs for this queue type; nil if all have it.
+  package var feature: RabbitMQFeature? {
+    switch self {
+    case .plain, .quorum: nil
+    case .mirrored: .mirroredQueues
+    case .stream: .streams
+    }
+  }
+}

@@ -1,0 +1,179 @@
+import Environment
+import Harness
+import Operations
+import SystemControl
+
+/// Drives the `StepState` of one step: trigger, target, injection, verification. It records each
+/// stage in the history.
+///
+/// A fault that the system cannot do, or that fails, is recorded as `failed`; one whose
+/// verification does not show the effect as `unproved`. Neither stops the run, but what the fault
+/// was to exercise is then not exercised. An optional step that does not apply is `skipped`.
+struct StepRunner: Sendable {
+  private enum TriggerOutcome {
+    case fired
+    case timedOut(String)
+    case cancelled
+  }
+
+  private let step: FaultStep
+  private let injector: FaultInjector
+
+  private var cluster: FaultedCluster { injector.cluster }
+  private var state: FaultState { injector.state }
+  private var clock: any RunClock { cluster.clock }
+
+  init(_ step: FaultStep, by injector: FaultInjector) {
+    self.step = step
+    self.injector = injector
+  }
+
+  /// `start` is the beginning of the load. `mayBeSkipped` says whether any step is optional.
+  func run(from start: Instant, mayBeSkipped: Bool) async {
+    let outcome = await waitForTrigger(from: start)
+    if case .cancelled = outcome { return abandon() }
+    if mayBeSkipped, let earlier = await skippedPrerequisite() {
+      return skip(because: "step \(earlier) was skipped")
+    }
+    if case .timedOut(let reason) = outcome {
+      return step.isOptional ? skip(because: reason) : fail(on: [], because: reason)
+    }
+    if step.isOptional { await runOptional() } else { await runRequired() }
+  }
+
+  /// Injects and verifies a repair at once.
+  func runRepair(on nodes: [NodeID]) async {
+    state.update { $0.begin(step, on: nodes, at: clock.now()) }
+    await inject(active(isOptionalOrRepair: true), on: nodes, detail: "repair after the last step")
+  }
+
+  // MARK: Waiting
+
+  private func waitForTrigger(from start: Instant) async -> TriggerOutcome {
+    do {
+      switch step.trigger {
+      case .at(let time):
+        try await clock.sleep(until: start + time)
+      case .on(let event, let delay, let bound):
+        if case .time(let time)? = step.armedFrom {
+          try await clock.sleep(until: start + time)
+          injector.triggers?.arm(step.id)
+        }
+        guard await injector.triggers?.wait(for: step.id, until: start + bound, clock) == true
+        else {
+          injector.triggers?.abandon(step.id)
+          if Task.isCancelled { return .cancelled }
+          return .timedOut("\(event.words) did not happen within \(bound)")
+        }
+        try await clock.sleep(for: delay)
+      }
+      return .fired
+    } catch {
+      return .cancelled
+    }
+  }
+
+  /// The first step that this one refers to and that was skipped. It waits until each is decided,
+  /// and a step that undoes another until that one has acted.
+  private func skippedPrerequisite() async -> FaultID? {
+    for earlier in step.prerequisites {
+      _ = await state.targets(of: earlier, onceActed: step.fault.kind.isRestoring)
+      if state.current[earlier]?.phase == .skipped { return earlier }
+    }
+    return nil
+  }
+
+  // MARK: Choosing the target
+
+  private func runRequired() async {
+    state.update { $0.trigger(step.id) }
+    let nodes = await RequiredTarget(of: active(), triggers: injector.triggers).resolve()
+    state.update { $0[step.id]?.resolve(to: nodes) }
+    if nodes.isEmpty, let target = step.fault.target {
+      return fail(on: nodes, because: "the target (\(target.words)) could not be resolved")
+    }
+    if let gone = nodes.first(where: { cluster.lost.contains($0) }) {
+      return fail(on: nodes, because: "an earlier step has killed \(gone) forever")
+    }
+    state.update { $0.begin(step, on: nodes, at: clock.now()) }
+    await inject(active(), on: nodes)
+  }
+
+  private func runOptional() async {
+    var optional = OptionalStep(active(), triggers: injector.triggers)
+    do throws(OptionalStep.Skip) {
+      let choice = try await optional.choose()
+      let isClaimed =
+        !Task.isCancelled
+        && state.update {
+          $0.claim(step, on: choice.targets, inspected: choice.inspected, at: clock.now())
+        }
+      guard isClaimed else { throw OptionalStep.Skip("another step began at the same time") }
+      var claimed = active(isOptionalOrRepair: true)
+      claimed.cluster.queues = choice.queues
+      await inject(claimed, on: choice.targets)
+    } catch {
+      if Task.isCancelled { abandon() } else { skip(because: error.reason) }
+    }
+  }
+
+  private func active(isOptionalOrRepair: Bool = false) -> ActiveStep {
+    ActiveStep(
+      id: step.id, fault: step.fault, cluster: cluster, state: state,
+      isOptionalOrRepair: isOptionalOrRepair)
+  }
+
+  // MARK: Injecting and verifying
+
+  private func inject(_ active: ActiveStep, on nodes: [NodeID], detail: String = "") async {
+    record(.began, on: nodes, detail)
+    do {
+      let verify = try await active.action.inject(on: nodes)
+      state.update { $0[step.id]?.finishInjection() }
+      let result = await verify()
+      conclude(result.isVerified ? .proved : .unproved, on: nodes, result.detail, result.evidence)
+    } catch {
+      conclude(.failed, on: nodes, error.description, isExcusable: error.kind != .rejected)
+      if error.kind == .rejected { injector.onRejection(error) }
+    }
+  }
+
+  /// An optional step that another one got in the way of is superseded.
+  private func conclude(
+    _ stage: FaultStage, on nodes: [NodeID], _ detail: String, _ evidence: FaultEvidence? = nil,
+    isExcusable: Bool = true
+  ) {
+    if stage != .proved, step.isOptional, isExcusable,
+      let other = state.current.step(overlapping: step.id, window: cluster.verificationTimeout)
+    {
+      let reason = "it overlapped with step \(other.id) (\(other.kind.rawValue)): \(detail)"
+      record(.superseded, on: nodes, reason, evidence)
+    } else {
+      record(stage, on: nodes, detail, evidence)
+    }
+    state.update { $0[step.id]?.conclude(isVerified: stage == .proved, at: clock.now()) }
+  }
+
+  // MARK: Steps that do not happen
+
+  private func skip(because reason: String) {
+    record(.skipped, on: [], reason)
+    state.update { $0[step.id]?.skip() }
+  }
+
+  private func fail(on nodes: [NodeID], because reason: String) {
+    record(.failed, on: nodes, reason)
+    abandon()
+  }
+
+  private func abandon() { state.update { $0[step.id]?.abandon() } }
+
+  private func record(
+    _ stage: FaultStage, on nodes: [NodeID], _ detail: String, _ evidence: FaultEvidence? = nil
+  ) {
+    let event = FaultEvent(
+      fault: step.id, name: step.fault.name, stage: stage, nodes: nodes, detail: detail,
+      evidence: evidence)
+    cluster.report(.fault(event))
+  }
+}

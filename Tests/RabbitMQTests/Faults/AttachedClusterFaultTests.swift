@@ -1,0 +1,17 @@
+import Testing
+
+/// `--faults` on a cluster of three nodes that Stoat did not start.
+@Suite struct AttachedClusterFaultTests {
+  @Test func faultsAreInjectedAndUndone() async throws {
+    try await expectProgram(
+      "Tests/Programs/attached_faults.py", ["short"], prints: "ok: heal_partition")
+  }
+}
+
+/// The guards of `--faults`, on one node.
+@Suite struct AttachedGuardTests {
+  @Test func faultsReachOnlyTheConfirmedCluster() async throws {
+    try await expectProgram(
+      "Tests/Programs/attached_guards.py", ["system", "short"], prints: "ok: clean_shutdown")
+  }
+}

@@ -1,0 +1,8 @@
+import Glibc
+
+/// The size of a test that repeats. `make test` runs the short form, and `make soak` the full one.
+package enum Repetitions {
+  package static let areFull = getenv("STOAT_FULL_SIZE") != nil
+
+  package static func choose<Value>(short: Value, full: Value) -> Value { areFull ? full : short }
+}
