@@ -47,7 +47,7 @@ import Testing
     ]
 
   /// Long enough for every window and page to move on.
-  @Test(arguments: 0..<6 as Range<UInt64>) func itAgreesOnLongHistoriesToo(seed: UInt64) {
+  @Test(arguments: Sample.seeds(0..<6)) func itAgreesOnLongHistoriesToo(seed: UInt64) {
     for history in [
       RandomHistory.make(seed: seed, steps: 4000),
       LegalBroker.make(seed: seed, steps: 8000),

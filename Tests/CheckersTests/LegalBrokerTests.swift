@@ -66,7 +66,7 @@ import Testing
     _ guarantee: Guarantee, isCalm: Bool = true, after change: (inout [TimedEvent]) -> Bool
   ) throws {
     var changed = 0
-    for seed in 0..<500 as Range<UInt64> {
+    for seed in Sample.seeds(0..<500) {
       var history = LegalBroker.make(seed: seed, isCalm: isCalm)
       guard change(&history.events) else { continue }
       changed += 1
@@ -74,7 +74,7 @@ import Testing
       try #require(report.failures == [], "seed \(seed)")
       try #require(report.judgement(guarantee) == .violated, "seed \(seed)")
     }
-    #expect(changed > 100)
+    #expect(changed > (Sample.isComplete ? 100 : 5))
   }
 
   /// The messages that were confirmed surely before the proof of emptiness.

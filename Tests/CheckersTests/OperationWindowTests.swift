@@ -25,7 +25,7 @@ import Testing
   /// A dictionary must agree, with gaps of all widths and ends in any order.
   @Test func itDoesWhatADictionaryDoes() throws {
     var draws = SeededGenerator(seed: 0x57A6)
-    for _ in 0..<200 {
+    for _ in Sample.seeds(0..<200) {
       var window = OperationWindow<Int>()
       var open: [UInt32: Int] = [:]
       var next: UInt32 = 0

@@ -14,7 +14,7 @@ import Testing
     "--system simulated", "--attach amqp://127.0.0.1:1",
   ]
   private static let queueTypes = [nil, "classic", "mirrored", "quorum", "stream"]
-  /// `make soak` runs the whole table. Otherwise a system gets every other scenario, with the queue
+  /// `make soak` runs the whole table. Otherwise a system gets every third scenario, with the queue
   /// types in turn.
   private static let isFull = getenv("STOAT_MATRIX") != nil
 
@@ -63,7 +63,7 @@ import Testing
     var outcomes: Set<Outcome> = []
     let offset = try #require(Self.systems.firstIndex(of: system))
     for (index, scenario) in ScenarioLibrary.all.enumerated()
-    where Self.isFull || (index + offset).isMultiple(of: 2) {
+    where Self.isFull || (index + offset).isMultiple(of: 3) {
       let turn = Self.queueTypes[index % Self.queueTypes.count]
       for type in Self.isFull ? Self.queueTypes : [turn] {
         let types = type.map { " --queue-types \($0)" } ?? ""

@@ -45,14 +45,12 @@ import Workloads
     return (corpus, summary.tally.situations)
   }
 
-  /// There are more runs than the search plans ahead.
+  /// At full size, there are more runs than the search plans ahead.
   @Test func theResultDoesNotDependOnTheNumberOfJobs() async throws {
-    var (serial, parallel) = (settings("serial", runs: 70), settings("parallel", runs: 70))
+    let runs = Repetitions.choose(short: 12, full: 80)
+    var parallel = settings("parallel", runs: runs)
     parallel.jobs = 3
-    // Small runs suffice.
-    (serial.target.nodes, serial.target.rate, serial.target.netTick) = (3, 3, .seconds(1))
-    parallel.target = serial.target
-    let first = try await outcome(of: serial)
+    let first = try await outcome(of: settings("serial", runs: runs))
     let second = try await outcome(of: parallel)
     #expect(!first.situations.isEmpty)
     #expect(second.situations == first.situations)
@@ -69,7 +67,6 @@ import Workloads
     #expect(resumed == whole.situations)
   }
 
-  /// The first four have one guarantee each.
   static let storageBugs = [
     ("sync-not-stored", "durable mirror"), ("promotion-duplicates", "inherited messages"),
     ("stale-tail", "recoverable state"), ("letter-forgotten", "dead-letter handover"),
@@ -77,7 +74,7 @@ import Workloads
     ("members-not-stored", "recoverable state"), ("acks-not-stored", "recoverable state"),
   ]
 
-  @Test(arguments: storageBugs.prefix(Repetitions.choose(short: 4, full: .max)))
+  @Test(arguments: storageBugs.prefix(Repetitions.choose(short: 2, full: .max)))
   func aBugInStorageOrSuccessionIsFound(bug: String, guarantee: String) async throws {
     var search = settings("runs", runs: 300, bugs: [bug])
     search.target.kinds = QueueKind.defaults

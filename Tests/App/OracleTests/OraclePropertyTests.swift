@@ -13,7 +13,7 @@ import Workloads
 @Suite struct OraclePropertyTests {
   /// `scripts/soak/oracle` sets these.
   private static let first = setting("STOAT_ORACLE_FIRST") ?? 1
-  private static let count = setting("STOAT_ORACLE_SEEDS") ?? (isFull ? fullCount : 40)
+  private static let count = setting("STOAT_ORACLE_SEEDS") ?? (isFull ? fullCount : 25)
   private static let jobs = setting("STOAT_ORACLE_JOBS") ?? 1
   private static let isFull = setting("STOAT_FULL_SIZE") != nil
   /// This many seeds reach every feature and every kind of loss.

@@ -16,7 +16,7 @@ import Testing
 /// about many runs; over random plans and histories. STOAT_RANDOM_RUNS says how many.
 @Suite struct RouteAgreementTests {
   private static let count =
-    ProcessInfo.processInfo.environment["STOAT_RANDOM_RUNS"].flatMap(UInt64.init) ?? 40
+    ProcessInfo.processInfo.environment["STOAT_RANDOM_RUNS"].flatMap(UInt64.init) ?? 20
 
   private let scratch: ScratchDirectory
 

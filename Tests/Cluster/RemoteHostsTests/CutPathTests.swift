@@ -121,13 +121,14 @@ import Testing
     }
   }
 
-  @Test func atEveryBoundary() async throws {
+  @Test func atBoundaries() async throws {
     _ = try await perform([], in: "host")
     let counts = try await perform([], in: "host").line.counts
     #expect(counts.up.pieces > 10 && counts.down.pieces > 10)
     var cuts: [CutLine.Cut] = []
     for (way, count) in [(CutLine.Cut.Way.up, counts.up), (.down, counts.down)] {
-      cuts += (0..<count.pieces).map { CutLine.Cut(way: way, place: .pieces($0)) }
+      let boundaries = stride(from: 0, to: count.pieces, by: Repetitions.choose(short: 3, full: 1))
+      cuts += boundaries.map { CutLine.Cut(way: way, place: .pieces($0)) }
     }
     _ = try await perform(each: cuts)
     #expect(await eventually { server.connections().isEmpty })

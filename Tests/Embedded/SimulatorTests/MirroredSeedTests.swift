@@ -6,6 +6,7 @@ import Judging
 import Operations
 import Scenarios
 import Simulator
+import TestSupport
 import Testing
 
 /// Whole simulated runs with mirrored queues.
@@ -28,7 +29,7 @@ import Testing
   }
 
   @Test(arguments: 0..<3 as Range<UInt64>) func honestSeedsPass(part: UInt64) throws {
-    for seed in (part * 12 + 1)...(part * 12 + 12) {
+    for seed in (part * 12 + 1)...(part * 12 + Repetitions.choose(short: 4, full: 12)) {
       let result = try trial(drawnPlan(seed, kinds: [.mirrored, .quorum]))
       #expect(result.complaints == [], "seed \(seed)")
       #expect(result.confirmed > 0, "seed \(seed)")

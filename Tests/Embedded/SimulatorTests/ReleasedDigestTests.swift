@@ -8,7 +8,7 @@ import Testing
 
 /// The simulator takes the same steps as a release did: `stoat simulate --seeds 40 --digest`.
 @Suite struct ReleasedDigestTests {
-  @Test(arguments: 1...40 as ClosedRange<UInt64>)
+  @Test(arguments: 1...Repetitions.choose(short: 12, full: 40) as ClosedRange<UInt64>)
   func theDigestIsThatOf4bac84a(seed: UInt64) async throws {
     let released = try ProjectFiles.text("Tests/Fixtures/4bac84a/simulator-digests.txt")
       .split(separator: "\n")

@@ -101,7 +101,7 @@ import Workloads
 
   /// `STOAT_SIMULATED_SEEDS` sets it.
   private static let seedsPerPart =
-    getenv("STOAT_SIMULATED_SEEDS").flatMap { UInt64(String(cString: $0)) } ?? 8
+    getenv("STOAT_SIMULATED_SEEDS").flatMap { UInt64(String(cString: $0)) } ?? 3
 
   /// In parts, so that all cores have something to do; more seeds are for `stoat simulate`.
   @Test(arguments: 0..<4 as Range<UInt64>)

@@ -4,6 +4,7 @@ import Planning
 import Harness
 import Operations
 import Simulator
+import TestSupport
 import Testing
 
 /// The step checks in whole runs with random faults.
@@ -20,7 +21,7 @@ import Testing
     return try SimulatedRun(plan, settings: settings).run()
   }
 
-  @Test(arguments: 1...6 as ClosedRange<UInt64>)
+  @Test(arguments: 1...Repetitions.choose(short: 2, full: 6) as ClosedRange<UInt64>)
   func theCorrectBrokerViolatesNothing(seed: UInt64) throws {
     #expect(try run(seed).violations == [])
   }

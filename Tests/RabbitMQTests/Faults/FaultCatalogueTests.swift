@@ -63,6 +63,9 @@ import Workloads
     // Only the faults are checked, so the backlog may stay in the queues.
     var deadlines = PlanOptions().deadlines
     deadlines.drain = .seconds(1)
+    // Verifications need some traffic, and more would only cost CPU time.
+    var settings = WorkloadSettings(defaultsOf: QueueWorkload.parameters)
+    settings["publish-interval-ns"] = 100_000_000
     return TestPlan(
       name: name, seed: 5, cluster: cluster, leader: NodeID(1),
       queues: QueueKind.defaults.enumerated().map { index, kind in
@@ -70,8 +73,7 @@ import Workloads
           id: QueueID(UInt32(index)), name: "\(name).\(kind.rawValue)", kind: kind,
           mirroring: mirroring, groupSize: 0, required: [])
       },
-      workload: WorkloadPlan(
-        name: "queue", settings: WorkloadSettings(defaultsOf: QueueWorkload.parameters)),
+      workload: WorkloadPlan(name: "queue", settings: settings),
       schedule: FaultSchedule(name: name, steps: steps), load: load,
       deadlines: deadlines, criteria: PlanOptions().criteria)
   }

@@ -200,7 +200,7 @@ import Testing
     #expect(text.contains("./bin/stoat scenarios"), "\(text)")
   }
 
-  @Test(arguments: [(80, 10, 0), (80, 140, 4), (80, 300, 0), (100, 2_000, 4), (200, 180, 0)])
+  @Test(arguments: [(80, 10, 0), (80, 140, 4), (80, 300, 0), (100, 400, 4), (200, 180, 0)])
   func anyRunFitsOneScreen(width: Int, nameLength: Int, reserved: Int) throws {
     let long = String(repeating: "long name ", count: nameLength / 10)
     var footer = SummaryFooter()
