@@ -63,9 +63,11 @@ import Workloads
     // Only the faults are checked, so the backlog may stay in the queues.
     var deadlines = PlanOptions().deadlines
     deadlines.drain = .seconds(1)
-    // Verifications need some traffic, and more would only cost CPU time.
+    // Light traffic saves CPU time, but a new mirror is unsynchronised only behind a backlog.
     var settings = WorkloadSettings(defaultsOf: QueueWorkload.parameters)
-    settings["publish-interval-ns"] = 100_000_000
+    if !steps.contains(where: { $0.fault.kind == .synchronise }) {
+      settings["publish-interval-ns"] = 100_000_000
+    }
     return TestPlan(
       name: name, seed: 5, cluster: cluster, leader: NodeID(1),
       queues: QueueKind.defaults.enumerated().map { index, kind in
