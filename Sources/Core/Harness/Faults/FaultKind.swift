@@ -5,7 +5,7 @@ import Operations
 /// A new kind needs a row here, a case in `Fault` and a `FaultAction`. The row drives the plan
 /// codec, the scenario reader, the schema, the generator and the checkers. It may also need:
 ///
-/// - for a new capability, a protocol in `Harness/Systems`, and each system or `Systems/Nodes`;
+/// - for a new capability, a protocol in `SystemControl`, and each system or `Systems/Nodes`;
 /// - for an option type, `FaultOptions`, the coding of `FaultSchedule`, and
 ///   FaultOption+Scenario.swift;
 /// - for a trigger, `Milestone`, `StepPhrase`, `BrokerEventKind`, `MilestoneQuery` and
