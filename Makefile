@@ -110,6 +110,7 @@ bench: test-build
 	scripts/bench/extension
 	scripts/bench/assess
 	scripts/bench/proxy
+	scripts/bench/application
 	$(STOAT) bench client
 	$(STOAT) bench nightly
 	scripts/bench/ssh

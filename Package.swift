@@ -240,8 +240,8 @@ let targets: [Target] = [
   module(
     .shell, "Sources/Cluster/RecordingProxy",
     [
-      "Environment", "Locks", "Operations", "Harness", "ClientLogic", "SystemControl",
-      "Applications", "AMQP", "Hosts", deque, nioCore, nioPosix,
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "Harness", "ClientLogic",
+      "SystemControl", "Configurations", "Applications", "AMQP", "Hosts", deque, nioCore, nioPosix,
     ]),
   module(
     .shell, "Sources/Cluster/Clients",
@@ -271,8 +271,9 @@ let targets: [Target] = [
   module(
     .shell, "Sources/Embedded/EmbeddedCluster",
     [
-      "Environment", "CanonicalJSON", "Operations", "Harness", "SystemControl", "Hosts", "Sockets",
-      "LogScans", "Systems", "Broker", "BrokerAdapter", "BrokerControl", "BrokerServer",
+      "Environment", "CanonicalJSON", "Operations", "Harness", "SystemControl", "Configurations",
+      "Hosts", "Sockets", "LogScans", "Systems", "Broker", "BrokerAdapter", "BrokerControl",
+      "BrokerServer",
     ], optimized: false),
   module(
     .procedure, "Sources/Embedded/Simulator",

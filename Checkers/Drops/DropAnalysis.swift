@@ -213,7 +213,8 @@ extension Exemption {
   /// The outcome of a missing message that it explains.
   package var fate: Fate {
     switch self {
-    case .automaticAcks, .transientMessages, .deletedQueue, .transientQueue: .lostByClientChoice
+    case .automaticAcks, .transientMessages, .deletedQueue, .transientQueue, .discarded:
+      .lostByClientChoice
     case .destroyedReplicas, .undoneDeclare: .undrained
     default: .droppedByPolicy
     }

@@ -1,10 +1,13 @@
 #!/usr/bin/python3
 """Runs real clients under faults, and compares Stoat's findings with the clients' own logs.
 
-    Tests/Programs/compare_logs.py STOAT pika|celery|java [OPTION OF STOAT COMPARE...]
+    Tests/Programs/compare_logs.py STOAT pika|celery|dramatiq|java [OPTION OF STOAT COMPARE...]
+
+Celery and Dramatiq run in the Python of $CLIENTS_PYTHON.
 """
 
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -16,8 +19,10 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 PUBLISH, CONSUME = "Examples/Orders/publish.py", "Examples/Orders/consume.py"
 LAST_NODE = "AMQP_URL=${AMQP_URLS##*,} "
-PYTHON = "PYTHONPATH=Tests/Programs /usr/bin/python3 -B -m "
-CELERY = [PYTHON + "tasks", PYTHON + "celery -A tasks worker --concurrency 1"]
+PYTHON = f"PYTHONPATH=Tests/Programs {os.environ.get('CLIENTS_PYTHON')} -B -m "
+WORKER = "celery -A tasks worker --pool solo --without-mingle --without-gossip"
+CELERY = [PYTHON + WORKER, PYTHON + "tasks"]
+DRAMATIQ = [PYTHON + "dramatiq actors --processes 1 --threads 2", PYTHON + "actors"]
 JARS = ":".join(f"/usr/share/java/{name}.jar" for name in ("amqp-client", "slf4j-api"))
 JAVA = f"java -XX:TieredStopAtLevel=1 -cp {JARS} Tests/Programs/Orders.java "
 LOSSES = ("lost-without-confirms", "never-resent", "lost-in-flight")
@@ -33,9 +38,12 @@ CASES = {
         ("quorum", [PUBLISH + " --confirm", CONSUME + " --ack"], set()),
     ],
     "celery": [
-        ("mirrored", CELERY, {(0, "lost-without-confirms")}),
-        ("quorum", ["CAREFUL=1 " + CELERY[0], CELERY[1]], {(1, "refused")}),
-        ("quorum", ["CAREFUL=1 " + command for command in CELERY], set()),
+        ("quorum", ["QUORUM=1 " + each for each in CELERY], {(1, "lost-without-confirms")}),
+        ("quorum", ["CAREFUL=1 QUORUM=1 " + each for each in CELERY], set()),
+    ],
+    "dramatiq": [
+        ("quorum", DRAMATIQ, {(1, "lost-without-confirms")}),
+        ("quorum", ["CAREFUL=1 " + each for each in DRAMATIQ], set()),
     ],
     "java": [
         (
@@ -64,7 +72,9 @@ def check(run, expected):
     twice = sum(count for (_, kind), count in found.items() if kind == "delivered-twice")
     print(f"logs: {len(sent)} sent, {missing} missing, {repeated} handled twice")
     print(f"Stoat: {lost} lost, {twice} delivered twice; {found}", flush=True)
-    assert {key for key in found if key[1] not in HARMLESS} == expected
+    serious = {key for key in found if key[1] not in HARMLESS}
+    # A careless worker may also lose a retry that it publishes.
+    assert serious == expected or (expected and serious == expected | {(0, LOSSES[0])})
     assert len(sent) > 50
     # A careless program can write to a closed socket, or discard what it has read, at a failure.
     unseen = 2 * sum(each["recoveries"] for each in application["programs"]) if expected else 0
@@ -77,6 +87,9 @@ def main(stoat, client, *options):
         runs = Path(tempfile.mkdtemp(prefix="stoat-apps-"))
         command = [Path(stoat).resolve(), "compare", "--scenario", "Examples/Orders/crash.yaml"]
         command += ["--quiet", "--queue-types", kind, "--runs-directory", runs, *options]
+        if client in ("celery", "dramatiq"):
+            # With a check, the worker finishes its delayed tasks.
+            command += ["--start-in-order", "--check", "true"]
         command += [word for each in commands for word in ("--app", each)]
         status = subprocess.run(command, cwd=ROOT, check=False).returncode
         check(next(runs.glob("*-crash-*")), expected)

@@ -15,7 +15,11 @@ struct PlainSummary {
 
   /// The sentences in order.
   var sentences: [String] {
-    [losses, duplicates, unavailability, faults, control, unasked, verdict].filter { !$0.isEmpty }
+    let figures =
+      ApplicationAnswer.all(in: [run]).first.map { [$0.text] } ?? [
+        losses, duplicates, unavailability,
+      ]
+    return (figures + [faults, control, unasked, verdict]).filter { !$0.isEmpty }
   }
 
   /// The paragraph.

@@ -42,9 +42,16 @@ extension SystemCapabilities {
 
   /// A system without `policies` may still implement some keys.
   private func refusal(ofPoliciesIn plan: TestPlan) -> PlanRefusal? {
-    let entries = plan.queues.flatMap(\.policy.entries)
+    let imported = plan.application?.definitions.virtualHosts[0].policies ?? []
+    let entries =
+      plan.queues.flatMap(\.policy.entries)
+      + imported.flatMap(\.definition.entries).filter {
+        !PlannedPolicy.mirroringKeys.contains($0.key)
+      }
     let unlisted = entries.first { policyKeys?.contains($0.key) != true }
-    let hasOperatorPolicy = plan.queues.contains { !$0.operatorPolicy.isEmpty }
+    let hasOperatorPolicy =
+      plan.queues.contains { !$0.operatorPolicy.isEmpty }
+      || imported.contains(where: \.isOperatorPolicy)
     if unlisted != nil || hasOperatorPolicy, let lack = refusal(of: .policies) { return lack }
     if hasOperatorPolicy, let lack = refusal(of: .operatorPolicies) { return lack }
     guard policyKeys != nil, let unlisted else { return nil }

@@ -49,6 +49,12 @@ extension SystemCapabilities {
         "step \(step.id) is enable-feature-flags, but a new cluster has all stable flags enabled"
       found.append(PlanRefusal(reason, remedy: "add an upgrade step before it"))
     }
+    let programs = plan.application?.commands.count ?? 0
+    for step in schedule.steps {
+      guard case .program(let number)? = step.fault.parameter, number > programs else { continue }
+      let reason = "step \(step.id) is \(step.fault.name), but there is no program \(number)"
+      found.append(PlanRefusal(reason, remedy: "programs are the --app commands, counted from 1"))
+    }
     if schedule.disordersPackets,
       let lack = refusal(of: schedule.onlyLosesPackets ? .packetLoss : .packetDisorder)
     {

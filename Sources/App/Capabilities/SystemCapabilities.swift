@@ -42,7 +42,9 @@ package struct SystemCapabilities: Hashable, Sendable {
   package var queueTypes: [QueueKind] { QueueKind.allCases.filter { supports(.queueType($0)) } }
 
   /// The faults that can be injected into every node.
-  package var faults: [FaultKind] { FaultKind.allCases.filter { supports(.fault($0)) } }
+  package var faults: [FaultKind] {
+    FaultKind.allCases.filter { supports(.fault($0)) && !$0.has(.interruptsProgram) }
+  }
 
   /// Why a plan cannot have the capability on these nodes, or on all; nil if it can.
   func limitation(of capability: Capability, on nodes: [NodeID]? = nil) -> Limitation? {

@@ -32,24 +32,25 @@ struct ApplicationRun: Sendable {
     on system: any SystemControl.System, loop: any EventLoop, clock: MonotonicClock,
     machine: @escaping RunExecutor.MachineWatch, watch: @escaping @Sendable (RunSignal) -> Void
   ) async throws -> (plan: TestPlan, outcome: RunOutcome, ending: RunRecorder.Ending) {
-    guard let token = (system as? any SupervisedSystem)?.processes.token else {
+    guard let token = (system as? any SupervisedSystem)?.processes.token,
+      let application = plan.application, let importing = system as? any DefinitionsImport
+    else {
       throw SystemFailure(.unavailable, "an application needs nodes that Stoat starts")
     }
     try Paths.makeDirectory(directory.path + "/apps")
     try await system.prepare(plan.queues)
     let publishes = try OpenFile.creating("\(directory.path)/\(PublishFacts.path)")
-    let deliveryLimit = BrokerRelease(ofSystem: header.system)?.defaultDeliveryLimit
     // A message whose entry is missing has an unknown outcome.
     let host = ApplicationHost(
-      plan, on: system, token: token, defaultDeliveryLimit: deliveryLimit ?? 0, loop: loop,
-      clock: clock
+      application, of: plan, on: importing, release: BrokerRelease(ofSystem: header.system),
+      token: token, directory: directory.path + "/apps", loop: loop, clock: clock
     ) { try? publishes.write($0) }
     let recorder = RunRecorder(try HistorySink(path: partialHistory, header: placeholders))
     host.sendEvents(to: recorder.record)
     let outcome: RunOutcome
     do {
       var live = plan
-      if try await host.launch(outputIn: directory.path + "/apps") {
+      if try await host.launch() {
         live.queues = host.faultTargets
       } else {
         (live.schedule.steps, live.load, live.loadExtension, live.tail) = ([], .zero, .zero, nil)

@@ -1,3 +1,4 @@
+import Configurations
 import Environment
 import Harness
 import Operations
@@ -13,6 +14,13 @@ extension PlanOptions {
     template.id = QueueID(0)
     (plan.queues, plan.groups, plan.traffic) = ([template], [], Traffic())
     plan.application = ApplicationPlan(commands: applications, kind: kind)
+    plan.application?.options = applicationOptions
+    if let imported = applicationImport?.adapted(
+      to: kind, keepsMirroring: explicitReplication == ReplicationChoice())
+    {
+      plan.application?.definitions = imported.definitions
+      plan.cluster.configuration.omitted += imported.omitted
+    }
     plan.criteria.minimumConfirmed = ApplicationPlan.fewestMessages
     // A program may never have many publishes unconfirmed, so such a step runs at its bound.
     for (index, step) in plan.schedule.steps.enumerated() {
@@ -28,7 +36,14 @@ extension PlanOptions {
   }
 
   func checkApplications() throws {
-    if applications.isEmpty { return }
+    if applications.isEmpty {
+      if applicationOptions == ApplicationOptions() { return }
+      throw CommandFailure.usage(
+        "setup, helper, check, start-in-order and accept are about programs: add --app")
+    }
+    if applicationOptions.commands.contains(where: \.trimmingSpace.isEmpty) {
+      throw CommandFailure.usage("--setup, --helper and --check take no empty command")
+    }
     guard applications.count <= ApplicationPlan.mostPrograms,
       !applications.contains(where: \.trimmingSpace.isEmpty)
     else {

@@ -1,3 +1,4 @@
+import Configurations
 import Program
 import Environment
 package import Harness
@@ -36,6 +37,9 @@ package struct PlanOptions: Sendable {
   package private(set) var parameters: [WorkloadSettings.Entry] = []
   /// Shell commands that run in place of the workload, on the last of `kinds`.
   package var applications: [String] = []
+  package var applicationOptions = ApplicationOptions()
+  /// What `--definitions` creates for the programs.
+  var applicationImport: ApplicationImport?
   /// How the clients differ from the workload's own.
   package var traffic = Traffic()
   /// The rate, size and prefetch that were chosen; they override `parameters`.
@@ -119,6 +123,7 @@ package struct PlanOptions: Sendable {
     if let bound = scenario.unavailabilityBound { unavailabilityBound = bound }
     claimsLiveness = scenario.claimsLiveness
     applications = scenario.applications
+    applicationOptions = scenario.applicationOptions
     kinds = scenario.groupKinds(among: scenario.namesStreams ? QueueKind.allCases : kinds)
     groups = try GroupOptions.all(of: scenario)
     if let found = try scenario.workload(among: WorkloadCatalogue.all) {

@@ -94,7 +94,7 @@ package struct HistoryCheck {
     if self.plan != nil, let spec = try? RunSpec(in: directory), spec.plan.seed == plan.seed {
       plan.criteria.enablesKhepri = spec.system.usesKhepri
     }
-    let attribution = plan.application == nil ? nil : try attributeLosses(under: plan)
+    let attribution = plan.application == nil ? nil : try attributeLosses(under: plan).losses
     var judge = try HistoryJudge(
       plan: plan, isPlanKnown: self.plan != nil, requirementsIfCalm: requirementsIfCalm,
       header: reader.header, imported: reader.imported, checkers: checkers, attribution: attribution
@@ -112,31 +112,5 @@ package struct HistoryCheck {
       { events in judge.observe(events) })
     judge.join(second)
     return ending
-  }
-}
-
-extension HistoryCheck {
-  /// A first pass over the history of an application, with the files that the proxy wrote beside
-  /// it.
-  fileprivate func attributeLosses(under plan: TestPlan) throws -> ApplicationLosses {
-    let directory = reader.path.cut(atLast: "/")?.before ?? "."
-    let text = try Paths.text(of: "\(directory)/\(ApplicationRecord.path)")
-    var trails: MessageTrails
-    do throws(JSONError) {
-      trails = try MessageTrails(
-        header: reader.header,
-        record: ApplicationRecord(JSONReader(JSONValue(parsing: text), path: "record")))
-    } catch {
-      throw PlanError(description: "\(directory)/\(ApplicationRecord.path): \(error.description)")
-    }
-    _ = try reader.forEach { trails.observe($0) }
-    let file = try OpenFile.reading("\(directory)/\(PublishFacts.path)")
-    let piece = PublishFacts.size << 16
-    for offset in stride(from: 0, to: try file.length, by: piece) {
-      var bytes: [UInt8] = []
-      try file.read(at: offset, count: piece, into: &bytes)
-      trails.add(publishes: bytes)
-    }
-    return ApplicationLosses(trails, plan: plan)
   }
 }

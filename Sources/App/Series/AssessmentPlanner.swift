@@ -74,9 +74,7 @@ package struct AssessmentPlanner {
     let inventory = try inventory(in: files, named: download?.name, warnings: &warnings)
     var (survey, groups) = (inventory?.survey, [ModelledGroup]())
     var kinds = try arguments.chosenKinds ?? defaultKinds(for: files, warnings: &warnings)
-    if try arguments.hasApplications, arguments.brokerConfiguration.like == nil {
-      arguments.brokerConfiguration.definitions = nil
-    } else if let inventory, arguments.brokerConfiguration.like == nil {
+    if let inventory, !(try arguments.hasApplications), arguments.brokerConfiguration.like == nil {
       let selection = GroupSelection(
         of: inventory, limit: input.groups,
         kinds: try arguments.chosenKinds

@@ -12,9 +12,33 @@ struct ApplicationArguments: ParsableArguments {
       """, valueName: "command"))
   var app: [String] = []
 
+  @Option(
+    help: ArgumentHelp(
+      "A shell command that runs to its end before the programs; may be repeated. (default: none)",
+      valueName: "command"))
+  var setup: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      A shell command that runs beside the programs and is not judged, such as a database; may be \
+      repeated. (default: none)
+      """, valueName: "command"))
+  var helper: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      A shell command that runs once the programs have finished their backlog. The run fails \
+      unless it exits with 0; may be repeated. (default: none)
+      """, valueName: "command"))
+  var check: [String] = []
+
   @Flag(help: "Allow the commands in a scenario file, plan or bundle to run.")
   var allowApps = false
 
   /// Only for options that come from the command line itself.
-  func consent(isDryRun: Bool = false) { ApplicationConsent.grant(app, all: allowApps || isDryRun) }
+  func consent(isDryRun: Bool = false) {
+    ApplicationConsent.grant(app + setup + helper + check, all: allowApps || isDryRun)
+  }
 }

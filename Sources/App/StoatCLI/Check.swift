@@ -112,7 +112,7 @@ struct Check: AsyncParsableCommand {
     help: """
       Show a minimal counterexample for the first violation. Diagrams (SVG) and history excerpts \
       that can be checked on their own are written to PATH/explained for a run, PATH.explained for \
-      a file or bundle, or stdin.explained.
+      a file or bundle, or stdin.explained. For an application, list its lost messages instead.
       """)
   var explain = false
 

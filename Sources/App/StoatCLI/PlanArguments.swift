@@ -135,6 +135,18 @@ struct PlanArguments: ParsableArguments {
   @OptionGroup(title: "Traffic") var traffic: TrafficArguments
   @OptionGroup(title: "Application") var applications: ApplicationArguments
 
+  @Flag(help: "Start each --app once the previous one uses a queue.")
+  var startInOrder = false
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      Findings about --app that are intended, comma-separated: \
+      \(ApplicationOptions.acceptableFindings.joined(separator: ", ")). (default: none)
+      """, valueName: "findings"),
+    completion: .list(ApplicationOptions.acceptableFindings))
+  var accept: [String] = []
+
   private static let workloads = WorkloadCatalogue.all.map { $0.name }
 
   var input: PlanInput {
@@ -160,6 +172,11 @@ struct PlanArguments: ParsableArguments {
     input.brokerConfiguration = brokerConfiguration.input
     input.traffic = traffic.input
     input.applications = applications.app
+    input.applicationOptions.setup = applications.setup
+    input.applicationOptions.helpers = applications.helper
+    input.applicationOptions.checks = applications.check
+    input.applicationOptions.startsInOrder = startInOrder
+    input.applicationOptions.accepted = accept
     return input
   }
 }

@@ -156,13 +156,14 @@ public enum Fault: Hashable, Sendable {
     case .clockJump(let target, _), .clockStrobe(let target, _):
       self = .slowLinks(target.released, LinkConditions())
     case .corruptFile(let target, _): self = .wipe(target.released)
+    case .program: self = .resetClients(.all)
     }
   }
 }
 
 extension FaultStep {
-  /// What it does. `corrupt-file` appears as `wipe`, and a clock fault as `slowLinks` without
-  /// conditions; `faultName` tells them apart.
+  /// What it does. `corrupt-file` appears as `wipe`, a clock fault as `slowLinks` without
+  /// conditions, and a program's fault as `resetClients`; `faultName` tells them apart.
   public var fault: Fault {
     get { Fault(plannedFault) }
     set { plannedFault = newValue.planned }

@@ -1,4 +1,6 @@
 package import CanonicalJSON
+package import Environment
+import Harness
 package import Operations
 
 /// What the recording proxy saw of the programs besides history events: apps/record.json.
@@ -16,74 +18,114 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
 
     package static let codec = JSONCodec<Self>.object { field in
       var program = try Self(field("command", \.command, .string))
-      program.published = try field("published", \.published, .count)
-      program.received = try field("received", \.received, .count)
+      program.published = try field("published", \.published, ApplicationRecord.count)
+      program.received = try field("received", \.received, ApplicationRecord.count)
       program.recoveries = try field("recoveries", \.recoveries, .count)
       program.longestRecovery = try field("longest_recovery_ns", \.longestRecovery, .duration)
       return program
     }
   }
 
+  /// Where the dead letters of one queue go.
+  package struct Hop: Hashable, Sendable, JSONRecord {
+    package let queue: QueueID
+    package var targets: [QueueID]
+    /// Whether the queue keeps a dead letter until its targets have confirmed it.
+    package let isAtLeastOnce: Bool
+    /// Why it may have other targets.
+    package var doubt: String?
+
+    package init(queue: QueueID, targets: [QueueID], isAtLeastOnce: Bool, doubt: String?) {
+      self.queue = queue
+      self.targets = targets
+      self.isAtLeastOnce = isAtLeastOnce
+      self.doubt = doubt
+    }
+
+    private static let id = JSONCodec<QueueID>(
+      write: { .integer(Int64($0.rawValue)) }, read: { QueueID(try $0.integer(in: 0...UInt32.max)) }
+    )
+
+    package static let codec = JSONCodec<Self>.object { field in
+      try Self(
+        queue: field("queue", \.queue, id), targets: field("targets", \.targets, .list(id)),
+        isAtLeastOnce: field("at_least_once", \.isAtLeastOnce, .bool),
+        doubt: field("doubt", \.doubt, .optional(.string), omitting: nil))
+    }
+  }
+
+  /// When a step killed or stopped a program.
+  package struct Termination: Hashable, Sendable, JSONRecord {
+    package let program: Int
+    package let at: Instant
+
+    package init(of program: Int, at: Instant) {
+      self.program = program
+      self.at = at
+    }
+
+    package static let codec = JSONCodec<Self>.object { field in
+      try Self(of: field("program", \.program, .count), at: field("at_ns", \.at, instant))
+    }
+  }
+
   package static let path = "apps/record.json"
 
+  /// Version 1 knows nothing of dead letters, and has shorter entries in apps/publishes.bin.
+  package private(set) var version: Int64 = 2
   package var programs: [Program] = []
-  /// For each client of the history, its program; Stoat's drain comes after the last.
+  /// For each client of the history, its program, `drain` or `helper`.
   package var owners: [Int] = []
   /// The clients that consume with automatic acks.
   package var automaticClients: [UInt32] = []
   /// Those that need no look at the whole history.
   package var findings: [ApplicationFinding] = []
+  /// By `PublishFacts.route`: a hop for each queue on the way that has a dead-letter exchange.
+  package var routes: [[Hop]] = []
+  /// By queue: when it was declared, and when it got its last binding.
+  package var declaredAt: [Instant] = []
+  package var boundAt: [Instant] = []
+  package var terminations: [Termination] = []
 
   package init() {}
 
-  package static let codec = JSONCodec<Self>.object(StoredFormat("stoat-application")) { field in
-    var record = Self()
-    record.programs = try field("programs", \.programs, .list(.record))
-    record.owners = try field(
-      "client_programs", \.owners, .list(.integer(in: 0...record.programs.count)))
-    record.automaticClients = try field("auto_ack_clients", \.automaticClients, .list(.count))
-    record.findings = try field("findings", \.findings, .list(.record))
-    return record
-  }
-}
+  /// The owner of Stoat's own clients.
+  package var drain: Int { programs.count }
+  /// The owner of the clients of all setup, helper and check commands.
+  package var helper: Int { programs.count + 1 }
 
-/// How one message was published: an entry of apps/publishes.bin, whose version is the record's.
-package struct PublishFacts: Hashable, Sendable {
-  package static let path = "apps/publishes.bin"
-  /// Three little-endian words: the ID, the digest, and the TTL above eight bits of flags.
-  package static let size = 24
-
-  package var message = MessageID.foreign
-  /// Of the body, with a key that is not stored, so that no body can be guessed from it.
-  package var digest: UInt64 = 0
-  /// Whether the channel used confirms or transactions.
-  package var awaitsConfirm = false
-  /// Whether the message or its queue does not survive a restart.
-  package var isTransient = false
-  package var passedTransientExchange = false
-  /// The message's own TTL in milliseconds.
-  package var expiration = UInt32.max
-
-  package init() {}
-
-  package init(_ bytes: ArraySlice<UInt8>) {
-    func word(_ index: Int) -> UInt64 {
-      bytes.dropFirst(8 * index).prefix(8).reversed().reduce(0) { $0 << 8 | UInt64($1) }
-    }
-    let flags = word(2)
-    (message, digest, expiration) = (
-      MessageID(rawValue: word(0)), word(1), UInt32(clamping: flags >> 8)
-    )
-    (awaitsConfirm, isTransient, passedTransientExchange) = (
-      flags & 1 != 0, flags & 2 != 0, flags & 4 != 0
-    )
+  package static let codec: JSONCodec<Self> = JSONCodec { record in
+    (record.version == 1 ? first : second).write(record)
+  } read: { reader in
+    try (reader.value["version"] == 1 ? first : second).read(reader)
   }
 
-  package func append(to bytes: inout [UInt8]) {
-    let flags: UInt64 =
-      (awaitsConfirm ? 1 : 0) | (isTransient ? 2 : 0) | (passedTransientExchange ? 4 : 0)
-    for word in [message.rawValue, digest, UInt64(expiration) << 8 | flags] {
-      withUnsafeBytes(of: word.littleEndian) { bytes.append(contentsOf: $0) }
+  /// Small enough to be added up.
+  static let count = JSONCodec<Int>.integer(in: 0...1 << 40)
+
+  private static let instant = JSONCodec<Instant>(
+    write: { .integer($0.nanoseconds) },
+    read: { Instant(nanoseconds: try $0.integer(in: 0...Int64.max)) })
+
+  private static let (first, second) = (format(version: 1), format(version: 2))
+
+  private static func format(version: Int64) -> JSONCodec<Self> {
+    .object(StoredFormat("stoat-application", version: version)) { field in
+      let programs = JSONCodec<[Program]>.list(.record).requiring("1 to 16 programs") {
+        (1...ApplicationPlan.mostPrograms).contains($0.count)
+      }
+      var record = Self()
+      record.version = version
+      record.programs = try field("programs", \.programs, programs)
+      record.owners = try field("client_programs", \.owners, .list(.integer(in: 0...record.helper)))
+      record.automaticClients = try field("auto_ack_clients", \.automaticClients, .list(.count))
+      record.findings = try field("findings", \.findings, .list(.record))
+      if version == 1 { return record }
+      record.routes = try field("dead_letter_routes", \.routes, .list(.list(.record)))
+      record.declaredAt = try field("queues_declared_ns", \.declaredAt, .list(instant))
+      record.boundAt = try field("queues_bound_ns", \.boundAt, .list(instant))
+      record.terminations = try field("terminations", \.terminations, .list(.record))
+      return record
     }
   }
 }

@@ -4,28 +4,6 @@ package import Operations
 
 /// Follows each message of an application through a history.
 package struct MessageTrails: Sendable {
-  /// One copy of a publish, in one queue.
-  struct Trail {
-    let id: MessageID
-    let queue: QueueID
-    let publishedAt: Instant
-    /// Nil if its body never reached the proxy completely.
-    var facts: PublishFacts?
-    var outcome = Outcome.info(.runEnded)
-    var completedAt = Instant(nanoseconds: .max)
-    var deliveries = 0
-    /// The program that last received it and did not give it back.
-    var receiver: Int?
-    /// A program that received it while it had a `receiver`.
-    var secondReceiver: Int?
-    var isSettled = false
-    var isRequeued = false
-    var isDeadLettered = false
-    var isReturned = false
-    /// False after a rollback, or if its body was cut off.
-    var wasSent: Bool { outcome != .fail(.notWritten) }
-  }
-
   /// The publish times of the messages that may have been in flight under automatic acks.
   struct Exposure {
     let queue: QueueID
@@ -37,15 +15,46 @@ package struct MessageTrails: Sendable {
     var isDisconnect = true
   }
 
-  private struct Tag: Hashable {
-    let session: SessionID
-    let number: UInt64
+  /// A delivery that a program had to handle again, and the time for which it held the first one.
+  struct Redelivery {
+    let program: Int
+    let held: ClosedRange<Instant>
+  }
+
+  /// What the commands did with one queue.
+  struct QueueUse {
+    /// The programs that asked for its messages, the latest last.
+    var consumers: [Int] = []
+    var lastAck: Instant?
+    var lastDiscard = Instant.zero
+    var wasSubscribedAtStop = false
+    /// The proxy judges a consumer that holds messages.
+    var wasHeldAtStop = false
+  }
+
+  private struct Held {
+    let position: Int
+    let queue: QueueID
+    let receipt: UInt32
+  }
+
+  private struct Session {
+    let owner: Int
+    var queue: QueueID?
+    var held = 0
+    var lostAt: Instant?
   }
 
   let header: HistoryHeader
   let record: ApplicationRecord
-  private(set) var trails: [Trail] = []
+  private(set) var trails: [MessageTrail] = []
+  /// The publishes that reached no queue.
+  private(set) var unrouted: [(facts: PublishFacts, at: Instant)] = []
   private(set) var exposures: [Exposure] = []
+  private(set) var redeliveries: [Redelivery] = []
+  private(set) var uses: [QueueID: QueueUse] = [:]
+  /// When the first fault began, and when a fault or a node last changed.
+  private(set) var faultPeriod: ClosedRange<Instant>?
   /// The events of faults that stop or separate nodes, and of nodes that were seen down.
   private(set) var nodeFailures: [(at: Instant, nodes: [NodeID])] = []
   private(set) var drainedAt: [QueueID: Instant] = [:]
@@ -55,8 +64,13 @@ package struct MessageTrails: Sendable {
   private(set) var stoppedAt = Instant(nanoseconds: .max)
   private var positions: [MessageID: Int] = [:]
   private var open: [OperationID: Invocation] = [:]
-  private var held: [Tag: Int] = [:]
-  private var clients: [SessionID: ClientID] = [:]
+  private var held: [DeliveryTag: Held] = [:]
+  private var sessions: [SessionID: Session] = [:]
+  /// By owner: how many deliveries it holds.
+  private var holdings: [Int]
+  /// By owner: the positions of what it has published while holding, since its last ack.
+  private var awaitingAck: [[Int]]
+  private var receipts: UInt32 = 0
   /// The sessions that subscribe with automatic acks.
   private var automatic:
     [(session: SessionID, client: ClientID, queue: QueueID, horizon: Instant)] = []
@@ -66,17 +80,25 @@ package struct MessageTrails: Sendable {
   package init(header: HistoryHeader, record: ApplicationRecord) {
     self.header = header
     self.record = record
+    holdings = Array(repeating: 0, count: record.helper + 1)
+    awaitingAck = holdings.map { _ in [] }
   }
 
   func program(of client: ClientID) -> Int {
     record.owners.dropFirst(Int(client.rawValue)).first ?? 0
   }
 
-  /// Takes entries of apps/publishes.bin, after all events.
-  package mutating func add(publishes bytes: [UInt8]) {
-    for end in stride(from: PublishFacts.size, through: bytes.count, by: PublishFacts.size) {
-      let facts = PublishFacts(bytes[end - PublishFacts.size..<end])
-      if let position = positions[facts.message] { trails[position].facts = facts }
+  func name(of queue: QueueID) -> String { header.queues.first { $0.id == queue }?.name ?? "" }
+
+  /// Takes the part of apps/publishes.bin at `offset`, after all events. Returns how many bytes
+  /// belong to complete entries.
+  package mutating func add(publishes bytes: [UInt8], at offset: Int = 0) -> Int {
+    PublishFacts.read(bytes, at: offset, version: record.version) { facts, time in
+      if facts.unrouted != nil {
+        unrouted.append((facts, time))
+      } else if let position = positions[facts.message] {
+        trails[position].facts = facts
+      }
     }
   }
 
@@ -84,12 +106,7 @@ package struct MessageTrails: Sendable {
     let at = timed.at
     idleness.observe(timed)
     switch timed.event {
-    case .invoked(let invocation):
-      open[invocation.operation] = invocation
-      if invocation.action == .drain { purgedAt[invocation.queue] = at }
-      guard case .publish(let id) = invocation.action else { return }
-      positions[id] = trails.count
-      trails.append(Trail(id: id, queue: invocation.queue, publishedAt: at))
+    case .invoked(let invocation): invoke(invocation, at: at)
     case .written(let written):
       guard let invocation = open[written.operation], case .consume = invocation.action,
         record.automaticClients.contains(invocation.client.rawValue)
@@ -97,35 +114,69 @@ package struct MessageTrails: Sendable {
       automatic.append(
         (written.session, invocation.client, invocation.queue, horizons[invocation.queue] ?? .zero))
     case .completed(let operation, let outcome): complete(operation, outcome, at: at)
-    case .delivered(let delivery): receive(delivery.receipt)
-    case .settled(let settlement):
-      guard
-        let position = held.removeValue(
-          forKey: Tag(session: settlement.session, number: settlement.tag))
-      else { return }
-      if settlement.kind.isFinal {
-        trails[position].isSettled = true
-      } else {
-        trails[position].isRequeued = true
-      }
-      if settlement.kind != .ack { trails[position].receiver = nil }
+    case .delivered(let delivery): receive(delivery.receipt, from: delivery.queue, at: at)
+    case .settled(let settlement): settle(settlement, at: at)
     case .returned(_, let id):
       if let position = positions[id] { trails[position].isReturned = true }
-    case .sessionOpened(let opening): clients[opening.session] = opening.client
-    case .sessionLost(let session, _):
-      expose(at: at, isDisconnect: true) { $0 == session }
-      automatic.removeAll { $0.session == session }
-    case .fault(let fault)
-    where fault.stage == .began && FaultKind(rawValue: fault.name)?.stopsOrSeparatesNodes == true:
+    case .sessionOpened(let opening):
+      sessions[opening.session] = Session(owner: program(of: opening.client))
+    case .sessionLost(let id, _):
+      expose(at: at, isDisconnect: true) { $0 == id }
+      automatic.removeAll { $0.session == id }
+      guard let session = sessions[id] else { return }
+      holdings[session.owner] -= session.held
+      if session.held > 0 { awaitingAck[session.owner] = [] }
+      sessions[id] = Session(owner: session.owner, lostAt: at)
+    case .fault(let fault):
+      extendFaultPeriod(to: at)
+      guard fault.stage == .began, FaultKind(rawValue: fault.name)?.stopsOrSeparatesNodes == true
+      else { return }
       nodeFailures.append((at, fault.nodes))
       expose(at: at, isDisconnect: false) { _ in true }
-    case .broker(let event):
-      if event.kind == .nodeDown, let node = event.node { nodeFailures.append((at, [node])) }
-      if event.kind == .drained, let queue = event.queue { drainedAt[queue] = at }
-      if case .dropped(let id)? = event.dropReport, let position = positions[id] {
-        trails[position].isDeadLettered = true
+    case .broker(let event): observe(event, at: at)
+    case .phase(.recovery):
+      stoppedAt = at
+      for queue in header.queues.map(\.id) where idleness.hasConsumer(queue) {
+        uses[queue]?.wasSubscribedAtStop = true
       }
-    case .phase(.recovery): stoppedAt = at
+      for id in (0..<UInt32(sessions.count)).map({ SessionID($0) }) {
+        guard let session = sessions[id], session.held > 0, let queue = session.queue else {
+          continue
+        }
+        uses[queue]?.wasHeldAtStop = true
+      }
+    default: break
+    }
+  }
+
+  private mutating func extendFaultPeriod(to time: Instant) {
+    faultPeriod = min(faultPeriod?.lowerBound ?? time, time)...time
+  }
+
+  private mutating func observe(_ event: BrokerEvent, at: Instant) {
+    if event.kind == .nodeDown || event.kind == .nodeUp { extendFaultPeriod(to: at) }
+    if event.kind == .nodeDown, let node = event.node { nodeFailures.append((at, [node])) }
+    if event.kind == .drained, let queue = event.queue { drainedAt[queue] = at }
+    if case .dropped(let id)? = event.dropReport, let position = positions[id] {
+      trails[position].isDeadLettered = true
+    }
+  }
+
+  private mutating func invoke(_ invocation: Invocation, at: Instant) {
+    open[invocation.operation] = invocation
+    let (queue, owner) = (invocation.queue, program(of: invocation.client))
+    switch invocation.action {
+    case .publish(let id):
+      positions[id] = trails.count
+      var trail = MessageTrail(id: id, publishedAt: at, first: MessageTrail.Visit(queue: queue))
+      trail.wasPublishedWhileHolding = holdings[owner] > 0
+      if holdings[owner] > 0 { awaitingAck[owner].append(trails.count) }
+      trails.append(trail)
+    case .drain: purgedAt[queue] = at
+    case .consume, .get:
+      guard owner < record.drain, uses[queue]?.consumers.last != owner else { return }
+      uses[queue]?.consumers.removeAll { $0 == owner }
+      uses[queue, default: QueueUse()].consumers.append(owner)
     default: break
     }
   }
@@ -134,10 +185,15 @@ package struct MessageTrails: Sendable {
     guard let invocation = open.removeValue(forKey: operation) else { return }
     switch (invocation.action, outcome) {
     case (.publish(let id), _):
-      if let position = positions[id] {
-        (trails[position].outcome, trails[position].completedAt) = (outcome, at)
-      }
-    case (_, .ok(.message(let receipt))): receive(receipt)
+      guard let position = positions[id] else { return }
+      trails[position].completedAt = at
+      trails[position].answer =
+        switch outcome {
+        case .info(.nacked): .nacked
+        case .fail(.notWritten): .notSent
+        default: outcome.isConfirmed ? .confirmed : .unanswered
+        }
+    case (_, .ok(.message(let receipt))): receive(receipt, from: invocation.queue, at: at)
     case (.get, .info) where record.automaticClients.contains(invocation.client.rawValue):
       exposures.append(
         Exposure(
@@ -147,20 +203,70 @@ package struct MessageTrails: Sendable {
     }
   }
 
-  private mutating func receive(_ receipt: Receipt) {
-    guard let position = positions[receipt.message], let client = clients[receipt.session] else {
-      return
+  private mutating func receive(_ receipt: Receipt, from queue: QueueID, at: Instant) {
+    receipts += 1
+    guard let position = positions[receipt.message], let owner = sessions[receipt.session]?.owner
+    else { return }
+    held[DeliveryTag(session: receipt.session, number: receipt.tag)] = Held(
+      position: position, queue: queue, receipt: receipts)
+    sessions[receipt.session]?.held += 1
+    sessions[receipt.session]?.queue = queue
+    holdings[owner] += 1
+    if queue == trails[position].queue {
+      horizons[queue] = trails[position].publishedAt
+      for index in automatic.indices where automatic[index].session == receipt.session {
+        automatic[index].horizon = trails[position].publishedAt
+      }
     }
-    held[Tag(session: receipt.session, number: receipt.tag)] = position
-    trails[position].deliveries += 1
-    trails[position].isRequeued = false
-    horizons[trails[position].queue] = trails[position].publishedAt
-    for index in automatic.indices where automatic[index].session == receipt.session {
-      automatic[index].horizon = trails[position].publishedAt
+    var visit = trails[position][queue]
+    if visit.isKept, let earlier = visit.consumer {
+      let end = visit.state == .acked ? visit.settledAt : sessions[visit.session]?.lostAt ?? at
+      let held = visit.deliveredAt...max(visit.deliveredAt, end)
+      redeliveries.append(Redelivery(program: Int(earlier), held: held))
     }
-    guard program(of: client) < record.programs.count else { return }
-    if trails[position].receiver != nil { trails[position].secondReceiver = program(of: client) }
-    trails[position].receiver = program(of: client)
+    if visit.state == .discarded { visit.deliveries = 0 }
+    if owner != record.drain {
+      if visit.isKept { trails[position].secondReceiver = UInt8(owner) }
+      if visit.state == .discarded || queue != trails[position].queue {
+        trails[position].wasRetried = true
+      }
+      visit.consumer = UInt8(owner)
+      visit.isKept = true
+    }
+    visit.state = .held
+    visit.deliveries += 1
+    visit.session = receipt.session
+    visit.deliveredAt = at
+    trails[position][queue] = visit
+  }
+
+  private mutating func settle(_ settlement: Settlement, at: Instant) {
+    let tag = DeliveryTag(session: settlement.session, number: settlement.tag)
+    guard let delivery = held.removeValue(forKey: tag), let owner = sessions[tag.session]?.owner
+    else { return }
+    sessions[tag.session]?.held -= 1
+    holdings[owner] -= 1
+    let (position, queue) = (delivery.position, delivery.queue)
+    var visit = trails[position][queue]
+    visit.settledAt = at
+    if settlement.kind != .ack { visit.isKept = false }
+    switch settlement.kind {
+    case .ack:
+      for publish in exchange(&awaitingAck[owner], with: []) {
+        trails[publish].nextAcked = Int32(position)
+      }
+      if !visit.isAcked { visit.isDrained = owner == record.drain }
+      visit.state = .acked
+      visit.isAcked = true
+      trails[position].ackedReceipt = trails[position].ackedReceipt ?? delivery.receipt
+      if owner != record.drain { uses[queue, default: QueueUse()].lastAck = at }
+    case .discard:
+      visit.state = .discarded
+      trails[position].wasDiscarded = true
+      uses[queue]?.lastDiscard = at
+    case .requeue, .reject: visit.state = .requeued
+    }
+    trails[position][queue] = visit
   }
 
   private mutating func expose(
@@ -173,4 +279,10 @@ package struct MessageTrails: Sendable {
           interruptedAt: at, capacity: .max, isDisconnect: isDisconnect))
     }
   }
+}
+
+/// A delivery, by its session and its tag.
+struct DeliveryTag: Hashable, Sendable {
+  let session: SessionID
+  let number: UInt64
 }

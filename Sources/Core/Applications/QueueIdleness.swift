@@ -51,6 +51,8 @@ struct QueueIdleness: Sendable {
     }
   }
 
+  func hasConsumer(_ queue: QueueID) -> Bool { uses[queue]?.consumers.isEmpty == false }
+
   /// Whether an idle period of at least `length` ended after `start`, or lasted until `end`.
   func wasIdle(_ queue: QueueID, for length: Duration, after start: Instant, until end: Instant)
     -> Bool

@@ -1,68 +1,125 @@
 import Environment
-import Harness
 import Operations
 
-/// Tells by the digests of bodies which publishes were sent again.
+/// Tells by their digests which publishes were sent again.
+///
+/// A property identifies a message only if the program does not repeat it for other messages.
 struct ResendIndex {
+  enum Answer { case resent, notResent, ambiguous }
+
+  /// What two attempts to publish one message may have in common.
+  enum Property: Int, CaseIterable {
+    case body, messageID, correlationID, content
+
+    func digest(of facts: PublishFacts) -> UInt64 {
+      switch self {
+      case .body: facts.bodyDigest
+      case .messageID: facts.messageIDDigest
+      case .correlationID: facts.correlationDigest
+      case .content: facts.contentDigest
+      }
+    }
+
+    /// Without confirms, a program has no reason to send the same body again.
+    var isIdentifier: Bool { self == .messageID || self == .correlationID }
+  }
+
   /// A program's publishes to one queue.
-  struct Flow: Hashable {
-    let program: Int
-    let queue: QueueID
-  }
-
-  struct Body: Hashable {
-    let flow: Flow
-    let digest: UInt64?
-  }
-
   private struct Tally {
     var publishes = 0
-    /// Of bodies that were confirmed, with no failure since: those are no resends.
-    var repeats = 0
+    /// By property: repeats of a message that had arrived, with no failure since.
+    var repeats = Property.allCases.map { _ in 0 }
     var lastFailure = -1
     var lastConfirmed = Instant.zero
+    var isAlwaysHolding = true
   }
 
-  private var latest: [Body: Int] = [:]
-  private var repeated: Set<Body> = []
-  private var tallies: [Flow: Tally] = [:]
+  private let history: MessageTrails
+  private var latest: [UInt64: Int32] = [:]
+  private var repeated: Set<UInt64> = []
+  private var tallies: [UInt64: Tally] = [:]
 
   init(_ history: MessageTrails) {
+    self.history = history
+    // Only a flow with a failure can have a resend.
+    for trail in history.trails where trail.wasSent && !trail.isConfirmed {
+      tallies[flow(of: trail)] = Tally()
+    }
     for (index, trail) in history.trails.enumerated() where trail.wasSent {
-      let body = history.body(of: trail)
-      var tally = tallies[body.flow] ?? Tally()
+      guard var tally = tallies.removeValue(forKey: flow(of: trail)) else { continue }
       tally.publishes += 1
-      if let earlier = latest.updateValue(index, forKey: body), earlier > tally.lastFailure {
-        tally.repeats += 1
-        repeated.insert(body)
+      for property in Property.allCases {
+        guard let key = key(property, of: trail),
+          let earlier = latest.updateValue(Int32(index), forKey: key), earlier > tally.lastFailure
+        else { continue }
+        tally.repeats[property.rawValue] += 1
+        repeated.insert(key)
       }
-      if trail.outcome.isConfirmed {
+      if trail.isConfirmed {
         tally.lastConfirmed = trail.publishedAt
-      } else {
+      } else if trail.facts?.awaitsConfirm != false || !trail.wasSeen {
         tally.lastFailure = index
       }
-      tallies[body.flow] = tally
+      if !trail.wasPublishedWhileHolding { tally.isAlwaysHolding = false }
+      tallies[flow(of: trail)] = tally
     }
   }
 
-  /// Whether the body was published again after the message at this position.
-  func recurs(_ body: Body, after index: Int) -> Bool { latest[body] != index }
-
-  /// Whether different messages have this body, or a tenth of the flow repeats one.
-  func isAmbiguous(_ body: Body) -> Bool {
-    repeated.contains(body) || tallies[body.flow].map { $0.repeats * 10 > $0.publishes } == true
+  func flow(of trail: MessageTrail) -> UInt64 {
+    UInt64(trail.queue.rawValue) << 8 | UInt64(history.program(of: trail.id.client))
   }
 
-  /// Whether the program has published successfully since then.
-  func hasMovedOn(_ flow: Flow, since instant: Instant) -> Bool {
-    tallies[flow]?.lastConfirmed ?? .zero > instant
+  static func key(_ property: Property, of facts: PublishFacts?, in scope: UInt64)
+    -> UInt64?
+  {
+    guard let digest = facts.map(property.digest), digest != 0 else { return nil }
+    return digest &+ (scope << 2 | UInt64(property.rawValue)) &* 0x9e37_79b9_7f4a_7c15
   }
-}
 
-extension MessageTrails {
-  func body(of trail: Trail) -> ResendIndex.Body {
-    ResendIndex.Body(
-      flow: ResendIndex.Flow(program: program(of: trail.id.client), queue: trail.queue),
-      digest: trail.facts?.digest)
+  private func key(_ property: Property, of trail: MessageTrail) -> UInt64? {
+    Self.key(property, of: trail.facts, in: flow(of: trail))
   }
+
+  /// Whether different messages have this value, or a tenth of the flow repeats one.
+  private func isAmbiguous(_ property: Property, of trail: MessageTrail) -> Bool {
+    guard let tally = tallies[flow(of: trail)] else { return false }
+    return key(property, of: trail).map(repeated.contains) == true
+      || tally.repeats[property.rawValue] * 10 > tally.publishes
+  }
+
+  /// The keys that the attempts to publish this message share with no other message.
+  func identifiers(of trail: MessageTrail) -> [UInt64] {
+    Property.allCases.filter { !isAmbiguous($0, of: trail) }.compactMap { key($0, of: trail) }
+  }
+
+  /// Whether the unconfirmed message at this position was published again.
+  func answer(at index: Int) -> Answer {
+    let trail = history.trails[index]
+    var (mayRecur, isIdentified) = (false, false)
+    for property in Property.allCases
+    where property.isIdentifier || trail.facts?.awaitsConfirm == true {
+      guard let key = key(property, of: trail) else { continue }
+      let recurs = latest[key] != Int32(index)
+      if isAmbiguous(property, of: trail) {
+        mayRecur = mayRecur || recurs
+      } else if recurs {
+        return .resent
+      } else if property != .content {
+        // A resend may differ in its content, such as in a timestamp.
+        isIdentified = true
+      }
+    }
+    return mayRecur && !isIdentified ? .ambiguous : .notResent
+  }
+
+  /// Whether the program has had a confirm from the same queue since then.
+  func hasMovedOn(from trail: MessageTrail) -> Bool {
+    tallies[flow(of: trail)]?.lastConfirmed ?? .zero > trail.completedAt
+  }
+
+  /// Whether the program publishes to this queue only while it holds a delivery.
+  func isPartOfHandling(_ trail: MessageTrail) -> Bool {
+    tallies[flow(of: trail)]?.isAlwaysHolding == true
+  }
+
 }

@@ -137,7 +137,7 @@ struct RunPhases: Sendable {
       verificationTimeout: plan.cluster.netTick * 2 + (executor.system.statisticsDelay ?? .zero)
         * 5,
       report: { pool.observe($0) }, clients: clients,
-      lost: lost, setup: executor.changes)
+      lost: lost, setup: executor.changes, programs: pool as? any ProgramFaults)
     let injector = FaultInjector(
       cluster: cluster, state: faults, triggers: triggers,
       ignoresPartitions: plan.cluster.partitionHandling == .ignore,

@@ -14,6 +14,12 @@ enum ConfigurationSchema {
     JSONMember("plugins", words("Plugins to enable: names, or an enabled_plugins file.")),
     JSONMember("plugin", words("An alias of plugins.")),
     JSONMember("app", words("Shell commands to run in place of the workload; needs --allow-apps.")),
+    JSONMember("setup", words("Shell commands that run to their end before the programs start.")),
+    JSONMember("helper", words("Shell commands that run beside the programs, and are not judged.")),
+    JSONMember("check", words("Shell commands that run after the programs; exit codes count.")),
+    JSONMember(
+      "start-in-order", ScenarioSchema.flag("Start each program once the previous uses a queue.")),
+    JSONMember("accept", words("Findings about the programs that are intended.")),
   ]
 
   private static let conf: JSONValue = [

@@ -55,6 +55,7 @@ package struct Scenario: Hashable, Sendable {
   package var includesMirrored = false
   /// Shell commands that run in place of the workload.
   package var applications: [String] = []
+  package var applicationOptions = ApplicationOptions()
   /// The guarantees that it requires, or does not require, unlike by default.
   package var requirements: [RequirementChange] = []
   /// Whether violations of the liveness guarantees count although they are not required.

@@ -53,7 +53,7 @@ struct ScenarioReader {
       "name", "summary", "nodes", "partition-handling", "net-tick", "mirroring", "group-size",
       "queues", "workload", "tail", "load", "extend-load", "steps", "expect", "traffic",
       "include-mirrored", "require", "not-require", "claim-liveness", "groups", "deadlines",
-      "simulator", "app",
+      "simulator", "app", "setup", "helper", "check", "start-in-order", "accept",
     ] + ConfigurationReader.members
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
@@ -94,9 +94,8 @@ struct ScenarioReader {
     for entry in try root.optional("not-require")?.array() ?? [] {
       scenario.requirements.append(try Self.requirement(entry, isRequired: false))
     }
-    for command in try root.optional("app")?.oneOrMany ?? [] {
-      scenario.applications.append(try command.string())
-    }
+    scenario.applications = try commands("app")
+    scenario.applicationOptions = try applicationOptions()
     scenario.claimsLiveness = try root.optional("claim-liveness")?.bool() ?? false
     if let given = try root.optional("deadlines") { try scenario.readDeadlines(given) }
     if let given = try root.optional("simulator") {
@@ -111,6 +110,30 @@ struct ScenarioReader {
         expected: "at least \(scenario.latestBeginning.written), the latest start of the last step")
     }
     return scenario
+  }
+
+  private func commands(_ key: String) throws(JSONError) -> [String] {
+    var commands: [String] = []
+    for command in try root.optional(key)?.oneOrMany ?? [] { commands.append(try command.string()) }
+    return commands
+  }
+
+  private func applicationOptions() throws(JSONError) -> ApplicationOptions {
+    var options = ApplicationOptions()
+    options.setup = try commands("setup")
+    options.helpers = try commands("helper")
+    options.checks = try commands("check")
+    options.startsInOrder = try root.optional("start-in-order")?.bool() ?? false
+    let names = ApplicationOptions.acceptableFindings
+    for entry in try root.optional("accept")?.oneOrMany ?? [] {
+      let text = try entry.string()
+      guard let name = names.first(where: { WrittenName.matches(text, $0) }) else {
+        throw entry.mismatch(
+          expected: names.alternatives + NearestName.suggestion(for: text, among: names))
+      }
+      options.accepted.append(name)
+    }
+    return options
   }
 
   /// `NAME` or `TYPE:NAME`, as for `--require`.

@@ -155,6 +155,8 @@ extension StepReader {
     case .mirroring: .mirroring(try step.object(kind.rawValue).mirroring(nodes: nodes))
     case .queues: .queues(try queues())
     case .step: try healed().map { .step($0) }
+    case .program:
+      .program(try step.member(kind.rawValue).integer(in: 1...ApplicationPlan.mostPrograms))
     }
   }
 

@@ -41,6 +41,8 @@ enum StepSchema {
     ],
     "step": ScenarioSchema.integer(
       0...Int64(ScenarioReader.stepLimit - 1), "The step to heal (default: all that heal ends)."),
+    "program": ScenarioSchema.integer(
+      1...Int64(ApplicationPlan.mostPrograms), "The position of the program under app, from 1."),
   ]
 
   private static let triggerStart: JSONValue = [

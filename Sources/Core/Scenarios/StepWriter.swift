@@ -43,6 +43,7 @@ enum StepWriter {
       keys.add("mirroring", ScenarioKeys(choice).json)
     case .queues(let kind)?: keys.add("queues", text: kind.displayName)
     case .step(let earlier)?: keys.add("step", count: Int(earlier.rawValue))
+    case .program(let number)?: keys.add("program", count: number)
     case nil: break
     }
     for option in form.options where fault.options.value(of: option) != option.defaultValue {

@@ -1,6 +1,8 @@
 import Broker
 import BrokerAdapter
 import BrokerServer
+import CanonicalJSON
+import Configurations
 package import Environment
 package import Harness
 package import Operations
@@ -83,6 +85,24 @@ extension EmbeddedSystem: QueueAdministration {
       }
     }
     throw last
+  }
+}
+
+extension EmbeddedSystem: DefinitionsImport {
+  package var hasVirtualHosts: Bool { false }
+
+  package func create(_ definitions: ApplicationDefinitions, template: QueuePlan)
+    async throws(SystemFailure)
+  {
+    let ranked = definitions.virtualHosts[0].policies(with: template, \.description)
+    for (priority, policy) in ranked.reversed().enumerated() {
+      _ = try await askAnyNode(
+        .setPolicy(
+          Policy(
+            name: policy.name, pattern: policy.pattern, priority: .init(priority),
+            definition: policy.definition.json.text(),
+            applyTo: Policy.Target(rawValue: policy.applyTo) ?? .all)))
+    }
   }
 }
 

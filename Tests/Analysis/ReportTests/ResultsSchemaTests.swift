@@ -1,4 +1,4 @@
-import Applications
+@testable import Applications
 import CanonicalJSON
 import Environment
 import Harness
@@ -43,9 +43,12 @@ import Testing
       count: 1, p50: time, p90: time, p95: time, p99: time, p999: time, max: time)
     result.run.queues[0].latency = QueueLatency(confirm: times, endToEnd: times)
     var findings: [ApplicationFinding] = []
-    findings.add(.deliveredTwice, of: 0, "message 0.1")
+    findings.add(.refused, of: 0, cause: .access, messageID: "order-1", "message 0.1")
+    findings[0].isAccepted = true
+    let summary = ApplicationSummary(
+      retried: 1, backlogs: [Backlog(queue: "orders", count: 2, hasConsumer: true)], owners: [0])
     result.run.judgement.application = ApplicationResult(
-      programs: [ApplicationRecord.Program("worker")], findings: findings)
+      programs: [ApplicationRecord.Program("worker")], findings: findings, summary: summary)
     result.run.judgement.traffic = [
       FaultTraffic(
         fault: FaultID(0), name: "isolate",

@@ -1,4 +1,5 @@
 import CanonicalJSON
+import Environment
 import Foundation
 import Hosts
 import TestSupport
@@ -41,14 +42,52 @@ import Testing
     ).member("findings").array().map { try $0.string("kind") }
   }
 
-  @Test func theCountsAgreeWithTheProgramsOwnLogs() async throws {
-    let arguments = [StoatProgram.path("stoat"), "pika", "--system", "embedded"]
-    let result = try await LocalHost().run(
-      Command(
-        Self.programs + "/compare_logs.py", arguments,
-        environment: ["PATH": "/usr/bin:/bin", "HOME": scratch.path, "TMPDIR": scratch.path]),
-      timeout: .seconds(300))
-    #expect(result.succeeded, "\(result.output)\(result.errors)")
+  @Test(
+    arguments: [("", 1, "inserted twice"), (" --idempotent", 0, "survived")]
+      as [(String, Int32, String)])
+  func theExamplesCheckFindsADoubleInsert(option: String, code: Int32, words: String) async throws {
+    let examples = ProjectFiles.root + "/Examples/Orders"
+    let summary = try await stoat(
+      "compare -q --system embedded --nodes 1 --queue-types quorum "
+        + "--scenario \(examples)/kill-consumer.yaml --check \(examples)/check.py",
+      apps: ["\(examples)/publish.py --confirm", "\(examples)/store.py" + option], exit: code)
+    #expect(summary.spaceSeparatedWords.joined(separator: " ").contains(words))
+    #expect(try findings().contains("check-failed") == (code == 1))
+  }
+
+  @Test func aScenarioBringsTheEnvironment() async throws {
+    try write(
+      """
+      name: shop
+      summary: A test.
+      load: 3s
+      steps: []
+      definitions: \(Self.programs)/shop.json
+      setup: echo ready > setup-done
+      helper: sleep 600
+      start-in-order: true
+      app:
+        - test -f setup-done && $ROOT/Tests/Programs/shop.py consume
+        - $ROOT/Tests/Programs/shop.py publish
+      check: test "$AMQP_QUEUE_TYPE" = quorum
+      """, to: "shop.yaml")
+    let command = "compare -q --system embedded --nodes 1 --queue-types quorum --scenario shop.yaml"
+    try await stoat(command + " --allow-apps", exit: 1)
+    #expect(try findings() == ["discarded"])
+    let listed = try await stoat("check \(run()) --explain", exit: 1)
+    #expect(listed.contains("order-9\tdiscarded\t2\torders") && !listed.contains("order-3\t"))
+    #expect(try text("report.html").contains("program 1: orders"))
+    try await stoat("replay \(run()) -q --allow-apps", exit: 1)
+    try await stoat(command + " --allow-apps --accept discarded", exit: 0)
+  }
+
+  @Test func whatCannotRunIsNotBlamedOnTheApplication() async throws {
+    let command = "compare -q --system embedded --nodes 1 --scenario none --queue-types classic"
+    let summary = try await stoat(command, apps: [Self.programs + "/shop.py reply"], exit: 2)
+    #expect(try findings().first == "unsupported" && summary.contains("direct reply-to"))
+    #expect(try await stoat(command, apps: ["no-such-program"], exit: 69).contains("not found"))
+    #expect(try await stoat(command + " --setup false", apps: ["true"], exit: 70).contains("setup"))
+    #expect(try await stoat(command + " --check true", exit: 64).contains("add --app"))
   }
 
   @Test func theBrokerAnswersForAPlantedBug() async throws {
@@ -99,9 +138,16 @@ import Testing
       #expect(
         !result.succeeded && result.errors.contains("--allow-apps"), "\(line): \(result.errors)")
     }
+    for key in ["setup", "helper", "check"] {
+      try write("{name: own, summary: A test, \(key): touch started, steps: []}", to: "own.yaml")
+      let refusal = try await stoat(
+        "compare --system embedded " + options, apps: ["true"], exit: 64)
+      #expect(refusal.contains("--allow-apps"))
+    }
     #expect(!FileManager.default.fileExists(atPath: scratch.file("started")))
     try await stoat("test plan.json -q --system embedded", apps: ["touch started"], exit: 2)
     #expect(FileManager.default.fileExists(atPath: scratch.file("started")))
     #expect(try await stoat("verify old.tar.gz", exit: 0).contains("follow from the plan"))
+    try await stoat("verify \(ProjectFiles.root)/Tests/Fixtures/application-2.tar.gz", exit: 0)
   }
 }

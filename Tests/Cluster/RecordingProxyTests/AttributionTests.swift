@@ -79,10 +79,10 @@ import Testing
   }
 
   @Test(arguments: [
-    ("x-message-ttl", 100, "unknown-outcome"), ("x-message-ttl", 60_000, "broker"),
+    ("x-message-ttl", 100, "expired"), ("x-message-ttl", 60_000, "broker"),
     ("x-max-length", 0, "unknown-outcome"), ("x-max-length", 100, "broker"),
   ])
-  func onlyALimitThatWasReachedCastsDoubt(key: String, limit: Int32, expected: String) throws {
+  func onlyALimitThatWasReachedExplainsALoss(key: String, limit: Int32, expected: String) throws {
     let talk = try Conversation(arguments: [key: .int32(limit)])
     try talk.publish("a")
     try talk.confirmAll()

@@ -16,16 +16,22 @@ final class Conversation {
 
   var run: Recording
   var tap = ConnectionTap(program: 0, node: NodeID(1))
+  /// Set by `findings`.
+  private(set) var result: RunJudgement?
   private var plan: TestPlan
   private let log = Log()
   private var deliveryTag: UInt64 = 0
 
   /// Connects, and declares the durable queue `q`.
-  init(_ kind: QueueKind = .quorum, confirms: Bool = true, arguments: FieldTable = [:]) throws {
+  init(
+    _ kind: QueueKind = .quorum, confirms: Bool = true, arguments: FieldTable = [:],
+    accepting accepted: [String] = []
+  ) throws {
     var options = PlanOptions()
     (options.kinds, options.applications) = ([kind], ["program"])
+    options.applicationOptions.accepted = accepted
     plan = options.plan()
-    let topology = Topology(template: plan.queues[0], capacity: 3, defaultDeliveryLimit: 0)
+    let topology = Topology(template: plan.queues[0], capacity: 3, release: nil)
     run = Recording(commands: ["program"], topology: topology) { [log] event in
       log.events.withLock { $0.append(event) }
     }
@@ -81,37 +87,66 @@ final class Conversation {
   @discardableResult
   func publish(
     _ body: String, to exchange: String = "", key: String = "q",
-    _ properties: BasicProperties = .persistent
+    _ properties: BasicProperties = .persistent, mandatory: Bool = false
   ) throws -> [UInt8] {
-    try client(.basic(.publish(exchange: exchange, routingKey: key, mandatory: false)))
+    try client(.basic(.publish(exchange: exchange, routingKey: key, mandatory: mandatory)))
     return try Self.content(body, properties).flatMap { tap.pass([$0], isFromClient: true, &run) }
   }
 
   func confirmAll() throws { try broker(.basic(.ack(deliveryTag: 0, multiple: true))) }
 
-  func subscribe(noAck: Bool = false) throws {
-    try client(.basic(.consume(ConsumeRequest(queue: "q", consumerTag: "c", noAck: noAck))))
-    try broker(.basic(.consumeOk(consumerTag: "c")))
+  func subscribe(to queue: String = "q", noAck: Bool = false) throws {
+    try client(.basic(.consume(ConsumeRequest(queue: queue, consumerTag: queue, noAck: noAck))))
+    try broker(.basic(.consumeOk(consumerTag: queue)))
+  }
+
+  func declare(_ queue: String, _ arguments: FieldTable = [:]) throws {
+    try change(
+      .queue(.declare(QueueDeclaration(queue: queue, durable: true, arguments: arguments))))
+  }
+
+  /// Rejects the last delivery.
+  func reject(requeue: Bool = false) throws {
+    try client(.basic(.reject(deliveryTag: deliveryTag, requeue: requeue)))
+  }
+
+  func failNode() { run.emit(.broker(BrokerEvent(kind: .nodeDown, node: NodeID(1)))) }
+
+  /// The content as a dead letter from this queue.
+  static func deadLetter(_ content: [UInt8], from queue: String = "q") throws -> [UInt8] {
+    var splitter = FrameSplitter()
+    var properties = BasicProperties.persistent
+    try splitter.split(content) { bytes, frame in
+      guard frame.type == FrameType.header else { return }
+      properties.headers = try? RawContentHeader(bytes, frame).headers
+    }
+    properties.headers?["x-death"] = .array([.table(["queue": .longString(LongString(queue))])])
+    return try Self.content("letter", properties)
   }
 
   /// Returns the content as the program gets it.
   @discardableResult
-  func deliver(_ content: [UInt8], acks: Bool = true) throws -> [UInt8] {
+  func deliver(_ content: [UInt8], from queue: String = "q", acks: Bool = true) throws -> [UInt8] {
     deliveryTag += 1
     try broker(
       .basic(
         .deliver(
           DeliverArguments(
-            consumerTag: "c", deliveryTag: deliveryTag, redelivered: false, exchange: "",
+            consumerTag: queue, deliveryTag: deliveryTag, redelivered: false, exchange: "",
             routingKey: "q"))))
     let received = tap.pass(content, isFromClient: false, &run)
     if acks { try client(.basic(.ack(deliveryTag: deliveryTag, multiple: false))) }
     return received
   }
 
+  func total(_ measure: MeasureName) -> Int {
+    result?.queues.compactMap { $0.count(measure) }.reduce(0, +) ?? 0
+  }
+
   /// The count of each finding about the program, and under `broker` the broker's losses.
   func findings(isDrained: Bool = true) throws -> [String: Int] {
     wait(5)
+    let record = run.record()
     run.emit(.phase(.recovery))
     tap.close(byClient: true, &run)
     run.emit(.phase(.drain))
@@ -124,13 +159,17 @@ final class Conversation {
       name: "test", seed: 1, system: "test", originUnixNanoseconds: 0, nodes: plan.nodes,
       queues: plan.queueDescriptions, clients: run.clientDescriptions)
     let events = log.events.withLock { $0 }
-    var trails = MessageTrails(header: header, record: run.record)
+    var trails = MessageTrails(header: header, record: record)
     for event in events { trails.observe(event) }
-    trails.add(publishes: run.publishes)
-    let attribution = ApplicationLosses(trails, plan: plan)
+    _ = trails.add(publishes: run.publishes)
+    let attribution = ApplicationLosses(trails, plan: plan) { [bytes = run.publishes] offset in
+      offset == 0
+        ? nil : String(decoding: bytes[(offset + 1)...].prefix(Int(bytes[offset])), as: UTF8.self)
+    }
     var judge = try HistoryJudge(plan: plan, header: header, attribution: attribution)
     judge.observe(events.span)
-    let lost = judge.conclude().run.queues.compactMap { $0.count(.lost) }.reduce(0, +)
+    result = judge.conclude().run
+    let lost = total(.lost)
     return Dictionary(
       uniqueKeysWithValues: attribution.findings.map { ($0.kind.rawValue, $0.count) }
         + (lost > 0 ? [("broker", lost)] : []))

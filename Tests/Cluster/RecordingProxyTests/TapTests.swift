@@ -72,7 +72,48 @@ import Testing
     try talk.client(.basic(.consume(ConsumeRequest(queue: "q", consumerTag: "d", noWait: true))))
     try talk.broker(.basic(.cancel(consumerTag: "d")))
     try talk.deliver(talk.publish("a"))
-    #expect(talk.run.programs[0].trouble(at: talk.run.now)?.kind == .unknownRecovery)
+    #expect(talk.run.trouble(of: 0)?.kind == .unknownRecovery)
+  }
+
+  @Test(
+    arguments: [
+      (["x-match": "all-with-x", "x-tenant": "a"], ["x-tenant": "a"], "broker"),
+      (["x-match": "all-with-x", "x-tenant": "a"], ["x-tenant": "b"], "unroutable"),
+      (["x-match": "any-with-x", "x-tenant": "a"], ["x-match": "any-with-x"], "unroutable"),
+      (["shard": .int32(7)], ["shard": .int64(7)], "broker"),
+      (["shard": .int32(7)], ["shard": .int64(8)], "unroutable"),
+      (["shard": .int32(7)], ["shard": "7"], "unroutable"),
+      (["name": "a"], ["name": .bytes([97])], "broker"),
+    ] as [(FieldTable, FieldTable, String)])
+  func headersMatchByValue(wanted: FieldTable, headers: FieldTable, expected: String) throws {
+    let talk = try Conversation()
+    try talk.change(
+      .queue(
+        .bind(QueueBinding(queue: "q", exchange: "amq.match", routingKey: "", arguments: wanted))))
+    var properties = BasicProperties.persistent
+    properties.headers = headers
+    try talk.publish("a", to: "amq.match", properties)
+    try talk.confirmAll()
+    #expect(try talk.findings() == [expected: 1])
+  }
+
+  @Test(
+    arguments: [("classic", [.declaresClassic]), ("quorum", [])]
+      as [(FieldValue, [ApplicationFinding.Kind])])
+  func anExplicitClassicTypeIsReported(type: FieldValue, expected: [ApplicationFinding.Kind]) throws
+  {
+    #expect(
+      try Conversation(arguments: ["x-queue-type": type]).run.findings.map(\.kind) == expected)
+  }
+
+  @Test(arguments: [
+    ("PLAIN", "\0shop\0secret", true), ("PLAIN", "\0other\0secret", false),
+    ("AMQPLAIN", "\u{5}LOGINS\0\0\0\u{4}shop", true), ("AMQPLAIN", "shop", false),
+  ])
+  func onlyUsersOfTheDefinitionsAreLoggedIn(mechanism: String, response: String, isKnown: Bool) {
+    let login = Logins(users: ["shop"], password: "drawn").rewritten(
+      ClientGreeting(clientProperties: [:], mechanism: mechanism, response: LongString(response)))
+    #expect(login?.response == (isKnown ? "\0shop\0drawn" : nil))
   }
 
   @Test func aRefusalKeepsTheBrokersError() throws {
@@ -82,9 +123,9 @@ import Testing
     #expect(talk.run.findings.first?.example.hasSuffix("540 no global qos") == true)
   }
 
-  @Test func aConsumerHasRecoveredOnceItSubscribesAgain() throws {
+  @Test func aConsumerWithoutMessagesHasRecoveredOnceItSubscribesAgain() throws {
     let talk = try Conversation()
-    var trouble: ApplicationFinding.Kind? { talk.run.programs[0].trouble(at: talk.run.now)?.kind }
+    var trouble: ApplicationFinding.Kind? { talk.run.trouble(of: 0)?.kind }
     try talk.subscribe()
     talk.loseConnection()
     #expect(trouble == .neverReconnected)

@@ -10,7 +10,7 @@ import Testing
   private static let parameters: [FaultParameter] = [
     .conditions(LinkConditions(delay: .seconds(1))),
     .mirroring(Mirroring(replicas: 2, syncMode: .manual, promoteOnFailure: .always)),
-    .queues(.mirrored), .step(FaultID(3)),
+    .queues(.mirrored), .step(FaultID(3)), .program(2),
   ]
 
   /// Every kind with every choice of target and parameter: it is made exactly if it is what the row
@@ -37,7 +37,11 @@ import Testing
 
   @Test func theRowsSayWhatEachKindNeeds() {
     let aims = Dictionary(grouping: FaultKind.allCases) { $0.form.aim }
-    #expect(aims[.nobody] == [.ring, .heal, .setMirroring, .synchronise, .enableFeatureFlags])
+    #expect(
+      aims[.nobody] == [
+        .ring, .heal, .setMirroring, .synchronise, .enableFeatureFlags, .killProgram, .stopProgram,
+        .pauseProgram,
+      ])
     #expect(
       aims[.part] == [.isolate, .bridge, .oneWay, .oneWayStream, .slowLinks, .wipe, .killForever])
     #expect(aims[.one] == [.transferLeader, .addMember, .removeMember, .replaceNode])

@@ -17,7 +17,11 @@ import Testing
     #expect(
       kinds(\.isConfinedToTarget)
         == interruptions.union([.isolate, .start, .resume, .replaceNode, .drain, .revive]))
-    #expect(kinds { $0.endedBy != .heal && !$0.operatesOnNode } == [.resetClients, .resetLinks])
+    let ofPrograms: Set<FaultKind> = [.killProgram, .stopProgram, .pauseProgram]
+    #expect(kinds { $0.has(.interruptsProgram) } == ofPrograms)
+    #expect(
+      kinds { $0.endedBy != .heal && !$0.operatesOnNode }
+        == ofPrograms.union([.resetClients, .resetLinks]))
   }
 
   @Test func traitsOfData() {

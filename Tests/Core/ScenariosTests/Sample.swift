@@ -43,6 +43,7 @@ enum Sample {
     case .mirroring: "{replicas: 2}"
     case .queues: "quorum"
     case .step: "0"
+    case .program: "1"
     }
   }
 }

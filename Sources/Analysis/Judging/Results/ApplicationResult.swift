@@ -9,17 +9,23 @@ package struct ApplicationResult: Hashable, Sendable, JSONRecord {
   package let programs: [ApplicationRecord.Program]
   /// The most serious first.
   package let findings: [ApplicationFinding]
+  /// Nil in the results of a release that did not follow dead letters.
+  package var summary: ApplicationSummary?
 
-  package var verdict: Verdict { findings.map(\.kind.verdict).max() ?? .valid }
+  package var verdict: Verdict { findings.map(\.verdict).max() ?? .valid }
+
+  /// The messages that are gone through the programs' own choices, unless that is intended.
+  package var lost: Int { findings(.invalid).filter(\.kind.isLoss).reduce(0) { $0 + $1.count } }
 
   package func findings(_ verdict: Verdict) -> [ApplicationFinding] {
-    findings.filter { $0.kind.verdict == verdict }
+    findings.filter { $0.verdict == verdict }
   }
 
   package static let codec = JSONCodec<Self>.object { field in
     try Self(
       programs: field("programs", \.programs, .list(.record)),
-      findings: field("findings", \.findings, .list(.record)))
+      findings: field("findings", \.findings, .list(.record)),
+      summary: field("messages", \.summary, .optional(.record), omitting: nil))
   }
 }
 
@@ -27,6 +33,7 @@ extension ApplicationFinding {
   /// Such as `program 1 had 12 messages lost without confirms`.
   package var clause: String {
     let words = kind.words
+    if kind == .checkFailed || kind == .checkInconclusive { return "the check " + words.event }
     return "program \(program + 1) "
       + (words.unit.map { "had \(Readable.counted(count, $0)) " } ?? "") + words.event
   }
@@ -36,7 +43,13 @@ extension RunJudgement {
   /// Why the run of an application cannot pass, although nothing may have failed.
   var applicationDoubts: [String] {
     guard let application else { return [] }
-    var doubts = application.findings(.unknown).map { "\($0.clause) (\($0.example))" }
+    var doubts = traffic.filter { !$0.isMet }.map {
+      "fault \($0.fault) (\($0.name)) met no traffic of the application"
+    }
+    // A missing feature is the reason for all else.
+    let unknown = application.findings(.unknown)
+    if unknown.first?.kind == .unsupported { doubts = [] }
+    doubts += unknown.map { "\($0.clause) (\($0.example))" }
     let followed = queues.compactMap { $0.count(.attempts) }.reduce(0, +)
     if followed < ApplicationPlan.fewestMessages {
       doubts.append(
@@ -44,8 +57,11 @@ extension RunJudgement {
           + "\(ApplicationPlan.fewestMessages)"
       )
     }
-    for fault in traffic where fault.queues.allSatisfy({ $0.publishes + $0.deliveries == 0 }) {
-      doubts.append("fault \(fault.fault) (\(fault.name)) met no traffic of the application")
+    let unaccounted = queues.compactMap { $0.count(.unaccounted) }.reduce(0, +)
+    if unaccounted > 0, application.verdict == .valid {
+      doubts.append(
+        Readable.counted(unaccounted, "confirmed message is", "confirmed messages are")
+          + " unaccounted")
     }
     return doubts
   }

@@ -71,6 +71,8 @@ extension RunResult {
       return Readable.counted(queue.unaccounted, "confirmed message is", "confirmed messages are")
         + " unaccounted"
     case .unknown(let reason): return "\(promise) is unknown, since \(reason)"
+    // An application's queues are tested together, so one of them may have had few messages.
+    case .notExercised where judgement.application != nil && judgement.doubts.isEmpty: return nil
     case .notExercised(let reason): return "\(promise) was not tested, since \(reason)"
     case nil: return "\(promise) was not checked"
     }

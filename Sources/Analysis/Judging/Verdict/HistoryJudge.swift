@@ -21,6 +21,8 @@ package struct HistoryJudge: Sendable {
   private let imported: JepsenImport?
   private var suite: CheckerSuite
   private let attribution: ApplicationLosses?
+  /// Nil unless messages of an application moved between queues.
+  private var folding: FoldedHistory?
   private var timeline = RunTimeline()
   private var traffic: FaultTrafficTracker
   private var destroyed: DestroyedQueues
@@ -65,6 +67,7 @@ package struct HistoryJudge: Sendable {
     if plan.criteria.rules >= .account { plan.criteria.consumerTimeouts = plan.consumerTimeouts }
     plan.criteria.explainedLosses = attribution?.explained ?? [:]
     self.attribution = attribution
+    if attribution?.folding.isNeeded == true { folding = attribution?.folding }
     plan.criteria.singleActiveQueues = plan.queues.filter(\.options.singleActiveConsumer).map(\.id)
     let liveness = isPlanKnown ? LivenessPlan(plan) : nil
     plan.criteria.liveness = liveness
@@ -75,7 +78,7 @@ package struct HistoryJudge: Sendable {
     self.imported = imported
     traffic = FaultTrafficTracker(
       header: header, mayHaveFaults: imported?.hasFaults ?? true,
-      isApplication: plan.application != nil)
+      applicationRules: plan.application == nil ? nil : plan.criteria.rules)
     destroyed = DestroyedQueues(plan, system: header.system)
     if ImportedKnowledge(header) == nil { latency = LatencyTracker(header: header) }
     healedSteps = Dictionary(
@@ -103,11 +106,16 @@ package struct HistoryJudge: Sendable {
   /// Takes the next events of the history.
   package mutating func observe(_ events: Span<TimedEvent>) {
     if events.isEmpty { return }
-    if isSplit { return suite.observe(events) }
-    if CheckerSuite.isOnlyTraffic(events) {
+    let isOnlyTraffic = !isSplit && CheckerSuite.isOnlyTraffic(events)
+    if let folded = folding?.fold(events) {
+      suite.observe(folded.span)
+    } else if isOnlyTraffic {
       suite.feed(events)
     } else {
       suite.observe(events)
+    }
+    if isSplit { return }
+    if !isOnlyTraffic {
       // Many queues fill the timeline before the logs are read. Other plans keep their results.
       timeline.observe(events, keepsLogLines: !plan.groups.isEmpty)
       destroyed.observe(events)
@@ -178,10 +186,10 @@ package struct HistoryJudge: Sendable {
     if plan.needsEveryFault { run.requireEveryFault() }
     run.restoreHoldClaims(of: plan)
     run.requireGroupMinimums(of: plan)
-    run.require(traffic.conclude(), untouched: traffic.untouchedQueues)
     run.application = attribution.map {
-      ApplicationResult(programs: $0.programs, findings: $0.findings)
+      ApplicationResult(programs: $0.programs, findings: $0.findings, summary: $0.summary)
     }
+    run.require(traffic.conclude(), untouched: traffic.untouchedQueues)
     return Judged(
       run: run, plan: plan, isPlanKnown: isPlanKnown, header: header, length: last - .zero,
       answers: answers, imported: imported, ownFindings: report.findings)

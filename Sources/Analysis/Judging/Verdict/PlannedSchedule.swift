@@ -60,6 +60,7 @@ package struct PlannedStep: Hashable, Sendable {
       id: step.id, at: step.trigger.latest, occasion: step.trigger.words, name: step.fault.name,
       target: step.fault.target?.words ?? "", ends: step.fault.healedStep)
     isOptional = step.isOptional
+    if case .program(let number)? = step.fault.parameter { target = "\(number)" }
     switch step.armedFrom {
     case .time(let time)?: occasion += " from \(Readable.setting(time)) on"
     case .step(let earlier)?: occasion += " after step \(earlier)"

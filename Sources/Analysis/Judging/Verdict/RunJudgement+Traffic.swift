@@ -23,15 +23,20 @@ extension RunJudgement {
       let idle =
         untouched.contains(id)
         ? "nothing was published to the queue and nothing was delivered from it" : nil
-      let isMet = verified.contains { $0.shortcoming(for: id) == nil }
+      let isMet = verified.contains { shortcoming(of: $0, for: id) == nil }
       let needed = isMet ? mandatory : mandatory + verified
-      let unmet: String? = needed.lazy.compactMap({ $0.shortcoming(for: id) }).first
+      let unmet: String? = needed.compactMap({ shortcoming(of: $0, for: id) }).first
       guard let reason = idle ?? unmet ?? untested else { continue }
       for index in queues[place].findings.indices
       where queues[place].findings[index].judgement == .held {
         queues[place].findings[index].judgement = .notExercised(reason)
       }
     }
+  }
+
+  /// A fault tests an application if it meets its traffic on any queue.
+  private func shortcoming(of fault: FaultTraffic, for queue: QueueID) -> String? {
+    application?.summary != nil && fault.isMet ? nil : fault.shortcoming(for: queue)
   }
 
   /// Nil if the schedule has no optional fault, or if a verified fault met traffic of some queue.
@@ -42,7 +47,7 @@ extension RunJudgement {
     guard hasOptionalFault else { return nil }
     let verified = faultCourses.filter(\.isProved).map(\.step.id)
     let isTested = traffic.contains { fault in
-      verified.contains(fault.fault) && fault.queues.contains { $0.publishes + $0.deliveries > 0 }
+      verified.contains(fault.fault) && fault.isMet
     }
     return isTested ? nil : "no fault of the scenario was verified and met traffic"
   }
@@ -50,6 +55,11 @@ extension RunJudgement {
   /// The queues of which a fault met no traffic.
   package func queuesWithoutTraffic(of fault: FaultID) -> [QueueResult] {
     guard let traffic = traffic.first(where: { $0.fault == fault }) else { return [] }
-    return queues.filter { traffic.shortcoming(for: $0.description.id) != nil }
+    return queues.filter { shortcoming(of: traffic, for: $0.description.id) != nil }
   }
+}
+
+extension FaultTraffic {
+  /// Whether the fault met traffic on any queue.
+  package var isMet: Bool { queues.contains { $0.publishes + $0.deliveries > 0 } }
 }

@@ -10,6 +10,14 @@ struct AssessmentAnswer {
 
   var sentences: [RichText] {
     if assessment.results.isEmpty { return [.text("No run finished, so nothing is known.")] }
+    let answers = ApplicationAnswer.all(in: assessment.applicationResults.map(\.run))
+    if !answers.isEmpty, assessment.hasTestedFault {
+      let hasOtherRuns =
+        assessment.applicationResults.count < assessment.results.count
+        || !assessment.unexpected.isEmpty
+      return (answers.map { RichText.text($0.text) } + [hasOtherRuns ? findings : "", gaps]).filter
+      { !$0.isEmpty }
+    }
     // Readers quote the first sentence, so it must not reassure them without a test.
     var all: [RichText] =
       assessment.verdict == .unknown ? [gaps, losses] : [losses, findings, gaps]
@@ -115,5 +123,12 @@ struct AssessmentAnswer {
     var shown: [RichText] = scenarios.prefix(4).map { .link($0.name, to: links.url(of: run($0))) }
     if scenarios.count > 4 { shown.append(.text("\(scenarios.count - 4) more")) }
     return .text(" (") + RichText(joining: shown, separator: ", ") + .text(")")
+  }
+}
+
+extension Assessment {
+  /// The runs of an application, without the reproductions of known bugs.
+  var applicationResults: [CompareResult] {
+    measured.flatMap(\.results).filter { $0.run.applicationKind != nil }
   }
 }

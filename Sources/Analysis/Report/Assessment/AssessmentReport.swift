@@ -80,8 +80,10 @@ package struct AssessmentReport {
     lines += TextWrapping.lines(
       ([headline + "."] + answer.map(\.plainText)).joined(separator: " "), width: style.width)
     let table = AssessmentTable(assessment, links: links).lines(style)
-    if !table.isEmpty { lines += [""] + table }
-    if assessment.measured.contains(where: { $0.results.count > max(1, $0.plans.count) }) {
+    if !table.isEmpty, assessment.applicationResults.isEmpty { lines += [""] + table }
+    if assessment.applicationResults.isEmpty,
+      assessment.measured.contains(where: { $0.results.count > max(1, $0.plans.count) })
+    {
       lines.append("Counts are sums over the runs of each scenario.")
     }
     if let changes = ChangeList(assessment.results.map(\.run)).sentence {

@@ -52,13 +52,15 @@ struct AssessmentSections {
     assessment.results.flatMap { result in
       let types = Readable.list(result.run.kinds.map(\.displayName))
       return (result.run.judgement.application?.findings(.invalid) ?? []).map {
-        links.span(result) + .text(", \(types) queues: \($0.clause). \($0.kind.words.remedy)")
+        links.span(result) + .text(", \(types) queues: \($0.clause). \($0.remedy)")
       }
     }
   }
 
   private var results: [Block] {
     if assessment.measured.isEmpty { return [] }
+    let runs = assessment.applicationResults.map { (links.span($0), $0.run) }
+    if !runs.isEmpty { return [.table(DataTable(applicationRuns: runs))] }
     let legend =
       "Lost: confirmed messages that disappeared; \"unknown\" if a run could not tell. "
       + "Duplicates: repeated deliveries. Longest outage: the longest time without a confirm on "

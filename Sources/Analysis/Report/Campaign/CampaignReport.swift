@@ -30,6 +30,14 @@ package struct CampaignReport {
 
   private var document: Document {
     var body = summary.unfinishedSection.map { [$0.block] } ?? []
+    if let application = summary.applicationBlocks {
+      body += [
+        ChangeList(summary.results.map(\.run)).section, .section("Runs", [.table(runs)]),
+        .page([threats]),
+      ]
+      return Document(
+        summary.title, opening: application + [.text(summary.incompleteness)], body: body)
+    }
     if !summary.results.isEmpty {
       var tables = summary.sections.map(\.block)
       tables.insert(matrix, at: min(1, tables.count))

@@ -142,3 +142,19 @@ extension [Verdict] {
       present.map { verdict in "\(verdict.rawValue) in \(count { $0 == verdict })" })
   }
 }
+
+extension CampaignSummary {
+  /// The answer for each queue type, and the figures of each run; nil unless every run is of an
+  /// application.
+  var applicationBlocks: [Block]? {
+    let runs = results.map(\.run)
+    guard !runs.isEmpty, runs.allSatisfy({ $0.applicationKind != nil }) else { return nil }
+    let named = runs.map {
+      (RichText.text("\($0.schedule.name), seed \($0.identity.seedText)"), $0)
+    }
+    return [
+      .list(texts: ApplicationAnswer.all(in: runs).map(\.text)),
+      .table(DataTable(applicationRuns: named)),
+    ]
+  }
+}

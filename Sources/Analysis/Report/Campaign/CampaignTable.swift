@@ -17,6 +17,7 @@ package struct CampaignTable {
   /// The table and the totals below it, with a newline at the end.
   package var text: String {
     var parts: [Block] = results.isEmpty ? [] : [.table(table), .list(totals)]
+    if let application = summary.applicationBlocks { parts = application }
     if let section = summary.unfinishedSection {
       parts += [section.block, .text(summary.incompleteness)]
     }

@@ -6,13 +6,15 @@ import Judging
 struct ApplicationSection {
   private static let blindSpots =
     "The wire cannot show a message that never left the application, or what a consumer did with "
-    + "one that it received."
+    + "one that it received; a --check can."
 
   let result: ApplicationResult
+  private let hasLosses: Bool
 
   init?(_ run: RunResult) {
     guard let result = run.judgement.application else { return nil }
     self.result = result
+    hasLosses = result.lost + run.lostByBroker > 0
   }
 
   private static func recovery(of program: ApplicationRecord.Program) -> String? {
@@ -20,17 +22,43 @@ struct ApplicationSection {
   }
 
   private static func title(of finding: ApplicationFinding) -> String {
-    "\(Readable.sentence(finding.clause)) (\(finding.kind.rawValue))"
+    let name = finding.kind.rawValue + (finding.isAccepted ? ", accepted" : "")
+    return "\(Readable.sentence(finding.clause)) (\(name))"
   }
 
   private static func tone(of finding: ApplicationFinding) -> Tone {
-    finding.kind.verdict == .valid ? .plain : finding.kind.verdict.tone
+    finding.verdict == .valid ? .plain : finding.verdict.tone
   }
 
   private static func details(of finding: ApplicationFinding) -> [String] {
-    let (unit, _, remedy) = finding.kind.words
-    return [unit == nil ? Readable.sentence(finding.example) : "First: " + finding.example]
-      + (remedy.isEmpty ? [] : ["Remedy: " + remedy])
+    let isCounted = finding.kind.words.unit != nil
+    let isOfCheck = [.checkFailed, .checkInconclusive].contains(finding.kind)
+    var lines = [
+      isCounted
+        ? "First: " + finding.example
+        : isOfCheck ? finding.example : Readable.sentence(finding.example)
+    ]
+    if !finding.messageIDs.isEmpty, finding.verdict != .valid {
+      let more = finding.count > finding.messageIDs.count ? ", …" : ""
+      lines.append("IDs: " + finding.messageIDs.joined(separator: ", ") + more)
+    }
+    return lines + (finding.remedy.isEmpty ? [] : ["Remedy: " + finding.remedy])
+  }
+
+  /// What follows the findings.
+  private var remarks: [String] {
+    var remarks: [String] = []
+    if let backlogs = result.summary?.backlogs {
+      let parts = backlogs.map {
+        "\(Readable.count($0.count)) from \($0.queue)" + ($0.hasConsumer ? "" : " (no consumer)")
+      }
+      remarks.append(
+        parts.isEmpty
+          ? "The programs left no backlog."
+          : "Stoat drained the backlog: \(parts.joined(separator: ", ")).")
+    }
+    if hasLosses { remarks.append("To list the lost messages: stoat check RUN --explain") }
+    return remarks
   }
 
   var blocks: [Block] {
@@ -52,7 +80,7 @@ struct ApplicationSection {
             + Self.details(of: $0).map(RichText.text)
         }),
       .table(DataTable("Programs, with links to their output", columns, rows: rows)),
-      .note(.text(Self.blindSpots)),
+      .list(texts: remarks), .note(.text(Self.blindSpots)),
     ]
   }
 
@@ -67,9 +95,10 @@ struct ApplicationSection {
     for finding in result.findings {
       lines += layout.paragraph(Self.title(of: finding), limit: 2, tone: Self.tone(of: finding))
       lines += Self.details(of: finding).flatMap {
-        layout.paragraph($0, limit: 3, first: "  ", rest: "    ")
+        layout.paragraph($0, limit: 5, first: "  ", rest: "    ")
       }
     }
+    lines += remarks.flatMap { layout.paragraph($0, limit: 3) }
     return lines + layout.paragraph(Self.blindSpots, limit: 2, tone: .faint)
   }
 }

@@ -73,6 +73,8 @@ package struct RunReport {
     let (figures, events) = (FigureSections(run: run), EventSections(run: run))
     let violations = ViolationSection(
       run: run, traces: traces, gap: gap, counterexamples: counterexamples)
+    // The broker's figures count an application's losses as allowed, and its retries as nothing.
+    let showsQueues = run.applicationKind == nil
     let matrix: [Block] =
       run.queues.isEmpty
       ? [] : [.drawing(MatrixMarkup(MatrixTable(result)).markup)] + run.vendorPromises
@@ -81,15 +83,15 @@ package struct RunReport {
       ChangeList([run]).section,
       .section(
         "Guarantees under these faults", id: "matrix",
-        [.page(matrix, otherwise: figures.guarantees)]),
-      .section("Results by queue type", id: "queues", figures.counts),
+        showsQueues ? [.page(matrix, otherwise: figures.guarantees)] : []),
+      .section("Results by queue type", id: "queues", showsQueues ? figures.counts : []),
       .section(
         "Throughput and latency", id: "time", TimeSection(run: run, traces: traces, gap: gap).blocks
       ),
       .section(
         "All operations", id: "operations",
         [.drawing(OperationTimeline(run: run, traces: traces).markup)]),
-      .section("Message outcomes", id: "ledger", [.page(figures.ledger)]),
+      .section("Message outcomes", id: "ledger", showsQueues ? [.page(figures.ledger)] : []),
       .section("Violations", id: "violations", violations.blocks),
       .section("Broker crashes", id: "crashes", events.crashes),
       .section("Not tested or unknown", id: "open", openFindings),
@@ -115,7 +117,7 @@ package struct RunReport {
       "The seed determines the operations and faults, but the cluster's timing differs between "
       + "runs. With the run's directory, stoat replay DIRECTORY needs no scenario file."
     let details: [Block] = [
-      .drawing(traces.map { PictureSection(run: run, traces: $0).markup } ?? Markup()),
+      .drawing(picture),
       .columns([
         .section("What was tested", tested), .section("Verdict", [.list(texts: outcome)]),
         .section("Limits of this result", [.list(limits)]),
@@ -128,11 +130,16 @@ package struct RunReport {
         [.banner("\(verdict.symbol) \(Readable.sentence(verdict.rawValue))", verdict.tone, answer)],
         otherwise: [.banner("Verdict: \(verdict.rawValue)", verdict.tone, answer)]),
       .section("The application", ApplicationSection(run)?.blocks ?? []),
-      overview(summary), .note(.text(summary.notTested ?? "")),
+      overview(summary), .note(.text(run.applicationKind == nil ? summary.notTested ?? "" : "")),
       .page(
         details,
         otherwise: [.list(texts: expectation), .text("Reproduce:"), .code([run.reproduce])]),
     ]
+  }
+
+  private var picture: Markup {
+    guard let traces, run.applicationKind == nil else { return Markup() }
+    return PictureSection(run: run, traces: traces).markup
   }
 
   private var expectation: [String] { (result.outcomes ?? []).map { "Expectation \($0.line)" } }
@@ -143,9 +150,10 @@ package struct RunReport {
       label.isPart = row.label.hasPrefix(" ")
       return [label] + row.cells.map(RichText.init)
     }
+    let columns = run.applicationKind.map { [.figure($0.displayName)] } ?? run.typeColumns
     return .table(
       DataTable(
-        "Summary", [""] + run.typeColumns, rows: run.queues.isEmpty ? [] : rows, style: "summary"))
+        "Summary", [""] + columns, rows: run.queues.isEmpty ? [] : rows, style: "summary"))
   }
 
   private var tested: [Block] {
@@ -158,7 +166,8 @@ package struct RunReport {
       + "\(Readable.counted(run.cluster.nodes, "node")) of \(run.identity.systemText). "
       + "Clients tried to publish \(Readable.counted(attempts, "message"))"
     text += time.map { " in \($0)" } ?? ""
-    text += " while consuming; then they drained the queues."
+    text +=
+      " while consuming; then \(run.applicationKind == nil ? "they" : "Stoat") drained the queues."
     let spans = run.faultSpans
     let faults = run.faultCourses.filter { !$0.step.isUndo }.map { course in
       deed(course, spans.first { $0.fault == course.step.id })
@@ -205,7 +214,7 @@ package struct RunReport {
       .page([.table(table)], otherwise: [.list(texts: open.map(\.text))]),
       .text(open.isEmpty && run.doubts.isEmpty ? "Every checked guarantee was tested." : nil),
       .section("Why the run is not valid", [.list(texts: run.doubts)]),
-      .section("Exemptions", [.list(texts: run.exemptions)]),
+      .section("Exemptions", [.list(texts: run.applicationKind == nil ? run.exemptions : [])]),
       .section("Warnings", [.list(texts: run.remarks)]),
     ]
   }

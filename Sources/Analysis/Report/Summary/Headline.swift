@@ -18,13 +18,13 @@ struct Headline {
   }
 
   var text: String {
+    if let answer = ApplicationAnswer.all(in: [run]).first { return answer.text }
     if types.isEmpty { return "No queue was checked." }
     let lossy = types.filter { Self.lost($0) > 0 }.sorted { Self.lost($0) > Self.lost($1) }
     let invariant = simulatorClause
     var clauses = invariant.map { [$0] } ?? []
     if !lossy.isEmpty { clauses.append(losses(of: lossy)) }
     clauses += alwaysReported
-    clauses += run.judgement.application?.findings(.invalid).prefix(3).map(\.clause) ?? []
     let isFirst = clauses.isEmpty
     let other = violations.first { violation in
       !violation.isAlwaysReported && (isFirst || violation.isRequired)

@@ -11,15 +11,17 @@ struct SummaryTable {
   let types: [QueueTypeResult]
 
   var table: TextTable {
+    if let kind = run.applicationKind {
+      let rows = run.applicationFigures.map { TextTable.Row(label: $0.label, cells: [$0.cell]) }
+      return TextTable(headings: [kind.displayName], rows: rows)
+    }
     var rows = [count("confirmed", .confirmed)]
     if let late = MeasureCatalogue.measure(.lateConfirms),
       types.contains(where: { $0.hasAny(late) })
     {
       rows.append(row("  - after the timeout") { FigureTable.cell(late, $0.figure(of: late)) })
     }
-    if run.judgement.application == nil { rows.append(count("nacked", .nacked)) }
-    rows.append(
-      row(run.judgement.application == nil ? "lost" : "lost by the broker", tone: .strong, lost))
+    rows += [count("nacked", .nacked), row("lost", tone: .strong, lost)]
     for kind in MeasureCatalogue.lossKinds where types.contains(where: { $0.hasAny(kind) }) {
       rows.append(row("  - " + kind.label) { FigureTable.cell(kind, $0.figure(of: kind)) })
     }
@@ -33,15 +35,13 @@ struct SummaryTable {
       rows.append(count(MeasureCatalogue.measure(.duplicatedByResend).label, .duplicatedByResend))
     }
     rows.append(row("duplicate deliveries", Self.duplicates))
-    if run.judgement.application == nil {
-      rows += [count("out of order", .outOfOrder), row("linearizable", Self.linearizable)]
-      for name in MeasureCatalogue.keyFigures {
-        let scope = name == .longestUnavailability ? ", cluster-wide" : ""
-        rows.append(count(name.label + scope, name))
-      }
-      rows.append(
-        row("slowest recovery") { TextTable.Cell(text: Readable.figure($0.recovery(in: run))) })
+    rows += [count("out of order", .outOfOrder), row("linearizable", Self.linearizable)]
+    for name in MeasureCatalogue.keyFigures {
+      let scope = name == .longestUnavailability ? ", cluster-wide" : ""
+      rows.append(count(name.label + scope, name))
     }
+    rows.append(
+      row("slowest recovery") { TextTable.Cell(text: Readable.figure($0.recovery(in: run))) })
     if types.contains(where: { $0.latency?.confirm != nil }) {
       rows.append(row("confirm latency, p99", Self.latency))
     }

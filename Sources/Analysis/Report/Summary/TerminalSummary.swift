@@ -96,12 +96,16 @@ package struct TerminalSummary {
     findings += layout.first(
       of: unknowns, title: "Unknown", limit: layout.isCompact ? 1 : 3, tone: .doubtful)
     findings += controlLines(layout)
-    findings += layout.first(of: run.exemptions, title: "Exempt", limit: 2, tone: .faint)
+    // An application's findings say the same as its exemptions.
+    let exemptions = run.applicationKind == nil ? run.exemptions : []
+    findings += layout.first(of: exemptions, title: "Exempt", limit: 2, tone: .faint)
     findings += layout.first(of: run.remarks, title: "Warning", limit: 2, tone: .doubtful)
     if let changes = ChangeList([run]).sentence {
       findings += layout.paragraph(changes, limit: 8, tone: .faint)
     }
-    findings += layout.list(summary.untested.map(\.rawValue), title: "Not tested", tone: .faint)
+    if run.applicationKind == nil {
+      findings += layout.list(summary.untested.map(\.rawValue), title: "Not tested", tone: .faint)
+    }
     var closing = layout.paragraph(result.verdictLine, tone: result.verdict.tone)
     closing += footer.lines(of: result, layout)
     let all: [[String]] = [

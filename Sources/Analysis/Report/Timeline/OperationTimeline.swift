@@ -1,3 +1,4 @@
+import Applications
 import CanonicalJSON
 import Environment
 import Judging
@@ -23,7 +24,7 @@ struct OperationTimeline {
     let keys = OperationTrace.Fate.allCases.reversed().map { fate in
       Markup.tag(
         "li", [:], .tag("span", ["class": "swatch", "data-fate": "\(fate.rawValue)"]),
-        Markup(fate.words))
+        Markup(words(for: fate)))
     }
     return Markup.tag("p", [:], Markup(help))
       + .tag(
@@ -44,6 +45,27 @@ struct OperationTimeline {
       + TimelineScript.markup
   }
 
+  /// The command to which a client of an application belongs, and its queue.
+  private func owner(of client: ClientDescription) -> String? {
+    guard let application = run.judgement.application,
+      let owner = application.summary?.owners.dropFirst(Int(client.id.rawValue)).first,
+      let queue = run.queues.first(where: { $0.description.id == client.queue })
+    else { return nil }
+    let programs = application.programs.count
+    let name = owner < programs ? "program \(owner + 1)" : owner == programs ? "Stoat" : "helper"
+    return "\(name): \(Readable.printable(queue.description.name))"
+  }
+
+  private func words(for fate: OperationTrace.Fate) -> String {
+    guard run.applicationKind != nil else { return fate.words }
+    return switch fate {
+    case .again: "retried or delivered again"
+    case .givenBack: "delivered and rejected or requeued"
+    case .open: "unconfirmed and never delivered"
+    default: fate.words
+    }
+  }
+
   /// What the script has to know beside the table.
   private func facts(of trace: OperationTrace) -> JSONValue {
     let names = Dictionary(
@@ -52,7 +74,8 @@ struct OperationTimeline {
       [
         "id": .integer(Int64(client.id.rawValue)),
         "name": .string(
-          "\(names[client.queue] ?? "") \(client.node) \(client.role.rawValue)"),
+          "\(owner(of: client) ?? names[client.queue] ?? "") \(client.node) \(client.role.rawValue)"
+        ),
         "count": .integer(Int64(trace.clients[place].count)),
       ]
     }
@@ -64,7 +87,7 @@ struct OperationTimeline {
     }
     return [
       "clients": .array(clients), "faults": .array(faults),
-      "fates": .array(OperationTrace.Fate.allCases.map { .string($0.words) }),
+      "fates": .array(OperationTrace.Fate.allCases.map { .string(words(for: $0)) }),
     ]
   }
 }

@@ -1,5 +1,5 @@
 import Environment
-import Harness
+package import Harness
 package import Operations
 
 /// Counts, event by event, what clients try with each queue while faults are in force.
@@ -49,14 +49,20 @@ package struct FaultTrafficTracker: Sendable {
   private var watched = FaultsInForce<[Counter]>()
   private var finished: [FaultTraffic] = []
   private var isOver = false
-  /// An application's clients, whose interruption tests it even between two messages.
+  /// Under earlier rules, every lost session of an application counted as traffic.
   private var interruptible = NumberedTable<QueueID>()
-  private let isApplication: Bool
+  private let countsEveryLoss: Bool
+  /// Nil unless an application runs.
+  private var interruptions: ProgramInterruptions?
   /// False if the history is known to have no fault, so that only `untouchedQueues` matters.
   private let mayHaveFaults: Bool
 
-  package init(header: HistoryHeader, mayHaveFaults: Bool = true, isApplication: Bool = false) {
-    self.isApplication = isApplication
+  /// `applicationRules` is nil if Stoat's own clients ran.
+  package init(
+    header: HistoryHeader, mayHaveFaults: Bool = true, applicationRules: RulesVersion? = nil
+  ) {
+    countsEveryLoss = applicationRules ?? .current < .account
+    if applicationRules != nil, !countsEveryLoss { interruptions = ProgramInterruptions(header) }
     self.mayHaveFaults = mayHaveFaults
     queues = header.queues.map(\.id)
     nodes = header.nodes
@@ -65,7 +71,7 @@ package struct FaultTrafficTracker: Sendable {
       queueCounters[queue.rawValue] = place * (nodes.count + 1)
     }
     for client in header.clients {
-      if isApplication { interruptible[client.id.rawValue] = client.queue }
+      if countsEveryLoss { interruptible[client.id.rawValue] = client.queue }
       clientNodes[client.id.rawValue] = nodePlaces[client.node] ?? nodes.count
     }
     counters = Array(repeating: Counter(), count: header.queues.count * (header.nodes.count + 1))
@@ -78,6 +84,7 @@ package struct FaultTrafficTracker: Sendable {
       let now = events[place].at
       if let end = watched.nextEnd, now > end { close(until: now) }
       observe(events[place], ends: ends)
+      interruptions?.observe(events[place])
     }
   }
 
@@ -120,7 +127,7 @@ package struct FaultTrafficTracker: Sendable {
   /// What was tried under each fault, in the order in which they were over; called once.
   package mutating func conclude() -> [FaultTraffic] {
     watched.removeAll().forEach { finish($0) }
-    return finished.sorted { $0.fault < $1.fault }
+    return finished.sorted { $0.fault < $1.fault }.map { interruptions?.added(to: $0) ?? $0 }
   }
 }
 
@@ -189,7 +196,7 @@ extension FaultTrafficTracker {
 
   private mutating func lose(_ session: SessionID, at instant: Instant) {
     if let last = settlements[session.rawValue],
-      isApplication || instant - last.at <= Self.aftermath
+      countsEveryLoss || instant - last.at <= Self.aftermath
     {
       counters[last.counter].lostSettlements += 1
     }
@@ -229,6 +236,7 @@ extension FaultTrafficTracker {
 
   private mutating func finish(_ fault: FaultsInForce<[Counter]>.Entry) {
     let isOfClients = fault.kind?.affectsOnlyClients == true
+    interruptions?.end(fault.event.fault)
     let reached = fault.event.nodes.compactMap { nodePlaces[$0] }
     let width = nodes.count + 1
     finished.append(

@@ -113,7 +113,12 @@ package struct CheckJob: Sendable {
     if updates, input.isRun {
       answer.writings.append { [result] in ResultFiles.write(result) }
     }
-    if explains { try explain(input, checked.check, checked.judged, CheckerSuite.choices, &answer) }
+    let missing = explains ? try checked.check.missingMessages() : []
+    if !missing.isEmpty {
+      answer.text.append(missing.joined(separator: "\n"))
+    } else if explains {
+      try explain(input, checked.check, checked.judged, CheckerSuite.choices, &answer)
+    }
     noteUnknownSystem(of: checked.check, result.verdict, &answer)
     return result.verdict
   }

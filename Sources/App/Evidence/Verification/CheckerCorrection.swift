@@ -114,6 +114,7 @@ enum CheckerCorrection: Hashable, Sendable {
   private static func judgeWithoutAccount(_ result: inout RunResult, of run: RecheckedRun) throws {
     let earlier = try judge(&result, of: run, by: .evidence)
     result.judgement.traffic = earlier.traffic
+    result.judgement.application = earlier.application
     for (place, queue) in earlier.queues.enumerated() {
       result.queues[place].required = queue.required
       result.queues[place].claimed = queue.claimed

@@ -15,7 +15,8 @@ package enum ApplicationConsent {
 
   /// Throws if the plan has a program that the user has not allowed.
   static func check(_ plan: TestPlan) throws {
-    let refused = (plan.application?.commands ?? []).filter { command in
+    let commands = plan.application.map { $0.commands + $0.options.commands } ?? []
+    let refused = commands.filter { command in
       !granted.withLock { $0.all || $0.commands.contains(command) }
     }
     guard refused.isEmpty else {

@@ -150,7 +150,7 @@ struct FaultDraws {
 
   private func parameter(_ kind: FaultParameter.Kind?, _ draws: inout Draws) -> FaultParameter? {
     switch kind {
-    case nil, .step: return nil
+    case nil, .step, .program: return nil
     case .queues: return .queues(draws.pick(queueKinds.filter(\.isReplicated)))
     case .mirroring: return .mirroring(draws.mirroring(nodes: nodes))
     case .conditions: return .conditions(conditions(&draws))

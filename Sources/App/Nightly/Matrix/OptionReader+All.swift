@@ -1,4 +1,5 @@
 import Exploration
+import Harness
 import Requests
 
 extension ComparisonInput {
@@ -58,6 +59,11 @@ extension OptionReader<PlanInput> {
         $1.settings += try OptionText.parameters($0)
       },
       .list("app", \.applications),
+      .list("setup", \.applicationOptions.setup),
+      .list("helper", \.applicationOptions.helpers),
+      .list("check", \.applicationOptions.checks),
+      .flag("start-in-order", \.applicationOptions.startsInOrder),
+      .list("accept", \.applicationOptions.accepted),
     ]
     let toggles: [[Self]] = [
       toggle("resend", \.traffic.resend),

@@ -15,7 +15,7 @@ struct ConfigurationTexts {
   let choice: ConfigurationChoice
   private(set) var conf: [NamedText] = []
   private(set) var advanced: NamedText?
-  private(set) var definitions: NamedText?
+  var definitions: NamedText?
   /// Lists of names, and the contents of enabled_plugins files.
   private(set) var plugins: [String] = []
   /// The size of the cluster that a manifest describes.

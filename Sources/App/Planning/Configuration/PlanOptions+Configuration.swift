@@ -88,6 +88,13 @@ extension PlanOptions {
   private mutating func adopt(
     own: ConfigurationTexts, given: ConfigurationTexts
   ) throws(DocumentError) {
+    var (own, given) = (own, given)
+    if !applications.isEmpty, own.choice.like == nil, given.choice.like == nil,
+      let file = given.definitions ?? own.definitions
+    {
+      applicationImport = try ApplicationImport(file)
+      (own.definitions, given.definitions) = (nil, nil)
+    }
     let resolved = try ResolvedConfiguration(scenario, own: own, given: given, nodes: cluster.nodes)
     cluster.configuration = resolved.broker
     if let handling = resolved.partitionHandling { cluster.partitionHandling = handling }
@@ -132,7 +139,8 @@ extension PlanOptions {
     for layer in queueLayers {
       let omitted = layer.apply(
         to: &queues, nodes: cluster.nodes, load: longest,
-        hasSingleMessage: workload.name == LockWorkload.name)
+        hasSingleMessage: workload.name == LockWorkload.name,
+        isForApplication: !applications.isEmpty)
       for entry in omitted where !cluster.configuration.omitted.contains(entry) {
         cluster.configuration.omitted.append(entry)
       }

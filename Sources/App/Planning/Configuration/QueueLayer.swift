@@ -11,13 +11,15 @@ struct QueueLayer: Sendable {
 
   /// Overrides the settings of `queues` key by key, and returns what is left out.
   func apply(
-    to queues: inout [QueuePlan], nodes: Int, load: Duration, hasSingleMessage: Bool
+    to queues: inout [QueuePlan], nodes: Int, load: Duration, hasSingleMessage: Bool,
+    isForApplication: Bool
   ) -> [OmittedSetting] {
     // The profile would report an overridden argument of an earlier layer as left out.
     let earlier = queues.map(\.options.arguments)
     for place in queues.indices { queues[place].options.arguments = QueueSettings() }
     let omitted = profile.apply(
-      to: &queues, nodes: nodes, load: load, hasSingleMessage: hasSingleMessage)
+      to: &queues, nodes: nodes, load: load, hasSingleMessage: hasSingleMessage,
+      isForApplication: isForApplication)
     for (place, arguments) in earlier.enumerated() {
       for entry in arguments.entries where queues[place].options.arguments[entry.key] == nil {
         queues[place].options.arguments[entry.key] = entry.value

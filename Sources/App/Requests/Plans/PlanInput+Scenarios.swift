@@ -1,3 +1,4 @@
+import Harness
 import Planning
 import Program
 import Environment
@@ -28,6 +29,14 @@ extension PlanInput {
 
   func applyApplications(to options: inout PlanOptions) throws {
     if !applications.isEmpty { options.applications = applications }
+    var given = applicationOptions
+    let names = ApplicationOptions.acceptableFindings
+    given.accepted = try given.accepted.flatMap(\.listItems).map { text in
+      try known("finding to accept", text, among: names) { written in
+        names.first { WrittenName.matches(written, $0) }
+      }
+    }
+    options.applicationOptions = options.applicationOptions.overridden(by: given)
     let choosesTraffic =
       workload != nil || queues != nil || !settings.isEmpty || traffic != TrafficInput()
       || !brokerConfiguration.queueArg.isEmpty

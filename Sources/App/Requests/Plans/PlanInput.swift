@@ -32,6 +32,7 @@ package struct PlanInput: Sendable {
   package var brokerConfiguration = ConfigurationInput()
   package var traffic = TrafficInput()
   package var applications: [String] = []
+  package var applicationOptions = ApplicationOptions()
 
   package init() {}
 
@@ -64,6 +65,7 @@ package struct PlanInput: Sendable {
     options.adoptsReplicas = nodes == nil && capabilities.fixedCluster == nil
     let arguments = try resolveWorkload(&options)
     configuration.queueArguments = arguments + configuration.queueArguments
+    try applyApplications(to: &options)
     try options.configure(configuration)
     try resolveCluster(&options)
     if let fixed = capabilities.fixedCluster { try adopt(fixed, in: &options, notices: notices) }
@@ -80,7 +82,6 @@ package struct PlanInput: Sendable {
           "\(other.1.rawValue) is named twice by --require and --not-require")
       }
     }
-    try applyApplications(to: &options)
     notices.noteConfiguration(of: options)
     try options.checkFit()
     notices.note(options.plan())

@@ -82,7 +82,7 @@ struct NightlyCommand: AsyncParsableCommand {
   @Flag(help: "Merge the stores of shards into --store; by default those that --slurm made.")
   var merge = false
 
-  @Flag(help: "Allow the commands under app, in the file and its scenarios, to run.")
+  @Flag(help: "Allow the commands in the file and its scenarios to run.")
   var allowApps = false
 
   @OptionGroup(title: "Slurm") var cluster: SlurmArguments

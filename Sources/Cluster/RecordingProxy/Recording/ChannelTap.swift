@@ -14,6 +14,7 @@ struct ChannelTap {
   /// Whether the client has asked to close it.
   var isClosing = false
   private let program: Int
+  private let host: String
   /// Changes of the topology that wait for their answers, which come in order.
   private var changes: Deque<Method> = []
   /// Acks that take effect only with a commit.
@@ -21,8 +22,9 @@ struct ChannelTap {
   /// What an empty queue name stands for.
   private var lastQueue = ""
 
-  init(program: Int, node: NodeID) {
-    let sessions = ChannelSessions(program: program, node: node)
+  init(program: Int, node: NodeID, virtualHost: String) {
+    host = virtualHost
+    let sessions = ChannelSessions(program: program, node: node, virtualHost: virtualHost)
     (self.program, publisher, consumer) = (program, PublishTap(sessions), ConsumeTap(sessions))
   }
 
@@ -35,9 +37,13 @@ struct ChannelTap {
     guard closeCode == nil else { return }
     switch method {
     case .basic(.ack), .basic(.nack), .basic(.reject):
-      if publisher.mode == .transactions { uncommitted.append(method) } else { settle(method, run) }
+      if publisher.mode == .transactions {
+        uncommitted.append(method)
+      } else {
+        settle(method, &run)
+      }
     case .basic(.recover), .basic(.recoverAsync):
-      consumer.settle(0, multiple: true, as: .requeue, run)
+      consumer.settle(0, multiple: true, as: .requeue, &run)
     case .basic(.qos(_, let count, global: false)): consumer.prefetch = count
     case .basic(.consume(let request)):
       consumer.request(
@@ -51,7 +57,7 @@ struct ChannelTap {
     case .tx(.select): publisher.mode = .transactions
     case .tx(.commit):
       publisher.commit()
-      for settlement in exchange(&uncommitted, with: []) { settle(settlement, run) }
+      for settlement in exchange(&uncommitted, with: []) { settle(settlement, &run) }
     case .tx(.rollback):
       publisher.rollBack(&run)
       uncommitted = []
@@ -59,10 +65,17 @@ struct ChannelTap {
     case .queue(.purge(let queue, _)): consumer.purge(resolved(queue), &run)
     case .queue(.declare(let request)):
       lastQueue = request.queue
+      if run.isModel, request.type == "stream" {
+        run.note(.unsupported, of: program, "it declared a stream")
+      }
       change(method, noWait: request.noWait, &run)
     case .queue(.bind(let request)), .queue(.unbind(let request)):
       change(method, noWait: request.noWait, &run)
-    case .exchange(.declare(let request)): change(method, noWait: request.noWait, &run)
+    case .exchange(.declare(let request)):
+      if run.isModel, !request.passive, !Topology.isBuiltIn(exchangeType: request.type) {
+        run.note(.unsupported, of: program, "it declared an exchange of type \(request.type)")
+      }
+      change(method, noWait: request.noWait, &run)
     case .exchange(.bind(let request)), .exchange(.unbind(let request)):
       change(method, noWait: request.noWait, &run)
     case .queue(.delete(_, _, _, let noWait)), .exchange(.delete(_, _, let noWait)):
@@ -71,14 +84,14 @@ struct ChannelTap {
     }
   }
 
-  private mutating func settle(_ method: Method, _ run: Recording) {
+  private mutating func settle(_ method: Method, _ run: inout Recording) {
     switch method {
     case .basic(.ack(let tag, let multiple)):
-      consumer.settle(tag, multiple: multiple, as: .ack, run)
+      consumer.settle(tag, multiple: multiple, as: .ack, &run)
     case .basic(.nack(let tag, let multiple, let requeue)):
-      consumer.settle(tag, multiple: multiple, as: requeue ? .requeue : .discard, run)
+      consumer.settle(tag, multiple: multiple, as: requeue ? .requeue : .discard, &run)
     case .basic(.reject(let tag, let requeue)):
-      consumer.settle(tag, multiple: false, as: requeue ? .reject : .discard, run)
+      consumer.settle(tag, multiple: false, as: requeue ? .reject : .discard, &run)
     default: break
     }
   }
@@ -108,7 +121,13 @@ struct ChannelTap {
       run.topology.pendingChanges -= 1
       apply(request, &run)
     case .channel(.close(let notice)):
-      run.note(notice, of: program)
+      let isProbe =
+        switch changes.first {
+        case .queue(.declare(let request)): request.passive
+        case .exchange(.declare(let request)): request.passive
+        default: false
+        }
+      run.note(notice, of: program, isProbe: isProbe)
       interrupt(because: "the broker closed a channel: \(notice.replyText)", &run)
       closeCode = notice.replyCode
     default: break
@@ -125,7 +144,8 @@ struct ChannelTap {
     func binding(_ request: QueueBinding) -> RoutingBinding {
       let key = request.queue.isEmpty && request.routingKey.isEmpty ? lastQueue : request.routingKey
       return RoutingBinding(
-        key: key, arguments: request.arguments, target: run.topology.target(resolved(request.queue))
+        key: key, arguments: request.arguments,
+        target: run.topology.target(resolved(request.queue), in: host)
       )
     }
     func binding(_ request: ExchangeBinding) -> RoutingBinding {
@@ -136,22 +156,26 @@ struct ChannelTap {
     switch request {
     case .queue(.declare(let queue)) where !queue.passive:
       let known = run.topology.queues.count
-      run.topology.declare(queue)
+      run.topology.declare(queue, in: host, at: run.now)
+      if program < run.judged { _ = run.topology.follow(queue.queue, in: host) }
       if run.topology.template.kind == .quorum, !queue.durable, run.topology.queues.count > known {
         run.note(.staysClassic, of: program, "\(queue.queue) was declared as non-durable")
       }
-    case .exchange(.declare(let exchange)) where !exchange.passive: run.topology.declare(exchange)
-    case .queue(.bind(let request)): run.topology.bind(binding(request), to: request.exchange)
-    case .exchange(.bind(let request)): run.topology.bind(binding(request), to: request.source)
+    case .exchange(.declare(let exchange)) where !exchange.passive:
+      run.topology.declare(exchange, in: host)
+    case .queue(.bind(let request)):
+      run.topology.bind(binding(request), to: request.exchange, in: host, at: run.now)
+    case .exchange(.bind(let request)):
+      run.topology.bind(binding(request), to: request.source, in: host, at: run.now)
     case .queue(.unbind(let request)):
-      run.topology.unbind(binding(request), from: request.exchange)
+      run.topology.unbind(binding(request), from: request.exchange, in: host)
       consumer.purge(resolved(request.queue), &run)
     case .queue(.delete(let queue, _, _, _)):
       consumer.purge(resolved(queue), &run)
-      run.topology.delete(run.topology.target(resolved(queue)))
+      run.topology.delete(run.topology.target(resolved(queue), in: host), in: host)
     case .exchange(.unbind(let request)):
-      run.topology.unbind(binding(request), from: request.source)
-    case .exchange(.delete(let exchange, _, _)): run.topology.delete(.exchange(exchange))
+      run.topology.unbind(binding(request), from: request.source, in: host)
+    case .exchange(.delete(let exchange, _, _)): run.topology.delete(.exchange(exchange), in: host)
     default: break
     }
   }
@@ -180,20 +204,6 @@ struct ChannelTap {
       }
     }
     publisher.close(doubt, because: reason, &run)
-    consumer.close(doubt, because: reason, run)
-  }
-}
-
-extension Recording {
-  /// Keeps the broker's own error. A refusal is one that no retry can get past.
-  mutating func note(_ notice: CloseNotice, of program: Int) {
-    guard notice.replyCode >= 400 else { return }
-    let isDeclareOrConsume = [[50, 10], [60, 10], [60, 20], [60, 70]].contains([
-      notice.classID, notice.methodID,
-    ])
-    let isRefusal =
-      notice.replyCode == ReplyCode.notImplemented
-      || (isDeclareOrConsume && notice.replyCode == ReplyCode.preconditionFailed)
-    note(isRefusal ? .refused : .closed, of: program, "\(notice.replyCode) \(notice.replyText)")
+    consumer.close(doubt, because: reason, &run)
   }
 }

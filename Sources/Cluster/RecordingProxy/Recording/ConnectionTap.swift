@@ -16,6 +16,7 @@ struct ConnectionTap {
   private var channels: [UInt16: ChannelTap] = [:]
   private var expectedHeader = ProtocolHeader.bytes[...]
   private var frameMax = FrameSplitter().frameMax
+  private var virtualHost = "/"
   private var isOpen = false
   private var isOpaque = false
   private var heartbeat = Duration.seconds(Int32.max)
@@ -83,13 +84,23 @@ struct ConnectionTap {
           channels[number]?.publisher.takeReturn(of: ids, &run)
         }
         return true
-      // Login frames are not decoded, and so never reach a finding.
-      case (FrameType.method, _) where !bytes[frame.payload].starts(with: [0, 10, 0, 11]):
+      case (FrameType.method, _) where bytes[frame.payload].starts(with: [0, 10, 0, 11]):
+        // An error in a login frame could show its password in a finding.
+        var reader = WireReader(bytes, in: frame.payload)
+        guard case .connection(.startOk(let greeting))? = try? Method(from: &reader),
+          let login = run.logins.rewritten(greeting)
+        else { return false }
+        try output.method(.connection(.startOk(login)), channel: number, frameMax: frameMax)
+        return true
+      case (FrameType.method, _):
         var reader = WireReader(bytes, in: frame.payload)
         let method = try Method(from: &reader)
         if isFromClient, case .queue(.declare(let queue)) = method,
-          let quorum = run.topology.rewritten(queue)
+          let quorum = run.topology.rewritten(queue, in: virtualHost)
         {
+          if queue.arguments["x-queue-type"] != nil {
+            run.note(.declaresClassic, of: program, "it declared \(queue.queue) as a classic queue")
+          }
           try output.method(.queue(.declare(quorum)), channel: number, frameMax: frameMax)
           take(.queue(.declare(quorum)), on: number, isFromClient: true, &run)
           return true
@@ -110,6 +121,11 @@ struct ConnectionTap {
     case .connection(.tuneOk(let limits)):
       frameMax = limits.frameMax == 0 ? 128 << 20 : min(Int(limits.frameMax), 128 << 20)
       if limits.heartbeat > 0 { heartbeat = .seconds(limits.heartbeat) }
+    case .connection(.open(let name)):
+      virtualHost = name
+      if run.logins.missingVirtualHosts.contains(name) {
+        run.note(.unsupported, of: program, "it opened the virtual host \(name)")
+      }
     case .connection(.openOk) where !isOpen:
       isOpen = true
       run.programs[program].connections += 1
@@ -123,7 +139,9 @@ struct ConnectionTap {
       brokerError = "the broker closed the connection: \(notice.replyText)"
     case .channel(.open), .channel(.closeOk):
       channels[number]?.close(because: "the channel was closed", &run)
-      channels[number] = method == .channel(.open) ? ChannelTap(program: program, node: node) : nil
+      channels[number] =
+        method == .channel(.open)
+        ? ChannelTap(program: program, node: node, virtualHost: virtualHost) : nil
     default:
       if isFromClient {
         channels[number]?.takeFromClient(method, &run)
@@ -134,11 +152,11 @@ struct ConnectionTap {
   }
 
   private mutating func giveUp(_ reason: String, _ run: inout Recording) {
-    run.findings.add(.malformedFrames, of: min(program, run.programs.count - 2), reason)
+    run.findings.add(.malformedFrames, of: program == run.judged ? program - 1 : program, reason)
     // Its deliveries can no longer be seen, so they must not count as lost.
     for number in Array(channels.keys) {
       for case .consuming(let queue?) in channels[number]?.consumer.roles(at: run.now) ?? [] {
-        channels[number]?.consumer.purge(run.topology.queues[Int(queue.rawValue)].plan.name, &run)
+        channels[number]?.consumer.purge(queue, &run)
       }
     }
     close(byClient: true, &run)
@@ -150,7 +168,9 @@ struct ConnectionTap {
       brokerError
       ?? (byClient ? "the program closed its connection" : "its connection to \(node) was lost")
     for (_, var channel) in channels.sorted(by: { $0.key < $1.key }) {
-      let isFailure = !byClient || brokerError != nil || run.now - lastFromBroker > heartbeat
+      let isFailure =
+        !byClient || brokerError != nil || run.now - lastFromBroker > heartbeat
+        || run.programs[program].isInterrupted
       let mayHaveTimedOut = run.lastFault != nil && run.now - lastFromBroker > .seconds(1)
       if isFailure || mayHaveTimedOut {
         channel.interrupt(because: reason, isCertain: isFailure, &run)

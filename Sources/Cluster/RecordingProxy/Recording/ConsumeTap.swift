@@ -2,6 +2,7 @@ import AMQP
 import Applications
 import DequeModule
 import Environment
+import Harness
 import Operations
 
 /// Records the subscriptions of one channel, their deliveries and their acks.
@@ -30,7 +31,7 @@ struct ConsumeTap {
   private var current: (source: Source, tag: UInt64, isRedelivered: Bool)?
   private var message: MessageID?
   private var remaining: UInt64 = 0
-  private var unacked: Deque<(tag: UInt64, session: SessionID)> = []
+  private var unacked: Deque<(tag: UInt64, session: Recording.Session, hasID: Bool)> = []
 
   init(_ sessions: ChannelSessions) { self.sessions = sessions }
 
@@ -42,8 +43,15 @@ struct ConsumeTap {
   }
 
   mutating func request(_ action: Action, from name: String, noAck: Bool, _ run: inout Recording) {
-    let session = run.topology.id(of: name).map {
+    if run.isModel, name == "amq.rabbitmq.reply-to" {
+      run.note(.unsupported, of: program, "it used direct reply-to")
+    }
+    let session = run.topology.follow(name, in: sessions.virtualHost).map {
       sessions.session(of: $0, noAck ? .consumeAutomatically : .consume, &run)
+    }
+    if let session, program < run.judged {
+      run.topology.queues[Int(session.queue.rawValue)].hasConsumer = true
+      run.programs[program].isConsumer = true
     }
     let source = Source(
       session: session, operation: session.map { run.invoke(action, on: $0) }, isGet: action == .get
@@ -66,6 +74,10 @@ struct ConsumeTap {
     guard let source = consumers.removeValue(forKey: tag) else { return }
     cancelled.append((tag, source))
     if cancelled.count > 1_000 { cancelled.removeFirst() }
+    if let session = source.session {
+      let operation = run.invoke(.cancel, on: session)
+      run.emit(.completed(operation, .ok(.accepted)))
+    }
     guard byBroker, let queue = source.session?.queue,
       run.topology.queues[Int(queue.rawValue)].exists
     else { return }
@@ -75,9 +87,14 @@ struct ConsumeTap {
 
   /// Any number of the queue's messages may go with a purge, an unbind or a delete.
   mutating func purge(_ name: String, _ run: inout Recording) {
-    guard let queue = run.topology.id(of: name),
-      run.topology.queues[Int(queue.rawValue)].published > 0
-    else { return }
+    if let queue = run.topology.id(of: name, in: sessions.virtualHost) { purge(queue, &run) }
+  }
+
+  mutating func purge(_ queue: QueueID, _ run: inout Recording) {
+    let mayHaveMessages = run.topology.queues.contains {
+      $0.published > 0 && ($0.plan.id == queue || $0.deadLetterExchange != nil)
+    }
+    guard mayHaveMessages else { return }
     let session = sessions.session(of: queue, .consume, &run)
     let operation = run.invoke(.drain, on: session)
     run.emit(.completed(operation, .info(.timeout)))
@@ -94,16 +111,27 @@ struct ConsumeTap {
   /// Returns false if no delivery has begun, so that the header is that of a returned message.
   mutating func take(_ header: RawContentHeader, ids: [MessageID], _ run: inout Recording) -> Bool {
     guard let source = current?.source else { return false }
-    message = source.session.flatMap { session in ids.first { run.queue(of: $0) == session.queue } }
-    if message == nil,
-      let origin = header.headers?["x-first-death-queue"]?.text.flatMap(run.topology.id),
-      let id = ids.first(where: { run.queue(of: $0) == origin })
-    {
-      run.emit(.broker(BrokerEvent(.dropped(id), on: sessions.node, of: origin)))
-    }
+    message = source.session.flatMap { identify(among: ids, from: $0.queue, header, run) }
     remaining = header.bodySize
     take(bodyBytes: 0, &run)
     return true
+  }
+
+  /// A message has an ID for each queue that it was published to. A dead letter is the copy of the
+  /// queue that it left first.
+  private func identify(
+    among ids: [MessageID], from queue: QueueID, _ header: RawContentHeader, _ run: Recording
+  ) -> MessageID? {
+    let own = ids.first { run.queue(of: $0) == queue }
+    guard own == nil || ids.count > 1, case .array(let deaths)? = header.headers?["x-death"]
+    else { return own }
+    for case .table(let death) in deaths.reversed() {
+      let origin = death["queue"]?.text.flatMap {
+        run.topology.id(of: $0, in: sessions.virtualHost)
+      }
+      if let origin, let id = ids.first(where: { run.queue(of: $0) == origin }) { return id }
+    }
+    return own
   }
 
   mutating func take(bodyBytes: Int, _ run: inout Recording) {
@@ -115,34 +143,48 @@ struct ConsumeTap {
     } else {
       run.programs[program].noteDelivery(source.role)
     }
-    guard let session = source.session, let message else {
-      if let operation = source.operation { run.emit(.completed(operation, .ok(.empty))) }
-      return
+    guard let session = source.session else { return }
+    if let message {
+      let receipt = Receipt(
+        session: session.id, tag: tag, message: message, redelivered: isRedelivered)
+      run.emit(
+        source.operation.map { .completed($0, .ok(.message(receipt))) }
+          ?? .delivered(Delivery(queue: session.queue, receipt: receipt)))
+    } else if let operation = source.operation {
+      run.emit(.completed(operation, .ok(.empty)))
     }
-    let receipt = Receipt(
-      session: session.id, tag: tag, message: message, redelivered: isRedelivered)
-    run.emit(
-      source.operation.map { .completed($0, .ok(.message(receipt))) }
-        ?? .delivered(Delivery(queue: session.queue, receipt: receipt)))
-    unacked.append((tag, session.id))
-    if session.use == .consumeAutomatically, !source.isGet { mayHoldAckedMessages = true }
-    if session.use == .consumeAutomatically { settle(tag, multiple: false, as: .ack, run) }
+    unacked.append((tag, session, message != nil))
+    run.programs[program].handling.receive(from: session.queue, at: run.now)
+    guard session.use == .consumeAutomatically else { return }
+    if !source.isGet, message != nil { mayHoldAckedMessages = true }
+    settle(tag, multiple: false, as: .ack, &run)
   }
 
-  mutating func settle(_ tag: UInt64, multiple: Bool, as kind: SettlementKind, _ run: Recording) {
+  mutating func settle(
+    _ tag: UInt64, multiple: Bool, as kind: SettlementKind, _ run: inout Recording
+  ) {
     let settled = unacked.drop { !multiple && $0.tag < tag }.prefix {
       $0.tag <= tag || (multiple && tag == 0)
     }.indices
-    for (tag, session) in unacked[settled] {
-      run.emit(.settled(Settlement(session: session, tag: tag, multiple: false, kind: kind)))
+    for (tag, session, hasID) in unacked[settled] {
+      if hasID {
+        run.emit(.settled(Settlement(session: session.id, tag: tag, multiple: false, kind: kind)))
+      }
+      run.programs[program].noteSettlement(
+        kind, of: session.queue, at: run.now, lastFault: run.lastFault)
+      guard kind.isFinal else { continue }
+      run.topology.queues[Int(session.queue.rawValue)].settled += 1
+      run.topology.queues[Int(session.queue.rawValue)].settledAt = run.now
     }
     unacked.removeSubrange(settled)
   }
 
-  mutating func close(_ doubt: Doubt, because reason: String, _ run: Recording) {
+  mutating func close(_ doubt: Doubt, because reason: String, _ run: inout Recording) {
     for case let operation? in [current?.source.operation] + requests.map(\.operation) {
       run.emit(.completed(operation, .info(doubt)))
     }
+    for delivery in unacked { run.programs[program].handling.abandon(delivery.session.queue) }
+    unacked.removeAll()
     sessions.close(because: reason, run)
   }
 }

@@ -9,21 +9,42 @@ struct ProgramWatch {
   enum Role: Hashable {
     case publishing
     case consuming(QueueID?)
+    /// A subscription alone does not show that a consumer works.
+    case acking
+  }
+
+  /// What a program has yet to recover from.
+  struct Trouble {
+    let kind: ApplicationFinding.Kind
+    let since: Instant
+    let text: String
+    /// How long it may take beyond the usual deadline.
+    var grace = Duration.zero
   }
 
   /// A channel that has been silent for longer is idle, and need not be opened again.
   static let idleTime = Duration.seconds(5)
+
+  /// Less than the time after which `BacklogAudit` has doubts, so that the load is extended first.
+  static let ackPatience = Duration.seconds(4)
 
   var summary: ApplicationRecord.Program
   var connectedAt: Instant?
   var connections = 0
   /// Whether it has used a followed queue.
   var isWorking = false
+  /// Whether it has asked for the messages of one.
+  var isConsumer = false
+  /// Whether a step keeps it down or paused.
+  var isInterrupted = false
   var hasExited = false
   var hasCrashed = false
   var unconfirmed = 0
   /// The time of its last publish or confirm.
   var lastProgress = Instant.zero
+  var handling = MessageHandling()
+  private(set) var refusal: Refusal?
+  private(set) var lastArrival: Instant?
   private var outage: Outage?
 
   private struct Outage {
@@ -41,13 +62,59 @@ struct ProgramWatch {
     _ roles: [Role], because cause: String, isCertain: Bool = true, at now: Instant
   ) {
     if roles.isEmpty { return }
+    if outage?.roles == [.acking], !hasUnackedDelivery { outage = nil }
     var current = outage ?? Outage(since: now, cause: cause)
-    for role in roles {
+    let hasConsumed =
+      handling.lastDelivery != nil && roles.contains { $0 != .publishing && $0 != .consuming(nil) }
+    for role in roles + (hasConsumed ? [.acking] : []) {
       if case .consuming(_?) = role {} else { current.roles.removeAll { $0 == role } }
       current.roles.append(role)
       if isCertain { current.doubtful.remove(role) } else { current.doubtful.insert(role) }
     }
     outage = current
+  }
+
+  /// After a step has ended the program, it must take up again what it did before.
+  mutating func expectRestart(because cause: String, at now: Instant) {
+    if handling.lastDelivery != nil { interrupt([.acking], because: cause, at: now) }
+    if let lastArrival, now - lastArrival < Self.idleTime {
+      interrupt([.publishing], because: cause, at: now)
+    }
+  }
+
+  mutating func note(_ new: Refusal) {
+    guard var known = refusal else { return refusal = new }
+    known.count += 1
+    known.last = new.last
+    known.text = new.text
+    known.cause = new.cause
+    known.endsWithPublish = new.endsWithPublish
+    refusal = known
+  }
+
+  /// A publish was confirmed, or sent to a queue without confirms.
+  mutating func noteArrival(at now: Instant) {
+    lastArrival = now
+    if refusal?.endsWithPublish == true { refusal = nil }
+    resume(.publishing, at: now)
+  }
+
+  mutating func noteSettlement(
+    _ kind: SettlementKind, of queue: QueueID, at now: Instant, lastFault: Instant?
+  ) {
+    handling.settle(kind, of: queue, at: now, lastFault: lastFault)
+    guard kind == .ack else { return }
+    refusal = nil
+    resume(.acking, at: now)
+  }
+
+  /// Whether the broker has refused it from the start.
+  var isLockedOut: Bool {
+    refusal?.isRepeated == true && lastArrival == nil && handling.lastAck == nil && !isWorking
+  }
+
+  private var hasUnackedDelivery: Bool {
+    handling.lastDelivery ?? .zero > max(handling.lastAck ?? .zero, outage?.since ?? .zero)
   }
 
   /// Another of its consumers still gets the queue's messages.
@@ -62,21 +129,52 @@ struct ProgramWatch {
     outage = nil
   }
 
-  /// What it has yet to recover from; nil if nothing.
-  func trouble(at now: Instant) -> (kind: ApplicationFinding.Kind, since: Instant, text: String)? {
-    if let outage {
-      let isConnected = connections > 0 || connectedAt ?? .zero > outage.since
-      // A publisher that has reconnected may have nothing more to send.
-      let certain = outage.roles.filter {
-        !outage.doubtful.contains($0) && ($0 != .publishing || connectedAt ?? .zero <= outage.since)
-      }
+  /// Nil if it has recovered from everything. `lastAck` is that of any program, and `name` gives
+  /// the name of a queue.
+  func trouble(at now: Instant, lastAck: Instant, name: (QueueID) -> String) -> Trouble? {
+    // A program may back off for long, so only work that it has done since ends a refusal.
+    if let refusal, refusal.isRepeated,
+      (now - refusal.last < Self.idleTime * 2 && !hasExited)
+        || (lastArrival ?? .zero < refusal.last && !isConsumer)
+    {
+      return Trouble(kind: .refused, since: refusal.since, text: refusal.text)
+    }
+    if let outage, outage.roles != [.acking] || connections == 0 {
+      return trouble(after: outage)
+    }
+    let patience = max(Self.ackPatience, handling.usualWait * 2)
+    if let stall = handling.stall(at: now, patience: patience) {
       let kind: ApplicationFinding.Kind =
-        if certain.isEmpty { .unknownRecovery } else if !isConnected {
-          .neverReconnected
-        } else if certain == [.publishing] { .stalled } else { .neverConsumedAgain }
-      return (kind, outage.since, "at \(outage.since.inSeconds), \(outage.cause)")
+        handling.lastAck == nil ? .neverConsumed : .neverConsumedAgain
+      return Trouble(
+        kind: stall.isCertain ? kind : .unknownRecovery, since: stall.since,
+        text: "it received messages from \(name(stall.queue)), but acked none after "
+          + stall.since.inSeconds, grace: handling.usualWait * 3)
+    }
+    // A consumer that gets nothing while another one works is a standby.
+    if let outage, hasUnackedDelivery || lastAck <= outage.since {
+      return Trouble(
+        kind: .unknownRecovery, since: outage.since,
+        text: "at \(outage.since.inSeconds), \(outage.cause); it has acked nothing since")
     }
     guard unconfirmed > 0, now - lastProgress > Self.idleTime else { return nil }
-    return (.stalled, lastProgress, "it had waited for a confirm since \(lastProgress.inSeconds)")
+    return Trouble(
+      kind: .stalled, since: lastProgress,
+      text: "it had waited for a confirm since \(lastProgress.inSeconds)")
+  }
+
+  private func trouble(after outage: Outage) -> Trouble {
+    let isConnected = connections > 0 || connectedAt ?? .zero > outage.since
+    // A program that has reconnected may have nothing more to send or to ack.
+    let certain = outage.roles.filter { role in
+      let isOptional = role == .publishing || role == .acking
+      return !outage.doubtful.contains(role) && !(isOptional && connectedAt ?? .zero > outage.since)
+    }
+    let kind: ApplicationFinding.Kind =
+      if certain.isEmpty { .unknownRecovery } else if !isConnected {
+        .neverReconnected
+      } else if certain.allSatisfy({ $0 == .publishing }) { .stalled } else { .neverConsumedAgain }
+    return Trouble(
+      kind: kind, since: outage.since, text: "at \(outage.since.inSeconds), \(outage.cause)")
   }
 }

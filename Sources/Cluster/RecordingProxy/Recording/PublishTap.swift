@@ -24,6 +24,9 @@ struct PublishTap {
   private var request: (exchange: String, key: String, isMandatory: Bool)?
   /// The message whose body is passing.
   private var current: [Copy] = []
+  /// In place of `current`, for a message that reaches no queue.
+  private var unrouted: PublishFacts?
+  private var label: [UInt8] = []
   private var remaining: UInt64 = 0
   private var digest = Hasher()
   private var unanswered: Deque<Copy> = []
@@ -48,45 +51,35 @@ struct PublishTap {
   mutating func take(_ header: RawContentHeader, room: Int, _ run: inout Recording) -> [MessageID] {
     guard let (exchange, key, isMandatory) = request.take() else { return [] }
     abandonCurrent(run)
-    var route = run.topology.route(key: key, headers: header.headers, through: exchange)
+    let headers = header.headers
+    var route = run.topology.route(
+      key: key, headers: headers, through: exchange, in: sessions.virtualHost)
     if RawContentHeader.growth(for: route.queues.count) > room {
       (route.queues, route.doubt) = ([], "its header has no room for an ID")
     }
-    var subject: String {
-      "a publish to the exchange \"\(exchange)\" with the routing key \"\(key)\""
-    }
     run.programs[program].summary.published += 1
-    if let doubt = route.doubt {
-      run.note(.unknownOutcome, of: program, "\(subject) was not followed: \(doubt)")
-    } else if route.queues.isEmpty, route.isTemporary {
-      run.note(.notFollowed, of: program, "\(subject) was for temporary queues")
-    } else if route.queues.isEmpty, !isMandatory, !route.isExpected, run.phase < .recovery {
-      let isOptional = route.isBroadcast && (!header.isPersistent || route.passesTransientExchange)
-      let known = run.early.firstIndex {
-        ($0.program, $0.exchange, $0.isOptional) == (program, exchange, isOptional)
-      }
-      if let known {
-        run.early[known].count += 1
-      } else {
-        let example = "at \(run.now.inSeconds), \(subject) found no binding"
-        run.early.append(
-          Recording.EarlyPublishes(
-            program: program, exchange: exchange, isOptional: isOptional, example: example))
-      }
-    } else if route.queues.isEmpty, !isMandatory {
-      run.note(.unroutable, of: program, "\(subject) matched no queue")
+    var facts = PublishFacts()
+    facts.program = UInt8(program)
+    facts.awaitsConfirm = mode != .unconfirmed
+    facts.passedTransientExchange = route.passesTransientExchange
+    facts.expiration = header.expiration ?? .max
+    facts.messageIDDigest = Self.digest(of: header.messageID)
+    facts.correlationDigest = Self.digest(of: header.correlationID)
+    facts.contentDigest = Self.digest(of: header.payload)
+    label = Array(header.messageID.isEmpty ? header.correlationID : header.messageID)
+    if route.queues.isEmpty || route.doubt != nil {
+      facts.unrouted = note(route, of: (exchange, key, isMandatory), header, &run)
+      if facts.unrouted != nil, run.phase < .recovery { unrouted = facts }
     }
     for queue in route.queues {
       let session = sessions.session(of: queue, .publish, &run)
       let index = Int(queue.rawValue)
-      var facts = PublishFacts()
-      (facts.message, facts.awaitsConfirm) = (run.newMessage(of: session), mode != .unconfirmed)
+      facts.message = run.newMessage(of: session)
       facts.isTransient =
         run.topology.queues[index].plan.kind != .quorum
         && !(header.isPersistent && run.topology.queues[index].declaration.durable)
-      (facts.passedTransientExchange, facts.expiration) = (
-        route.passesTransientExchange, header.expiration ?? .max
-      )
+      facts.route = run.deadLetters.number(
+        from: run.topology.queues[index], key: key, headers: headers)
       current.append(
         Copy(
           operation: run.invoke(.publish(facts.message), on: session, sequence: sequence),
@@ -98,23 +91,70 @@ struct PublishTap {
     return ids
   }
 
+  private static func digest(of bytes: ArraySlice<UInt8>) -> UInt64 {
+    if bytes.isEmpty { return 0 }
+    var hasher = Hasher()
+    bytes.withUnsafeBytes { hasher.combine(bytes: $0) }
+    return UInt64(truncatingIfNeeded: hasher.finalize())
+  }
+
+  /// Notes a publish that is not followed to all its queues. Returns why it reaches none, if it
+  /// should have.
+  private func note(
+    _ route: Topology.Route, of request: (exchange: String, key: String, isMandatory: Bool),
+    _ header: RawContentHeader, _ run: inout Recording
+  ) -> PublishFacts.Unrouted? {
+    let (exchange, host) = (request.exchange, sessions.virtualHost)
+    var subject: String {
+      "a publish to the exchange \"\(exchange)\" with the routing key \"\(request.key)\""
+    }
+    if let doubt = route.doubt {
+      run.note(.unknownOutcome, of: program, "\(subject) was not followed: \(doubt)")
+      return nil
+    }
+    if route.isTemporary {
+      run.note(.notFollowed, of: program, "\(subject) was for temporary queues")
+      return nil
+    }
+    let isOptional = route.isBroadcast && (!header.isPersistent || route.passesTransientExchange)
+    if request.isMandatory, route.isExpected || !isOptional { return .returned }
+    if route.lacksExchange { return .refused }
+    guard !route.isExpected, run.phase < .recovery else {
+      run.note(.unroutable, of: program, "\(subject) matched no queue")
+      return .dropped
+    }
+    let known = run.early.firstIndex {
+      ($0.program, $0.exchange, $0.virtualHost, $0.isOptional)
+        == (program, exchange, host, isOptional)
+    }
+    if let known {
+      run.early[known].count += 1
+    } else {
+      run.early.append(
+        Recording.EarlyPublishes(
+          program: program, exchange: exchange, virtualHost: host, isOptional: isOptional,
+          example: "at \(run.now.inSeconds), \(subject) found no binding"))
+    }
+    return header.isPersistent && !isOptional ? .dropped : nil
+  }
+
   mutating func take(body: ArraySlice<UInt8>, _ run: inout Recording) {
-    if current.isEmpty { return }
+    if current.isEmpty, unrouted == nil { return }
     body.withUnsafeBytes { digest.combine(bytes: $0) }
     remaining -= min(remaining, UInt64(body.count))
     guard remaining == 0 else { return }
-    for var copy in current {
-      copy.facts.digest = UInt64(truncatingIfNeeded: digest.finalize())
-      copy.facts.append(to: &run.publishes)
-      if mode == .unconfirmed {
-        run.emit(.completed(copy.operation, .info(.timeout)))
-      } else {
-        unanswered.append(copy)
-      }
+    let bodyDigest = UInt64(truncatingIfNeeded: digest.finalize())
+    for var facts in unrouted.take().map({ [$0] }) ?? current.map(\.facts) {
+      facts.bodyDigest = bodyDigest
+      facts.contentDigest &+= bodyDigest
+      facts.append(at: run.now, label: label, to: &run.publishes)
     }
+    if current.isEmpty { return }
     if mode == .unconfirmed {
-      run.programs[program].resume(.publishing, at: run.now)
+      for copy in current { run.emit(.completed(copy.operation, .info(.timeout))) }
+      run.programs[program].noteArrival(at: run.now)
     } else {
+      unanswered.append(contentsOf: current)
       run.programs[program].unconfirmed += current.count
     }
     (lastPublish, run.programs[program].lastProgress) = (run.now, run.now)
@@ -157,7 +197,7 @@ struct PublishTap {
       guard outcome.isConfirmed, !copy.isReturned else { continue }
       run.topology.queues[Int(copy.queue.rawValue)].confirmed += 1
       run.programs[program].lastProgress = run.now
-      run.programs[program].resume(.publishing, at: run.now)
+      run.programs[program].noteArrival(at: run.now)
     }
     run.programs[program].unconfirmed -= answered.count
     unanswered.removeSubrange(answered)
@@ -177,6 +217,7 @@ struct PublishTap {
   /// The broker discards a message whose body is incomplete.
   private mutating func abandonCurrent(_ run: Recording) {
     for copy in current { run.emit(.completed(copy.operation, .fail(.notWritten))) }
+    unrouted = nil
     current.removeAll(keepingCapacity: true)
   }
 }

@@ -21,6 +21,7 @@ struct Recording {
   struct EarlyPublishes {
     let program: Int
     let exchange: String
+    let virtualHost: String
     /// Whether they are transient broadcasts, which need no subscriber.
     let isOptional: Bool
     let example: String
@@ -34,9 +35,14 @@ struct Recording {
   var now = Instant.zero
   var phase = Phase.setup
   var topology: Topology
-  /// Stoat's drain is the last.
+  var deadLetters = DeadLetterPaths()
+  /// The programs are followed by Stoat's own clients, and then by all other commands as one.
   var programs: [ProgramWatch]
   var findings: [ApplicationFinding] = []
+  var terminations: [ApplicationRecord.Termination] = []
+  var logins = Logins()
+  /// Whether the broker is the embedded one.
+  var isModel = false
   var sink: @Sendable (TimedEvent) -> Void
   /// Entries of apps/publishes.bin that have yet to be written.
   var publishes: [UInt8] = []
@@ -48,20 +54,29 @@ struct Recording {
 
   init(commands: [String], topology: Topology, sink: @escaping @Sendable (TimedEvent) -> Void) {
     (self.topology, self.sink, programs) = (
-      topology, sink, (commands + [""]).map(ProgramWatch.init)
+      topology, sink, (commands + ["", ""]).map(ProgramWatch.init)
     )
   }
 
-  var record: ApplicationRecord {
+  /// How many of `programs` are judged. It is also the number of Stoat's own clients.
+  var judged: Int { programs.count - 2 }
+
+  mutating func record() -> ApplicationRecord {
     var record = ApplicationRecord()
-    (record.programs, record.findings) = (programs.dropLast().map(\.summary), findings)
-    for publishes in early {
-      let route = topology.route(key: "", headers: nil, through: publishes.exchange)
+    record.programs = programs.prefix(judged).map(\.summary)
+    record.findings = findings.filter { $0.program < judged }
+    for publishes in early where publishes.program < judged {
+      let route = topology.route(
+        key: "", headers: nil, through: publishes.exchange, in: publishes.virtualHost)
       let isHarmless = !route.isExpected && (route.isTemporary || publishes.isOptional)
       record.findings.add(
         isHarmless ? .notFollowed : .unroutable, of: publishes.program, count: publishes.count,
         publishes.example)
     }
+    record.routes = deadLetters.resolve(in: &topology)
+    record.declaredAt = topology.queues.map(\.declaredAt)
+    record.boundAt = topology.queues.map(\.boundAt)
+    record.terminations = terminations
     record.owners = clients.map(\.program)
     record.automaticClients = clients.indices.filter { clients[$0].use == .consumeAutomatically }
       .map { UInt32($0) }
@@ -80,9 +95,13 @@ struct Recording {
 
   /// Ignores what the drain does, and what programs do while Stoat stops them.
   mutating func note(
-    _ kind: ApplicationFinding.Kind, of program: Int, _ example: @autoclosure () -> String
+    _ kind: ApplicationFinding.Kind, of program: Int, cause: ApplicationFinding.Cause? = nil,
+    _ example: @autoclosure () -> String
   ) {
-    if phase < .recovery { findings.add(kind, of: program, "at \(now.inSeconds), \(example())") }
+    guard phase < .recovery else { return }
+    // A missing feature spoils the run, whoever needs it.
+    let owner = kind == .unsupported && program >= judged ? 0 : program
+    findings.add(kind, of: owner, cause: cause, "at \(now.inSeconds), \(example())")
   }
 
   /// A channel has one session for each client that it serves.
@@ -135,9 +154,14 @@ struct Recording {
 struct ChannelSessions {
   let program: Int
   let node: NodeID
+  let virtualHost: String
   private var open: [Recording.Session] = []
 
-  init(program: Int, node: NodeID) { (self.program, self.node) = (program, node) }
+  init(program: Int, node: NodeID, virtualHost: String) {
+    self.program = program
+    self.node = node
+    self.virtualHost = virtualHost
+  }
 
   mutating func session(of queue: QueueID, _ use: Recording.Client.Use, _ run: inout Recording)
     -> Recording.Session

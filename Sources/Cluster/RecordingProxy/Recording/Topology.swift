@@ -1,17 +1,31 @@
 import AMQP
+import Applications
+import Configurations
 import Environment
+import Features
 import Harness
 import Operations
 
-/// The queues, exchanges and bindings that the programs have declared.
+/// The queues, exchanges and bindings of a run. It keeps them by their `QualifiedName`.
 struct Topology {
   /// A queue whose messages are followed.
   struct Queue {
     var plan: QueuePlan
     let declaration: QueueDeclaration
+    let virtualHost: String
+    /// Its arguments and policies together.
+    let settings: QueueSettings
+    let declaredAt: Instant
+    var boundAt = Instant.zero
     var exists = true
     var published = 0
     var confirmed = 0
+    /// The messages that were acked or discarded, and when the last one was.
+    var settled = 0
+    var settledAt = Instant.zero
+    var hasConsumer = false
+
+    var deadLetterExchange: String? { settings["dead-letter-exchange"]?.string }
   }
 
   /// Where a publish goes.
@@ -24,53 +38,107 @@ struct Topology {
     var isExpected = false
     /// Whether it passes a fanout or topic exchange, whose subscribers may come and go.
     var isBroadcast = false
+    var passesHeadersExchange = false
+    var lacksExchange = false
     /// Why it may go to other queues too.
     var doubt: String?
   }
 
   private struct Exchange: RoutingExchange {
     let declaration: ExchangeDeclaration
+    let alternateExchange: String?
     var bindings: [RoutingBinding] = []
     var servesFollowedQueue = false
     var servesTemporaryQueue = false
+  }
 
-    var alternateExchange: String? { declaration.arguments["alternate-exchange"]?.text }
+  /// A lasting queue. It is followed from its first use on, so that definitions can be large.
+  private struct Declared {
+    var queue: Queue
+    var id: QueueID?
   }
 
   /// In bindings, these stand for any temporary queue, and any other that is not followed.
   private static let (temporary, unfollowed) = (UInt32.max, UInt32.max - 1)
   private static let types = ["direct", "fanout", "topic", "headers"]
   /// Bounds what a program that declares without end can make the proxy remember.
-  private static let mostNames = 10_000
+  private static let mostNames = 100_000
 
   let template: QueuePlan
   /// The most queues that are followed.
   let capacity: Int
-  private let defaultDeliveryLimit: Int
+  /// By their IDs.
   var queues: [Queue] = []
   /// Declarations and bindings that the broker may have applied, but has not answered.
   var pendingChanges = 0
+  private let release: BrokerRelease?
+  private let hosts: [ApplicationDefinitions.VirtualHost]
+  private var policies: [String: PolicyTable] = [:]
+  private var declared: [Declared] = []
+  /// An index of `declared`, `temporary` or `unfollowed`.
   private var numbers: [String: UInt32] = [:]
   private var exchanges: [String: Exchange] = [:]
 
-  init(template: QueuePlan, capacity: Int, defaultDeliveryLimit: Int) {
-    (self.template, self.capacity, self.defaultDeliveryLimit) = (
-      template, capacity, defaultDeliveryLimit
-    )
-    for name in Self.types + ["match"] {
-      declare(
-        ExchangeDeclaration(
-          exchange: "amq." + name, type: name == "match" ? "headers" : name, durable: true))
+  /// `release` is nil for the embedded broker.
+  init(
+    template: QueuePlan, capacity: Int, release: BrokerRelease?,
+    hosts: [ApplicationDefinitions.VirtualHost] = ApplicationDefinitions().virtualHosts
+  ) {
+    self.template = template
+    self.capacity = capacity
+    self.release = release
+    self.hosts = hosts
+    for host in hosts {
+      policies[host.name] = PolicyTable(
+        host.policies(with: template, \.description), release: release)
+      for name in Self.types + ["match"] {
+        let type = name == "match" ? "headers" : name
+        declare(
+          ExchangeDeclaration(exchange: "amq." + name, type: type, durable: true), in: host.name)
+      }
     }
   }
 
-  func id(of name: String) -> QueueID? {
-    numbers[name].flatMap { $0 < Self.unfollowed ? QueueID($0) : nil }
+  static func isBuiltIn(exchangeType: String) -> Bool { types.contains(exchangeType) }
+
+  /// Nil unless the queue is already followed.
+  func id(of name: String, in host: String) -> QueueID? {
+    numbers[QualifiedName.of(name, in: host)].flatMap {
+      $0 < Self.unfollowed ? declared[Int($0)].id : nil
+    }
+  }
+
+  /// Nil if the queue cannot be followed.
+  mutating func follow(_ name: String, in host: String) -> QueueID? {
+    numbers[QualifiedName.of(name, in: host)].flatMap { follow(number: $0) }
+  }
+
+  private mutating func follow(number: UInt32) -> QueueID? {
+    guard number < Self.unfollowed else { return nil }
+    let index = Int(number)
+    if declared[index].id == nil, queues.count < capacity {
+      declared[index].id = QueueID(UInt32(queues.count))
+      declared[index].queue.plan.id = QueueID(UInt32(queues.count))
+      queues.append(declared[index].queue)
+    }
+    return declared[index].id
+  }
+
+  private mutating func update(_ number: UInt32, _ change: (inout Queue) -> Void) {
+    guard number < Self.unfollowed else { return }
+    if let id = declared[Int(number)].id {
+      change(&queues[Int(id.rawValue)])
+    } else {
+      change(&declared[Int(number)].queue)
+    }
   }
 
   /// The declaration as a quorum queue; nil if it passes unchanged.
-  func rewritten(_ declaration: QueueDeclaration) -> QueueDeclaration? {
-    guard template.kind == .quorum, declaration.durable, !declaration.passive,
+  func rewritten(_ declaration: QueueDeclaration, in host: String) -> QueueDeclaration? {
+    let isDefault =
+      declaration.arguments["x-queue-type"] == nil
+      && hosts.contains { $0.name == host && $0.defaultsToQuorum }
+    guard template.kind == .quorum || isDefault, declaration.durable, !declaration.passive,
       !declaration.isTemporary, declaration.type == "classic"
     else { return nil }
     var quorum = declaration
@@ -81,45 +149,68 @@ struct Topology {
     return quorum
   }
 
-  mutating func declare(_ declaration: QueueDeclaration) {
-    let name = declaration.queue
-    if let id = id(of: name) { return queues[Int(id.rawValue)].exists = true }
-    guard !declaration.isTemporary, declaration.type != "stream", queues.count < capacity else {
-      if !name.isEmpty, numbers.count < Self.mostNames {
-        let isLasting = declaration.durable && !declaration.exclusive
-        numbers[name] = declaration.isTemporary && !isLasting ? Self.temporary : Self.unfollowed
-      }
+  mutating func declare(_ declaration: QueueDeclaration, in host: String, at now: Instant) {
+    let name = QualifiedName.of(declaration.queue, in: host)
+    if let number = numbers[name], number < Self.unfollowed {
+      return update(number) { $0.exists = true }
+    }
+    guard !declaration.queue.isEmpty, numbers.count < Self.mostNames else { return }
+    guard !declaration.isTemporary, declaration.type != "stream" else {
+      let isLasting = declaration.durable && !declaration.exclusive
+      numbers[name] = declaration.isTemporary && !isLasting ? Self.temporary : Self.unfollowed
       return
     }
     var plan = template
-    (plan.id, plan.name) = (QueueID(UInt32(queues.count)), name)
+    plan.name = name
     plan.kind =
       declaration.type == "quorum" ? .quorum : template.kind == .quorum ? .plain : template.kind
-    if plan.kind == .quorum, template.policy["delivery-limit"] == nil {
-      plan.options.deliveryLimit = defaultDeliveryLimit
+    var arguments = QueueSettings()
+    for entry in declaration.arguments.entries {
+      arguments[entry.name] =
+        entry.value.integer.map { .integer($0) } ?? entry.value.text.map { .string($0) }
     }
+    let settings =
+      policies[host]?.settings(
+        ofQueue: declaration.queue, isQuorum: plan.kind == .quorum, arguments: arguments) ?? [:]
     for key in [
-      "x-message-ttl", "x-max-length", "x-max-length-bytes", "x-overflow", "x-delivery-limit",
-      "x-expires",
+      "message-ttl", "max-length", "max-length-bytes", "overflow", "delivery-limit", "expires",
     ] {
-      let value = declaration.arguments[key]
-      plan.options.arguments[key] =
-        value?.integer.map { .integer($0) } ?? value?.text.map { .string($0) }
+      plan.options.arguments["x-" + key] = settings[key]
     }
-    numbers[name] = plan.id.rawValue
-    queues.append(Queue(plan: plan, declaration: declaration))
+    if plan.kind == .quorum {
+      if settings["delivery-limit"] == nil {
+        plan.options.deliveryLimit = release?.defaultDeliveryLimit ?? 0
+      }
+      plan.options.deadLettersSurely =
+        settings["dead-letter-strategy"] == .string("at-least-once")
+        && settings["overflow"] == .string("reject-publish")
+        && settings["dead-letter-exchange"] != nil
+    }
+    numbers[name] = UInt32(declared.count)
+    declared.append(
+      Declared(
+        queue: Queue(
+          plan: plan, declaration: declaration, virtualHost: host, settings: settings,
+          declaredAt: now)))
   }
 
-  mutating func declare(_ declaration: ExchangeDeclaration) {
-    if exchanges[declaration.exchange] == nil, exchanges.count < Self.mostNames {
-      exchanges[declaration.exchange] = Exchange(declaration: declaration)
-    }
+  mutating func declare(_ declaration: ExchangeDeclaration, in host: String) {
+    let name = QualifiedName.of(declaration.exchange, in: host)
+    guard exchanges[name] == nil, exchanges.count < Self.mostNames else { return }
+    exchanges[name] = Exchange(
+      declaration: declaration,
+      alternateExchange: declaration.arguments["alternate-exchange"]?.text
+        ?? policies[host]?.alternateExchange(of: declaration.exchange))
   }
 
-  func target(_ queue: String) -> BindingTarget { .queue(numbers[queue] ?? Self.temporary) }
+  func target(_ queue: String, in host: String) -> BindingTarget {
+    .queue(numbers[QualifiedName.of(queue, in: host)] ?? Self.temporary)
+  }
 
-  mutating func bind(_ binding: RoutingBinding, to source: String) {
-    guard var exchange = exchanges.removeValue(forKey: source) else { return }
+  mutating func bind(_ binding: RoutingBinding, to source: String, in host: String, at now: Instant)
+  {
+    let name = QualifiedName.of(source, in: host)
+    guard var exchange = exchanges.removeValue(forKey: name) else { return }
     let isTemporary = binding.target == .queue(Self.temporary)
     if isTemporary {
       exchange.servesTemporaryQueue = true
@@ -130,55 +221,62 @@ struct Topology {
       !exchange.bindings.contains(binding)
     {
       exchange.bindings.append(binding)
+      if case .queue(let number) = binding.target { update(number) { $0.boundAt = now } }
     }
-    exchanges[source] = exchange
+    exchanges[name] = exchange
   }
 
   /// Temporary queues share their bindings, so those stay.
-  mutating func unbind(_ binding: RoutingBinding, from source: String) {
+  mutating func unbind(_ binding: RoutingBinding, from source: String, in host: String) {
     if binding.target != .queue(Self.temporary) {
-      exchanges[source]?.bindings.removeAll { $0 == binding }
+      exchanges[QualifiedName.of(source, in: host)]?.bindings.removeAll { $0 == binding }
     }
   }
 
-  mutating func delete(_ target: BindingTarget) {
+  mutating func delete(_ target: BindingTarget, in host: String) {
     switch target {
-    case .queue(let number) where number < Self.unfollowed: queues[Int(number)].exists = false
+    case .queue(let number) where number < Self.unfollowed: update(number) { $0.exists = false }
     case .queue: return
-    case .exchange(let name): exchanges[name] = nil
+    case .exchange(let name): exchanges[QualifiedName.of(name, in: host)] = nil
     }
-    for name in Array(exchanges.keys) {
+    for (name, exchange) in exchanges
+    where name == QualifiedName.of(exchange.declaration.exchange, in: host) {
       exchanges[name]?.bindings.removeAll { $0.target == target }
     }
   }
 
-  func route(key: String, headers: FieldTable?, through name: String) -> Route {
+  /// The queues that it finds are followed from then on.
+  mutating func route(key: String, headers: FieldTable?, through name: String, in host: String)
+    -> Route
+  {
     var route = Route(isExpected: name.isEmpty)
     var servesTemporaryQueue = false
     let found = Exchange.route(key: key, headers: headers, through: name) { name in
-      guard let exchange = exchanges[name] else { return nil }
-      guard Self.types.contains(exchange.declaration.type) else {
-        route.doubt = "Stoat cannot route through the exchange type \(exchange.declaration.type)"
+      guard let exchange = exchanges[QualifiedName.of(name, in: host)] else { return nil }
+      let type = exchange.declaration.type
+      guard Self.types.contains(type) else {
+        route.doubt = "Stoat cannot route through the exchange type \(type)"
         return nil
       }
       if !exchange.declaration.durable { route.passesTransientExchange = true }
-      if ["fanout", "topic"].contains(exchange.declaration.type) { route.isBroadcast = true }
+      if type == "fanout" || type == "topic" { route.isBroadcast = true }
+      if type == "headers" { route.passesHeadersExchange = true }
       if exchange.servesFollowedQueue { route.isExpected = true }
       if exchange.servesTemporaryQueue { servesTemporaryQueue = true }
       return exchange
     } queue: {
-      numbers[$0] ?? ($0.hasBytePrefix("amq.") ? Self.temporary : nil)
+      numbers[QualifiedName.of($0, in: host)] ?? ($0.hasBytePrefix("amq.") ? Self.temporary : nil)
     }
-    if found == nil { route.isExpected = true }
+    if found == nil { (route.isExpected, route.lacksExchange) = (true, true) }
     route.isTemporary = servesTemporaryQueue && !route.isExpected
     for number in found ?? [] {
-      if number == Self.unfollowed {
+      if number == Self.temporary {
+        route.isTemporary = true
+      } else if let id = follow(number: number) {
+        if queues[Int(id.rawValue)].exists { route.queues.append(id) }
+      } else {
         route.doubt =
           "Stoat follows no streams or auto-delete queues, and at most \(capacity) queues"
-      } else if number == Self.temporary {
-        route.isTemporary = true
-      } else if queues[Int(number)].exists {
-        route.queues.append(QueueID(number))
       }
     }
     guard route.queues.isEmpty, !route.isTemporary, route.isExpected, route.doubt == nil else {
@@ -197,5 +295,5 @@ extension QueueDeclaration {
     exclusive || autoDelete || queue.isEmpty || (!durable && arguments["x-expires"] != nil)
   }
 
-  fileprivate var type: String { arguments["x-queue-type"]?.text ?? "classic" }
+  var type: String { arguments["x-queue-type"]?.text ?? "classic" }
 }

@@ -2,6 +2,7 @@ import AMQP
 package import Applications
 package import ClientLogic
 package import Environment
+package import Features
 package import Harness
 import Locks
 package import NIOCore
@@ -14,79 +15,97 @@ package final class ApplicationHost: ApplicationPool {
   /// Bounds the header of a history.
   package static let mostClients = 10_000
   package static let mostQueues = 200
-  /// How long the load waits for a connected program to use a queue.
-  private static let warmUp = Duration.seconds(10)
 
   private let plan: TestPlan
-  private let commands: [String]
-  private let credentials: Credentials
+  private let application: ApplicationPlan
+  private let system: any DefinitionsImport
+  /// As the broker has them.
+  private let virtualHosts: [ApplicationDefinitions.VirtualHost]
   private let proxy: ProxyServer
-  private let processes: ProgramProcesses
+  private let commands: CommandSupervisor
   private let store: @Sendable ([UInt8]) -> Void
 
-  /// `plan` has the template queue. `store` appends to apps/publishes.bin.
+  /// `plan` has the template queue, and `release` is nil for the embedded broker. The output of the
+  /// commands goes to `directory`, and `store` appends to apps/publishes.bin.
   package init(
-    _ plan: TestPlan, on system: any SystemControl.System, token: String, defaultDeliveryLimit: Int,
-    loop: any EventLoop, clock: MonotonicClock,
-    store: @escaping @Sendable ([UInt8]) -> Void
+    _ application: ApplicationPlan, of plan: TestPlan, on system: any DefinitionsImport,
+    release: BrokerRelease?, token: String, directory: String, loop: any EventLoop,
+    clock: MonotonicClock, store: @escaping @Sendable ([UInt8]) -> Void
   ) {
-    (self.plan, self.store, commands, credentials) = (
-      plan, store, plan.application?.commands ?? [], system.credentials
-    )
-    let capacity = min(
-      Self.mostQueues, Self.mostClients / (3 * (commands.count + 1) * plan.cluster.nodes))
+    self.plan = plan
+    self.application = application
+    self.system = system
+    self.store = store
+    var hosts = application.definitions.virtualHosts
+    var logins = Logins(users: application.definitions.users, password: system.credentials.password)
+    if !system.hasVirtualHosts {
+      logins.substitute = system.credentials.user
+      logins.missingVirtualHosts = hosts.map(\.name).filter { $0 != "/" }
+      hosts = [hosts[0]]
+      hosts[0].name = "/"
+    }
+    virtualHosts = hosts
+    let owners = application.commands.count + 2
     let topology = Topology(
-      template: plan.queues[0], capacity: capacity, defaultDeliveryLimit: defaultDeliveryLimit)
-    proxy = ProxyServer(
-      Recording(commands: commands, topology: topology, sink: { _ in }), loop: loop, clock: clock,
-      endpoint: system.endpoint)
-    processes = ProgramProcesses(token: token)
+      template: plan.queues[0],
+      capacity: min(Self.mostQueues, Self.mostClients / (3 * owners * plan.cluster.nodes)),
+      release: release, hosts: hosts)
+    var recording = Recording(commands: application.commands, topology: topology, sink: { _ in })
+    recording.logins = logins
+    recording.isModel = release == nil
+    proxy = ProxyServer(recording, loop: loop, clock: clock, endpoint: system.endpoint)
+    commands = CommandSupervisor(application, proxy: proxy, token: token, directory: directory)
   }
 
   package func sendEvents(to sink: @escaping @Sendable (TimedEvent) -> Void) {
     proxy.record { $0.sink = sink }
   }
 
-  /// Starts the programs and waits until they work. Returns false if faults would test nothing.
-  package func launch(outputIn directory: String) async throws -> Bool {
+  private func login(to virtualHost: String) -> Credentials {
+    var login = system.credentials
+    login.virtualHost = virtualHost
+    return login
+  }
+
+  /// Creates the definitions, starts the commands and waits until the programs work. Returns false
+  /// if faults would test nothing.
+  package func launch() async throws -> Bool {
     proxy.record { $0.emit(.phase(.setup)) }
-    for (program, command) in commands.enumerated() {
-      var urls: [String] = []
-      for nodes in [plan.nodes] + plan.nodes.map({ [$0] }) {
-        let port = try await proxy.listen(for: program, nodes: nodes)
-        urls.append("amqp://\(credentials.user):\(credentials.password)@127.0.0.1:\(port)/%2F")
+    if application.definitions != ApplicationDefinitions() {
+      try await system.create(application.definitions, template: plan.queues[0])
+      let port = try await proxy.listen(for: application.commands.count, nodes: [plan.leader])
+      for host in virtualHosts {
+        let (done, login) = (proxy.loop.makePromise(of: Void.self), login(to: host.name))
+        connect(to: port) { DeclaringClient(host, credentials: login, done: done) }
+          .cascadeFailure(to: done)
+        do {
+          try await done.futureResult.get()
+        } catch  where proxy.record({ $0.lacksFeature }) {
+          return false
+        }
       }
-      try processes.start(
-        command,
-        variables: ["AMQP_URL": urls[0], "AMQP_URLS": urls.dropFirst().joined(separator: ",")],
-        output: "\(directory)/\(program + 1).log")
     }
-    let deadline = proxy.record { $0.now } + plan.deadlines.open
-    var allConnectedAt: Instant?
-    while true {
-      try await Task.sleep(for: .milliseconds(100))
-      poll()
-      let (programs, now) = proxy.record { (Array($0.programs.dropLast()), $0.now) }
-      let running = programs.filter { !$0.hasExited || $0.connections > 0 }
-      if running.allSatisfy({ $0.connectedAt != nil }) { allConnectedAt = allConnectedAt ?? now }
-      let hasWaited = !queues.isEmpty && now > (allConnectedAt ?? now) + Self.warmUp
-      if running.allSatisfy(\.isWorking) || hasWaited || now > deadline { return !queues.isEmpty }
-    }
+    try await commands.launch(
+      on: plan.nodes, as: login(to: virtualHosts[0].name), within: plan.deadlines.open)
+    return !queues.isEmpty && !proxy.record { $0.lacksFeature }
+  }
+
+  /// Connects one of Stoat's own clients to the proxy.
+  private func connect(to port: Int, _ client: @escaping @Sendable () -> any ChannelHandler)
+    -> EventLoopFuture<any Channel>
+  {
+    ClientBootstrap(group: proxy.loop).channelInitializer { [proxy] channel in
+      proxy.track(channel)
+      return channel.eventLoop.makeCompletedFuture {
+        try channel.pipeline.syncOperations.addHandler(client())
+      }
+    }.connect(host: "127.0.0.1", port: port)
   }
 
   /// Notes exits, and stores what has been recorded of publishes.
   private func poll() {
-    let statuses = processes.statuses
-    proxy.record { run in
-      for case (let program, let status?) in statuses.enumerated()
-      where !run.programs[program].hasExited {
-        (run.programs[program].hasExited, run.programs[program].hasCrashed) = (true, status != 0)
-        run.note(
-          status == 0 ? .finished : .exited, of: program,
-          "status \(status); its output is in apps/\(program + 1).log")
-      }
-      store(exchange(&run.publishes, with: []))
-    }
+    commands.noteExits()
+    proxy.record { store(exchange(&$0.publishes, with: [])) }
   }
 
   package var queues: [QueuePlan] { proxy.record { $0.topology.queues.map(\.plan) } }
@@ -97,67 +116,92 @@ package final class ApplicationHost: ApplicationPool {
     }
   }
 
-  package var pendingRecovery: String? {
-    proxy.record { run in
-      run.programs.firstIndex { !$0.hasExited && $0.trouble(at: run.now) != nil }
-    }.map { "program \($0 + 1) has not recovered" }
-  }
+  package var pendingRecovery: String? { proxy.record { $0.pendingRecovery } }
 
   package func enter(_ phase: Phase) async throws {
     if phase == .setup { return }
     poll()
     proxy.record { run in
-      if phase == .recovery { judgeRecovery(&run) }
+      if phase == .recovery { run.judgeRecovery(deadline: LivenessPlan(plan).progressDeadline) }
+      // This adds the queues that only dead letters reach.
+      if phase >= .recovery, phase < .done { _ = run.deadLetters.resolve(in: &run.topology) }
       run.phase = phase
       run.emit(.phase(phase))
     }
-    if phase == .recovery {
-      for program in await processes.stop(grace: ProgramProcesses.grace) {
-        proxy.record {
-          $0.findings.add(
-            .ignoredSIGTERM, of: program, "it still ran \(ProgramProcesses.grace.written) later")
-        }
-      }
-      // Their last bytes may still be on the way.
-      try await Task.sleep(for: .milliseconds(500))
-      await proxy.close()
-    }
+    if phase == .recovery { try await endCommands() }
     if phase == .drain {
-      drain(through: try await proxy.listen(for: commands.count, nodes: plan.nodes))
+      let port = try await proxy.listen(for: application.commands.count, nodes: plan.nodes)
+      for host in virtualHosts { drain(host.name, through: port) }
     }
   }
 
-  private func judgeRecovery(_ run: inout Recording) {
-    let (deadline, quiet) = (
-      LivenessPlan(plan).progressDeadline, run.now - (run.lastFault ?? .zero)
-    )
-    for (index, program) in run.programs.dropLast().enumerated() where !program.hasCrashed {
-      if program.connectedAt == nil {
-        run.findings.add(.neverConnected, of: index, "its output is in apps/\(index + 1).log")
-      }
-      guard let trouble = program.trouble(at: run.now) else { continue }
-      let isFinal = program.hasExited || min(quiet, run.now - trouble.since) >= deadline
-      run.findings.add(isFinal ? trouble.kind : .unknownRecovery, of: index, trouble.text)
+  /// For a check, the consumers first get time to finish what the publishers have sent.
+  private func endCommands() async throws {
+    let programs = Array(application.commands.indices)
+    var isFinished = true
+    if proxy.record({ $0.lacksFeature }) {
+      await commands.stopAll()
+      return await proxy.close()
     }
+    if !application.options.checks.isEmpty {
+      await commands.stop(
+        programs: proxy.record { run in programs.filter { !run.programs[$0].isConsumer } })
+      isFinished = try await awaitBacklog()
+    }
+    // A program that keeps publishing always has a backlog, and its check must allow for that.
+    let isPublishing = proxy.record { run in
+      run.programs.contains { run.now - ($0.lastArrival ?? .zero) < ProgramWatch.idleTime }
+    }
+    await commands.stop(programs: programs)
+    try await commands.runChecks(isCutShort: !isFinished && !isPublishing)
+    await commands.stopAll()
+    // Their last bytes may still be on the way.
+    try await Task.sleep(for: .milliseconds(500))
+    await proxy.close()
+  }
+
+  /// Waits until the queues that lead to a consumer are empty, for as long as their backlog reaches
+  /// new lows. Returns whether they are.
+  private func awaitBacklog() async throws -> Bool {
+    let names = proxy.record { run in
+      run.topology.queues.filter { $0.exists && ($0.hasConsumer || $0.deadLetterExchange != nil) }
+        .map(\.plan.name)
+    }
+    guard let inspected = system as? any QueueInspection else { return false }
+    let patience = LivenessPlan(plan).progressDeadline
+    let end = ContinuousClock.now + plan.deadlines.drain * LivenessPlan.drainExtension
+    var (lowest, lowestAt, emptyPolls) = (Int.max, ContinuousClock.now, 0)
+    while ContinuousClock.now < min(end, lowestAt + patience) {
+      try await Task.sleep(for: .milliseconds(250))
+      poll()
+      var backlog: Int?
+      for node in plan.nodes where backlog == nil {
+        guard let states = try? await inspected.queueStates(names, on: node),
+          states.allSatisfy({ $0.ready != nil })
+        else { continue }
+        backlog = states.reduce(0) { $0 + ($1.ready ?? 0) + ($1.unacknowledged ?? 0) }
+      }
+      // A message may be between two queues, or still be handled after an early ack.
+      emptyPolls = backlog == 0 ? emptyPolls + 1 : 0
+      if emptyPolls == 4 { return true }
+      if let backlog, backlog < lowest { (lowest, lowestAt) = (backlog, .now) }
+    }
+    return false
   }
 
   /// Keeps one connection of the drain open until the phase ends.
-  private func drain(through port: Int) {
-    guard
-      let queues = proxy.record({ $0.phase == .drain ? $0.topology.queues.map(\.declaration) : nil }
-      )
-    else { return }
-    ClientBootstrap(group: proxy.loop).channelInitializer { [self] channel in
-      proxy.track(channel)
-      return channel.eventLoop.makeCompletedFuture {
-        try channel.pipeline.syncOperations.addHandler(
-          DrainClient(queues, credentials: credentials))
-      }
-    }.connect(host: "127.0.0.1", port: port).flatMap(\.closeFuture).whenComplete { [self] _ in
-      if proxy.record({ $0.phase }) == .drain {
-        proxy.loop.scheduleTask(in: .milliseconds(500)) { self.drain(through: port) }
-      }
+  private func drain(_ virtualHost: String, through port: Int) {
+    let queues = proxy.record { run in
+      run.topology.queues.filter { run.phase == .drain && $0.virtualHost == virtualHost }
+        .map(\.declaration)
     }
+    if queues.isEmpty { return }
+    let login = login(to: virtualHost)
+    connect(to: port) { DrainClient(queues, credentials: login) }.flatMap(\.closeFuture)
+      .whenComplete { [self] _ in
+        guard proxy.record({ $0.phase }) == .drain else { return }
+        proxy.loop.scheduleTask(in: .milliseconds(500)) { self.drain(virtualHost, through: port) }
+      }
   }
 
   package func observe(_ event: Event) {
@@ -182,7 +226,7 @@ package final class ApplicationHost: ApplicationPool {
 
   package func stop() async {
     proxy.record { $0.phase = .done }
-    _ = await processes.stop(grace: .zero)
+    await commands.stopAll(grace: .zero)
     await proxy.close()
     poll()
   }
@@ -193,6 +237,7 @@ package final class ApplicationHost: ApplicationPool {
     (record: ApplicationRecord, queues: [QueuePlan], clients: [ClientDescription])
   {
     proxy.record { run in
+      let record = run.record()
       var queues = run.topology.queues.map(\.plan)
       if let busiest = run.topology.queues.max(by: { $0.confirmed < $1.confirmed }),
         busiest.confirmed >= plan.criteria.minimumConfirmed,
@@ -200,7 +245,7 @@ package final class ApplicationHost: ApplicationPool {
       {
         queues[Int(busiest.plan.id.rawValue)].requirements.set(.atLeastOnce, isRequired: true)
       }
-      return (run.record, queues, run.clientDescriptions)
+      return (record, queues, run.clientDescriptions)
     }
   }
 
@@ -211,4 +256,16 @@ package final class ApplicationHost: ApplicationPool {
   package func count(_ queues: [QueueDescription], on _: NodeID, within _: Duration)
     -> [PassiveQueueCount?]
   { queues.map { _ in nil } }
+}
+
+extension ApplicationHost: ProgramFaults {
+  package func interrupt(_ program: Int, by fault: ProgramFault) async throws(SystemFailure)
+    -> String
+  {
+    try await commands.interrupt(program, by: fault)
+  }
+
+  package func restore(_ program: Int, after fault: ProgramFault) async throws(SystemFailure) {
+    try await commands.restore(program, after: fault)
+  }
 }

@@ -61,18 +61,8 @@ final class DrainClient: ChannelInboundHandler {
   private func take(_ method: Method?, on channel: UInt16) {
     let queue = queues.dropFirst(max(0, Int(channel) - 1)).first
     switch (method, queue) {
-    case (.connection(.start), _):
-      let greeting = ClientGreeting(
-        clientProperties: ["capabilities": .table(["consumer_cancel_notify": true])],
-        mechanism: "PLAIN",
-        response: LongString("\0\(credentials.user)\0\(credentials.password)"))
-      send(.connection(.startOk(greeting)))
-    case (.connection(.tune(var limits)), _):
-      (limits.heartbeat, limits.frameMax) = (
-        0, limits.frameMax == 0 ? 131_072 : min(limits.frameMax, 131_072)
-      )
-      send(.connection(.tuneOk(limits)))
-      send(.connection(.open(virtualHost: credentials.virtualHost)))
+    case (.connection(.start), _), (.connection(.tune), _):
+      for answer in credentials.answers(to: method) { send(answer) }
     case (.connection(.openOk), _):
       for index in queues.indices { send(.channel(.open), on: UInt16(index + 1)) }
     case (.channel(.openOk), var queue?):
@@ -86,6 +76,24 @@ final class DrainClient: ChannelInboundHandler {
     case (.basic(.deliver(let delivery)), _): deliveries[channel] = (delivery.deliveryTag, .max)
     case (.channel(.close), _), (.connection(.close), _), (.basic(.cancel), _): hasFailed = true
     default: break
+    }
+  }
+}
+
+extension Credentials {
+  /// What Stoat's own clients send in the handshake, up to `connection.open`.
+  func answers(to method: Method?) -> [Method] {
+    switch method {
+    case .connection(.start):
+      let greeting = ClientGreeting(
+        clientProperties: ["capabilities": .table(["consumer_cancel_notify": true])],
+        mechanism: "PLAIN", response: LongString("\0\(user)\0\(password)"))
+      return [.connection(.startOk(greeting))]
+    case .connection(.tune(var limits)):
+      limits.heartbeat = 0
+      limits.frameMax = limits.frameMax == 0 ? 131_072 : min(limits.frameMax, 131_072)
+      return [.connection(.tuneOk(limits)), .connection(.open(virtualHost: virtualHost))]
+    default: return []
     }
   }
 }

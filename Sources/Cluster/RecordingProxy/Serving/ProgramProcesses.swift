@@ -3,20 +3,24 @@ import Glibc
 import Hosts
 import Locks
 
-/// The process groups of the programs. They carry the run's mark, so that the end of the cluster
-/// and `stoat heal` also end any process that has left its group.
+/// The process groups of an application's commands. They carry the run's mark, so that the end of
+/// the cluster and `stoat heal` also end any process that has left its group.
 final class ProgramProcesses: Sendable {
+  typealias Group = Int32
+
   static let grace = Duration.seconds(10)
 
   private let host = LocalHost()
   private let token: String
   /// A leader is not reaped before its group is killed, so that its ID cannot be reused.
-  private let leaders = Lock<[Int32]>([])
+  private let leaders = Lock<[Group]>([])
 
   init(token: String) { self.token = token }
 
+  var all: [Group] { leaders.withLock { $0 } }
+
   /// Runs a shell command in the current directory, with Stoat's environment and `variables`.
-  func start(_ command: String, variables: [String: String], output: String) throws {
+  func start(_ command: String, variables: [String: String], output: String) throws -> Group {
     var environment = variables.merging([RunMark.variable: token]) { own, _ in own }
     environment.merge(LocalHost.environment) { own, _ in own }
     let process = try host.spawn(
@@ -24,36 +28,47 @@ final class ProgramProcesses: Sendable {
         "/bin/sh", ["-c", command], environment: environment, workingDirectory: ".", output: output)
     )
     leaders.withLock { $0.append(process.pid) }
+    return process.pid
   }
 
-  /// For each program its exit status as a shell reports it; nil while it runs.
-  var statuses: [Int32?] {
-    leaders.withLock { $0 }.map { pid in
-      var info = siginfo_t()
-      guard waitid(P_PID, id_t(pid), &info, WEXITED | WNOHANG | WNOWAIT) == 0, info.si_signo != 0
-      else { return nil }
-      return info._sifields._sigchld.si_status + (info.si_code == CLD_EXITED ? 0 : 128)
+  /// The exit status of its leader, as a shell reports it; nil while that runs.
+  func status(of group: Group) -> Int32? {
+    var info = siginfo_t()
+    guard waitid(P_PID, id_t(group), &info, WEXITED | WNOHANG | WNOWAIT) == 0, info.si_signo != 0
+    else { return nil }
+    return info._sifields._sigchld.si_status + (info.si_code == CLD_EXITED ? 0 : 128)
+  }
+
+  /// For each running process of the group, whether it is stopped.
+  func states(of group: Group) -> [Bool] {
+    host.processes(marked: token).filter { getpgid($0.pid) == group }.compactMap(host.isStopped)
+  }
+
+  func signal(_ group: Group, _ signal: Int32) {
+    leaders.withLock { if $0.contains(group) { kill(-group, signal) } }
+  }
+
+  /// Sends SIGTERM to each group, and SIGKILL after `grace`; only SIGKILL if that is zero. Returns
+  /// the groups that needed it.
+  @discardableResult
+  func stop(_ groups: [Group], grace: Duration) async -> [Group] {
+    for group in groups where grace > .zero {
+      signal(group, SIGTERM)
+      signal(group, SIGCONT)
     }
-  }
-
-  /// Sends SIGTERM to each group, and SIGKILL after `grace`. Returns the programs that needed it.
-  func stop(grace: Duration) async -> [Int] {
-    let groups = leaders.withLock { $0 }
-    for group in groups { kill(-group, SIGTERM) }
     let deadline = ContinuousClock.now + grace
-    var running = Array(groups.indices)
+    var running = groups
     while !running.isEmpty, ContinuousClock.now < deadline {
       await host.pause(.milliseconds(100))
-      let (alive, statuses) = (host.processes(marked: token).map { getpgid($0.pid) }, statuses)
-      running = zip(groups.indices, statuses).filter { $1 == nil || alive.contains(groups[$0]) }
-        .map(\.0)
+      let alive = host.processes(marked: token).map { getpgid($0.pid) }
+      running = running.filter { all.contains($0) && (status(of: $0) == nil || alive.contains($0)) }
     }
-    for group in leaders.withLock({ exchange(&$0, with: []) }) {
-      kill(-group, SIGKILL)
-      if let leader = host.identity(of: group) {
-        _ = await host.awaitExit(of: [leader], timeout: Self.grace)
-      }
+    let ended = leaders.withLock { leaders in
+      defer { leaders.removeAll(where: groups.contains) }
+      return leaders.filter(groups.contains)
     }
+    for group in ended { kill(-group, SIGKILL) }
+    _ = await host.awaitExit(of: ended.compactMap(host.identity), timeout: Self.grace)
     return running
   }
 }

@@ -16,6 +16,9 @@ struct RawContentHeader {
   let bodySize: UInt64
   let isPersistent: Bool
   let expiration: UInt32?
+  /// Empty if the message has none.
+  let messageID: ArraySlice<UInt8>
+  let correlationID: ArraySlice<UInt8>
 
   init(_ bytes: [UInt8], _ frame: FrameSplitter.Slice) throws(WireError) {
     (self.bytes, self.frame) = (bytes, frame)
@@ -34,9 +37,20 @@ struct RawContentHeader {
     table = start..<reader.position
     isPersistent = has(12) ? try reader.octet() == 2 : false
     if has(11) { try skip(1) }
-    for bit in 9...10 where has(bit) { try skip(Int(reader.octet())) }
+    func text(_ bit: Int) throws(WireError) -> ArraySlice<UInt8> {
+      guard has(bit) else { return [] }
+      let length = Int(try reader.octet())
+      try skip(length)
+      return bytes[reader.position - length..<reader.position]
+    }
+    correlationID = try text(10)
+    _ = try text(9)
     expiration = has(8) ? UInt32(try reader.shortString()) : nil
+    messageID = try text(7)
   }
+
+  /// The size of the body, and all properties.
+  var payload: ArraySlice<UInt8> { bytes[frame.payload] }
 
   var headers: FieldTable? {
     var reader = WireReader(bytes, in: table)

@@ -29,7 +29,7 @@ enum OperatorCommand {
   /// or `unknown`. The local member is asked first, because it is always reachable.
   private static let memberPrelude = """
     Lookup = fun(QName) ->
-      {ok, Found} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, QName)), Found end,
+      {ok, Found} = rabbit_amqqueue:lookup(\(QualifiedName.resource("QName"))), Found end,
     Listed = fun(Q1) -> case amqqueue:get_type_state(Q1) of
       #{nodes := Map} when is_map(Map) -> lists:usort(maps:keys(Map));
       #{nodes := List} -> lists:usort(List) end end,
@@ -68,12 +68,12 @@ enum OperatorCommand {
     forEach(
       queues,
       """
-      Q = Lookup(Name), Members = Actual(Q),
+      Q = Lookup(Name), {resource, Vhost, queue, Own} = amqqueue:get_name(Q), Members = Actual(Q),
       IsStale = is_list(Members) andalso lists:member('\(node)', Listed(Q) -- Members),
       _ = IsStale andalso not IsStream(Q)
-        andalso rabbit_quorum_queue:delete_member(<<"/">>, Name, '\(node)'),
-      case IsStream(Q) of true -> rabbit_stream_queue:add_replica(<<"/">>, Name, '\(node)');
-        false -> rabbit_quorum_queue:add_member(<<"/">>, Name, '\(node)', \(memberTimeout)) end
+        andalso rabbit_quorum_queue:delete_member(Vhost, Own, '\(node)'),
+      case IsStream(Q) of true -> rabbit_stream_queue:add_replica(Vhost, Own, '\(node)');
+        false -> rabbit_quorum_queue:add_member(Vhost, Own, '\(node)', \(memberTimeout)) end
       """)
   }
 
@@ -82,10 +82,11 @@ enum OperatorCommand {
     forEach(
       queues,
       """
+      {resource, Vhost, queue, Own} = amqqueue:get_name(Lookup(Name)),
       case IsStream(Lookup(Name)) of
         true -> case lists:member('\(node)', Listed(Lookup(Name))) of
-          true -> rabbit_stream_queue:delete_replica(<<"/">>, Name, '\(node)'); false -> ok end;
-        false -> rabbit_quorum_queue:delete_member(<<"/">>, Name, '\(node)') end
+          true -> rabbit_stream_queue:delete_replica(Vhost, Own, '\(node)'); false -> ok end;
+        false -> rabbit_quorum_queue:delete_member(Vhost, Own, '\(node)') end
       """)
   }
 

@@ -159,12 +159,12 @@ struct QueueQuery {
          [Text("r ~w ~s 1~n", [I, N3]) || N3 <- Members], Local] end,
       \(Self.stream)
       Ask = fun({I, Name}) ->
-        case rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, Name)) of
+        case rabbit_amqqueue:lookup(\(QualifiedName.resource("Name"))) of
           {ok, Q} -> case amqqueue:get_type(Q) of
             rabbit_stream_queue -> Stream(I, Q);
             rabbit_quorum_queue -> Quorum(I, Q); _ -> Classic(I, Q) end;
           _ -> case catch mnesia:dirty_read(
-              rabbit_durable_queue, rabbit_misc:r(<<"/">>, queue, Name)) of
+              rabbit_durable_queue, \(QualifiedName.resource("Name"))) of
             [Q] -> Homeless(I, Q); _ -> [] end end end,
       Workers = [spawn_monitor(fun() -> Self ! {self(), catch iolist_to_binary(Ask(X))} end)
         || X <- [\(places.joined(separator: ","))]],

@@ -28,7 +28,7 @@ extension RabbitMQSystem: QueueAdministration {
       Word = fun(V) when is_binary(V) -> V; (V) when is_list(V) -> lists:join(",", V);
         (V) -> io_lib:format("~0p", [V]) end,
       Words = fun(D) when is_map(D) -> maps:to_list(D); (D) when is_list(D) -> D; (_) -> [] end,
-      iolist_to_binary([case rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, N)) of
+      iolist_to_binary([case rabbit_amqqueue:lookup(\(QualifiedName.resource("N"))) of
         {ok, Q} -> ["policy", [[" ", K, "=", Word(V)]
           || {K, V} <- lists:sort(Words(rabbit_policy:effective_definition(Q))),
             lists:member(K, [\(keys)])], 10];
@@ -45,7 +45,7 @@ extension RabbitMQSystem: QueueAdministration {
   /// Asks the master to synchronise its mirrors; it works on that by itself.
   package func synchronise(_ queue: QueuePlan) async throws(SystemFailure) {
     let expression = """
-      {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, \(queue.name.erlangBinary))),
+      {ok, Q} = rabbit_amqqueue:lookup(\(QualifiedName.resource(queue.name.erlangBinary))),
       spawn(fun() -> rabbit_amqqueue:sync_mirrors(amqqueue:get_pid(Q)) end), <<>>
       """
     _ = try await onAnyNode(expression, asking: "a sync of \(queue.name)")
@@ -61,7 +61,7 @@ extension RabbitMQSystem: QueueAdministration {
       ? "rabbit_\(queue.kind.rawValue)_queue:transfer_leadership(Q, \(target))"
       : "rabbit_mirror_queue_misc:transfer_leadership(Q, \(target))"
     let expression = """
-      {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, \(queue.name.erlangBinary))),
+      {ok, Q} = rabbit_amqqueue:lookup(\(QualifiedName.resource(queue.name.erlangBinary))),
       case \(move) of {migrated, _} -> <<>>; {ok, _} -> <<>>;
         Other -> iolist_to_binary(io_lib:format("~0p", [Other])) end
       """
@@ -112,7 +112,7 @@ extension RabbitMQSystem: QueueRemoval {
     let expression = """
       [{ok, _} = rabbit_amqqueue:delete(Q, false, false, <<"stoat">>)
         || N <- [\(queues.map(\.name.erlangBinary).joined(separator: ","))],
-          {ok, Q} <- [rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, N))]], <<>>
+          {ok, Q} <- [rabbit_amqqueue:lookup(\(QualifiedName.resource("N")))]], <<>>
       """
     _ = try await onAnyNode(expression, asking: "the deletion of the queues")
   }

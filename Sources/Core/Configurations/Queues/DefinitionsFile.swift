@@ -197,7 +197,7 @@ struct DefinitionsFile {
     return byVhost
   }
 
-  private func policy(_ item: Item, name: String, ofOperator: Bool) throws(DocumentError)
+  func policy(_ item: Item, name: String, ofOperator: Bool) throws(DocumentError)
     -> NamedPolicy
   {
     guard let text = item["pattern"]?.string else {

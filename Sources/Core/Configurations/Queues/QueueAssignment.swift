@@ -14,6 +14,7 @@ struct QueueAssignment {
   let load: Duration
   let planHasMirroredQueue: Bool
   let hasSingleMessage: Bool
+  var isForApplication = false
 
   func apply(to queue: inout QueuePlan) -> [OmittedSetting] {
     var omitted: [OmittedSetting] = []
@@ -91,6 +92,7 @@ struct QueueAssignment {
       return "classic and mirrored queues do not support it"
         + (place == .policy && key.disqualifiesPolicy ? note : "")
     }
+    if isForApplication { return nil }
     return conflict(key.name, entry.value, with: queue) ?? hazard(key.name, entry.value)
   }
 

@@ -146,9 +146,11 @@ package struct QueueProfile: Sendable {
   ///
   /// Policies match by the queues' names. `load` decides whether a queue TTL is long enough to
   /// keep. With `hasSingleMessage`, the workload depends on one message, so no limit may drop it.
+  /// The template of an application's queues takes every key that its type supports.
   /// Returns what is left out, without duplicates.
   package func apply(
-    to queues: inout [QueuePlan], nodes: Int, load: Duration = .zero, hasSingleMessage: Bool = false
+    to queues: inout [QueuePlan], nodes: Int, load: Duration = .zero,
+    hasSingleMessage: Bool = false, isForApplication: Bool = false
   ) -> [OmittedSetting] {
     let deadLetterQueues = queues.compactMap(\.options.deadLetters)
     let hasMirroredQueue = queues.contains { $0.kind == .mirrored }
@@ -167,7 +169,7 @@ package struct QueueProfile: Sendable {
         policy: own.overridden(by: setup.policy),
         operatorPolicy: operators.overridden(by: setup.operatorPolicy), arguments: setup.arguments,
         nodes: nodes, load: load, planHasMirroredQueue: hasMirroredQueue,
-        hasSingleMessage: hasSingleMessage)
+        hasSingleMessage: hasSingleMessage, isForApplication: isForApplication)
       result += assignment.apply(to: &queues[index])
     }
     let unused = selection.unused(of: policies + operatorPolicies)

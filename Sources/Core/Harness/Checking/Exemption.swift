@@ -22,6 +22,8 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
   case transientQueue = "transient-queue"
   case undoneDeclare = "undone-declare"
   case unreachableQueue = "unreachable-queue"
+  case discarded
+  case unroutedDeadLetter = "unrouted-dead-letter"
   // These leave the guarantee violated, and only keep it from failing a command.
   case documentedLoss = "documented-loss"
   case expectation
@@ -48,6 +50,8 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
     case .transientQueue: ("message", "gone with a transient queue")
     case .undoneDeclare: ("message", "gone with a queue whose declare a partition undid")
     case .unreachableQueue: ("message", "not routed to a queue whose node was unreachable")
+    case .discarded: ("message", "rejected by a program, without a dead-letter exchange")
+    case .unroutedDeadLetter: ("message", "dead-lettered to no queue")
     case .documentedLoss: ("violation", "documented for the queue type when nodes fail")
     case .expectation: ("violation", "predicted by the expectation")
     }

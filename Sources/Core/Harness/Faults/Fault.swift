@@ -73,6 +73,8 @@ package enum Fault: Hashable, Sendable {
   case clockStrobe(FaultTarget, FaultOptions)
   /// Kill the target and damage some of its files.
   case corruptFile(FaultTarget, FaultOptions)
+  /// Interrupt a program of an application, counted from 1, and bring it back.
+  case program(ProgramFault, number: Int, FaultOptions)
 
   /// The name in plans, histories and reports.
   package var name: String { kind.rawValue }
@@ -91,7 +93,7 @@ package enum Fault: Hashable, Sendable {
     switch self {
     case .powerLoss(_, let options), .slowDisk(_, let options), .diskError(_, let options),
       .clockJump(_, let options), .clockStrobe(_, let options), .corruptFile(_, let options),
-      .wipe(_, let options), .resetLinks(_, let options):
+      .wipe(_, let options), .resetLinks(_, let options), .program(_, _, let options):
       options
     default: FaultOptions()
     }
@@ -139,6 +141,9 @@ package enum Fault: Hashable, Sendable {
     case .clockJump(let target, _): (.clockJump, target, nil)
     case .clockStrobe(let target, _): (.clockStrobe, target, nil)
     case .corruptFile(let target, _): (.corruptFile, target, nil)
+    case .program(.kill, let number, _): (.killProgram, nil, .program(number))
+    case .program(.stop, let number, _): (.stopProgram, nil, .program(number))
+    case .program(.pause, let number, _): (.pauseProgram, nil, .program(number))
     }
   }
 }

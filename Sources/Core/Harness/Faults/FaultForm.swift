@@ -87,6 +87,8 @@ package enum FaultParameter: Hashable, Sendable {
   case queues(QueueKind)
   /// The step whose links are healed; without it, all links are.
   case step(FaultID)
+  /// The program that is interrupted, counted from 1.
+  case program(Int)
 
   /// The kinds by the name of their member, in plans and in scenarios.
   package enum Kind: String, Hashable, Sendable, CaseIterable {
@@ -98,6 +100,8 @@ package enum FaultParameter: Hashable, Sendable {
     case queues
     /// The step whose links are healed.
     case step
+    /// The program that is interrupted.
+    case program
 
     /// Whether it has to be there.
     package var isRequired: Bool { self != .step }
@@ -110,6 +114,7 @@ package enum FaultParameter: Hashable, Sendable {
     case .mirroring: .mirroring
     case .queues: .queues
     case .step: .step
+    case .program: .program
     }
   }
 }
@@ -167,7 +172,7 @@ extension FaultForm {
       switch parameter {
       case nil: make(nil)
       case .step(let step): make(step)
-      case .conditions, .mirroring, .queues: nil
+      case .conditions, .mirroring, .queues, .program: nil
       }
     }
   }
@@ -205,6 +210,16 @@ extension FaultForm {
       guard let target, parameter == nil else { return nil }
       return make(target, options)
     }
+  }
+
+  /// A fault of a program. The step also brings the program back, so no other one has to.
+  static func interrupting(by fault: ProgramFault) -> FaultForm {
+    let form = FaultForm(aim: .nobody, parameter: .program, tries: [.lostClients]) {
+      _, parameter, options in
+      guard case .program(let number)? = parameter else { return nil }
+      return .program(fault, number: number, options)
+    }
+    return form.option(.downtime).with(.interruptsProgram)
   }
 
   /// The row with one more option.

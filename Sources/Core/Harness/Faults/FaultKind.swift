@@ -91,6 +91,12 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case clockStrobe = "clock-strobe"
   /// A node's files are damaged.
   case corruptFile = "corrupt-file"
+  /// A program of an application is killed and started again.
+  case killProgram = "kill-program"
+  /// A program is shut down gracefully and started again.
+  case stopProgram = "stop-program"
+  /// A program is paused and resumed.
+  case pauseProgram = "pause-program"
 }
 
 extension FaultKind {
@@ -137,6 +143,9 @@ extension FaultKind {
     case .clockJump: .clockJump
     case .clockStrobe: .clockStrobe
     case .corruptFile: .corruptFile
+    case .killProgram: .interrupting(by: .kill)
+    case .stopProgram: .interrupting(by: .stop)
+    case .pauseProgram: .interrupting(by: .pause)
     }
   }
 
@@ -209,6 +218,9 @@ extension FaultKind {
     case .corruptFile:
       "Kills the target and does `damage` (`flip`, `truncate`) to `files` (`log`, `segment`, "
         + "`snapshot`)"
+    case .killProgram: "Sends SIGKILL to a `program` of `--app`, and starts it after `downtime`"
+    case .stopProgram: "Does the same with SIGTERM, followed by SIGKILL after 10 s"
+    case .pauseProgram: "Sends SIGSTOP to a `program` of `--app`, and SIGCONT after `downtime`"
     }
   }
 }

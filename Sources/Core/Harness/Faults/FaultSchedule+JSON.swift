@@ -98,6 +98,7 @@ private struct StepCodec {
       case .mirroring(let mirroring): mirroring.json
       case .queues(let kind): .string(kind.rawValue)
       case .step(let step): earlierStep.write(step)
+      case .program(let number): .integer(Int64(number))
       }
     } read: { reader in
       switch kind {
@@ -105,6 +106,7 @@ private struct StepCodec {
       case .mirroring: try .mirroring(Mirroring(reader))
       case .queues: try .queues(reader.choice())
       case .step: try .step(earlierStep.read(reader))
+      case .program: try .program(reader.integer(in: 1...ApplicationPlan.mostPrograms))
       }
     }
   }

@@ -28,6 +28,8 @@ package enum FaultTrait: Hashable, Sendable {
   case undoneAutomatically
   /// The cluster cannot be reused for another run.
   case irreversible
+  /// It is aimed at a program of an application, and at no node.
+  case interruptsProgram
 }
 
 // Checkers, generators and reports ask these questions instead of listing kinds, so a new kind gets
@@ -77,7 +79,9 @@ extension FaultKind {
 
   package var affectsOnlyClients: Bool { form.tries == [.lostClients] }
   /// Whether Stoat can inject it without access to the nodes.
-  package var needsOnlyClientLinks: Bool { affectsOnlyClients || self == .heal }
+  package var needsOnlyClientLinks: Bool {
+    (affectsOnlyClients && !has(.interruptsProgram)) || self == .heal
+  }
   /// Whether it cuts running nodes off from each other.
   package var disconnectsPeers: Bool { tries(anyOf: .partitions, .pauses) }
   /// Whether it does that, or slows links so that peers may time out.

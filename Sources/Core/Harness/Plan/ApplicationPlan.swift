@@ -19,20 +19,36 @@ package struct ApplicationPlan: Hashable, Sendable, JSONRecord {
   package let commands: [String]
   /// The type that their durable queues get.
   package let kind: QueueKind
+  package var options = ApplicationOptions()
+  package var definitions = ApplicationDefinitions()
 
   package init(commands: [String], kind: QueueKind) {
     self.commands = commands
     self.kind = kind
   }
 
-  package static let codec = JSONCodec<Self>.object(
-    StoredFormat("stoat-application-plan"), isStrict: true
-  ) { field in
-    let commands = JSONCodec.list(.string).requiring("1 to \(mostPrograms) commands") {
-      (1...mostPrograms).contains($0.count)
+  /// Version 1 is written wherever it suffices, so that such plans keep their digests.
+  package static let codec: JSONCodec<Self> = JSONCodec { plan in
+    let isPlain = plan == Self(commands: plan.commands, kind: plan.kind)
+    return (isPlain ? first : second).write(plan)
+  } read: { reader in
+    try (reader.value["version"] == 1 ? first : second).read(reader)
+  }
+
+  private static let (first, second) = (format(version: 1), format(version: 2))
+
+  private static func format(version: Int64) -> JSONCodec<Self> {
+    .object(StoredFormat("stoat-application-plan", version: version), isStrict: true) { field in
+      let commands = JSONCodec.list(.string).requiring("1 to \(mostPrograms) commands") {
+        (1...mostPrograms).contains($0.count)
+      }
+      var plan = try Self(
+        commands: field("commands", \.commands, commands), kind: field("kind", \.kind, .choice))
+      if version == 1 { return plan }
+      plan.options = try field("options", \.options, .record)
+      plan.definitions = try field("definitions", \.definitions, .record)
+      return plan
     }
-    return try Self(
-      commands: field("commands", \.commands, commands), kind: field("kind", \.kind, .choice))
   }
 }
 

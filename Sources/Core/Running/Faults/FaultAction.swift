@@ -80,6 +80,8 @@ extension ActiveStep {
     case .enableFeatureFlags: EnableFeatureFlags(step: self)
     case .clockJump, .clockStrobe:
       SkewClocks(step: self, skew: fault.clockSkew ?? ClockSkew())
+    case .program(let fault, let number, _):
+      InterruptProgram(step: self, fault: fault, number: number)
     }
   }
 }

@@ -21,6 +21,8 @@ struct FaultedCluster: Sendable {
   var lost = LostNodes()
   /// Takes the operator steps that no step of the schedule asks for.
   var setup = SetupChangeLog()
+  /// Nil unless an application runs.
+  var programs: (any ProgramFaults)?
 
   /// How long a fault waits for its target. Nodes that a partition paused take as long as a boot to
   /// elect a leader and get their clients back.

@@ -113,12 +113,25 @@ extension RoutingExchange {
   private static func matches(_ wanted: FieldTable, _ headers: FieldTable) -> Bool {
     let mode = wanted["x-match"]?.text ?? "all"
     let entries = wanted.entries.filter {
-      mode.hasSuffix("-with-x") || !$0.name.hasBytePrefix("x-")
+      $0.name != "x-match" && (mode.hasSuffix("-with-x") || !$0.name.hasBytePrefix("x-"))
     }
     let isMatch = { (entry: FieldTable.Entry) in
-      headers[entry.name].map { entry.value == .void || entry.value == $0 } ?? false
+      headers[entry.name].map { entry.value == .void || entry.value.hasValue(of: $0) } ?? false
     }
     return mode.hasPrefix("any") ? entries.contains(where: isMatch) : entries.allSatisfy(isMatch)
+  }
+}
+
+extension FieldValue {
+  /// RabbitMQ compares the values of headers, whatever the types in which they travel.
+  fileprivate func hasValue(of other: FieldValue) -> Bool {
+    switch (self, other) {
+    case (.longString(let text), .bytes(let bytes)), (.bytes(let bytes), .longString(let text)):
+      text.bytes == bytes
+    case (.float(let short), .double(let long)), (.double(let long), .float(let short)):
+      Double(short) == long
+    default: self == other || (integer != nil && integer == other.integer)
+    }
   }
 }
 

@@ -104,6 +104,8 @@ extension MatrixRow {
     case .undoneDeclare: return nil
     case .unreachableQueue:
       (kinds, workload) = ("classic,quorum", "{name: routing, set: {transient-per-node: 0}}")
+    // The simulator runs no applications. Their rows are in MessageEndTests.
+    case .discarded, .unroutedDeadLetter: return nil
     case .documentedLoss:
       (kinds, expectation) = ("mirrored,quorum", "quorum:confirmed>0")
       settings = "partition-handling: autoheal"

@@ -1,0 +1,113 @@
+import Applications
+import Environment
+import Harness
+import Judging
+import Operations
+
+/// Whether the application survived on one queue type. Every report on its runs opens with this.
+struct ApplicationAnswer {
+  let kind: QueueKind
+  private let runs: [RunResult]
+
+  /// One answer for each queue type on which an application ran.
+  static func all(in runs: [RunResult]) -> [ApplicationAnswer] {
+    QueueKind.allCases.compactMap { kind in
+      let own = runs.filter { $0.applicationKind == kind }
+      return own.isEmpty ? nil : ApplicationAnswer(kind: kind, runs: own)
+    }
+  }
+
+  var text: String {
+    let failed = runs.filter { $0.verdict == .invalid }
+    let open = runs.filter { $0.verdict == .unknown }
+    func share(_ some: [RunResult]) -> String {
+      runs.count == 1 ? "" : " in \(some.count) of \(runs.count) runs"
+    }
+    let answer: String
+    if !failed.isEmpty {
+      answer = "the application did not survive\(share(failed)): " + Self.failures(of: failed)
+    } else if let first = open.first {
+      answer = "it is unknown whether the application survived\(share(open)): " + Self.doubt(first)
+    } else {
+      let accepted = Self.merged(runs.flatMap(\.applicationFindings).filter(\.isAccepted))
+      let followed = Readable.counted(runs.reduce(0) { $0 + $1.followedMessages }, "message")
+      answer =
+        "the application survived\(share(runs)): none of \(followed) was lost"
+        + (accepted.isEmpty ? "" : ", but as intended, " + Readable.list(accepted.map(\.clause)))
+    }
+    return Readable.printable("On \(kind.displayName) queues, \(answer).")
+  }
+
+  private static func merged(_ findings: [ApplicationFinding]) -> [ApplicationFinding] {
+    findings.reduce(into: []) { $0.add($1.kind, of: $1.program, count: $1.count, "") }
+  }
+
+  private static func failures(of runs: [RunResult]) -> String {
+    let findings = merged(runs.flatMap(\.applicationFindings).filter { $0.verdict == .invalid })
+    var clauses = findings.prefix(3).map(\.clause)
+    if findings.count > 3 { clauses.append(Readable.counted(findings.count - 3, "more finding")) }
+    let lost = runs.reduce(0) { $0 + $1.lostByBroker }
+    if lost > 0 {
+      clauses.insert("the broker lost " + Readable.counted(lost, "confirmed message"), at: 0)
+    }
+    let others = runs.flatMap(DistinctViolation.all).filter { $0.isRequired && !$0.isLoss }
+    clauses += others.prefix(1).map { "in the broker, " + $0.clause }
+    return clauses.joined(separator: "; ")
+  }
+
+  private static func doubt(_ run: RunResult) -> String {
+    let idle = run.judgement.traffic.contains { !$0.isMet }
+    let finding = run.applicationFindings.first { $0.verdict == .unknown }
+    if let finding, !idle || finding.kind == .unsupported { return finding.clause }
+    return run.doubts.first ?? run.problems.first ?? "nothing was checked"
+  }
+}
+
+extension RunResult {
+  /// The queue type that was tested; nil unless an application ran.
+  var applicationKind: QueueKind? {
+    judgement.application == nil ? nil : origin?.plan.application?.kind ?? kinds.last
+  }
+
+  var applicationFindings: [ApplicationFinding] { judgement.application?.findings ?? [] }
+
+  /// A message counts once for each queue that it was published to.
+  var followedMessages: Int { queues.compactMap { $0.count(.attempts) }.reduce(0, +) }
+
+  var lostByBroker: Int { queues.compactMap(\.losses?.total).reduce(0, +) }
+
+  /// The figures of an application's run, with their labels.
+  var applicationFigures: [(label: String, cell: TextTable.Cell)] {
+    func cell(_ count: Int?, isLoss: Bool = false) -> TextTable.Cell {
+      guard let count else { return TextTable.Cell(text: Readable.absent) }
+      return TextTable.Cell(text: Readable.count(count), tone: isLoss && count > 0 ? .bad : .plain)
+    }
+    func count(_ kind: ApplicationFinding.Kind) -> Int {
+      applicationFindings.filter { $0.kind == kind }.reduce(0) { $0 + $1.count }
+    }
+    let application = judgement.application
+    return [
+      ("published", cell(application?.programs.reduce(0) { $0 + $1.published })),
+      ("confirmed", cell(queues.compactMap { $0.count(.confirmed) }.reduce(0, +))),
+      ("lost by the application", cell(application?.lost, isLoss: true)),
+      ("lost by the broker", cell(lostByBroker, isLoss: true)),
+      ("unknown outcome", cell(count(.unknownOutcome))),
+      ("retried or delayed", cell(application?.summary?.retried)),
+      ("delivered twice", cell(count(.deliveredTwice))),
+      ("backlog drained by Stoat", cell(application?.summary?.backlog)),
+      ("verdict", TextTable.Cell(text: verdict.rawValue, tone: verdict.tone)),
+    ]
+  }
+}
+
+extension DataTable {
+  /// One row for each run of an application, after a cell that names it.
+  init(applicationRuns runs: [(name: RichText, run: RunResult)]) {
+    let labels = runs.first?.run.applicationFigures.map(\.label) ?? []
+    let rows = runs.map { name, run -> [RichText] in
+      [name, .text(run.applicationKind?.displayName ?? "")]
+        + run.applicationFigures.map { RichText($0.cell) }
+    }
+    self.init("", ["run", "queue type"] + labels.map { .figure($0) }, rows: rows)
+  }
+}

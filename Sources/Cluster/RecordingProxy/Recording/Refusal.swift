@@ -1,0 +1,56 @@
+import AMQP
+import Applications
+import Environment
+
+/// The errors with which the broker has answered a program since that last got work done.
+struct Refusal {
+  /// The broker's own words.
+  var text: String
+  var cause: ApplicationFinding.Cause?
+  /// Whether a publish that arrives shows that the program got past it. Otherwise it takes an ack.
+  var endsWithPublish: Bool
+  var count = 1
+  let since: Instant
+  var last: Instant
+
+  /// Whether it is more than the effect of a failure, or a first attempt.
+  var isRepeated: Bool { count >= 3 }
+}
+
+extension Recording {
+  /// Keeps the broker's own error. One that no retry can get past is a finding at once. `isProbe`
+  /// says whether it answers a passive declaration.
+  mutating func note(_ notice: CloseNotice, of program: Int, isProbe: Bool = false) {
+    guard notice.replyCode >= 400 else { return }
+    let method = [notice.classID, notice.methodID]
+    let isDeclareOrConsume = [[50, 10], [60, 10], [60, 20], [60, 70]].contains(method)
+    let cause = notice.cause
+    let isFinal =
+      notice.replyCode == ReplyCode.notImplemented || cause == .transientQueue
+      || (isDeclareOrConsume && notice.replyCode == ReplyCode.preconditionFailed)
+    let text = "\(notice.replyCode) \(notice.replyText)"
+    note(isFinal ? .refused : .closed, of: program, cause: isFinal ? cause : nil, text)
+    let isOfPublishing = method == [60, 40]
+    programs[program].note(
+      Refusal(
+        text: text, cause: cause, endsWithPublish: isProbe || isOfPublishing, since: now, last: now)
+    )
+  }
+}
+
+extension CloseNotice {
+  /// RabbitMQ gives two of these only in words.
+  fileprivate var cause: ApplicationFinding.Cause? {
+    if replyText.contains("transient_nonexcl_queues") { return .transientQueue }
+    if replyText.contains("global qos") || replyText.contains("global_qos") {
+      return .globalPrefetch
+    }
+    switch replyCode {
+    case ReplyCode.preconditionFailed where classID == 50: return .queueArgument
+    case ReplyCode.notFound where replyText.contains("NOT_FOUND - no "): return .missingResource
+    case ReplyCode.accessRefused where classID <= 10, ReplyCode.notAllowed where classID <= 10:
+      return .access
+    default: return nil
+    }
+  }
+}

@@ -1,0 +1,105 @@
+extension ApplicationFinding.Kind {
+  /// What is counted (nil for the program itself), and what happened to it.
+  package var words: (unit: String?, event: String) {
+    switch self {
+    case .refused: ("request", "refused by the broker")
+    case .lostWithoutConfirms: ("message", "lost without confirms")
+    case .neverResent: ("message", "nacked or unconfirmed and never resent")
+    case .lostInFlight: ("message", "lost in flight under automatic acks")
+    case .lostByEither: ("message", "lost by the broker or under automatic acks")
+    case .lostTransient: ("transient message", "lost when a node failed")
+    case .unroutable: ("message", "unroutable and dropped")
+    case .lostInDeadLettering: ("message", "lost in at-most-once dead-lettering")
+    case .discarded: ("message", "rejected and discarded")
+    case .expired: ("message", "expired")
+    case .deliveryLimit: ("message", "dropped at the delivery limit")
+    case .deadLetterUnroutable: ("message", "dead-lettered to no queue")
+    case .returnedNeverResent: ("message", "returned and never resent")
+    case .neverConsumed: (nil, "never consumed a message")
+    case .checkFailed: (nil, "failed")
+    case .checkInconclusive: (nil, "gave no result")
+    case .declaresClassic: ("declaration", "with x-queue-type classic")
+    case .unsupported: (nil, "needs a feature that the embedded broker lacks")
+    case .starved: (nil, "subscribed but received nothing")
+    case .neverReconnected: (nil, "never reconnected")
+    case .neverConsumedAgain: (nil, "was connected but never consumed again")
+    case .stalled: (nil, "stopped publishing")
+    case .exited: (nil, "exited")
+    case .neverConnected: (nil, "never connected")
+    case .malformedFrames: ("connection", "not recorded after malformed frames")
+    case .unknownOutcome: ("message", "with an unknown outcome")
+    case .unknownRecovery: (nil, "had not resumed all its work when the load ended")
+    case .unknownHandling: (nil, "may have discarded messages that were acked automatically")
+    case .deliveredTwice: ("message", "delivered twice")
+    case .returned: ("message", "returned by the broker")
+    case .closed: ("channel", "closed by the broker with an error")
+    case .staysClassic: ("queue", "not tested as a quorum queue")
+    case .notFollowed: ("message", "not followed")
+    case .finished: (nil, "exited with status 0 before the load ended")
+    case .ignoredSIGTERM: (nil, "ignored SIGTERM and was killed")
+    }
+  }
+
+  fileprivate var remedy: String {
+    switch self {
+    case .lostWithoutConfirms: "Turn on publisher confirms, and resend what gets none."
+    case .neverResent:
+      "Keep each message until its confirm, and resend it after a nack or a reconnect."
+    case .lostInFlight: "Ack manually, after processing."
+    case .lostByEither: "Ack manually, and run again to tell which."
+    case .lostTransient: "Declare durable queues, and publish with delivery mode 2."
+    case .unroutable: "Bind before publishing, and set the mandatory flag or an alternate exchange."
+    case .lostInDeadLettering:
+      "Use quorum queues with "
+        + "--policy dead-letter-strategy=at-least-once,overflow=reject-publish."
+    case .discarded: "Requeue it, or give the queue a dead-letter exchange."
+    case .expired: "Raise the TTL, or give the queue a dead-letter exchange."
+    case .deliveryLimit: "Give the queue a dead-letter exchange, or raise its delivery-limit."
+    case .deadLetterUnroutable:
+      "Bind a queue to the dead-letter exchange with the dead-letter routing key."
+    case .returnedNeverResent:
+      "Handle basic.return: correct the route, and publish the message again."
+    case .neverConsumed: "Ack each message after handling it."
+    case .declaresClassic:
+      "Remove the argument: RabbitMQ refuses it for a queue that has become a quorum queue."
+    case .unsupported: "Run it on RabbitMQ: omit --system."
+    case .starved: "Check the names of its queues and bindings."
+    case .neverReconnected: "Reconnect in a loop, or turn on automatic recovery."
+    case .neverConsumedAgain:
+      "After a reconnect, a channel error or a basic.cancel, subscribe again and keep acking."
+    case .stalled: "Time out on confirms, then open a new channel and resend."
+    case .exited: "Handle connection errors, or restart it in the command as production does."
+    case .neverConnected: "Make it connect to $AMQP_URL, or run it as --setup or --helper."
+    case .malformedFrames:
+      "Use AMQP 0-9-1 without TLS, and let one thread at a time write to a connection."
+    case .unknownRecovery: "Keep it busy until the end, and use a longer --load, or none."
+    case .unknownHandling: "Ack manually, after processing."
+    case .deliveredTwice: "Make the consumer idempotent."
+    case .staysClassic: "Declare it durable."
+    case .refused, .checkFailed, .checkInconclusive, .unknownOutcome, .returned, .closed,
+      .notFollowed, .finished, .ignoredSIGTERM:
+      ""
+    }
+  }
+}
+
+extension ApplicationFinding {
+  /// What the program's developer can do; empty if there is nothing to do.
+  package var remedy: String { isAccepted ? "" : cause?.remedy ?? kind.remedy }
+}
+
+extension ApplicationFinding.Cause {
+  fileprivate var remedy: String {
+    switch self {
+    case .globalPrefetch:
+      "Set the prefetch per consumer. Celery 5.5 does that with task_default_queue_type = 'quorum'."
+    case .queueArgument:
+      "Remove the argument that the error names, or declare the queue alike everywhere."
+    case .transientQueue:
+      "Declare the queue durable or exclusive, or set "
+        + "deprecated_features.permit.transient_nonexcl_queues = true on all nodes."
+    case .missingResource: "Declare what is missing, or create it with --definitions or --setup."
+    case .access: "Connect to $AMQP_URL, or create the user and virtual host with --definitions."
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package import CanonicalJSON
+
+/// What a report says about the messages of an application besides its findings.
+package struct ApplicationSummary: Hashable, Sendable, JSONRecord {
+  /// The messages that a program received as dead letters, or again after rejecting them.
+  package let retried: Int
+  package let backlogs: [Backlog]
+  /// As `ApplicationRecord.owners`.
+  package let owners: [Int]
+
+  package var backlog: Int { backlogs.reduce(0) { $0 + $1.count } }
+
+  package static let codec = JSONCodec<Self>.object { field in
+    try Self(
+      retried: field("retried", \.retried, .count),
+      backlogs: field("backlogs", \.backlogs, .list(.record)),
+      owners: field("client_programs", \.owners, .list(.count)))
+  }
+}

@@ -1,0 +1,342 @@
+import Environment
+import Harness
+import Operations
+
+/// Decides for each message that was not consumed whether the application's choices explain it.
+struct LossJudge {
+  private typealias Stay = DeadLetterWalk.Stay
+
+  /// The least time that a program gets to resend, and the most that a message is in flight.
+  private static let patience = Duration.seconds(5)
+  /// How much later than another a message may be published and still enter the queue first.
+  private static let reordering = Duration.seconds(1)
+
+  private(set) var findings: [ApplicationFinding]
+  private(set) var explained: [MessageID: ExemptionCount] = [:]
+  private(set) var missing: [ApplicationLosses.MissingMessage] = []
+  private(set) var folding = FoldedHistory()
+  private(set) var walk: DeadLetterWalk
+  private let history: MessageTrails
+  private let plan: TestPlan
+  private let labels: ApplicationLosses.LabelReader
+  private let resends: ResendIndex
+  private let progressDeadline: Duration
+  /// A queue sends to a consumer on a failed node until it detects the failure.
+  private let detection: Duration
+  private var exposures: [MessageTrails.Exposure]
+  /// Those that have not yet explained a publish, by the end of their first delivery.
+  private var redeliveries: ArraySlice<MessageTrails.Redelivery>
+
+  init(_ history: MessageTrails, plan: TestPlan, labels: @escaping ApplicationLosses.LabelReader) {
+    self.history = history
+    self.plan = plan
+    self.labels = labels
+    findings = history.record.findings
+    exposures = history.exposures
+    redeliveries = history.redeliveries.sorted { $0.held.upperBound < $1.held.upperBound }[...]
+    resends = ResendIndex(history)
+    walk = DeadLetterWalk(history, plan: plan)
+    progressDeadline = LivenessPlan(plan).progressDeadline
+    detection = plan.cluster.netTick * 2
+  }
+
+  private var followsDeadLetters: Bool { history.record.version > 1 }
+
+  mutating func judgeAll() {
+    var received: Set<UInt64> = []
+    for (index, trail) in history.trails.enumerated() where trail.wasSent {
+      let end = followsDeadLetters ? walk.end(of: trail) : endWithoutRoutes(of: trail)
+      // A message that ended as a loss was not handled twice.
+      if let program = trail.secondReceiver, end.isConsumed || !followsDeadLetters {
+        add(
+          .deliveredTwice, trail, of: Int(program), "was delivered again before its ack took effect"
+        )
+      } else if !received.isEmpty, let program = trail.receiver,
+        resends.identifiers(of: trail).contains(where: received.contains)
+      {
+        add(.deliveredTwice, trail, of: Int(program), "was a resend of a message that had arrived")
+      }
+      let resend = trail.isConfirmed ? .notResent : resends.answer(at: index)
+      if resend == .resent, trail.receiver != nil {
+        received.formUnion(resends.identifiers(of: trail))
+      }
+      if followsDeadLetters, trail.hasMoved { folding.fold(trail, isConsumed: end.isConsumed) }
+      if resend != .resent { judge(trail, end, resend) }
+    }
+    judgeUnrouted()
+  }
+
+  private func endWithoutRoutes(of trail: MessageTrail) -> DeadLetterWalk.End {
+    if trail.first.isAcked { return .consumed }
+    guard trail.wasDiscarded else { return .missing(DeadLetterWalk.firstStay(of: trail)) }
+    if trail.isDeadLettered || plan.criteria.rules < .account { return .consumed }
+    return .unknown("was rejected, and the release that made this run did not follow dead letters")
+  }
+
+  private mutating func judge(
+    _ trail: MessageTrail, _ end: DeadLetterWalk.End, _ resend: ResendIndex.Answer
+  ) {
+    if end.isConsumed { return }
+    // Nothing shows that such a message ever entered its queue.
+    if followsDeadLetters, !trail.isConfirmed, !trail.wasSeen, let facts = trail.facts,
+      facts.awaitsConfirm || wasNearFault(trail) || !end.isDropped
+        || trail.publishedAt + Self.reordering >= history.stoppedAt,
+      history.drainedAt[trail.queue] != nil, history.purgedAt[trail.queue] == nil
+    {
+      switch end {
+      case .unknown: break
+      case .dropped(.expired, _, _, _) where !facts.awaitsConfirm && wasNearFault(trail):
+        return add(.unknownOutcome, trail, "expired, or was lost without confirms")
+      case .missing(let stay) where stay.isFirst && !facts.awaitsConfirm: break
+      default: return judgeUnconfirmed(trail, facts, resend)
+      }
+    }
+    switch end {
+    case .consumed: break
+    case .dropped(let kind, let exemption, let queue, let text):
+      explained[trail.id] = ExemptionCount(exemption, count: 1, hasEvidence: true)
+      add(kind, trail, of: consumer(of: trail, in: queue), text)
+    case .unknown(let text):
+      explained[trail.id] = ExemptionCount(.deadLetterHandover, count: 1, hasEvidence: false)
+      add(.unknownOutcome, trail, text)
+    case .missing(let stay): judgeMissing(trail, in: stay, resend)
+    }
+  }
+
+  private func wasNearFault(_ trail: MessageTrail) -> Bool {
+    guard let period = history.faultPeriod else { return false }
+    return period.lowerBound <= trail.publishedAt + detection
+      && trail.publishedAt <= period.upperBound + progressDeadline
+  }
+
+  /// The program that answers for a message in this queue; nil if only its publisher can.
+  private func consumer(of trail: MessageTrail, in queue: QueueID) -> Int? {
+    (trail[queue].consumer ?? trail.first.consumer).map { Int($0) }
+      ?? history.uses[queue]?.consumers.last
+  }
+
+  private mutating func judgeMissing(
+    _ trail: MessageTrail, in stay: Stay, _ resend: ResendIndex.Answer
+  ) {
+    let (queue, visit) = (stay.queue, trail[stay.queue])
+    // A program that received it without giving it back may have processed it.
+    let isMissing = visit.state != .held || visit.deliveredAt < stay.since
+    guard trail.isConfirmed || isMissing else { return }
+    guard let facts = trail.facts else {
+      return add(.unknownOutcome, trail, "is missing from \(PublishFacts.path)")
+    }
+    guard let drainedAt = history.drainedAt[queue] else {
+      return doubt(trail, in: stay, "may still be in the queue, which was not confirmed empty")
+    }
+    if history.purgedAt[queue] ?? .zero > trail.publishedAt {
+      return doubt(trail, in: stay, "is gone, but the queue was purged, unbound or deleted")
+    }
+    let isNacked = trail.answer == .nacked
+    if stay.mayNotHaveArrived {
+      explained[trail.id] = ExemptionCount(.deadLetterHandover, count: 1, hasEvidence: true)
+      add(
+        .lostInDeadLettering, trail, of: consumer(of: trail, in: queue),
+        "was dead-lettered during a node failure, and never arrived in \(history.name(of: queue))")
+    } else if !isNacked, let limit = limit(of: trail, in: stay, until: drainedAt) {
+      explained[trail.id] = ExemptionCount(limit, count: 1, hasEvidence: trail.isDeadLettered)
+      if !trail.isDeadLettered {
+        add(.unknownOutcome, trail, "is gone, and possibly \(limit.coverage.cause)")
+      }
+    } else if !isNacked, let expiry = expiry(of: queue),
+      history.idleness.wasIdle(queue, for: expiry, after: trail.publishedAt, until: drainedAt)
+    {
+      explained[trail.id] = ExemptionCount(.transientQueue, count: 1, hasEvidence: false)
+      add(
+        .unknownOutcome, trail,
+        "is gone, and its queue may have expired: it had no consumer for \(expiry.written), and a "
+          + "declaration does not renew the lease of a quorum queue")
+    } else if trail.isConfirmed {
+      judgeConfirmed(trail, facts, in: stay, isMissing: isMissing)
+    } else {
+      judgeUnconfirmed(trail, facts, resend)
+    }
+  }
+
+  /// The account knows such doubts about a message's first queue by itself.
+  private mutating func doubt(_ trail: MessageTrail, in stay: Stay, _ text: String) {
+    if stay.isFirst { return add(.unknownOutcome, trail, text) }
+    explained[trail.id] = ExemptionCount(.deadLetterHandover, count: 1, hasEvidence: false)
+    add(.unknownOutcome, trail, "went to \(history.name(of: stay.queue)) and \(text)")
+  }
+
+  private mutating func judgeUnconfirmed(
+    _ trail: MessageTrail, _ facts: PublishFacts, _ resend: ResendIndex.Answer
+  ) {
+    let isNacked = trail.answer == .nacked
+    let failure = trail.isReturned ? "was returned" : isNacked ? "was nacked" : "was not confirmed"
+    let stoppedAt = stop(of: history.program(of: trail.id.client), after: trail.publishedAt)
+    let timeLeft = stoppedAt - trail.completedAt
+    let wasOpen = timeLeft <= (facts.awaitsConfirm ? .zero : Self.reordering) && !isNacked
+    // Without confirms, a program that a step ends has already counted the message as sent.
+    let isExcused =
+      stoppedAt == history.stoppedAt
+      ? trail.publishedAt + Self.patience >= stoppedAt : facts.awaitsConfirm
+    if wasOpen, isExcused {
+      add(.notFollowed, trail, "was in flight when Stoat stopped the program")
+    } else if followsDeadLetters, !trail.wasSeen, takeRedelivery(causing: trail) {
+      // If the worker's next ack took effect, that may have been for the cause of this publish.
+      if trail.nextAcked.map({ history.trails[Int($0)].secondReceiver != nil }) != false {
+        add(.notFollowed, trail, "was sent while handling a message that was then redelivered")
+      } else if facts.awaitsConfirm {
+        add(.unknownOutcome, trail, failure + ", and a redelivery may have repeated it")
+      } else {
+        add(.lostWithoutConfirms, trail, "was never delivered, and what caused it was acked")
+      }
+    } else if !facts.awaitsConfirm {
+      add(.lostWithoutConfirms, trail, "was never delivered, and the queue was empty at the end")
+    } else if resend == .ambiguous {
+      add(.unknownOutcome, trail, failure + "; bodies repeat, so a resend cannot be seen")
+    } else if timeLeft < (resends.hasMovedOn(from: trail) ? Self.patience : progressDeadline) {
+      add(.unknownOutcome, trail, failure + ", and the program was stopped too soon for a resend")
+    } else {
+      add(
+        .neverResent, trail, failure + ", never delivered, and not resent by \(stoppedAt.inSeconds)"
+      )
+    }
+  }
+
+  /// When Stoat first ended the program after this time.
+  private func stop(of program: Int, after time: Instant) -> Instant {
+    history.record.terminations.first { $0.program == program && $0.at + Self.reordering >= time }?
+      .at ?? history.stoppedAt
+  }
+
+  /// A worker that handles a message again also repeats what it publishes for it. Each redelivery
+  /// explains one publish.
+  private mutating func takeRedelivery(causing trail: MessageTrail) -> Bool {
+    guard resends.isPartOfHandling(trail) else { return false }
+    redeliveries = redeliveries.drop { $0.held.upperBound < trail.publishedAt }
+    let program = history.program(of: trail.id.client)
+    let index = redeliveries.prefix(10_000).firstIndex {
+      $0.program == program && $0.held.contains(trail.publishedAt)
+    }
+    guard let index else { return false }
+    redeliveries.swapAt(redeliveries.startIndex, index)
+    redeliveries.removeFirst()
+    return true
+  }
+
+  private mutating func judgeConfirmed(
+    _ trail: MessageTrail, _ facts: PublishFacts, in stay: Stay, isMissing: Bool
+  ) {
+    let entered = stay.enteredAt
+    let arrived = max(trail.completedAt, entered)
+    func covers(_ exposure: MessageTrails.Exposure, for time: Duration) -> Bool {
+      exposure.queue == stay.queue && exposure.capacity > 0
+        && arrived + Self.reordering >= exposure.from && entered <= exposure.interruptedAt + time
+    }
+    // Stoat's own stop of a consumer is a certain cause only for the last messages.
+    let isLast = entered + Self.reordering >= history.stoppedAt
+    let certain = exposures.firstIndex {
+      $0.isDisconnect && (isLast || $0.interruptedAt < history.stoppedAt)
+        && covers($0, for: Self.reordering)
+    }
+    if let index = certain ?? exposures.firstIndex(where: { covers($0, for: detection) }) {
+      exposures[index].capacity -= 1
+      let exposure = exposures[index]
+      explained[trail.id] = ExemptionCount(.automaticAcks, count: 1, hasEvidence: certain != nil)
+      add(
+        certain == nil ? .lostByEither : .lostInFlight, trail, of: exposure.program,
+        "never arrived, after a failure at \(exposure.interruptedAt.inSeconds)")
+    } else if facts.isTransient,
+      history.nodeFailures.contains(where: { $0.at + detection >= entered })
+    {
+      explained[trail.id] = ExemptionCount(.transientMessages, count: 1, hasEvidence: true)
+      if isMissing { add(.lostTransient, trail, "was confirmed and never delivered") }
+    } else if facts.passedTransientExchange,
+      plan.nodes.allSatisfy(
+        history.nodeFailures.filter { $0.at < entered }.flatMap(\.nodes).contains)
+    {
+      explained[trail.id] = ExemptionCount(.transientMessages, count: 1, hasEvidence: false)
+      add(.unknownOutcome, trail, "is gone; its transient exchange may have lost its bindings")
+    } else {
+      list(trail, as: nil)
+    }
+  }
+
+  /// How long the queue may be unused before RabbitMQ deletes it.
+  private func expiry(of id: QueueID) -> Duration? {
+    guard let queue = plan.queues.dropFirst(Int(id.rawValue)).first else { return nil }
+    let limits = [
+      queue.options.arguments["x-expires"], queue.policy["expires"],
+      queue.operatorPolicy["expires"],
+    ]
+    return limits.compactMap { $0?.integer }.filter { $0 > 0 }.min().map { .milliseconds($0) }
+  }
+
+  /// A limit of the message or its queue that could have dropped it.
+  private func limit(of trail: MessageTrail, in stay: Stay, until end: Instant) -> Exemption? {
+    if walk.timeToLive(of: trail, in: stay) <= end - stay.enteredAt { return .messageTTL }
+    let limit = walk.policy(of: stay.queue).deliveryLimit ?? .max
+    if stay.isFirst, trail.first.deliveries > limit { return .deliveryLimit }
+    return walk.mayOverflow(stay.queue) ? .lengthLimit : nil
+  }
+
+  /// The proxy has already counted the messages that the broker dropped silently.
+  private mutating func judgeUnrouted() {
+    let returns = ReturnedPublishes(history, resends: resends)
+    for (index, (facts, time)) in history.unrouted.enumerated() {
+      guard let answer = returns.answer(at: index), answer != .resent else { continue }
+      let program = Int(facts.program)
+      var kind: ApplicationFinding.Kind =
+        facts.unrouted == .returned ? .returnedNeverResent : .unroutable
+      var text = "reached no queue, and was never resent"
+      if answer == .ambiguous {
+        kind = .unknownOutcome
+        text = "reached no queue, and a later publish may be a resend or another message"
+      } else if facts.unrouted != .dropped, time + Self.patience > stop(of: program, after: time),
+        !findings.contains(where: { $0.kind == kind && $0.program == program })
+      {
+        kind = .unknownOutcome
+        text = "reached no queue, and the program was stopped too soon for a resend"
+      }
+      if facts.unrouted != .dropped {
+        let label = labels(facts.labelOffset)
+        findings.add(
+          kind, of: program, messageID: label,
+          "\(label.map { "message " + $0 } ?? "a message"), published at \(time.inSeconds), \(text)"
+        )
+      }
+      missing.append(
+        .init(
+          finding: kind, publisher: program, queue: "", publishedAt: time,
+          labelOffset: facts.labelOffset))
+    }
+  }
+
+  private mutating func add(
+    _ kind: ApplicationFinding.Kind, _ trail: MessageTrail, of program: Int? = nil, _ text: String
+  ) {
+    let (history, labels, offset) = (history, labels, trail.facts?.labelOffset ?? 0)
+    var owner = program ?? history.program(of: trail.id.client)
+    // The queues are the application's, even if a helper feeds them.
+    let isOfQueues = [.expired, .deadLetterUnroutable, .lostInDeadLettering].contains(kind)
+    if owner >= history.record.drain, isOfQueues || (kind == .unknownOutcome && trail.isConfirmed) {
+      owner = 0
+    }
+    findings.add(
+      kind, of: owner,
+      messageID: kind == .notFollowed ? nil : labels(offset),
+      "message \(labels(offset) ?? trail.id.description), published to "
+        + "\(history.name(of: trail.queue)) at \(trail.publishedAt.inSeconds), \(text)")
+    if kind.verdict != .valid { list(trail, as: kind) }
+  }
+
+  private mutating func list(_ trail: MessageTrail, as kind: ApplicationFinding.Kind?) {
+    missing.append(
+      .init(
+        finding: kind, publisher: history.program(of: trail.id.client),
+        queue: history.name(of: trail.queue), publishedAt: trail.publishedAt,
+        labelOffset: trail.facts?.labelOffset ?? 0))
+  }
+}
+
+extension DeadLetterWalk.End {
+  fileprivate var isConsumed: Bool { if case .consumed = self { true } else { false } }
+  fileprivate var isDropped: Bool { if case .dropped = self { true } else { false } }
+}

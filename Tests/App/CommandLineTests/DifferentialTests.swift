@@ -1,0 +1,19 @@
+import CanonicalJSON
+import Foundation
+import Hosts
+import TestSupport
+import Testing
+
+/// Stoat's verdicts on generated programs, against the programs' own logs.
+@Suite struct DifferentialTests {
+  @Test func noBrokenProgramPassesAndNoCorrectOneFails() async throws {
+    let scratch = try ScratchDirectory()
+    let result = try await LocalHost().run(
+      Command(
+        ProjectFiles.root + "/Tests/Programs/differential.py",
+        [StoatProgram.path("stoat"), "1", "20", "3", "--system", "embedded"],
+        environment: ["PATH": "/usr/bin:/bin", "HOME": scratch.path, "TMPDIR": scratch.path]),
+      timeout: .seconds(1_200))
+    #expect(result.succeeded, "\(result.output)\(result.errors)")
+  }
+}
