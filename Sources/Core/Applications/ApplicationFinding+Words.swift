@@ -66,7 +66,7 @@ extension ApplicationFinding.Kind {
     case .starved: "Check the names of its queues and bindings."
     case .neverReconnected: "Reconnect in a loop, or turn on automatic recovery."
     case .neverConsumedAgain:
-      "After a reconnect, a channel error or a basic.cancel, subscribe again and keep acking."
+      "Subscribe again after a reconnect, a channel error and a basic.cancel."
     case .stalled: "Time out on confirms, then open a new channel and resend."
     case .exited: "Handle connection errors, or restart it in the command as production does."
     case .neverConnected: "Make it connect to $AMQP_URL, or run it as --setup or --helper."
@@ -99,6 +99,8 @@ extension ApplicationFinding.Cause {
       "Declare the queue durable or exclusive, or set "
         + "deprecated_features.permit.transient_nonexcl_queues = true on all nodes."
     case .missingResource: "Declare what is missing, or create it with --definitions or --setup."
+    case .queueExpiry: "Remove x-expires, or keep a consumer on the queue."
+    case .missingAcks: "Ack each message after handling it. If that takes so long, extend the load."
     case .access: "Connect to $AMQP_URL, or create the user and virtual host with --definitions."
     }
   }

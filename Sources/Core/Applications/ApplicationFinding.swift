@@ -39,13 +39,15 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
     case ignoredSIGTERM = "ignored-sigterm"
   }
 
-  /// Why the broker refused a program, which decides the remedy.
+  /// What decides the remedy, where the kind does not.
   package enum Cause: String, Sendable, CaseIterable {
     case globalPrefetch = "global-prefetch"
     case queueArgument = "queue-argument"
     case transientQueue = "transient-queue"
     case missingResource = "missing-resource"
     case access
+    case missingAcks = "missing-acks"
+    case queueExpiry = "queue-expiry"
   }
 
   /// The most IDs that a finding keeps; `stoat check --explain` lists all.

@@ -24,6 +24,8 @@ struct LossJudge {
   /// A queue sends to a consumer on a failed node until it detects the failure.
   private let detection: Duration
   private var exposures: [MessageTrails.Exposure]
+  /// By queue: the last delivery of any message that has been judged so far.
+  private var lastSurvivals: [QueueID: Instant] = [:]
   /// Those that have not yet explained a publish, by the end of their first delivery.
   private var redeliveries: ArraySlice<MessageTrails.Redelivery>
 
@@ -62,6 +64,7 @@ struct LossJudge {
       }
       if followsDeadLetters, trail.hasMoved { folding.fold(trail, isConsumed: end.isConsumed) }
       if resend != .resent { judge(trail, end, resend) }
+      lastSurvivals[trail.queue] = max(lastSurvivals[trail.queue] ?? .zero, trail.first.deliveredAt)
     }
     judgeUnrouted()
   }
@@ -145,16 +148,27 @@ struct LossJudge {
     } else if !isNacked, let expiry = expiry(of: queue),
       history.idleness.wasIdle(queue, for: expiry, after: trail.publishedAt, until: drainedAt)
     {
-      explained[trail.id] = ExemptionCount(.transientQueue, count: 1, hasEvidence: false)
-      add(
-        .unknownOutcome, trail,
-        "is gone, and its queue may have expired: it had no consumer for \(expiry.written), and a "
-          + "declaration does not renew the lease of a quorum queue")
+      judgeQueueExpiry(trail, in: queue, after: expiry)
     } else if trail.isConfirmed {
       judgeConfirmed(trail, facts, in: stay, isMissing: isMissing)
     } else {
       judgeUnconfirmed(trail, facts, resend)
     }
+  }
+
+  /// An idle quorum queue expires whatever else clients do, and takes all its messages with it.
+  private mutating func judgeQueueExpiry(
+    _ trail: MessageTrail, in queue: QueueID, after expiry: Duration
+  ) {
+    let isQuorum = history.header.queues.first { $0.id == queue }?.kind == .quorum
+    let isCertain =
+      followsDeadLetters && isQuorum && queue == trail.queue
+      && lastSurvivals[queue] ?? .zero <= trail.publishedAt
+    explained[trail.id] = ExemptionCount(.transientQueue, count: 1, hasEvidence: isCertain)
+    add(
+      isCertain ? .expired : .unknownOutcome, trail, cause: isCertain ? .queueExpiry : nil,
+      "is gone, and its queue \(isCertain ? "has" : "may have") expired: it had no consumer for "
+        + "\(expiry.written), and a declaration does not renew the lease of a quorum queue")
   }
 
   /// The account knows such doubts about a message's first queue by itself.
@@ -284,7 +298,7 @@ struct LossJudge {
       guard let answer = returns.answer(at: index), answer != .resent else { continue }
       let program = Int(facts.program)
       var kind: ApplicationFinding.Kind =
-        facts.unrouted == .returned ? .returnedNeverResent : .unroutable
+        facts.isMandatory && facts.unrouted != .dropped ? .returnedNeverResent : .unroutable
       var text = "reached no queue, and was never resent"
       if answer == .ambiguous {
         kind = .unknownOutcome
@@ -310,7 +324,8 @@ struct LossJudge {
   }
 
   private mutating func add(
-    _ kind: ApplicationFinding.Kind, _ trail: MessageTrail, of program: Int? = nil, _ text: String
+    _ kind: ApplicationFinding.Kind, _ trail: MessageTrail, of program: Int? = nil,
+    cause: ApplicationFinding.Cause? = nil, _ text: String
   ) {
     let (history, labels, offset) = (history, labels, trail.facts?.labelOffset ?? 0)
     var owner = program ?? history.program(of: trail.id.client)
@@ -320,7 +335,7 @@ struct LossJudge {
       owner = 0
     }
     findings.add(
-      kind, of: owner,
+      kind, of: owner, cause: cause,
       messageID: kind == .notFollowed ? nil : labels(offset),
       "message \(labels(offset) ?? trail.id.description), published to "
         + "\(history.name(of: trail.queue)) at \(trail.publishedAt.inSeconds), \(text)")

@@ -11,7 +11,7 @@ package struct PublishFacts: Hashable, Sendable {
   package enum Unrouted: UInt8, Sendable {
     /// The broker dropped it silently.
     case dropped = 1
-    /// It was mandatory.
+    /// It was mandatory, so the broker returned it.
     case returned = 2
     /// Its exchange does not exist, so the broker closed the channel.
     case refused = 3
@@ -29,7 +29,7 @@ package struct PublishFacts: Hashable, Sendable {
   package var bodyDigest: UInt64 = 0
   package var messageIDDigest: UInt64 = 0
   package var correlationDigest: UInt64 = 0
-  /// Of all properties and the body.
+  /// Of the exchange, all properties and the body.
   package var contentDigest: UInt64 = 0
   /// Where the label is in the file; 0 if the message has none.
   private(set) var labelOffset = 0
@@ -43,6 +43,7 @@ package struct PublishFacts: Hashable, Sendable {
   /// Whether the message or its queue does not survive a restart.
   package var isTransient = false
   package var passedTransientExchange = false
+  package var isMandatory = false
   package var unrouted: Unrouted?
 
   package init() {}
@@ -73,6 +74,7 @@ package struct PublishFacts: Hashable, Sendable {
       var time = Instant.zero
       if version > 1 {
         facts.unrouted = Unrouted(rawValue: UInt8(flags >> 3 & 3))
+        facts.isMandatory = flags & 32 != 0
         facts.messageIDDigest = word(3)
         facts.correlationDigest = word(4)
         facts.contentDigest = word(5)
@@ -94,6 +96,7 @@ package struct PublishFacts: Hashable, Sendable {
     }
     let flags: UInt64 =
       (awaitsConfirm ? 1 : 0) | (isTransient ? 2 : 0) | (passedTransientExchange ? 4 : 0)
+      | (isMandatory ? 32 : 0)
     append(message.rawValue)
     append(bodyDigest)
     append(UInt64(expiration) << 8 | UInt64(unrouted?.rawValue ?? 0) << 3 | flags)

@@ -66,7 +66,8 @@ struct ReturnedPublishes {
     if facts.unrouted == .dropped { return .notResent }
     let keys = Self.keys(of: facts).filter { occurrences[$0.value]?.isRepeated == false }
     var mayBeResent = keys.allSatisfy { $0.property == .content }
-    for key in keys {
+    // The same body on another exchange does not make up for one that is missing.
+    for key in keys where facts.unrouted != .refused || key.property != .body {
       guard let later = occurrences[key.value]?.lastRouted.map({ history.trails[$0] }),
         later.publishedAt > time
       else { continue }

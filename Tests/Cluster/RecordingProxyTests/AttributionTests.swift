@@ -90,7 +90,7 @@ import Testing
   }
 
   @Test(arguments: [
-    (2_000, false, "unknown-outcome"), (2_000, true, "broker"), (60_000, false, "broker"),
+    (2_000, false, "expired"), (2_000, true, "broker"), (60_000, false, "broker"),
   ])
   func aQueueExpiresOnlyWhileNobodyConsumes(expiry: Int32, hasConsumer: Bool, expected: String)
     throws

@@ -93,6 +93,17 @@ import Testing
     #expect(try talk.findings() == ["lost-without-confirms": 1, "delivered-twice": 1])
   }
 
+  @Test func aQueueThatKeptAnEarlierMessageHasNotExpired() throws {
+    let talk = try Conversation(arguments: ["x-expires": 2_000])
+    let earlier = try talk.publish("earlier")
+    try talk.publish("missing")
+    try talk.confirmAll()
+    talk.wait(3)
+    try talk.subscribe()
+    try talk.deliver(earlier)
+    #expect(try talk.findings() == ["unknown-outcome": 1])
+  }
+
   @Test func expiryHidesNoConsumerThatHasLeft() throws {
     let talk = try Conversation(arguments: ["x-message-ttl": 100], accepting: ["expired"])
     try talk.subscribe()
@@ -182,6 +193,19 @@ import Testing
     try talk.publish("a", key: "typo", mandatory: true)
     talk.wait(1)
     for body in later { try talk.deliver(talk.publish(body)) }
+    try talk.confirmAll()
+    #expect(try talk.findings() == expected)
+  }
+
+  @Test(arguments: [("x", [:]), ("", ["returned-never-resent": 1])] as [(String, [String: Int])])
+  func aMissingExchangeMustGetItsMessageLater(exchange: String, expected: [String: Int]) throws {
+    let talk = try Conversation()
+    try talk.publish("a", to: "x", mandatory: true)
+    try talk.connect()
+    try talk.change(.exchange(.declare(ExchangeDeclaration(exchange: "x", durable: true))))
+    try talk.change(.queue(.bind(QueueBinding(queue: "q", exchange: "x", routingKey: "q"))))
+    try talk.subscribe()
+    for body in ["a", "b"] { try talk.deliver(talk.publish(body, to: exchange)) }
     try talk.confirmAll()
     #expect(try talk.findings() == expected)
   }

@@ -13,7 +13,7 @@ import Testing
     let (talk, original) = try (Conversation(), Conversation.content("a", properties))
     try talk.subscribe()
     let stored = try talk.publish("a", properties)
-    #expect(String(decoding: stored, as: UTF8.self).contains("x-stoat-id"))
+    #expect(String(decoding: stored, as: UTF8.self).contains("stoat-id"))
     #expect(try talk.deliver(stored) == original)
   }
 

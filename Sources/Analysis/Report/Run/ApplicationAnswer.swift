@@ -31,9 +31,9 @@ struct ApplicationAnswer {
     } else {
       let accepted = Self.merged(runs.flatMap(\.applicationFindings).filter(\.isAccepted))
       let followed = Readable.counted(runs.reduce(0) { $0 + $1.followedMessages }, "message")
-      answer =
-        "the application survived\(share(runs)): none of \(followed) was lost"
-        + (accepted.isEmpty ? "" : ", but as intended, " + Readable.list(accepted.map(\.clause)))
+      let intended =
+        accepted.isEmpty ? "" : "as intended, \(Readable.list(accepted.map(\.clause))); otherwise "
+      answer = "the application survived\(share(runs)): \(intended)none of \(followed) was lost"
     }
     return Readable.printable("On \(kind.displayName) queues, \(answer).")
   }

@@ -17,10 +17,10 @@ struct DeadLetterPaths {
   private var starts: [Position] = []
   private var numbers: [Position: UInt32] = [:]
 
-  /// The value of `PublishFacts.route`.
+  /// The value of `PublishFacts.route`, for a queue with a dead-letter exchange.
   mutating func number(from queue: Topology.Queue, key: String, headers: FieldTable?) -> UInt32 {
-    guard queue.deadLetterExchange != nil else { return PublishFacts.noRoute }
-    let ownKey = queue.settings["dead-letter-routing-key"]?.string
+
+    let ownKey = queue.deadLetterKey
     if ownKey == nil, headers?["CC"] != nil || headers?["BCC"] != nil {
       return PublishFacts.unknownRoute
     }
@@ -40,7 +40,7 @@ struct DeadLetterPaths {
       while let position = pending.popLast() {
         let queue = topology.queues[Int(position.queue.rawValue)]
         guard let exchange = queue.deadLetterExchange else { continue }
-        let key = queue.settings["dead-letter-routing-key"]?.string ?? position.key
+        let key = queue.deadLetterKey ?? position.key
         let route = topology.route(key: key, headers: nil, through: exchange, in: queue.virtualHost)
         var doubt = route.doubt
         if route.passesHeadersExchange { doubt = "Stoat keeps no headers to route it by" }

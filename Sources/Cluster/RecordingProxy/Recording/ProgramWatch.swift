@@ -20,6 +20,7 @@ struct ProgramWatch {
     let text: String
     /// How long it may take beyond the usual deadline.
     var grace = Duration.zero
+    var cause: ApplicationFinding.Cause?
   }
 
   /// A channel that has been silent for longer is idle, and need not be opened again.
@@ -149,7 +150,7 @@ struct ProgramWatch {
       return Trouble(
         kind: stall.isCertain ? kind : .unknownRecovery, since: stall.since,
         text: "it received messages from \(name(stall.queue)), but acked none after "
-          + stall.since.inSeconds, grace: handling.usualWait * 3)
+          + stall.since.inSeconds, grace: handling.usualWait * 3, cause: .missingAcks)
     }
     // A consumer that gets nothing while another one works is a standby.
     if let outage, hasUnackedDelivery || lastAck <= outage.since {

@@ -26,6 +26,8 @@ struct PublishTap {
   private var current: [Copy] = []
   /// In place of `current`, for a message that reaches no queue.
   private var unrouted: PublishFacts?
+  /// Most channels publish to one place again and again.
+  private var lastRoute: (exchange: String, key: String, version: Int, route: Topology.Route)?
   private var label: [UInt8] = []
   private var remaining: UInt64 = 0
   private var digest = Hasher()
@@ -52,8 +54,7 @@ struct PublishTap {
     guard let (exchange, key, isMandatory) = request.take() else { return [] }
     abandonCurrent(run)
     let headers = header.headers
-    var route = run.topology.route(
-      key: key, headers: headers, through: exchange, in: sessions.virtualHost)
+    var route = route(key: key, headers: headers, through: exchange, &run)
     if RawContentHeader.growth(for: route.queues.count) > room {
       (route.queues, route.doubt) = ([], "its header has no room for an ID")
     }
@@ -65,7 +66,9 @@ struct PublishTap {
     facts.expiration = header.expiration ?? .max
     facts.messageIDDigest = Self.digest(of: header.messageID)
     facts.correlationDigest = Self.digest(of: header.correlationID)
-    facts.contentDigest = Self.digest(of: header.payload)
+    facts.contentDigest =
+      Self.digest(of: header.payload) ^ UInt64(truncatingIfNeeded: exchange.hashValue)
+    facts.isMandatory = isMandatory
     label = Array(header.messageID.isEmpty ? header.correlationID : header.messageID)
     if route.queues.isEmpty || route.doubt != nil {
       facts.unrouted = note(route, of: (exchange, key, isMandatory), header, &run)
@@ -78,8 +81,10 @@ struct PublishTap {
       facts.isTransient =
         run.topology.queues[index].plan.kind != .quorum
         && !(header.isPersistent && run.topology.queues[index].declaration.durable)
-      facts.route = run.deadLetters.number(
-        from: run.topology.queues[index], key: key, headers: headers)
+      facts.route =
+        run.topology.queues[index].deadLetterExchange == nil
+        ? PublishFacts.noRoute
+        : run.deadLetters.number(from: run.topology.queues[index], key: key, headers: headers)
       current.append(
         Copy(
           operation: run.invoke(.publish(facts.message), on: session, sequence: sequence),
@@ -89,6 +94,22 @@ struct PublishTap {
     (remaining, digest) = (header.bodySize, Hasher())
     take(body: [], &run)
     return ids
+  }
+
+  private mutating func route(
+    key: String, headers: FieldTable?, through exchange: String, _ run: inout Recording
+  ) -> Topology.Route {
+    if headers == nil, let last = lastRoute, last.version == run.topology.version, last.key == key,
+      last.exchange == exchange
+    {
+      return last.route
+    }
+    let route = run.topology.route(
+      key: key, headers: headers, through: exchange, in: sessions.virtualHost)
+    if headers == nil, !route.queues.isEmpty {
+      lastRoute = (exchange, key, run.topology.version, route)
+    }
+    return route
   }
 
   private static func digest(of bytes: ArraySlice<UInt8>) -> UInt64 {
@@ -117,8 +138,8 @@ struct PublishTap {
       return nil
     }
     let isOptional = route.isBroadcast && (!header.isPersistent || route.passesTransientExchange)
-    if request.isMandatory, route.isExpected || !isOptional { return .returned }
     if route.lacksExchange { return .refused }
+    if request.isMandatory, route.isExpected || !isOptional { return .returned }
     guard !route.isExpected, run.phase < .recovery else {
       run.note(.unroutable, of: program, "\(subject) matched no queue")
       return .dropped
@@ -144,11 +165,14 @@ struct PublishTap {
     remaining -= min(remaining, UInt64(body.count))
     guard remaining == 0 else { return }
     let bodyDigest = UInt64(truncatingIfNeeded: digest.finalize())
-    for var facts in unrouted.take().map({ [$0] }) ?? current.map(\.facts) {
+    func store(_ known: PublishFacts) {
+      var facts = known
       facts.bodyDigest = bodyDigest
       facts.contentDigest &+= bodyDigest
       facts.append(at: run.now, label: label, to: &run.publishes)
     }
+    if let facts = unrouted.take() { store(facts) }
+    for copy in current { store(copy.facts) }
     if current.isEmpty { return }
     if mode == .unconfirmed {
       for copy in current { run.emit(.completed(copy.operation, .info(.timeout))) }

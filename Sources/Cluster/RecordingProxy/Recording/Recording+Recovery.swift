@@ -47,7 +47,8 @@ extension Recording {
         findings.add(.neverConnected, of: index, "its output is in apps/\(index + 1).log")
       } else if let trouble {
         findings.add(
-          isFinal || program.hasExited ? trouble.kind : .unknownRecovery, of: index, trouble.text)
+          isFinal || program.hasExited ? trouble.kind : .unknownRecovery, of: index,
+          cause: trouble.cause, trouble.text)
       }
     }
   }

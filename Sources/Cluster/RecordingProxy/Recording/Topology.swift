@@ -13,8 +13,9 @@ struct Topology {
     var plan: QueuePlan
     let declaration: QueueDeclaration
     let virtualHost: String
-    /// Its arguments and policies together.
-    let settings: QueueSettings
+    /// From its arguments or its policies.
+    let deadLetterExchange: String?
+    let deadLetterKey: String?
     let declaredAt: Instant
     var boundAt = Instant.zero
     var exists = true
@@ -25,7 +26,6 @@ struct Topology {
     var settledAt = Instant.zero
     var hasConsumer = false
 
-    var deadLetterExchange: String? { settings["dead-letter-exchange"]?.string }
   }
 
   /// Where a publish goes.
@@ -71,6 +71,8 @@ struct Topology {
   var queues: [Queue] = []
   /// Declarations and bindings that the broker may have applied, but has not answered.
   var pendingChanges = 0
+  /// Grows with every change that can affect a route.
+  private(set) var version = 0
   private let release: BrokerRelease?
   private let hosts: [ApplicationDefinitions.VirtualHost]
   private var policies: [String: PolicyTable] = [:]
@@ -150,6 +152,7 @@ struct Topology {
   }
 
   mutating func declare(_ declaration: QueueDeclaration, in host: String, at now: Instant) {
+    version += 1
     let name = QualifiedName.of(declaration.queue, in: host)
     if let number = numbers[name], number < Self.unfollowed {
       return update(number) { $0.exists = true }
@@ -190,11 +193,13 @@ struct Topology {
     declared.append(
       Declared(
         queue: Queue(
-          plan: plan, declaration: declaration, virtualHost: host, settings: settings,
-          declaredAt: now)))
+          plan: plan, declaration: declaration, virtualHost: host,
+          deadLetterExchange: settings["dead-letter-exchange"]?.string,
+          deadLetterKey: settings["dead-letter-routing-key"]?.string, declaredAt: now)))
   }
 
   mutating func declare(_ declaration: ExchangeDeclaration, in host: String) {
+    version += 1
     let name = QualifiedName.of(declaration.exchange, in: host)
     guard exchanges[name] == nil, exchanges.count < Self.mostNames else { return }
     exchanges[name] = Exchange(
@@ -209,6 +214,7 @@ struct Topology {
 
   mutating func bind(_ binding: RoutingBinding, to source: String, in host: String, at now: Instant)
   {
+    version += 1
     let name = QualifiedName.of(source, in: host)
     guard var exchange = exchanges.removeValue(forKey: name) else { return }
     let isTemporary = binding.target == .queue(Self.temporary)
@@ -228,12 +234,14 @@ struct Topology {
 
   /// Temporary queues share their bindings, so those stay.
   mutating func unbind(_ binding: RoutingBinding, from source: String, in host: String) {
+    version += 1
     if binding.target != .queue(Self.temporary) {
       exchanges[QualifiedName.of(source, in: host)]?.bindings.removeAll { $0 == binding }
     }
   }
 
   mutating func delete(_ target: BindingTarget, in host: String) {
+    version += 1
     switch target {
     case .queue(let number) where number < Self.unfollowed: update(number) { $0.exists = false }
     case .queue: return

@@ -58,7 +58,7 @@ package final class ApplicationHost: ApplicationPool {
   }
 
   package func sendEvents(to sink: @escaping @Sendable (TimedEvent) -> Void) {
-    proxy.record { $0.sink = sink }
+    proxy.sendEvents(to: sink)
   }
 
   private func login(to virtualHost: String) -> Credentials {

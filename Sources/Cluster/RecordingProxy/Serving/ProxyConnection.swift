@@ -43,8 +43,10 @@ final class ProxyConnection: ChannelInboundHandler {
 
   private func forward(_ bytes: [UInt8], isFromClient: Bool) {
     guard let peer = isFromClient ? broker : client, peer.isActive else { return }
-    let output = proxy.record { tap.pass(bytes, isFromClient: isFromClient, &$0) }
+    let output = proxy.recordWithoutFlush { tap.pass(bytes, isFromClient: isFromClient, &$0) }
+    // The peer need not wait for the history.
     peer.writeAndFlush(peer.allocator.buffer(bytes: output), promise: nil)
+    proxy.flush()
   }
 
   private func connect() {

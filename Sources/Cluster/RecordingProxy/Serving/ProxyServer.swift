@@ -8,12 +8,20 @@ import SystemControl
 
 /// The loopback ports of the programs. Each program has its own, which tell its connections apart.
 final class ProxyServer: Sendable {
+  /// A bare function in a lock would be wrapped in one more thunk at each access.
+  private struct Sink {
+    var take: @Sendable (TimedEvent) -> Void = { _ in }
+  }
+
   let loop: any EventLoop
   let endpoint: @Sendable (NodeID) -> Endpoint
   /// The nodes that the monitor has last seen down; a balancing port tries them last.
   let downNodes = Lock<Set<NodeID>>([])
   private let clock: MonotonicClock
   private let recording: Lock<Recording>
+  /// The events that have yet to reach `sink`.
+  private let pending = Lock<[TimedEvent]>([])
+  private let sink = Lock(Sink())
   private let channels = Lock<[ObjectIdentifier: any Channel]>([:])
   private let turns = Lock<[Int: Int]>([:])
 
@@ -23,14 +31,32 @@ final class ProxyServer: Sendable {
   ) {
     self.recording = Lock(recording)
     (self.loop, self.clock, self.endpoint) = (loop, clock, endpoint)
+    self.recording.withLock { run in
+      run.sink = { [unowned self] event in pending.withLock { $0.append(event) } }
+    }
+  }
+
+  func sendEvents(to sink: @escaping @Sendable (TimedEvent) -> Void) {
+    self.sink.withLock { $0.take = sink }
+  }
+
+  /// Changes the recording, and passes its events on.
+  func record<Value: Sendable>(_ body: (inout Recording) -> Value) -> Value {
+    defer { flush() }
+    return recordWithoutFlush(body)
   }
 
   /// The clock is read under the lock, so that the history's times never decrease.
-  func record<Value: Sendable>(_ body: (inout Recording) -> Value) -> Value {
+  func recordWithoutFlush<Value: Sendable>(_ body: (inout Recording) -> Value) -> Value {
     recording.withLock {
       $0.now = clock.now()
       return body(&$0)
     }
+  }
+
+  /// The lock of the sink keeps the events in order.
+  func flush() {
+    sink.withLock { sink in pending.withLock { exchange(&$0, with: []) }.forEach(sink.take) }
   }
 
   /// Opens a port whose connections go to these nodes in turn.
