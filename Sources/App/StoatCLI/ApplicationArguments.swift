@@ -21,8 +21,8 @@ struct ApplicationArguments: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
-      A shell command that runs beside the programs and is not judged, such as a database; may be \
-      repeated. (default: none)
+      A shell command that runs beside the programs and is not checked, such as a database; may \
+      be repeated. (default: none)
       """, valueName: "command"))
   var helper: [String] = []
 
