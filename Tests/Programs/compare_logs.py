@@ -73,8 +73,7 @@ def check(run, expected):
     print(f"logs: {len(sent)} sent, {missing} missing, {repeated} handled twice")
     print(f"Stoat: {lost} lost, {twice} delivered twice; {found}", flush=True)
     serious = {key for key in found if key[1] not in HARMLESS}
-    # A careless worker may also lose a retry that it publishes.
-    assert serious == expected or (expected and serious == expected | {(0, LOSSES[0])})
+    assert serious == expected
     assert len(sent) > 50
     # A careless program can write to a closed socket, or discard what it has read, at a failure.
     unseen = 2 * sum(each["recoveries"] for each in application["programs"]) if expected else 0

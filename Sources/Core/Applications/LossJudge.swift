@@ -122,7 +122,7 @@ struct LossJudge {
     _ trail: MessageTrail, in stay: Stay, _ resend: ResendIndex.Answer
   ) {
     let (queue, visit) = (stay.queue, trail[stay.queue])
-    // A program that received it without giving it back may have processed it.
+    // A program that received it and did not requeue it may have processed it.
     let isMissing = visit.state != .held || visit.deliveredAt < stay.since
     guard trail.isConfirmed || isMissing else { return }
     guard let facts = trail.facts else {
@@ -333,6 +333,13 @@ struct LossJudge {
     let isOfQueues = [.expired, .deadLetterUnroutable, .lostInDeadLettering].contains(kind)
     if owner >= history.record.drain, isOfQueues || (kind == .unknownOutcome && trail.isConfirmed) {
       owner = 0
+    }
+    // A helper is not judged, but a program's message that it lost still needs an account.
+    if owner >= history.record.drain, kind.verdict == .invalid,
+      history.program(of: trail.id.client) < history.record.drain,
+      plan.application?.options.accepted.contains(kind.rawValue) != true
+    {
+      return add(.unknownOutcome, trail, "\(text) (\(kind.rawValue), by a helper)")
     }
     findings.add(
       kind, of: owner, cause: cause,

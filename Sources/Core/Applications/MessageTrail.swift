@@ -14,7 +14,7 @@ struct MessageTrail: Sendable {
     var isDrained = false
     /// The command that last received it.
     var consumer: UInt8?
-    /// Whether that command did not give it back.
+    /// Whether that command did not requeue it.
     var isKept = false
     /// Since it last entered the queue.
     var deliveries: Int32 = 0
@@ -62,7 +62,7 @@ struct MessageTrail: Sendable {
   var wasSeen: Bool { first.state != .unseen || !later.isEmpty }
   /// Whether it is known to have left its queue without an ack.
   var hasMoved: Bool { wasDiscarded || !later.isEmpty }
-  /// The command that received it and did not give it back.
+  /// The command that received it and did not requeue it.
   var receiver: UInt8? { first.isKept ? first.consumer : later.first(where: \.isKept)?.consumer }
 
   subscript(queue: QueueID) -> Visit {

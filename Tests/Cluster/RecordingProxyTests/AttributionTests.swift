@@ -48,8 +48,22 @@ import Testing
     #expect(try talk.findings() == [expected: 1])
   }
 
-  @Test func automaticAcksExplainOnlyWhatWasInFlight() throws {
-    let talk = try Conversation()
+  @Test(arguments: [[], ["discarded"]])
+  func aMessageThatAHelperDiscardsIsNotAPass(accepted: [String]) throws {
+    let talk = try Conversation(accepting: accepted)
+    let message = try talk.publish("a")
+    try talk.confirmAll()
+    try talk.connect(asHelper: true)
+    try talk.subscribe()
+    try talk.deliver(message, acks: false)
+    try talk.reject()
+    #expect(try talk.findings() == (accepted.isEmpty ? ["unknown-outcome": 1] : [:]))
+  }
+
+  /// A check decides what a program did with its deliveries, and explains no loss.
+  @Test(arguments: [[], ["true"]])
+  func automaticAcksExplainOnlyWhatWasInFlight(checks: [String]) throws {
+    let talk = try Conversation(checks: checks)
     try talk.subscribe(noAck: true)
     try talk.publish("skipped")
     try talk.confirmAll()
@@ -62,7 +76,9 @@ import Testing
     try talk.connect()
     try talk.publish("long after")
     try talk.confirmAll()
-    #expect(try talk.findings() == ["lost-in-flight": 1, "unknown-handling": 1, "broker": 2])
+    var expected = ["lost-in-flight": 1, "unknown-handling": 1, "broker": 2]
+    if !checks.isEmpty { expected["unknown-handling"] = nil }
+    #expect(try talk.findings() == expected)
   }
 
   @Test(arguments: [(QueueKind.plain, true, 1), (.plain, false, 0), (.quorum, true, 0)])

@@ -25,11 +25,12 @@ final class Conversation {
   /// Connects, and declares the durable queue `q`.
   init(
     _ kind: QueueKind = .quorum, confirms: Bool = true, arguments: FieldTable = [:],
-    accepting accepted: [String] = []
+    accepting accepted: [String] = [], checks: [String] = []
   ) throws {
     var options = PlanOptions()
     (options.kinds, options.applications) = ([kind], ["program"])
     options.applicationOptions.accepted = accepted
+    options.applicationOptions.checks = checks
     plan = options.plan()
     let topology = Topology(template: plan.queues[0], capacity: 3, release: nil)
     run = Recording(commands: ["program"], topology: topology) { [log] event in
@@ -72,9 +73,9 @@ final class Conversation {
     try broker(.queue(.bindOk))
   }
 
-  func connect(confirms: Bool = true) throws {
+  func connect(confirms: Bool = true, asHelper: Bool = false) throws {
     wait(1)
-    (tap, deliveryTag) = (ConnectionTap(program: 0, node: NodeID(1)), 0)
+    (tap, deliveryTag) = (ConnectionTap(program: asHelper ? 2 : 0, node: NodeID(1)), 0)
     _ = tap.pass(ProtocolHeader.bytes, isFromClient: true, &run)
     try broker(.connection(.openOk))
     try client(.channel(.open))

@@ -14,7 +14,7 @@ struct MessageHandling {
   private(set) var lastAck: Instant?
   private(set) var lastDelivery: Instant?
   /// The longest that it took for an ack, with no fault in between.
-  private(set) var usualWait = Duration.zero
+  private(set) var longestWait = Duration.zero
   private var work: [QueueID: Work] = [:]
 
   mutating func receive(from queue: QueueID, at now: Instant) {
@@ -34,7 +34,7 @@ struct MessageHandling {
     if kind == .discard { own.lastDiscard = now }
     if kind == .ack {
       if let since = own.waitingSince, lastFault ?? .zero <= since {
-        usualWait = max(usualWait, now - since)
+        longestWait = max(longestWait, now - since)
       }
       own.waitingSince = own.held > 0 ? now : nil
       lastAck = now
@@ -48,7 +48,7 @@ struct MessageHandling {
     if work[queue]?.held == 0 { work[queue]?.waitingSince = nil }
   }
 
-  /// The queue whose messages it has held or given back for longest, if that is over `patience`.
+  /// The queue whose messages it has held or requeued for longest, if that is over `patience`.
   /// It is not certain that the program is stuck if it rejects them, acks on other queues, or has
   /// yet to finish its first.
   func stall(at now: Instant, patience: Duration)

@@ -18,7 +18,7 @@ struct ProgramWatch {
     let kind: ApplicationFinding.Kind
     let since: Instant
     let text: String
-    /// How long it may take beyond the usual deadline.
+    /// How long it may take beyond the progress deadline.
     var grace = Duration.zero
     var cause: ApplicationFinding.Cause?
   }
@@ -143,14 +143,14 @@ struct ProgramWatch {
     if let outage, outage.roles != [.acking] || connections == 0 {
       return trouble(after: outage)
     }
-    let patience = max(Self.ackPatience, handling.usualWait * 2)
+    let patience = max(Self.ackPatience, handling.longestWait * 2)
     if let stall = handling.stall(at: now, patience: patience) {
       let kind: ApplicationFinding.Kind =
         handling.lastAck == nil ? .neverConsumed : .neverConsumedAgain
       return Trouble(
         kind: stall.isCertain ? kind : .unknownRecovery, since: stall.since,
         text: "it received messages from \(name(stall.queue)), but acked none after "
-          + stall.since.inSeconds, grace: handling.usualWait * 3, cause: .missingAcks)
+          + stall.since.inSeconds, grace: handling.longestWait * 3, cause: .missingAcks)
     }
     // A consumer that gets nothing while another one works is a standby.
     if let outage, hasUnackedDelivery || lastAck <= outage.since {
