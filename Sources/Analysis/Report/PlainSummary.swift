@@ -151,9 +151,26 @@ struct PlainSummary {
   }
 
   private func violatedUnasked(_ run: RunResult) -> [String] {
-    run.violations.filter { !$0.isRequired }.map { violation in
-      let count = Readable.counted(max(1, violation.finding.violations), "time")
-      return "\(violation.subject(in: run)) \(violation.finding.guarantee.rawValue) (\(count))"
+    Self.subjects(of: run.violations.filter { !$0.isRequired }, in: run).map { subject, alike in
+      let count = Readable.counted(alike.reduce(0) { $0 + max(1, $1.violations) }, "time")
+      return "\(subject) \(alike[0].guarantee.rawValue) (\(count))"
+    }
+  }
+
+  /// Whom each violation is about. Many queues that violated one guarantee are only counted.
+  private static func subjects(of violations: [Violation], in run: RunResult)
+    -> [(subject: String, findings: [Finding])]
+  {
+    let counts = Dictionary(grouping: violations, by: \.finding.guarantee).mapValues(\.count)
+    let groups = violations.indices.grouped { index -> String in
+      let guarantee = violations[index].finding.guarantee
+      return counts[guarantee, default: 0] > 4 ? guarantee.rawValue : "\(index)"
+    }
+    return groups.map { indices in
+      let subject =
+        indices.count == 1
+        ? violations[indices[0]].subject(in: run) : Readable.counted(indices.count, "queue")
+      return (subject, indices.map { violations[$0].finding })
     }
   }
 
@@ -175,9 +192,8 @@ struct PlainSummary {
     if let control = result.control, control.verdict > run.verdict {
       return (", ", "because of the control run: \(clause(control.problems))")
     }
-    var broken = run.violations.filter(\.isRequired).map { violation in
-      let promise = violation.finding.guarantee.facts.promise
-      return "\(run.label(of: violation.queue)) violated “\(promise)”"
+    var broken = Self.subjects(of: run.violations.filter(\.isRequired), in: run).map {
+      "\($0.subject) violated “\($0.findings[0].guarantee.facts.promise)”"
     }
     broken += run.judgement.application?.findings(.invalid).prefix(3).map(\.clause) ?? []
     if !broken.isEmpty { return (", because ", Readable.list(broken)) }

@@ -103,7 +103,7 @@ struct HTMLReportTests {
   }
 
   @Test(arguments: [
-    "✗ Invalid", "Mirrored queue: leaders, confirms and losses",
+    "✗ The test found lost messages", "Mirrored queue: leaders, confirms and losses",
     "Clients tried to publish 1,800 messages in 46.0 s while consuming",
     "isolate n1 from 10.8 s until 24.8 s; verified",
     "stoat compare --system rabbitmq --schedule losing --seed 1", "✓ The totals reconcile",

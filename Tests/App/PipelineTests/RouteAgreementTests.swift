@@ -112,7 +112,8 @@ import Testing
     let text = RunReport(result, traces: nil).html
     let verdict = result.verdict
     #expect(text.contains("<title>\(verdict.rawValue): "), "seed \(seed)")
-    let banner = "<strong>\(verdict.symbol) \(Readable.sentence(verdict.rawValue))</strong>"
+    let title = verdict == .invalid ? "The test found " : Readable.sentence(verdict.rawValue) + "<"
+    let banner = "<strong>\(verdict.symbol) \(title)"
     #expect(text.contains(banner), "seed \(seed)")
     let row = text.split(separator: "</tr>").first { $0.contains(">lost</th>") } ?? ""
     for type in result.run.queueTypes {

@@ -5,12 +5,17 @@ package struct Document {
   var scope = ""
   var opening: [Block]
   var body: [Block]
+  /// Sections after the body, of which a page shows only the headings until they are opened.
+  var details: [Block]
 
-  package init(_ title: String, scope: String = "", opening: [Block], body: [Block] = []) {
+  package init(
+    _ title: String, scope: String = "", opening: [Block], body: [Block] = [], details: [Block] = []
+  ) {
     self.title = title
     self.scope = scope
     self.opening = opening
     self.body = body
+    self.details = details
   }
 }
 

@@ -5,15 +5,19 @@ extension Document {
     let eyebrow = scope.isEmpty ? Markup() : .tag("p", ["class": "eyebrow"], "Stoat · \(scope)")
     let header = Markup.tag(
       "header", [:], eyebrow, .tag("h1", [:], Markup(title)), opening.markup())
-    let parts = body.map { $0.markup(level: 2) }
+    let parts = body.map { $0.markup(level: 2) } + details.map(\.folded)
     var (links, skip) = ([Markup](), Markup())
-    for case (.section(let title, let id?, _), let part) in zip(body, parts) where !part.isEmpty {
+    for case (.section(let title, let id?, _), let part) in zip(body + details, parts)
+    where !part.isEmpty {
       if links.isEmpty {
         skip = .tag("a", ["class": "skip", "href": "#" + id], "Skip to the results")
       }
       links.append(.tag("a", ["href": "#" + id], Markup(title)))
     }
-    let contents = links.isEmpty ? Markup() : .tag("nav", ["aria-label": "Contents"], .list(links))
+    // Folded headings are their own table of contents.
+    let contents =
+      links.isEmpty || !details.isEmpty
+      ? Markup() : .tag("nav", ["aria-label": "Contents"], .list(links))
     let main = Markup.tag(
       "main", ["class": isWide ? "wide" : nil], joining: [header, contents] + parts)
     return Markup.page(
@@ -28,6 +32,15 @@ extension [Block] {
 }
 
 extension Block {
+  /// A top-level section that its heading unfolds.
+  fileprivate var folded: Markup {
+    guard case .section(let title, let id, let blocks) = self else { return markup(level: 2) }
+    let content = blocks.markup(level: 3)
+    if content.isEmpty { return content }
+    let summary = Markup.tag("summary", [:], .tag("h2", ["id": id], Markup(title)))
+    return .tag("details", ["class": "fold chapter", "open": "open"], summary, content)
+  }
+
   fileprivate func markup(level: Int) -> Markup {
     if isEmpty { return Markup() }
     switch self {

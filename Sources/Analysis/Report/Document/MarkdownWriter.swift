@@ -1,7 +1,8 @@
 extension Document {
   /// GitHub-flavoured Markdown, with a newline at its end.
   package var markdown: String {
-    "# \(MarkdownText.plain(title))\n\n" + ([.text(scope)] + opening + body).markdown() + "\n"
+    "# \(MarkdownText.plain(title))\n\n" + ([.text(scope)] + opening + body + details).markdown()
+      + "\n"
   }
 }
 

@@ -4,7 +4,7 @@ extension Document {
   /// The document for a terminal, without a newline at its end.
   package func text(_ style: TerminalStyle) -> String {
     let heading = RichText.text(title).toned(.strong)
-    return ([.paragraph(heading), .text(scope)] + opening + body).lines(style).joined(
+    return ([.paragraph(heading), .text(scope)] + opening + body + details).lines(style).joined(
       separator: "\n")
   }
 }

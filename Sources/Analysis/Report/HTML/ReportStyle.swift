@@ -21,8 +21,9 @@ package enum ReportStyle {
         set(false);
         var unfold = function () {
           var target = document.getElementById(location.hash.slice(1));
-          var fold = target ? target.closest("details") : null;
-          if (fold) { fold.open = true; target.scrollIntoView(); }
+          if (!target || !target.closest("details")) return;
+          folds.forEach(function (fold) { if (fold.contains(target)) fold.open = true; });
+          target.scrollIntoView();
         };
         window.addEventListener("hashchange", unfold);
         window.addEventListener("beforeprint", function () { set(true); });
@@ -89,6 +90,12 @@ package enum ReportStyle {
       details.fold { margin: .75rem 0; }
       summary { cursor: pointer; font-weight: 650; padding: .25rem 0; }
       summary .note { font-weight: 400; }
+      details.chapter { margin: 0; border-top: 1px solid var(--line); }
+      :not(.chapter) + details.chapter { margin-top: 2.5rem; }
+      details.chapter[open] { padding-bottom: 1.5rem; }
+      details.chapter > summary { padding: .6rem 0; }
+      details.chapter > summary h2 { display: inline; margin: 0; padding: 0; border: 0;
+        font-size: 1.05rem; }
       dl.facts { display: grid; grid-template-columns: minmax(8rem, max-content) 1fr;
         gap: .3rem 1.25rem; }
       dl.facts dt { color: var(--muted); }

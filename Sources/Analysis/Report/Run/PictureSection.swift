@@ -6,6 +6,9 @@ import Operations
 /// The outcomes of all publishes, and a picture of each queue. Only the first queue of each type
 /// that lost messages or broke a guarantee is unfolded.
 struct PictureSection {
+  /// More folded pictures than this are folded together.
+  private static let mostListed = 4
+
   let run: RunResult
   let traces: RunTraces
 
@@ -28,6 +31,10 @@ struct PictureSection {
         let note = lost > 0 ? " (\(Readable.count(lost)) lost)" : ""
         folded.append(.fold(.text(picture.title + note), content(of: picture)))
       }
+    }
+    if folded.count > Self.mostListed {
+      let title = shown.isEmpty ? "Each of the \(folded.count)" : "The other \(folded.count)"
+      folded = [.fold(.text(title + " queues"), folded)]
     }
     return .tag("div", ["class": "pictures"], fates, shown, folded.markup())
   }

@@ -66,7 +66,7 @@ package struct RunReport {
     let scope = ["run \(identity.name)", "seed \(identity.seedText)", identity.startText]
     return Document(
       "\(run.queuesInTitle) of \(identity.systemText) in the scenario “\(scenario)”",
-      scope: scope.compactMap(\.self).joined(separator: " · "), opening: opening, body: sections)
+      scope: scope.compactMap(\.self).joined(separator: " · "), opening: opening, details: sections)
   }
 
   private var sections: [Block] {
@@ -112,7 +112,10 @@ package struct RunReport {
     let answer: [RichText] = [summary.headline, run.identity.disclaimer].compactMap {
       $0.map(RichText.text)
     }
-    let outcome = [words.verdictReason, words.control, words.unasked] + expectation
+    let meaning =
+      verdict == .invalid
+      ? "The verdict is invalid: it describes the tested system, not the test." : ""
+    let outcome = [meaning, words.verdictReason, words.control, words.unasked] + expectation
     let seed =
       "The seed determines the operations and faults, but the cluster's timing differs between "
       + "runs. With the run's directory, stoat replay DIRECTORY needs no scenario file."
@@ -127,7 +130,7 @@ package struct RunReport {
     return [
       .paragraph(.text(scenarioSummary ?? "").toned(.faint)),
       .page(
-        [.banner("\(verdict.symbol) \(Readable.sentence(verdict.rawValue))", verdict.tone, answer)],
+        [.banner("\(verdict.symbol) \(bannerTitle)", verdict.tone, answer)],
         otherwise: [.banner("Verdict: \(verdict.rawValue)", verdict.tone, answer)]),
       .section("The application", ApplicationSection(run)?.blocks ?? []),
       overview(summary), .note(.text(run.applicationKind == nil ? summary.notTested ?? "" : "")),
@@ -135,6 +138,13 @@ package struct RunReport {
         details,
         otherwise: [.list(texts: expectation), .text("Reproduce:"), .code([run.reproduce])]),
     ]
+  }
+
+  /// "Invalid" alone reads as if the test had been broken.
+  private var bannerTitle: String {
+    guard result.verdict == .invalid else { return Readable.sentence(result.verdict.rawValue) }
+    let hasLoss = run.applicationKind == nil && run.queueTypes.contains { $0.count(.lost) ?? 0 > 0 }
+    return hasLoss ? "The test found lost messages" : "The test found a violation"
   }
 
   private var picture: Markup {

@@ -72,6 +72,8 @@ enum TimelineScript {
           });
         }
         function place() {
+          // A folded canvas has no room to draw in.
+          if (canvas.clientWidth < 100) return;
           ratio = window.devicePixelRatio || 1;
           width = canvas.clientWidth;
           margin = width < 500 ? 88 : 150;
@@ -241,6 +243,8 @@ enum TimelineScript {
           choose(place, event.offsetX < margin ? -1 : i);
         });
         window.addEventListener("resize", place);
+        var fold = box.closest("details");
+        if (fold) fold.addEventListener("toggle", place);
         matchMedia("(prefers-color-scheme: dark)").addEventListener("change", place);
         place();
         say();
