@@ -30,7 +30,7 @@ extension RunResult {
   /// stay what the broker knows.
   func sentence(_ text: String) -> String {
     let beginsWithName = queues.contains { queue in
-      text.hasPrefix(Readable.printable(queue.description.name))
+      text.hasPrefix(userLabel(of: queue.description) ?? Readable.printable(queue.description.name))
         && label(of: queue) != queue.kind.displayName
     }
     return beginsWithName ? text : Readable.sentence(text)

@@ -133,6 +133,14 @@ package struct AssessmentPlan: Sendable {
     entry.isOnTarget ? target ?? system : system
   }
 
+  /// Lets the report of a run call its test queues by the names of the user's queues.
+  func userQueues(in entry: Entry) -> [EnvironmentSetting] {
+    guard entry.scenario.testsGroups else { return [] }
+    return (entry.scenario.plan?.groups ?? []).compactMap { group in
+      migration.queueNames(testedAs: group.id).map { .userQueues($0, ofGroup: group.id) }
+    }
+  }
+
   /// All runs in their order. Each round has the next seed.
   package func runs(rounds: Int) -> [(entry: Entry, spec: RunSpec)] {
     (0..<rounds).flatMap { round in

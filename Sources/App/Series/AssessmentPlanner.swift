@@ -5,6 +5,7 @@ import Evidence
 package import Execution
 import Features
 import Harness
+import Hosts
 import Judging
 import Management
 import Operations
@@ -72,7 +73,7 @@ package struct AssessmentPlanner {
       arguments.brokerConfiguration.choice(scenario: arguments.schedule))
     var warnings = [current.missingBroker, target?.missingBroker].compactMap { $0?.message }
     let inventory = try inventory(in: files, named: download?.name, warnings: &warnings)
-    var (survey, groups) = (inventory?.survey, [ModelledGroup]())
+    var (survey, groups, shared) = (inventory?.survey, [ModelledGroup](), [SharedTest]())
     var kinds = try arguments.chosenKinds ?? defaultKinds(for: files, warnings: &warnings)
     if let inventory, !(try arguments.hasApplications), arguments.brokerConfiguration.like == nil {
       let selection = GroupSelection(
@@ -80,7 +81,7 @@ package struct AssessmentPlanner {
         kinds: try arguments.chosenKinds
           ?? current.capabilities.queueTypes.filter { !$0.isOnRequest },
         on: current.capabilities)
-      (survey, groups) = (selection.survey, selection.groups)
+      (survey, groups, shared) = (selection.survey, selection.groups, selection.sharedTests)
       if !groups.isEmpty { kinds = selection.kinds }
       for kind in try arguments.chosenKinds ?? [] where !kinds.contains(kind) {
         warnings.append("no \(kind.displayName) queue runs, because no tested group has that type")
@@ -97,6 +98,8 @@ package struct AssessmentPlanner {
       for index in (survey?.groups ?? []).indices { survey?.groups[index].isReplicated = false }
     }
     plan.migration.survey = survey
+    plan.migration.sharedTests = shared
+    plan.migration.rehearsal = survey.flatMap(rehearsal)
     plan.migration.warnings = (plan.migration.warnings + warnings).uniqued()
     plan.proposal = inventory.flatMap(MigrationProposal.init)
     for entry in plan.entries {
@@ -105,6 +108,20 @@ package struct AssessmentPlanner {
       if !input.dryRun, entry.scenario.role == .baseline { notices.note(planned) }
     }
     return plan
+  }
+
+  /// The command that tests the move of these queues; nil without a target version.
+  private func rehearsal(of survey: QueueSurvey) -> String? {
+    guard let target = input.targetVersion else { return nil }
+    let files = input.plan.brokerConfiguration
+    // What came from standard input or the management API has to be saved first.
+    func file(_ path: String?, or name: String) -> String {
+      path.flatMap { $0 == TextInput.standardInput ? nil : $0 } ?? name
+    }
+    var words = ["rehearse", "--definitions", file(files.definitions, or: "definitions.json")]
+    words += files.rabbitmqConf.flatMap { ["--rabbitmq-conf", file($0, or: "rabbitmq.conf")] }
+    words += ["--rabbitmq", current.spec.version ?? survey.version, "--target-version", target]
+    return ([ProgramName.quoted] + words.map(ShellWord.quoted)).joined(separator: " ")
   }
 
   /// An assessment goes on without a scenario that the system cannot run, and ends as unknown. Its

@@ -27,6 +27,8 @@ package final class AssessmentSeries: Sendable {
   private let partners: [Int?]
   private let hasTarget: Bool
   private let workers: Int
+  /// Nil if any worker may take any run.
+  private let placements: [SeriesRunner.Placement]?
   private let proposalImport: ProposalImport?
   private let trial: Lock<ProposalTrial?>
   /// The runs on the target version whose partners have started, so that they are owed their time.
@@ -37,15 +39,23 @@ package final class AssessmentSeries: Sendable {
 
   /// Creates the assessment's directory under `runsDirectory` and starts the budget. With
   /// `addsSeeds`, the scenarios repeat as often as they fit on the `workers`. With `resumes`, it
-  /// continues an unfinished assessment of the same runs if there is one.
+  /// continues an unfinished assessment of the same runs if there is one. With `isPaired`, two
+  /// workers run the two versions at the same time.
   package init(
     _ plan: AssessmentPlan, budget total: Duration, addsSeeds: Bool, workers: Int = 1,
-    resumes: Bool = false, command: String, runsDirectory: String,
+    isPaired: Bool = false, resumes: Bool = false, command: String, runsDirectory: String,
     makeRequest: (RunSpec, AssessmentPlan.Entry) throws -> RunRequest
   ) async throws {
     let budget = AssessmentBudget(total, on: plan.system)
-    let runs = plan.runs(rounds: addsSeeds ? budget.rounds(of: plan, workers: workers) : 1)
-    let requests = try runs.map { try makeRequest($0.spec, $0.entry) }
+    let all = plan.runs(rounds: addsSeeds ? budget.rounds(of: plan, workers: workers) : 1)
+    let paired = isPaired ? PairedRuns(all) : nil
+    let runs = paired?.runs ?? all
+    placements = paired?.placements
+    let requests = try runs.map { run in
+      var request = try makeRequest(run.spec, run.entry)
+      request.settings += plan.userQueues(in: run.entry)
+      return request
+    }
     let owners = runs.map(\.entry.owner)
     partners = runs.indices.map { index in
       runs[(index + 1)...].prefix(plan.entries.count).firstIndex {
@@ -55,9 +65,9 @@ package final class AssessmentSeries: Sendable {
     hasTarget = plan.target != nil
     self.workers = workers
     var planned = plan.assessment(budget: total)
-    planned.command = command
+    (planned.command, planned.isPaired) = (command, isPaired)
     // Only the first round counts, so that the budget and the number of workers may change.
-    let firstRound = requests.prefix(plan.entries.count { $0.options != nil }).map {
+    let firstRound = try plan.runs(rounds: 1).map { try makeRequest($0.spec, $0.entry) }.map {
       $0.spec.json.text() + ($0.expectation?.text ?? "")
     }
     let versions = try await [
@@ -122,7 +132,7 @@ package final class AssessmentSeries: Sendable {
     on pool: RunPool, observe: (SeriesRunner.Event) -> Void, skipped: (String) -> Void
   ) async throws -> Int32? {
     let outcome = try await series.run(
-      on: pool, timeout: { remaining },
+      on: pool, placements: placements, timeout: { remaining },
       refusal: { index in
         guard let reason = self.refusal(of: index) else { return nil }
         let plan = self.requests[index].spec.plan

@@ -44,6 +44,13 @@ package final class SeriesRunner: Sendable {
     }
   }
 
+  /// When and where a run takes place. Consecutive runs of one batch start together, each on its
+  /// own worker, after all earlier runs have ended.
+  package struct Placement: Hashable, Sendable {
+    let batch: Int
+    let worker: Int
+  }
+
   /// How far one run got.
   enum Progress: Sendable {
     case finished(CompareResult)
@@ -119,27 +126,38 @@ package final class SeriesRunner: Sendable {
 
   /// Skips each run for whose index `refusal` returns a reason when its turn comes. One that
   /// exceeds its `timeout` counts as interrupted, and ends the series. Throws only if the pool is
-  /// stopped.
+  /// stopped. Without `placements`, one for each run, a worker takes the next run when it is idle.
   package func run(
-    on pool: RunPool, timeout: () -> Duration? = { nil }, refusal: (Int) -> String? = { _ in nil },
+    on pool: RunPool, placements: [Placement]? = nil, timeout: () -> Duration? = { nil },
+    refusal: (Int) -> String? = { _ in nil },
     observe: (Event) -> Void = { _ in }
   ) async throws(CancellationError) -> Outcome {
     let clock = MonotonicClock()
     var pending = state.withLock { state in requests.indices.filter { state.results[$0] == nil } }[
       ...]
+    var (admitted, running) = ([Int](), 0)
     await pool.run { worker -> (@Sendable () async -> Event?)? in
       if let budget, let index = pending.first, index > 0, clock.now() - .zero >= budget {
         skip(exchange(&pending, with: []), because: "the time budget was spent")
         observe(.budgetSpent(index: index))
       }
-      while let index = pending.popFirst() {
-        guard let reason = refusal(index) else {
-          return { [limit = timeout()] in await self.run(index, on: worker, timeout: limit) }
+      while admitted.isEmpty, placements == nil || running == 0, let first = pending.first {
+        let batch = placements.map { all in pending.prefix { all[$0].batch == all[first].batch } }
+        for index in batch ?? [first] {
+          pending.removeFirst()
+          if let reason = refusal(index) {
+            skip([index], because: reason)
+          } else {
+            admitted.append(index)
+          }
         }
-        skip([index], because: reason)
       }
-      return nil
+      let place = admitted.firstIndex { placements?[$0].worker ?? worker.index == worker.index }
+      guard let index = place.map({ admitted.remove(at: $0) }) else { return nil }
+      running += 1
+      return { [limit = timeout()] in await self.run(index, on: worker, timeout: limit) }
     } finish: { event in
+      running -= 1
       guard let event else { return pending = [] }
       observe(event)
       if case .failed(_, let failure) = event, Self.isFatal(failure.status) {

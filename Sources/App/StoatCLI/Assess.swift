@@ -49,8 +49,12 @@ struct Assess: AsyncParsableCommand {
       """)
   var budget: TimeSpan?
 
-  @Option(help: "The number of runs at the same time, 1 to 64. Each needs about two cores.")
-  var jobs = 1
+  @Option(
+    help: """
+      The number of runs at the same time, 1 to 64. Each needs about two cores. Unless you pass \
+      it, --groups all runs the current and the target version at the same time.
+      """)
+  var jobs = JobCount()
 
   @Flag(help: "Continue the last interrupted assessment with these options, if there is one.")
   var resume = false
@@ -62,8 +66,12 @@ struct Assess: AsyncParsableCommand {
       """)
   var targetVersion: String?
 
-  @Option(help: "The number of queue groups to test, the largest first; 1 to 10.")
-  var groups = 4
+  @Option(
+    help: """
+      The number of queue groups to test, the largest first: 1 to \(GroupSelection.mostGroups), or \
+      all for that maximum. Groups that differ only in a TTL or another limit count as one.
+      """)
+  var groups = GroupCount()
 
   @Option(
     help: ArgumentHelp(
@@ -85,7 +93,7 @@ struct Assess: AsyncParsableCommand {
     input.plan = plan.input
     input.expect = output.expect
     input.targetVersion = targetVersion
-    input.groups = groups
+    input.groups = groups.count ?? GroupSelection.mostGroups
     input.management = management
     input.dryRun = dryRun
     return input
@@ -101,11 +109,13 @@ struct Assess: AsyncParsableCommand {
     }
     plan.applications.consent(isDryRun: dryRun)
     let spec = try await system.input.spec(isDryRun: dryRun, notices: Terminal.notices)
-    try spec.checkWorkers(jobs)
+    try spec.checkWorkers(jobs.count)
     let planner = try await AssessmentPlanner(input, on: spec, notices: Terminal.notices)
     let assessment = try await planner.plan()
+    let isPaired = pairsVersions(of: assessment, on: spec)
+    let jobs = isPaired ? 2 : jobs.count
     if dryRun {
-      preview(assessment, planner, on: spec)
+      preview(assessment, planner, on: spec, jobs: jobs)
       if !json { try await FaultPreview.show([], on: spec) }
       return
     }
@@ -114,7 +124,7 @@ struct Assess: AsyncParsableCommand {
     let words = Reproduction(arguments: arguments, isPlan: true).text
     let series = try await AssessmentSeries(
       assessment, budget: budget?.duration ?? AssessmentBudget.standard, addsSeeds: budget != nil,
-      workers: jobs, resumes: resume,
+      workers: jobs, isPaired: isPaired, resumes: resume,
       command: "\(prefix)\(ProgramName.quoted) assess \(words)",
       runsDirectory: output.runsDirectory,
       makeRequest: {
@@ -128,8 +138,15 @@ struct Assess: AsyncParsableCommand {
     Glibc.exit(try await AssessmentConsole(series, output: output).run(workers: jobs, reuse: reuse))
   }
 
-  private func preview(_ plan: AssessmentPlan, _ planner: AssessmentPlanner, on system: SystemSpec)
-  {
+  /// Whether the current and the target version run at the same time.
+  private func pairsVersions(of plan: AssessmentPlan, on system: SystemSpec) -> Bool {
+    groups.count == nil && !jobs.isGiven && (try? system.checkWorkers(2)) != nil
+      && plan.entries.contains { $0.isOnTarget && $0.scenario.testsGroups }
+  }
+
+  private func preview(
+    _ plan: AssessmentPlan, _ planner: AssessmentPlanner, on system: SystemSpec, jobs: Int
+  ) {
     let total = budget?.duration ?? AssessmentBudget.standard
     let estimates = AssessmentBudget(total, on: system)
     let runs = plan.runs(rounds: budget == nil ? 1 : estimates.rounds(of: plan, workers: jobs)).map
@@ -144,5 +161,37 @@ struct Assess: AsyncParsableCommand {
       workers: jobs)
     Terminal.say(
       json ? String(preview.json.text(pretty: true).dropLast()) : preview.text(Terminal.style))
+  }
+}
+
+extension Assess {
+  /// The value of `--groups`.
+  struct GroupCount: ExpressibleByArgument {
+    /// Nil for `all`.
+    var count: Int? = AssessmentInput().groups
+    var defaultValueDescription: String { count.map { "\($0)" } ?? "all" }
+
+    init() {}
+
+    init?(argument: String) {
+      count = Int(argument)
+      if count != nil || argument == "all" { return }
+      RefusedValue.record(argument, expected: "a number or all")
+      return nil
+    }
+  }
+
+  /// The value of `--jobs`, which tells `--jobs 1` from the default.
+  struct JobCount: ExpressibleByArgument {
+    var count = 1
+    var isGiven = false
+    var defaultValueDescription: String { "\(count)" }
+
+    init() {}
+
+    init?(argument: String) {
+      guard let number = Int(argument) else { return nil }
+      (count, isGiven) = (number, true)
+    }
   }
 }

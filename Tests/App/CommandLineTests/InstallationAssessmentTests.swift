@@ -90,7 +90,7 @@ import Testing
     )
   }
 
-  @Test(arguments: [1, 2])
+  @Test(arguments: [1, 2, 3])
   func eachVersionOfTheRecordVerifies(version: Int) async throws {
     let result = try await StoatProgram.run([
       "verify", ProjectFiles.root + "/Tests/Fixtures/assessment-\(version).tar.gz",
@@ -99,7 +99,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("assess --json", "--dry-run"), ("assess --groups 0", "1 to 10"),
+    ("assess --json", "--dry-run"), ("assess --groups 0", "1 to 20"),
+    ("assess --groups most", "a number or all"),
     ("assess --target-version new", "4.2.5"), ("assess d.json", "--definitions"),
     ("bundle absent a.tar.gz", "no such file"), ("replay absent", "no such file"),
     ("assess --management amqp://a:Quince@127.0.0.1", "http"),

@@ -8,16 +8,42 @@ package struct AssessedMigration: Sendable, JSONRecord {
   /// Nil if no definitions are proposed.
   package var trial: ProposalTrial?
   package var warnings: [String] = []
+  package var sharedTests: [SharedTest] = []
+  /// The command that tests the move itself; nil without definitions and a target version.
+  package var rehearsal: String?
 
   package init() {}
+
+  /// The ids of the groups for which the test queues of a group stand, starting with its own.
+  package func groups(testedAs id: Int) -> [Int] {
+    [id] + (sharedTests.first { $0.tested == id }?.others ?? [])
+  }
+
+  /// Such as `orders@shop and 4 more`: the user's queues for which those test queues stand.
+  package func queueNames(testedAs id: Int) -> String? {
+    let ids = Set(groups(testedAs: id))
+    let groups = survey?.groups.filter { ids.contains($0.id) } ?? []
+    guard let members = groups.first(where: { $0.id == id })?.members.first,
+      let first = members.queues.first
+    else { return nil }
+    let others = groups.reduce(-1) { $0 + $1.count }
+    return members.qualified(first) + (others > 0 ? " and \(Readable.count(others)) more" : "")
+  }
 
   package static let codec = JSONCodec<Self>.object { field in
     var migration = Self()
     migration.warnings = try field("warnings", \.warnings, .list(.string))
     migration.trial = try field("proposal", \.trial, .optional(.record))
     migration.survey = try field("installation", \.survey, .optional(.record))
+    migration.sharedTests = try field("shared_tests", \.sharedTests, .list(.record), ifMissing: [])
+    migration.rehearsal = try field("rehearsal", \.rehearsal, .optional(.string), ifMissing: nil)
     return migration
   }
+}
+
+extension QueueSurvey.Members {
+  /// The name of one of these queues, as `--like` takes it.
+  package func qualified(_ name: String) -> String { vhost == "/" ? name : "\(name)@\(vhost)" }
 }
 
 /// The proposed definitions, and what a test node made of them.

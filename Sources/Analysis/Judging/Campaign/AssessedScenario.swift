@@ -113,3 +113,8 @@ package struct AssessedScenario: Sendable {
     RunFindings(CompareResult(run: run), for: .assessment).verdict == .invalid
   }
 }
+
+extension TestPlan {
+  /// Whether a step kills every node at once.
+  package var killsAllNodes: Bool { schedule.steps.contains { $0.fault == .kill(.all) } }
+}

@@ -15,7 +15,7 @@ extension Assessment {
     return .object { field in
       let name = "stoat-assessment"
       _ = try field("format", { _ in name }, .string.requiring("\"\(name)\"") { $0 == name })
-      let version = try field("version", \.formatVersion, .integer(in: 1...2))
+      let version = try field("version", \.formatVersion, .integer(in: 1...3))
       try field.derived("verdict", \.verdict.rawValue, .string, from: "the runs")
       let migration = try field("migration", \.migration, .record)
       var assessment = try Assessment(
@@ -27,6 +27,7 @@ extension Assessment {
       assessment.command = try field("command", \.command, .string)
       assessment.isRabbitMQ = try field("is_rabbitmq", \.isRabbitMQ, .bool)
       assessment.systemName = try field("system", \.systemName, .optional(.string))
+      assessment.isPaired = try field("paired", \.isPaired, .bool, ifMissing: false)
       return assessment
     }
   }

@@ -15,8 +15,10 @@ package struct Assessment: Sendable {
   /// Such as `the simulator`; nil if only a run can name the system.
   package var systemName: String?
   package var migration = AssessedMigration()
+  /// Whether the two versions ran most scenarios at the same time.
+  package var isPaired = false
   /// The version of assessment.json, which decides the rules of the verdict.
-  var formatVersion = 2
+  var formatVersion = 3
 
   package init(plan: TestPlan, scenarios: [AssessedScenario], budget: Duration) {
     self.plan = plan

@@ -1,10 +1,10 @@
-import Harness
+package import Harness
 import Operations
 import SystemControl
 
 /// What the runs of quorum queues must include before a move can be recommended.
 package struct MoveEvidence: Sendable {
-  private static let partitions: [FaultKind] = [.isolate, .bridge, .ring, .oneWay, .cutLink]
+  package static let partitions: [FaultKind] = [.isolate, .bridge, .ring, .oneWay, .cutLink]
 
   /// The known bugs that lose messages on a version that the quorum queues ran on.
   package let lossBugs: [KnownBug]

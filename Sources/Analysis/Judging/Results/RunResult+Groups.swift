@@ -7,6 +7,13 @@ extension EnvironmentSetting {
     plan.groups.map { EnvironmentSetting(name(ofGroup: $0.id), $0.summary) }
   }
 
+  /// Names the user's queues for which the test queues of a group stand.
+  package static func userQueues(_ names: String, ofGroup id: Int) -> EnvironmentSetting {
+    EnvironmentSetting(name(ofUserQueues: id), names)
+  }
+
+  fileprivate static func name(ofUserQueues id: Int) -> String { "your queues in group \(id)" }
+
   fileprivate static func name(ofGroup id: Int) -> String { "queue group \(id)" }
 }
 
@@ -21,6 +28,16 @@ extension RunResult {
     let group = EnvironmentSetting.name(ofGroup: GroupPlan.id(inQueueName: queue.name))
     let options = (setting(group) ?? setting(Self.clientChoices) ?? "").split(separator: ", ")
     return options.contains { $0 == Self.failoverChoice || $0 == Self.failoverOfGroup }
+  }
+
+  /// Such as `orders@shop and 4 more (mirrored)`; nil if the queue stands for none of the user's.
+  package func userLabel(of queue: QueueDescription) -> String? {
+    let id = GroupPlan.id(inQueueName: queue.name)
+    guard id > 0, let names = setting(EnvironmentSetting.name(ofUserQueues: id)) else { return nil }
+    // What follows the group is the type, and a suffix if the group has several queues of it.
+    let role = queue.name.split(separator: ".").dropFirst(3).joined(separator: ".")
+    let type = role.replacing(queue.kind.rawValue, with: queue.kind.displayName)
+    return Readable.printable("\(names) (\(type))")
   }
 
   /// The group of a queue and its settings; nil in a run without groups.

@@ -14,6 +14,7 @@ extension RunResult {
 
   /// How people call the queue: by its kind, or by its name where the run has several of the kind.
   package func label(of queue: QueueResult) -> String {
+    if let label = userLabel(of: queue.description) { return label }
     // A history may have thousands of queues, so that they are not all looked at for each.
     var count = 0
     for place in queues.indices where queues[place].description.kind == queue.kind {

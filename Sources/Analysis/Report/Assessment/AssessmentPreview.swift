@@ -58,6 +58,7 @@ package struct AssessmentPreview {
       ? " The budget is \(Readable.setting(assessment.budget)), so the last may be skipped." : ""
     blocks += [
       .section("Planned runs", [.table(DataTable("", columns, texts: rows))]),
+      .section("Tested together", [.list(texts: assessment.migration.sharedTests.map(\.sentence))]),
       .section("Not planned", [.list(texts: excluded.map { "\($0.name): \($0.reason)" })]),
       .text(
         "Estimated time: \(Readable.duration(total)) for \(Readable.counted(runs.count, "run")), "
@@ -72,6 +73,7 @@ package struct AssessmentPreview {
     StoredFormat("stoat-assessment-plan").document([
       "warnings": .texts(assessment.migration.warnings),
       "installation": assessment.migration.survey?.json ?? .null,
+      "shared_tests": .array(assessment.migration.sharedTests.map(\.json)),
       "proposed_policies": .array((proposal?.policies ?? []).map(\.json)),
       "proposed_settings": .texts(proposal?.settings ?? []),
       "proposal_differences": .array((proposal?.differences ?? []).map(\.json)),
@@ -89,5 +91,13 @@ package struct AssessmentPreview {
         excluded.map { ["scenario": .string($0.name), "reason": .string($0.reason)] }),
       "estimate_ns": .nanoseconds(total), "budget_ns": .nanoseconds(assessment.budget),
     ])
+  }
+}
+
+extension SharedTest {
+  fileprivate var sentence: String {
+    let groups = SurveySections.first(others.map { "\($0)" }, of: others.count, limit: 10)
+    return "Group \(tested), with \(values.text), also stands for "
+      + "group\(others.count == 1 ? "" : "s") \(groups)."
   }
 }

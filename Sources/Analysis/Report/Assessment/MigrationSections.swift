@@ -22,9 +22,8 @@ struct MigrationSections {
         all.results = tested.flatMap(\.results)
         let pooled = all.pooled(kind)
         rows.append([
-          .text(
-            "\(group.id): \(group.members.first?.queues.first ?? "")\(group.count > 1 ? ", …" : "")"
-          ), .text(kind.displayName),
+          .text("\(group.id): \(assessment.migration.queueNames(testedAs: group.id) ?? "")"),
+          .text(kind.displayName),
           .text(pooled.count(.confirmed).map(Readable.count) ?? "unknown"),
           RichText(AssessmentTable.cell(lost: all.lost(kind), in: pooled)),
           RichText(SummaryTable.duplicates(pooled)),

@@ -111,7 +111,7 @@ extension QueueSurvey.Group {
   /// The first names, as `--like` takes them.
   var examples: String {
     let names = members.prefix(3).flatMap { members in
-      members.queues.prefix(3).map { members.vhost == "/" ? $0 : "\($0)@\(members.vhost)" }
+      members.queues.prefix(3).map(members.qualified)
     }
     return SurveySections.first(names, of: count)
   }

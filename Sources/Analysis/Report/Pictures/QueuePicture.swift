@@ -47,6 +47,7 @@ struct QueuePicture {
 
   /// `Mirrored queue`, or the name and type if the run has several queues of that type.
   var name: String {
+    if let label = run.userLabel(of: queue.description) { return label }
     let type = Readable.sentence(queue.kind.displayName)
     if run.queues(of: queue.kind).count == 1 { return "\(type) queue" }
     return "\(type) queue \(Readable.shortened(Readable.printable(queue.description.name), to: 48))"

@@ -65,6 +65,7 @@ struct BriefOption {
     rabbitmq, conf, Self("--definitions FILE", "Your exported definitions"),
     Self("--dry-run", "List your queues and the runs; start nothing"),
     Self("--target-version VERSION", "The version for the quorum queues"),
+    Self("--groups N", "Queue groups to test, or all"),
     Self("--scenario LIST", "Scenarios instead of the standard set"), budget, jobs,
     Self("--net-tick TIME", "Override net_ticktime; 5s keeps the runs short"),
     Self("--resume", "Continue an interrupted assessment"),
