@@ -10,7 +10,7 @@ import Testing
 
 /// The verdict and the pages of an assessment, from constructed results.
 @Suite struct AssessmentReportTests {
-  private static func result(
+  static func result(
     _ name: String, mirrored: Judgement = .held, quorum: Judgement = .held,
     guarantee: Guarantee = .atLeastOnce, faults: [String] = ["kill", "isolate"],
     version: String = "4.2.5"
@@ -45,7 +45,7 @@ import Testing
     return CompareResult(run: run)
   }
 
-  private static func scenario(
+  static func scenario(
     _ results: [CompareResult], role: AssessedScenario.Role = .fault
   ) -> AssessedScenario {
     var scenario = AssessedScenario(name: "fault", title: "A <b>fault</b> | [x](y)", role: role)
@@ -53,7 +53,7 @@ import Testing
     return scenario
   }
 
-  private static func assessment(_ scenarios: [AssessedScenario]) -> Assessment {
+  static func assessment(_ scenarios: [AssessedScenario]) -> Assessment {
     let policy = Mirroring(replicas: 2, syncMode: .manual, promoteOnFailure: .always)
     let queues = [QueueKind.mirrored, .quorum].enumerated().map { id, kind in
       QueuePlan(
@@ -85,7 +85,7 @@ import Testing
     return AssessmentReport(assessment, links: links)
   }
 
-  private static func page(_ assessment: Assessment) throws -> ParsedXML {
+  static func page(_ assessment: Assessment) throws -> ParsedXML {
     try ParsedXML(String(report(assessment).html.dropFirst("<!DOCTYPE html>\n".count)))
   }
 

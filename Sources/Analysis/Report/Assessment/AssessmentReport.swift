@@ -47,21 +47,15 @@ package struct AssessmentReport {
 
   private var headline: String { Recommendation(assessment).headline(for: assessment) }
 
-  /// How far the runs speak for the whole installation.
-  private var coverage: String? {
-    guard let survey = assessment.migration.survey else { return nil }
-    let tested = survey.count(where: assessment.hasTested)
-    return SurveySections(survey: survey).summary
-      + (tested == 0 ? "" : " The runs had the settings of \(Readable.counted(tested, "queue")).")
-  }
-
   private var document: Document {
     let start = assessment.results.first?.run.identity.startText.map { "Started \($0). " } ?? ""
     let footer = "\(start)Budget: \(Readable.setting(assessment.budget)). To repeat it: "
-    let sections = AssessmentSections(assessment: assessment, links: links).blocks
+    let overview = AssessmentOverview(assessment: assessment, answer: answer)
+    let sections = AssessmentSections(assessment: assessment, links: links)
     return Document(
-      title, scope: scope, opening: [.banner(headline, tone, answer), .text(coverage)],
-      body: sections + [.note(.text(footer) + .code(assessment.command))])
+      title, scope: scope, opening: [.banner(headline, tone, overview.lead)] + overview.figures,
+      body: [sections.application] + overview.sections,
+      details: sections.blocks + [.note(.text(footer) + .code(assessment.command))])
   }
 
   /// Green only if nothing at all was lost.
@@ -70,7 +64,11 @@ package struct AssessmentReport {
     return assessment.verdict == .valid && !isClean ? .doubtful : assessment.verdict.tone
   }
 
-  package var html: String { document.html(isWide: true, style: AssessmentTable.sheet) }
+  package var html: String {
+    document.html(
+      isWide: true, style: AssessmentTable.sheet + BeforeAfterChart.sheet + AssessmentOverview.sheet
+    )
+  }
   package var markdown: String { document.markdown }
 
   /// One screen that ends with the path of the page, if that was written.
@@ -88,6 +86,9 @@ package struct AssessmentReport {
     }
     if let changes = ChangeList(assessment.results.map(\.run)).sentence {
       lines += TextWrapping.lines(changes, width: style.width)
+    }
+    if let rehearsal = assessment.migration.rehearsal {
+      lines.append("To test the move itself: \(Readable.printable(rehearsal))")
     }
     lines.append("Exit code \(exitCode).")
     if let failed = assessment.results.first(where: { $0.verdict == .invalid }) {

@@ -5,7 +5,7 @@ import Harness
 import Judging
 import Operations
 
-/// The sections of an assessment's page, below the answer.
+/// The sections of an assessment's page, that are folded below its overview.
 struct AssessmentSections {
 
   /// The entries of a run's environment that describe the configuration.
@@ -23,7 +23,6 @@ struct AssessmentSections {
     let (survey, own) = (assessment.migration.survey, MigrationSections(assessment: assessment))
     let groups = survey.map { SurveySections(survey: $0).blocks } ?? []
     return groups + [
-      .section("The application", [.list(application)]),
       .section("Warnings about your files", [.list(texts: assessment.migration.warnings)]),
       .section("Results by group", id: "groups", own.results),
       .section("Results by fault", id: survey == nil ? nil : "faults", results),
@@ -48,7 +47,10 @@ struct AssessmentSections {
     [assessment.plan] + assessment.scenarios.filter { $0.bug == nil }.flatMap(\.plans)
   }
 
-  private var application: [RichText] {
+  /// What the user's programs did wrong, which a page does not fold.
+  var application: Block { .section("The application", [.list(applicationFindings)]) }
+
+  private var applicationFindings: [RichText] {
     assessment.results.flatMap { result in
       let types = Readable.list(result.run.kinds.map(\.displayName))
       return (result.run.judgement.application?.findings(.invalid) ?? []).map {

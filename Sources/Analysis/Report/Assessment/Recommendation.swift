@@ -55,31 +55,14 @@ enum Recommendation: Hashable {
     case .move:
       let lead =
         assessment.isSelection ? "Recommendation from the selected scenarios: " : "Recommendation: "
-      let survey = assessment.migration.survey
-      let ready = survey?.count { $0.readiness == .unchanged && assessment.hasTested($0) } ?? 0
-      let untested = (survey?.count { $0.readiness == .unchanged } ?? 0) - ready
-      let open = survey?.count { $0.readiness == .needsChanges || $0.readiness == .blocked } ?? 0
-      let place = TestedRoute(assessment).place
-      var clauses = [
-        ready == 0
-          ? "use quorum queues \(place), with the tested settings"
-          : "move \(Readable.counted(ready, "queue")) to quorum queues \(place)"
-      ]
-      if open > 0 {
-        clauses.append("\(Readable.counted(open, "queue needs", "queues need")) work first")
+      let (place, actions) = (TestedRoute(assessment).place, QueueActions(assessment))
+      let ready = actions?.count(.move) ?? 0
+      guard let total = actions?.total, ready > 0 else {
+        return lead + "use quorum queues \(place), with the tested settings"
       }
-      if untested > 0, ready > 0 {
-        clauses.append("\(Readable.counted(untested, "is", "are")) untested")
-      }
-      return lead + clauses.joined(separator: "; ")
+      let queues = Readable.counted(total, "queue")
+      let share = ready < total ? "\(Readable.count(ready)) of \(queues)" : queues
+      return lead + "move \(share) to quorum queues \(place)"
     }
-  }
-}
-
-extension Assessment {
-  /// Whether queues with the settings of a group met a fault.
-  func hasTested(_ group: QueueSurvey.Group) -> Bool {
-    group.untestedBecause == nil
-      && measured.contains { $0.role == .fault && $0.narrowed(toGroup: group.id) != nil }
   }
 }

@@ -1,0 +1,53 @@
+import Environment
+import Harness
+import Judging
+import Operations
+
+/// How long publishers wait for a confirm after the move, compared with today's queues.
+struct LatencyCost {
+  /// One percentile of the slowest queue.
+  struct Change: Hashable {
+    let before: Duration
+    let after: Duration
+  }
+
+  /// Today's type: mirrored if there are such queues, else classic.
+  let kind: QueueKind
+  /// Without faults.
+  let median: Change
+  /// The scenario in which the 99th percentile rises most; nil if it rises in none.
+  let worst: (fault: BeforeAfterChart.FaultClass, p99: Change)?
+
+  /// Nil unless the baseline has measured both sides.
+  init?(_ assessment: Assessment) {
+    let kind: QueueKind = assessment.kinds.contains(.mirrored) ? .mirrored : .plain
+    func change(_ percentile: Percentile, in scenario: AssessedScenario) -> Change? {
+      guard let before = scenario.pooled(kind).latency?.confirm, before.resolves(percentile),
+        let after = scenario.pooled(.quorum).latency?.confirm, after.resolves(percentile)
+      else { return nil }
+      return Change(before: before[percentile], after: after[percentile])
+    }
+    guard let baseline = assessment.measured.first(where: { $0.role == .baseline }),
+      let median = change(.p50, in: baseline)
+    else { return nil }
+    (self.kind, self.median) = (kind, median)
+    let changes = assessment.measured.filter { $0.role == .fault }.compactMap { scenario in
+      change(.p99, in: scenario).map { (fault: BeforeAfterChart.FaultClass(scenario), p99: $0) }
+    }
+    worst = changes.filter { $0.p99.after > $0.p99.before }.max {
+      $0.p99.after - $0.p99.before < $1.p99.after - $1.p99.before
+    }
+  }
+
+  var text: RichText {
+    var text =
+      " Without faults, quorum queues confirm in \(Readable.duration(median.after)) and "
+      + "\(kind.displayName) queues in \(Readable.duration(median.before)) (median)."
+    if let (fault, p99) = worst {
+      text +=
+        " In the worst case (\(fault.rawValue.lowercased())), the slowest 1% of confirms take "
+        + "\(Readable.duration(p99.after)) instead of \(Readable.duration(p99.before))."
+    }
+    return .strong("Cost in latency.") + .text(text)
+  }
+}
