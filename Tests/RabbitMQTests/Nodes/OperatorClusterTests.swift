@@ -56,6 +56,23 @@ extension LiveClusterTests {
       #expect(try await system.members(of: ["missing"], via: n1) == [nil])
     }
 
+    /// A removal that Raft commits after its caller has timed out leaves this state behind.
+    @Test func aMemberThatOnlyTheMetadataListsIsAddedAgain() async throws {
+      let system = try system
+      let isStale = await eventually {
+        _ = try await system.call.lines(
+          """
+          {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"quorum-1">>)),
+          {Name, _} = amqqueue:get_pid(Q),
+          ra:leave_and_delete_server(quorum_queues, {Name, node()},
+            {Name, '\(system.layout.erlangName(of: n3))'}), <<>>
+          """, on: n1, asking: "a removal from Raft alone", timeout: .seconds(30))
+        return try await system.members(of: ["quorum-1"], via: n1) == [nil]
+      }
+      let hasGrown = await awaitMembers(all) { try await system.addMember(n3, to: names, via: n1) }
+      #expect(isStale && hasGrown)
+    }
+
     @Test func aDrainedNodeClosesItsPortUntilItIsRevived() async throws {
       let system = try system
       try await system.drain(n3)

@@ -63,7 +63,8 @@ enum OperatorCommand {
   }
 
   /// After a removal that timed out, the metadata may list a member that Raft has dropped. RabbitMQ
-  /// would then add nothing, so the removal is completed first.
+  /// would then add nothing, so the removal is completed first. RabbitMQ 3.10 refuses to delete
+  /// such a member, and only its repair function corrects the metadata.
   static func addMember(_ node: String, to queues: [String]) -> String {
     forEach(
       queues,
@@ -71,7 +72,8 @@ enum OperatorCommand {
       Q = Lookup(Name), {resource, Vhost, queue, Own} = amqqueue:get_name(Q), Members = Actual(Q),
       IsStale = is_list(Members) andalso lists:member('\(node)', Listed(Q) -- Members),
       _ = IsStale andalso not IsStream(Q)
-        andalso rabbit_quorum_queue:delete_member(Vhost, Own, '\(node)'),
+        andalso rabbit_quorum_queue:delete_member(Vhost, Own, '\(node)') =/= ok
+        andalso rabbit_quorum_queue:repair_amqqueue_nodes(Vhost, Own),
       case IsStream(Q) of true -> rabbit_stream_queue:add_replica(Vhost, Own, '\(node)');
         false -> rabbit_quorum_queue:add_member(Vhost, Own, '\(node)', \(memberTimeout)) end
       """)
