@@ -53,7 +53,11 @@ package: bootstrap-embedded
 	$(BUILD_PROGRAMS)
 	scripts/package
 
+# The versions of a typical migration come from conda-forge. Without micromamba, the tests of stoat
+# rehearse use Debian's.
 test: test-build
+	@if command -v micromamba >/dev/null; then \
+	  for version in 3.13.7 4.2.5; do $(STOAT) rabbitmq install $$version >/dev/null || exit; done; fi
 	@scripts/test/all
 
 # The unit tier of Package.swift, which needs no RabbitMQ.
@@ -85,6 +89,7 @@ soak: test-build
 	scripts/soak/conda-forge
 	scripts/soak/assess
 	scripts/soak/advice
+	scripts/soak/rehearsal
 	scripts/soak/applications
 	scripts/soak/attached
 	scripts/soak/systemd

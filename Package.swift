@@ -369,6 +369,20 @@ let targets: [Target] = [
       "Program", "Installation", "Planning", "Execution",
     ], optimized: false),
   module(
+    .shell, "Sources/App/Procedures",
+    [
+      "CScripts", "Environment", "Digests", "CanonicalJSON", "Features", "Harness",
+      "Configurations", "Program",
+    ], exclude: ["Assets"], optimized: false),
+  module(
+    .shell, "Sources/App/Rehearsal",
+    [
+      "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "Harness", "SystemControl",
+      "Configurations", "Applications", "AMQP", "Hosts", "Sockets", "Systems", "RecordingProxy",
+      "Store", "Report", "Program", "Installation", "Planning", "RunFiles", "Execution", "Evidence",
+      "Requests", "Procedures", "Judging", nioCore, nioPosix,
+    ], optimized: false),
+  module(
     .shell, "Sources/App/Series",
     [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Features", "Harness",
@@ -395,7 +409,7 @@ let targets: [Target] = [
       "Operations", "Harness", "SystemControl", "Scenarios", "Applications", "Hosts", "RemoteHosts",
       "Systems", "Store", "Judging", "Report", "Capabilities", "Program", "Installation",
       "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Requests", "Series",
-      "Exploration", nioCore, nioHTTP1, nioPosix,
+      "Exploration", "Rehearsal", nioCore, nioHTTP1, nioPosix,
     ], exclude: ["Assets"], optimized: false),
   module(
     .shell, "Sources/App/Benchmarks",
@@ -415,7 +429,8 @@ let targets: [Target] = [
       "Workloads", "Checkers", "Hosts", "RemoteHosts", "Systems", "Management", "Clients", "Broker",
       "BrokerServer", "Store", "Linearizability", "Judging", "Report", "Capabilities", "Program",
       "Installation", "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Requests",
-      "Series", "Generation", "Exploration", "Nightly", "Benchmarks", "NodeCLI", argumentParser,
+      "Series", "Generation", "Exploration", "Nightly", "Benchmarks", "NodeCLI", "Procedures",
+      "Rehearsal", argumentParser,
     ], optimized: false),
   module(
     .shell, "Sources/App/StoatKit",
@@ -612,6 +627,12 @@ let targets: [Target] = [
       "Environment", "CanonicalJSON", "Operations", "Features", "Harness", "Coverage", "Scenarios",
       "Workloads", "Hosts", "Judging", "Report", "Capabilities", "Program", "Planning", "Evidence",
       "Generation", "Exploration", "TestSupport",
+    ]),
+  tests(
+    .unit, "Tests/App/RehearsalTests",
+    [
+      "Environment", "CanonicalJSON", "Features", "Harness", "Configurations", "Report", "Program",
+      "Requests", "Procedures", "Rehearsal", "TestSupport", "Evidence",
     ]),
   tests(
     .unit, "Tests/App/OracleTests",

@@ -17,6 +17,7 @@ package struct RunManifest: Hashable, Sendable {
     case run = "stoat-manifest"
     case night = "stoat-night-manifest"
     case assessment = "stoat-assessment-manifest"
+    case rehearsal = "stoat-rehearsal-manifest"
   }
 
   /// A file that does not match the manifest.

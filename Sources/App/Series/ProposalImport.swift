@@ -24,11 +24,7 @@ struct ProposalImport: Sendable {
     spec.plan.cluster.configuration.settings.removeAll {
       $0.key.hasPrefix("cluster_partition_handling.")
     }
-    for (key, value) in proposal.settings.compactMap({ $0.cut(atFirst: "=") }) {
-      spec.plan.cluster.configuration.settings.removeAll { $0.key == key.trimmingSpace }
-      spec.plan.cluster.configuration.settings.append(
-        ConfSetting(key.trimmingSpace, value.trimmingSpace))
-    }
+    spec.plan.cluster.configuration.set(proposal.confSettings)
   }
 
   /// Fills in the outcome of `trial`. `target` is the version for which the proposal was made.

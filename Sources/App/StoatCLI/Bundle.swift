@@ -3,13 +3,14 @@ import Evidence
 import Program
 import Judging
 import Nightly
+import Rehearsal
 import Store
 
 /// `stoat bundle`: a run, an assessment or a night in one file, optionally signed.
 struct Bundle: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "bundle",
-    abstract: "Pack a run, assessment or night into one file; sign it.",
+    abstract: "Pack results into one file, and sign it.",
     discussion: """
       A bundle is a .tar.gz file with the manifest and the files that it lists. With --sign, \
       ssh-keygen signs the manifest, so stoat verify detects changes by anyone who lacks the \
@@ -24,7 +25,7 @@ struct Bundle: AsyncParsableCommand {
       """)
 
   @Argument(
-    help: "The directory of a run, an assessment, a night or a store (the latest night).",
+    help: "The directory of a run, assessment, rehearsal, night or store (the latest night).",
     completion: .directory)
   var directory: String
 
@@ -43,12 +44,13 @@ struct Bundle: AsyncParsableCommand {
     try Paths.requireExisting(directory)
     let night = try NightEvidence(at: Paths.absolute(directory))
     let assessment = night == nil ? AssessmentFiles(at: directory) : nil
-    let collection = night?.collection ?? assessment?.collection
+    let rehearsal = RehearsalFiles(at: directory)
+    let collection = night?.collection ?? assessment?.collection ?? rehearsal?.collection
     let run = collection?.directory ?? RunDirectory(existing: Paths.absolute(directory))
     guard collection != nil || Paths.isFile(run.plan) else {
       throw CommandFailure.usage(
-        "\(directory) has no plan.json: it is not a run directory, an assessment, a night or a "
-          + "store"
+        "\(directory) has no plan.json: it is not a run directory, an assessment, a rehearsal, "
+          + "a night or a store"
       )
     }
     let target = Paths.absolute(file ?? RunBundle.name(of: run) + RunBundle.suffix)
@@ -56,7 +58,8 @@ struct Bundle: AsyncParsableCommand {
       throw CommandFailure.usage("\(target) exists; choose another file name")
     }
     try collection?.checkDestination(target)
-    let content = try night?.writeManifest() ?? assessment?.prepareBundle()
+    let content =
+      try night?.writeManifest() ?? assessment?.prepareBundle() ?? rehearsal?.prepareBundle()
     for warning in content?.warnings ?? [] { Terminal.complain("warning: \(warning)") }
     if let key = sign {
       // Ctrl-C at the passphrase prompt then ends in exit(), which removes the scratch directory.

@@ -39,7 +39,8 @@ struct Stoat: AsyncParsableCommand {
       CommandGroup(
         name: "Test",
         subcommands: [
-          Assess.self, Compare.self, NightlyCommand.self, Replay.self, ScenarioListing.self,
+          Assess.self, Rehearse.self, Compare.self, NightlyCommand.self, Replay.self,
+          ScenarioListing.self,
           Plan.self, Test.self,
         ]),
       CommandGroup(name: "Search", subcommands: [Explore.self, Shrink.self]),

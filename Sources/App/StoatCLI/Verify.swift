@@ -4,13 +4,14 @@ import Program
 import Hosts
 import Judging
 import Nightly
+import Rehearsal
 import Store
 
 /// `stoat verify`: whether the files of a run are what they were, and say what its history says.
 struct Verify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "verify",
-    abstract: "Verify a run, assessment or night, and its signature.",
+    abstract: "Verify results, and their signature.",
     discussion: """
       Answers three questions: do the files match the digests in the manifest, do the recorded \
       counts and verdicts follow from the plan and the history, and who signed the manifest? If a \
@@ -27,7 +28,7 @@ struct Verify: AsyncParsableCommand {
       """)
 
   @Argument(
-    help: "Bundles, or directories of runs, assessments, nights or stores (the latest night).",
+    help: "Bundles, or directories of runs, assessments, rehearsals, nights or stores.",
     completion: .file())
   var runs: [String]
 
@@ -94,9 +95,12 @@ struct Verify: AsyncParsableCommand {
   ) async throws -> Bool? {
     let isNight = RunBundle.isNight(directory)
     let assessment = AssessmentFiles(at: directory.path)
-    let subject = isNight ? "night" : assessment == nil ? "run" : "assessment"
+    let rehearsal = RehearsalFiles(at: directory.path)
+    let subject =
+      isNight ? "night" : rehearsal != nil ? "rehearsal" : assessment == nil ? "run" : "assessment"
     var points = try await onOwnThread { () throws -> [RunVerification.Point] in
       if isNight { return NightVerification(of: directory, isBundle: isBundle).points }
+      if let rehearsal { return rehearsal.verify(isBundle: isBundle) }
       if let assessment { return AssessmentVerification(of: assessment, isBundle: isBundle).points }
       return try RunVerification(of: directory.path, isBundle: isBundle).points
     }

@@ -32,7 +32,7 @@ import Testing
 
   @Test func aRefusalSaysWhatWasAskedOfWhichVersion() async throws {
     let call = try await call("cat >/dev/null; echo '{error,undef}'")
-    call.upgraded.insert(NodeID(2))
+    call.upgraded.note(try #require(call.hosts[0].next), of: NodeID(2))
     for (node, version) in [(NodeID(1), "4.8.0"), (NodeID(2), "4.9.0")] {
       let text = try await failure(call, node).description
       #expect(text.hasPrefix("asked \(node) (RabbitMQ \(version)) for its queue status: "))

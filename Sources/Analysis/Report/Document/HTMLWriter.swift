@@ -1,7 +1,7 @@
 extension Document {
   /// One file that needs nothing from outside and can be read without its script. `status` precedes
   /// the title in the browser's tab.
-  func html(status: String = "", isWide: Bool = false, style: Markup = Markup()) -> String {
+  package func html(status: String = "", isWide: Bool = false, style: Markup = Markup()) -> String {
     let eyebrow = scope.isEmpty ? Markup() : .tag("p", ["class": "eyebrow"], "Stoat · \(scope)")
     let header = Markup.tag(
       "header", [:], eyebrow, .tag("h1", [:], Markup(title)), opening.markup())

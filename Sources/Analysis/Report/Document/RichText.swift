@@ -34,7 +34,7 @@ package struct RichText: Hashable, Sendable {
     }.joined()
   }
 
-  func toned(_ tone: Tone) -> Self { Self(spans: spans, tone: tone, isPart: isPart) }
+  package func toned(_ tone: Tone) -> Self { Self(spans: spans, tone: tone, isPart: isPart) }
 
   var plainText: String {
     spans.map { span -> String in

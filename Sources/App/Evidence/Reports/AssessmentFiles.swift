@@ -84,12 +84,6 @@ package struct AssessmentFiles: Sendable {
           + "with --resume"
       )
     }
-    let manifest = try manifest() ?? writeManifest(by: nil)
-    var content = try collection.content()
-    content.files.removeAll { !manifest.covers($0) }
-    content.warnings = manifest.differences(
-      in: collection.directory, mayBeUnlisted: collection.isLeftOut
-    ).map(RunBundle.warning)
-    return content
+    return try collection.content(listedIn: manifest() ?? writeManifest(by: nil))
   }
 }

@@ -11,7 +11,9 @@ package struct AssessmentVerification: Sendable {
 
   package init(of files: AssessmentFiles, isBundle: Bool) {
     let collection = files.collection
-    let manifest = verifyManifest(of: files, isBundle: isBundle)
+    let (manifest, intact) = collection.verifyManifest(
+      .assessment, of: "assessment", isBundle: isBundle)
+    points = intact
     let runs = collection.names.filter { Paths.isFile(collection.run($0).results) }
     points += collection.verifyRuns(runs, isBundle: isBundle)
     guard manifest?.writer != nil || Paths.isFile(files.path(AssessmentFiles.recordName)) else {
@@ -24,29 +26,6 @@ package struct AssessmentVerification: Sendable {
       try verifyReports(of: files, runs: runs, isOwn: manifest?.writer == RunManifest.thisProgram)
     } catch {
       points.add(.results, .failed, "\(AssessmentFiles.recordName): \(error)")
-    }
-  }
-
-  private mutating func verifyManifest(of files: AssessmentFiles, isBundle: Bool) -> RunManifest? {
-    do {
-      guard let manifest = try files.manifest() else {
-        points.add(
-          .files, .unknown,
-          "the assessment has no \(RunManifest.name), so changes cannot be detected")
-        return nil
-      }
-      let differences = manifest.differences(in: files.collection.directory) {
-        !isBundle && files.collection.isLeftOut($0)
-      }
-      for difference in differences { points.add(.files, .failed, difference.description) }
-      if differences.isEmpty {
-        points.add(
-          .files, .passed, "\(manifest.count) files match the SHA-256 digests of the manifest")
-      }
-      return manifest
-    } catch {
-      points.add(.files, .failed, "\(error)")
-      return nil
     }
   }
 

@@ -3,7 +3,7 @@ import Glibc
 import Hosts
 import Judging
 import Program
-import RunFiles
+package import RunFiles
 package import Store
 
 /// A directory with several runs, such as a night or an assessment, as evidence.
@@ -14,6 +14,9 @@ package struct RunCollection: Sendable {
     package var files: [String] = []
     package var warnings: [String] = []
   }
+
+  /// The file that marks the directory of a rehearsal.
+  package static let rehearsalRecord = "rehearsal.json"
 
   package let directory: RunDirectory
   /// What precedes the name of a run in a relative path.
@@ -59,7 +62,9 @@ package struct RunCollection: Sendable {
     var content = Content()
     var manifests: [String: RunManifest] = [:]
     for name in names {
-      guard let manifest = try RunManifest(in: run(name)) else { continue }
+      let isRehearsal = Paths.isFile("\(run(name).path)/\(Self.rehearsalRecord)")
+      guard let manifest = try RunManifest(in: run(name), format: isRehearsal ? .rehearsal : .run)
+      else { continue }
       manifests[name] = manifest
       content.warnings += RunBundle.warnings(about: run(name), manifest).map {
         "\(prefix)\(name)/\($0)"
@@ -74,6 +79,40 @@ package struct RunCollection: Sendable {
       return path != RunManifest.name && path != RunManifest.signatureName && !isLeftOut(path)
     }
     return content
+  }
+
+  /// The files that its own manifest lists, with a warning for each difference.
+  package func content(listedIn manifest: RunManifest) throws -> Content {
+    var content = try content()
+    content.files.removeAll { !manifest.covers($0) }
+    content.warnings = manifest.differences(in: directory, mayBeUnlisted: isLeftOut)
+      .map(RunBundle.warning)
+    return content
+  }
+
+  /// Compares the files with its own manifest. `subject` says what the collection is.
+  package func verifyManifest(_ format: RunManifest.Format, of subject: String, isBundle: Bool)
+    -> (manifest: RunManifest?, points: [RunVerification.Point])
+  {
+    var points: [RunVerification.Point] = []
+    do {
+      guard let manifest = try RunManifest(in: directory, format: format) else {
+        points.add(
+          .files, .unknown,
+          "the \(subject) has no \(RunManifest.name), so changes cannot be detected")
+        return (nil, points)
+      }
+      let differences = manifest.differences(in: directory) { !isBundle && isLeftOut($0) }
+      for difference in differences { points.add(.files, .failed, difference.description) }
+      if differences.isEmpty {
+        points.add(
+          .files, .passed, "\(manifest.count) files match the SHA-256 digests of the manifest")
+      }
+      return (manifest, points)
+    } catch {
+      points.add(.files, .failed, "\(error)")
+      return (nil, points)
+    }
   }
 
   /// Refuses an absolute path inside the directory, where a bundle would invalidate the manifest.
@@ -128,7 +167,7 @@ package struct RunCollection: Sendable {
 }
 
 extension [RunVerification.Point] {
-  mutating func add(
+  package mutating func add(
     _ question: RunVerification.Question, _ status: RunVerification.Status, _ text: String
   ) {
     append(Element(question: question, status: status, text: text))

@@ -1,5 +1,5 @@
 import Environment
-import Harness
+package import Harness
 import Judging
 import Locks
 import Program
@@ -14,7 +14,7 @@ package enum ApplicationConsent {
   }
 
   /// Throws if the plan has a program that the user has not allowed.
-  static func check(_ plan: TestPlan) throws {
+  package static func check(_ plan: TestPlan) throws {
     let commands = plan.application.map { $0.commands + $0.options.commands } ?? []
     let refused = commands.filter { command in
       !granted.withLock { $0.all || $0.commands.contains(command) }

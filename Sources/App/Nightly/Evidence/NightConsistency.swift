@@ -4,6 +4,7 @@ import Program
 import CanonicalJSON
 import Harness
 import Judging
+import Rehearsal
 import Store
 
 /// Compares a night's plan, run records, results and summary.json with each other. Prose is not
@@ -89,6 +90,9 @@ struct NightConsistency {
     guard !checkedRuns.contains(name) else {
       return add(.failed, "\(file): runs/\(name) belongs to another record")
     }
+    if plan.cells.contains(where: { $0.id == record.run.cell && $0.isRehearsal }) {
+      return compare(outcome, ofRehearsalIn: "runs/\(name)", with: file)
+    }
     checkedRuns.append(name)
     guard let result = RunDirectory(existing: "\(path)/runs/\(name)").readableResults else {
       return add(.failed, "\(file): runs/\(name)/results.json is missing or unreadable")
@@ -114,6 +118,19 @@ struct NightConsistency {
     if result.run.identity.seed != record.run.seed { fields.append("seed") }
     if fields.isEmpty { return }
     add(.failed, "\(file): differs from runs/\(name)/results.json in \(Readable.list(fields))")
+  }
+
+  private mutating func compare(
+    _ outcome: RunOutcome, ofRehearsalIn name: String, with file: String
+  ) {
+    guard let files = RehearsalFiles(at: "\(path)/\(name)"), let result = try? files.read() else {
+      return add(.failed, "\(file): the rehearsal in \(name) is missing or unreadable")
+    }
+    for point in files.verify(isBundle: false) where point.question == .results {
+      add(point.status, "\(name): \(point.text)")
+    }
+    let fields = outcome.differences(from: RunOutcome(result))
+    if !fields.isEmpty { add(.failed, "\(file): differs from \(name) in \(Readable.list(fields))") }
   }
 
   /// An attempt that does not count leaves no results.json.

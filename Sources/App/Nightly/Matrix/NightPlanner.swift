@@ -64,7 +64,7 @@ package struct NightPlanner: Sendable {
     }
     let retests = Set(plan.runs.filter { $0.purpose == .retest }.map(\.key))
     let seed = freshSeed(night: plan.id, round: number)
-    let cells = plan.cells.filter { !$0.isExploration }
+    let cells = plan.cells.filter(\.isOfMatrix)
     return runs(of: cells, seed: seed, round: number).filter { !retests.contains($0.key) }
   }
 

@@ -4,6 +4,7 @@ import CanonicalJSON
 import Environment
 import Glibc
 import Hosts
+import Rehearsal
 import Scenarios
 
 /// One combination of a matrix, before `stoat compare` has checked it.
@@ -63,6 +64,18 @@ extension NightlyFile {
     }
     let given = entry.options.filter { !$0.items.isEmpty }
     return try given.flatMap { try assignments(for: $0, options: options) }
+  }
+
+  func assignments(ofRehearsal entry: [MatrixValue]) throws -> [OptionAssignment] {
+    let options = OptionReader<RehearsalInput>.all.map(\.option)
+    let names = options.map(\.name)
+    for value in entry where !names.contains(value.name) {
+      let hint = NearestName.suggestion(for: value.name, among: names)
+      throw failure(at: value.line, "rehearse has no option \"\(value.name)\" in a night\(hint)")
+    }
+    return try entry.filter { !$0.items.isEmpty }.flatMap {
+      try assignments(for: $0, options: options)
+    }
   }
 
   /// A warning for each option of an `accepted` entry that no cell has.

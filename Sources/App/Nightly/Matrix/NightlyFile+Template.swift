@@ -38,6 +38,9 @@ extension NightlyFile {
     # A search with stoat explore before the matrix. Its corpus stays in the store.
     # explore: {budget: 2h, options: {queue-types: quorum}}
 
+    # One or more rehearsals of a migration before the matrix, with the options of stoat rehearse.
+    # rehearse: {definitions: definitions.json, target-version: 4.2.5}
+
     # Known findings, which are reported but do not fail the night. An entry has a reason, and any
     # of queue-type, guarantee, crash, finding (its ID) and options of the cell, such as scenario.
     accepted:

@@ -16,7 +16,7 @@ package struct NightlyFile: Sendable {
 
   static let keys = [
     "budget", "seeds", "jobs", "options", "matrix", "include", "exclude", "accepted", "keep-nights",
-    "explore",
+    "explore", "rehearse",
   ]
   static let mostSeeds = 10_000
 
@@ -29,6 +29,8 @@ package struct NightlyFile: Sendable {
   package var accepted: [AcceptedFinding] = []
   package var retention = Retention()
   package var explore: ExploreEntry?
+  /// The options of each `rehearse` entry.
+  package var rehearsals: [[MatrixValue]] = []
   var matrix: Matrix
   /// The options that `accepted` entries name.
   var acceptedValues: [MatrixValue] = []
@@ -63,6 +65,9 @@ package struct NightlyFile: Sendable {
     retention.nights = try root.optional("keep-nights")?.integer(in: 1...100_000)
     seeds = try root.optional("seeds").map { try readSeeds($0, in: document) }
     explore = try root.optional("explore").map { try ExploreEntry($0, in: document) }
+    rehearsals = try (root.optional("rehearse")?.oneOrMore ?? []).map {
+      try MatrixValue.all(in: $0, of: document)
+    }
     try adoptSeedOption()
     for entry in try root.optional("accepted")?.oneOrMore ?? [] {
       let read = try AcceptedEntry(entry, in: document)

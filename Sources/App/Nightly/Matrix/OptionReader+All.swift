@@ -1,5 +1,6 @@
 import Exploration
 import Harness
+import Rehearsal
 import Requests
 
 extension ComparisonInput {
@@ -22,6 +23,27 @@ extension OptionReader<ComparisonInput> {
     return plan.map { $0.within(\ComparisonInput.plan) }
       + OptionReader<SystemInput>.all.map { $0.within(\ComparisonInput.system) }
       + [.text("expect", \.expect), .flag("no-control", \.noControl)]
+  }
+}
+
+extension OptionReader<RehearsalInput> {
+  static var all: [Self] {
+    let names = [
+      "definitions", "rabbitmq-conf", "advanced-config", "plugin", "nodes", "net-tick", "app",
+      "setup",
+      "helper", "check",
+    ]
+    let plan = OptionReader<PlanInput>.ofComparisons + OptionReader<PlanInput>.shared
+    return plan.filter { names.contains($0.option.name) }.map { $0.within(\RehearsalInput.plan) }
+      + [
+        .text("rabbitmq", \.rabbitmq),
+        .text("target-version", \.targetVersion),
+        .value("route", \.route) { $0 },
+        .list("inject", \.inject),
+        .value("sample", \.sample, OptionText.integer),
+        .value("rate", \.rate, OptionText.integer),
+        .value("backlog", \.backlog, OptionText.integer),
+      ]
   }
 }
 

@@ -35,7 +35,11 @@ struct NightDirectories: Sendable {
 
   private func heal(_ name: String, removing: Bool) async -> [String] {
     let directory = directory(name)
-    let left = await AbandonedRun.heal(directory.path)
+    var left = await AbandonedRun.heal(directory.path)
+    // The clusters of a rehearsal have directories of their own inside it.
+    for inner in Paths.readableEntries(of: directory.path) ?? [] where Self.isOwn(inner) {
+      left += await AbandonedRun.heal("\(directory.path)/\(inner)")
+    }
     guard left.isEmpty else { return left.map { "\(name): \($0)" } }
     if removing {
       LocalHost().remove(directory.path)

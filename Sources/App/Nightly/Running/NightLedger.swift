@@ -38,8 +38,8 @@ struct NightLedger: Sendable {
     let plan = night.plan
     let own = plan.runs.filter { shard?.owns($0, in: plan) ?? true }
     let finished = Set(night.records.filter { $0.state == .finished }.map(\.run.key))
-    let searches = plan.cells.filter(\.isExploration).map(\.id)
-    let missing = own.filter { !finished.contains($0.key) && !searches.contains($0.cell) }
+    let others = plan.cells.filter { !$0.isOfMatrix }.map(\.id)
+    let missing = own.filter { !finished.contains($0.key) && !others.contains($0.cell) }
     self.store = store
     self.plan = plan
     status = NightStatus()

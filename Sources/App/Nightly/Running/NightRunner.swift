@@ -47,8 +47,8 @@ package final class NightRunner: Sendable {
   /// is `interrupted` after `stop` or a full disk. Call it once.
   package func run() async throws -> NightStatus {
     let plan = try store.night(night).plan
-    let searches = plan.cells.filter(\.isExploration).map(\.id)
-    let planned = plan.runs.filter { !searches.contains($0.cell) }
+    let others = plan.cells.filter { !$0.isOfMatrix }.map(\.id)
+    let planned = plan.runs.filter { !others.contains($0.cell) }
     if let stranger = planned.first(where: { cells[$0.cell] == nil }) {
       throw CommandFailure.usage(
         "night \(night) has a run of the cell \(stranger.cell), which the nightly file does not "

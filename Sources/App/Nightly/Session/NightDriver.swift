@@ -20,17 +20,20 @@ package final class NightDriver: Sendable {
   private let store: NightStore
   private let runner: NightRunner
   private let exploration: NightExploration?
+  private let rehearsals: [NightRehearsal]
   private let observe: @Sendable (NightRunner.Event) -> Void
   private let state = Lock(State())
 
   /// `cells` includes the canary.
   package init(
     _ choice: NightChoice, in store: NightStore, cells: [RunnableCell], jobs: Int,
-    exploration: NightExploration? = nil, observe: @escaping @Sendable (NightRunner.Event) -> Void
+    exploration: NightExploration? = nil, rehearsals: [NightRehearsal] = [],
+    observe: @escaping @Sendable (NightRunner.Event) -> Void
   ) {
     self.choice = choice
     self.store = store
     self.exploration = exploration
+    self.rehearsals = rehearsals
     self.observe = observe
     runner = NightRunner(
       store: store, night: choice.id, cells: cells, jobs: jobs, shard: choice.shard,
@@ -50,6 +53,7 @@ package final class NightDriver: Sendable {
     var hasEnded = false
     do {
       try await exploration?.run(choice.id, in: store)
+      for rehearsal in rehearsals { try await rehearsal.run(choice.id, in: store) }
       hasEnded = try await runner.run().phase == .ended
     } catch {
       let failure = CommandFailure(error)
@@ -73,6 +77,9 @@ package final class NightDriver: Sendable {
   /// Stops all clusters, so that `run` returns.
   package func stop() async {
     exploration?.cancel()
+    for rehearsal in rehearsals {
+      for left in await rehearsal.cancel() { observe(.warning("not cleaned up: \(left)")) }
+    }
     let isPlanStored = state.withLock { state -> Bool in
       state.isStopped = true
       return state.isPlanStored

@@ -9,7 +9,7 @@ import YAMLDocuments
 package struct InstallationFiles {
   package static let definitionsLimit = ConfigurationTexts.definitionsLimit
 
-  private let texts: ConfigurationTexts
+  private var texts: ConfigurationTexts
 
   package init(_ choice: ConfigurationChoice) throws { texts = try ConfigurationTexts(choice) }
 
@@ -31,6 +31,13 @@ package struct InstallationFiles {
     inventory.defaultQueueType =
       nodes?.configuration.settings.first { $0.key == "default_queue_type" }?.value
     return inventory
+  }
+
+  /// The same files with other definitions.
+  package func replacingDefinitions(with text: String) -> InstallationFiles {
+    var changed = self
+    changed.texts.definitions = NamedText(name: "the test definitions", text: text)
+    return changed
   }
 
   /// The queue that `--like` names, if it is a classic queue without mirrors.

@@ -17,6 +17,7 @@ struct BriefOption {
   static func all(of command: any ParsableCommand.Type) -> [BriefOption] {
     switch command {
     case is Assess.Type: assess
+    case is Rehearse.Type: rehearse
     case is Compare.Type:
       [scenario, queueTypes, system, rabbitmq, conf, nodes, workload, load, seed] + compare
     case is NightlyCommand.Type: nightly
@@ -70,6 +71,16 @@ struct BriefOption {
     Self("--net-tick TIME", "Override net_ticktime; 5s keeps the runs short"),
     Self("--resume", "Continue an interrupted assessment"),
   ]
+  private static let rehearse = [
+    Self("--definitions FILE", "Your exported definitions"), conf,
+    Self("--rabbitmq VERSION", "The version that you run"),
+    Self("--target-version VERSION", "The version that you move to"),
+    Self("--route NAME", "in-place or blue-green"), nodes,
+    Self("--inject RUNS", "Further runs, e.g. kill@empty-1, or none"),
+    Self("--app COMMAND", "Run your own program as a client"),
+    Self("--dry-run", "Print the runbook; start nothing"),
+  ]
+
   private static let nightly = [
     Self("--init", "Print a nightly file to edit"),
     Self("--dry-run", "Validate the file and list the runs"),

@@ -115,6 +115,9 @@ struct NightlyCommand: AsyncParsableCommand {
     var file = matrix.file
     file.budget = budget?.duration ?? file.budget
     let exploration = try await resolveExploration(in: file)
+    let rehearsals = try await NightRehearsal.resolve(
+      in: file, isDryRun: dryRun, notices: Terminal.notices,
+      observe: RehearsalConsole(isQuiet: quiet).show)
     let workers = jobs ?? file.jobs ?? 1
     let planner = NightPlanner(file: file, cells: matrix.cells, canary: matrix.canary)
     var request: NightChoice.Request = startsNew ? .new : .automatic
@@ -131,6 +134,9 @@ struct NightlyCommand: AsyncParsableCommand {
       Terminal.say(choice.announcement + "\n" + text)
       if let budget = file.explore?.budget {
         Terminal.say("Before these runs, stoat explore searches for \(Readable.setting(budget)).")
+      }
+      if !rehearsals.isEmpty {
+        Terminal.say("The night also makes \(Readable.counted(rehearsals.count, "rehearsal")).")
       }
       let specs = try matrix.cells.map { try $0.job(1).spec }.filter { $0.system.disruption != nil }
       for group in specs.grouped(by: \.system) {
@@ -157,7 +163,7 @@ struct NightlyCommand: AsyncParsableCommand {
     let console = self.console
     let driver = NightDriver(
       choice, in: target, cells: matrix.cells + [matrix.canary], jobs: workers,
-      exploration: exploration, observe: { console.show($0) })
+      exploration: exploration, rehearsals: rehearsals, observe: { console.show($0) })
     if cluster.isRequested {
       let plan = try await driver.handOver()
       try await cluster.submit(file: paths[0], store: target, plan: plan, passing: shardArguments)
@@ -173,6 +179,10 @@ struct NightlyCommand: AsyncParsableCommand {
     if file.explore != nil, shard != nil || cluster.isRequested {
       throw CommandFailure.usage(
         "a search cannot be sharded: move explore to a nightly file of its own")
+    }
+    if !file.rehearsals.isEmpty, shard != nil || cluster.isRequested {
+      throw CommandFailure.usage(
+        "a rehearsal cannot be sharded: move rehearse to a nightly file of its own")
     }
     let console = ExplorationConsole(isQuiet: quiet)
     return try await NightExploration.resolve(

@@ -15,6 +15,16 @@ static const unsigned char dashboard_script[] = {
 #embed "../../../App/Nightly/Assets/dashboard.js" suffix(, 0)
 };
 
+static const unsigned char migration_functions[] = {
+#embed "../../../App/Procedures/Assets/functions.sh" suffix(, 0)
+};
+
+static const unsigned char migration_driver[] = {
+#embed "../../../App/Procedures/Assets/driver.sh" suffix(, 0)
+};
+
+const char *stoat_migration_functions(void) { return (const char *)migration_functions; }
+const char *stoat_migration_driver(void) { return (const char *)migration_driver; }
 const char *stoat_debian_script(void) { return (const char *)debian_script; }
 const char *stoat_dashboard_style(void) { return (const char *)dashboard_style; }
 const char *stoat_dashboard_script(void) { return (const char *)dashboard_script; }

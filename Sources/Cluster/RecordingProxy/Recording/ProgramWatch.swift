@@ -36,6 +36,8 @@ struct ProgramWatch {
   var isWorking = false
   /// Whether it has asked for the messages of one.
   var isConsumer = false
+  /// The queues to which it has published through the default exchange.
+  var namedQueues: Set<QueueID> = []
   /// Whether a step keeps it down or paused.
   var isInterrupted = false
   var hasExited = false

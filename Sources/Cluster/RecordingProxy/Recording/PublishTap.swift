@@ -59,6 +59,7 @@ struct PublishTap {
       (route.queues, route.doubt) = ([], "its header has no room for an ID")
     }
     run.programs[program].summary.published += 1
+    if exchange.isEmpty { run.programs[program].namedQueues.formUnion(route.queues) }
     var facts = PublishFacts()
     facts.program = UInt8(program)
     facts.awaitsConfirm = mode != .unconfirmed

@@ -63,6 +63,12 @@ final class CommandSupervisor: Sendable {
     }
   }
 
+  /// Gives a program the addresses of other nodes for its next start.
+  func redirect(_ program: Int, to nodes: [NodeID], as login: Credentials) async throws {
+    let variables = try await openPorts(for: program, on: nodes, as: login)
+    state.withLock { $0.variables[program] = variables }
+  }
+
   private func openPorts(for owner: Int, on nodes: [NodeID], as login: Credentials) async throws
     -> [String: String]
   {

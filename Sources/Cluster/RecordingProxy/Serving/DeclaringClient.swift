@@ -1,5 +1,5 @@
-import AMQP
-import CanonicalJSON
+package import AMQP
+package import CanonicalJSON
 import Environment
 import Harness
 import NIOCore
@@ -83,7 +83,7 @@ final class DeclaringClient: ChannelInboundHandler {
 }
 
 extension ApplicationDefinitions.VirtualHost {
-  fileprivate var declarations: [(subject: String, method: Method)] {
+  var declarations: [(subject: String, method: Method)] {
     var all: [(subject: String, method: Method)] = []
     for exchange in exchanges {
       let declaration = ExchangeDeclaration(
@@ -115,7 +115,8 @@ extension ApplicationDefinitions.VirtualHost {
 }
 
 extension FieldTable {
-  fileprivate init(_ json: JSONValue) {
+  /// The members of a JSON object.
+  package init(_ json: JSONValue) {
     func value(_ json: JSONValue) -> FieldValue {
       switch json {
       case .null: .void

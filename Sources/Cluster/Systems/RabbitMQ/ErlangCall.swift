@@ -48,8 +48,7 @@ struct ErlangCall: Sendable {
 
   /// What the node runs.
   func installation(of node: NodeID) -> RabbitMQInstallation {
-    let host = hosts[layout.places.sitePlace(of: node)]
-    return upgraded.contains(node) ? host.next ?? host.installation : host.installation
+    upgraded.installation(of: node) ?? hosts[layout.places.sitePlace(of: node)].installation
   }
 
   /// The node with the version that it runs, for people: `n1 (RabbitMQ 4.0.5)`.
@@ -104,13 +103,17 @@ struct ErlangCall: Sendable {
   }
 }
 
-/// The nodes that were upgraded so far.
+/// What the nodes that were upgraded so far run now.
 final class UpgradedNodes: Sendable {
-  private let nodes = Lock<Set<NodeID>>([])
+  private let installations = Lock<[NodeID: RabbitMQInstallation]>([:])
 
-  func contains(_ node: NodeID) -> Bool { nodes.withLock { $0.contains(node) } }
+  func installation(of node: NodeID) -> RabbitMQInstallation? {
+    installations.withLock { $0[node] }
+  }
 
-  func insert(_ node: NodeID) { nodes.withLock { _ = $0.insert(node) } }
+  func note(_ installation: RabbitMQInstallation, of node: NodeID) {
+    installations.withLock { $0[node] = installation }
+  }
 }
 
 /// Names for connections. A name is used again only after it has been given back and sixteen others

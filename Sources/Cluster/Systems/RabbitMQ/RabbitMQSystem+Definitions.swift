@@ -28,8 +28,15 @@ extension RabbitMQSystem {
   {
     let routes = try await routeDifferences(afterImporting: sample)
     if !routes.isEmpty { return routes }
+    return try await differences(of: sample.queues, from: proposal)
+  }
+
+  /// How the arguments and effective policies of moved queues differ from the proposal.
+  package func differences(of moved: [MigrationProposal.Queue], from proposal: MigrationProposal)
+    async throws(SystemFailure) -> [String]
+  {
     var problems: [String] = []
-    for queues in sample.queues.grouped(by: \.vhost) where problems.isEmpty {
+    for queues in moved.grouped(by: \.vhost) where problems.isEmpty {
       let query = EffectiveQueue.expression(for: queues.map(\.name), in: queues[0].vhost)
       let found = EffectiveQueue.queues(
         in: try await call.lines(query, on: nodes[0], asking: "its queues", timeout: .seconds(60)))

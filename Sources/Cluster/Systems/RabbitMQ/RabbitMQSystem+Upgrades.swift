@@ -1,5 +1,5 @@
 package import Environment
-import Harness
+package import Harness
 import Hosts
 package import Operations
 import SystemControl
@@ -19,6 +19,22 @@ extension RabbitMQSystem: Upgrades {
       }
       return RabbitMQHost(host.place, next)
     }
+    try await choose(upgraded, for: node, adding: [])
+  }
+
+  /// Lets a local node be started with this installation, and with further settings.
+  package func choose(
+    _ installation: RabbitMQInstallation, for node: NodeID, adding settings: [ConfSetting]
+  ) async throws(SystemFailure) {
+    try await choose(
+      hosts.map { RabbitMQHost($0.place, installation) }, for: node, adding: settings)
+  }
+
+  private func choose(_ upgraded: [RabbitMQHost], for node: NodeID, adding settings: [ConfSetting])
+    async throws(SystemFailure)
+  {
+    var configuration = configuration
+    configuration.plan.configuration.set(settings)
     guard let program = configuration.programs(on: upgraded)[node] else {
       throw SystemFailure(.failed, "there is no node \(node)")
     }
@@ -27,7 +43,7 @@ extension RabbitMQSystem: Upgrades {
       configuration.adapted(to: host.installation, options).serverSettings(of: node),
       to: layout.places.configDirectory(of: node) + "/rabbitmq.conf", mode: 0o600)
     processes.replace(program, of: node)
-    call.upgraded.insert(node)
+    call.upgraded.note(host.installation, of: node)
   }
 
   /// What the node's own application says.
@@ -36,5 +52,12 @@ extension RabbitMQSystem: Upgrades {
       "{ok, V} = application:get_key(rabbit, vsn), iolist_to_binary(V)", on: node,
       asking: "its version", timeout: Self.questionTimeout)
     return lines.joined()
+  }
+}
+
+extension BrokerConfiguration {
+  /// Adds these settings, each in place of any with its key.
+  package mutating func set(_ added: [ConfSetting]) {
+    settings = settings.filter { old in !added.contains { $0.key == old.key } } + added
   }
 }

@@ -55,7 +55,7 @@ struct QueueLinks {
   }
 
   /// The path of the first URI; nil if it has none.
-  private static func vhost(inURI item: DefinitionsFile.Item) -> String? {
+  static func vhost(inURI item: DefinitionsFile.Item) -> String? {
     var first = item.value
     if case .array(let all) = first { first = all.first ?? .null }
     guard case .string(let uri) = first else { return nil }

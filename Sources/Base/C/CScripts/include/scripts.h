@@ -8,4 +8,8 @@ const char *_Nonnull stoat_debian_script(void);
 const char *_Nonnull stoat_dashboard_style(void);
 const char *_Nonnull stoat_dashboard_script(void);
 
+/// The texts of functions.sh and driver.sh in Sources/App/Procedures/Assets.
+const char *_Nonnull stoat_migration_functions(void);
+const char *_Nonnull stoat_migration_driver(void);
+
 #endif

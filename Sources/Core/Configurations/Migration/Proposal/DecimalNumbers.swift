@@ -2,7 +2,7 @@ import Environment
 
 /// Carries numbers such as 1.5 through a `JSONValue`, which has only whole numbers. As a plain
 /// string, such a value would change what a headers binding matches.
-enum DecimalNumbers {
+package enum DecimalNumbers {
   /// How the marked string begins in a JSON text.
   private static let mark = Array(#""\u0000number:"#.utf8)
   private static let (quote, backslash) = (UInt8(ascii: "\""), UInt8(ascii: "\\"))
@@ -32,7 +32,7 @@ enum DecimalNumbers {
   }
 
   /// The JSON text with each marked string as a number again.
-  static func unmarking(_ json: [UInt8]) -> [UInt8] {
+  package static func unmarking(_ json: [UInt8]) -> [UInt8] {
     var (result, rest) = ([UInt8](), json[...])
     while let byte = rest.first {
       let number: ArraySlice<UInt8> =

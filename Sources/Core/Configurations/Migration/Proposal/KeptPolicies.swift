@@ -1,4 +1,4 @@
-import CanonicalJSON
+package import CanonicalJSON
 import Environment
 import Features
 import Harness
@@ -76,14 +76,13 @@ struct KeptPolicies {
       return Policy(
         vhost: item.vhost, name: item.id.name, pattern: body["pattern"]?.string ?? "",
         applyTo: body.applyTo,
-        priority: body["priority"].flatMap { Int64($0.string ?? $0.value.text()) } ?? 0,
+        priority: body.priority,
         definition: body["definition"]?.members ?? [])
     }
   }
 
   private func isRefused(_ key: String) -> Bool {
-    (key.hasBytePrefix("ha-") && !inventory.target.has(.mirroredQueues))
-      || (key == "queue-master-locator" && !inventory.target.has(.masterLocator))
+    MigrationProposal.isRefused(policyKey: key, on: inventory.target)
   }
 
   /// Returns the policy without secrets and without what the target refuses, and the refused keys.
@@ -213,7 +212,7 @@ struct KeptPolicies {
 
 extension JSONMember {
   /// Whether a policy key or queue argument must not be copied.
-  var isSecret: Bool {
+  package var isSecret: Bool {
     guard let setting = try? QueueSettings.Value(JSONReader(value, path: "")) else {
       return SensitiveSetting.reason(key: name, value: value.text()) != nil
     }

@@ -1,6 +1,6 @@
 import CanonicalJSON
 import Environment
-import Features
+package import Features
 package import Harness
 
 /// A whole installation in which the movable queues are quorum queues.
@@ -24,12 +24,22 @@ package struct MigrationProposal: Sendable {
 
   /// Nil if no queue can move, or the target is older than 3.10 and so cannot keep a policy from
   /// classic queues.
-  package init?(_ inventory: QueueInventory) {
+  package init?(_ inventory: QueueInventory) { self.init(inventory, securing: []) }
+
+  /// Gives the `chosen` queues at-least-once dead-lettering as well.
+  init?(_ inventory: QueueInventory, securing chosen: Set<RouteGraph.Name>) {
     guard inventory.target.has(.atLeastOnceDeadLettering) else { return nil }
-    let moves = QueueMoves(inventory)
+    var moves = QueueMoves(inventory)
+    moves.secureDeadLetters(of: chosen, in: inventory)
     if moves.queues.isEmpty { return nil }
     (self.inventory, queues, policies) = (inventory, moves.queues, moves.policies)
     definitions = ProposedDefinitions(inventory, moving: queues, added: policies)
+  }
+
+  /// Whether this version refuses a policy with the key.
+  package static func isRefused(policyKey key: String, on release: BrokerRelease) -> Bool {
+    (key.hasBytePrefix("ha-") && !release.has(.mirroredQueues))
+      || (key == "queue-master-locator" && !release.has(.masterLocator))
   }
 
   /// What it leaves out or replaces, apart from the queues that move.
@@ -37,6 +47,13 @@ package struct MigrationProposal: Sendable {
   package var omittedBindings: Int { definitions.omittedBindings }
   /// The lines that rabbitmq.conf needs.
   package var settings: [String] { RequiredSettings.lines(for: inventory) }
+
+  /// The same as keys and values.
+  package var confSettings: [ConfSetting] {
+    settings.compactMap { $0.cut(atFirst: "=") }.map {
+      ConfSetting($0.before.trimmingSpace, $0.after.trimmingSpace)
+    }
+  }
 
   /// The virtual hosts whose default type can be quorum once their queues have moved: the clients
   /// of a classic queue or with a classic argument would be refused.

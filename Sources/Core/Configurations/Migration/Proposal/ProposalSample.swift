@@ -1,4 +1,4 @@
-import CanonicalJSON
+package import CanonicalJSON
 import Environment
 
 /// The part of a proposal that one test node imports, beside the routing of the same part of the
@@ -190,7 +190,7 @@ package struct ProposalSample: Sendable {
 
 extension JSONValue {
   /// The object with another value for a member.
-  fileprivate func replacing(_ name: String, with value: JSONValue) -> JSONValue {
+  package func replacing(_ name: String, with value: JSONValue) -> JSONValue {
     guard case .object(let members) = self else { return self }
     return .object(members.filter { $0.name != name } + [JSONMember(name, value)])
   }

@@ -1,0 +1,19 @@
+package import Requests
+
+/// The options of `stoat rehearse`.
+package struct RehearsalInput: Sendable {
+  /// Its definitions, node configuration, cluster size and application.
+  package var plan = PlanInput()
+  package var rabbitmq: String?
+  package var targetVersion: String?
+  package var route = "in-place"
+  package var inject: [String] = []
+  /// A script to run in place of the generated one.
+  package var script: String?
+  /// The most durable queues that the test cluster gets.
+  package var sample = 100
+  package var rate = 100
+  package var backlog = 200
+
+  package init() {}
+}

@@ -1,0 +1,166 @@
+import Configurations
+import Environment
+import Execution
+import Features
+import Harness
+import Hosts
+import Installation
+import Planning
+package import Procedures
+import Program
+package import Requests
+import Systems
+
+/// A procedure for the user's export, and the clusters, clients and runs that rehearse it.
+package struct RehearsalPlan: Sendable {
+  /// Bounds the routes through exchanges, so that each gets a message every few seconds.
+  private static let mostRoutes = 400
+
+  /// For the whole export: what the user gets.
+  package let procedure: Procedure
+  /// For the export as the test cluster has it.
+  let tested: Procedure
+  let export: TestExport
+  let topology: MigrationTopology
+  let flow: MessageFlow
+  /// Each run but the first has one.
+  package let injections: [Injection]
+  let input: RehearsalInput
+  /// The text of the user's own script.
+  let script: String?
+  let old: RunSpec
+  /// Nil for a migration in place.
+  let new: RunSpec?
+  /// What the nodes are upgraded to; empty for a dry run.
+  let upgrades: [RabbitMQInstallation]
+  /// The user's own export.
+  let whole: MigrationTopology
+
+  /// A dry run needs no installation.
+  package init(_ input: RehearsalInput, isDryRun: Bool, notices: Notices) async throws {
+    let route: Procedure.Route = try known("route", input.route)
+    try Self.check(input)
+    let files = try InstallationFiles(input.plan.brokerConfiguration.choice(scenario: nil))
+    let versions = try await RehearsalVersions(
+      input, route: route, files: files, isDryRun: isDryRun, notices: notices)
+    let whole = try Self.topology(of: files, versions, notices: notices)
+    (self.input, self.whole) = (input, whole)
+    script = try input.script.map { try Paths.text(of: $0) }
+    let limit = input.plan.applications.isEmpty ? input.sample : .max
+    export = TestExport(whole, limit: limit, release: versions.source)
+    topology = try Self.topology(
+      of: files.replacingDefinitions(with: export.text), versions, notices: nil)
+    flow = MessageFlow(topology)
+    var plan = try Self.testPlan(input, on: versions.sourceSystem, notices: notices)
+    let federation = topology.links.contains { $0.kind != .shovel } ? ["rabbitmq_federation"] : []
+    let plugins = plan.cluster.configuration.plugins + ["rabbitmq_shovel"] + federation
+    plan.cluster.configuration.plugins = plugins.uniqued()
+    let nodes = plan.cluster.nodes
+    procedure = try Procedure(whole, route: route, nodes: nodes, stops: versions.stops)
+    tested = try Procedure(topology, route: route, nodes: nodes, stops: versions.stops)
+    injections = try Injection.list(input.inject, in: tested)
+    var (first, second) = (
+      RunSpec(plan: plan, system: versions.sourceSystem.spec),
+      RunSpec(plan: plan, system: versions.targetSystem.spec)
+    )
+    let settings = topology.proposal.confSettings
+    second.plan.cluster.configuration.set(settings)
+    if route == .inPlace, versions.source.has(.relaxedRedeclaration) {
+      first.plan.cluster.configuration.set(settings)
+    }
+    (old, new, upgrades) = (first, route == .blueGreen ? second : nil, versions.upgrades)
+  }
+
+  private static func check(_ input: RehearsalInput) throws {
+    guard input.plan.brokerConfiguration.definitions != nil else {
+      throw CommandFailure.usage(
+        "a rehearsal needs --definitions FILE, as rabbitmqctl export_definitions writes it")
+    }
+    try checkRange("--sample", input.sample, 1...500)
+    try checkRange("--rate", input.rate, 1...2_000)
+    try checkRange("--backlog", input.backlog, 0...5_000)
+    if let script = input.script { try Paths.requireExisting(script) }
+  }
+
+  private static func topology(
+    of files: InstallationFiles, _ versions: RehearsalVersions, notices: Notices?
+  ) throws -> MigrationTopology {
+    let inventory = try files.inventory(
+      named: nil, fallback: versions.source, target: versions.target)
+    notices?.warn(inventory?.warnings ?? [])
+    guard let topology = inventory.flatMap(MigrationTopology.init) else {
+      throw CommandFailure.usage(
+        notices == nil
+          ? "no queue of the sample can become a quorum queue; raise --sample"
+          : "no queue can become a quorum queue on \(versions.target); "
+            + "stoat assess --dry-run says why"
+      )
+    }
+    guard !topology.isOfUnnamedVhost else {
+      throw CommandFailure(
+        ExitStatus.corrupt,
+        "the export is that of one virtual host, and does not name it; a migration needs the whole "
+          + "cluster's, from rabbitmqctl export_definitions")
+    }
+    return topology
+  }
+
+  /// A plan without faults, for its cluster and its application.
+  private static func testPlan(_ input: RehearsalInput, on system: ResolvedSystem, notices: Notices)
+    throws -> TestPlan
+  {
+    var options = input.plan
+    (options.schedule, options.kinds) = ("none", "classic")
+    if options.applications.isEmpty { options.brokerConfiguration.definitions = nil }
+    return try options.options(on: system, notices: notices).plan()
+  }
+
+  /// Throws if it has a program that the user has not allowed on the command line.
+  package func checkConsent() throws { try ApplicationConsent.check(old.plan) }
+
+  /// The settings that the procedure asks for, if this version has them.
+  func settings(on release: BrokerRelease) -> [ConfSetting] {
+    release.has(.relaxedRedeclaration) ? topology.proposal.confSettings : []
+  }
+
+  func clients(
+    on clusters: ClusterAddresses, token: String, directory: String, recorder: RehearsalRecorder
+  ) throws -> any RehearsalClients {
+    if let application = old.plan.application {
+      try Paths.makeDirectory(directory + "/apps")
+      return ApplicationClients(
+        application, of: old.plan, release: topology.release, in: flow, on: clusters, token: token,
+        directory: directory + "/apps", recorder: recorder)
+    }
+    let load = GeneratedClients.Load(
+      routes: flow.routes(limit: Self.mostRoutes), consumed: flow.consumed, rate: input.rate,
+      backlog: input.backlog, redeclares: tested.conversionRelease.has(.relaxedRedeclaration))
+    return GeneratedClients(load, in: flow, on: clusters, recorder: recorder)
+  }
+
+  /// How the rehearsal differs from the migration itself.
+  var notes: [String] {
+    var notes = export.notes
+    if script != nil {
+      notes.insert("It ran your own script, which the steps below may not describe.", at: 0)
+    } else if tested.script.withoutDigest != procedure.script.withoutDigest {
+      notes.append("The script that ran, tested/migrate.sh, was derived from that reduced export.")
+    }
+    let cluster = old.plan.cluster
+    let clients =
+      old.plan.application != nil
+      ? "The clients were your programs."
+      : "Clients published \(input.rate) messages per second on "
+        + "\(flow.routes(limit: Self.mostRoutes).count) routes, and kept \(input.backlog) in each "
+        + "queue; a larger backlog makes the pauses longer. They rejected no message, and gave "
+        + "none a TTL of its own."
+    return notes + [
+      clients, "All nodes ran on one machine, with a net tick time of \(cluster.netTick.written).",
+    ]
+  }
+}
+
+extension String {
+  /// A script without the line that depends on its data files.
+  fileprivate var withoutDigest: [String] { textLines.filter { !$0.hasBytePrefix("procedure=") } }
+}

@@ -1,0 +1,62 @@
+import Environment
+import Harness
+import Judging
+import Procedures
+import Program
+import Rehearsal
+import Report
+
+/// Shows a rehearsal on the terminal.
+struct RehearsalConsole: Sendable {
+  let isQuiet: Bool
+
+  func show(_ event: Rehearser.Event) {
+    if isQuiet { return }
+    switch event {
+    case .run(let number, let count, let title):
+      Terminal.complain("run \(number) of \(count), \(title): starting the nodes")
+    case .step(let step): Terminal.complain("  " + Readable.printable(step))
+    case .ended(let run):
+      Terminal.complain("  " + Readable.printable(run.trouble ?? "no confirmed message was lost"))
+    }
+  }
+
+  /// Returns the exit code.
+  func run(_ rehearser: Rehearser) async throws -> Int32 {
+    let stop: @Sendable () async -> Void = {
+      for left in await rehearser.stop() { Terminal.complain("not cleaned up: \(left)") }
+    }
+    let result = try await InterruptWatch.run {
+      do {
+        let result = try await rehearser.run()
+        await stop()
+        return result
+      } catch {
+        // An interrupt is cleaning up, and ends the process; throwing now would cancel it.
+        if rehearser.isStopped { try await Task.sleep(for: .seconds(600)) } else { await stop() }
+        _ = try? rehearser.conclude()
+        throw error
+      }
+    } end: {
+      Terminal.complain("interrupted: taking the clusters down; finished runs have their results")
+      await stop()
+      _ = try? rehearser.conclude()
+    }
+    Terminal.say(summary(of: result, in: rehearser.files))
+    return result.verdict.exitCode
+  }
+
+  private func summary(of result: RehearsalResult, in files: RehearsalFiles) -> String {
+    let failed = result.runs.filter { $0.trouble != nil }.map {
+      Block.section("Run with \($0.title)", $0.findings)
+    }
+    let paths = [
+      ("runbook", RehearsalFiles.runbookName), ("script", Procedure.scriptName),
+      ("page", RehearsalFiles.pageName),
+    ]
+    let blocks: [Block] =
+      [.text(result.headline), .text(result.pauses), .table(result.overview)] + failed
+      + [.facts(paths.map { ($0.0, .code(files.path($0.1))) })]
+    return Document("Rehearsal: " + result.subject, opening: blocks).text(Terminal.style)
+  }
+}

@@ -1,0 +1,99 @@
+#!/usr/bin/python3
+"""Edits the script of a migration into three known mistakes, which its rehearsal must catch.
+
+    bad_procedures.py STOAT VERSION [NAME...]
+"""
+
+import json
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from single_node import resolved
+
+STOAT, VERSION = Path(sys.argv[1]).resolve(), resolved(sys.argv[2])
+RETRY = {
+    "x-message-ttl": 5000,
+    "x-dead-letter-exchange": "",
+    "x-dead-letter-routing-key": "capture",
+}
+SHOVEL = {
+    "src-uri": "amqp://",
+    "src-queue": "export",
+    "dest-uri": "amqp://warehouse.invalid",
+    "dest-queue": "incoming",
+}
+DEFINITIONS = {
+    "rabbit_version": VERSION,
+    "vhosts": [{"name": "/"}],
+    "parameters": [{"vhost": "/", "component": "shovel", "name": "out", "value": SHOVEL}],
+    "queues": [
+        {"vhost": "/", "name": name, "durable": True, "auto_delete": False, "arguments": arguments}
+        for name, arguments in [("capture", {}), ("retry", RETRY), ("export", {})]
+    ],
+}
+DELETE = """
+delete_queues() {
+  for name in "${@:4}"; do run old rabbitmqctl delete_queue "$name"; done
+  sleep 3
+}
+"""
+
+
+def forget_retry_queue(script):
+    """It neither empties the retry queue nor waits for the others to stay empty."""
+    edits = f"batch_1=(/ capture export)\nawait_depth() {{ sleep 1; }}\n{DELETE}"
+    return script.replace('main "$@"', f'{edits}\nmain "$@"')
+
+
+def without_acks(script):
+    return script.replace('<<"on-confirm">>', '<<"no-ack">>')
+
+
+def keep_shovel(script):
+    """It has no checks that would notice, so Stoat's own must."""
+    names = ["clear_parameters", "require_no_parameters", "require_no_consumers", "require_type"]
+    edits = "".join(f"{name}() {{ :; }}\n" for name in names)
+    return script.replace('main "$@"', f'{edits}{DELETE}\nmain "$@"')
+
+
+def lost_retries(runs):
+    losses = runs[0]["losses"]
+    return losses and all(row["route"] == "by name to retry" for row in losses)
+
+
+def lost_only_with_the_kill(runs):
+    return runs[0]["verdict"] == "valid" and runs[1]["faults"] and runs[1]["total"]["lost"] > 0
+
+
+def stayed_classic(runs):
+    return "the queue export is a classic queue instead of a quorum queue" in runs[0]["problems"]
+
+
+CASES = {
+    "retry": (forget_retry_queue, ["--inject", "none"], lost_retries),
+    "no-ack": (without_acks, ["--inject", "kill@refill-1", "--backlog", "3000"], lost_only_with_the_kill),
+    "shovel": (keep_shovel, ["--inject", "none"], stayed_classic),
+}
+
+
+def rehearse(name, directory):
+    edit, options, is_caught = CASES[name]
+    (directory / "export.json").write_text(json.dumps(DEFINITIONS))
+    command = [STOAT, "rehearse", "--definitions", "export.json", "--nodes", "1", "--quiet"]
+    subprocess.run([*command, "--dry-run", "--output", "good"], cwd=directory, check=True)
+    script = (directory / "good/migrate.sh").read_text()
+    assert edit(script) != script
+    (directory / "bad.sh").write_text(edit(script))
+    result = subprocess.run([*command, "--script", "bad.sh", *options], cwd=directory, check=False)
+    record = json.loads(next(directory.glob("runs/*/rehearsal.json")).read_text())
+    runs = [run["account"] for run in record["runs"]]
+    assert result.returncode == 1, result.returncode
+    assert is_caught(runs), [{**run, "steps": None} for run in runs]
+    print(f"ok: caught {name}, with {runs[-1]['total']['lost']} messages lost", flush=True)
+
+
+for case in sys.argv[3:] or CASES:
+    with tempfile.TemporaryDirectory(prefix="bad-") as path:
+        rehearse(case, Path(path))
