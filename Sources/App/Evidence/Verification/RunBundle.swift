@@ -73,8 +73,11 @@ package enum RunBundle {
       throw CommandFailure(ExitStatus.corrupt, "\(path): \(fault)")
     }
     // A control run and the runs of a night have plans too, further down.
-    let names = ["plan.json", nightPlanName, AssessmentFiles.pageName]
-    let plans = members.filter { !$0.isDirectory && names.contains($0.path.lastPathName) }
+    let subjects = [
+      "plan.json": "run", nightPlanName: "night", AssessmentFiles.pageName: "assessment",
+      RunCollection.rehearsalRecord: "rehearsal",
+    ]
+    let plans = members.filter { !$0.isDirectory && subjects[$0.path.lastPathName] != nil }
     guard
       let plan = plans.min(by: {
         $0.path.fields(separatedBy: "/").count < $1.path.fields(separatedBy: "/").count
@@ -85,9 +88,7 @@ package enum RunBundle {
     guard let root = plan.path.cut(atLast: "/")?.before else {
       return RunDirectory(existing: scratch)
     }
-    let subject =
-      [nightPlanName: "night", AssessmentFiles.pageName: "assessment"][plan.path.lastPathName]
-      ?? "run"
+    let subject = subjects[plan.path.lastPathName] ?? "run"
     for member in members where !member.path.hasBytePrefix(root + "/") {
       if member.isDirectory, plan.path.hasBytePrefix(member.path + "/") { continue }
       throw CommandFailure(
