@@ -7,6 +7,7 @@ package import SystemControl
 
 extension RabbitMQSystem {
   private static let actionTimeout = Duration.seconds(60)
+  private static let electionTimeout = Duration.seconds(10)
   private static let statusTimeout = Duration.seconds(10)
 
   /// Runs an `OperatorCommand` and throws its first error.
@@ -109,12 +110,17 @@ extension RabbitMQSystem: NodeReplacement {
     wipes.withLock { $0.repairs[node] != .omitted }
   }
 
-  /// Forgets the node if `peer` can, and notes whether it did.
+  /// Forgets the node if `peer` can, and notes whether it did. If the node led Khepri, the removal
+  /// fails until the others have elected a new leader.
   private func remove(wiped node: NodeID, via peer: NodeID) async {
     guard (try? await clusterMembers(via: peer))?.contains(node) == true else { return }
-    try? await forget(node, via: peer)
-    guard (try? await clusterMembers(via: peer))?.contains(node) == false else { return }
-    wipes.withLock { $0.removed.append(node) }
+    let deadline = clock.now() + Self.electionTimeout
+    repeat {
+      try? await forget(node, via: peer)
+      if (try? await clusterMembers(via: peer))?.contains(node) == false {
+        return wipes.withLock { $0.removed.append(node) }
+      }
+    } while (try? await clock.sleep(for: .milliseconds(500))) != nil && clock.now() < deadline
   }
 
   /// The first other node that runs its metadata store and is not itself a blank cluster of one.
