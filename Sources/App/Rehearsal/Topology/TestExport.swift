@@ -212,7 +212,7 @@ struct TestExport: Sendable {
     notes.append("\(text): \(names.abridged).")
   }
 
-  /// Each is written anew from the names in it, so no URI of the user's can be left.
+  /// Each link is built from its names alone, so it contains none of the user's URIs.
   private func linkEntries(standIn addresses: [String]) -> [JSONValue] {
     let standIn = JSONValue.texts(addresses.map { "\($0)/\(Self.standInVhost)" })
     return links.map { link in
