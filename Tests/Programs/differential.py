@@ -60,7 +60,8 @@ def read_log(directory, margin):
     lines = [line.split() for line in (directory / "log").read_text().splitlines()]
     sent = {line[2]: float(line[0]) for line in lines if line[1] == "sent"}
     handled = {line[2] for line in lines if line[1] == "handled"}
-    end = max(sent.values()) - margin
+    # A publisher may stop at its first message, which is nacked if the queue has no leader yet.
+    end = max(sent.values(), default=0) - margin
     missing = sum(order not in handled and time <= end for order, time in sent.items())
     return missing, any(line[1] == "stopped" for line in lines)
 
