@@ -1,10 +1,12 @@
 #!/usr/bin/python3
-"""Edits the script of a migration into three known mistakes, which its rehearsal must catch.
+"""Edits the script of a migration into known mistakes, which its rehearsal must catch.
 
     bad_procedures.py STOAT VERSION [NAME...]
 """
 
+import contextlib
 import json
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -33,6 +35,28 @@ DEFINITIONS = {
         for name, arguments in [("capture", {}), ("retry", RETRY), ("export", {})]
     ],
 }
+FORKING = {
+    "rabbit_version": VERSION,
+    "vhosts": [{"name": "/"}],
+    "exchanges": [
+        {"vhost": "/", "name": name, "type": "fanout", "durable": True, "auto_delete": False}
+        for name in ("shop", "failed")
+    ],
+    "queues": [
+        {"vhost": "/", "name": name, "durable": True, "auto_delete": False, "arguments": arguments}
+        for name, arguments in [
+            ("orders", {"x-dead-letter-exchange": "failed"}),
+            ("audit", {}),
+            ("alerts", {}),
+        ]
+    ],
+    "bindings": [
+        {"vhost": "/", "source": source, "destination": queue, "destination_type": "queue"}
+        | {"routing_key": "", "arguments": {}}
+        for source, queue in [("shop", "orders"), ("failed", "audit"), ("failed", "alerts")]
+    ],
+}
+APP = shlex.join([sys.executable, str(Path(__file__).resolve().with_name("rejecting_app.py"))])
 DELETE = """
 delete_queues() {
   for name in "${@:4}"; do run old rabbitmqctl delete_queue "$name"; done
@@ -58,6 +82,28 @@ def keep_shovel(script):
     return script.replace('main "$@"', f'{edits}{DELETE}\nmain "$@"')
 
 
+def drop_binding(script):
+    """One of the two queues behind the dead-letter exchange does not get its binding back."""
+    skip = '{To, N} =:= {<<"queue">>, <<"alerts">>} orelse ok =='
+    return script.replace("ok = rabbit_binding:add(setel", f"{skip} rabbit_binding:add(setel")
+
+
+def lost_what_its_log_lacks(runs):
+    lines = [line.split() for line in Path("log").read_text().splitlines()]
+    confirmed = {body for event, body in lines if event == "confirmed"}
+    missing = {
+        queue: len(confirmed - {body for event, body in lines if event == queue})
+        for queue in ("audit", "alerts")
+    }
+    lost = {row["queue"]: row["count"] for row in runs[0]["losses"]}
+    print(f"the program's log has {len(confirmed)} confirms, and lacks {missing}")
+    return (
+        runs[0]["total"]["confirmed"] == len(confirmed)
+        and missing["audit"] == 0
+        and lost == {"alerts": missing["alerts"]}
+    )
+
+
 def lost_retries(runs):
     losses = runs[0]["losses"]
     return losses and all(row["route"] == "by name to retry" for row in losses)
@@ -75,12 +121,17 @@ CASES = {
     "retry": (forget_retry_queue, ["--inject", "none"], lost_retries),
     "no-ack": (without_acks, ["--inject", "kill@refill-1", "--backlog", "3000"], lost_only_with_the_kill),
     "shovel": (keep_shovel, ["--inject", "none"], stayed_classic),
+    "branch": (
+        drop_binding,
+        ["--inject", "none", "--app", f"exec {APP} publish", "--app", f"exec {APP} consume"],
+        lost_what_its_log_lacks,
+    ),
 }
 
 
 def rehearse(name, directory):
     edit, options, is_caught = CASES[name]
-    (directory / "export.json").write_text(json.dumps(DEFINITIONS))
+    (directory / "export.json").write_text(json.dumps(FORKING if name == "branch" else DEFINITIONS))
     command = [STOAT, "rehearse", "--definitions", "export.json", "--nodes", "1", "--quiet"]
     subprocess.run([*command, "--dry-run", "--output", "good"], cwd=directory, check=True)
     script = (directory / "good/migrate.sh").read_text()
@@ -95,5 +146,5 @@ def rehearse(name, directory):
 
 
 for case in sys.argv[3:] or CASES:
-    with tempfile.TemporaryDirectory(prefix="bad-") as path:
+    with tempfile.TemporaryDirectory(prefix="bad-") as path, contextlib.chdir(path):
         rehearse(case, Path(path))

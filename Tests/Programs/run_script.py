@@ -22,7 +22,8 @@ from collections import Counter
 from pathlib import Path
 
 import pika
-from single_node import LOOPBACK, Node, resolved
+from local_cluster import start_cluster, wait_for
+from single_node import LOOPBACK, resolved
 
 STOAT, ROUTE, *REST = sys.argv[1:]
 SOURCE, TARGET, SIZE = REST or ["3.13.7", "4.2.5", "3"]
@@ -67,37 +68,6 @@ with socket.socket(socket.AF_UNIX) as link:
     link.sendall(json.dumps(sys.argv[1:]).encode() + b"\\n")
     sys.exit(link.recv(1) != b"0")
 """
-
-
-class Member(Node):
-    """A node that shares its port mapper and its cookie with the first of its cluster."""
-
-    def __init__(self, version, conf, first=None):
-        super().__init__(version, conf, ["rabbitmq_shovel"] if conf is not None else [])
-        self.conf = conf or ""
-        self.epmd_port = first.epmd_port if first else self.epmd_port
-
-    def configure(self):
-        cookie = self.directory / ".erlang.cookie"
-        enabled = cookie.exists() and (self.directory / "plugins").read_text()
-        super().configure()
-        if enabled:
-            (self.directory / "plugins").write_text(enabled)
-        else:
-            cookie.write_text(f"cookie{self.epmd_port}")
-            cookie.chmod(0o400)
-
-
-def start_cluster(stack, version, conf=None):
-    nodes = []
-    for _ in range(int(SIZE)):
-        node = stack.enter_context(Member(version, conf, nodes[0] if nodes else None))
-        if nodes:
-            node.ctl("stop_app")
-            node.ctl("join_cluster", nodes[0].name)
-            node.ctl("start_app")
-        nodes.append(node)
-    return nodes
 
 
 def create_topology(node):
@@ -146,7 +116,7 @@ class Operator:
 
     def __init__(self, stack, directory):
         self.stack, self.directory = stack, directory
-        self.clusters = {"old": start_cluster(stack, SOURCE), None: None}
+        self.clusters = {"old": start_cluster(stack, SOURCE, int(SIZE)), None: None}
         self.consumers = self.publishers = "old"
         self.paused = {"consumers": set(), "publishers": set()}
         self.confirmed, self.received, self.refusals = set(), set(), []
@@ -219,7 +189,7 @@ class Operator:
             for node in self.clusters["old"]:
                 node.conf = "\n".join(arguments)
         elif action == "build-cluster" and "new" not in self.clusters:
-            self.clusters["new"] = start_cluster(self.stack, TARGET, "\n".join(arguments))
+            self.clusters["new"] = start_cluster(self.stack, TARGET, int(SIZE), "\n".join(arguments))
         elif action == "upgrade-node":
             node = next(node for node in self.clusters["old"] if node.name == arguments[0])
             node.restart(arguments[1], node.conf)
@@ -272,13 +242,6 @@ class Operator:
         )
         types = {row["name"]: row["type"] for row in json.loads(listed)}
         assert types == {name: "classic" if name == "urgent" else kind for name in QUEUES}, types
-
-
-def wait_for(condition, what, seconds=120):
-    deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline, f"timed out waiting for {what}"
-        time.sleep(0.05)
 
 
 def migrate(operator):

@@ -23,7 +23,7 @@ extension SourceText {
   /// What scripts/install copies to share/doc/stoat.
   private static let packaged = [
     "README.md", "CONTRIBUTING.md", "docs", "scripts/matrices", "Examples/PromptDelivery",
-    "Examples/Orders",
+    "Examples/Orders", "CHANGELOG.md", "SECURITY.md",
   ]
 
   fileprivate var isManualPage: Bool {

@@ -1,6 +1,7 @@
 import CanonicalJSON
 import Configurations
 import Environment
+import Features
 
 /// The steps that replace one batch of queues by quorum queues of the same names.
 ///
@@ -17,6 +18,7 @@ struct ConversionSteps {
   private let quorumFile: String
   private let classicFile: String
   private let shovels: PausedShovels
+  private let replicasCanStall: Bool
 
   /// `proposed` has the entries of the quorum queues by virtual host and name.
   init(
@@ -24,6 +26,7 @@ struct ConversionSteps {
     proposed: [[String?]: [JSONValue]], in procedure: inout Procedure
   ) {
     (self.number, vhost) = (number, batch.vhost)
+    replicasCanStall = procedure.nodes > 2 && procedure.conversionRelease.has(.stallingReplicas)
     let replaced = QueueBatch(queues: batch.queues.filter(\.moves))
     queues = procedure.list("batch_\(number)", batch.words)
     moving =
@@ -147,6 +150,11 @@ struct ConversionSteps {
       "Publishes reach the quorum queues directly again, and may overtake the last few messages "
         + "in the holding queues, which are then deleted.")
     step.commands = Self.reconnect(queues) + ["delete_holding_queues old \(queues)"]
+    if replicasCanStall {
+      step.commands.append("replace_stalled_replicas old")
+      step.reason +=
+        " If a partition has stalled a replica of any quorum queue, it is removed and added again."
+    }
     step.check = ["require_tidy old \(queues)"]
     step.wayBack = [
       "stop_shovels old incoming queue \(queues)", "create_holding_queues old \(queues)",

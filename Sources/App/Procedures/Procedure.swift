@@ -19,7 +19,7 @@ package struct Procedure: Sendable {
     package let id: String
     package let title: String
     /// What it does, and why.
-    package let reason: String
+    package var reason: String
     /// What the script asks before it begins a step that cannot be undone.
     package var approval: [String] = []
     package var commands: [String] = []

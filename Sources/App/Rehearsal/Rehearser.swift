@@ -54,6 +54,7 @@ package final class Rehearser: Sendable {
         name: name, injection: injection?.description, account: RunAccount(recorder.events))
       try files.write(recorder.events, of: name)
       result.withLock { $0.runs.append(run) }
+      try files.write(result.withLock { $0 }, of: plan, isFinal: false)
       observe(.ended(run))
       if injection == nil, run.account.verdict != .valid { break }
     }

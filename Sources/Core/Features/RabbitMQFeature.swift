@@ -34,6 +34,8 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
   case relaxedRedeclaration
   /// `forget_cluster_node` removes the node from its quorum queues first.
   case shrinkBeforeForgetting
+  /// A former leader's replica can stall for good after a partition (rabbitmq/ra#508).
+  case stallingReplicas
 
   // Policies and arguments.
   /// A queue ignores a policy with a key that its type rejects, and applies one with an unknown
@@ -79,6 +81,7 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
     case .deliveryLimitIgnoresNacks: .from([4, 3])
     case .relaxedRedeclaration: .from([3, 11, 16])
     case .shrinkBeforeForgetting: .from([4, 2, 6])
+    case .stallingReplicas: .before([4, 0, 7])
     case .policyKeyBlocklists: .from([3, 9])
     case .policiesPerQueueType: .from([3, 12])
     case .classicQueuesRejectMemoryLimits: .from([3, 12])

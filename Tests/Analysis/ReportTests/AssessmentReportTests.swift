@@ -174,7 +174,7 @@ import Testing
     result.run.queues[0].measures.append(Measure(.droppedByPolicy, queue: QueueID(0), .count(12)))
     let page = try Self.page(Self.assessment([Self.scenario([result])]))
     let answer = try #require(page.all("header").first).text
-    #expect(answer.contains("not counting 12 dropped by policy"))
+    #expect(answer.contains("dropped 12 messages on purpose"))
   }
 
   @Test func lossesAreAddedAndAnUnknownIsNeverZero() throws {

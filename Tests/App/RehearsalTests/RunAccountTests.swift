@@ -80,6 +80,15 @@ import Testing
     #expect(history.account().losses.map(\.queue) == ["b"])
   }
 
+  @Test func eachBranchOfADeadLetterOwesItsCopy() {
+    var history = History.clean
+    let message = history.publish(on: 1, handledIn: [])
+    history.events.append(RehearsalEvent(kind: .forked, message: message, queues: ["e", "f"]))
+    for queue in ["e", "d", "d"] { history.add(.handled, queue, message: message) }
+    let account = history.account()
+    #expect(account.losses.map(\.queue) == ["f"] && account.total.duplicates == 1)
+  }
+
   @Test func orderIsPerRouteAndQueue() {
     var history = History.clean
     let first = history.publish(on: 0, handledIn: ["a"])

@@ -12,7 +12,7 @@ import Testing
 
   @Test func everyDocumentedCommandParses() async throws {
     var count = 0
-    for page in ["README.md", "CONTRIBUTING.md"] + pages(under: "docs") {
+    for page in ["README.md", "CHANGELOG.md", "CONTRIBUTING.md"] + pages(under: "docs") {
       for words in ShellCommands.find(inMarkdown: try ProjectFiles.text(page)) {
         let problem = try await usageError(in: words)
         let line = words.joined(separator: " ")

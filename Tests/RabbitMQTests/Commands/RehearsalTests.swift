@@ -45,6 +45,7 @@ import Testing
     #expect(json["verdict"] == "valid")
     #expect(try await stoat("bundle", path, "bundle.tar.gz").succeeded)
     #expect(try await stoat("verify", "bundle.tar.gz").succeeded)
+    #expect(try await stoat("check", "bundle.tar.gz").errors.contains("a bundle of a rehearsal"))
   }
 
   @Test func aNightRehearsesBlueGreen() async throws {

@@ -36,7 +36,7 @@ struct AssessmentOverview {
       ? "neither today's queues nor quorum queues lost a confirmed message"
       : "today's queues lost \(isExact ? "" : "at least ")"
         + "\(Readable.counted(lost, "confirmed message")) and quorum queues none"
-    return "In the fault tests, \(loss)\(AllowedLosses.qualifier(of: queues))."
+    return "In the fault tests, \(loss)" + AllowedLosses.ending(for: queues)
   }
 
   /// The lines below the recommendation.
@@ -47,7 +47,8 @@ struct AssessmentOverview {
       let step: RichText =
         assessment.migration.rehearsal == nil
         ? .text("These runs did not test the move itself.")
-        : .text("Next, ") + .link("rehearse the move", to: "#rehearsal") + ", which was not tested."
+        : .text("These runs did not test the move itself, so ")
+          + .link("rehearse it", to: "#rehearsal") + " next."
       lines.append(step)
     }
     return lines

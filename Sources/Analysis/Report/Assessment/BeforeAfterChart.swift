@@ -11,7 +11,7 @@ struct BeforeAfterChart {
     case pause = "Frozen node"
     case restart = "Node crash or restart"
     case allNodes = "All nodes crash"
-    case mirroring = "Mirrors just added"
+    case mirroring = "Crash before mirrors are in sync"
     case network = "Slow or reset connections"
     case other = "Other faults"
 

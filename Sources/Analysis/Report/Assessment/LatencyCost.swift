@@ -40,13 +40,15 @@ struct LatencyCost {
   }
 
   var text: RichText {
-    var text =
-      " Without faults, quorum queues confirm in \(Readable.duration(median.after)) and "
-      + "\(kind.displayName) queues in \(Readable.duration(median.before)) (median)."
+    func compared(_ change: Change) -> String {
+      "\(Readable.duration(change.before)) on \(kind.displayName) queues and "
+        + "\(Readable.duration(change.after)) on quorum queues"
+    }
+    var text = " Without faults, a confirm takes \(compared(median)) (median)."
     if let (fault, p99) = worst {
       text +=
-        " In the worst case (\(fault.rawValue.lowercased())), the slowest 1% of confirms take "
-        + "\(Readable.duration(p99.after)) instead of \(Readable.duration(p99.before))."
+        " In the worst case (\(fault.rawValue.lowercased())), the slowest 1% take \(compared(p99))."
+        + " One publisher can wait longer than the outage, which ends when any gets a confirm."
     }
     return .strong("Cost in latency.") + .text(text)
   }

@@ -23,7 +23,7 @@ struct QueueActions {
       case .wait: "Do not move yet"
       case .test: "Test first"
       case .change: "Change first"
-      case .keep: "Cannot move"
+      case .keep: "Keep classic"
       case .nothing: "None needed"
       }
     }
@@ -35,7 +35,7 @@ struct QueueActions {
       case .wait: Readable.count(count) + " should wait"
       case .test: Readable.counted(count, "needs", "need") + " a test first"
       case .change: Readable.counted(count, "needs", "need") + " a change first"
-      case .keep: Readable.count(count) + " cannot move"
+      case .keep: Readable.count(count) + " must stay classic"
       case .nothing: Readable.counted(count, "needs", "need") + " no action"
       }
     }
@@ -90,7 +90,7 @@ struct QueueActions {
     entries.filter(matches).reduce(0) { $0 + $1.group.count }
   }
 
-  /// `Of 30 queues, 22 can move, 3 need a change first and 5 cannot move.`
+  /// `Of 30 queues, 22 can move, 3 need a change first and 5 must stay classic.`
   var sentence: String {
     let clauses = Action.allCases.filter { count($0) > 0 }.map { $0.clause(count($0)) }
     return "Of \(Readable.counted(total, "queue")), \(Readable.list(clauses))."

@@ -38,6 +38,11 @@ package enum BundleAccess {
         "\(path): a bundle of \(RunBundle.isNight(run) ? "a night" : "an assessment"), not of a "
           + "run; extract it with tar and name one of its runs")
     }
+    if Paths.isFile("\(run.path)/\(RunCollection.rehearsalRecord)") {
+      throw CommandFailure(
+        ExitStatus.corrupt,
+        "\(path): a bundle of a rehearsal, not of a run; stoat verify checks its histories")
+    }
     let problem: String?
     do {
       problem = try RunManifest(in: run)?.differences(in: run, isBundle: true).first?.description

@@ -109,6 +109,7 @@ io:format("~nanswer: ~ts~n", [(fun Again() -> case {Attempt(), erlang:monotonic_
   {Answer, _} -> Answer end end)()]).
 END
     ) || true
+    sed -n 's/^note: /   /p' <<<"$output"
     answer=$(sed -n 's/^answer: //p' <<<"$output")
     case $answer in
     ok*) value=${answer:3} && return ;;
@@ -377,14 +378,51 @@ END
 }
 
 # move_messages CLUSTER FROM TO VHOST NAME...: shovels until the sources are empty. A partition can
-# undo the creation of a shovel, so missing ones are created again.
+# undo the creation of a shovel, so missing ones are created again. It can also stall the replica
+# that serves a shovel.
 move_messages() {
   local move=("$@")
   # shellcheck disable=SC2317 # evaluate calls it.
-  replace_shovels() { while_waiting='' start_shovels "${move[@]}"; }
+  repair() {
+    local while_waiting=''
+    replace_stalled_replicas "${move[0]}"
+    start_shovels "${move[@]}"
+  }
   start_shovels "$@"
-  while_waiting=replace_shovels await_depth "$1" 0 "$2" "${@:4}"
+  while_waiting=repair await_depth "$1" 0 "$2" "${@:4}"
   stop_shovels "$@"
+}
+
+# replace_stalled_replicas CLUSTER: before RabbitMQ 4.0.7, a former leader's replica can stop for
+# good after a partition (rabbitmq/ra#508), and the consumers on its node then get nothing. A replica
+# is replaced if it is behind, applies nothing for ten seconds, and all others have kept up.
+replace_stalled_replicas() {
+  evaluate "$@" - <<'END'
+Healthy(),
+Versions = lists:usort([[list_to_integer(Part) || Part <- lists:sublist(string:lexemes(Version, ".+-"), 3)]
+  || Node <- Members(), {ok, Version} <- [rpc:call(Node, application, get_key, [rabbit, vsn], 5000)]]),
+Applied = fun({_, Node} = Replica) -> case rpc:call(Node, ra, key_metrics, [Replica], 2000) of
+  #{last_applied := Index, state := State} when State =/= receive_snapshot, State =/= recover -> Index;
+  _ -> unknown end end,
+Behind = [{Q, Replica, Index, Newest, Replicas -- [Replica]} || [Only] <- [Versions], Only < [4, 0, 7],
+  Q <- rabbit_amqqueue:list(), Kind(Q) =:= <<"quorum">>, {Name, _} <- [amqqueue:get_pid(Q)],
+  Replicas <- [[{Name, Node} || Node <- maps:get(nodes, amqqueue:get_type_state(Q))]], length(Replicas) > 2,
+  Indexes <- [lists:map(Applied, Replicas)], not lists:member(unknown, Indexes),
+  Newest <- [lists:max(Indexes)], {Replica, Index} <- lists:zip(Replicas, Indexes), Index < Newest],
+Watch = fun Again(Suspects, Polls) when Suspects =:= []; Polls =:= 0 -> Suspects;
+  Again(Suspects, Polls) -> timer:sleep(250),
+    Again([S || {_, Replica, Index, _, _} = S <- Suspects, Applied(Replica) =:= Index], Polls - 1) end,
+[begin
+  {resource, V, _, N} = amqqueue:get_name(Q),
+  Healthy(),
+  ok = rabbit_quorum_queue:delete_member(V, N, Node),
+  Added = rabbit_quorum_queue:add_member(V, N, Node, voter, 30000),
+  Added =:= ok orelse Stop("add the replica of ~ts in ~ts on ~s again, with rabbitmq-queues add_member: ~0p",
+    [Text(N), Text(V), Node, Added]),
+  io:format("~nnote: replaced the stalled replica of ~ts in ~ts on ~s~n", [Text(N), Text(V), Node])
+end || {Q, {_, Node}, _, Newest, Others} <- Watch(Behind, 40),
+  lists:all(fun(Index) -> is_integer(Index) andalso Index >= Newest end, lists:map(Applied, Others))]
+END
 }
 
 # delete_queues CLUSTER TYPE VHOST NAME...: those of this type, if they are empty and unused.

@@ -45,8 +45,13 @@ struct MessageLedger {
     case .confirmed where isKnown && !messages[event.message].isConfirmed:
       messages[event.message].isConfirmed = true
       for queue in messages[event.message].missing { owed[queue, default: 0] += 1 }
+    case .forked where isKnown:
+      messages[event.message].missing += event.queues
+      for queue in event.queues where messages[event.message].isConfirmed {
+        owed[queue, default: 0] += 1
+      }
     case .handled where isKnown: handle(event.message, in: event.text)
-    case .sent, .confirmed, .handled: unknown += 1
+    case .sent, .confirmed, .forked, .handled: unknown += 1
     case .step, .fault, .note, .problem, .doubt, .drain, .end: break
     }
   }
@@ -55,7 +60,9 @@ struct MessageLedger {
     var message = messages[number]
     defer { messages[number] = message }
     let isFirst = !message.handledIn.contains(queue)
-    if let index = message.missing.firstIndex(where: { $0 == queue || $0 == Self.anywhere }) {
+    if let index = message.missing.firstIndex(of: queue)
+      ?? message.missing.firstIndex(of: Self.anywhere)
+    {
       let paid = message.missing.remove(at: index)
       if message.isConfirmed { owed[paid, default: 0] -= 1 }
     } else if !isFirst {

@@ -13,6 +13,8 @@ struct RehearsalEvent: Hashable, Sendable, JSONRecord {
     /// `message` was published on `route`.
     case sent
     case confirmed
+    /// `message` was dead-lettered to several queues, so `queues` owe a further copy each.
+    case forked
     /// A consumer of the queue `text` acked `message`.
     case handled
     /// The step `text` begins, and the one before it has ended.

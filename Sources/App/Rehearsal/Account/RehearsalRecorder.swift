@@ -47,6 +47,10 @@ final class RehearsalRecorder: Sendable {
     }
   }
 
+  func expect(_ message: Int, alsoIn queues: [String]) {
+    state.withLock { add(RehearsalEvent(kind: .forked, message: message, queues: queues), to: &$0) }
+  }
+
   private func add(_ untimed: RehearsalEvent, to state: inout State) {
     var event = untimed
     event.time = now

@@ -1,4 +1,3 @@
-import AMQP
 import Applications
 import Environment
 import Features
@@ -12,21 +11,8 @@ import SystemControl
 
 /// The user's programs as the clients of a rehearsal. A pause is SIGTERM and a new start.
 ///
-/// Each copy of a message counts as one message, which any queue may deliver: a program may reject
-/// it, and so send it on. Stoat's own consumers take what the programs leave.
+/// Stoat's own consumers take what the programs leave.
 final class ApplicationClients: RehearsalClients {
-  private struct Source: Hashable {
-    let program: Int
-    let queue: MessageFlow.Place
-    let isByName: Bool
-  }
-
-  /// Turns the proxy's traffic into events.
-  private struct Translation {
-    var routes: [Source: Int] = [:]
-    var messages: [MessageID: (number: Int, queue: MessageFlow.Place)] = [:]
-  }
-
   /// What tells the nodes of the new cluster from those of the old one.
   private static let newNodes: UInt32 = 100
   /// How long the programs run before the first step.
@@ -46,7 +32,7 @@ final class ApplicationClients: RehearsalClients {
     _ application: ApplicationPlan, of plan: TestPlan, release: BrokerRelease, in flow: MessageFlow,
     on clusters: ClusterAddresses, token: String, directory: String, recorder: RehearsalRecorder
   ) {
-    let translation = SharedTranslation(flow: flow, recorder: recorder)
+    let translation = ApplicationTraffic(flow: flow, recorder: recorder)
     (self.clusters, self.recorder) = (clusters, recorder)
     sides = Lock(application.commands.map { _ in .old })
     programs = MigratingApplication(
@@ -115,55 +101,4 @@ final class ApplicationClients: RehearsalClients {
     await programs.close()
     try? await loops.shutdownGracefully()
   }
-
-  private final class SharedTranslation: Sendable {
-    private let flow: MessageFlow
-    private let recorder: RehearsalRecorder
-    private let state = Lock(Translation())
-
-    init(flow: MessageFlow, recorder: RehearsalRecorder) {
-      (self.flow, self.recorder) = (flow, recorder)
-    }
-
-    func take(_ traffic: MigratingApplication.Traffic) {
-      state.withLock { state in
-        switch traffic {
-        case .sent(let id, let queue, let program, let isByName):
-          let source = Source(program: program, queue: queue.place, isByName: isByName)
-          let name =
-            (isByName ? "by name to " : "") + "\(queue.place.label) by program \(program + 1)"
-          let route = state.routes[source] ?? recorder.addRoute(name, isByName: isByName, to: [])
-          state.routes[source] = route
-          state.messages[id] = (recorder.send(on: route), queue.place)
-        case .confirmed(let id):
-          if let message = state.messages[id] {
-            recorder.record(.confirmed, message: message.number)
-          }
-        case .discarded(_, let queue) where flow.keepsRejections(of: queue.place): break
-        case .acked(let id, let queue), .discarded(let id, let queue):
-          guard let message = state.messages[id] else { return }
-          recorder.record(.handled, queue.place.label, message: message.number)
-        }
-      }
-    }
-
-    /// A message has an ID for each queue that it was published to. This picks that of the queue
-    /// itself, or else of the first that it was dead-lettered from, or of one that leads here.
-    func identify(_ properties: BasicProperties, in place: MessageFlow.Place) -> Int? {
-      let ids = MigratingApplication.ids(in: properties.headers)
-      let copies = state.withLock { state in ids.compactMap { state.messages[$0] } }
-      let origin = properties.headers?["x-first-death-queue"]?.text
-      let copy =
-        copies.first { $0.queue.name == origin } ?? copies.first { $0.queue == place }
-        ?? copies.first {
-          let route = MessageFlow.Route(vhost: $0.queue.vhost, exchange: "", key: $0.queue.name)
-          return flow.destinations(of: route)?.contains(place) ?? true
-        }
-      return copy?.number
-    }
-  }
-}
-
-extension MigratingApplication.Queue {
-  fileprivate var place: MessageFlow.Place { MessageFlow.Place(vhost: vhost, name: name) }
 }

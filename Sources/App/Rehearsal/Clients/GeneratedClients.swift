@@ -3,7 +3,9 @@ import Environment
 import Glibc
 import Hosts
 import Locks
+import Sockets
 import SystemControl
+import Systems
 
 /// Stoat's own publishers and consumers, on one thread that follows the latest orders.
 final class GeneratedClients: RehearsalClients {
@@ -162,9 +164,22 @@ private struct LoadLoop {
     }
     var login = clusters.login
     login.virtualHost = vhost
-    return side.map {
-      PolledSession(to: clusters.nodes(of: $0), first: turn, login, prefetch: 20, clock: clock)
+    return side.map { side in
+      let nodes = clusters.nodes(of: side).compactMap { TCPEndpoint("\($0.host):\($0.port)") }
+      return PolledSession(
+        to: nodes, first: turn, login, configuration: Self.configuration, clock: clock)
     }
+  }
+
+  private static var configuration: SessionConfiguration {
+    var configuration = SessionConfiguration()
+    configuration.prefetch = 20
+    configuration.heartbeat = .seconds(5)
+    configuration.handshakeTimeout = .seconds(3)
+    configuration.reconnectMaximum = .milliseconds(500)
+    // A confirm that comes after a partition must count.
+    configuration.confirmTimeout = .seconds(300)
+    return configuration
   }
 
   private mutating func serve() {

@@ -1,5 +1,6 @@
 import AMQP
 import Environment
+import Systems
 
 /// The consumer of one queue, on its own connection. It acks only while the queue has more than its
 /// backlog, so the queue never empties.

@@ -1,5 +1,6 @@
 import AMQP
 import Environment
+import Systems
 
 /// One connection that publishes on some routes at a steady rate. Like most publishers it does not
 /// set `mandatory`, so a message that reaches no queue is confirmed and lost.

@@ -60,8 +60,8 @@ package struct Runbook {
     guard procedure.route == .inPlace, !bugs.isEmpty else { return [] }
     return [
       "Until the upgrade is over, a crash or partition can hit a known bug of RabbitMQ, which may "
-        + "lose messages or stall a step. The route blue-green uses only the target's quorum "
-        + "queues. " + bugs.map { "\($0.title) (\($0.versions))." }.joined(separator: " ")
+        + "lose messages. The route blue-green uses only the target's quorum queues. "
+        + bugs.map { "\($0.title) (\($0.versions))." }.joined(separator: " ")
     ]
   }
 

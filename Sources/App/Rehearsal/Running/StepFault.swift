@@ -67,22 +67,22 @@ final class StepFault: Sendable {
     }
   }
 
-  /// In a step that moves messages, it hits the node of the first shovel, after as many messages as
-  /// one queue's backlog. In any other, it hits the first node of the old cluster, on which the
+  /// In a step that moves messages, it hits the node of the first shovel, after a quarter of one
+  /// queue's backlog. In any other, it hits the first node of the old cluster, on which the
   /// script's commands run.
   private func inject(old: RabbitMQSystem, shovelsOn shovelling: RabbitMQSystem) async throws {
     var node: NodeID? = movesMessages ? nil : old.nodes[0]
     if !movesMessages { try await Task.sleep(for: .milliseconds(400)) }
     while node == nil, isInStep {
-      let found = try await shovelling.nodeOfShovel(
-        named: Procedure.prefix, afterPublishes: backlog)
       // A shovel that has finished is no target; the step may start further ones.
-      if let found, found.publishes >= backlog / 4 { node = found.node }
+      node = try await shovelling.nodeOfShovel(
+        named: Procedure.prefix, afterPublishes: backlog / 4, suspending: injection.kind == .kill)
     }
-    guard let node, isInStep else {
-      return recorder.record(
-        .doubt, "the step \(injection.step) ended before the fault could hit it")
+    if node == nil || !isInStep {
+      recorder.record(.doubt, "the step \(injection.step) ended before the fault could hit it")
     }
+    // Even too late, a node whose shovels are suspended has to be restarted.
+    guard let node else { return }
     let system = movesMessages ? shovelling : old
     let subject = "\(node)" + (system === old ? "" : " of the new cluster")
     let role = movesMessages ? ", which ran a shovel," : ""

@@ -13,7 +13,7 @@ struct MessageFlow: Sendable {
     let vhost: String
     let name: String
 
-    var label: String { vhost == "/" ? name : "\(name)@\(vhost)" }
+    var label: String { InstallationItem.name(of: name, in: vhost) }
     var isStandIn: Bool { vhost == TestExport.standInVhost }
   }
 
@@ -43,7 +43,14 @@ struct MessageFlow: Sendable {
     let vhost: String
     let exchange: String
     let key: String?
+
+    func route(key own: String, headers: FieldTable?) -> Route {
+      Route(vhost: vhost, exchange: exchange, key: key ?? own, headers: headers)
+    }
   }
+
+  /// A copy in a queue that only a consumer empties, with the routing key that it has there.
+  typealias Arrival = (place: Place, key: String)
 
   /// The durable queues apart from streams, and the stand-ins that shovels use.
   private(set) var places: [Place] = []
@@ -52,18 +59,21 @@ struct MessageFlow: Sendable {
   private var numbers: [Place: UInt32] = [:]
   private var exchanges: [Place: Exchange] = [:]
   private var forwardings: [Place: [Forwarding]] = [:]
-  private var rejections: Set<Place> = []
+  private var rejections: [Place: Forwarding] = [:]
   private var bound: [Route] = []
 
   init(_ topology: MigrationTopology) {
     for queue in topology.queues where !queue.isTemporary && queue.type != .stream {
       let place = add(Place(vhost: queue.vhost, name: queue.name))
       arguments[place] = FieldTable(queue.entry["arguments"] ?? [:])
-      if !queue.deadLetterTargets.isEmpty { rejections.insert(place) }
-      guard queue.isRetryQueue, let exchange = queue.settings["dead-letter-exchange"]?.string
+      guard !queue.deadLetterTargets.isEmpty,
+        let exchange = queue.settings["dead-letter-exchange"]?.string
       else { continue }
-      let key = queue.settings["dead-letter-routing-key"]?.string
-      forwardings[place] = [Forwarding(vhost: queue.vhost, exchange: exchange, key: key)]
+      let way = Forwarding(
+        vhost: queue.vhost, exchange: exchange,
+        key: queue.settings["dead-letter-routing-key"]?.string)
+      rejections[place] = way
+      if queue.isRetryQueue { forwardings[place] = [way] }
     }
     for shovel in topology.links where !shovel.readsLocalExchange { add(shovel: shovel) }
     for exchange in topology.exchanges {
@@ -122,7 +132,7 @@ struct MessageFlow: Sendable {
   var consumed: [Place] { places.filter { forwardings[$0] == nil } }
 
   /// Whether a message that a consumer rejects in this queue goes to another one.
-  func keepsRejections(of place: Place) -> Bool { rejections.contains(place) }
+  func keepsRejections(of place: Place) -> Bool { rejections[place] != nil }
 
   /// One route per queue by its name, and one per binding, if they lead to a consumer.
   func routes(limit: Int) -> [Route] {
@@ -134,26 +144,36 @@ struct MessageFlow: Sendable {
   }
 
   /// A queue appears once for each copy. Nil if several shovels or a TTL compete for a message.
-  func destinations(of route: Route, passed: [Place] = []) -> [Place]? {
+  func destinations(of route: Route) -> [Place]? { arrivals(of: route, passed: [])?.map(\.place) }
+
+  /// Where a message ends that is routed into this queue.
+  func arrivals(entering place: Place, key: String, headers: FieldTable?, passed: [Place] = [])
+    -> [Arrival]?
+  {
+    guard let ways = forwardings[place] else { return [(place, key)] }
+    guard ways.count == 1 else { return nil }
+    return arrivals(of: ways[0].route(key: key, headers: headers), passed: passed + [place])
+  }
+
+  /// Where a message ends that a consumer of this queue rejects.
+  func arrivals(rejectedIn place: Place, key: String, headers: FieldTable?) -> [Arrival]? {
+    rejections[place].flatMap { arrivals(of: $0.route(key: key, headers: headers), passed: []) }
+  }
+
+  private func arrivals(of route: Route, passed: [Place]) -> [Arrival]? {
     let reached = Exchange.route(key: route.key, headers: route.headers, through: route.exchange) {
       exchanges[Place(vhost: route.vhost, name: $0)]
     } queue: {
       numbers[Place(vhost: route.vhost, name: $0)]
     }
-    var found: [Place] = []
+    var found: [Arrival] = []
     // RabbitMQ drops a message that expires its way back into a queue.
     for place in (reached ?? []).filter({ $0 != .max }).map({ places[Int($0)] })
     where !passed.contains(place) {
-      guard let ways = forwardings[place] else {
-        found.append(place)
-        continue
-      }
-      let next = Route(
-        vhost: ways[0].vhost, exchange: ways[0].exchange, key: ways[0].key ?? route.key,
-        headers: route.headers)
-      guard ways.count == 1, let further = destinations(of: next, passed: passed + [place]) else {
-        return nil
-      }
+      guard
+        let further = arrivals(
+          entering: place, key: route.key, headers: route.headers, passed: passed)
+      else { return nil }
       found += further
     }
     return found

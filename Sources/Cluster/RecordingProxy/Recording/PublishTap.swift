@@ -79,6 +79,7 @@ struct PublishTap {
       let session = sessions.session(of: queue, .publish, &run)
       let index = Int(queue.rawValue)
       facts.message = run.newMessage(of: session)
+      run.routing?[facts.message] = MigratingApplication.Routing(key: key, headers: headers)
       facts.isTransient =
         run.topology.queues[index].plan.kind != .quorum
         && !(header.isPersistent && run.topology.queues[index].declaration.durable)

@@ -46,6 +46,8 @@ struct Recording {
   var sink: @Sendable (TimedEvent) -> Void
   /// Entries of apps/publishes.bin that have yet to be written.
   var publishes: [UInt8] = []
+  /// How each copy was published. Only a migration collects this, and takes the entries out.
+  var routing: [MessageID: MigratingApplication.Routing]?
   private(set) var clients: [Client] = []
   private var ids: [Client: ClientID] = [:]
   private var sequences: [UInt32] = []

@@ -18,9 +18,15 @@ package final class MigratingApplication: Sendable {
     package let name: String
   }
 
+  /// What an exchange routes a message by, also when it is dead-lettered.
+  package struct Routing: Sendable {
+    package let key: String
+    package let headers: FieldTable?
+  }
+
   /// What happens to the copy of a message for one queue.
   package enum Traffic: Sendable {
-    case sent(MessageID, Queue, program: Int, isByName: Bool)
+    case sent(MessageID, Queue, Routing, program: Int, isByName: Bool)
     case confirmed(MessageID)
     case acked(MessageID, Queue)
     /// Rejected without requeueing.
@@ -64,6 +70,7 @@ package final class MigratingApplication: Sendable {
     )
     for host in hosts { topology.declareContents(of: host) }
     var recording = Recording(commands: application.commands, topology: topology, sink: { _ in })
+    recording.routing = [:]
     recording.logins = Logins(
       users: application.definitions.users, password: credentials.password,
       substitute: credentials.user)
@@ -149,8 +156,9 @@ package final class MigratingApplication: Sendable {
         // Only the events are kept of a publish.
         run.publishes.removeAll(keepingCapacity: true)
         let program = run.clients[Int(invocation.client.rawValue)].program
+        guard let routing = run.routing?.removeValue(forKey: message) else { return nil }
         return .sent(
-          message, run.topology.name(of: invocation.queue), program: program,
+          message, run.topology.name(of: invocation.queue), routing, program: program,
           isByName: run.programs[program].namedQueues.contains(invocation.queue))
       }
     case .completed(let operation, let outcome):

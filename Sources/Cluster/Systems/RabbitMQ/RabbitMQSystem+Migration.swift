@@ -67,10 +67,13 @@ extension RabbitMQSystem {
     }
   }
 
-  /// Waits briefly for a running shovel whose name has this prefix. Returns its node once that has
-  /// received so many more publishes, or after two seconds, with the number that it has received.
-  package func nodeOfShovel(named prefix: String, afterPublishes count: Int)
-    async throws(SystemFailure) -> (node: NodeID, publishes: Int)?
+  /// Waits briefly for a shovel whose name has this prefix to transfer messages, and returns its
+  /// node. That must receive `count` publishes within two seconds.
+  ///
+  /// A transfer can be over before a signal arrives. With `suspending`, the channels of the node's
+  /// shovels stop at once and for good, with the messages that they hold, so the caller must kill it.
+  package func nodeOfShovel(named prefix: String, afterPublishes count: Int, suspending: Bool)
+    async throws(SystemFailure) -> NodeID?
   {
     let expression = """
       Running = fun(Node) -> case rpc:call(Node, rabbit_shovel_status, status, [], 1000) of
@@ -82,15 +85,19 @@ extension RabbitMQSystem {
           Counters <- maps:values(All)]) end,
       Await = fun Await(Node, Total, Left) -> Left > 0 andalso Received(Node) < Total
         andalso begin timer:sleep(10), Await(Node, Total, Left - 1) end end,
+      Suspend = fun() -> [catch erlang:suspend_process(P) || P <- processes(),
+        {amqp_channel, _, _} <- [catch proc_lib:translate_initial_call(P)]],
+        timer:sleep(infinity) end,
       (fun Poll(0) -> <<>>; Poll(Left) -> case lists:flatmap(Running, [node() | nodes()]) of
         [First | _] -> Start = Received(First), Await(First, Start + \(count), 200),
-          iolist_to_binary(io_lib:format("~s~n~b", [First, Received(First) - Start]));
-        [] -> timer:sleep(10), Poll(Left - 1) end end)(50)
+          case Received(First) - Start >= \(count) of
+            true -> \(suspending) andalso is_pid(spawn(First, Suspend)),
+              atom_to_binary(First, utf8);
+            false -> <<>> end;
+        [] -> timer:sleep(10), Poll(Left - 1) end end)(300)
       """
     let lines = try await call.lines(
       expression, on: nodes[0], asking: "its shovels", timeout: .seconds(60))
-    guard lines.count == 2, let node = layout.node(named: lines[0]), let publishes = Int(lines[1])
-    else { return nil }
-    return (node, publishes)
+    return lines.first.flatMap(layout.node(named:))
   }
 }

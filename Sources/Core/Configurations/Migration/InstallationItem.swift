@@ -19,7 +19,7 @@ package struct InstallationItem: Hashable, Sendable, JSONRecord {
       queues: field("queues", \.queues, .list(.string)), text: field("text", \.text, .string))
   }
 
-  static func name(of queue: String, in vhost: String) -> String {
+  package static func name(of queue: String, in vhost: String) -> String {
     vhost == "/" ? queue : "\(queue)@\(vhost)"
   }
 }

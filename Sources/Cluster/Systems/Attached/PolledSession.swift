@@ -1,11 +1,11 @@
-import AMQP
-import Environment
-import Glibc
-import Sockets
-import SystemControl
+package import AMQP
+package import Environment
+package import Glibc
+package import Sockets
+package import SystemControl
 
 /// An AMQP session on a non-blocking socket, which its owner polls. It tries the nodes in turn.
-final class PolledSession {
+package final class PolledSession {
   private let nodes: [TCPEndpoint]
   private let clock: MonotonicClock
   private var machine: SessionMachine
@@ -17,36 +17,30 @@ final class PolledSession {
   private var events: [ChannelEvent] = []
 
   /// Begins to connect to the node at `first`.
-  init(
-    to nodes: [Endpoint], first: Int, _ login: Credentials, prefetch: UInt16, clock: MonotonicClock
+  package init(
+    to nodes: [TCPEndpoint], first: Int = 0, _ login: Credentials,
+    configuration: SessionConfiguration, clock: MonotonicClock
   ) {
-    var configuration = SessionConfiguration()
+    var configuration = configuration
     (configuration.user, configuration.password) = (login.user, login.password)
     configuration.virtualHost = login.virtualHost
-    configuration.prefetch = prefetch
-    configuration.heartbeat = .seconds(5)
-    configuration.handshakeTimeout = .seconds(3)
-    configuration.reconnectMaximum = .milliseconds(500)
-    // A confirm that comes after a partition must count.
-    configuration.confirmTimeout = .seconds(300)
-    self.nodes = nodes.compactMap { TCPEndpoint("\($0.host):\($0.port)") }
-    (self.clock, turn, machine) = (clock, first, SessionMachine(configuration))
+    (self.nodes, self.clock, turn, machine) = (nodes, clock, first, SessionMachine(configuration))
     feed(.start)
   }
 
   deinit { disconnect() }
 
-  var isOpen: Bool { machine.isOpen }
-  var isStopped: Bool { machine.isStopped }
+  package var isOpen: Bool { machine.isOpen }
+  package var isStopped: Bool { machine.isStopped }
 
   /// What to wait for.
-  var interest: pollfd {
+  package var interest: pollfd {
     let wanted = isConnecting ? POLLOUT : output.isEmpty ? POLLIN : POLLIN | POLLOUT
     return pollfd(fd: descriptor, events: Int16(wanted), revents: 0)
   }
 
   /// Does what the socket and the timer allow, and returns what has happened since the last call.
-  func advance(_ polled: pollfd) -> [ChannelEvent] {
+  package func advance(_ polled: pollfd) -> [ChannelEvent] {
     if polled.revents != 0, polled.fd == descriptor {
       if !isConnecting {
         receive()
@@ -66,11 +60,11 @@ final class PolledSession {
     return exchange(&events, with: [])
   }
 
-  func submit(_ operation: ChannelOperation, token: UInt64) {
+  package func submit(_ operation: ChannelOperation, token: UInt64) {
     feed(.submit(ChannelCommand(token: token, operation)))
   }
 
-  func feed(_ input: SessionInput) {
+  package func feed(_ input: SessionInput) {
     for action in machine.receive(input, at: clock.now()) {
       switch action {
       case .connect:
@@ -90,7 +84,7 @@ final class PolledSession {
   }
 
   /// A failed write shows as the end of the input, or as a timeout.
-  func flush() {
+  package func flush() {
     if output.isEmpty || isConnecting { return }
     let count = output.withUnsafeBytes {
       send(descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL))
@@ -110,7 +104,8 @@ final class PolledSession {
     feed(.connectionClosed("the broker closed it"))
   }
 
-  private func disconnect() {
+  /// Closes the socket without a word to the broker.
+  func disconnect() {
     if descriptor >= 0 { close(descriptor) }
     (descriptor, isConnecting, output) = (-1, false, [])
   }
