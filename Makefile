@@ -99,9 +99,11 @@ soak: test-build
 	scripts/soak/broker
 	scripts/soak/simulator
 	scripts/soak/explore
+	scripts/soak/planted-bugs
 	scripts/soak/matrix
 	scripts/soak/oracle
 	scripts/soak/shrink
+	scripts/soak/bug-reports
 	scripts/soak/nightly
 	scripts/soak/slurm
 

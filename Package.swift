@@ -403,6 +403,14 @@ let targets: [Target] = [
       "Execution", "Evidence", "Requests", "Generation",
     ], optimized: false),
   module(
+    .shell, "Sources/App/BugReports",
+    [
+      "CScripts", "Exploration", "Environment", "Locks", "CanonicalJSON", "Operations", "Features",
+      "Harness", "SystemControl", "Configurations", "Scenarios", "Running", "Workloads", "AMQP",
+      "Sessions", "Hosts", "Systems", "Store", "Judging", "Report", "Program", "Evidence",
+      "Requests", "Execution",
+    ], exclude: ["Assets"], optimized: false),
+  module(
     .shell, "Sources/App/Nightly",
     [
       "CScripts", "CSQLite", "Environment", "Locks", "Digests", "CanonicalJSON", "YAMLDocuments",
@@ -430,7 +438,7 @@ let targets: [Target] = [
       "BrokerServer", "Store", "Linearizability", "Judging", "Report", "Capabilities", "Program",
       "Installation", "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Requests",
       "Series", "Generation", "Exploration", "Nightly", "Benchmarks", "NodeCLI", "Procedures",
-      "Rehearsal", argumentParser,
+      "Rehearsal", "BugReports", argumentParser,
     ], optimized: false),
   module(
     .shell, "Sources/App/StoatKit",
@@ -628,6 +636,9 @@ let targets: [Target] = [
       "Workloads", "Hosts", "Judging", "Report", "Capabilities", "Program", "Planning", "Evidence",
       "Generation", "Exploration", "TestSupport",
     ]),
+  tests(
+    .unit, "Tests/App/BugReportsTests",
+    ["Environment", "Operations", "Harness", "Scenarios", "Planning", "BugReports"]),
   tests(
     .unit, "Tests/App/RehearsalTests",
     [

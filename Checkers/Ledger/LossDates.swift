@@ -101,7 +101,7 @@ struct LossDates: Sendable {
     }
     interrupt(at: event.at)
     guard fault.stage == .began, let kind = FaultKind(rawValue: fault.name) else { return }
-    if kind.stopsOrSeparatesNodes { firstNodeFailure = firstNodeFailure ?? event.at }
+    if kind.disturbsClassicQueues { firstNodeFailure = firstNodeFailure ?? event.at }
     if kind.destroysData { lastDestruction = event.at }
   }
 }

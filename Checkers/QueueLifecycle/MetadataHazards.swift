@@ -28,8 +28,8 @@ struct MetadataHazards: Sendable {
       let kind = FaultKind(rawValue: fault.name)
       firstFault = firstFault ?? event.at
       targets.formUnion(fault.nodes)
-      if kind?.stopsOrSeparatesNodes != false { hadNodeFailure = true }
-      if kind?.stopsOrSeparatesNodes != false, kind?.disconnectsPeers != true {
+      if kind?.disturbsClassicQueues != false { hadNodeFailure = true }
+      if kind?.disturbsClassicQueues != false, kind?.disconnectsPeers != true {
         for node in fault.nodes { lastStops[node] = event.at }
       }
       if kind?.form.tries == [.clocks] { hadClockFault = true }

@@ -67,7 +67,7 @@ struct ClusterStability: Sendable {
       let kind = FaultKind(rawValue: fault.name)
       var period = reopen(at: event.at)
       if kind?.maySplitCluster != false { period.maySplit = true }
-      if kind?.stopsOrSeparatesNodes != false { period.failsNodes = true }
+      if kind?.disturbsClassicQueues != false { period.failsNodes = true }
       if kind?.destroysData == true { period.destroysData = true }
       if kind == .powerLoss { period.losesPower = true }
       if fault.mayInterruptNodes {

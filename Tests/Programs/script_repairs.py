@@ -93,7 +93,9 @@ def stall_replicas(queues, first, *others):
     set_link(first, others, is_up=True)
     time.sleep(2)
     # This ends the partition of the metadata, but does not help the replicas.
-    first.restart(first.version)
+    for node in (first, *others):
+        if node is first or evaluate(node, "rabbit_node_monitor:partitions().") != "[]":
+            node.restart(node.version)
     return confirmed
 
 
@@ -129,6 +131,18 @@ def check_stalled_replicas(nodes):
     print(f"ok: replaced {len(stalled)} stalled replicas, and lost none of {len(confirmed)}")
 
 
+def check_interrupted_replacement(first, second):
+    """The script was killed after it had removed a replica."""
+    place = f'<<"/">>, <<"{NAMES[1]}">>'
+    marker = f"'migration.replica', [{place}, <<\"{second.name}\">>], <<>>"
+    evaluate(first, f"rabbit_runtime_parameters:set_global({marker}).")
+    evaluate(first, f"ok = rabbit_quorum_queue:delete_member({place}, '{second.name}').")
+    assert NAMES[1] in finish(script(first, "replace_stalled_replicas old"))
+    wait_for(lambda: depths(first) == depths(second), "the replica")
+    assert "migration" not in first.ctl("list_global_parameters")
+    print("ok: finished an interrupted replacement")
+
+
 def check_lost_shovel(node):
     name = NAMES[0]
     confirmed = publish(node, [name], "again")
@@ -151,6 +165,7 @@ def main():
             for name in NAMES:
                 connection.channel().queue_declare(name, durable=True, arguments=QUORUM)
         check_stalled_replicas(nodes)
+        check_interrupted_replacement(*nodes[:2])
         check_lost_shovel(nodes[0])
 
 

@@ -20,7 +20,8 @@ enum AllowedLosses {
     return parts.isEmpty ? "" : ", not counting \(Readable.list(parts))"
   }
 
-  /// Ends a sentence with a loss count, for a reader who does not know the term "dropped by policy".
+  /// Ends a sentence with a loss count, for a reader who does not know the term "dropped by
+  /// policy".
   static func ending(for queues: [QueueResult]) -> String {
     let dropped = count(.droppedByPolicy, in: queues)
     guard dropped > 0, count(.lostByClientChoice, in: queues) == 0 else {

@@ -52,7 +52,8 @@ struct DraftBuilder {
     let draft = scheduled
     let boots = draft.steps.reduce(0) { $0 + self.boots(after: $1.fault) }
     let upgrades = draft.steps.filter { $0.fault.kind == .upgrade }.count
-    return draft.steps.count <= limits.steps && boots <= limits.boots && upgrades <= 1
+    let steps = draft.steps.count { !$0.fault.kind.has(.killsErlangProcess) }
+    return steps <= limits.steps && boots <= limits.boots && upgrades <= 1
       && Survivability.violations(of: draft, on: target).isEmpty
   }
 

@@ -16,7 +16,7 @@ struct Explore: AsyncParsableCommand {
     abstract: "Search for failures with generated workloads and faults.",
     discussion: """
       Generates random scenarios and runs them. Findings are grouped by signature and run again \
-      to see how often they reproduce. Only the first run of each finding is kept. Documented \
+      to see how often they reproduce. Of those, only the first run is kept. Documented \
       losses of mirrored and classic queues are counted apart.
 
       Exit codes: 0 no finding, 1 a finding, 2 mostly inconclusive, 75 the corpus is in use.

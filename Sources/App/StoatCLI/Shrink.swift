@@ -17,6 +17,9 @@ struct Shrink: AsyncParsableCommand {
       stays. The broker, version, client and planted bugs are those of the original run, not \
       the defaults below, unless you name others. Ctrl-C writes the best result so far.
 
+      For RabbitMQ it also writes what stoat bug-report does, into a directory with the extension \
+      .report. A quarter of the budget is kept for the runs of that reproduction.
+
       Exit codes: 0 the files were written, 2 no run showed the failure.
 
       Example:

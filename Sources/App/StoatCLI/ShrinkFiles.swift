@@ -1,3 +1,4 @@
+import BugReports
 import Program
 import Environment
 import Glibc
@@ -6,18 +7,22 @@ import Glibc
 struct ShrinkFiles {
   let scenario: String
   let report: String
+  /// The directory with the reproduction and the logs; nil unless the broker is RabbitMQ.
+  let folder: String?
   private let overwrites: Bool
 
   /// Throws if the files could not be written, so that no trial is wasted.
-  init(scenario: String, overwrites: Bool) throws {
+  init(scenario: String, overwrites: Bool, hasFolder: Bool) throws {
     guard !scenario.isEmpty, scenario != "-", !scenario.hasSuffix(".md") else {
       throw CommandFailure.usage("--output takes a scenario file, such as bug.yaml")
     }
     let suffix = [".yaml", ".yml"].first { scenario.hasSuffix($0) } ?? ""
     self.scenario = scenario
     report = String(scenario.dropLast(suffix.count)) + ".md"
+    folder = hasFolder ? String(scenario.dropLast(suffix.count)) + ".report" : nil
     self.overwrites = overwrites
     for path in [scenario, report] { try requireWritable(path) }
+    if let folder, !overwrites || Paths.isFile(folder) { try ReportDirectory.requireEmpty(folder) }
   }
 
   private func requireWritable(_ path: String) throws {
@@ -34,14 +39,18 @@ struct ShrinkFiles {
   }
 
   /// If the scenario cannot be written, it goes to standard output: it may have taken hours.
-  func write(scenario text: String, report bytes: [UInt8]) throws {
+  func write(scenario text: String) throws {
     do {
       try write(Array(text.utf8), to: scenario)
     } catch {
       Terminal.say(text)
       throw error
     }
-    try write(bytes, to: report)
+  }
+
+  func write(_ bug: BugReport) throws {
+    try write(bug.page(linkingTo: folder.map { $0.lastPathName + "/" }), to: report)
+    if let folder { try bug.write(to: Paths.absolute(folder)) }
   }
 
   private func write(_ bytes: [UInt8], to path: String) throws {

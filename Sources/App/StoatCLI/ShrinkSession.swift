@@ -1,3 +1,4 @@
+import BugReports
 import Capabilities
 import Evidence
 import Requests
@@ -7,7 +8,6 @@ import Program
 import Clients
 import Exploration
 import Judging
-import Nightly
 import Scenarios
 
 /// Shrinks one finding of a run, shows the progress, and writes the scenario and the bug report.
@@ -31,7 +31,8 @@ struct ShrinkSession {
     let results = try source.results()
     let original = try source.namingErrors { try FailingRun(results, in: source.directory) }
     let target = try chooseTarget(in: original.triaged)
-    let files = try ShrinkFiles(scenario: output, overwrites: overwrites)
+    let files = try ShrinkFiles(
+      scenario: output, overwrites: overwrites, hasFolder: system.traits.isRabbitMQ)
     let shrinker = try makeShrinker()
     let result = try await InterruptWatch.finish(
       { try await shrinker.shrink(original, preserving: target) },
@@ -40,20 +41,36 @@ struct ShrinkSession {
       throw CommandFailure(ExitStatus.failure, "cannot run the scenario of \(path): \(reason)")
     }
     let command = self.command(seed: result.seed)
-    // A broker may log its credentials, for example in a crash report.
-    var report = Array(Passwords.hidden(in: BugReport(result, command: command).text).utf8)
-    SecretMask.apply(to: &report)
-    try files.write(scenario: result.draft.yaml, report: report)
-    var lines = [
-      result.summary, result.frequency, "", "Scenario:   \(files.scenario)",
-      "Bug report: \(files.report)",
-    ]
+    try files.write(scenario: result.draft.yaml)
+    var report = BugReport(
+      ReportedFailure(result.target, in: result.evidence), command: command, shrinking: result)
+    let runner = await makeRunner(after: result)
+    if let runner { report = try await runner.verified(report, isQuiet: isQuiet) }
+    try files.write(report)
+    var lines = [result.summary, result.frequency] + (files.folder == nil ? [] : report.verdict)
+    lines += ["", "Scenario:   \(files.scenario)", "Bug report: \(files.report)"]
     if result.evidence.directory != source.directory {
       lines.append("Run:        \(result.evidence.directory)")
     }
     lines.append("Reproduce:  \(command)")
     Terminal.say(Terminal.printable(lines.joined(separator: "\n")))
+    if runner?.isInterrupted == true {
+      throw CommandFailure(ExitStatus.interrupted, "interrupted; wrote the report so far")
+    }
     try requireSuccess(of: result)
+  }
+
+  private var totalBudget: Duration { budget ?? .seconds(isSimulated ? 120 : 3_600) }
+  /// The part of the budget that is kept for the runs of the reproduction.
+  private var reserve: Duration { system.isLocalRabbitMQ ? totalBudget / 4 : .zero }
+
+  /// Nil if the reproduction cannot be run here and now.
+  private func makeRunner(after result: ShrinkResult) async -> StandaloneRunner? {
+    guard system.isLocalRabbitMQ, result.ending != .interrupted, result.isReproduced else {
+      return nil
+    }
+    return try? await StandaloneRunner(
+      on: system, budget: max(reserve, totalBudget - result.duration))
   }
 
   private func requireSuccess(of result: ShrinkResult) throws {
@@ -94,7 +111,7 @@ struct ShrinkSession {
     let defaultJobs = isSimulated ? GeneralHistoryCheck.cores : (system.isExclusive ? 1 : 2)
     let (isQuiet, showsRounds) = (self.isQuiet, !isSimulated)
     return Shrinker(
-      system: system, budget: budget ?? .seconds(isSimulated ? 120 : 3_600),
+      system: system, budget: totalBudget - reserve,
       jobs: jobs ?? defaultJobs, runsDirectory: runsDirectory
     ) { event in
       switch event {

@@ -43,7 +43,8 @@ struct Stoat: AsyncParsableCommand {
           ScenarioListing.self,
           Plan.self, Test.self,
         ]),
-      CommandGroup(name: "Search", subcommands: [Explore.self, Shrink.self]),
+      CommandGroup(
+        name: "Search", subcommands: [Explore.self, Shrink.self, BugReportCommand.self]),
       CommandGroup(
         name: "Read results",
         subcommands: [

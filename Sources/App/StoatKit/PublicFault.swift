@@ -157,13 +157,16 @@ public enum Fault: Hashable, Sendable {
       self = .slowLinks(target.released, LinkConditions())
     case .corruptFile(let target, _): self = .wipe(target.released)
     case .program: self = .resetClients(.all)
+    case .crash(.channel, let target): self = .resetClients(target.released)
+    case .crash(_, let target): self = .restart(target.released)
     }
   }
 }
 
 extension FaultStep {
   /// What it does. `corrupt-file` appears as `wipe`, a clock fault as `slowLinks` without
-  /// conditions, and a program's fault as `resetClients`; `faultName` tells them apart.
+  /// conditions, a program's fault and `crash-channel` as `resetClients`, and the other crashes
+  /// inside a node as `restart`; `faultName` tells them apart.
   public var fault: Fault {
     get { Fault(plannedFault) }
     set { plannedFault = newValue.planned }

@@ -60,7 +60,7 @@ struct ScenarioReader {
   /// The longest name and the longest sentence, in Unicode scalars.
   static let limits = (name: 40, sentence: 1_000)
   /// The most steps of a schedule.
-  static let stepLimit = 100
+  static let stepLimit = 200
   /// How long clients go on after the last step, unless the scenario says otherwise.
   static let usualTail = Duration.seconds(12)
 

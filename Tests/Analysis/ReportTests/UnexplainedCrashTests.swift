@@ -16,6 +16,8 @@ struct UnexplainedCrashTests {
       ("rabbit_channel", "function_clause", "rabbit_channel", false, true),
       ("rabbit_channel", "{badmatch,{error,nodedown}}", "rabbit_quorum_queue", false, false),
       ("rabbit_channel", "{coordinator_unavailable,q}", "rabbit_queue_type", false, false),
+      ("osiris_writer", "{badmatch,1}", "osiris_log", false, true),
+      ("osiris_replica_reader", "killed", "gen_server", false, false),
       ("rabbit_reader", "badarg", "rabbit_reader", false, false),
     ] as [(String, String, String, Bool, Bool)])
   func crash(
@@ -29,5 +31,30 @@ struct UnexplainedCrashTests {
     let isExplained = crash.isExplainedByFaults(report: report, hasDamagedDisk: hasDamagedDisk)
     let site = isExplained ? nil : crash.signature?.crashSite
     #expect(site == (isFinding ? "\(module):apply/3" : nil))
+  }
+
+  @Test(arguments: [
+    (
+      "osiris_replica_reader", "{error,einval} in function osiris_replica_reader:do_sendfile/1",
+      true
+    ),
+    (
+      "osiris_replica_reader", "{error,other} in function osiris_replica_reader:do_sendfile/1",
+      false
+    ),
+    ("osiris_replica_reader", "{error,einval} in function osiris_log:read_header/1", false),
+    (
+      "osiris_replica_reader", "{bad_return_value,missing_file} in function gen_server:init_it/6",
+      true
+    ),
+    ("osiris_writer", "{bad_return_value,missing_file} in function gen_server:init_it/6", false),
+  ])
+  func onlyALostReplicaExplainsTheEndOfItsReader(process: String, error: String, isExplained: Bool)
+    throws
+  {
+    let report = "crash-report: crasher: initial call: \(process):init/1 exception exit: \(error)"
+    let crash = try #require(
+      BrokerCrash(BrokerEvent(kind: .logged, node: NodeID(1), detail: report)))
+    #expect(crash.isExplainedByFaults(report: report, hasDamagedDisk: false) == isExplained)
   }
 }

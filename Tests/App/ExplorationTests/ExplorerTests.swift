@@ -91,7 +91,9 @@ import Workloads
     var search = settings("runs", runs: 50, bugs: ["early-answer"])
     search.stopsAtFirstFinding = true
     let written = try await Explorer(search).run().json
-    let stored = try JSONValue(parsing: ProjectFiles.text("Tests/Fixtures/explore-1.json"))
+    let first = try JSONValue(parsing: ProjectFiles.text("Tests/Fixtures/explore-1.json"))
+    #expect(Set(keys(written)).isSuperset(of: keys(first)))
+    let stored = try JSONValue(parsing: ProjectFiles.text("Tests/Fixtures/explore-2.json"))
     #expect(keys(written) == keys(stored) && written["version"] == stored["version"])
     #expect(keys(written["findings"]) == keys(stored["findings"]))
   }

@@ -37,6 +37,16 @@ import Workloads
     #expect(streams.contains { $0.traffic.failsOver && !$0.arguments.isEmpty })
   }
 
+  @Test func crashesInsideNodesDisplaceNoOtherFault() {
+    var target = Self.target(.real)
+    target.kinds = [.stream, .quorum]
+    let with = Self.generate(for: target, count: 20).map { $0.steps.map(\.fault.kind) }
+    target.faults.removeAll { $0.has(.killsErlangProcess) }
+    let without = Self.generate(for: target, count: 20).map { $0.steps.map(\.fault.kind) }
+    #expect(with.map { $0.filter { !$0.has(.killsErlangProcess) } } == without)
+    #expect(Set(with.joined()).isSuperset(of: ErlangProcess.allCases.map(\.fault)))
+  }
+
   private func drafts(_ profile: SystemTraits.CostProfile) -> [ScenarioDraft] {
     profile == .simulator ? Self.simulated : profile == .real ? Self.real : Self.embedded
   }
@@ -75,7 +85,9 @@ import Workloads
     let groups = all.flatMap(\.groups)
     let steps = all.flatMap(\.steps)
     // A ring needs five nodes, which real clusters rarely get.
-    let expected = target.faults.filter { profile == .simulator || $0 != .ring }
+    let expected = target.faults.filter {
+      (profile == .simulator || $0 != .ring) && $0.form.queues.allSatisfy(target.kinds.contains)
+    }
     #expect(Set(expected).subtracting(steps.map(\.fault.kind)).isEmpty)
     #expect(Set(steps.compactMap(\.trigger.milestone)) == Set(Milestone.allCases))
     #expect(Set(steps.compactMap(\.trigger.occasion?.operation)) == Set(BrokerOperation.allCases))

@@ -196,6 +196,28 @@ import Testing
     #expect([count.reproductions, count.runs, count.inconclusive] == [1, 2, 1])
   }
 
+  @Test func everyCrashIsComparedBetweenVersions() {
+    var (original, other) = (finding(at: "ra:a/1"), finding(at: "ra:b/1"))
+    (original.crashIdentities, other.crashIdentities) = (["ra:a x", "ra:c y"], ["ra:b z"])
+    let count = VersionCount(
+      version: "4.2.5", of: original, in: [result(original, other), result(other), result()])
+    #expect(count.crashes == ["ra:a x": 1, "ra:c y": 1, "ra:b z": 2])
+    #expect(VersionCount.comparingCrashes([count]).count == 3)
+  }
+
+  @Test func aCrashIsChosenBeforeTheLogViolationThatItCaused() throws {
+    let run = result(finding(in: .stream), finding(at: "osiris_log:a/1", in: nil))
+    #expect(try ShrinkTarget(choosing: nil, in: run).signature.crashSite == "osiris_log:a/1")
+  }
+
+  @Test func theLogOfASharedClusterBeginsWithTheRun() {
+    let log = [
+      "1970-01-01 00:00:01.000000+00:00 a", " b", "1970-01-01 00:00:03.000000+00:00 c", " d",
+    ]
+    #expect(LogExcerpt.lines(log, since: 2_000_000_000) == Array(log[2...]))
+    #expect(LogExcerpt.lines(log, since: nil) == log)
+  }
+
   @Test func shrinkingKeepsALossALoss() throws {
     var original = finding("replicas-agree", at: "ra:a/1")
     original.others = ["at-least-once", "flagged-redelivery"]

@@ -89,6 +89,14 @@ import Testing
     #expect(account.losses.map(\.queue) == ["f"] && account.total.duplicates == 1)
   }
 
+  @Test func aDuplicateDoesNotStandInForAnotherBranch() {
+    var history = History.clean
+    let message = history.publish(on: 1, handledIn: ["d"])
+    history.events.append(RehearsalEvent(kind: .forked, message: message, queues: [""]))
+    history.add(.handled, "d", message: message)
+    #expect(history.account().total.lost == 1)
+  }
+
   @Test func orderIsPerRouteAndQueue() {
     var history = History.clean
     let first = history.publish(on: 0, handledIn: ["a"])

@@ -44,7 +44,8 @@ import Testing
       ])
     #expect(
       aims[.part] == [.isolate, .bridge, .oneWay, .oneWayStream, .slowLinks, .wipe, .killForever])
-    #expect(aims[.one] == [.transferLeader, .addMember, .removeMember, .replaceNode])
+    let crashes = ErlangProcess.allCases.map(\.fault)
+    #expect(aims[.one] == [.transferLeader, .addMember, .removeMember, .replaceNode] + crashes)
     #expect(aims[.pair] == [.cutLink])
     let ends = Dictionary(grouping: FaultKind.allCases) { $0.endedBy }
     #expect(
@@ -61,7 +62,7 @@ import Testing
         == [.setMirroring, .synchronise])
     #expect(
       FaultKind.allCases.filter { $0.form.fewestNodes > 1 }.map(\.form.fewestNodes)
-        == [2, 3, 4, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2])
+        == [2, 3, 4, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2])
     #expect(Set(FaultKind.allCases.flatMap(\.form.tries)) == Set(Trouble.allCases))
   }
 

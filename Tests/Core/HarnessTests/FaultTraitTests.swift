@@ -21,7 +21,14 @@ import Testing
     #expect(kinds { $0.has(.interruptsProgram) } == ofPrograms)
     #expect(
       kinds { $0.endedBy != .heal && !$0.operatesOnNode }
-        == ofPrograms.union([.resetClients, .resetLinks]))
+        == ofPrograms.union([.resetClients, .resetLinks] + ErlangProcess.allCases.map(\.fault)))
+  }
+
+  /// A classic queue that loses messages under these faults must not count as a documented loss.
+  @Test(arguments: ErlangProcess.allCases) func aCrashInsideANode(process: ErlangProcess) {
+    let kind = process.fault
+    #expect(!kind.disturbsClassicQueues && !kind.interruptsNode && !kind.maySplitCluster)
+    #expect(kind.mayStopQueues == (process != .channel))
   }
 
   @Test func traitsOfData() {

@@ -203,7 +203,7 @@ import YAMLDocuments
           "after: 1s, fault: transfer-leader, queues: quorum, target: step 0",
         ], "expected one node"
       ),
-      (Array(repeating: Sample.cut, count: 101), "expected at most 100 steps"),
+      (Array(repeating: Sample.cut, count: 201), "expected at most 200 steps"),
     ])
   func whatStepsSayOfEachOther(steps: [String], message: String) {
     let found = complaint(Sample.text(steps))

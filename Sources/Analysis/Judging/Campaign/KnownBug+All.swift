@@ -143,8 +143,8 @@ extension KnownBug {
       links: [], versions: "from 4.3.0; seen on 4.3.6; no fix is known", since: [4, 3],
       isCauseConfirmed: true,
       cause: """
-        A consumer whose node is reported down twice stays suspected. This was shown with the \
-        queue's state machine alone; the fix was not run in a cluster.
+        A consumer whose node is reported down twice stays suspected. One more clause in the \
+        queue's state machine fixes it, also in a cluster.
         """,
       symptoms: [.progress], conditions: [.partition, .stall([.noDeliveries, .starvedConsumer])]),
     KnownBug(
@@ -154,7 +154,7 @@ extension KnownBug {
       isCauseConfirmed: true,
       cause: """
         A consumer whose node is reported down twice is never monitored again. This was shown \
-        with the queue's state machine alone; the fix was not run in a cluster.
+        with the queue's state machine alone.
         """,
       symptoms: [.noOrphans], required: [.noOrphans], conditions: [.nodeFailure]),
     KnownBug(
@@ -205,7 +205,7 @@ extension KnownBug {
     KnownBug(
       scenario: "stream-sequence-gap", queueType: .stream,
       title: "A stream confirms messages that a connection reset between nodes dropped",
-      links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: false,
+      links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: true,
       cause:
         "A channel resends only to a new leader, which takes the messages for duplicates, "
         + "because later ones were stored in the meantime.",

@@ -23,6 +23,7 @@ extension BrokerCrash {
     if isInStateMachine, !isOfChannel { return false }
     let atoms = reason.split { !$0.isLetter && $0 != "_" }
     if atoms.contains(where: { Self.faultAtoms.contains($0) }) { return true }
+    if isOfLostReplica(atoms) { return true }
     guard isOfChannel else { return hasDamagedDisk }
     // The stream coordinator has no majority. If it never answers again, the drain fails.
     if atoms.contains("coordinator_unavailable") { return true }
@@ -30,12 +31,20 @@ extension BrokerCrash {
     return atoms.contains("error") || module.hasPrefix("gen")
   }
 
-  /// The crash as a finding; nil unless it is in a quorum queue process or a channel.
+  /// The process that sends a stream to a replica ends when its socket is closed under it, or when
+  /// the segment is gone with which it should begin. The coordinator then restarts the replica.
+  private func isOfLostReplica(_ atoms: [Substring]) -> Bool {
+    guard process.hasPrefix("osiris_replica_reader:"), let raisingFunction else { return false }
+    if raisingFunction.contains(":do_sendfile") { return atoms.contains("einval") }
+    return raisingFunction.hasPrefix("gen_server:init_it") && atoms.contains("missing_file")
+  }
+
+  /// The crash as a finding; nil unless it is in a channel or a process of a quorum queue or
+  /// stream.
   var signature: FindingSignature? {
-    let function: String? = isOfChannel ? raisingFunction : site(in: .quorum)
-    guard let function else { return nil }
+    let kind = isOfChannel ? nil : [QueueKind.quorum, .stream].first { site(in: $0) != nil }
+    guard isOfChannel || kind != nil, let raisingFunction else { return nil }
     return FindingSignature(
-      queueType: isOfChannel ? nil : .quorum, guarantee: Guarantee.cleanLogs.rawValue,
-      crashSite: function)
+      queueType: kind, guarantee: Guarantee.cleanLogs.rawValue, crashSite: raisingFunction)
   }
 }

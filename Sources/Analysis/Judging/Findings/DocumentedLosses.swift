@@ -21,7 +21,7 @@ struct DocumentedLosses {
 
   init(_ run: RunResult, includesSplits: Bool) {
     let began = run.timeline.faults.filter { $0.event.stage == .began }
-    let planned = began.first { FaultKind(rawValue: $0.event.name)?.stopsOrSeparatesNodes == true }
+    let planned = began.first { FaultKind(rawValue: $0.event.name)?.disturbsClassicQueues == true }
     // Another fault, such as slow links, counts only if the nodes were then seen to fail.
     let failures: [BrokerEventKind] = [.nodeDown, .partitioned, .bootRetried]
     let seen = run.timeline.brokerEvents.first { failures.contains($0.event.kind) }

@@ -61,8 +61,8 @@ package struct SignedViolation: Hashable, Sendable {
     return found
   }
 
-  /// One violation of `clean-logs` for each site at which a quorum queue process or a channel
-  /// crashed for a reason that faults do not explain. Channels have no queue type.
+  /// One violation of `clean-logs` for each site at which a channel or a process of a quorum queue
+  /// or stream crashed for a reason that faults do not explain. Channels have no queue type.
   static func unexplainedCrashes(in run: RunResult) -> [SignedViolation] {
     var violations: [SignedViolation] = []
     for (crash, queues) in QueueCrashes(run).crashes {

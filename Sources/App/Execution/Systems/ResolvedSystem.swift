@@ -9,7 +9,7 @@ import Management
 package import Planning
 package import Program
 package import RemoteHosts
-import Systems
+package import Systems
 
 /// A system whose installation has been looked up, and what it supports. No node has started.
 package struct ResolvedSystem: Sendable {
@@ -24,6 +24,9 @@ package struct ResolvedSystem: Sendable {
   package var version: String? {
     spec.hosts == nil ? installations?.first?.version ?? spec.disruption?.survey.version : nil
   }
+
+  /// The RabbitMQ that the nodes start with, on this machine or on their first host.
+  package var installation: RabbitMQInstallation? { installations?.first }
 
   /// Why this machine does not have the RabbitMQ that the nodes start with.
   package var missingBroker: CommandFailure? { installations?.missingFirst }

@@ -29,8 +29,8 @@ package struct DraftResult: Sendable {
 
   /// The worst delay of the harness.
   var lag = Duration.zero
-  /// For each verified fault on real nodes, the number of queues whose traffic it met.
-  var queuesPerFault: [Int] = []
+  /// Each verified fault on real nodes, with the number of queues whose traffic it met.
+  var verifiedFaults: [(name: String, queuesMet: Int)] = []
 
   init() {}
 
@@ -47,8 +47,10 @@ package struct DraftResult: Sendable {
     system = run.identity.system
     duration = run.identity.duration
     lag = run.timeline.worstLag ?? .zero
-    queuesPerFault = run.faultSpans.filter(\.isProved).map {
-      run.queues.count - run.judgement.queuesWithoutTraffic(of: $0.fault).count
+    let names = run.schedule.steps.reduce(into: [:]) { $0[$1.id] = $1.name }
+    verifiedFaults = run.faultSpans.filter(\.isProved).map { span in
+      let missed = run.judgement.queuesWithoutTraffic(of: span.fault).count
+      return (names[span.fault] ?? span.label, run.queues.count - missed)
     }
   }
 

@@ -104,7 +104,11 @@ struct SearchLoop {
       for system in [settings.system, other] {
         let run = DraftRun(
           draft: draft, seed: finding.seed, system: system, overrides: settings.overrides)
-        counts.append(await VersionCount(of: finding.first, repeating: run, on: pool, jobs: jobs))
+        // Every run in a night's store needs a record.
+        let keepsRuns = settings.summaryDirectory == nil
+        counts.append(
+          await VersionCount(
+            of: finding.first, repeating: run, on: pool, jobs: jobs, keepsRuns: keepsRuns))
       }
       state.setVersions(counts, ofFinding: index)
     }

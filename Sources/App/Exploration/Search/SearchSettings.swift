@@ -65,7 +65,8 @@ package struct SearchSettings: Sendable {
     parts.append(system.addresses.map { $0.uri() })
     parts.append(target.kinds.map { $0.rawValue }.sorted())
     parts.append(target.workloads.map { $0.name })
-    parts.append(target.faults.map { $0.rawValue })
+    // The corpora of earlier releases, which lacked these faults, stay in use.
+    parts.append(target.faults.filter { !$0.has(.killsErlangProcess) }.map { $0.rawValue })
     parts.append(target.partitionModes.map { $0.rawValue })
     parts.append(sizes.map { "\($0 ?? -1)" } + ["\(netTick)"])
     parts.append(files.map { $0.lastPathName })

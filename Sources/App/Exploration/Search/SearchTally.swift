@@ -12,6 +12,8 @@ package struct SearchTally: Sendable {
   package private(set) var errors = 0
   /// The verified faults on real nodes, and the sum of the queues that each met.
   private(set) var faults = (verified: 0, queuesMet: 0)
+  /// How many of them met any traffic, by name.
+  private(set) var faultsWithTraffic: [String: Int] = [:]
   /// The runs with findings that also left something undecided, and the first reason.
   private var undecided: (runs: Int, reason: String)?
   /// Broker and version; empty until a run has finished.
@@ -44,8 +46,11 @@ package struct SearchTally: Sendable {
 
   mutating func add(_ result: DraftResult) {
     runs += 1
-    faults.verified += result.queuesPerFault.count
-    faults.queuesMet += result.queuesPerFault.reduce(0, +)
+    faults.verified += result.verifiedFaults.count
+    for (name, queuesMet) in result.verifiedFaults where queuesMet > 0 {
+      faults.queuesMet += queuesMet
+      faultsWithTraffic[name, default: 0] += 1
+    }
     if system.isEmpty { system = result.system }
     if result.error != nil { errors += 1 }
     for text in Set(result.documented.map(\.withoutCrashSite.text)) {

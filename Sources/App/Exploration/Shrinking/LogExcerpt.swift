@@ -1,10 +1,12 @@
 import Environment
+import Execution
 import Store
 import CanonicalJSON
 import Harness
 import Judging
-import Operations
+package import Operations
 import Program
+import Systems
 
 /// The lines of a failing run's logs that bear on its finding.
 struct LogExcerpt {
@@ -45,11 +47,7 @@ struct LogExcerpt {
         && (crash == nil || CrashReport($0, queues: [])?.identity == crash?.identity)
     }
     var seen: Set<String?> = []
-    let folder = "\(run.directory)/nodes/\(node)/logs"
-    let logs = (Paths.readableEntries(of: folder) ?? []).filter { $0.hasSuffix(".log") }
-    let relevant = logs.flatMap {
-      Self.relevant(in: Self.lines(of: "\(folder)/\($0)"), queues: queues)
-    }
+    let relevant = run.logs(of: node).flatMap { Self.relevant(in: $0.lines, queues: queues) }
     return
       (crashes.filter { seen.insert(CrashReport($0, queues: [])?.identity).inserted }.map(\.detail)
       + relevant)
@@ -70,8 +68,27 @@ struct LogExcerpt {
     }
   }
 
-  private static func lines(of path: String) -> [String] {
-    let bytes = (try? SmallFile.read(path, limit: 16 << 20)) ?? []
+  /// From the first line that was written at `start` or later. A log without times stays whole.
+  static func lines(_ log: [String], since start: Int64?) -> [String] {
+    func time(_ line: String) -> Int64? { RabbitMQLogTime.unixNanoseconds(of: line[...]) }
+    guard let start, log.contains(where: { time($0) != nil }) else { return log }
+    return Array(log.drop { time($0) ?? .min < start })
+  }
+
+  fileprivate static func lines(of path: String) -> [String] {
+    let bytes = (try? SmallFile.read(path, limit: 64 << 20)) ?? []
     return String(decoding: bytes, as: UTF8.self).fields(separatedBy: "\n")
+  }
+}
+
+extension FailingRun {
+  /// The log files of a node. The log of a shared cluster may begin with earlier runs, whose lines
+  /// are left out.
+  package func logs(of node: NodeID) -> [(name: String, lines: [String])] {
+    let folder = "\(directory)/nodes/\(node)/logs"
+    let start = result.clusterDirectory.map { _ in result.run.identity.startedAtUnixNanoseconds }
+    return (Paths.readableEntries(of: folder) ?? []).filter { $0.hasSuffix(".log") }.map { name in
+      (name, LogExcerpt.lines(LogExcerpt.lines(of: "\(folder)/\(name)"), since: start))
+    }
   }
 }

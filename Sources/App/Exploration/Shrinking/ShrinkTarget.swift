@@ -10,18 +10,20 @@ import Operations
 package struct ShrinkTarget: Sendable {
   package let signature: FindingSignature
   /// Whether it is a documented loss, which trials do not list among their findings.
-  private let isDocumented: Bool
+  let isDocumented: Bool
   /// Set if the failure is only a crash. Its site may be a library function that many bugs share.
   let crash: CrashReport?
 
   /// The finding of `run` that `choice` names, by its signature or an unambiguous part of it; the
   /// first one if `choice` is nil.
-  package init(choosing choice: String?, in run: DraftResult) throws {
+  package init(choosing choice: String?, in run: DraftResult, to action: String = "shrink") throws {
     let choices = Self.choices(in: run)
     guard let first = choices.first else {
       let reason = run.inconclusive.map { " (it was inconclusive: \($0))" } ?? ""
       throw CommandFailure.usage(
-        "the run has no finding to shrink\(reason); pass a run that violated a required guarantee")
+        "the run has no finding to \(action)\(reason); "
+          + "pass a run that violated a required guarantee"
+      )
     }
     let selected = run.findings.first { $0.isOnlyCrash && $0.selector == choice }
     let chosen =
@@ -33,7 +35,12 @@ package struct ShrinkTarget: Sendable {
 
   /// One signature per finding, and then the documented losses.
   package static func choices(in run: DraftResult) -> [FindingSignature] {
-    run.findings.map(\.symptom) + run.documented
+    // A violation of clean-logs says less than the crash behind it.
+    func isBare(_ signature: FindingSignature) -> Bool {
+      signature.guarantee == Guarantee.cleanLogs.rawValue && signature.crashSite == nil
+    }
+    let all = run.findings.map(\.symptom)
+    return all.filter { !isBare($0) } + all.filter(isBare) + run.documented
   }
 
   private static func signature(named text: String, in run: DraftResult) throws -> FindingSignature

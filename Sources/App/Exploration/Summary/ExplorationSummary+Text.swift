@@ -82,8 +82,8 @@ extension ExplorationSummary {
   private func triage(of finding: ExploredFinding) -> [String] {
     let versions = finding.versions.map(\.text).joined(separator: "; ")
     return finding.first.explanation + [
-      versions.isEmpty ? "" : "Recurred in \(versions).", sighting(of: finding),
-    ]
+      versions.isEmpty ? "" : "Recurred in \(versions)."
+    ] + VersionCount.comparingCrashes(finding.versions) + [sighting(of: finding)]
   }
 
   private func commands(of finding: ExploredFinding) -> [String] {

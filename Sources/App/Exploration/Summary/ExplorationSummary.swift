@@ -77,7 +77,7 @@ package struct ExplorationSummary: Sendable {
     let situations = tally.situations.sorted { $0.key < $1.key }.map { key, runs -> JSONValue in
       ["name": .string(key.name), "runs": .count(runs)]
     }
-    return StoredFormat("stoat-explore").document([
+    return StoredFormat("stoat-explore", version: 2).document([
       "broker": .string(settings.system.broker.rawValue),
       "system": .string(tally.system), "planted_bugs": .texts(settings.system.plantedBugs),
       "seed": .hex(settings.seed),
@@ -91,6 +91,8 @@ package struct ExplorationSummary: Sendable {
       "corpus": .optionalText(corpusFile),
       "verified_faults": settings.isSimulated ? .null : .count(tally.faults.verified),
       "queues_met": settings.isSimulated ? .null : .count(tally.faults.queuesMet),
+      "faults_with_traffic": .object(
+        tally.faultsWithTraffic.sorted { $0.key < $1.key }.map { JSONMember($0, .count($1)) }),
     ])
   }
 }

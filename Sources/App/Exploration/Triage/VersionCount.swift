@@ -17,6 +17,9 @@ struct VersionCount: Hashable, Sendable {
   var inconclusive = 0
   /// Why the first of those was inconclusive.
   private var reason: String?
+  /// Every crash of the finding and of the runs, with the number of runs that had it.
+  private(set) var crashes: [String: Int] = [:]
+  private var directories: [String] = []
 
   init(version: String, of finding: TrialFinding, in results: [DraftResult]) {
     self.version = version
@@ -42,10 +45,18 @@ struct VersionCount: Hashable, Sendable {
       }
     }
     runs = results.count - inconclusive
+    for identity in finding.crashIdentities { crashes[identity] = 0 }
+    for identity in results.flatMap({ Set($0.findings.flatMap(\.crashIdentities)) }) {
+      crashes[identity, default: 0] += 1
+    }
+    directories = results.compactMap(\.directory)
   }
 
   /// Queue types that the version lacks are left out, and a finding in one of them gets no run.
-  init(of finding: TrialFinding, repeating original: DraftRun, on pool: RunPool, jobs: Int) async {
+  init(
+    of finding: TrialFinding, repeating original: DraftRun, on pool: RunPool, jobs: Int,
+    keepsRuns: Bool
+  ) async {
     var run = original
     let capabilities = try? await run.system.resolved().capabilities
     let kinds = capabilities?.queueTypes ?? run.draft.kinds
@@ -53,10 +64,11 @@ struct VersionCount: Hashable, Sendable {
     let applies = finding.signature.queueType.map(kinds.contains) ?? !run.draft.groups.isEmpty
     let results = await pool.results(
       of: Array(repeating: run, count: applies ? Self.repetitions : 0), jobs: jobs)
-    for result in results { await pool.discard(result.directory) }
     let release = capabilities?.release?.description
     self.init(
       version: run.system.version ?? release ?? "the hosts' version", of: finding, in: results)
+    if keepsRuns { return }
+    for directory in exchange(&directories, with: []) { await pool.discard(directory) }
   }
 
   var text: String {
@@ -65,10 +77,26 @@ struct VersionCount: Hashable, Sendable {
       + (reason.map { " (\(inconclusive) more inconclusive: \($0))" } ?? "")
   }
 
+  private var sortedCrashes: [(key: String, value: Int)] { crashes.sorted { $0.key < $1.key } }
+
+  /// One sentence per crash that any version had, such as `ra:a badmatch: 3 of 3 runs on 4.2.5`.
+  static func comparingCrashes(_ counts: [VersionCount]) -> [String] {
+    let tested = counts.filter { $0.runs + $0.inconclusive > 0 }
+    return Set(tested.flatMap(\.crashes.keys)).sorted().map { identity in
+      let shares = tested.map {
+        let runs = Readable.counted($0.runs + $0.inconclusive, "run")
+        return "\($0.crashes[identity] ?? 0) of \(runs) on \($0.version)"
+      }
+      return "The crash \(identity) occurred in \(Readable.list(shares))."
+    }
+  }
+
   var json: JSONValue {
     [
       "version": .string(version), "reproductions": .count(reproductions), "runs": .count(runs),
       "inconclusive": .count(inconclusive),
+      "crashes": .object(sortedCrashes.map { JSONMember($0.key, .count($0.value)) }),
+      "directories": .texts(directories),
     ]
   }
 }

@@ -48,7 +48,7 @@ struct FaultDraws {
     _ kind: FaultKind, to draft: ScenarioDraft, restart: OperatorRestart
   ) -> Bool {
     let form = kind.form
-    guard !kind.isRestoring, !kind.destroysData,
+    guard !kind.isRestoring, !kind.destroysData, !kind.has(.killsErlangProcess),
       form.fewestNodes <= draft.nodes, form.queues.allSatisfy({ draft.kinds.contains($0) })
     else { return false }
     switch kind {

@@ -1,4 +1,5 @@
 import NIOHTTP1
+import Requests
 import Store
 
 /// The answer to one HTTP request. Its body is read piece by piece, with secrets masked.

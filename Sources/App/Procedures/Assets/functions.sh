@@ -395,10 +395,19 @@ move_messages() {
 
 # replace_stalled_replicas CLUSTER: before RabbitMQ 4.0.7, a former leader's replica can stop for
 # good after a partition (rabbitmq/ra#508), and the consumers on its node then get nothing. A replica
-# is replaced if it is behind, applies nothing for ten seconds, and all others have kept up.
+# is replaced if it is behind, applies nothing for ten seconds, and all others have kept up. A global
+# parameter names it until it is back, so that an interrupted replacement is finished.
 replace_stalled_replicas() {
   evaluate "$@" - <<'END'
 Healthy(),
+Finish = fun() -> [begin
+  Added = rabbit_quorum_queue:add_member(V, N, binary_to_atom(Node, utf8), voter, 30000),
+  lists:member(Added, [ok, {error, not_found}])
+    orelse Wait("the replica of ~ts on ~s cannot be added again: ~0p", [Text(N), Node, Added]),
+  rabbit_runtime_parameters:clear_global('migration.replica', <<"migration">>),
+  io:format("~nnote: replaced the stalled replica of ~ts in ~ts on ~s~n", [Text(N), Text(V), Node])
+end || [V, N, Node] <- [rabbit_runtime_parameters:value_global('migration.replica')]] end,
+Finish(),
 Versions = lists:usort([[list_to_integer(Part) || Part <- lists:sublist(string:lexemes(Version, ".+-"), 3)]
   || Node <- Members(), {ok, Version} <- [rpc:call(Node, application, get_key, [rabbit, vsn], 5000)]]),
 Applied = fun({_, Node} = Replica) -> case rpc:call(Node, ra, key_metrics, [Replica], 2000) of
@@ -415,11 +424,9 @@ Watch = fun Again(Suspects, Polls) when Suspects =:= []; Polls =:= 0 -> Suspects
 [begin
   {resource, V, _, N} = amqqueue:get_name(Q),
   Healthy(),
+  ok = rabbit_runtime_parameters:set_global('migration.replica', [V, N, atom_to_binary(Node, utf8)], <<"migration">>),
   ok = rabbit_quorum_queue:delete_member(V, N, Node),
-  Added = rabbit_quorum_queue:add_member(V, N, Node, voter, 30000),
-  Added =:= ok orelse Stop("add the replica of ~ts in ~ts on ~s again, with rabbitmq-queues add_member: ~0p",
-    [Text(N), Text(V), Node, Added]),
-  io:format("~nnote: replaced the stalled replica of ~ts in ~ts on ~s~n", [Text(N), Text(V), Node])
+  Finish()
 end || {Q, {_, Node}, _, Newest, Others} <- Watch(Behind, 40),
   lists:all(fun(Index) -> is_integer(Index) andalso Index >= Newest end, lists:map(Applied, Others))]
 END

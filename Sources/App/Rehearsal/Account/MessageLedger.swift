@@ -5,7 +5,7 @@ struct MessageLedger {
     let route: Int
     let sentAt: Int
     var isConfirmed = false
-    /// The queues that still owe a copy; `anywhere` stands for any one queue.
+    /// The queues that still owe a copy; `anywhere` stands for any one that has delivered none.
     var missing: [String]
     var handledIn: [String] = []
     var duplicates = 0
@@ -61,7 +61,7 @@ struct MessageLedger {
     defer { messages[number] = message }
     let isFirst = !message.handledIn.contains(queue)
     if let index = message.missing.firstIndex(of: queue)
-      ?? message.missing.firstIndex(of: Self.anywhere)
+      ?? (isFirst ? message.missing.firstIndex(of: Self.anywhere) : nil)
     {
       let paid = message.missing.remove(at: index)
       if message.isConfirmed { owed[paid, default: 0] -= 1 }

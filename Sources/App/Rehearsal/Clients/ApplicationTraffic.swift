@@ -103,6 +103,11 @@ final class ApplicationTraffic: Sendable {
     let key = copy.forks.flatMap(\.arrivals).last { $0.place == place }?.key ?? copy.routing.key
     guard let arrivals = flow.arrivals(rejectedIn: place, key: key, headers: copy.routing.headers)
     else { return }
+    // Its copy would count as a duplicate where another branch has already led.
+    let known = copy.forks.flatMap(\.arrivals).map(\.place).filter { $0 != place }
+    if !arrivals.isEmpty, arrivals.allSatisfy({ known.contains($0.place) }) {
+      recorder.record(.handled, place.label, message: copy.number)
+    }
     copy.forks.append(Fork(from: place, arrivals: arrivals))
   }
 

@@ -5,13 +5,17 @@ package import Operations
 package import SystemControl
 
 extension RabbitMQSystem: LogFiles {
-  /// What the node has logged about trouble since the queues were prepared last.
+  /// What the node has logged about trouble since the queues were prepared last, without
+  /// the reports of the processes that a fault has killed.
   package func logLines(of node: NodeID, limit: Int) async -> LogReading? {
-    await processes.logLines(
+    var reading = await processes.logLines(
       of: node, matching: LogPattern.rabbitMQ, limit: limit,
       time: { [isSkewed = clocks.withLock { $0[node]?.wasSkewed == true }] in
         isSkewed ? nil : RabbitMQLogTime.unixNanoseconds(of: $0)
       })
+    let known = kills.withLock { $0 }
+    reading?.lines.removeAll { known.explain($0.line, of: node) }
+    return reading
   }
 }
 

@@ -71,7 +71,8 @@ extension RabbitMQSystem {
   /// node. That must receive `count` publishes within two seconds.
   ///
   /// A transfer can be over before a signal arrives. With `suspending`, the channels of the node's
-  /// shovels stop at once and for good, with the messages that they hold, so the caller must kill it.
+  /// shovels stop at once and for good, with the messages that they hold, so the caller must kill
+  /// it.
   package func nodeOfShovel(named prefix: String, afterPublishes count: Int, suspending: Bool)
     async throws(SystemFailure) -> NodeID?
   {

@@ -45,6 +45,7 @@ package final class RabbitMQSystem: MountedSystem, StreamReplication, Sendable {
   let reportedSettings = Lock<NodeSettings?>(nil)
   let clocks = Lock<[NodeID: FakeClock]>([:])
   let wipes = Lock(Wipes())
+  let kills = Lock(ProcessKills())
   private let end: ClusterEnd
 
   /// A system that is not started yet; its addresses are its own from now on, until `stop`.

@@ -75,6 +75,8 @@ package enum Fault: Hashable, Sendable {
   case corruptFile(FaultTarget, FaultOptions)
   /// Interrupt a program of an application, counted from 1, and bring it back.
   case program(ProgramFault, number: Int, FaultOptions)
+  /// Kill one Erlang process inside the target.
+  case crash(ErlangProcess, FaultTarget)
 
   /// The name in plans, histories and reports.
   package var name: String { kind.rawValue }
@@ -144,6 +146,7 @@ package enum Fault: Hashable, Sendable {
     case .program(.kill, let number, _): (.killProgram, nil, .program(number))
     case .program(.stop, let number, _): (.stopProgram, nil, .program(number))
     case .program(.pause, let number, _): (.pauseProgram, nil, .program(number))
+    case .crash(let process, let target): (process.fault, target, nil)
     }
   }
 }

@@ -75,6 +75,8 @@ package enum Trouble: String, Hashable, Sendable, CaseIterable {
   case operatorActions = "operator actions"
   /// A wall clock is wrong.
   case clocks = "clock changes"
+  /// A process inside a node dies.
+  case processCrashes = "crashes inside a node"
 }
 
 /// What a fault takes besides a target.

@@ -97,6 +97,20 @@ package enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case stopProgram = "stop-program"
   /// A program is paused and resumed.
   case pauseProgram = "pause-program"
+  /// The leader of a quorum queue is killed.
+  case crashLeader = "crash-leader"
+  /// A follower of a quorum queue is killed.
+  case crashMember = "crash-member"
+  /// Ra's log writer is killed.
+  case crashLogWriter = "crash-log-writer"
+  /// Ra's segment writer is killed.
+  case crashSegmentWriter = "crash-segment-writer"
+  /// The writer of a stream is killed.
+  case crashStreamWriter = "crash-stream-writer"
+  /// A member of the stream coordinator is killed.
+  case crashCoordinator = "crash-coordinator"
+  /// A channel is killed.
+  case crashChannel = "crash-channel"
 }
 
 extension FaultKind {
@@ -146,6 +160,13 @@ extension FaultKind {
     case .killProgram: .interrupting(by: .kill)
     case .stopProgram: .interrupting(by: .stop)
     case .pauseProgram: .interrupting(by: .pause)
+    case .crashLeader: .crashing(.leader)
+    case .crashMember: .crashing(.member)
+    case .crashLogWriter: .crashing(.logWriter)
+    case .crashSegmentWriter: .crashing(.segmentWriter)
+    case .crashStreamWriter: .crashing(.streamWriter)
+    case .crashCoordinator: .crashing(.streamCoordinator)
+    case .crashChannel: .crashing(.channel)
     }
   }
 
@@ -221,6 +242,13 @@ extension FaultKind {
     case .killProgram: "Sends SIGKILL to a `program` of `--app`, and starts it after `downtime`"
     case .stopProgram: "Does the same with SIGTERM, followed by SIGKILL after 10 s"
     case .pauseProgram: "Sends SIGSTOP to a `program` of `--app`, and SIGCONT after `downtime`"
+    case .crashLeader: "Kills the Erlang process of one quorum queue's leader on the target"
+    case .crashMember: "Kills the process of one quorum queue's follower"
+    case .crashLogWriter: "Kills `ra_log_wal`, which writes the log of all quorum queues"
+    case .crashSegmentWriter: "Kills `ra_log_segment_writer`, which also restarts the log writer"
+    case .crashStreamWriter: "Kills the writer of one stream"
+    case .crashCoordinator: "Kills the target's member of the stream coordinator"
+    case .crashChannel: "Kills one channel, which closes its connection"
     }
   }
 }

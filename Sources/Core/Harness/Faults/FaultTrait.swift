@@ -30,6 +30,8 @@ package enum FaultTrait: Hashable, Sendable {
   case irreversible
   /// It is aimed at a program of an application, and at no node.
   case interruptsProgram
+  /// It kills one process inside a node that keeps running.
+  case killsErlangProcess
 }
 
 // Checkers, generators and reports ask these questions instead of listing kinds, so a new kind gets
@@ -62,7 +64,9 @@ extension FaultKind {
   /// Whether it takes its targets out of service and leaves the other nodes connected.
   package var isConfinedToTarget: Bool { has(.confinedToTarget) || stopsNode || startsNode }
   /// Whether it changes a node's process or role, so that two of them on one node would collide.
-  package var operatesOnNode: Bool { endedBy != .heal && !tries(anyOf: .partitions, .lostClients) }
+  package var operatesOnNode: Bool {
+    endedBy != .heal && !tries(anyOf: .partitions, .lostClients, .processCrashes)
+  }
   /// Whether the target's queue processes may end without a graceful shutdown of the node.
   package var mayStopQueues: Bool { killsProcess || damagesDisk || has(.stopsReplicas) }
 
@@ -80,7 +84,7 @@ extension FaultKind {
   package var affectsOnlyClients: Bool { form.tries == [.lostClients] }
   /// Whether Stoat can inject it without access to the nodes.
   package var needsOnlyClientLinks: Bool {
-    (affectsOnlyClients && !has(.interruptsProgram)) || self == .heal
+    (affectsOnlyClients && !has(.interruptsProgram) && !has(.killsErlangProcess)) || self == .heal
   }
   /// Whether it cuts running nodes off from each other.
   package var disconnectsPeers: Bool { tries(anyOf: .partitions, .pauses) }
@@ -94,4 +98,6 @@ extension FaultKind {
   package var stopsOrSeparatesNodes: Bool {
     mayStopQueues || interruptsNode || disconnectsPeers || self == .setMirroring
   }
+  /// Whether it does that to classic and mirrored queues, whose processes no fault kills alone.
+  package var disturbsClassicQueues: Bool { stopsOrSeparatesNodes && !has(.killsErlangProcess) }
 }

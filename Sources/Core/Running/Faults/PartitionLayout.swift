@@ -1,15 +1,17 @@
-import Harness
-import Operations
-import SystemControl
+package import Harness
+package import Operations
+package import SystemControl
 
 /// Which ways a partition cuts, as a function of the nodes, what its target resolved to, and the
 /// draws of its step.
-struct PartitionLayout {
+package struct PartitionLayout {
   let nodes: [NodeID]
   let draws: TargetDraws
 
+  package init(nodes: [NodeID], draws: TargetDraws) { (self.nodes, self.draws) = (nodes, draws) }
+
   /// The ways that are cut; empty if the cluster is too small for this partition.
-  func ways(of partition: Partition, target: [NodeID]) -> [LinkWay] {
+  package func ways(of partition: Partition, target: [NodeID]) -> [LinkWay] {
     switch partition {
     case .isolate: bothWays(between: target, nodes.filter { !target.contains($0) })
     case .oneWay: ways(from: target, to: nodes.filter { !target.contains($0) })

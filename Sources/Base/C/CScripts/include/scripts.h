@@ -12,4 +12,8 @@ const char *_Nonnull stoat_dashboard_script(void);
 const char *_Nonnull stoat_migration_functions(void);
 const char *_Nonnull stoat_migration_driver(void);
 
+/// The texts of run.sh and reproduce.py in Sources/App/BugReports/Assets.
+const char *_Nonnull stoat_reproduction_shell(void);
+const char *_Nonnull stoat_reproduction_parts(void);
+
 #endif

@@ -49,7 +49,8 @@ struct ScheduleState: Sendable {
     -> Bool
   {
     let kind = step.fault.kind
-    let isOutdated = begun.compactMap(\.began).contains { $0 >= inspected }
+    let isOutdated = begun.filter { !$0.kind.has(.killsErlangProcess) }.compactMap(\.began)
+      .contains { $0 >= inspected }
     if isOutdated, kind.removesReplica { return false }
     guard nodes.allSatisfy({ occupant(of: $0, blocking: kind) == nil }) else { return false }
     begin(step, on: nodes, at: now)
@@ -78,8 +79,12 @@ struct ScheduleState: Sendable {
   /// The latest other step that is active, or was at most `window` before this one began.
   func step(overlapping id: FaultID, window: Duration) -> StepState? {
     guard let began = steps[id]?.began else { return nil }
+    let isInsideNode = steps[id]?.kind.has(.killsErlangProcess) == true
     return begun.last { other in
-      guard other.id != id else { return false }
+      // A search kills processes all the time, which must not excuse every other fault.
+      guard other.id != id, !other.kind.has(.killsErlangProcess) || isInsideNode else {
+        return false
+      }
       guard let ended = other.ended, !other.isInForce else { return true }
       return ended + window >= began
     }

@@ -6,7 +6,7 @@
 package enum SecretMask {
   private static let digits = 32
   /// The bytes that are needed on each side of a piece of a file to mask it like the whole file.
-  static let margin = digits + 1
+  package static let margin = digits + 1
 
   package static func apply(to bytes: inout [UInt8]) {
     var start = 0

@@ -1,0 +1,60 @@
+import Environment
+import Evidence
+package import Harness
+package import Judging
+import Operations
+import Program
+import Report
+import RunFiles
+
+/// One finding of a stored run, with what a bug report says about it.
+package struct ReportedFailure: Sendable {
+  /// Where the broker crashed.
+  package struct Crash: Hashable, Sendable {
+    /// Such as `osiris_log:parse_header`.
+    package let function: String
+    /// What the log has to contain: that function, or else the atom that a callback returned.
+    package let mark: String?
+    package let reason: String
+  }
+
+  package let evidence: FailingRun
+  private let target: ShrinkTarget
+  private let finding: TrialFinding?
+
+  package init(_ target: ShrinkTarget, in evidence: FailingRun) {
+    (self.target, self.evidence) = (target, evidence)
+    finding = target.finding(among: evidence.triaged.findings)
+  }
+
+  package var run: RunResult { evidence.result.run }
+  package var plan: TestPlan { evidence.plan }
+  package var signature: FindingSignature { target.signature }
+  /// Whether RabbitMQ documents this loss, which is then no bug.
+  package var isDocumented: Bool { target.isDocumented }
+  /// The other guarantees that the same queues violated.
+  package var otherGuarantees: [String] { finding?.others ?? [] }
+  /// What happened and whether it is known, as sentences.
+  package var explanation: [String] { finding?.explanation ?? [] }
+  package var logExcerpt: [String] { LogExcerpt(of: evidence, about: finding).lines }
+
+  package var crash: Crash? {
+    finding?.crash.map { Crash(function: $0.function, mark: $0.origin, reason: $0.reason) }
+  }
+
+  /// The minimal counterexample, or the checker's witnesses if the history cannot be read.
+  package var counterexample: [String] {
+    guard let violation = evidence.violations(of: target).first else { return [] }
+    let explained = try? explanation(of: violation)
+    return explained ?? violation.witnesses.prefix(5).map(\.text)
+  }
+
+  private func explanation(of violation: Finding) throws -> [String]? {
+    let choices = try CheckerSuite.choices(named: [violation.guarantee.rawValue])
+    let check = try HistoryCheck(ofDirectory: evidence.directory)
+    let found = try check.explanations(
+      of: choices, in: check.judged(for: choices), style: TerminalStyle(colour: false))
+    let prefix = "\(violation.guarantee.rawValue)-\(violation.queue)-"
+    return found.explanations.first { $0.name.hasPrefix(prefix) }?.briefLines
+  }
+}

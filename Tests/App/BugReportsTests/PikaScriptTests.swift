@@ -1,0 +1,98 @@
+import Environment
+import Harness
+import Operations
+import Planning
+import Scenarios
+import Testing
+
+@testable import BugReports
+
+/// What the script does for the faults of a run. BugReportTests runs one on RabbitMQ.
+@Suite struct PikaScriptTests {
+  private static let (n1, n2, n3) = (NodeID(1), NodeID(2), NodeID(3))
+
+  private func script(
+    _ faults: [(second: Int, Fault, [NodeID])], settings: String = "", symptom: Symptom.Kind = .loss
+  ) throws -> PikaScript {
+    let yaml = "name: a\nsummary: A.\nnet-tick: 4s\ngroups: [{types: [quorum]}]\nsteps: []\n"
+    let plan = try ScenarioDraft(yaml: yaml + settings, file: "a.yaml").plan(seed: 1)
+    let steps = faults.enumerated().map { index, step in
+      InjectedFault(
+        id: FaultID(UInt32(index)), fault: step.1, nodes: step.2, began: .seconds(step.second),
+        ended: .seconds(step.second + 1))
+    }
+    return try PikaScript(
+      "A bug", of: plan, steps: steps, symptom: Symptom(symptom, of: .quorum), enablesKhepri: false)
+  }
+
+  private func lines(of script: PikaScript, without omitted: Ingredient? = nil) -> [String] {
+    Array(script.text(controlling: omitted).textLines.drop { !$0.hasPrefix("assert within(60") })
+  }
+
+  @Test(arguments: [(2, false), (8, true)])
+  func onlyAPartitionThatWasDetectedIsAwaited(seconds: Int, isAwaited: Bool) throws {
+    let faults: [(Int, Fault, [NodeID])] = [
+      (1, .partition(.isolate(.random)), [Self.n3]), (1 + seconds, .heal(nil), []),
+    ]
+    let waits = try lines(of: script(faults)).filter { $0.contains(#"link("n1", "n3""#) }
+    #expect(waits.count == (isAwaited ? 2 : 0))
+  }
+
+  @Test func aHealKeepsWhatAnotherFaultDrops() throws {
+    let script = try script([
+      (1, .cutLink(.random), [Self.n1, Self.n2]), (2, .cutLink(.random), [Self.n1, Self.n3]),
+      (3, .heal(FaultID(0)), []),
+    ])
+    let commands = lines(of: script).drop { $0 != "# End the earlier fault." }
+      .filter { $0.hasPrefix("on(") }
+    #expect(
+      commands == [
+        #"on("n1 n2", "nft flush set ip faults dropped")"#,
+        #"on("n1", "nft add element ip faults dropped { n3 }")"#,
+        #"on("n1 n3", "nft flush set ip faults dropped")"#,
+      ])
+  }
+
+  @Test func theControlSkipsAFaultAndWhatUndoesIt() throws {
+    let script = try script([(1, .kill(.random), [Self.n2]), (3, .start(.random), [Self.n2])])
+    #expect(script.ingredients == [.fault(FaultID(0))])
+    let ofNode = lines(of: script, without: .fault(FaultID(0))).filter {
+      $0.contains(#"("n2""#)
+    }
+    #expect(ofNode.count == 3 && ofNode.allSatisfy { $0.hasPrefix("    ") })
+  }
+
+  @Test(arguments: [
+    Fault.powerLoss(.random, FaultOptions()), .clockJump(.random, FaultOptions()),
+    .slowLinks(.random, LinkConditions()), .partition(.oneWay(.random, onlyStream: true)),
+  ])
+  func otherFaultsAreRefusedByName(fault: Fault) {
+    let refusal = #expect(throws: ScriptRefusal.self) { try script([(1, fault, [Self.n1])]) }
+    #expect(refusal?.reason.contains(fault.name) == true)
+  }
+
+  @Test(arguments: ["x-message-ttl", "x-max-length", "x-delivery-limit"])
+  func aLossBesideIntendedDropsIsRefused(key: String) {
+    let refusal = #expect(throws: ScriptRefusal.self) {
+      try script([], settings: "queue-args: {\(key): 9}")
+    }
+    #expect(refusal?.reason.hasSuffix(key) == true)
+  }
+
+  @Test func aScriptHasOnlyThePartsThatItUses() throws {
+    let text = try script([], symptom: .stall).text(controlling: nil)
+    let functions = text.textLines.filter { $0.hasPrefix("def ") }.map {
+      $0.dropFirst(4).prefix { $0 != "(" }
+    }
+    #expect(
+      functions == [
+        "within", "await_publishes", "start", "publish", "consume", "find_stalled_clients",
+      ])
+    #expect(!text.contains("import re\n") && !text.contains("# if "))
+  }
+
+  @Test func aQueueArgumentStaysText() throws {
+    let script = try script([], settings: #"queue-args: {x-note: "a\") or exit(\"\\"}"#)
+    #expect(script.text(controlling: nil).contains(#""x-note": "a\") or exit(\"\\"}"#))
+  }
+}

@@ -1,0 +1,19 @@
+import Operations
+import Testing
+
+@testable import Systems
+
+/// Only the processes that died with a killed one are left out of a node's crash reports.
+@Suite struct ProcessKillsTests {
+  @Test(arguments: [
+    ("10.5", 1, "exit: killed", true), ("09.9", 1, "exit: killed", false),
+    ("11.1", 1, "exit: killed", false), ("10.5", 2, "exit: killed", false),
+    ("10.5", 1, "error: bad key: killed", false),
+  ])
+  func entry(second: String, node: UInt32, reason: String, isExplained: Bool) {
+    var kills = ProcessKills()
+    kills.add(on: NodeID(1), at: 10_000_000_000)
+    let entry = "1970-01-01 00:00:\(second)00000+00:00 [error] <0.7.0> crasher: exception \(reason)"
+    #expect(kills.explain(entry, of: NodeID(node)) == isExplained)
+  }
+}

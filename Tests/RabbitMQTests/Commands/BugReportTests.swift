@@ -1,0 +1,35 @@
+import Hosts
+import Program
+import Store
+import TestSupport
+import Testing
+
+/// `stoat bug-report` on a crash of Debian 12's RabbitMQ. scripts/soak/bug-reports has the bugs
+/// that need faults.
+@Suite struct BugReportTests {
+  @Test func aReproductionShowsItsBugAndItsControlDoesNot() async throws {
+    let scratch = try ScratchDirectory()
+    func stoat(_ line: String) async throws -> CommandResult {
+      try await StoatProgram.run(
+        line.split(separator: " ").map(String.init), in: scratch.path,
+        environment: ["XDG_CACHE_HOME": TestedRabbitMQ.cache], timeout: .seconds(900))
+    }
+    let run = try await stoat(
+      "compare --rabbitmq 3.10.8 --scenario resubscribe --queue-types quorum --nodes 1 --load 5s "
+        + "--no-control")
+    try #require(run.ending == .exited(1), "\(run.output)\(run.errors)")
+    #expect(try await stoat("bug-report runs/latest runs").ending == .exited(64))
+
+    let result = try await stoat("bug-report runs/latest bug")
+    #expect(result.succeeded, "\(result.output)\(result.errors)")
+    let names = [
+      "report.md", "reproduce.py", "run.sh", "rabbitmq.conf", "status.txt", "logs/n1.txt",
+    ]
+    let texts = try names.map { try Paths.text(of: scratch.file("bug/" + $0)) }
+    #expect(texts[0].hasPrefix("# A channel crashes in rabbit\\_channel:handle\\_deliver0"))
+    #expect(texts[1].split(separator: "\n", omittingEmptySubsequences: false).count < 150)
+    #expect(texts[4].contains("3.10.8") && texts[5].contains("handle_deliver0"))
+    #expect(!texts.contains { $0.contains(scratch.path) })
+    #expect(!texts[1...2].contains { $0.lowercased().contains("stoat") })
+  }
+}
