@@ -68,7 +68,7 @@ import YAMLDocuments
       Sample.text(["at: 1s, fault: slow-links, target: n1, conditions: {stall-for: 1s}"]),
       Sample.text(["at: 1s, fault: slow-links, target: n1, conditions: {loss: 1}"]),
       Sample.text(["at: 1s, fault: slow-links, target: n1, conditions: {bytes-per-second: 0}"]),
-      Sample.text(Array(repeating: Sample.cut, count: 101)),
+      Sample.text(Array(repeating: Sample.cut, count: 201)),
     ])
   func badOnesAreRefused(yaml: String) throws {
     #expect(try !isValid(yaml))

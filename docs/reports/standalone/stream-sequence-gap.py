@@ -49,7 +49,7 @@ def await_publishes(count: int, at_most: float) -> None:
 
 def start(work: Callable[..., None], queue: str, node: str, name: str = "", **options: Any) -> None:
     """Runs a client on its own connection. It reconnects after any error."""
-    name = name or f"client {len(progress)} ({work.__name__} {queue} on {node})"
+    name = name or f"client {len(progress)} ({work.__name__} {queue}, {node})"
     progress[name] = 0
 
     def run() -> None:
@@ -90,7 +90,8 @@ def consume(channel: Any, queue: str, name: str, prefetch: int, hold: float, **m
     def take(_: Any, method: Any, properties: Any, body: bytes) -> None:
         received.add(body.rstrip())
         progress[name] = time.time()
-        channel.connection.call_later(hold, lambda: channel.basic_ack(method.delivery_tag))
+        delay = 0 if stopping.is_set() else hold
+        channel.connection.call_later(delay, lambda: channel.basic_ack(method.delivery_tag))
 
     channel.basic_qos(prefetch_count=prefetch)
     channel.basic_consume(queue, take, consumer_tag=name, arguments=more.get("arguments"))

@@ -56,7 +56,7 @@ struct ScriptParts {
   /// The words of the code, without comments, documentation, plain strings and attributes.
   private static func names(in lines: [String]) -> Set<String> {
     let code = lines.map { line in
-      line.replacing(#/""".*"""|\bf"|(?:[( ,\[])"(?:[^"\\]|\\.)*"|# .*|\.\w+/#, with: " ")
+      line.replacing(#/ *""".*"""|\bf"|(?:[( ,\[])"(?:[^"\\]|\\.)*"|# .*|\.\w+/#, with: " ")
     }
     return Set(
       code.flatMap { $0.split { !$0.isLetter && !$0.isNumber && $0 != "_" } }.map(String.init))
