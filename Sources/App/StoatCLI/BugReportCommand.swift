@@ -83,8 +83,13 @@ struct BugReportCommand: AsyncParsableCommand {
 
 /// Where a bug report goes.
 enum ReportDirectory {
+  /// Whether the path is an empty directory, or does not exist.
+  static func isFree(_ path: String) -> Bool {
+    Paths.readableEntries(of: path)?.isEmpty ?? !Paths.isFile(path)
+  }
+
   static func requireEmpty(_ path: String) throws {
-    guard !path.isEmpty, Paths.readableEntries(of: path)?.isEmpty ?? !Paths.isFile(path) else {
+    guard !path.isEmpty, isFree(path) else {
       throw CommandFailure.usage("\(path) exists; name a new or empty directory")
     }
   }

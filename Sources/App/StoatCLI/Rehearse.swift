@@ -144,7 +144,7 @@ struct Rehearse: AsyncParsableCommand {
 
   private func preview(_ plan: RehearsalPlan) throws {
     guard let output else { return Terminal.say(Runbook(plan, result: nil).document.markdown) }
-    guard Paths.readableEntries(of: output)?.isEmpty ?? !Paths.isFile(output) else {
+    guard ReportDirectory.isFree(output) else {
       throw CommandFailure.usage("--output: \(output) exists; name a new or empty directory")
     }
     try RunDirectory.makeDirectories(Paths.absolute(output))

@@ -18,11 +18,23 @@ struct ShrinkFiles {
     }
     let suffix = [".yaml", ".yml"].first { scenario.hasSuffix($0) } ?? ""
     self.scenario = scenario
-    report = String(scenario.dropLast(suffix.count)) + ".md"
-    folder = hasFolder ? String(scenario.dropLast(suffix.count)) + ".report" : nil
+    let stem = String(scenario.dropLast(suffix.count))
+    report = stem + ".md"
+    folder = hasFolder ? Self.freeFolder(named: stem + ".report", overwrites: overwrites) : nil
     self.overwrites = overwrites
     for path in [scenario, report] { try requireWritable(path) }
-    if let folder, !overwrites || Paths.isFile(folder) { try ReportDirectory.requireEmpty(folder) }
+  }
+
+  /// Adds a number if the name is taken: a script may remove only the two files before it reruns.
+  private static func freeFolder(named name: String, overwrites: Bool) -> String {
+    if overwrites, !Paths.isFile(name) { return name }
+    var folder = name
+    var number = 1
+    while !ReportDirectory.isFree(folder) {
+      number += 1
+      folder = "\(name)-\(number)"
+    }
+    return folder
   }
 
   private func requireWritable(_ path: String) throws {
