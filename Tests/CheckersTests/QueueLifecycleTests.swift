@@ -164,7 +164,7 @@ import Testing
     ([filled, partition, kill], .dropped(.transientMessages)),
     ([kill, filled], .unaccounted(.possiblyDropped(.transientMessages))),
     ([filled, [.fault("kill", node: 2)]], .unaccounted(.possiblyDropped(.transientMessages))),
-    ([filled], .lost),
+    ([filled], .lost), ([filled, [.fault("crash-log-writer", node: 1)]], .lost),
   ]
 
   @Test(arguments: transientMessages)

@@ -154,7 +154,8 @@ struct DeadLetterWalk {
       next.unseenPath = departure == .discard ? [] : stay.unseenPath + [stay.queue]
       next.followsDiscard = stay.followsDiscard || departure == .discard
       next.mayNotHaveArrived =
-        stay.mayNotHaveArrived || (!hop.isAtLeastOnce && hadNodeFailure(from: time, to: latest))
+        stay.mayNotHaveArrived
+        || (!hop.isAtLeastOnce && hadFailure(of: [stay.queue, target], from: time, to: latest))
       let end = follow(trail, next)
       if case .consumed = end { continue }
       let isUnseen = trail[target].state == .unseen
@@ -188,9 +189,14 @@ struct DeadLetterWalk {
     }
   }
 
-  /// Whether a node can have been down or cut off, or not yet recovered, at some such time.
-  private func hadNodeFailure(from start: Instant, to end: Instant) -> Bool {
-    guard let first = history.nodeFailures.first?.at, let last = history.faultPeriod?.upperBound
+  /// Whether a node or a process of these queues can have been down or cut off, or not yet
+  /// recovered, at some such time.
+  private func hadFailure(of queues: [QueueID], from start: Instant, to end: Instant) -> Bool {
+    let isKillable = history.header.queues.contains {
+      queues.contains($0.id) && $0.kind.usesMajority
+    }
+    let failures = [history.nodeFailures.first?.at, isKillable ? history.firstProcessKill : nil]
+    guard let first = failures.compactMap(\.self).min(), let last = history.faultPeriod?.upperBound
     else { return false }
     return first <= end + liveness.cluster.netTick * 2 && start <= last + liveness.progressDeadline
   }

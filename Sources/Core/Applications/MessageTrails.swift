@@ -57,6 +57,8 @@ package struct MessageTrails: Sendable {
   private(set) var faultPeriod: ClosedRange<Instant>?
   /// The events of faults that stop or separate nodes, and of nodes that were seen down.
   private(set) var nodeFailures: [(at: Instant, nodes: [NodeID])] = []
+  /// When a fault first killed a process of a quorum queue or a stream.
+  private(set) var firstProcessKill: Instant?
   private(set) var drainedAt: [QueueID: Instant] = [:]
   private(set) var purgedAt: [QueueID: Instant] = [:]
   private(set) var idleness = QueueIdleness()
@@ -121,7 +123,7 @@ package struct MessageTrails: Sendable {
     case .sessionOpened(let opening):
       sessions[opening.session] = Session(owner: program(of: opening.client))
     case .sessionLost(let id, _):
-      expose(at: at, isDisconnect: true) { $0 == id }
+      expose(at: at, isDisconnect: true) { session, _ in session == id }
       automatic.removeAll { $0.session == id }
       guard let session = sessions[id] else { return }
       holdings[session.owner] -= session.held
@@ -129,10 +131,16 @@ package struct MessageTrails: Sendable {
       sessions[id] = Session(owner: session.owner, lostAt: at)
     case .fault(let fault):
       extendFaultPeriod(to: at)
-      guard fault.stage == .began, FaultKind(rawValue: fault.name)?.stopsOrSeparatesNodes == true
+      guard fault.stage == .began, let kind = FaultKind(rawValue: fault.name),
+        kind.stopsOrSeparatesNodes
       else { return }
-      nodeFailures.append((at, fault.nodes))
-      expose(at: at, isDisconnect: false) { _ in true }
+      if kind.disturbsClassicQueues {
+        nodeFailures.append((at, fault.nodes))
+      } else {
+        firstProcessKill = firstProcessKill ?? at
+      }
+      let affected = header.queues.filter { kind.disturbsClassicQueues || $0.kind.usesMajority }
+      expose(at: at, isDisconnect: false) { _, queue in affected.contains { $0.id == queue } }
     case .broker(let event): observe(event, at: at)
     case .phase(.recovery):
       stoppedAt = at
@@ -270,9 +278,9 @@ package struct MessageTrails: Sendable {
   }
 
   private mutating func expose(
-    at: Instant, isDisconnect: Bool, where isAffected: (SessionID) -> Bool
+    at: Instant, isDisconnect: Bool, where isAffected: (SessionID, QueueID) -> Bool
   ) {
-    for entry in automatic where isAffected(entry.session) {
+    for entry in automatic where isAffected(entry.session, entry.queue) {
       exposures.append(
         Exposure(
           queue: entry.queue, program: program(of: entry.client), from: entry.horizon,

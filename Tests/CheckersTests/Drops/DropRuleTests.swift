@@ -157,7 +157,8 @@ extension Story {
 
   @Test(arguments: [
     ("kill", true, Fate.lostByClientChoice), ("kill", false, .lost), ("isolate", true, .lost),
-    ("reset-clients", true, .lost),
+    ("reset-clients", true, .lost), ("crash-log-writer", true, .lost),
+    ("crash-leader", true, .lost),
   ])
   func transientMessagesNeedANodeToStop(fault: String, isBefore: Bool, fate: Fate) throws {
     var story = Story()

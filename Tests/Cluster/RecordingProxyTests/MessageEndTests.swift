@@ -20,10 +20,12 @@ import Testing
   }
 
   /// A confirmed message that the consumer has rejected into a retry queue.
-  private func retried(back: FieldValue = "q", atLeastOnce: Bool = false) throws
+  private func retried(back: FieldValue = "q", atLeastOnce: Bool = false, kind: QueueKind = .quorum)
+    throws
     -> (Conversation, [UInt8])
   {
-    let talk = try Conversation(arguments: Self.deadLettering(to: "wait", atLeastOnce: atLeastOnce))
+    let talk = try Conversation(
+      kind, arguments: Self.deadLettering(to: "wait", atLeastOnce: atLeastOnce))
     var arguments = Self.deadLettering(to: back, atLeastOnce: atLeastOnce)
     arguments["x-message-ttl"] = 100
     try talk.declare("wait", arguments)
@@ -50,6 +52,17 @@ import Testing
   func onlyAFailureExplainsALostRetry(atLeastOnce: Bool, fails: Bool, expected: String) throws {
     let (talk, _) = try retried(atLeastOnce: atLeastOnce)
     if fails { talk.failNode() }
+    #expect(try talk.findings() == [expected: 1])
+  }
+
+  @Test(arguments: [(QueueKind.quorum, "lost-in-dead-lettering"), (.plain, "broker")])
+  func aKilledLogWriterExplainsNoLossBetweenClassicQueues(kind: QueueKind, expected: String) throws
+  {
+    let (talk, _) = try retried(kind: kind)
+    let name = FaultKind.crashLogWriter.rawValue
+    talk.run.emit(
+      .fault(
+        FaultEvent(fault: FaultID(0), name: name, stage: .began, nodes: [NodeID(1)], detail: "")))
     #expect(try talk.findings() == [expected: 1])
   }
 
