@@ -642,8 +642,9 @@ let targets: [Target] = [
   tests(
     .unit, "Tests/App/RehearsalTests",
     [
-      "Environment", "CanonicalJSON", "Features", "Harness", "Configurations", "Report", "Program",
-      "Requests", "Procedures", "Rehearsal", "TestSupport", "Evidence",
+      "Environment", "CanonicalJSON", "Features", "Operations", "Harness", "Configurations",
+      "RecordingProxy", "Report", "Program", "Requests", "Procedures", "Rehearsal", "TestSupport",
+      "Evidence",
     ]),
   tests(
     .unit, "Tests/App/OracleTests",

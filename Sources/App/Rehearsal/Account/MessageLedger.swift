@@ -45,15 +45,24 @@ struct MessageLedger {
     case .confirmed where isKnown && !messages[event.message].isConfirmed:
       messages[event.message].isConfirmed = true
       for queue in messages[event.message].missing { owed[queue, default: 0] += 1 }
-    case .forked where isKnown:
-      messages[event.message].missing += event.queues
-      for queue in event.queues where messages[event.message].isConfirmed {
-        owed[queue, default: 0] += 1
-      }
+    case .forked where isKnown: fork(event)
     case .handled where isKnown: handle(event.message, in: event.text)
     case .sent, .confirmed, .forked, .handled: unknown += 1
     case .step, .fault, .note, .problem, .doubt, .drain, .end: break
     }
+  }
+
+  private mutating func fork(_ event: RehearsalEvent) {
+    let (number, weight) = (event.message, messages[event.message].isConfirmed ? 1 : 0)
+    var added = event.queues
+    // Once the first copy has a queue too, two acks in that queue count as two copies.
+    if !event.text.isEmpty, let index = messages[number].missing.firstIndex(of: Self.anywhere) {
+      messages[number].missing.remove(at: index)
+      owed[Self.anywhere, default: 0] -= weight
+      added.append(event.text)
+    }
+    messages[number].missing += added
+    for queue in added { owed[queue, default: 0] += weight }
   }
 
   private mutating func handle(_ number: Int, in queue: String) {

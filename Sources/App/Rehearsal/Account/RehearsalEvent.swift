@@ -14,6 +14,7 @@ struct RehearsalEvent: Hashable, Sendable, JSONRecord {
     case sent
     case confirmed
     /// `message` was dead-lettered to several queues, so `queues` owe a further copy each.
+    /// The text, if any, is the queue in which the first copy must end.
     case forked
     /// A consumer of the queue `text` acked `message`.
     case handled

@@ -9,6 +9,7 @@ final class RehearsalRecorder: Sendable {
     var messages = 0
     var account = MessageLedger()
     var lastHandled = 0
+    var recordedOnce: Set<String> = []
   }
 
   private let clock = MonotonicClock()
@@ -25,6 +26,10 @@ final class RehearsalRecorder: Sendable {
 
   func record(_ kind: RehearsalEvent.Kind, _ text: String = "", message: Int = 0) {
     state.withLock { add(RehearsalEvent(kind: kind, message: message, text: text), to: &$0) }
+  }
+
+  func recordOnce(_ kind: RehearsalEvent.Kind, _ text: String) {
+    if state.withLock({ $0.recordedOnce.insert(text).inserted }) { record(kind, text) }
   }
 
   /// Returns the number of the route.
@@ -47,8 +52,10 @@ final class RehearsalRecorder: Sendable {
     }
   }
 
-  func expect(_ message: Int, alsoIn queues: [String]) {
-    state.withLock { add(RehearsalEvent(kind: .forked, message: message, queues: queues), to: &$0) }
+  /// `first` is the queue in which the first copy must end, if that is known.
+  func expect(_ message: Int, in first: String?, alsoIn queues: [String]) {
+    let event = RehearsalEvent(kind: .forked, message: message, text: first ?? "", queues: queues)
+    state.withLock { add(event, to: &$0) }
   }
 
   private func add(_ untimed: RehearsalEvent, to state: inout State) {

@@ -1,4 +1,5 @@
 import AMQP
+import Environment
 import Locks
 import Operations
 import RecordingProxy
@@ -118,11 +119,30 @@ final class ApplicationTraffic: Sendable {
       guard let own = others.firstIndex(of: place) else { continue }
       others.remove(at: own)
       copy.forks[index].isProved = true
-      // A queue with a dead-letter exchange may send its copy on.
-      let owing = others.map { flow.keepsRejections(of: $0) ? MessageLedger.anywhere : $0.label }
-      if !owing.isEmpty { recorder.expect(copy.number, alsoIn: owing) }
+      expect(copy.number, in: place, alsoIn: others)
       return
     }
+  }
+
+  /// A queue with a dead-letter exchange may send its copy on, so any queue may deliver that one.
+  private func expect(
+    _ message: Int, in first: MessageFlow.Place, alsoIn others: [MessageFlow.Place]
+  ) {
+    let all = [first] + others
+    let merging = all.first { place in
+      flow.keepsRejections(of: place) && all.count(where: { $0 == place }) > 1
+    }
+    if let merging {
+      recorder.recordOnce(
+        .doubt,
+        "several copies of a dead letter reach \(merging.label), and cannot be told from duplicates"
+      )
+    }
+    let rest = merging == nil ? others : Array(all.uniqued().dropFirst())
+    if rest.isEmpty { return }
+    recorder.expect(
+      message, in: flow.keepsRejections(of: first) ? nil : first.label,
+      alsoIn: rest.map { flow.keepsRejections(of: $0) ? MessageLedger.anywhere : $0.label })
   }
 }
 
