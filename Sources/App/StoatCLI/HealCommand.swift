@@ -142,8 +142,8 @@ struct Heal: AsyncParsableCommand {
     }
     // `latest` is a link to one of the others.
     let names = entries.filter { $0 != "latest" }.flatMap { name -> [String] in
-      // An assessment keeps its runs one level deeper.
-      guard name.contains("-assessment-"),
+      // Assessments and rehearsals keep their runs one level deeper.
+      guard name.contains("-assessment-") || name.contains("-rehearsal-"),
         let inner = Paths.readableEntries(of: "\(runsDirectory)/\(name)"), !Self.isRun(inner)
       else { return [name] }
       return inner.filter { $0 != "latest" }.map { "\(name)/\($0)" }
