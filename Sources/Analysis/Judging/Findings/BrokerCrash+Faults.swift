@@ -24,11 +24,20 @@ extension BrokerCrash {
     let atoms = reason.split { !$0.isLetter && $0 != "_" }
     if atoms.contains(where: { Self.faultAtoms.contains($0) }) { return true }
     if isOfLostReplica(atoms) { return true }
-    guard isOfChannel else { return hasDamagedDisk }
+    // A node that is stopping refuses to load an application.
+    if module == "application_controller", atoms.contains("terminating") { return true }
+    guard isOfChannel, !Self.isChannelsOwnError(report) else { return hasDamagedDisk }
     // The stream coordinator has no majority. If it never answers again, the drain fails.
     if atoms.contains("coordinator_unavailable") { return true }
     // A channel also exits with the error of a queue that it calls or is linked to.
     return atoms.contains("error") || module.hasPrefix("gen")
+  }
+
+  /// A channel reads the files of a stream and changes bindings itself, so an error that is raised
+  /// there is not that of another process.
+  private static func isChannelsOwnError(_ report: String) -> Bool {
+    let module = report.firstMatch(of: #/,\s*\[\{([a-z]\w*),/#)?.output.1
+    return module == "osiris_log" || module == "rabbit_db_binding"
   }
 
   /// The process that sends a stream to a replica ends when its socket is closed under it, or when

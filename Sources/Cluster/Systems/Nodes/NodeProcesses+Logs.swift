@@ -9,8 +9,8 @@ extension NodeProcesses {
   /// The bytes of a log that are read at once, and of all of it: more than a disk has room for.
   private static let piece = 4 << 20
   private static let mostBytes = 1 << 36
-  /// The characters of a line that are kept: enough for the reason in a crash report.
-  private static let mostCharacters = 600
+  /// The characters of a line that are kept: enough for the reason and the first frame of a crash.
+  private static let mostCharacters = 1_000
 
   /// Notes how long the logs are now: what follows belongs to the next run.
   package func markLogs() async {
