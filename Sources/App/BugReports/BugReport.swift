@@ -28,13 +28,19 @@ package struct BugReport: Sendable {
   /// The run whose status and logs the report has; nil if those are the original run's.
   private var evidence: StandaloneRun?
   private var status: String?
+  /// By their paths in the report's directory.
+  private(set) var logs: [(name: String, text: String)]
   /// It owns the directories of its runs.
   private(set) var runner: StandaloneRunner?
 
   package init(_ failure: ReportedFailure, command: String, shrinking: ShrinkResult? = nil) {
     (self.failure, self.command, self.shrinking) = (failure, command, shrinking)
+    logs = Self.logs(of: failure, in: nil)
     let (run, plan) = (failure.run, failure.plan)
-    let (symptom, steps) = (Symptom(failure), InjectedFault.all(in: run, of: plan))
+    let faults = try? Paths.text(of: RunDirectory(existing: failure.evidence.directory).faults)
+    let steps = InjectedFault.all(
+      in: run, of: plan, evidence: StepEvidence(faultsFile: faults ?? ""))
+    let symptom = Symptom(failure)
     (self.symptom, self.steps) = (symptom, steps)
     let release = BrokerRelease(numbersIn: run.identity.systemVersion)
     script = Result { () throws(ScriptRefusal) in
@@ -87,6 +93,7 @@ package struct BugReport: Sendable {
     self.runner = runner
     await trial?.perform(with: runner, tell: tell)
     evidence = trial?.runs.first(where: \.showedBug)
+    if evidence != nil { logs = Self.logs(of: failure, in: evidence) }
     var source = evidence ?? trial?.runs.first
     if trial == nil {
       tell("starting a cluster for its status")
@@ -107,11 +114,12 @@ package struct BugReport: Sendable {
     return Redaction(hiding: known.compactMap(\.self).filter { !$0.hasBytePrefix("/usr/") })
   }
 
-  /// By their paths in the report's directory.
-  var logs: [(name: String, text: String)] {
+  private static func logs(
+    of failure: ReportedFailure, in standalone: StandaloneRun?
+  ) -> [(name: String, text: String)] {
     failure.plan.nodes.compactMap { node in
       let text =
-        evidence.map { try? Paths.text(of: "\($0.directory)/log/rabbit@\(node).log") }
+        standalone.map { try? Paths.text(of: "\($0.directory)/log/rabbit@\(node).log") }
         ?? failure.evidence.logs(of: node).first { $0.name != "stdout.log" }?.lines
         .joined(separator: "\n")
       return text.map { ("logs/\(node).txt", $0) }

@@ -121,7 +121,9 @@ struct ReportPage {
         + .text(
           ": rabbitmq-diagnostics status"
             + (isStandalone ? "" : ", from a new cluster of this kind"))
-      : "The output of rabbitmq-diagnostics status is missing, because no cluster was started."
+      : .text(
+        "The output of rabbitmq-diagnostics status is missing, because no cluster "
+          + (report.runner == nil ? "was started." : "had started when the time was up."))
     let source = isStandalone ? "a run of the script that showed the bug" : "the run below"
     let logs = report.logs.map { link($0.name) + .text(": the whole log, from \(source)") }
     let output: [RichText] = isStandalone ? [link("output.txt") + ": what the script printed"] : []
@@ -129,9 +131,11 @@ struct ReportPage {
   }
 
   private var origin: [Block] {
+    // Otherwise the page opens with the explanation.
+    let needsExplanation = report.observation != nil || report.symptom.isCrash
     var blocks: [Block] = [
       .text("Stoat \(stoatVersion), a test harness for message brokers, found it in this run:"),
-      .code([report.command]), .list(texts: report.observation == nil ? [] : failure.explanation),
+      .code([report.command]), .list(texts: needsExplanation ? failure.explanation : []),
     ]
     if let result = report.shrinking {
       let isShared = failure.plan.groups.count > result.draft.groups.count

@@ -30,10 +30,12 @@ struct Symptom: Hashable, Sendable {
       kinds.first { $0.0.rawValue == name }?.1
     }
     let kind: Kind =
-      [Guarantee.atLeastOnce, .deadLetters].contains { $0.rawValue == signature.guarantee }
+      signature.isLoss
       ? .loss : failure.crash.map(Kind.crash) ?? named.first ?? .other(signature.guarantee)
     self.init(kind, of: signature.queueType)
   }
+
+  var isCrash: Bool { if case .crash = kind { true } else { false } }
 
   private var queue: String {
     queueType.map { $0.isLog ? $0.displayName : $0.displayName + " queue" } ?? "queue"

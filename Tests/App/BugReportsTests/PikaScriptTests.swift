@@ -71,6 +71,18 @@ import Testing
     #expect(refusal?.reason.contains(fault.name) == true)
   }
 
+  @Test func aKillInsideANodeNeedsItsQueue() {
+    let lines = """
+      {"version":1,"fault":0,"name":"crash-leader","stage":"began","nodes":["n1"],"detail":""}
+      {"version":1,"fault":1,"stage":"proved","evidence":{"figures":[{"name":"affected","value":1},\
+      {"name":"queues","value":2}]}}
+      {"version":1,"traffic":{"fault":1}}
+      """
+    let evidence = StepEvidence(faultsFile: lines)
+    #expect([0, 1].map { evidence.crashedQueue(of: FaultID($0)) } == [nil, QueueID(2)])
+    #expect(throws: ScriptRefusal.self) { try script([(1, .crash(.leader, .random), [Self.n1])]) }
+  }
+
   @Test(arguments: ["x-message-ttl", "x-max-length", "x-delivery-limit"])
   func aLossBesideIntendedDropsIsRefused(key: String) {
     let refusal = #expect(throws: ScriptRefusal.self) {

@@ -19,16 +19,17 @@ struct InjectedFault: Sendable {
 
   /// In the order in which they began. Steps that did nothing are left out, and so are the repairs
   /// after the last step.
-  static func all(in run: RunResult, of plan: TestPlan) -> [InjectedFault] {
+  static func all(in run: RunResult, of plan: TestPlan, evidence: StepEvidence) -> [InjectedFault] {
     let start = run.timeline.loadBegan
     return run.faultCourses.compactMap { course in
-      guard let began = course.began, let last = course.last, last.event.wasInjected,
+      guard let began = course.began, let last = course.last,
+        last.event.wasInjected(hasEvidence: evidence.exists(for: course.step.id)),
         let step = plan.schedule.steps.first(where: { $0.id == course.step.id })
       else { return nil }
       var queue: QueueID?
       var time = began
       // Such a step may have waited for a victim.
-      if case .crash = step.fault { (queue, time) = (last.event.evidence?.crashedQueue, last.at) }
+      if case .crash = step.fault { (queue, time) = (evidence.crashedQueue(of: step.id), last.at) }
       return InjectedFault(
         id: step.id, fault: step.fault, nodes: course.nodes, began: time - start,
         ended: last.at - start, nodeEvent: step.trigger.occasion?.nodeEvent, queue: queue)
@@ -52,6 +53,7 @@ struct InjectedFault: Sendable {
     case .resetLinks: "Reset the TCP connections between \(targets) and the other nodes"
     case .kill, .killForever: "Kill \(targets)"
     case .killHost: "Disconnect \(targets) from the network, and kill RabbitMQ there"
+    case .powerLoss: "Cut the power of \(targets), so that writes without an fsync are lost"
     case .stop: "Stop \(targets) gracefully"
     case .start: "Start \(targets)"
     case .restart: "Restart \(targets) gracefully"
@@ -92,7 +94,7 @@ struct InjectedFault: Sendable {
 extension FaultEvent {
   /// Of the last event of a step. A step that was superseded has evidence only if it got as far as
   /// its verification.
-  fileprivate var wasInjected: Bool {
-    stage == .proved || stage == .unproved || (stage == .superseded && evidence != nil)
+  fileprivate func wasInjected(hasEvidence: Bool) -> Bool {
+    stage == .proved || stage == .unproved || (stage == .superseded && hasEvidence)
   }
 }

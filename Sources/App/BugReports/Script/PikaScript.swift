@@ -49,8 +49,7 @@ struct PikaScript: Sendable {
     }
     statements += faults.statements
     let rest = max(.zero, plan.load - (steps.last?.began ?? .zero))
-    let isCrash = if case .crash = symptom.kind { true } else { false }
-    if !isCrash {
+    if !symptom.isCrash {
       let tail = steps.isEmpty ? rest : min(rest, Self.longestTail)
       statements += ScriptFaults.traffic(of: tail, rate: clients.rate)
     }

@@ -168,7 +168,10 @@ extension ScriptFaults {
       for node in step.nodes { run(Self.commands(of: step.fault.kind).begin, on: node, of: id) }
       active.append(Active(step: step, nodes: step.nodes))
     case .crash(let process, _):
-      let queue = step.queue.map { ScriptClients.name(of: plan.queues[Int($0.rawValue)]) } ?? ""
+      let queue = plan.queues.first { $0.id == step.queue }.map(ScriptClients.name) ?? ""
+      if queue.isEmpty, process.queueType != nil, process.registeredName == nil {
+        throw ScriptRefusal("faults.jsonl does not say which queue step \(id) has hit")
+      }
       for node in step.nodes {
         run("rabbitmqctl eval '\(Self.kill(process, of: queue)).'", on: node, of: id)
       }

@@ -135,7 +135,9 @@ package struct TrialFinding: Hashable, Sendable {
 }
 
 extension FindingSignature {
-  var isLoss: Bool { [Guarantee.atLeastOnce, .deadLetters].map(\.rawValue).contains(guarantee) }
+  package var isLoss: Bool {
+    [Guarantee.atLeastOnce, .deadLetters].map(\.rawValue).contains(guarantee)
+  }
 
   /// A crash site identifies a cause, whichever guarantee it breaks in a particular run.
   func hasSameCause(as other: FindingSignature) -> Bool {

@@ -1,0 +1,10 @@
+import Testing
+
+@Suite("Files that exist twice")
+struct CopyTests {
+  @Test("The reports have the run.sh that bug-report writes")
+  func runScript() throws {
+    let source = try #require(Checkout.text("Sources/App/BugReports/Assets/run.sh"))
+    #expect(Checkout.text("docs/reports/standalone/run.sh") == source)
+  }
+}
