@@ -6,4 +6,4 @@ deadlines: {drain: 30s}
 tail: 5s
 steps:
   - {at: 5s, fault: power-loss, target: n1}
-  - {after: 1s, fault: start, target: n1}
+  - {after: 1s, fault: start, target: step 0}

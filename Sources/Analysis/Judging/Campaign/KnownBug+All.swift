@@ -19,15 +19,34 @@ extension KnownBug {
     KnownBug(
       scenario: "stream-small-segments", queueType: .stream,
       title: "A reader of a stream with small segments crashes its channel",
-      links: [], versions: "seen on 4.3.6", since: [4, 2], isCauseConfirmed: false,
+      links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4, 2], isCauseConfirmed: false,
       cause: "It does not occur without read-ahead.", symptoms: [.cleanLogs],
       crashSite: "osiris_log:parse_header"),
-
+    KnownBug(
+      scenario: "stream-stale-iterator", queueType: .stream,
+      title:
+        "A stream reader crashes its channel when its replica restarts in the middle of a chunk",
+      links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4, 2], isCauseConfirmed: false,
+      cause: "The channel closes the segment, and keeps the iterator that reads from it.",
+      symptoms: [.cleanLogs], crashSite: "osiris_log:iter_read_ahead"),
     KnownBug(
       scenario: "stream-replica-after-power-loss", queueType: .stream,
       title: "A stream replica with several segments does not start after a power loss",
+      links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4], isCauseConfirmed: true,
+      cause: "Its first segment is empty. Emptying the files of a killed node has the same effect.",
+      symptoms: [.eventualDrain], conditions: [.fault(.powerLoss)]),
+    KnownBug(
+      scenario: "stream-replica-after-power-loss", queueType: .stream,
+      title: "Readers of a stream crash if a power loss has left its first segment empty",
       links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
-      cause: "Inferred from logs.", symptoms: [.eventualDrain], conditions: [.fault(.powerLoss)]),
+      cause: "Inferred from logs and source.", symptoms: [.cleanLogs],
+      crashSite: "osiris_log:chunk_id_range_from_idx_files", conditions: [.fault(.powerLoss)]),
+    KnownBug(
+      scenario: "stream-replica-after-power-loss", queueType: .stream,
+      title: "The writer of a stream crashes if a power loss has left its first segment empty",
+      links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
+      cause: "Inferred from logs and source.", symptoms: [.cleanLogs],
+      crashSite: "osiris_log:init/", conditions: [.fault(.powerLoss)]),
     KnownBug(
       scenario: "publisher-after-same-leader",
       title: "Recent publishers get no confirms after their leader is elected again",
@@ -40,6 +59,12 @@ extension KnownBug {
       links: [], versions: "seen on 4.3.6", since: [4, 2], isCauseConfirmed: false,
       cause: "Inferred from logs and source.", symptoms: [.cleanLogs],
       crashSite: "rabbit_classic_queue_index_v2:init", conditions: [.nodeFailure]),
+    KnownBug(
+      scenario: "exclusive-deleted-on-node-up",
+      title: "A live exclusive queue is deleted, and a channel crashes when it binds the queue",
+      links: [], versions: "seen on 4.3.6", since: [4, 2], isCauseConfirmed: false,
+      cause: "Inferred from logs and source.", symptoms: [.cleanLogs],
+      crashSite: "rabbit_db_binding:'-create", conditions: [.nodeFailure]),
     KnownBug(
       scenario: "delete-during-boot",
       title: "A replica crashes if its queue is deleted while its node boots",
