@@ -41,12 +41,12 @@ import Testing
 
   @Test func aPatternHasItsLimitAndALineItsLength() async throws {
     let fixture = NodeFixture(boot: .zero)
-    let long = String(repeating: "é", count: 700)
+    let long = String(repeating: "é", count: 1_100)
     for number in 1...5 { fixture.host.append("CRASH REPORT \(number) \(long)\n", to: log) }
     fixture.host.append("Global hang\n", to: log)
     let lines = await fixture.processes.logLines(of: n1, matching: patterns, limit: 2)?.lines ?? []
     #expect(lines.map(\.pattern) == ["crash", "crash", "hang"])
-    #expect(lines.map(\.line.count) == [600, 600, 11])
+    #expect(lines.map(\.line.count) == [1_000, 1_000, 11])
   }
 
   @Test func anEmptyPatternMatchesEveryLine() async throws {
