@@ -51,8 +51,18 @@ import Testing
     #expect(recorder.events.count { $0.kind == .doubt } == 1)
   }
 
-  /// One message is rejected in `work`, and then acked so many times in `done`.
-  private func rejection(in export: String, arrivals: Int) async throws -> RehearsalRecorder {
+  /// Without a TTL, the copies wait in the two queues until a consumer rejects them there.
+  @Test(arguments: [(1, 1), (2, 0)])
+  func branchesMayMergeThroughRejections(arrivals: Int, outstanding: Int) async throws {
+    let export = Self.export.replacing(#""x-message-ttl": 1000, "#, with: "")
+    let recorder = try await rejection(in: export, then: ["retry1", "retry2"], arrivals: arrivals)
+    #expect(recorder.outstanding == outstanding)
+  }
+
+  /// One message is rejected in `work` and the further queues, and acked so many times in `done`.
+  private func rejection(in export: String, then further: [String] = [], arrivals: Int) async throws
+    -> RehearsalRecorder
+  {
     let scratch = try ScratchDirectory()
     var input = RehearsalInput()
     input.plan.brokerConfiguration.definitions = try scratch.write("export.json", export)
@@ -66,7 +76,9 @@ import Testing
     let routing = MigratingApplication.Routing(key: "work", headers: nil)
     traffic.take(.sent(id, work, routing, program: 0, isByName: true))
     traffic.take(.confirmed(id))
-    traffic.take(.discarded(id, work))
+    for name in ["work"] + further {
+      traffic.take(.discarded(id, MigratingApplication.Queue(vhost: "/", name: name)))
+    }
     for _ in 0..<arrivals {
       traffic.take(.acked(id, MigratingApplication.Queue(vhost: "/", name: "done")))
     }

@@ -104,9 +104,12 @@ final class ApplicationTraffic: Sendable {
     let key = copy.forks.flatMap(\.arrivals).last { $0.place == place }?.key ?? copy.routing.key
     guard let arrivals = flow.arrivals(rejectedIn: place, key: key, headers: copy.routing.headers)
     else { return }
-    // Its copy would count as a duplicate where another branch has already led.
+    // Where another branch has already led to a queue that may send messages on, this copy would
+    // count as a duplicate.
     let known = copy.forks.flatMap(\.arrivals).map(\.place).filter { $0 != place }
-    if !arrivals.isEmpty, arrivals.allSatisfy({ known.contains($0.place) }) {
+    if arrivals.contains(where: { flow.keepsRejections(of: $0.place) }),
+      arrivals.allSatisfy({ known.contains($0.place) })
+    {
       recorder.record(.handled, place.label, message: copy.number)
     }
     copy.forks.append(Fork(from: place, arrivals: arrivals))
@@ -119,7 +122,7 @@ final class ApplicationTraffic: Sendable {
       guard let own = others.firstIndex(of: place) else { continue }
       others.remove(at: own)
       copy.forks[index].isProved = true
-      expect(copy.number, in: place, alsoIn: others)
+      if !others.isEmpty || copy.forks.count > 1 { expect(copy.number, in: place, alsoIn: others) }
       return
     }
   }
@@ -139,7 +142,6 @@ final class ApplicationTraffic: Sendable {
       )
     }
     let rest = merging == nil ? others : Array(all.uniqued().dropFirst())
-    if rest.isEmpty { return }
     recorder.expect(
       message, in: flow.keepsRejections(of: first) ? nil : first.label,
       alsoIn: rest.map { flow.keepsRejections(of: $0) ? MessageLedger.anywhere : $0.label })
