@@ -138,8 +138,8 @@ final class ApplicationTraffic: Sendable {
     if let merging {
       recorder.recordOnce(
         .doubt,
-        "several copies of a dead letter reach \(merging.label), and cannot be told from duplicates"
-      )
+        "a dead letter is routed to \(merging.label) more than once, so Stoat cannot distinguish "
+          + "its copies from duplicate deliveries")
     }
     let rest = merging == nil ? others : Array(all.uniqued().dropFirst())
     recorder.expect(
