@@ -52,6 +52,15 @@ import Testing
     #expect(crash.reason == reason)
   }
 
+  @Test(arguments: [
+    ("exit: {{badmatch,true}, [{a,init,1, [{file,\"a\"}]}]}", true),
+    ("error: no match of right hand side value true in function  a:init/1", true),
+    ("error: badarith in function  a:init/1 trap_exit: true", false),
+  ])
+  func aReasonEndsAtItsStackTrace(error: String, isFound: Bool) throws {
+    #expect(try report(error).hasInReason("true") == isFound)
+  }
+
   @Test func aCrashOfAChurnedQueueConcernsItsGroup() throws {
     let crash = try report("error: x in function  ra:a/1", queue: "b.churn.n2.4")
     #expect(["stoat.a", "stoat.b"].filter(crash.concerns) == ["stoat.b"])
@@ -118,6 +127,13 @@ import Testing
     var found = finding(at: "gen_statem:loop/11")
     found.crash = try report("error: {bad_return,{\(value),a}} in function  gen_statem:loop/11")
     let match = KnownMatch(found, version: "4.3.6") { _ in true }
+    #expect(match.bugs.map(\.scenario) == bugs)
+  }
+
+  @Test(arguments: [("einval", ["stream-stale-iterator"]), ("badarith", [])])
+  func aKnownCrashSiteDoesNotCoverAnotherReason(reason: String, bugs: [String]) {
+    let found = finding(at: "osiris_log:iter_read_ahead/7", in: nil)
+    let match = KnownMatch(found, version: "4.3.6") { $0 == .crashReason(reason) }
     #expect(match.bugs.map(\.scenario) == bugs)
   }
 

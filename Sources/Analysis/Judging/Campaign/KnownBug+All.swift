@@ -21,14 +21,15 @@ extension KnownBug {
       title: "A reader of a stream with small segments crashes its channel",
       links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4, 2], isCauseConfirmed: false,
       cause: "It does not occur without read-ahead.", symptoms: [.cleanLogs],
-      crashSite: "osiris_log:parse_header"),
+      crashSite: "osiris_log:parse_header", conditions: [.crashReason("function_clause")]),
     KnownBug(
       scenario: "stream-stale-iterator", queueType: .stream,
       title:
         "A stream reader crashes its channel when its replica restarts in the middle of a chunk",
       links: [], versions: "seen on 4.2.5 and 4.3.6", since: [4, 2], isCauseConfirmed: false,
       cause: "The channel closes the segment, and keeps the iterator that reads from it.",
-      symptoms: [.cleanLogs], crashSite: "osiris_log:iter_read_ahead"),
+      symptoms: [.cleanLogs], crashSite: "osiris_log:iter_read_ahead",
+      conditions: [.crashReason("einval")]),
     KnownBug(
       scenario: "stream-replica-after-power-loss", queueType: .stream,
       title: "A stream replica with several segments does not start after a power loss",
@@ -40,13 +41,15 @@ extension KnownBug {
       title: "Readers of a stream crash if a power loss has left its first segment empty",
       links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
       cause: "Inferred from logs and source.", symptoms: [.cleanLogs],
-      crashSite: "osiris_log:chunk_id_range_from_idx_files", conditions: [.fault(.powerLoss)]),
+      crashSite: "osiris_log:chunk_id_range_from_idx_files",
+      conditions: [.fault(.powerLoss), .crashReason("einval")]),
     KnownBug(
       scenario: "stream-replica-after-power-loss", queueType: .stream,
       title: "The writer of a stream crashes if a power loss has left its first segment empty",
       links: [], versions: "seen on 4.3.6", since: [4], isCauseConfirmed: false,
       cause: "Inferred from logs and source.", symptoms: [.cleanLogs],
-      crashSite: "osiris_log:init/", conditions: [.fault(.powerLoss)]),
+      crashSite: "osiris_log:init/",
+      conditions: [.fault(.powerLoss), .crashReason("no case clause")]),
     KnownBug(
       scenario: "publisher-after-same-leader",
       title: "Recent publishers get no confirms after their leader is elected again",
@@ -58,13 +61,15 @@ extension KnownBug {
       title: "A live exclusive queue is deleted, and crashes when it is declared again",
       links: [], versions: "seen on 4.3.6", since: [4, 2], isCauseConfirmed: false,
       cause: "Inferred from logs and source.", symptoms: [.cleanLogs],
-      crashSite: "rabbit_classic_queue_index_v2:init", conditions: [.nodeFailure]),
+      crashSite: "rabbit_classic_queue_index_v2:init",
+      conditions: [.nodeFailure, .crashReason("true")]),
     KnownBug(
       scenario: "exclusive-deleted-on-node-up",
       title: "A live exclusive queue is deleted, and a channel crashes when it binds the queue",
       links: [], versions: "seen on 4.3.6", since: [4, 2], isCauseConfirmed: false,
       cause: "Inferred from logs and source.", symptoms: [.cleanLogs],
-      crashSite: "rabbit_db_binding:'-create", conditions: [.nodeFailure]),
+      crashSite: "rabbit_db_binding:'-create",
+      conditions: [.nodeFailure, .crashReason("keep_while_conditions_not_met")]),
     KnownBug(
       scenario: "delete-during-boot",
       title: "A replica crashes if its queue is deleted while its node boots",
@@ -234,7 +239,7 @@ extension KnownBug {
       cause:
         "A channel resends only to a new leader, which takes the messages for duplicates, "
         + "because later ones were stored in the meantime.",
-      symptoms: [.atLeastOnce], conditions: [.partition]),
+      symptoms: [.atLeastOnce], conditions: [.partition, .noCrash]),
     KnownBug(
       scenario: "stream-resend", queueType: .stream,
       title: "A stream drops confirmed messages as duplicates after a leader change",

@@ -18,6 +18,10 @@ package struct KnownBug: Hashable, Sendable {
     case manyConsumers
     /// `progress` was violated in one of these ways.
     case stall([LivenessSymptom])
+    /// The crash report contains this text.
+    case crashReason(String)
+    /// No process of the failing queues crashed.
+    case noCrash
   }
 
   /// The name of the scenario.

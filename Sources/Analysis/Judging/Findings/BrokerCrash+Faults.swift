@@ -9,6 +9,13 @@ extension BrokerCrash {
   ]
   /// Their tables and servers disappear when a node stops or pauses.
   private static let nodeServices: Set<Substring> = ["ets", "dets", "mnesia", "persistent_term"]
+  /// Prefixes of the modules through which a channel calls a queue, and of the classic queue's own
+  /// modules, whose stack a calling channel inherits.
+  private static let queueModules = [
+    "gen", "gm", "ra", "delegate", "rabbit_amqqueue", "rabbit_channel", "rabbit_classic_queue",
+    "rabbit_fifo_client", "rabbit_mirror_queue", "rabbit_misc", "rabbit_queue_type",
+    "rabbit_quorum_queue", "rabbit_stream_coordinator", "rabbit_stream_queue",
+  ]
 
   private var isOfChannel: Bool { process.hasPrefix("rabbit_channel:") }
 
@@ -26,18 +33,17 @@ extension BrokerCrash {
     if isOfLostReplica(atoms) { return true }
     // A node that is stopping refuses to load an application.
     if module == "application_controller", atoms.contains("terminating") { return true }
-    guard isOfChannel, !Self.isChannelsOwnError(report) else { return hasDamagedDisk }
+    // An anonymous function at the top of the stack is not the `raisingFunction`.
+    let top = report.firstMatch(of: #/,\s*\[\{([a-z]\w*),/#)?.output.1 ?? module
+    guard isOfChannel, Self.isQueueModule(top) else { return hasDamagedDisk }
     // The stream coordinator has no majority. If it never answers again, the drain fails.
     if atoms.contains("coordinator_unavailable") { return true }
     // A channel also exits with the error of a queue that it calls or is linked to.
     return atoms.contains("error") || module.hasPrefix("gen")
   }
 
-  /// A channel reads the files of a stream and changes bindings itself, so an error that is raised
-  /// there is not that of another process.
-  private static func isChannelsOwnError(_ report: String) -> Bool {
-    let module = report.firstMatch(of: #/,\s*\[\{([a-z]\w*),/#)?.output.1
-    return module == "osiris_log" || module == "rabbit_db_binding"
+  private static func isQueueModule(_ module: Substring) -> Bool {
+    queueModules.contains { module == $0 || module.hasPrefix($0 + "_") }
   }
 
   /// The process that sends a stream to a replica ends when its socket is closed under it, or when

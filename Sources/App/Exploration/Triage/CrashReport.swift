@@ -67,6 +67,12 @@ struct CrashReport: Hashable, Sendable {
 
   func concerns(_ queue: String) -> Bool { queues.contains(queue) || churned.contains(queue) }
 
+  /// Whether the whole exit reason, up to its stack trace, contains the text.
+  func hasInReason(_ text: String) -> Bool {
+    let error = #/(?:exception [a-z]+|with reason): (.+?)(?:\[\{file| in function|$)/#
+    return entry.firstMatch(of: error)?.output.1.contains(text) == true
+  }
+
   func isAt(_ site: String) -> Bool { crash.raisingFunction == site }
 
   /// Whether it came just after `cause`, in a process that depends on the one that crashed there:

@@ -108,6 +108,8 @@ struct Triage {
     case .manyConsumers:
       let consumers = (plan.clients ?? []).map(\.description).filter { $0.role == .consumer }
       return queues.contains { queue in consumers.count { $0.queue == queue.id } > 32 }
+    case .crashReason(let text): return crash?.hasInReason(text) == true
+    case .noCrash: return crash == nil
     case .stall(let symptoms): return !stalls(of: names).isDisjoint(with: symptoms)
     }
   }
