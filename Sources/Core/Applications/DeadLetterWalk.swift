@@ -192,13 +192,14 @@ struct DeadLetterWalk {
   /// Whether a node or a process of these queues can have been down or cut off, or not yet
   /// recovered, at some such time.
   private func hadFailure(of queues: [QueueID], from start: Instant, to end: Instant) -> Bool {
-    let isKillable = history.header.queues.contains {
-      queues.contains($0.id) && $0.kind.usesMajority
+    func overlaps(_ first: Instant, _ last: Instant) -> Bool {
+      first <= end + liveness.cluster.netTick * 2 && start <= last + liveness.progressDeadline
     }
-    let failures = [history.nodeFailures.first?.at, isKillable ? history.firstProcessKill : nil]
-    guard let first = failures.compactMap(\.self).min(), let last = history.faultPeriod?.upperBound
-    else { return false }
-    return first <= end + liveness.cluster.netTick * 2 && start <= last + liveness.progressDeadline
+    if let first = history.nodeFailures.first, overlaps(first.at, history.lastNodeChange) {
+      return true
+    }
+    let kinds = history.header.queues.filter { queues.contains($0.id) }.map(\.kind)
+    return history.processKills.contains { kinds.contains($0.kind) && overlaps($0.at, $0.at) }
   }
 
   private mutating func wasOvertaken(_ trail: MessageTrail, before expiry: Instant) -> Bool {

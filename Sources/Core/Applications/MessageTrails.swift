@@ -57,8 +57,10 @@ package struct MessageTrails: Sendable {
   private(set) var faultPeriod: ClosedRange<Instant>?
   /// The events of faults that stop or separate nodes, and of nodes that were seen down.
   private(set) var nodeFailures: [(at: Instant, nodes: [NodeID])] = []
-  /// When a fault first killed a process of a quorum queue or a stream.
-  private(set) var firstProcessKill: Instant?
+  /// When a node, or a fault other than the kill of a process, last changed.
+  private(set) var lastNodeChange = Instant.zero
+  /// When faults killed a process, and the queue type that it serves.
+  private(set) var processKills: [(at: Instant, kind: QueueKind)] = []
   private(set) var drainedAt: [QueueID: Instant] = [:]
   private(set) var purgedAt: [QueueID: Instant] = [:]
   private(set) var idleness = QueueIdleness()
@@ -129,18 +131,7 @@ package struct MessageTrails: Sendable {
       holdings[session.owner] -= session.held
       if session.held > 0 { awaitingAck[session.owner] = [] }
       sessions[id] = Session(owner: session.owner, lostAt: at)
-    case .fault(let fault):
-      extendFaultPeriod(to: at)
-      guard fault.stage == .began, let kind = FaultKind(rawValue: fault.name),
-        kind.stopsOrSeparatesNodes
-      else { return }
-      if kind.disturbsClassicQueues {
-        nodeFailures.append((at, fault.nodes))
-      } else {
-        firstProcessKill = firstProcessKill ?? at
-      }
-      let affected = header.queues.filter { kind.disturbsClassicQueues || $0.kind.usesMajority }
-      expose(at: at, isDisconnect: false) { _, queue in affected.contains { $0.id == queue } }
+    case .fault(let fault): observe(fault, at: at)
     case .broker(let event): observe(event, at: at)
     case .phase(.recovery):
       stoppedAt = at
@@ -161,8 +152,28 @@ package struct MessageTrails: Sendable {
     faultPeriod = min(faultPeriod?.lowerBound ?? time, time)...time
   }
 
+  private mutating func observe(_ fault: FaultEvent, at: Instant) {
+    extendFaultPeriod(to: at)
+    let kind = FaultKind(rawValue: fault.name)
+    guard let process = ErlangProcess.allCases.first(where: { $0.fault == kind }) else {
+      lastNodeChange = at
+      guard fault.stage == .began, kind?.stopsOrSeparatesNodes == true else { return }
+      nodeFailures.append((at, fault.nodes))
+      return expose(at: at, isDisconnect: false) { _, _ in true }
+    }
+    guard let type = process.queueType else { return }
+    // The process dies at some time between the step's events.
+    processKills.append((at, type))
+    guard fault.stage == .began else { return }
+    let affected = header.queues.filter { $0.kind == type }.map(\.id)
+    expose(at: at, isDisconnect: false) { _, queue in affected.contains(queue) }
+  }
+
   private mutating func observe(_ event: BrokerEvent, at: Instant) {
-    if event.kind == .nodeDown || event.kind == .nodeUp { extendFaultPeriod(to: at) }
+    if event.kind == .nodeDown || event.kind == .nodeUp {
+      extendFaultPeriod(to: at)
+      lastNodeChange = at
+    }
     if event.kind == .nodeDown, let node = event.node { nodeFailures.append((at, [node])) }
     if event.kind == .drained, let queue = event.queue { drainedAt[queue] = at }
     if case .dropped(let id)? = event.dropReport, let position = positions[id] {

@@ -55,15 +55,38 @@ import Testing
     #expect(try talk.findings() == [expected: 1])
   }
 
-  @Test(arguments: [(QueueKind.quorum, "lost-in-dead-lettering"), (.plain, "broker")])
-  func aKilledLogWriterExplainsNoLossBetweenClassicQueues(kind: QueueKind, expected: String) throws
-  {
+  private func inject(_ fault: FaultKind, into talk: Conversation) {
+    let event = FaultEvent(
+      fault: FaultID(0), name: fault.rawValue, stage: .began, nodes: [NodeID(1)], detail: "")
+    talk.run.emit(.fault(event))
+  }
+
+  @Test(arguments: [
+    (FaultKind.crashLogWriter, QueueKind.quorum, "lost-in-dead-lettering"),
+    (.crashLogWriter, .plain, "broker"), (.crashStreamWriter, .quorum, "broker"),
+    (.crashChannel, .quorum, "broker"),
+  ])
+  func aKilledProcessExplainsOnlyLossesOfItsQueueType(
+    fault: FaultKind, kind: QueueKind, expected: String
+  ) throws {
     let (talk, _) = try retried(kind: kind)
-    let name = FaultKind.crashLogWriter.rawValue
-    talk.run.emit(
-      .fault(
-        FaultEvent(fault: FaultID(0), name: name, stage: .began, nodes: [NodeID(1)], detail: "")))
+    inject(fault, into: talk)
     #expect(try talk.findings() == [expected: 1])
+  }
+
+  @Test func aLateKillDoesNotProlongAnEarlyFailure() throws {
+    let talk = try Conversation(arguments: Self.deadLettering(to: "dead"))
+    try talk.declare("dead")
+    inject(.kill, into: talk)
+    talk.wait(300)
+    for queue in ["q", "dead"] { try talk.subscribe(to: queue) }
+    let message = try talk.publish("a")
+    try talk.confirmAll()
+    try talk.deliver(message, acks: false)
+    try talk.reject()
+    talk.wait(300)
+    inject(.crashLogWriter, into: talk)
+    #expect(try talk.findings() == ["broker": 1])
   }
 
   @Test func aLaterFailureExplainsNoLostRetry() throws {
