@@ -35,11 +35,21 @@ package struct ReportedFailure: Sendable {
   /// The other guarantees that the same queues violated.
   package var otherGuarantees: [String] { finding?.others ?? [] }
   /// What happened and whether it is known, as sentences.
-  package var explanation: [String] { finding?.explanation ?? [] }
+  package var explanation: [String] {
+    guard let finding else { return [] }
+    // A finding describes only the most serious of the guarantees that its queues violated.
+    guard finding.signature.guarantee != signature.guarantee,
+      let witness = evidence.violations(of: target).first?.witnesses.first
+    else { return finding.explanation }
+    return ["\(witness.text)"] + finding.explanation
+  }
   package var logExcerpt: [String] { LogExcerpt(of: evidence, about: finding).lines }
 
   package var crash: Crash? {
-    finding?.crash.map { Crash(function: $0.function, mark: $0.origin, reason: $0.reason) }
+    finding?.crash.map {
+      // Erlang names an anonymous function after the one around it: `'-create/2-fun-0-'`.
+      Crash(function: $0.function.replacing(":'-", with: ":"), mark: $0.origin, reason: $0.reason)
+    }
   }
 
   /// The minimal counterexample, or the checker's witnesses if the history cannot be read.

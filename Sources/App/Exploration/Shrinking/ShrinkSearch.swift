@@ -4,6 +4,7 @@ import Planning
 import Environment
 import Generation
 import Harness
+import Judging
 import Scenarios
 
 /// One search: repeats the original, reduces it in rounds of trials, and repeats the result.
@@ -53,7 +54,7 @@ struct ShrinkSearch {
   }
 
   mutating func run() async -> ShrinkResult {
-    await repeatBest(min(pool.size, finalRuns))
+    if isSimulated || !startsWithEdits { await repeatBest(min(pool.size, finalRuns)) }
     if isSimulated, !result.isReproduced { await searchSeeds() }
     if result.isReproduced || !isSimulated { await reduce() }
     while result.repetitions < finalRuns, stopReason == nil, isSimulated || remaining > roundTime {
@@ -79,6 +80,13 @@ struct ShrinkSearch {
   private var remaining: Duration { budget - elapsed }
   private var best: DraftRun {
     DraftRun(draft: result.draft, seed: result.seed, system: system)
+  }
+
+  /// With time for few rounds, the first is better spent on edits, as long as time remains to repeat
+  /// the result.
+  private var startsWithEdits: Bool {
+    let original = result.evidence.result.run.identity.duration
+    return (original * 3...original * 8).contains(budget)
   }
 
   private var stopReason: ShrinkResult.Ending? {

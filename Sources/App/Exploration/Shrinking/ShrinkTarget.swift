@@ -1,3 +1,4 @@
+import Environment
 import Program
 import Harness
 package import Judging
@@ -50,7 +51,7 @@ package struct ShrinkTarget: Sendable {
     let partial = run.signatures.filter { $0.text.lowercased().contains(wanted) }
     if let only = partial.first, partial.allSatisfy({ $0 == only }) { return only }
     let problem = partial.isEmpty ? "no finding matches" : "several findings match"
-    let known = run.signatures.map { "\"\($0.text)\"" }.joined(separator: ", ")
+    let known = run.signatures.uniqued().map { "\"\($0.text)\"" }.joined(separator: ", ")
     throw CommandFailure.usage("--finding: \(problem) \"\(text)\"; the run has \(known)")
   }
 
