@@ -20,14 +20,29 @@ extension RunResult {
   var exemptions: [String] {
     queueTypes.flatMap { type in
       guarantees.compactMap { guarantee -> String? in
-        var counts: [ExemptionCount] = []
-        for used in type.queues.flatMap({ $0.finding(guarantee)?.exemptions ?? [] }) {
-          counts.add(used.exemption, count: used.count, hasEvidence: used.hasEvidence)
+        type.exemptions(from: guarantee).map {
+          "\(type.kind.displayName) \(guarantee.rawValue): \($0)"
         }
-        if counts.isEmpty { return nil }
-        return "\(type.kind.displayName) \(guarantee.rawValue): "
-          + counts.map(\.text).joined(separator: ", ")
       }
     }
+  }
+
+  /// The exemptions that excuse missing messages, as sentences.
+  var excusedLosses: [String] {
+    queueTypes.flatMap { type in
+      [Guarantee.atLeastOnce, .deadLetters].compactMap { type.exemptions(from: $0) }.map {
+        "Not counted as lost in \(type.kind.displayName) queues: \($0)."
+      }
+    }
+  }
+}
+
+extension QueueTypeResult {
+  fileprivate func exemptions(from guarantee: Guarantee) -> String? {
+    var counts: [ExemptionCount] = []
+    for used in queues.flatMap({ $0.finding(guarantee)?.exemptions ?? [] }) {
+      counts.add(used.exemption, count: used.count, hasEvidence: used.hasEvidence)
+    }
+    return counts.isEmpty ? nil : counts.map(\.text).joined(separator: ", ")
   }
 }

@@ -77,7 +77,7 @@ import Testing
       "compare --system simulated --workload routing --scenario late-mirror --rate 20 --seed 1 "
         + "--no-control --queue-types mirrored --expect mirrored:lost=0", exits: 1)
     #expect(text.contains("Expectation NOT met: mirrored:lost=0 (70)"))
-    #expect(text.contains("(binding-routes, 70 times)") && !text.contains("lost none"))
+    #expect(text.contains("violated binding-routes 70 times") && !text.contains("lost none"))
   }
 
   @Test func aReplicatedQueueIsAuditedAfterItsNodeIsLost() async throws {

@@ -39,7 +39,8 @@ struct ApplicationSection {
         : isOfCheck ? finding.example : Readable.sentence(finding.example)
     ]
     if !finding.messageIDs.isEmpty, finding.verdict != .valid {
-      let more = finding.count > finding.messageIDs.count ? ", …" : ""
+      let others = finding.count - finding.messageIDs.count
+      let more = others > 0 ? " and \(Readable.count(others)) more" : ""
       lines.append("IDs: " + finding.messageIDs.joined(separator: ", ") + more)
     }
     return lines + (finding.remedy.isEmpty ? [] : ["Remedy: " + finding.remedy])
@@ -90,15 +91,15 @@ struct ApplicationSection {
         "Program \(index + 1) (\(Readable.shortened(program.command, to: 40))): published "
           + "\(Readable.count(program.published)), "
           + "received \(Readable.count(program.received))"
-          + (Self.recovery(of: program).map { ", recovered within " + $0 } ?? ""), limit: 2)
+          + (Self.recovery(of: program).map { ", recovered within " + $0 } ?? ""))
     }
     for finding in result.findings {
-      lines += layout.paragraph(Self.title(of: finding), limit: 2, tone: Self.tone(of: finding))
+      lines += layout.paragraph(Self.title(of: finding), tone: Self.tone(of: finding))
       lines += Self.details(of: finding).flatMap {
-        layout.paragraph($0, limit: 5, first: "  ", rest: "    ")
+        layout.paragraph($0, first: "  ", rest: "    ")
       }
     }
-    lines += remarks.flatMap { layout.paragraph($0, limit: 3) }
-    return lines + layout.paragraph(Self.blindSpots, limit: 2, tone: .faint)
+    lines += remarks.flatMap { layout.paragraph($0) }
+    return lines + layout.paragraph(Self.blindSpots, tone: .faint)
   }
 }

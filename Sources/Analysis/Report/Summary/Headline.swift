@@ -17,9 +17,12 @@ struct Headline {
     violations = DistinctViolation.all(in: result.run)
   }
 
-  var text: String {
-    if let answer = ApplicationAnswer.all(in: [run]).first { return answer.text }
-    if types.isEmpty { return "No queue was checked." }
+  var text: String { wordings[0] }
+
+  /// The whole sentence, and then ever fewer of its clauses.
+  var wordings: [String] {
+    if let answer = ApplicationAnswer.all(in: [run]).first { return [answer.text] }
+    if types.isEmpty { return ["No queue was checked."] }
     let lossy = types.filter { Self.lost($0) > 0 }.sorted { Self.lost($0) > Self.lost($1) }
     let invariant = simulatorClause
     var clauses = invariant.map { [$0] } ?? []
@@ -44,7 +47,9 @@ struct Headline {
           : "the run is inconclusive, and this program cannot check \(foreign)")
     }
     clauses += remainder(types.filter { Self.lost($0) == 0 }, isBrief: !lossy.isEmpty)
-    return Readable.sentence(Readable.printable(clauses.joined(separator: "; "))) + "."
+    return (1...max(1, clauses.count)).reversed().map { count in
+      Readable.sentence(Readable.printable(clauses.prefix(count).joined(separator: "; "))) + "."
+    }
   }
 
   /// Names the first violation that the simulator reported, which counts against `clean-logs`.

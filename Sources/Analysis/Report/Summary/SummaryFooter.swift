@@ -23,9 +23,8 @@ package struct SummaryFooter: Sendable {
   }
 
   func lines(of result: CompareResult, _ layout: SummaryLayout) -> [String] {
-    var lines = layout.paragraph(outcome(of: result), limit: layout.isCompact ? 1 : 4)
-    if lines == [""] { lines = [] }
-    for text in Self.uncovered(in: result) { lines += layout.paragraph(text, limit: 8, tone: .bad) }
+    var lines = layout.paragraph(oneOf: outcome(of: result), limit: layout.isCompact ? 1 : 6)
+    for text in Self.uncovered(in: result) { lines += layout.paragraph(text, tone: .bad) }
     if let report {
       lines += layout.verbatim("Report", report, fallback: "report.html in the run directory")
     }
@@ -59,15 +58,18 @@ package struct SummaryFooter: Sendable {
       ? [] : ["Not covered by the expectation: \(parts.joined(separator: "; "))."]
   }
 
-  private func outcome(of result: CompareResult) -> String {
-    var sentences: [String] = exitCode.map { ["Exit code \($0)."] } ?? []
+  /// The exit code and the expectation, in full and in brief.
+  private func outcome(of result: CompareResult) -> [String] {
+    var full: [String] = exitCode.map { ["Exit code \($0)."] } ?? []
+    var brief = full
     if let outcomes = result.outcomes {
       let unmet = outcomes.filter { !$0.isMet }.map(\.line).joined(separator: "; ")
       let terms = result.expectation?.text ?? ""
-      sentences.append(unmet.isEmpty ? "As expected: \(terms)." : "Expectation \(unmet).")
+      full.append(unmet.isEmpty ? "As expected: \(terms)." : "Expectation \(unmet).")
+      brief.append(unmet.isEmpty ? "The expectation was met." : "The expectation was not met.")
     }
-    if let remark { sentences.append(remark) }
-    return sentences.joined(separator: " ")
+    if let remark { full.append(remark) }
+    return [full, brief].map { $0.joined(separator: " ") }
   }
 
   private func nextStep(after result: CompareResult) -> (command: String, fallback: String) {

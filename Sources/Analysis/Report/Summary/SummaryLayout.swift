@@ -1,28 +1,29 @@
 import Judging
 
-/// Fits text into a bounded number of terminal lines.
+/// Fits text into a bounded number of terminal lines, without cutting a sentence short.
 struct SummaryLayout {
   let style: TerminalStyle
-  /// Whether space is so short that paragraphs get half their lines.
+  /// Whether space is so short that only the essentials are shown.
   var isCompact = false
 
-  /// The lines of a paragraph, at most `limit` of them; an ellipsis shows where it was cut.
+  /// The lines of a whole paragraph.
   func paragraph(
-    _ text: String, limit: Int = 1, tone: Tone = .plain, first: String = "", rest: String = "  "
+    _ text: String, tone: Tone = .plain, first: String = "", rest: String = "  "
   ) -> [String] {
-    let all = TextWrapping.lines(text, width: style.width, first: first, rest: rest)
-    var lines = Array(all.prefix(isCompact ? (limit + 1) / 2 : limit))
-    if lines.count < all.count, let last = lines.popLast() {
-      lines.append(String(last.prefix(style.width - 2)) + " …")
+    TextWrapping.lines(text, width: style.width, first: first, rest: rest).map {
+      style.paint(Readable.shortened($0, to: style.width), tone)
     }
-    return lines.map { style.paint(Readable.shortened($0, to: style.width), tone) }
   }
 
-  /// The first of several problems, after a title that says how many there are.
-  func first(of problems: [String], title: String, limit: Int, tone: Tone) -> [String] {
-    guard let problem = problems.first else { return [] }
-    let count = problems.count > 1 ? " (1 of \(Readable.count(problems.count)))" : ""
-    return paragraph("\(title)\(count): \(problem)", limit: limit, tone: tone)
+  /// The first of several wordings that needs at most `limit` lines, or else the last one.
+  func paragraph(
+    oneOf wordings: [String], limit: Int, tone: Tone = .plain, first: String = "",
+    rest: String = "  "
+  ) -> [String] {
+    let forms = wordings.map {
+      $0.isEmpty ? [] : paragraph($0, tone: tone, first: first, rest: rest)
+    }
+    return forms.first { $0.count <= (isCompact ? (limit + 1) / 2 : limit) } ?? forms.last ?? []
   }
 
   /// One line with as many items as fit, and the number of the others.

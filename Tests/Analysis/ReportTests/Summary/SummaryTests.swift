@@ -47,7 +47,7 @@ import Testing
     "classic and quorum lost none", "lost 0 97 0 - never delivered 0 97 0", "nacked – – 7",
     "duplicate deliveries 0 97 30", "cluster-wide 35.8 s 5.31 s 10.6 s",
     "recovery 350 ms 1.24 s 2.05 s", "isolate n1 at 5.8–19.8 s, kill n1 at 22.8–26.8 s",
-    "message 3.210", "message 3.17", "Control run without faults: valid",
+    "message 3.210", "Control run without faults: valid",
     "As expected: mirrored:lost>0.", "Exit code 0.", "Report: runs/latest/report.html",
     "Next: stoat check --explain runs/latest", "Reproduce: stoat compare",
   ])
@@ -56,6 +56,22 @@ import Testing
     result.expectation = try Expectation(parsing: "mirrored:lost>0")
     let words = Self.words(result)
     #expect(words.contains(fact), "\(words)")
+  }
+
+  @Test(arguments: [(true, false), (false, true)])
+  func onlyAPassShowsWhatDoesNotAffectTheVerdict(isInvalid: Bool, isShown: Bool) {
+    var result = Self.clean
+    Self.violate(.requeuePosition, in: &result.run.queues[0])
+    if isInvalid { Self.violate(.atLeastOnce, in: &result.run.queues[0]) }
+    let words = Self.words(result)
+    #expect(words.contains("violated requeue-position") == isShown, "\(words)")
+    #expect(words.contains("--verbose also shows 1 more violation") == !isShown, "\(words)")
+  }
+
+  @Test func anInvalidRunStillWarnsOfLeftovers() {
+    var result = SampleResult.compare
+    result.run.warnings = [RunWarning(.leftovers, "a node is still running")]
+    #expect(Self.words(result).contains("a node is still running"))
   }
 
   @Test func requeuedMessagesThatDisappearedAreLost() {
@@ -80,7 +96,7 @@ import Testing
     var result = Self.clean
     result.run.queues[0].findings[0].judgement = .unknown("the drain timed out")
     #expect(RunSummary(result).rows[2] == ["lost", "unknown"])
-    #expect(Self.words(result).contains("at-least-once unknown: the drain timed out"))
+    #expect(Self.words(result).contains("at-least-once is unknown: the drain timed out"))
     #expect(Self.words(result).contains("Next: stoat check --verbose runs/latest"))
     Self.violate(.replicasAgree, in: &result.run.queues[0])
     #expect(RunSummary(result).headline.hasPrefix("Replicas diverged in quorum queues"))
@@ -214,6 +230,7 @@ import Testing
     let rows: [Int] = lines.map { max(1, ($0.count + width - 1) / width) }
     #expect(rows.reduce(0, +) <= 35 - reserved, "\(text)")
     #expect(text.contains("more violations"), "\(text)")
+    #expect(!lines.contains { $0.hasSuffix("…") }, "\(text)")
     #expect(lines.contains { $0.hasPrefix("Faults") && $0.hasSuffix(" more") }, "\(text)")
   }
 }
