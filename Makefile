@@ -94,6 +94,7 @@ soak: test-build
 	scripts/soak/attached
 	scripts/soak/systemd
 	scripts/soak/machines
+	scripts/test/tutorials --rabbitmq
 	scripts/soak/install
 	scripts/soak/kit
 	scripts/soak/broker

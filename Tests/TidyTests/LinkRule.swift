@@ -7,6 +7,7 @@ extension Rule {
     samples: [
       .bad("docs/a.md", "one\nsee [b](missing.md)", line: 2),
       .bad("README.md", "![a picture](docs/missing.svg)"),
+      .bad("README.md", "![a picture](docs/missing.png)"),
       .bad("CONTRIBUTING.md", "[above](../CONTRIBUTING.md)"),
       .bad("docs/a.md", "# One\n[two\nlines](../docs/a.md#two)", line: 3),
       .bad("docs/a.md", "```sh\n# comment\n```\n[a](#comment)", line: 4),
@@ -85,6 +86,9 @@ extension SourceText {
     let parts = link.components(separatedBy: "#")
     guard let target = destination(of: parts[0]) else { return false }
     guard Self.packaged.contains(where: target.hasPrefix) else { return false }
+    if target.hasSuffix(".png") {
+      return FileManager.default.fileExists(atPath: Checkout.root.appending(path: target).path)
+    }
     guard let page = texts.first(where: { $0.path == target }) else {
       return parts.count == 1 && texts.contains(where: { $0.path.hasPrefix(target + "/") })
     }
