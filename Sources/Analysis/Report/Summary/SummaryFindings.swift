@@ -100,8 +100,9 @@ struct SummaryFindings {
     let required = violation.guarantees.first { guarantee in
       run.queues(of: violation.kind).contains { $0.decides(guarantee) && $0.violates(guarantee) }
     }
+    let guarantee = (required ?? finding.guarantee).rawValue
     return Readable.sentence(subject)
-      + " violated \((required ?? finding.guarantee).rawValue)\(times)\(status): \(violation.clause)."
+      + " violated \(guarantee)\(times)\(status): \(violation.clause)."
   }
 
   /// A counterexample that does not fit is left to the command under `Next`.

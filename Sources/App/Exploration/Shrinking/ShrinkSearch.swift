@@ -82,8 +82,8 @@ struct ShrinkSearch {
     DraftRun(draft: result.draft, seed: result.seed, system: system)
   }
 
-  /// With time for few rounds, the first is better spent on edits, as long as time remains to repeat
-  /// the result.
+  /// With time for few rounds, the first is better spent on edits, as long as time remains to
+  /// repeat the result.
   private var startsWithEdits: Bool {
     let original = result.evidence.result.run.identity.duration
     return (original * 3...original * 8).contains(budget)
