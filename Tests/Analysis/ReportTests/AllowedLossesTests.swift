@@ -26,12 +26,12 @@ import Testing
   func aLossCountNamesWhatItLeavesOut(name: MeasureName) {
     let result = self.result(name)
     let texts = [
-      Headline(result).text, PlainSummary(result).losses, CampaignTable([result]).text,
+      RunSummary(result).headline, PlainSummary(result).losses, CampaignTable([result]).text,
       CampaignSummary([result]).conclusions.joined(separator: " "),
     ]
     let qualifier = "not counting 120 \(MeasureCatalogue.measure(name).label)"
     for text in texts { #expect(text.ranges(of: qualifier).count == 1, "\(text)") }
-    #expect(Headline(result).text.contains("quorum queues lost none of 2,011"))
+    #expect(RunSummary(result).headline.contains("quorum queues lost none of 2,011"))
   }
 
   @Test(arguments: AllowedLossesTests.names)

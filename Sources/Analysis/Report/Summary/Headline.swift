@@ -17,8 +17,6 @@ struct Headline {
     violations = DistinctViolation.all(in: result.run)
   }
 
-  var text: String { wordings[0] }
-
   /// The whole sentence, and then ever fewer of its clauses.
   var wordings: [String] {
     if let answer = ApplicationAnswer.all(in: [run]).first { return [answer.text] }

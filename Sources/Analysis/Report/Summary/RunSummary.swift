@@ -5,7 +5,9 @@ import Operations
 /// The answer of a run in a sentence and a small table. Every report opens with it.
 package struct RunSummary {
   /// One sentence that leads with the most serious finding.
-  package let headline: String
+  package var headline: String { headlineWordings[0] }
+  /// The headline, and then ever fewer of its clauses.
+  let headlineWordings: [String]
   /// The guarantees that the run tested for no queue type.
   let untested: [Guarantee]
   /// One column per queue type.
@@ -13,7 +15,7 @@ package struct RunSummary {
 
   package init(_ result: CompareResult) {
     let types = result.run.queueTypes
-    headline = Headline(result).text
+    headlineWordings = Headline(result).wordings
     table = SummaryTable(run: result.run, types: types).table
     untested = result.run.guarantees.filter { guarantee in
       let judgements = types.compactMap { $0.judgement(of: guarantee) }

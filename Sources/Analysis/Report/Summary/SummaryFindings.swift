@@ -9,8 +9,6 @@ import Operations
 /// run also shows excused losses and the violations that do not affect its verdict, because they
 /// qualify a pass.
 struct SummaryFindings {
-  /// The wordings of the headline, longest first.
-  let headline: [String]
   /// The violations to show, other than those of the brokers' logs.
   let violations: [DistinctViolation]
 
@@ -30,7 +28,6 @@ struct SummaryFindings {
     let all = DistinctViolation.all(in: run)
     let shown = all.filter { $0.isRequired || run.verdict != .invalid }
     self.result = result
-    headline = Headline(result).wordings
     violations = shown.filter { !$0.isAboutLogs }
     logs = shown.first { $0.isAboutLogs }
     faults = run.faultSpans
@@ -168,7 +165,9 @@ struct SummaryFindings {
   /// `hidden` violations did not fit.
   private func omissionLines(_ layout: SummaryLayout, hidden: Int) -> [String] {
     let count = hidden + omitted.violations
-    let violations = count > 0 ? [Readable.counted(count, "more violation")] : []
+    let isAnyShown = hidden < self.violations.count || logs != nil
+    let noun = isAnyShown ? "more violation" : "violation"
+    let violations = count > 0 ? [Readable.counted(count, noun)] : []
     let wordings = [violations + omitted.others, violations].map {
       $0.isEmpty ? "" : "--verbose also shows \(Readable.list($0))."
     }

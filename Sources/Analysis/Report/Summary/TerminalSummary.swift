@@ -75,7 +75,7 @@ package struct TerminalSummary {
 
   private func sections(_ layout: SummaryLayout, shown: Int, examples: Int) -> [[String]] {
     var opening: [String] = layout.isCompact ? [] : layout.paragraph(run.titleLine, tone: .faint)
-    opening += layout.paragraph(oneOf: findings.headline, limit: 6, tone: .strong, rest: "")
+    opening += layout.paragraph(oneOf: summary.headlineWordings, limit: 6, tone: .strong, rest: "")
     var closing = layout.paragraph(result.verdictLine, tone: result.verdict.tone)
     closing += footer.lines(of: result, layout)
     let all: [[String]] = [

@@ -229,7 +229,8 @@ import Testing
     let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
     let rows: [Int] = lines.map { max(1, ($0.count + width - 1) / width) }
     #expect(rows.reduce(0, +) <= 35 - reserved, "\(text)")
-    #expect(text.contains("more violations"), "\(text)")
+    let showsSome = text.contains(" violated ") || text.contains("Broker errors")
+    #expect(text.contains(showsSome ? #/\d more violations/# : #/\d violations/#), "\(text)")
     #expect(!lines.contains { $0.hasSuffix("…") }, "\(text)")
     #expect(lines.contains { $0.hasPrefix("Faults") && $0.hasSuffix(" more") }, "\(text)")
   }
