@@ -38,6 +38,14 @@ import Testing
   func branchesThatMergeEachOweACopy(arrivals: Int, outstanding: Int) async throws {
     let recorder = try await rejection(in: Self.export, arrivals: arrivals)
     #expect(recorder.outstanding == outstanding)
+    // Two acks may be one copy and its duplicate, so they cannot make the rehearsal pass.
+    #expect(recorder.events.count { $0.kind == .doubt } == min(arrivals, 1))
+  }
+
+  @Test func branchesThatStayApartLeaveNoDoubt() async throws {
+    let export = Self.export.replacing(Self.retry, with: "{}", maxReplacements: 1)
+    let recorder = try await rejection(in: export, arrivals: 2)
+    #expect(recorder.outstanding == 1)
     #expect(!recorder.events.contains { $0.kind == .doubt })
   }
 
@@ -57,6 +65,7 @@ import Testing
     let export = Self.export.replacing(#""x-message-ttl": 1000, "#, with: "")
     let recorder = try await rejection(in: export, then: ["retry1", "retry2"], arrivals: arrivals)
     #expect(recorder.outstanding == outstanding)
+    #expect(recorder.events.contains { $0.kind == .doubt } == (outstanding == 0))
   }
 
   /// One message is rejected in `work` and the further queues, and acked so many times in `done`.

@@ -123,8 +123,26 @@ final class ApplicationTraffic: Sendable {
       others.remove(at: own)
       copy.forks[index].isProved = true
       if !others.isEmpty || copy.forks.count > 1 { expect(copy.number, in: place, alsoIn: others) }
+      doubtMergedCopies(of: copy)
       return
     }
+  }
+
+  /// Where two copies end in one queue, a duplicate delivery of one can hide the loss of the other.
+  private func doubtMergedCopies(of copy: Copy) {
+    let ends = copy.forks.filter(\.isProved).flatMap(\.arrivals).map(\.place).filter {
+      !flow.keepsRejections(of: $0)
+    }
+    if let merging = ends.first(where: { place in ends.count { $0 == place } > 1 }) {
+      recordDoubt(about: merging)
+    }
+  }
+
+  private func recordDoubt(about merging: MessageFlow.Place) {
+    recorder.recordOnce(
+      .doubt,
+      "a dead letter is routed to \(merging.label) more than once, so Stoat cannot distinguish "
+        + "its copies from duplicate deliveries")
   }
 
   /// A queue with a dead-letter exchange may send its copy on, so any queue may deliver that one.
@@ -135,12 +153,7 @@ final class ApplicationTraffic: Sendable {
     let merging = all.first { place in
       flow.keepsRejections(of: place) && all.count(where: { $0 == place }) > 1
     }
-    if let merging {
-      recorder.recordOnce(
-        .doubt,
-        "a dead letter is routed to \(merging.label) more than once, so Stoat cannot distinguish "
-          + "its copies from duplicate deliveries")
-    }
+    if let merging { recordDoubt(about: merging) }
     let rest = merging == nil ? others : Array(all.uniqued().dropFirst())
     recorder.expect(
       message, in: flow.keepsRejections(of: first) ? nil : first.label,
