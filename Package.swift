@@ -634,7 +634,7 @@ let targets: [Target] = [
     [
       "Environment", "CanonicalJSON", "Operations", "Features", "Harness", "Coverage", "Scenarios",
       "Workloads", "Hosts", "Judging", "Report", "Capabilities", "Program", "Planning", "Evidence",
-      "Generation", "Exploration", "TestSupport",
+      "Generation", "Execution", "Exploration", "TestSupport",
     ]),
   tests(
     .unit, "Tests/App/BugReportsTests",

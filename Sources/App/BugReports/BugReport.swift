@@ -28,8 +28,8 @@ package struct BugReport: Sendable {
   /// The run whose status and logs the report has; nil if those are the original run's.
   private var evidence: StandaloneRun?
   private var status: String?
-  /// By their paths in the report's directory.
-  private(set) var logs: [(name: String, text: String)]
+  /// By their paths in the report's directory. A log that could not be read has no text.
+  private(set) var logs: [(name: String, text: String?)]
   /// It owns the directories of its runs.
   private(set) var runner: StandaloneRunner?
 
@@ -94,7 +94,7 @@ package struct BugReport: Sendable {
     await trial?.perform(with: runner, tell: tell)
     evidence = trial?.runs.first(where: \.showedBug)
     if evidence != nil { logs = Self.logs(of: failure, in: evidence) }
-    var source = evidence ?? trial?.runs.first
+    var source = evidence ?? trial?.runs.first ?? trial?.runsAtDefaults.first
     if trial == nil {
       tell("starting a cluster for its status")
       let files = StandaloneFiles(nodes: failure.plan.nodes.count, script: "", settings: settings)
@@ -116,13 +116,12 @@ package struct BugReport: Sendable {
 
   private static func logs(
     of failure: ReportedFailure, in standalone: StandaloneRun?
-  ) -> [(name: String, text: String)] {
-    failure.plan.nodes.compactMap { node in
-      let text =
-        standalone.map { try? Paths.text(of: "\($0.directory)/log/rabbit@\(node).log") }
-        ?? failure.evidence.logs(of: node).first { $0.name != "stdout.log" }?.lines
-        .joined(separator: "\n")
-      return text.map { ("logs/\(node).txt", $0) }
+  ) -> [(name: String, text: String?)] {
+    failure.plan.nodes.map { node in
+      let lines =
+        standalone.map { LogFile.lines(of: "\($0.directory)/log/rabbit@\(node).log") }
+        ?? failure.evidence.brokerLog(of: node)
+      return ("logs/\(node).txt", lines?.joined(separator: "\n"))
     }
   }
 
@@ -138,8 +137,12 @@ package struct BugReport: Sendable {
     let own =
       ["run.sh", "reproduce.py", "status.txt", "output.txt"] + (1...9).map { "logs/n\($0).txt" }
     for name in own { unlink("\(directory)/\(name)") }
-    let optional = [("status.txt", status), ("output.txt", output)]
-    let quoted = logs + optional.compactMap { name, text in text.map { (name, $0) } }
+    let optional: [(name: String, text: String?)] = [
+      ("status.txt", status), ("output.txt", output),
+    ]
+    let quoted: [(name: String, text: String)] = (logs + optional).compactMap { name, text in
+      text.map { (name, $0) }
+    }
     for (name, text) in quoted + (trial == nil ? settings.files : []) {
       try SmallFile.replace("\(directory)/\(name)", with: redaction.apply(to: text))
     }

@@ -1,4 +1,5 @@
 import Environment
+import Glibc
 import Requests
 
 /// Removes secrets and the paths of this machine from what a report quotes.
@@ -36,8 +37,8 @@ struct Redaction {
 
   private func apply(toLine original: String) -> String {
     var line = original
-    // A node logs a digest of its cookie at boot.
-    if let label = line.firstRange(of: "cookie hash") {
+    // A node logs a digest of its cookie at boot. strstr rules out the other lines much faster.
+    if strstr(line, "cookie hash") != nil, let label = line.firstRange(of: "cookie hash") {
       return line[..<label.upperBound] + " hidden"
     }
     guard line.utf8.contains(UInt8(ascii: "/")) else { return line }

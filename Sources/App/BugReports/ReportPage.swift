@@ -125,7 +125,12 @@ struct ReportPage {
         "The output of rabbitmq-diagnostics status is missing, because no cluster "
           + (report.runner == nil ? "was started." : "had started when the time was up."))
     let source = isStandalone ? "a run of the script that showed the bug" : "the run below"
-    let logs = report.logs.map { link($0.name) + .text(": the whole log, from \(source)") }
+    let limit = "\(LogFile.sizeLimit >> 20) MiB"
+    let logs = report.logs.map { log -> RichText in
+      log.text == nil
+        ? .text("\(log.name) is missing: the log could not be read, or is larger than \(limit).")
+        : link(log.name) + .text(": the whole log, from \(source)")
+    }
     let output: [RichText] = isStandalone ? [link("output.txt") + ": what the script printed"] : []
     return [.list([status] + output + logs)]
   }

@@ -1,9 +1,11 @@
 import ArgumentParser
 import BugReports
+import Configurations
 import Environment
 import Evidence
 import Execution
 import Exploration
+import Harness
 import Judging
 import Planning
 import Program
@@ -58,6 +60,11 @@ struct BugReportCommand: AsyncParsableCommand {
     let failing = try source.namingErrors { try FailingRun(results, in: source.directory) }
     let target = try ShrinkTarget(choosing: finding, in: failing.triaged, to: "report")
     let failure = ReportedFailure(target, in: failing)
+    do {
+      try failure.plan.cluster.configuration.checkSafety()
+    } catch {
+      throw CommandFailure(ExitStatus.corrupt, "\(error)")
+    }
     if failure.isDocumented {
       throw CommandFailure.usage(
         "RabbitMQ documents the loss \"\(failure.signature.text)\", so there is no bug to report")

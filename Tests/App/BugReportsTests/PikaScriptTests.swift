@@ -103,6 +103,12 @@ import Testing
     #expect(!text.contains("import re\n") && !text.contains("# if "))
   }
 
+  @Test func aQueueMustBeEmptyBeforeMessagesCountAsLost() throws {
+    let last = try lines(of: script([])).suffix(3)
+    #expect(last.first?.hasPrefix(#"assert not find_stuck_messages(["quorum1"], "n1")"#) == true)
+    #expect(last.contains("bug = find_lost_messages()"))
+  }
+
   @Test func aQueueArgumentStaysText() throws {
     let script = try script([], settings: #"queue-args: {x-note: "a\") or exit(\"\\"}"#)
     #expect(script.text(controlling: nil).contains(#""x-note": "a\") or exit(\"\\"}"#))

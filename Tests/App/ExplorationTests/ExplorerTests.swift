@@ -2,6 +2,7 @@ import CanonicalJSON
 import Capabilities
 import Coverage
 import Evidence
+import Execution
 import Planning
 import Program
 import Generation
@@ -43,6 +44,24 @@ import Workloads
     let path = try #require(summary.corpusFile)
     let corpus = try CorpusFile.read(path)
     return (corpus, summary.tally.situations)
+  }
+
+  @Test func aSkippedStepDoesNotShiftTheLaterOnes() async throws {
+    let yaml = """
+      name: skipped
+      summary: The first step waits for an election that does not come.
+      groups: [{types: [quorum]}]
+      tail: 3s
+      steps:
+        - {when: leader change of quorum, within: 1s, fault: restart, target: n1, optional: true}
+        - {at: 3s, fault: restart, target: n2}
+      """
+    var run = DraftRun(
+      draft: try ScenarioDraft(yaml: yaml, file: "a.yaml"), seed: 1, system: SystemSpec(.simulated))
+    run.isRecorded = true
+    let result = await RunPool(runsDirectory: scratch.file("runs")).results(of: [run])[0]
+    let steps = try FailingRun(in: #require(result.directory, "\(result)")).steps
+    #expect(steps.first?.index == 1 && steps.first?.nodes == [NodeID(2)], "\(steps)")
   }
 
   /// At full size, there are more runs than the search plans ahead.

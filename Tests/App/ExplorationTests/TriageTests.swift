@@ -212,6 +212,25 @@ import Testing
     #expect([count.reproductions, count.runs, count.inconclusive] == [1, 2, 1])
   }
 
+  @Test func aRunThatSkippedAFaultDoesNotClearAVersion() {
+    var (whole, partial) = (result(), result())
+    (whole.injectedFaults, partial.injectedFaults) = (["kill", "isolate"], ["kill"])
+    let count = VersionCount(
+      version: "4.2.5", of: finding(), in: [whole, partial], faults: whole.injectedFaults)
+    #expect(count.text == "0 of 1 run on 4.2.5 (1 more inconclusive: every isolate was skipped)")
+  }
+
+  @Test func aVersionThatNeverBootedHasNoCountOfCrashes() {
+    var crash = finding(at: "ra:a/1")
+    crash.crashIdentities = ["ra:a x"]
+    let counts = [("4.0.5", result(crash)), ("4.2.5", DraftResult(error: "no boot"))].map {
+      VersionCount(version: $0, of: crash, in: [$1])
+    }
+    #expect(
+      VersionCount.comparingCrashes(counts) == ["The crash ra:a x occurred in 1 of 1 run on 4.0.5."]
+    )
+  }
+
   @Test func everyCrashIsComparedBetweenVersions() {
     var (original, other) = (finding(at: "ra:a/1"), finding(at: "ra:b/1"))
     (original.crashIdentities, other.crashIdentities) = (["ra:a x", "ra:c y"], ["ra:b z"])
@@ -230,8 +249,8 @@ import Testing
     let log = [
       "1970-01-01 00:00:01.000000+00:00 a", " b", "1970-01-01 00:00:03.000000+00:00 c", " d",
     ]
-    #expect(LogExcerpt.lines(log, since: 2_000_000_000) == Array(log[2...]))
-    #expect(LogExcerpt.lines(log, since: nil) == log)
+    #expect(LogFile.lines(log, since: 2_000_000_000) == Array(log[2...]))
+    #expect(LogFile.lines(log, since: nil) == log)
   }
 
   @Test func shrinkingKeepsALossALoss() throws {

@@ -20,6 +20,13 @@ import Testing
     try #require(run.ending == .exited(1), "\(run.output)\(run.errors)")
     #expect(try await stoat("bug-report runs/latest runs").ending == .exited(64))
 
+    // With disk faults, a node's folder also has the log of its file system.
+    _ = try scratch.write("runs/latest/nodes/n1/logs/disk.log", "mounted\n")
+    try #require(try await stoat("bug-report --no-run runs/latest early").succeeded)
+    let page = try Paths.text(of: scratch.file("early/report.md"))
+    #expect(page.contains("**Actual:** The process exits with "))
+    #expect(try Paths.text(of: scratch.file("early/logs/n1.txt")).contains("handle_deliver0"))
+
     let result = try await stoat("bug-report runs/latest bug")
     #expect(result.succeeded, "\(result.output)\(result.errors)")
     let names = [
@@ -31,5 +38,15 @@ import Testing
     #expect(texts[4].contains("3.10.8") && texts[5].contains("handle_deliver0"))
     #expect(!texts.contains { $0.contains(scratch.path) })
     #expect(!texts[1...2].contains { $0.lowercased().contains("stoat") })
+
+    // Somebody else's run must not add lines to rabbitmq.conf.
+    let edited = #"""
+      "cluster": {"configuration": {"rabbitmq_conf": {"heartbeat": "5\nlog.dir = elsewhere"},
+        "advanced_config": [], "plugins": [], "left_out": []},
+      """#
+    let plan = try Paths.text(of: scratch.file("runs/latest/plan.json"))
+    _ = try scratch.write("runs/latest/plan.json", plan.replacing(#""cluster": {"#, with: edited))
+    let refused = try await stoat("bug-report runs/latest edited")
+    #expect(refused.ending == .exited(65) && refused.errors.contains("heartbeat"), "\(refused)")
   }
 }

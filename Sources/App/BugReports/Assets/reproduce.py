@@ -18,6 +18,7 @@ sent: list[bytes] = []
 confirmed: set[bytes] = set()
 received: set[bytes] = set()
 progress: dict[str, float] = {}  # when each client last got a confirm or a delivery
+numbers = itertools.count()
 stopping = threading.Event()
 
 
@@ -49,15 +50,15 @@ def await_publishes(count: int, at_most: float) -> None:
 
 def start(work: Callable[..., None], queue: str, node: str, name: str = "", **options: Any) -> None:
     """Runs a client on its own connection. It reconnects after any error."""
-    name = name or f"client {len(progress)} ({work.__name__} {queue}, {node})"
-    progress[name] = 0
+    name = name or f"client {next(numbers)} ({work.__name__} {queue}, {node})"
+    progress[name] = 0  # if find_stalled_clients
 
     def run() -> None:
         while True:
             try:
                 with pika.BlockingConnection(pika.ConnectionParameters(node)) as connection:
                     work(connection.channel(), queue, name, **options)
-            except pika.exceptions.AMQPError as error:
+            except Exception as error:  # not all of pika's errors are an AMQPError
                 print(time.strftime("%T"), name, repr(error))
                 progress[name] = time.time()  # a client that is told of an error does not hang  # if find_stalled_clients
                 time.sleep(1)
@@ -75,7 +76,7 @@ def publish(channel: Any, queue: str, name: str, interval: float, size: int, **m
         if isinstance(frame.method, pika.spec.Basic.Ack):
             confirmed.update(filter(None, bodies))  # if unroutable_every
             confirmed.update(bodies)  # unless unroutable_every
-            progress[name] = time.time()
+            progress[name] = time.time()  # if find_stalled_clients
 
     channel._impl.confirm_delivery(settle)  # BlockingChannel's own would wait for each confirm
     for tag in itertools.count(1):
@@ -95,7 +96,7 @@ def consume(channel: Any, queue: str, name: str, prefetch: int, hold: float, **m
 
     def take(_: Any, method: Any, properties: Any, body: bytes) -> None:
         received.add(body.rstrip())
-        progress[name] = time.time()
+        progress[name] = time.time()  # if find_stalled_clients
         if random.random() < more.get("disconnects", 0):  # if disconnects
             return channel.stop_consuming()  # type: ignore[no-any-return]  # if disconnects
         if random.random() < more.get("requeues", 0):  # if requeues
@@ -119,7 +120,7 @@ def resubscribe(channel: Any, queue: str, name: str, lifetime: float, **options:
 def poll(channel: Any, queue: str, name: str, pause: float, hold: float) -> None:
     while True:
         method, _, body = channel.basic_get(queue)
-        progress[name] = time.time()
+        progress[name] = time.time()  # if find_stalled_clients
         channel.connection.sleep(pause if not method else 0 if stopping.is_set() else hold)
         if method:
             received.add(body.rstrip())
@@ -134,7 +135,7 @@ def churn(channel: Any, queue: str, name: str, interval: float, arguments: Any) 
         channel.basic_publish("", other, b"x", pika.BasicProperties(delivery_mode=2))
         channel.connection.sleep(interval)
         channel.queue_delete(other)
-        progress[name] = time.time()
+        progress[name] = time.time()  # if find_stalled_clients
 
 
 def move_leader(queue: str, node: str) -> None:
@@ -151,6 +152,8 @@ def move_leader(queue: str, node: str) -> None:
 def find_lost_messages() -> str:
     stopping.set()
     within(30, lambda: confirmed <= received)
+    last = {body.split(b" message ")[0]: body for body in sent if body in confirmed}
+    assert received >= set(last.values()), "the consumers did not reach the end of the queue"
     lost = len(confirmed - received)
     return f"no consumer got {lost} of {len(confirmed)} confirmed messages" if lost else ""
 

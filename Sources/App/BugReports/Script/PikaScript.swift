@@ -57,6 +57,10 @@ struct PikaScript: Sendable {
     if symptom.kind == .loss || (symptom.kind == .stuckMessages && !clients.consumeEverywhere) {
       statements += clients.drain
     }
+    if symptom.kind == .loss, plan.queues.contains(where: { !$0.kind.isLog }) {
+      let stuck = Self.stuckMessages(in: plan, asking: nodes[0])
+      statements.append(Statement("assert not \(stuck), \"messages are stuck, which is no loss\""))
+    }
     let check = try Self.check(for: symptom, of: plan, on: nodes, clients: clients, load: rest)
     statements.append(
       Statement(
@@ -76,9 +80,7 @@ struct PikaScript: Sendable {
       return "find_lost_messages()"
     case .stall:
       return "find_stalled_clients(\(Python.seconds(.seconds(39) + clients.longestPause * 2)))"
-    case .stuckMessages:
-      let names = plan.queues.filter { !$0.kind.isLog }.map(ScriptClients.name)
-      return "find_stuck_messages(\(Python.list(names)), \"\(nodes[0])\")"
+    case .stuckMessages: return stuckMessages(in: plan, asking: nodes[0])
     case .partition: return "find_partition(\(Python.list(nodes)))"
     case .crash(let crash):
       guard let mark = crash.mark else { throw ScriptRefusal("the crash report names no function") }
@@ -93,6 +95,11 @@ struct PikaScript: Sendable {
     case .other(let guarantee):
       throw ScriptRefusal("a script has no check for the guarantee \(guarantee)")
     }
+  }
+
+  private static func stuckMessages(in plan: TestPlan, asking node: NodeID) -> String {
+    let names = plan.queues.filter { !$0.kind.isLog }.map(ScriptClients.name)
+    return "find_stuck_messages(\(Python.list(names)), \"\(node)\")"
   }
 
   /// A setting by which a queue may drop messages on purpose.

@@ -46,8 +46,17 @@ struct StandaloneRun: Sendable {
   var showedBug: Bool { if case .showedBug = outcome { true } else { false } }
 }
 
+/// What a trial needs in order to run its script.
+protocol ScriptRunner {
+  /// Whether no further run can begin.
+  var isOver: Bool { get }
+
+  /// Runs them side by side. A run that is cut short has no result.
+  func run(_ attempts: [(files: StandaloneFiles, isControl: Bool)]) async -> [StandaloneRun?]
+}
+
 /// Runs reproductions on this machine, with nothing of Stoat's in their reach.
-package final class StandaloneRunner: Sendable {
+package final class StandaloneRunner: ScriptRunner, Sendable {
   /// Marks the processes of this runner.
   private static let variable = "REPRODUCTION_DIRECTORY"
 
@@ -77,7 +86,6 @@ package final class StandaloneRunner: Sendable {
     for process in host.processes(with: Self.variable, value) { _ = host.signal(process, SIGKILL) }
   }
 
-  /// Runs them side by side. A run that the budget or an interrupt cuts short is left out.
   func run(_ attempts: [(files: StandaloneFiles, isControl: Bool)]) async -> [StandaloneRun?] {
     await withTaskGroup(of: (Int, StandaloneRun?).self) { group in
       for (index, attempt) in attempts.enumerated() {

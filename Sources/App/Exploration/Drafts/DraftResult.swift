@@ -31,6 +31,8 @@ package struct DraftResult: Sendable {
   var lag = Duration.zero
   /// Each verified fault on real nodes, with the number of queues whose traffic it met.
   var verifiedFaults: [(name: String, queuesMet: Int)] = []
+  /// The names of the faults that began.
+  var injectedFaults: Set<String> = []
 
   init() {}
 
@@ -47,6 +49,7 @@ package struct DraftResult: Sendable {
     system = run.identity.system
     duration = run.identity.duration
     lag = run.timeline.worstLag ?? .zero
+    injectedFaults = Set(run.faultCourses.filter { $0.began != nil }.map(\.step.name))
     let names = run.schedule.steps.reduce(into: [:]) { $0[$1.id] = $1.name }
     verifiedFaults = run.faultSpans.filter(\.isProved).map { span in
       let missed = run.judgement.queuesWithoutTraffic(of: span.fault).count

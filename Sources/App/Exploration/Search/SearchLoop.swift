@@ -94,12 +94,13 @@ struct SearchLoop {
       observe(.verifying(finding, elapsed: elapsed))
       var counts: [VersionCount] = []
       var draft = finding.draft
+      let original = try? finding.directory.map(FailingRun.init(in:))
+      let faults = original.map { DraftResult($0.result).injectedFaults } ?? []
       // Steps that aim at a queue type would be skipped on a version that lacks it.
       if let kinds = try? await other.resolved().capabilities.queueTypes,
-        !draft.kinds.allSatisfy(kinds.contains),
-        let run = try? finding.directory.map(FailingRun.init(in:))
+        !draft.kinds.allSatisfy(kinds.contains), let original
       {
-        draft = draft.pinned(to: run.steps)
+        draft = draft.pinned(to: original.steps)
       }
       for system in [settings.system, other] {
         let run = DraftRun(
@@ -108,7 +109,8 @@ struct SearchLoop {
         let keepsRuns = settings.summaryDirectory == nil
         counts.append(
           await VersionCount(
-            of: finding.first, repeating: run, on: pool, jobs: jobs, keepsRuns: keepsRuns))
+            of: finding.first, repeating: run, faults: faults, on: pool, jobs: jobs,
+            keepsRuns: keepsRuns))
       }
       state.setVersions(counts, ofFinding: index)
     }

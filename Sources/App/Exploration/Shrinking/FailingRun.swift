@@ -44,12 +44,13 @@ package struct FailingRun: Sendable {
   var steps: [ShrinkObservation.Step] {
     let start = result.run.timeline.loadBegan
     var steps: [ShrinkObservation.Step] = []
-    for (index, course) in result.run.faultCourses.enumerated() {
+    for course in result.run.faultCourses {
       let began = result.run.timeline.faults.first {
         $0.event.fault == course.step.id && $0.event.stage == .began
       }
       guard let began else { continue }
       let nodes = began.event.nodes.isEmpty ? course.nodes : began.event.nodes
+      let index = Int(course.step.id.rawValue)
       steps.append(ShrinkObservation.Step(index: index, began: began.at - start, nodes: nodes))
     }
     return steps

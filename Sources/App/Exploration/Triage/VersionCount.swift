@@ -15,13 +15,18 @@ struct VersionCount: Hashable, Sendable {
   /// The runs that showed the finding or could have.
   var runs = 0
   var inconclusive = 0
+  /// The runs that reached their end, and so could show a crash.
+  private var finished = 0
   /// Why the first of those was inconclusive.
   private var reason: String?
   /// Every crash of the finding and of the runs, with the number of runs that had it.
   private(set) var crashes: [String: Int] = [:]
   private var directories: [String] = []
 
-  init(version: String, of finding: TrialFinding, in results: [DraftResult]) {
+  /// A run that lacks one of the original run's `faults` says nothing by passing.
+  init(
+    version: String, of finding: TrialFinding, in results: [DraftResult], faults: Set<String> = []
+  ) {
     self.version = version
     func recurs(in other: TrialFinding) -> Bool {
       if finding.isOnlyCrash {
@@ -37,14 +42,18 @@ struct VersionCount: Hashable, Sendable {
       return other.signatures.map(\.withoutCrashSite).contains(finding.symptom.withoutCrashSite)
     }
     for result in results {
+      let skipped = faults.subtracting(result.injectedFaults).min().map {
+        "every \($0) was skipped"
+      }
       if result.findings.contains(where: recurs) {
         reproductions += 1
-      } else if let doubt = result.inconclusive ?? result.doubt {
+      } else if let doubt = result.inconclusive ?? result.doubt ?? skipped {
         reason = reason ?? doubt
         inconclusive += 1
       }
     }
     runs = results.count - inconclusive
+    finished = results.count { $0.error == nil }
     for identity in finding.crashIdentities { crashes[identity] = 0 }
     for identity in results.flatMap({ Set($0.findings.flatMap(\.crashIdentities)) }) {
       crashes[identity, default: 0] += 1
@@ -54,8 +63,8 @@ struct VersionCount: Hashable, Sendable {
 
   /// Queue types that the version lacks are left out, and a finding in one of them gets no run.
   init(
-    of finding: TrialFinding, repeating original: DraftRun, on pool: RunPool, jobs: Int,
-    keepsRuns: Bool
+    of finding: TrialFinding, repeating original: DraftRun, faults: Set<String>, on pool: RunPool,
+    jobs: Int, keepsRuns: Bool
   ) async {
     var run = original
     let capabilities = try? await run.system.resolved().capabilities
@@ -66,7 +75,8 @@ struct VersionCount: Hashable, Sendable {
       of: Array(repeating: run, count: applies ? Self.repetitions : 0), jobs: jobs)
     let release = capabilities?.release?.description
     self.init(
-      version: run.system.version ?? release ?? "the hosts' version", of: finding, in: results)
+      version: run.system.version ?? release ?? "the hosts' version", of: finding, in: results,
+      faults: faults)
     if keepsRuns { return }
     for directory in exchange(&directories, with: []) { await pool.discard(directory) }
   }
@@ -81,10 +91,10 @@ struct VersionCount: Hashable, Sendable {
 
   /// One sentence per crash that any version had, such as `ra:a badmatch: 3 of 3 runs on 4.2.5`.
   static func comparingCrashes(_ counts: [VersionCount]) -> [String] {
-    let tested = counts.filter { $0.runs + $0.inconclusive > 0 }
+    let tested = counts.filter { $0.finished > 0 }
     return Set(tested.flatMap(\.crashes.keys)).sorted().map { identity in
       let shares = tested.map {
-        let runs = Readable.counted($0.runs + $0.inconclusive, "run")
+        let runs = Readable.counted($0.finished, "run")
         return "\($0.crashes[identity] ?? 0) of \(runs) on \($0.version)"
       }
       return "The crash \(identity) occurred in \(Readable.list(shares))."

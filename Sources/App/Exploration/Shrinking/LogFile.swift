@@ -1,0 +1,48 @@
+import Environment
+import Execution
+import Harness
+import Judging
+package import Operations
+import Program
+import Store
+import Systems
+
+/// Reads the log of a node.
+package enum LogFile {
+  /// A single crash report can have 60 MB, because it prints every pending message.
+  package static let sizeLimit = 256 << 20
+
+  /// Nil if the file cannot be read, or is larger than the limit.
+  package static func lines(of path: String) -> [String]? {
+    (try? SmallFile.read(path, limit: sizeLimit)).map {
+      String(decoding: $0, as: UTF8.self).fields(separatedBy: "\n")
+    }
+  }
+
+  /// From the first line that was written at `start` or later. A log without times stays whole.
+  static func lines(_ log: [String], since start: Int64?) -> [String] {
+    func time(_ line: String) -> Int64? { RabbitMQLogTime.unixNanoseconds(of: line[...]) }
+    guard let start, log.contains(where: { time($0) != nil }) else { return log }
+    return Array(log.drop { time($0) ?? .min < start })
+  }
+}
+
+extension FailingRun {
+  /// The log that the broker wrote, as opposed to its standard output and the log of its disk.
+  package func brokerLog(of node: NodeID) -> [String]? {
+    logFiles(of: node).first { !["stdout.log", "disk.log"].contains($0.lastPathName) }
+      .flatMap(lines(ofLog:))
+  }
+
+  func logFiles(of node: NodeID) -> [String] {
+    let folder = "\(directory)/nodes/\(node)/logs"
+    let names = Paths.readableEntries(of: folder) ?? []
+    return names.filter { $0.hasSuffix(".log") }.map { "\(folder)/\($0)" }
+  }
+
+  /// The log of a shared cluster may begin with earlier runs, whose lines are left out.
+  func lines(ofLog path: String) -> [String]? {
+    let start = result.clusterDirectory.map { _ in result.run.identity.startedAtUnixNanoseconds }
+    return LogFile.lines(of: path).map { LogFile.lines($0, since: start) }
+  }
+}
