@@ -14,4 +14,21 @@ import Testing
     #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
     #expect(result.output.ranges(of: "\(name): ok: ").count == steps)
   }
+
+  @Test(arguments: [
+    ("lost 7 of 310 messages\nVerdict: invalid\nExit code 1", true),
+    ("lost 5 of 300 messages\nVerdict: valid\nExit code 1", false),
+    ("lost 5 of 300 messages\nVerdict: invalid\nExit code 0", false),
+    ("a quite different table stands here now, and more\nVerdict: invalid\nExit code 1", false),
+  ])
+  func onlyFiguresMayDifferMuch(printed: String, agrees: Bool) async throws {
+    let compare =
+      "import runpy, sys; print(runpy.run_path(sys.argv[1])['difference'](*sys.argv[2:]))"
+    let shown = "lost 5 of 300 messages\nVerdict: invalid\nExit code 1"
+    let command = Command(
+      "/usr/bin/python3",
+      ["-c", compare, ProjectFiles.root + "/scripts/test/tutorials", shown, printed])
+    let result = try await LocalHost().run(command, timeout: .seconds(60))
+    #expect(result.succeeded && (result.output == "None\n") == agrees, "\(result)")
+  }
 }
