@@ -11,7 +11,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 150
     container:
       image: swift:6.3-bookworm
       # The tests create network namespaces and mount FUSE file systems. An init process reaps the

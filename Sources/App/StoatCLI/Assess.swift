@@ -29,9 +29,10 @@ struct Assess: AsyncParsableCommand {
       RabbitMQ 4, an attached cluster or the embedded broker.
 
       Exit codes: 0 complete, with no violation except loss from mirrored or classic queues under \
-      faults; 1 another violation, a reproduced bug, or an unmet --expect; 2 no fault was tested, \
-      an applicable scenario did not run, a run or the trial import failed, a run was \
-      inconclusive, or the standard set lacked a crash, a partition or a known loss bug.
+      faults; 1 another violation, a reproduced bug, or an unmet --expect; 2 incomplete or \
+      inconclusive. A complete assessment tests a fault, finishes every applicable scenario, and \
+      imports the proposal. The standard scenarios must cover a crash, a partition and each known \
+      loss bug.
 
       Example:
         stoat assess --definitions definitions.json --dry-run
