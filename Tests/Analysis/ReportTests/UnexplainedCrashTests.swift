@@ -5,6 +5,9 @@ import Testing
 
 /// Only a crash that faults do not explain is a finding.
 struct UnexplainedCrashTests {
+  private static let mismatch = "no match of right hand side value"
+  private static let sender = "osiris_replica_reader:maybe_send_committed_offset/1"
+
   @Test(
     arguments: [
       ("ra_server_proc", "function_clause", "rabbit_fifo", true, true),
@@ -45,23 +48,30 @@ struct UnexplainedCrashTests {
     #expect(site == (isFinding ? "\(module):apply/3" : nil))
   }
 
-  @Test(arguments: [
-    (
-      "osiris_replica_reader", "{error,einval} in function osiris_replica_reader:do_sendfile/1",
-      true
-    ),
-    (
-      "osiris_replica_reader", "{error,other} in function osiris_replica_reader:do_sendfile/1",
-      false
-    ),
-    ("osiris_replica_reader", "{error,einval} in function osiris_log:read_header/1", false),
-    (
-      "osiris_replica_reader", "{bad_return_value,missing_file} in function gen_server:init_it/6",
-      true
-    ),
-    ("osiris_writer", "{bad_return_value,missing_file} in function gen_server:init_it/6", false),
-  ])
-  func onlyALostReplicaExplainsTheEndOfItsReader(process: String, error: String, isExplained: Bool)
+  @Test(
+    arguments: [
+      (
+        "osiris_replica_reader", "{error,einval} in function osiris_replica_reader:do_sendfile/1",
+        true
+      ),
+      (
+        "osiris_replica_reader", "{error,other} in function osiris_replica_reader:do_sendfile/1",
+        false
+      ),
+      ("osiris_replica_reader", "{error,einval} in function osiris_log:read_header/1", false),
+      (
+        "osiris_replica_reader", "{bad_return_value,missing_file} in function gen_server:init_it/6",
+        true
+      ),
+      ("osiris_writer", "{bad_return_value,missing_file} in function gen_server:init_it/6", false),
+      ("osiris_replica_reader", "\(Self.mismatch) noconnect in function  \(Self.sender)", true),
+      ("osiris_replica_reader", "\(Self.mismatch) nosuspend in function  \(Self.sender)", false),
+      ("osiris_replica_reader", "\(Self.mismatch) noconnect in function  osiris_log:a/1", false),
+      ("rabbit_fifo_dlx_worker", "{error,ra_command_failed} in function  gen_server:a/8", true),
+      ("rabbit_fifo_dlx_worker", "{error,other} in function  gen_server:a/8", false),
+      ("ra_server_proc", "{error,ra_command_failed} in function  gen_server:a/8", false),
+    ] as [(String, String, Bool)])
+  func onlyALostPeerExplainsTheEndOfItsHelper(process: String, error: String, isExplained: Bool)
     throws
   {
     let report = "crash-report: crasher: initial call: \(process):init/1 exception exit: \(error)"

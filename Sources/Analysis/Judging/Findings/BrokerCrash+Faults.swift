@@ -23,6 +23,7 @@ extension BrokerCrash {
   func isExplainedByFaults(report: String, hasDamagedDisk: Bool) -> Bool {
     let module: Substring = raisingFunction?.prefix(while: { $0 != ":" }) ?? ""
     if Self.nodeServices.contains(module) { return true }
+    if isOfLostLeader { return true }
     // The state machine does no I/O, and its commands contain atoms such as `noconnection`.
     let isInStateMachine =
       module.hasPrefix("rabbit_fifo")
@@ -42,15 +43,24 @@ extension BrokerCrash {
     return atoms.contains("error") || module.hasPrefix("gen")
   }
 
+  /// A dead-letter worker stops on purpose if its leader is gone before it has subscribed. The next
+  /// leader starts another; otherwise dead letters stay behind, and the drain fails.
+  private var isOfLostLeader: Bool {
+    process.hasPrefix("rabbit_fifo_dlx_worker:")
+      && reason.hasPrefix("{error,ra_command_failed} in gen_server:")
+  }
+
   private static func isQueueModule(_ module: Substring) -> Bool {
     queueModules.contains { module == $0 || module.hasPrefix($0 + "_") }
   }
 
-  /// The process that sends a stream to a replica ends when its socket is closed under it, or when
-  /// the segment is gone with which it should begin. The coordinator then restarts the replica.
+  /// The process that sends a stream to a replica ends when its socket is closed under it, when the
+  /// replica's node is disconnected, or when the segment is gone with which it should begin. The
+  /// coordinator then restarts the replica.
   private func isOfLostReplica(_ atoms: [Substring]) -> Bool {
     guard process.hasPrefix("osiris_replica_reader:"), let raisingFunction else { return false }
     if raisingFunction.contains(":do_sendfile") { return atoms.contains("einval") }
+    if raisingFunction.contains(":maybe_send_committed") { return atoms.contains("noconnect") }
     return raisingFunction.hasPrefix("gen_server:init_it") && atoms.contains("missing_file")
   }
 
