@@ -191,7 +191,8 @@ extension FaultKind {
     case .oneWay:
       "Blocks the target's outgoing traffic; the reverse direction stalls after 0.2 s, as "
         + "TCP would"
-    case .oneWayStream: "Blocks only the outgoing direction, which packet filtering cannot do"
+    case .oneWayStream:
+      "Like `one-way`, but the reverse direction keeps flowing, which only a proxy can do"
     case .cutClients: "Partitions the target from its clients"
     case .slowLinks:
       "Applies `conditions`: `delay`, `jitter`, `loss`, `bytes-per-second`, or `stall-every` with "

@@ -84,7 +84,9 @@ extension ConcernRule {
     ConcernRule(
       name: "denied-arguments", severity: .change, scope: .staying,
       releases: RabbitMQFeature.deprecatedArguments.laterReleases,
-      text: "RabbitMQ 4.3 refuses it for classic queues too.",
+      text: """
+        RabbitMQ 4.3 refuses x-queue-master-locator and x-queue-version 1, even for classic queues.
+        """,
       source: "release-notes/4.3.0.md", demonstration: "classic_arguments",
       test: .queue { $0.queue.arguments.entries.filter(\.isDeniedFrom43).map(removal) }),
     ConcernRule(
@@ -117,7 +119,10 @@ extension ConcernRule {
       }),
     ConcernRule(
       name: "plugin-settings", severity: .change, scope: .moving,
-      text: "The proposal leaves out plugin settings. Add it if the plugin supports quorum queues.",
+      text: """
+        The proposal leaves out plugin settings. Add them again if the plugin supports quorum \
+        queues.
+        """,
       source: capabilities, demonstration: nil,
       test: .queue { subject in
         (subject.before.entries + subject.basePolicy.entries).filter(\.needsPlugin).map {
@@ -221,8 +226,9 @@ extension ConcernRule {
       releases: RabbitMQFeature.relaxedRedeclaration.releases,
       text: """
         A client that declares a moved queue as before gets error 406, unless every node has \
-        \(RequiredSettings.relaxedChecks) and the virtual host has a default queue type. Set that \
-        to classic: quorum breaks the clients of queues that have not moved.
+        \(RequiredSettings.relaxedChecks) and the virtual host has a default queue type. Keep \
+        the default queue type at classic during the move, because quorum breaks the clients of \
+        queues that have not moved.
         """,
       source: "rabbit_amqqueue:equivalence_check_level/2", demonstration: "redeclaration",
       test: .installation("redeclaration")),
