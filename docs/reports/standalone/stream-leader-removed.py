@@ -18,6 +18,7 @@ sent: list[bytes] = []
 confirmed: set[bytes] = set()
 received: set[bytes] = set()
 progress: dict[str, float] = {}  # when each client last got a confirm or a delivery
+numbers = itertools.count()
 stopping = threading.Event()
 
 
@@ -40,7 +41,7 @@ def await_publishes(count: int, at_most: float) -> None:
 
 def start(work: Callable[..., None], queue: str, node: str, name: str = "", **options: Any) -> None:
     """Runs a client on its own connection. It reconnects after any error."""
-    name = name or f"client {len(progress)} ({work.__name__} {queue} on {node})"
+    name = name or f"client {next(numbers)} ({work.__name__} {queue}, {node})"
     progress[name] = 0
 
     def run() -> None:
@@ -48,7 +49,7 @@ def start(work: Callable[..., None], queue: str, node: str, name: str = "", **op
             try:
                 with pika.BlockingConnection(pika.ConnectionParameters(node)) as connection:
                     work(connection.channel(), queue, name, **options)
-            except pika.exceptions.AMQPError as error:
+            except Exception as error:  # not all of pika's errors are an AMQPError
                 print(time.strftime("%T"), name, repr(error))
                 progress[name] = time.time()  # a client that is told of an error does not hang
                 time.sleep(1)
@@ -82,7 +83,8 @@ def consume(channel: Any, queue: str, name: str, prefetch: int, hold: float, **m
     def take(_: Any, method: Any, properties: Any, body: bytes) -> None:
         received.add(body.rstrip())
         progress[name] = time.time()
-        channel.connection.call_later(hold, lambda: channel.basic_ack(method.delivery_tag))
+        delay = 0 if stopping.is_set() else hold
+        channel.connection.call_later(delay, lambda: channel.basic_ack(method.delivery_tag))
 
     channel.basic_qos(prefetch_count=prefetch)
     channel.basic_consume(queue, take, consumer_tag=name, arguments=more.get("arguments"))
@@ -105,7 +107,7 @@ for queue, node in itertools.product(["stream1"], ["n1", "n2", "n3"]):
     start(publish, queue, node, interval=0.03, size=544)
     start(consume, queue, node, prefetch=100, hold=0.08, arguments={"x-stream-offset": "first"})
 assert within(60, lambda: confirmed), "no publish is confirmed"
-await_publishes(504, at_most=8)
+await_publishes(505, at_most=8)
 if not CONTROL:
     # Remove the replica on n1.
     on("n2", "rabbitmq-streams delete_replica stream1 rabbit@n1")

@@ -17,7 +17,7 @@ CONTROL = "--control" in sys.argv
 sent: list[bytes] = []
 confirmed: set[bytes] = set()
 received: set[bytes] = set()
-progress: dict[str, float] = {}  # when each client last got a confirm or a delivery
+numbers = itertools.count()
 stopping = threading.Event()
 
 
@@ -49,15 +49,14 @@ def await_publishes(count: int, at_most: float) -> None:
 
 def start(work: Callable[..., None], queue: str, node: str, name: str = "", **options: Any) -> None:
     """Runs a client on its own connection. It reconnects after any error."""
-    name = name or f"client {len(progress)} ({work.__name__} {queue}, {node})"
-    progress[name] = 0
+    name = name or f"client {next(numbers)} ({work.__name__} {queue}, {node})"
 
     def run() -> None:
         while True:
             try:
                 with pika.BlockingConnection(pika.ConnectionParameters(node)) as connection:
                     work(connection.channel(), queue, name, **options)
-            except pika.exceptions.AMQPError as error:
+            except Exception as error:  # not all of pika's errors are an AMQPError
                 print(time.strftime("%T"), name, repr(error))
                 time.sleep(1)
 
@@ -73,7 +72,6 @@ def publish(channel: Any, queue: str, name: str, interval: float, size: int, **m
         bodies = [pending.pop(tag) for tag in list(pending) if tag == last or multiple and tag < last]
         if isinstance(frame.method, pika.spec.Basic.Ack):
             confirmed.update(bodies)
-            progress[name] = time.time()
 
     channel._impl.confirm_delivery(settle)  # BlockingChannel's own would wait for each confirm
     for tag in itertools.count(1):
@@ -89,7 +87,6 @@ def consume(channel: Any, queue: str, name: str, prefetch: int, hold: float, **m
 
     def take(_: Any, method: Any, properties: Any, body: bytes) -> None:
         received.add(body.rstrip())
-        progress[name] = time.time()
         delay = 0 if stopping.is_set() else hold
         channel.connection.call_later(delay, lambda: channel.basic_ack(method.delivery_tag))
 
@@ -112,6 +109,8 @@ def move_leader(queue: str, node: str) -> None:
 def find_lost_messages() -> str:
     stopping.set()
     within(30, lambda: confirmed <= received)
+    last = {body.split(b" message ")[0]: body for body in sent if body in confirmed}
+    assert received >= set(last.values()), "the consumers did not reach the end of the queue"
     lost = len(confirmed - received)
     return f"no consumer got {lost} of {len(confirmed)} confirmed messages" if lost else ""
 
@@ -125,11 +124,11 @@ assert within(60, lambda: confirmed), "no publish is confirmed"
 await_publishes(30, at_most=2)
 # Move the leader of each stream to n2.
 move_leader("stream1", "n2")
-await_publishes(142, at_most=8)
+await_publishes(127, at_most=7)
 # Partition n2 and n3 from each other.
 on("n3", "nft add element ip faults dropped { n2 }")
 on("n2", "nft add element ip faults dropped { n3 }")
-await_publishes(60, at_most=3)
+await_publishes(60, at_most=4)
 # Reset the TCP connections between n2 and n3.
 on("n3", "nft add element ip faults rejected { n2 }")
 on("n2", "nft add element ip faults rejected { n3 }")
@@ -138,7 +137,7 @@ on("n2 n3", "nft flush set ip faults rejected")
 await_publishes(15, at_most=1)
 # Heal the cluster.
 on("n2 n3", "nft flush set ip faults dropped")
-await_publishes(240, at_most=12)
+await_publishes(240, at_most=13)
 if not CONTROL:
     # Move the leader of each stream to n1.
     move_leader("stream1", "n1")

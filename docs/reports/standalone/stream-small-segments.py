@@ -6,7 +6,6 @@ Start it with run.sh. With --control, it declares the queues without their optio
 import itertools
 import random
 import re
-import subprocess
 import sys
 import threading
 import time
@@ -20,13 +19,8 @@ CONTROL = "--control" in sys.argv
 sent: list[bytes] = []
 confirmed: set[bytes] = set()
 received: set[bytes] = set()
-progress: dict[str, float] = {}  # when each client last got a confirm or a delivery
+numbers = itertools.count()
 stopping = threading.Event()
-
-
-def on(hosts: str, command: str) -> None:
-    print(time.strftime("%T"), f"{hosts}: {command}")
-    subprocess.run(["on", hosts, command], check=True, stdout=subprocess.DEVNULL)
 
 
 def within(seconds: float, condition: Callable[[], object], pause: float = 0.05) -> bool:
@@ -43,15 +37,14 @@ def await_publishes(count: int, at_most: float) -> None:
 
 def start(work: Callable[..., None], queue: str, node: str, name: str = "", **options: Any) -> None:
     """Runs a client on its own connection. It reconnects after any error."""
-    name = name or f"client {len(progress)} ({work.__name__} {queue} on {node})"
-    progress[name] = 0
+    name = name or f"client {next(numbers)} ({work.__name__} {queue}, {node})"
 
     def run() -> None:
         while True:
             try:
                 with pika.BlockingConnection(pika.ConnectionParameters(node)) as connection:
                     work(connection.channel(), queue, name, **options)
-            except pika.exceptions.AMQPError as error:
+            except Exception as error:  # not all of pika's errors are an AMQPError
                 print(time.strftime("%T"), name, repr(error))
                 time.sleep(1)
 
@@ -67,7 +60,6 @@ def publish(channel: Any, queue: str, name: str, interval: float, size: int, **m
         bodies = [pending.pop(tag) for tag in list(pending) if tag == last or multiple and tag < last]
         if isinstance(frame.method, pika.spec.Basic.Ack):
             confirmed.update(bodies)
-            progress[name] = time.time()
 
     channel._impl.confirm_delivery(settle)  # BlockingChannel's own would wait for each confirm
     for tag in itertools.count(1):
@@ -83,8 +75,8 @@ def consume(channel: Any, queue: str, name: str, prefetch: int, hold: float, **m
 
     def take(_: Any, method: Any, properties: Any, body: bytes) -> None:
         received.add(body.rstrip())
-        progress[name] = time.time()
-        channel.connection.call_later(hold, lambda: channel.basic_ack(method.delivery_tag))
+        delay = 0 if stopping.is_set() else hold
+        channel.connection.call_later(delay, lambda: channel.basic_ack(method.delivery_tag))
 
     channel.basic_qos(prefetch_count=prefetch)
     channel.basic_consume(queue, take, consumer_tag=name, arguments=more.get("arguments"))
@@ -98,12 +90,14 @@ def resubscribe(channel: Any, queue: str, name: str, lifetime: float, **options:
         consume(channel, queue, name, **options)
 
 
-def find_crashes(pattern: str, seconds: float) -> str:
-    def lines() -> list[str]:
+def find_crashes(patterns: list[str], seconds: float) -> str:
+    def is_logged() -> bool:
         logs = "".join(log.read_text(errors="replace") for log in Path("log").glob("rabbit@*.log"))
-        return [line for line in logs.splitlines() if "[error]" in line and re.search(pattern, line)]
+        # All lines of an entry begin with the same time.
+        entries = ["".join(lines) for _, lines in itertools.groupby(logs.splitlines(), lambda line: line[:23])]
+        return any(all(re.search(pattern, entry) for pattern in patterns) for entry in entries)
 
-    return f"a node logged {lines()[0][:300]}" if within(seconds, lines, pause=1) else ""
+    return "a node has logged this crash" if within(seconds, is_logged, pause=1) else ""
 
 
 if not CONTROL:
@@ -124,5 +118,5 @@ assert within(60, lambda: confirmed), "no publish is confirmed"
 await_publishes(36, at_most=4)
 for queue, node in itertools.product(["stream1", "stream2", "stream3"], ["n1", "n2", "n2", "n3", "n3"]):
     start(resubscribe, queue, node, lifetime=0.3, prefetch=100, hold=0.05, arguments={"x-stream-offset": "first"})
-bug = find_crashes("osiris_log[:,]parse_header", 40)
+bug = find_crashes(["osiris_log[:,]parse_header\\b", "case[_ ]clause"], 40)
 print(f"BUG: {bug}" if bug else f"The bug did not show in {len(confirmed)} messages.")

@@ -19,7 +19,7 @@ CONTROL = "--control" in sys.argv
 sent: list[bytes] = []
 confirmed: set[bytes] = set()
 received: set[bytes] = set()
-progress: dict[str, float] = {}  # when each client last got a confirm or a delivery
+numbers = itertools.count()
 stopping = threading.Event()
 
 
@@ -42,15 +42,14 @@ def await_publishes(count: int, at_most: float) -> None:
 
 def start(work: Callable[..., None], queue: str, node: str, name: str = "", **options: Any) -> None:
     """Runs a client on its own connection. It reconnects after any error."""
-    name = name or f"client {len(progress)} ({work.__name__} {queue}, {node})"
-    progress[name] = 0
+    name = name or f"client {next(numbers)} ({work.__name__} {queue}, {node})"
 
     def run() -> None:
         while True:
             try:
                 with pika.BlockingConnection(pika.ConnectionParameters(node)) as connection:
                     work(connection.channel(), queue, name, **options)
-            except pika.exceptions.AMQPError as error:
+            except Exception as error:  # not all of pika's errors are an AMQPError
                 print(time.strftime("%T"), name, repr(error))
                 time.sleep(1)
 
@@ -66,7 +65,6 @@ def publish(channel: Any, queue: str, name: str, interval: float, size: int, **m
         bodies = [pending.pop(tag) for tag in list(pending) if tag == last or multiple and tag < last]
         if isinstance(frame.method, pika.spec.Basic.Ack):
             confirmed.update(bodies)
-            progress[name] = time.time()
 
     channel._impl.confirm_delivery(settle)  # BlockingChannel's own would wait for each confirm
     for tag in itertools.count(1):
@@ -82,7 +80,6 @@ def consume(channel: Any, queue: str, name: str, prefetch: int, hold: float, **m
 
     def take(_: Any, method: Any, properties: Any, body: bytes) -> None:
         received.add(body.rstrip())
-        progress[name] = time.time()
         delay = 0 if stopping.is_set() else hold
         channel.connection.call_later(delay, lambda: channel.basic_ack(method.delivery_tag))
 
@@ -107,7 +104,7 @@ for queue, node in itertools.product(["stream1"], ["n1", "n2", "n3"]):
     start(publish, queue, node, interval=0.002, size=5000)
     start(consume, queue, node, prefetch=100, hold=0.5, arguments={"x-stream-offset": "first"})
 assert within(60, lambda: confirmed), "no publish is confirmed"
-await_publishes(7625, at_most=8)
+await_publishes(7555, at_most=8)
 if not CONTROL:
     # Kill the writer of a stream on n1.
     on("n1", "rabbitmqctl eval '{ok, Q} = rabbit_amqqueue:lookup({resource, <<\"/\">>, queue, <<\"stream1\">>}), exit(amqqueue:get_pid(Q), kill).'")
