@@ -58,7 +58,7 @@ def start(work: Callable[..., None], queue: str, node: str, name: str = "", **op
             try:
                 with pika.BlockingConnection(pika.ConnectionParameters(node)) as connection:
                     work(connection.channel(), queue, name, **options)
-            except Exception as error:  # not all of pika's errors are an AMQPError
+            except Exception as error:  # noqa: BLE001 (not all of pika's errors are an AMQPError)
                 print(time.strftime("%T"), name, repr(error))
                 progress[name] = time.time()  # a client that is told of an error does not hang
                 time.sleep(1)
