@@ -46,6 +46,8 @@ import Testing
       """#
     let plan = try Paths.text(of: scratch.file("runs/latest/plan.json"))
     _ = try scratch.write("runs/latest/plan.json", plan.replacing(#""cluster": {"#, with: edited))
+    // This makes the results match the edited plan.
+    #expect(try await stoat("check --update runs/latest").ending == .exited(1))
     let refused = try await stoat("bug-report runs/latest edited")
     #expect(refused.ending == .exited(65) && refused.errors.contains("heartbeat"), "\(refused)")
   }
