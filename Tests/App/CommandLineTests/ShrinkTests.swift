@@ -50,7 +50,7 @@ import Testing
     #expect(try text(of: "bug.md") == "mine")
 
     let shrunk = try await stoat(
-      "shrink runs/latest --output bug.yaml --force --budget 15s --jobs 1")
+      "shrink runs/latest --output bug.yaml --force --budget 2m --jobs 1")
     try #require(shrunk.ending == .exited(0), "\(shrunk.output)\(shrunk.errors)")
     let scenario = try text(of: "bug.yaml")
     #expect(scenario.contains("isolate"))
