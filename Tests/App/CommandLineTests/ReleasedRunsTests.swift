@@ -40,7 +40,7 @@ import Testing
     #expect(ledger?["counts"]?["delivered"] == .integer(confirmed))
   }
 
-  @Test(arguments: ["4bac84a/rabbitmq-loss", "4bac84a/embedded"])
+  @Test(arguments: ["4bac84a/rabbitmq-loss", "4bac84a/embedded", "42de577c/crash.tar.gz"])
   func aRunVerifies(run: String) async throws {
     let verified = try await StoatProgram.run(["verify", fixtures + run])
     #expect(verified.ending == .exited(0), "\(verified.output)\(verified.errors)")

@@ -125,8 +125,10 @@ import Testing
 
   /// The release's exports do not record the length limit, so its drops count as losses.
   @Test(
-    arguments: [("8cb222e7/exports.tar.gz", 1, 1), ("exports-3.tar.gz", 0, 2)]
-      as [(String, Int32, Int32)])
+    arguments: [
+      ("8cb222e7/exports.tar.gz", 1, 1), ("exports-3.tar.gz", 0, 2),
+      ("42de577c/exports.tar.gz", 0, 2),
+    ] as [(String, Int32, Int32)])
   func storedExportsOpen(archive: String, jsonl: Int32, edn: Int32) async throws {
     try await unpack(archive)
     try await expectRun("check export.jsonl", exits: jsonl)
