@@ -6,6 +6,9 @@ import Program
 
 extension Procedure {
   package static let scriptName = "migrate.sh"
+  /// The runbook and the script begin with this.
+  package static let warning =
+    "Do not run migrate.sh in production: it can lose confirmed messages and still exit with 0."
 
   /// The shell script that performs the steps.
   package var script: String {
@@ -15,6 +18,7 @@ extension Procedure {
     return """
       #!/usr/bin/env bash
       # Moves queues to quorum queues: \(route.rawValue), RabbitMQ \(versions). Written by Stoat.
+      # \(Self.warning)
       # Read runbook.md first. "migrate.sh --help" explains how to run, resume and undo the steps.
       # It needs bash 4.4 or later and RabbitMQ's CLI tools.
       # shellcheck disable=SC2317 # The steps are called by their names.

@@ -71,6 +71,14 @@ import Testing
     }
   }
 
+  @Test(arguments: ["in-place", "blue-green"])
+  func theRunbookAndTheScriptOpenWithTheWarning(route: String) async throws {
+    let plan = try await plan(route: route)
+    for text in [plan.procedure.script, Runbook(plan, result: nil).document.markdown] {
+      #expect(text.prefix(400).contains(Procedure.warning))
+    }
+  }
+
   @Test func messagesAreFollowedThroughRetryQueuesAndShovels() async throws {
     let flow = try await plan().flow
     func names(_ vhost: String, _ exchange: String, _ key: String) -> [String]? {

@@ -25,7 +25,8 @@ package struct Runbook {
       scope:
         "\(procedure.route.rawValue), RabbitMQ \(versions), "
         + Readable.counted(procedure.nodes, "node"),
-      opening: [answer, .text(result?.pauses)] + (result.map { [.table($0.overview)] } ?? []),
+      opening: [warning, answer, .text(result?.pauses)]
+        + (result.map { [.table($0.overview)] } ?? []),
       body: [
         .section(
           "What may still be lost or change", id: "risks", [.list(texts: procedure.risks + bugs)]),
@@ -36,6 +37,10 @@ package struct Runbook {
           procedure.steps.enumerated().map { step($1, number: $0 + 1) } + [lists]),
         .section("Queues", id: "queues", [.fold("Every queue of the export", [.table(queues)])]),
       ] + (result.map { [.section("The rehearsal", id: "rehearsal", $0.details)] } ?? []))
+  }
+
+  private var warning: Block {
+    .banner("Use this procedure on test clusters only", .bad, [.text(Procedure.warning)])
   }
 
   private var answer: Block {
