@@ -82,6 +82,18 @@ import Workloads
     #expect(try await onOwnThread { try Self.trial(seed: seed).problems } == [])
   }
 
+  /// The first seeds have too few true losses to notice a checker that omits one kind.
+  @Test(
+    arguments: [
+      (196, .lateConfirm), (215, .lateConfirm), (112, .churned), (198, .churned), (134, .routed),
+      (132, .routed),
+    ] as [(UInt64, AccountComparison.LossKind)])
+  func eachKindOfLossIsFound(seed: UInt64, kind: AccountComparison.LossKind) async throws {
+    let trial = try await onOwnThread { try Self.trial(seed: seed) }
+    #expect(trial.losses[kind] != nil, "choose another seed with this kind of loss")
+    #expect(trial.problems == [])
+  }
+
   @Test(arguments: [3, 4] as [UInt64]) func theProbeDoesNotChangeARun(seed: UInt64) async throws {
     let digests = try await onOwnThread {
       var spec = try DrawnRun(seed: seed).spec()
