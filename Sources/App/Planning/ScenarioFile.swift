@@ -9,7 +9,7 @@ import YAMLDocuments
 package enum ScenarioFile {
   /// What shells offer for a schedule: the library, and the YAML files that are at hand.
   package static var offers: [String] {
-    ScenarioLibrary.all.map(\.name)
+    ScenarioLibrary.names
       + (Paths.readableEntries(of: ".") ?? []).filter { hasYAMLExtension($0) }
   }
 
@@ -24,7 +24,7 @@ package enum ScenarioFile {
       name == TextInput.standardInput || hasYAMLExtension(name) || name.contains(byte: "/")
     guard isPath || (ScenarioLibrary.named(name) == nil && Paths.isFile(name)) else {
       return try known(
-        "scenario", name, among: ScenarioLibrary.all.map(\.name), ScenarioLibrary.named)
+        "scenario", name, among: ScenarioLibrary.names, ScenarioLibrary.named)
     }
     let text = try Paths.text(of: name, limit: YAMLDocument.byteLimit)
     return try read(text, file: TextInput.name(of: name))

@@ -3,22 +3,31 @@ import Environment
 /// The scenarios that everybody has, by name.
 package enum ScenarioLibrary {
   /// The scenarios in the order in which help lists them.
-  package static let all = portable + (machineFaults + streamAndRoutingBugs).map(read)
+  package static let all = portable + otherTexts.map(read)
 
   /// What `scenario: all` means in a nightly file.
   package static let portable = general + bugReproductions.map(read)
 
   /// The scenarios that a correct broker survives, each with its expected outcome.
-  package static let general: [Scenario] =
+  package static let general = generalTexts.map(read)
+
+  /// The names of `all`, from the first line of each text.
+  package static let names = texts.map {
+    String(decoding: $0.utf8.dropFirst("name: ".utf8.count).prefix { $0 != 10 }, as: UTF8.self)
+  }
+
+  private static let generalTexts = Array(
     [
       noFault, losingFaults, processFaults, networkFaults, fiveNodes, clientFaults, replicaFaults,
       topologyFaults, sustainedFaults, diskFaults, operatorFaults,
-    ]
-    .joined().map(read)
+    ].joined())
+  private static let otherTexts = machineFaults + streamAndRoutingBugs
+  private static let texts = generalTexts + bugReproductions + otherTexts
 
-  /// The scenario with this name, in any letter case.
+  /// The scenario with this name, in any letter case. It parses only that one, because most
+  /// commands need no other, and parsing all of them would be most of their start-up time.
   package static func named(_ name: String) -> Scenario? {
-    all.first { WrittenName.matches(name, $0.name) }
+    names.firstIndex { WrittenName.matches(name, $0) }.map { read(texts[$0]) }
   }
 
   /// No fault at all: the control.

@@ -10,6 +10,7 @@ import Workloads
   @Test func theNamesAreKnownAndUnique() {
     let names = ScenarioLibrary.all.map(\.name)
     #expect(Set(names).count == names.count)
+    #expect(ScenarioLibrary.names == names)
     #expect(
       ScenarioLibrary.general.map(\.name) == [
         "none", "losing", "split-brain", "late-mirror", "autoheal", "pause-minority",

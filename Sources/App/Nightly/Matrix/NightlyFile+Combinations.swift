@@ -136,7 +136,7 @@ extension NightlyFile {
     case MatrixValue.scenario:
       if ScenarioLibrary.named(text) != nil { return text }
       guard hasSlash || text.contains(byte: ".") || Paths.isFile(full) else {
-        let hint = NearestName.suggestion(for: text, among: ScenarioLibrary.all.map(\.name))
+        let hint = NearestName.suggestion(for: text, among: ScenarioLibrary.names)
         throw failure(
           at: line, "unknown scenario \"\(text)\"\(hint); stoat scenarios lists the library")
       }
