@@ -64,8 +64,8 @@ func module(
     swiftSettings: strict + optimization(optimized))
 }
 
-/// Test code compiles faster without optimisation. Targets that spend their time in their own loops
-/// (random and brute-force tests) are `optimized`, for size, which compiles faster than for speed.
+/// Test code compiles three times as fast without optimisation. A target is `optimized` only if its
+/// own loops would take longer than that saves, and then for size, which compiles faster.
 func tests(
   _: Tier, _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [],
   optimized: Bool = false
@@ -392,8 +392,7 @@ let targets: [Target] = [
     ], optimized: false),
   module(
     .pure, "Sources/App/Generation",
-    ["Environment", "Operations", "Features", "Harness", "Scenarios", "Capabilities"],
-    optimized: false),
+    ["Environment", "Operations", "Features", "Harness", "Scenarios", "Capabilities"]),
   module(
     .shell, "Sources/App/Exploration",
     [
@@ -458,7 +457,7 @@ let targets: [Target] = [
     .program, "Examples/PromptDelivery/Sources/prompt-stoat", ["PromptDeliveryKit", "StoatKit"]),
   example(
     .tests, "Examples/PromptDelivery/Tests/PromptDeliveryKitTests",
-    ["PromptDeliveryKit", "StoatKit"]),
+    ["PromptDeliveryKit", "StoatKit"], optimized: false),
   example(.library, "Tests/Fixtures/135d704f/KitClient", ["StoatKit"], optimized: false),
   example(.library, "Tests/Fixtures/8cb222e7/KitAdditions", ["StoatKit"], optimized: false),
   example(
@@ -470,7 +469,7 @@ let targets: [Target] = [
     [
       "Environment", "Locks", "CanonicalJSON", "Harness", "SystemControl", "AMQP", "Hosts",
       "Sockets", "Agent",
-    ]),
+    ], optimized: false),
   module(
     .pure, "Tests/Support/Stories",
     ["Environment", "Operations", "Harness", "Checkers", "Judging"]),
@@ -490,7 +489,7 @@ let targets: [Target] = [
     [
       "Environment", "Locks", "Operations", "Harness", "SystemControl", "AMQP", "Sessions", nioCore,
       nioPosix,
-    ]),
+    ], optimized: false),
 
   // Tests
   tests(.unit, "Tests/Base/EnvironmentTests", ["Environment"]),
@@ -503,7 +502,7 @@ let targets: [Target] = [
       "Environment", "Digests", "CanonicalJSON", "Operations", "HistoryFormats", "TestSupport",
       "MemoryHistories",
     ],
-    exclude: ["FirstFormat"], optimized: true),
+    exclude: ["FirstFormat"]),
   tests(
     .unit, "Tests/Core/HarnessTests",
     ["Environment", "CanonicalJSON", "Operations", "Harness", "ClientLogic", "Coverage"]),
@@ -533,10 +532,9 @@ let targets: [Target] = [
       "Environment", "Operations", "HistoryFormats", "Harness", "SystemControl", "Running",
       "Checkers", "Linearizability", "Scans", "Judging", "Stories", "MemoryHistories", "Mutations",
     ], exclude: ["Cases", "Truth"], optimized: true),
-  tests(.unit, "Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP"], optimized: true),
+  tests(.unit, "Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP"]),
   tests(
-    .unit, "Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"],
-    optimized: true),
+    .unit, "Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"]),
   tests(
     .unit, "Tests/Protocol/SessionsTests",
     ["Environment", "Operations", "Harness", "ClientLogic", "SystemControl", "AMQP", "Sessions"]),
@@ -545,8 +543,7 @@ let targets: [Target] = [
     ["Environment", "Hosts", "Sockets", "Relays", "Agent", "TestSupport"]),
   tests(
     .process, "Tests/Cluster/RelaysTests",
-    ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays"],
-    optimized: true),
+    ["CLinux", "Environment", "Locks", "Hosts", "Sockets", "Relays"]),
   tests(
     .unit, "Tests/Cluster/RecordingProxyTests",
     [
@@ -555,14 +552,12 @@ let targets: [Target] = [
     ]),
   tests(
     .process, "Tests/Cluster/FaultyDiskTests",
-    ["CLinux", "Environment", "Hosts", "DiskControl", "TestSupport"], optimized: true),
+    ["CLinux", "Environment", "Hosts", "DiskControl", "TestSupport"]),
   tests(
     .process, "Tests/Cluster/AgentTests",
-    ["Environment", "Locks", "Hosts", "Agent", "TestSupport"],
-    optimized: true),
+    ["Environment", "Locks", "Hosts", "Agent", "TestSupport"]),
   tests(
-    .process, "Tests/Cluster/SSHTests", ["Environment", "Locks", "Hosts", "SSH", "TestSupport"],
-    optimized: true),
+    .process, "Tests/Cluster/SSHTests", ["Environment", "Locks", "Hosts", "SSH", "TestSupport"]),
   tests(
     .process, "Tests/Cluster/RemoteHostsTests",
     [
@@ -584,8 +579,7 @@ let targets: [Target] = [
   tests(.unit, "Tests/Embedded/RaftTests", ["Environment", "Raft"], optimized: true),
   tests(.unit, "Tests/Embedded/MirroringTests", ["Environment", "Mirroring"]),
   tests(
-    .unit, "Tests/Embedded/BrokerTests", ["Environment", "AMQP", "AMQPServer", "Broker"],
-    optimized: true),
+    .unit, "Tests/Embedded/BrokerTests", ["Environment", "AMQP", "AMQPServer", "Broker"]),
   tests(
     .process, "Tests/Embedded/BrokerServerTests",
     [
@@ -611,8 +605,7 @@ let targets: [Target] = [
     ["Environment", "Locks", "Operations", "HistoryFormats", "Hosts", "Store"]),
   tests(
     .unit, "Tests/Analysis/LinearizabilityTests",
-    ["Environment", "Locks", "HistoryFormats", "Linearizability"],
-    optimized: true),
+    ["Environment", "Locks", "HistoryFormats", "Linearizability"], optimized: true),
   tests(
     .unit, "Tests/Analysis/ReportTests",
     [

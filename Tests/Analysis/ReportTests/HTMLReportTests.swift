@@ -68,10 +68,10 @@ struct HTMLReportTests {
     let document = try ParsedXML(Self.page)
     let ids = document.values(of: "id")
     #expect(Set(ids).count == ids.count)
-    let references =
-      document.values(of: "href").filter { $0.hasPrefix("#") }.map { String($0.dropFirst()) }
-      + (document.values(of: "aria-labelledby") + document.values(of: "headers"))
-      .flatMap { $0.split(separator: " ").map(String.init) }
+    let links = document.values(of: "href").filter { $0.hasPrefix("#") }
+    let labels = document.values(of: "aria-labelledby") + document.values(of: "headers")
+    var references = links.map { String($0.dropFirst()) }
+    for label in labels { references += label.split(separator: " ").map { String($0) } }
     #expect(references.count > 20)
     for reference in references { #expect(ids.contains(reference), "\(reference)") }
   }

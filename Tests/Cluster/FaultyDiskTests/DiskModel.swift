@@ -13,7 +13,7 @@ struct DiskModel {
 
     mutating func resize(_ size: Int) {
       current.removeLast(max(0, current.count - size))
-      current += repeatElement(0, count: size - current.count)
+      current += [UInt8](repeating: 0, count: size - current.count)
       lowestSize = min(lowestSize, size)
     }
 

@@ -208,7 +208,8 @@ import VirtualWorld
     }
     let logged = outcome.history.told(.logged)
     #expect(logged.map(\.event.node) == [1, 2, 2, 2, 3].map { NodeID($0) })
-    #expect(logged.map(\.event.log).filter { $0 == .read }.count == 3)
+    let reads = logged.filter { $0.event.log == .read }
+    #expect(reads.count == 3)
     #expect(
       logged[2].event.log
         == .matched(LogLine(pattern: "crash-report", line: "it crashed", unixNanoseconds: 7)))

@@ -65,7 +65,7 @@ struct SimulatedDisk {
     guard let file = files.firstIndex(where: { $0.number == place.file }) else { return }
     let range = place.offset..<place.offset + bytes.count
     let missing = range.upperBound - files[file].visible.count
-    files[file].visible += repeatElement(0, count: max(0, missing))
+    files[file].visible += [UInt8](repeating: 0, count: max(0, missing))
     files[file].visible.replaceSubrange(range, with: bytes)
     files[file].writes.append(range)
   }
@@ -143,7 +143,7 @@ struct SimulatedDisk {
       for start in stride(from: write.lowerBound, to: write.upperBound, by: piece) {
         guard generator.chance(ratio) else { continue }
         let end = min(start + piece, write.upperBound)
-        bytes += repeatElement(0, count: max(0, end - bytes.count))
+        bytes += [UInt8](repeating: 0, count: max(0, end - bytes.count))
         bytes.replaceSubrange(start..<end, with: file.visible[start..<end])
       }
     }
