@@ -6,7 +6,7 @@ import TestClusters
 import TestSupport
 import Testing
 
-extension AttachedLiarTests {
+extension LiveLiarTests.AttachedLiarTests {
   @Test func aLossInOneOfThreeNightsIsNewAndThenNotSeenAgain() async throws {
     let broker = try SharedCluster.current
     let (login, scratch) = (broker.login, try ScratchDirectory())

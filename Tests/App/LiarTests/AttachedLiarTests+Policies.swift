@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import Workloads
 
-extension AttachedLiarTests {
+extension LiveLiarTests.AttachedLiarTests {
   /// RabbitMQ drops by each policy and is not accused; a drop that no limit explains is found.
   @Test func aPolicyExcusesOnlyItsOwnDrops() async throws {
     let broker = try SharedCluster.current
