@@ -3,7 +3,8 @@
 # SwiftPM starts modules in the order of their names. With more jobs than cores, no long chain of
 # modules is left for the end. Both builds skip debug information and the compiler's self-checks.
 COMMON_FLAGS = -c release --jobs $(shell echo $$((2 * $$(nproc)))) -debug-info-format none \
-  -Xswiftc -no-emit-module-separately-wmo -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify
+  -Xswiftc -no-emit-module-separately-wmo -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify \
+  -Xswiftc -Xfrontend -Xswiftc -sil-verify-none
 # The optimised build, which programs, packages and tests share. Without the last flag, the program
 # looks up more types by name when it starts.
 SWIFT_FLAGS = $(COMMON_FLAGS) -Xswiftc -enable-testing --explicit-target-dependency-import-check error \
@@ -11,7 +12,7 @@ SWIFT_FLAGS = $(COMMON_FLAGS) -Xswiftc -enable-testing --explicit-target-depende
 # The quick build, for the demo: nothing is optimised.
 QUICK_FLAGS = $(COMMON_FLAGS) --scratch-path .build/quick -Xswiftc -Onone -Xswiftc -DQUICK_BUILD
 BUILD_FLAGS =
-BUILD = STOAT_STATIC_RUNTIME=1 swift build $(SWIFT_FLAGS) $(BUILD_FLAGS)
+BUILD = STOAT_STATIC_RUNTIME=1 scripts/build/swift build $(SWIFT_FLAGS) $(BUILD_FLAGS)
 STOAT = .build/release/stoat
 QUICK_STOAT = .build/quick/release/stoat
 SEED = 1
@@ -29,7 +30,7 @@ endef
 # Classic, mirrored and quorum queues under the same faults, on the embedded broker. The last fault
 # begins by 32 s; the shorter load leaves the 60 s outage limit untested.
 demo: bootstrap-embedded
-	STOAT_TARGETS='stoat stoat-node' swift build $(QUICK_FLAGS) $(BUILD_FLAGS)
+	STOAT_TARGETS='stoat stoat-node' scripts/build/swift build $(QUICK_FLAGS) $(BUILD_FLAGS)
 	@scripts/build/note-commit $(QUICK_STOAT)
 	$(QUICK_STOAT) compare --system embedded --scenario split-brain --seed $(SEED) --no-control --load 36s --expect scenario
 	@echo
@@ -53,11 +54,7 @@ package: bootstrap-embedded
 	$(BUILD_PROGRAMS)
 	scripts/package
 
-# The versions of a typical migration come from conda-forge. Without micromamba, the tests of stoat
-# rehearse use Debian's.
 test: test-build
-	@if command -v micromamba >/dev/null; then \
-	  for version in 3.13.7 4.2.5; do $(STOAT) rabbitmq install $$version >/dev/null || exit; done; fi
 	@scripts/test/all
 
 # The unit tier of Package.swift, which needs no RabbitMQ.
@@ -76,6 +73,7 @@ test-build: bootstrap-tests
 # broker through 20,000 seeds: some hours.
 soak: test-build
 	@scripts/bootstrap --soak
+	scripts/soak/quick-build
 	scripts/soak/checkers
 	scripts/soak/full-size
 	scripts/soak/sanitizers

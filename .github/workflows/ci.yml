@@ -22,4 +22,8 @@ jobs:
         with: {persist-credentials: false}
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # The rehearsal tests take RabbitMQ 3.13.7 and 4.2.5 from conda-forge. The action adds
+      # micromamba to PATH.
+      - uses: mamba-org/setup-micromamba@v2
+        with: {init-shell: none, generate-run-shell: false}
       - run: .ci/run

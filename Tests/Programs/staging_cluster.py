@@ -176,6 +176,7 @@ RABBITMQ_CONFIG_FILE={home}/rabbitmq.conf RABBITMQ_ADVANCED_CONFIG_FILE={home}/a
 RABBITMQ_CONF_ENV_FILE=/dev/null RABBITMQ_CONFIG_FILES=/dev/null
 RABBITMQ_ENABLED_PLUGINS_FILE={home}/plugins RABBITMQ_SCHEDULER_BIND_TYPE=u
 RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS='+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none -noinput'
+RABBITMQ_CTL_ERL_ARGS='+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none'
 """,
         }
         for name, text in files.items():

@@ -52,32 +52,6 @@ import Testing
     }
   }
 
-  /// The demo's faults and workload, shortened to fit a net-tick of 2 s.
-  @Test func `a split brain loses mirrored messages and no quorum ones`() async throws {
-    let scratch = try ScratchDirectory()
-    let yaml = """
-      name: short-split-brain
-      summary: A short form.
-      net-tick: 2s
-      include-mirrored: true
-      workload: {name: push-poll, set: {publish-interval: 20ms, hold: 40ms}}
-      tail: 2s
-      steps:
-        - {at: 1500ms, fault: isolate, target: leader}
-        - {after: 6s, fault: heal}
-        - {after: 1s, fault: kill, target: step 0}
-        - {after: 1s, fault: start, target: step 0}
-      """
-    let scenario = try scratch.write("split.yaml", yaml)
-    let result = try await StoatProgram.run(
-      [
-        "compare", "--system", "embedded", "--no-control", "--scenario", scenario, "--quiet",
-        "--runs-directory", scratch.file("runs"), "--expect",
-        "mirrored:lost>0 quorum:lost=0 quorum:valid",
-      ], timeout: .seconds(300))
-    #expect(result.succeeded, "\(result.output)\(result.errors)")
-  }
-
   @Test func `the command offered without RabbitMQ is the demo`() throws {
     let makefile = try ProjectFiles.text("Makefile").replacing("$(QUICK_STOAT)", with: "stoat")
     let lines = makefile.replacing("$(SEED)", with: "1").split(separator: "\n").map { String($0) }

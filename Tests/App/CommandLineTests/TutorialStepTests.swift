@@ -1,18 +1,43 @@
+import Execution
 import Foundation
 import Hosts
+import Systems
 import TestSupport
 import Testing
 
 /// The steps of docs/tutorials that need no RabbitMQ. `make soak` runs the others.
 @Suite struct TutorialStepTests {
-  @Test(arguments: [("first-run", 3), ("migration", 1), ("application", 4)])
-  func theCommandsPrintWhatThePageShows(name: String, steps: Int) async throws {
+  private let scratch: ScratchDirectory
+
+  init() throws { scratch = try ScratchDirectory() }
+
+  private func expectPageAgrees(_ name: String, steps: Int) async throws {
     let command = Command(
-      ProjectFiles.root + "/scripts/test/tutorials", ["--stoat", StoatProgram.path("stoat"), name],
+      ProjectFiles.root + "/scripts/test/tutorials",
+      ["--stoat", StoatProgram.path("stoat"), "--keep", scratch.path, name],
       environment: ProcessInfo.processInfo.environment)
     let result = try await LocalHost().run(command, timeout: .seconds(600))
     #expect(result.ending == .exited(0), "\(result.output)\(result.errors)")
     #expect(result.output.ranges(of: "\(name): ok: ").count == steps)
+  }
+
+  @Test(arguments: [("migration", 1), ("application", 4)])
+  func theCommandsPrintWhatThePageShows(name: String, steps: Int) async throws {
+    try await expectPageAgrees(name, steps: steps)
+  }
+
+  /// The second command of this tutorial is that of `make demo`, so one run tests both.
+  @Test func theFirstRunIsTheDemo() async throws {
+    let page = try ProjectFiles.text("docs/tutorials/first-run.md")
+    #expect(page.contains("\n\(RabbitMQInstallation.embeddedDemo)\n"))
+    try await expectPageAgrees("first-run", steps: 3)
+
+    let command = Command(
+      ProjectFiles.root + "/scripts/test/demo", [scratch.file("first-run-2.txt")],
+      environment: ["PATH": StoatProgram.path("") + ":/usr/bin:/bin", "HOME": "/tmp"],
+      workingDirectory: scratch.file("first-run"))
+    let result = try await LocalHost().run(command, timeout: .seconds(600))
+    #expect(result.succeeded, "\(result.output)\(result.errors)")
   }
 
   @Test(arguments: [

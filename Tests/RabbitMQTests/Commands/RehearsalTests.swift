@@ -1,19 +1,22 @@
 import CanonicalJSON
+import Glibc
 import Hosts
+import Program
 import Store
 import TestSupport
 import Testing
 
-/// `stoat rehearse` on single nodes. scripts/soak/rehearsal has the forms with three.
-@Suite struct RehearsalTests {
-  /// `make test` installs 3.13.7 and 4.2.5 where micromamba exists. Elsewhere Debian's versions
-  /// stand in, between which there is no upgrade in place.
-  private static let hasCondaForge = ["3.13.7", "4.2.5"].allSatisfy {
-    LocalHost().isDirectory(TestedRabbitMQ.home(of: $0))
-  }
-  private static let source = hasCondaForge ? "3.13.7" : "3.10.8"
+/// A directory with an export, for `stoat rehearse` on single nodes. Each rehearsal has its own
+/// suite, so that they run side by side. scripts/soak/rehearsal has the forms with three nodes.
+private struct RehearsalDirectory {
+  /// `make test` installs 3.13.7 and 4.2.5 where micromamba exists, and otherwise says that it has
+  /// not tested an upgrade. Debian's versions then stand in, which have no upgrade in place.
+  static let hasCondaForge =
+    getenv("STOAT_REQUIRE_UPGRADE") != nil
+    || ["3.13.7", "4.2.5"].allSatisfy { LocalHost().isDirectory(TestedRabbitMQ.home(of: $0)) }
+  static let source = hasCondaForge ? "3.13.7" : "3.10.8"
 
-  private let scratch: ScratchDirectory
+  let scratch: ScratchDirectory
 
   init() throws {
     scratch = try ScratchDirectory()
@@ -21,35 +24,45 @@ import Testing
     try scratch.write("export.json", export.replacing("3.13.7", with: Self.source))
   }
 
-  private func stoat(_ arguments: String...) async throws -> CommandResult {
+  func stoat(_ arguments: String...) async throws -> CommandResult {
     try await StoatProgram.run(
       arguments, in: scratch.path, environment: ["XDG_CACHE_HOME": TestedRabbitMQ.cache],
       timeout: .seconds(900))
   }
 
-  private func record(in directory: String) throws -> (path: String, json: JSONValue) {
+  func record(in directory: String) throws -> (path: String, json: JSONValue) {
     let name = LocalHost().directoryEntries(scratch.file(directory)).first {
       $0.contains("rehearsal")
     }
     let path = "\(directory)/\(try #require(name))"
     return (path, try JSONValue(parsing: SmallFile.read(scratch.file(path + "/rehearsal.json"))))
   }
+}
 
+@Suite struct InPlaceRehearsalTests {
   @Test func inPlaceLosesNothingAndItsBundleVerifies() async throws {
-    let result = try await stoat(
+    let directory = try RehearsalDirectory()
+    let target = RehearsalDirectory.hasCondaForge ? "4.2.5" : RehearsalDirectory.source
+    let result = try await directory.stoat(
       "rehearse", "--definitions", "export.json", "--nodes", "1", "--inject", "none", "--backlog",
-      "50",
-      "--target-version", Self.hasCondaForge ? "4.2.5" : Self.source)
+      "50", "--target-version", target)
     #expect(result.succeeded, "\(result.output)\(result.errors)")
-    let (path, json) = try record(in: "runs")
+    let (path, json) = try directory.record(in: "runs")
     #expect(json["verdict"] == "valid")
-    #expect(try await stoat("bundle", path, "bundle.tar.gz").succeeded)
-    #expect(try await stoat("verify", "bundle.tar.gz").succeeded)
-    #expect(try await stoat("check", "bundle.tar.gz").errors.contains("a bundle of a rehearsal"))
+    let log = try Paths.text(of: directory.scratch.file(path + "/run-1/script.log"))
+    #expect(log.contains("== step upgrade-") == RehearsalDirectory.hasCondaForge, "\(log)")
+    #expect(try await directory.stoat("bundle", path, "bundle.tar.gz").succeeded)
+    #expect(try await directory.stoat("verify", "bundle.tar.gz").succeeded)
+    #expect(
+      try await directory.stoat("check", "bundle.tar.gz").errors.contains("a bundle of a rehearsal")
+    )
   }
+}
 
+@Suite struct BlueGreenRehearsalTests {
   @Test func aNightRehearsesBlueGreen() async throws {
-    try scratch.write(
+    let directory = try RehearsalDirectory()
+    try directory.scratch.write(
       "night.yaml",
       """
       seeds: 1
@@ -57,21 +70,24 @@ import Testing
       rehearse:
         definitions: export.json
         route: blue-green
-        target-version: \(Self.hasCondaForge ? "4.2.5" : "4.0.5")
+        target-version: \(RehearsalDirectory.hasCondaForge ? "4.2.5" : "4.0.5")
         nodes: 1
         backlog: 50
         inject: none
       """)
-    let result = try await stoat("nightly", "night.yaml", "--store", "nights")
+    let result = try await directory.stoat("nightly", "night.yaml", "--store", "nights")
     #expect(result.succeeded, "\(result.output)\(result.errors)")
-    #expect(try record(in: "nights/latest/runs").json["verdict"] == "valid")
-    #expect(try await stoat("bundle", "nights", "night.tar.gz").succeeded)
-    let verified = try await stoat("verify", "night.tar.gz")
+    #expect(try directory.record(in: "nights/latest/runs").json["verdict"] == "valid")
+    #expect(try await directory.stoat("bundle", "nights", "night.tar.gz").succeeded)
+    let verified = try await directory.stoat("verify", "night.tar.gz")
     #expect(verified.succeeded && verified.output.contains("rehearsal.json"), "\(verified.output)")
   }
+}
 
+@Suite struct BadProcedureTests {
   @Test func aScriptThatForgetsARetryQueueIsCaught() async throws {
     try await expectProgram(
-      "Tests/Programs/bad_procedures.py", [Self.source, "retry"], prints: "ok: caught retry")
+      "Tests/Programs/bad_procedures.py", [RehearsalDirectory.source, "retry"],
+      prints: "ok: caught retry")
   }
 }
