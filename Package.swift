@@ -491,6 +491,17 @@ let targets: [Target] = [
       nioPosix,
     ], optimized: false),
 
+  // Generators and reference models, which need optimisation although their tests do not. They are
+  // test targets so that they can use `@testable import`.
+  tests(
+    .unit, "Tests/Models/CheckerModels",
+    ["Environment", "Operations", "HistoryFormats", "Harness", "Checkers", "Scans", "Stories"],
+    optimized: true),
+  tests(
+    .unit, "Tests/Models/LinearizabilityModels", ["Environment", "Linearizability"], optimized: true
+  ),
+  tests(.unit, "Tests/Models/RaftModels", ["Environment", "Raft"], optimized: true),
+
   // Tests
   tests(.unit, "Tests/Base/EnvironmentTests", ["Environment"]),
   tests(.unit, "Tests/Base/DigestsTests", ["Digests"]),
@@ -531,7 +542,8 @@ let targets: [Target] = [
     [
       "Environment", "Operations", "HistoryFormats", "Harness", "SystemControl", "Running",
       "Checkers", "Linearizability", "Scans", "Judging", "Stories", "MemoryHistories", "Mutations",
-    ], exclude: ["Cases", "Truth"], optimized: true),
+      "CheckerModels",
+    ], exclude: ["Cases", "Truth"]),
   tests(.unit, "Tests/Protocol/AMQPTests", ["CRabbitMQ", "Environment", "AMQP"]),
   tests(
     .unit, "Tests/Protocol/AMQPServerTests", ["Environment", "AMQP", "AMQPServer"]),
@@ -576,7 +588,7 @@ let targets: [Target] = [
       "CRabbitMQ", "Environment", "Locks", "Operations", "Harness", "ClientLogic", "SystemControl",
       "AMQP", "Sessions", "Systems", "Clients", "TestClusters", nioCore, nioPosix,
     ]),
-  tests(.unit, "Tests/Embedded/RaftTests", ["Environment", "Raft"], optimized: true),
+  tests(.unit, "Tests/Embedded/RaftTests", ["Environment", "Raft", "RaftModels"]),
   tests(.unit, "Tests/Embedded/MirroringTests", ["Environment", "Mirroring"]),
   tests(
     .unit, "Tests/Embedded/BrokerTests", ["Environment", "AMQP", "AMQPServer", "Broker"]),
@@ -605,7 +617,7 @@ let targets: [Target] = [
     ["Environment", "Locks", "Operations", "HistoryFormats", "Hosts", "Store"]),
   tests(
     .unit, "Tests/Analysis/LinearizabilityTests",
-    ["Environment", "Locks", "HistoryFormats", "Linearizability"], optimized: true),
+    ["Environment", "Locks", "HistoryFormats", "Linearizability", "LinearizabilityModels"]),
   tests(
     .unit, "Tests/Analysis/ReportTests",
     [
@@ -674,7 +686,7 @@ let targets: [Target] = [
       "Environment", "Locks", "CanonicalJSON", "Operations", "Harness", "Configurations",
       "Scenarios", "AMQPServer", "Hosts", "Systems", "Raft", "Broker", "Simulator", "Store",
       "Judging", "Program", "Planning", "RunFiles", "Healing", "Execution", "Evidence", "Nightly",
-      "TestSupport", "prompt-stoat",
+      "TestSupport",
     ], exclude: ["PublicCases", "Runs", "Verdicts"]),
   tests(
     .process, "Tests/App/StoatCLITests",

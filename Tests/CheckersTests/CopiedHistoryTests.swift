@@ -6,6 +6,8 @@ import MemoryHistories
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 /// No copy of a history is ever accused of what the original is not.
 @Suite struct CopiedHistoryTests {
   private static let criteria = Criteria(minimumConfirmed: 0, unavailabilityBound: .milliseconds(8))

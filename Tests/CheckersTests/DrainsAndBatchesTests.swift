@@ -6,6 +6,7 @@ import Operations
 import Testing
 
 @testable import Judging
+@testable import CheckerModels
 
 /// Concurrent drains and batch dequeues in imported histories. Lines are `process type f value`.
 @Suite struct DrainsAndBatchesTests {

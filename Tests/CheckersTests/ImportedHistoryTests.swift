@@ -7,6 +7,8 @@ import MemoryHistories
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 /// The ledger on histories that Jepsen has recorded.
 @Suite struct ImportedHistoryTests {
   private struct Outcome {

@@ -7,6 +7,8 @@ import Harness
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 @Suite struct LedgerPropertyTests {
   /// How many parts of 25,000 histories run; `STOAT_LEDGER_PARTS` sets it.
   static let parts =

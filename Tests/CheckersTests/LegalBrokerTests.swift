@@ -6,6 +6,8 @@ import Harness
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 /// A correct broker is never accused, and each wrong made to its histories is found.
 @Suite struct LegalBrokerTests {
   private let guarantees =

@@ -6,6 +6,8 @@ import Harness
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 /// A broker that keeps its dead letters is never accused, and one that drops some is found out.
 @Suite struct LegalLettersTests {
   @Test(arguments: [true, false]) func keptLettersAreNeverAccused(isCalm: Bool) throws {

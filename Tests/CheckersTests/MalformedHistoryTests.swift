@@ -6,6 +6,8 @@ import Harness
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 /// A history that contradicts itself is never judged, and never brings a checker down.
 @Suite struct MalformedHistoryTests {
   private func failure(

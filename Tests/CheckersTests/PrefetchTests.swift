@@ -6,6 +6,8 @@ import Harness
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 @Suite struct PrefetchTests {
   private func finding(_ story: Story, _ queue: UInt32 = 0) throws -> Finding {
     let report = CheckerSuite.check(

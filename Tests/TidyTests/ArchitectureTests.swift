@@ -14,11 +14,7 @@ struct ArchitectureTests {
   func importsAreTrue() {
     let names = Set(manifest.targets.map(\.name))
     for target in manifest.targets where target.kind != .c {
-      var imported = Set(imports(of: target)).intersection(names)
-      // Tests of processes start the programs that the build has made.
-      if target.kind == .test {
-        imported.formUnion(target.dependencies.filter { $0.contains("stoat") })
-      }
+      let imported = Set(imports(of: target)).intersection(names)
       #expect(imported.sorted() == target.dependencies.sorted(), "\(target.name)")
     }
   }

@@ -50,6 +50,7 @@ struct GroupTests {
     ]
     let mirrors = Manifest.own.targets.map { "Tests/\($0.path.trimmingPrefix("Sources/"))Tests" }
     let tests = Manifest.own.targets.filter { $0.kind == .test }.map(\.path)
+      .filter { !$0.hasPrefix("Tests/Models/") }
     #expect(Set(tests).subtracting(mirrors).sorted() == others)
   }
 

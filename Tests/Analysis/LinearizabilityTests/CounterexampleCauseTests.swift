@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Linearizability
+@testable import LinearizabilityModels
 
 /// The causes that counterexamples name.
 @Suite struct CounterexampleCauseTests {

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Linearizability
+@testable import LinearizabilityModels
 
 /// The `counter` and `set-full` models.
 @Suite struct InvariantCheckerTests {

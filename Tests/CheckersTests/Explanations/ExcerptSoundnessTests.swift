@@ -8,6 +8,7 @@ import Testing
 @testable import Judging
 @testable import Scans
 @testable import Stories
+@testable import CheckerModels
 
 /// Whatever messages, empty dequeues, consumers and proofs are left out of a legal history as the
 /// reduction does, what is left is legal: so an excerpt that is not proves something of the whole.

@@ -11,6 +11,8 @@ import Mutations
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 /// What is left of a wrong history shows the same wrong, and needs every message that is left.
 @Suite struct WitnessReductionTests {
   /// How many wrong histories are reduced; `STOAT_REDUCTIONS` sets it.

@@ -3,6 +3,7 @@ import Testing
 
 @testable import Checkers
 @testable import Linearizability
+@testable import CheckerModels
 
 /// The pass over queues against the general search.
 @Suite struct GeneralAgreementTests {

@@ -6,6 +6,8 @@ import Harness
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 /// What of a history is a queue's, and what is said about it.
 @Suite struct LinearizableQueueCheckerTests {
   private func check(_ history: History) -> SuiteReport {

@@ -3,6 +3,8 @@ import Environment
 import Foundation
 import Testing
 
+@testable import CheckerModels
+
 /// The passes against a search through all orders, and against the definitions pair by pair.
 @Suite struct LinearizableQueuePropertyTests {
   typealias Shape = RandomQueueOperations.Shape

@@ -8,6 +8,8 @@ import HistoryFormats
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 /// Histories of a correct broker with everything that a correct broker may do: nobody is accused.
 @Suite struct CleanHistoryTests {
   /// How many histories are drawn; `STOAT_CLEAN_HISTORIES` sets it.

@@ -3,6 +3,8 @@ import Mutations
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 /// What a broker can do wrong is done wrong: each type of event is changed by some mutator, or it
 /// is said why nothing in it can be a broker's fault.
 @Suite struct EventCoverageTests {

@@ -6,6 +6,8 @@ import Harness
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 /// What is changed in a clean history and leaves it legal: nobody is accused of that either.
 @Suite struct LegalChangeTests {
   /// The kinds of change.

@@ -7,6 +7,8 @@ import Mutations
 import Operations
 import Testing
 
+@testable import CheckerModels
+
 /// One wrong is done to each clean history, and must be found: under a guarantee that it breaks,
 /// with a witness that names it.
 @Suite struct MutationTests {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import Checkers
 @testable import Stories
+@testable import CheckerModels
 
 /// The checker against the definitions, on histories of brokers that do anything.
 @Suite struct NaiveRedeliveryTests {

@@ -6,6 +6,7 @@ import Operations
 import Testing
 
 @testable import Stories
+@testable import CheckerModels
 
 /// A correct broker is never accused, whatever happens to its sessions; a broken one is.
 @Suite struct RedeliveryPropertyTests {

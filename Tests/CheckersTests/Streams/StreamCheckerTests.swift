@@ -6,6 +6,8 @@ import Operations
 import Scans
 import Testing
 
+@testable import CheckerModels
+
 @Suite struct StreamCheckerTests {
   /// The rows of the detection matrix for streams, which the simulator does not have.
   enum Retention: CaseIterable {

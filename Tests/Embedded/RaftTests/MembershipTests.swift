@@ -2,6 +2,7 @@ import Environment
 import Testing
 
 @testable import Raft
+@testable import RaftModels
 
 @Suite("Members and snapshots")
 struct MembershipTests {

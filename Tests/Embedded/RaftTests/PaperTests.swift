@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Raft
+@testable import RaftModels
 
 @Suite("Figures of the paper")
 struct PaperTests {

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Raft
+@testable import RaftModels
 
 /// M6 is in `PaperTests`: its schedule is rare.
 @Suite("Planted mistakes")

@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import Raft
+@testable import RaftModels
 
 @Suite("Any weather")
 struct WeatherTests {
