@@ -25,6 +25,7 @@ SWIFT_CODE = Package.swift Examples Sources Workloads Checkers Tests
 define BUILD_PROGRAMS
 STOAT_TARGETS='stoat stoat-node' $(BUILD)
 @scripts/build/note-commit $(STOAT)
+@scripts/build/note-digest $(STOAT)
 endef
 
 # Classic, mirrored and quorum queues under the same faults, on the embedded broker. The last fault
@@ -68,6 +69,7 @@ check: bootstrap-tests
 
 test-build: bootstrap-tests
 	$(BUILD) --build-tests
+	@scripts/build/note-digest $(STOAT) .build/release/prompt-stoat .build/release/*.xctest
 
 # The tables of docs/results.md, and the controller killed in the middle of each fault, our own
 # broker through 20,000 seeds: some hours.

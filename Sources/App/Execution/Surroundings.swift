@@ -13,9 +13,10 @@ package struct Surroundings: Hashable, Sendable {
   var machine: [Setting]
 
   /// Looks at this program and at the machine that it runs on; the files of the run are in
-  /// `directory`. Reads the whole program once, so that it belongs on a thread that may wait.
+  /// `directory`. It may read the whole program, so it belongs on a thread that may wait.
   init(of host: LocalHost, directory: String) {
-    program = Self.program(at: host.resolvedPath("/proc/self/exe"), host)
+    program = Self.program(
+      at: host.resolvedPath("/proc/self/exe"), digest: ProgramDigest.own, host)
     machine = Self.machine(host, directory)
   }
 
@@ -27,9 +28,9 @@ package struct Surroundings: Hashable, Sendable {
 
   /// The version, the digest of the file that runs, and the commit that it was built from: only if
   /// the note that `make` or scripts/install leaves is about this very file.
-  static func program(at path: String?, _ host: LocalHost) -> [Setting] {
+  static func program(at path: String?, digest: String?, _ host: LocalHost) -> [Setting] {
     var settings = [Setting("version", stoatVersion)]
-    guard let path, let digest = try? FileDigest.text(of: path) else { return settings }
+    guard let path, let digest else { return settings }
     let folder = path.fields(separatedBy: "/").dropLast(2).map { "/\($0)" }.joined()
     let note =
       host.readText(path + ".commit") ?? host.readText(folder + "/share/stoat/commit") ?? ""

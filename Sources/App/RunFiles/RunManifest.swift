@@ -45,9 +45,7 @@ package struct RunManifest: Hashable, Sendable {
   package static let name = "manifest.json"
   package static let signatureName = name + ".sig"
   /// The digest of the running program, as environment.json states it; nil without /proc.
-  package static let thisProgram: String? = (try? FileDigest.text(of: "/proc/self/exe")).map {
-    "sha256:\($0)"
-  }
+  package static let thisProgram: String? = ProgramDigest.own.map { "sha256:\($0)" }
   /// How deep directories may lie in each other.
   private static let deepest = 16
 

@@ -27,14 +27,15 @@ import Judging
       Setting("version", stoatVersion), Setting("program", "sha256:\(digest)"),
     ]
     let host = LocalHost()
-    #expect(Surroundings.program(at: program, host) == known)
+    func settings() throws -> [Setting] {
+      Surroundings.program(at: program, digest: try FileDigest.text(of: program), host)
+    }
+    #expect(try settings() == known)
     try SmallFile.replace(program + ".commit", with: Array("\(digest) 1a2b, with changes\n".utf8))
-    #expect(
-      Surroundings.program(at: program, host)
-        == [known[0], Setting("commit", "1a2b, with changes"), known[1]])
+    #expect(try settings() == [known[0], Setting("commit", "1a2b, with changes"), known[1]])
     try SmallFile.replace(program, with: Array("abcd".utf8))
-    #expect(Surroundings.program(at: program, host).map(\.name) == ["version", "program"])
-    #expect(Surroundings.program(at: nil, host) == [known[0]])
+    #expect(try settings().map(\.name) == ["version", "program"])
+    #expect(Surroundings.program(at: nil, digest: nil, host) == [known[0]])
   }
 
   @Test func theMachineIsDescribed() {
