@@ -45,9 +45,8 @@ package final class ClientHost: ClientPool, @unchecked Sendable {
     _ queues: [QueuePlan], on node: NodeID, within timeout: Duration
   ) async throws {
     let (loop, connect) = (loop, connect)
-    try await loop.flatSubmit {
+    try await TaskSession<Void>.perform(on: loop) { task in
       var declarer = QueueDeclarer(queues)
-      let task = TaskSession<Void>(on: loop)
       return task.run(within: timeout) {
         connect(node, "declare", nil, loop, $0)
       } receive: { event in
@@ -60,7 +59,7 @@ package final class ClientHost: ClientPool, @unchecked Sendable {
       } expire: {
         .failure(declarer.failure(after: timeout))
       }
-    }.get()
+    }
   }
 
   /// Counts through a session of its own.
@@ -68,9 +67,8 @@ package final class ClientHost: ClientPool, @unchecked Sendable {
     _ queues: [QueueDescription], on node: NodeID, within timeout: Duration
   ) async throws -> [PassiveQueueCount?] {
     let (loop, connect) = (loop, connect)
-    return try await loop.flatSubmit {
+    return try await TaskSession<[PassiveQueueCount?]>.perform(on: loop) { task in
       var counter = QueueCounter(queues.map(\.name))
-      let task = TaskSession<[PassiveQueueCount?]>(on: loop)
       return task.run(within: timeout) {
         connect(node, "count", nil, loop, $0)
       } receive: { event in
@@ -82,7 +80,7 @@ package final class ClientHost: ClientPool, @unchecked Sendable {
       } expire: {
         .success(counter.counts)
       }
-    }.get()
+    }
   }
 
   /// Opens all sessions and begins to watch the event loop's lag.

@@ -10,9 +10,23 @@ final class TaskSession<Value: Sendable> {
   private var session: (any BrokerSession)?
   private var isOver = false
 
-  init(on loop: any EventLoop) {
+  private init(on loop: any EventLoop) {
     self.loop = loop
     done = loop.makePromise()
+  }
+
+  /// Calls `begin` on the loop, and waits for its result. Cancellation stops the session, which
+  /// would otherwise keep connecting to a stopped cluster until its timeout.
+  static func perform(
+    on loop: any EventLoop, _ begin: @escaping @Sendable (TaskSession) -> EventLoopFuture<Value>
+  ) async throws -> Value {
+    let task = try await loop.submit { NIOLoopBound(TaskSession(on: loop), eventLoop: loop) }.get()
+    let result = loop.flatSubmit { begin(task.value) }
+    return try await withTaskCancellationHandler {
+      try await result.get()
+    } onCancel: {
+      loop.execute { task.value.finish(.failure(CancellationError())) }
+    }
   }
 
   /// Starts the session. Until `finish` is called, its events go to `receive`; at the timeout,
