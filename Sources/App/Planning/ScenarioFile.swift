@@ -22,7 +22,7 @@ package enum ScenarioFile {
     let name = Paths.isFile(written) ? written : written.trimmingSpace
     let isPath =
       name == TextInput.standardInput || hasYAMLExtension(name) || name.contains(byte: "/")
-    guard isPath || (ScenarioLibrary.named(name) == nil && Paths.isFile(name)) else {
+    guard isPath || (ScenarioLibrary.canonicalName(name) == nil && Paths.isFile(name)) else {
       return try known(
         "scenario", name, among: ScenarioLibrary.names, ScenarioLibrary.named)
     }

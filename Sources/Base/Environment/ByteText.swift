@@ -3,6 +3,7 @@
 // Separators are ASCII, so a cut never falls inside a scalar.
 extension StringProtocol {
   /// The parts between the occurrences of the ASCII `separator`, as `split` returns them.
+  @specialized(where Self == String)
   package func fields(
     separatedBy separator: Unicode.Scalar, maxSplits: Int = .max, omittingEmpty: Bool = true
   ) -> [String] {
@@ -22,17 +23,31 @@ extension StringProtocol {
   }
 
   /// The text before and after the first ASCII `separator`; nil if there is none.
+  @specialized(where Self == String)
   package func cut(atFirst separator: Unicode.Scalar) -> (before: String, after: String)? {
     utf8.firstIndex(of: UInt8(ascii: separator)).map(cut(around:))
   }
 
   /// The text before and after the last ASCII `separator`; nil if there is none.
   package func cut(atLast separator: Unicode.Scalar) -> (before: String, after: String)? {
-    utf8.indices.reversed().first { utf8[$0] == UInt8(ascii: separator) }.map(cut(around:))
+    let text = String(self)
+    return text.utf8.lastIndex(of: UInt8(ascii: separator)).map(text.cut(around:))
   }
 
   /// Whether the ASCII character `byte` occurs, whatever follows it.
+  @specialized(where Self == String)
   package func contains(byte: Unicode.Scalar) -> Bool { utf8.contains(UInt8(ascii: byte)) }
+
+  /// Whether these bytes occur in a row. This is much faster than searching for characters.
+  package func contains(bytes text: String) -> Bool {
+    let bytes = Array(String(self).utf8)
+    let wanted = Array(text.utf8)
+    guard let first = wanted.first else { return true }
+    return bytes.indices.contains { bytes[$0] == first && bytes[$0...].starts(with: wanted) }
+  }
+
+  /// Whether all bytes are ASCII, and none is a control character.
+  package var isPrintableASCII: Bool { String(self).utf8.allSatisfy { (0x20..<0x7F).contains($0) } }
 
   /// Whether the bytes begin with those of `prefix`.
   package func hasBytePrefix(_ prefix: some StringProtocol) -> Bool {

@@ -27,7 +27,8 @@ struct ProcessStatus: Hashable {
   /// Reads the line; nil if it is not one. The name is in parentheses and may contain any of them.
   init?(line: String) {
     guard let parts = line.cut(atFirst: "(")?.after.cut(atLast: ")") else { return nil }
-    let fields = parts.after.split(whereSeparator: \.isWhitespace)
+    let fields = parts.after.utf8.split(maxSplits: 20) { $0 <= UInt8(ascii: " ") }
+      .map { String(decoding: $0, as: UTF8.self) }
     guard fields.count >= 20, let state = fields[0].first, let parent = Int32(fields[1]),
       let group = Int32(fields[2]), let session = Int32(fields[3]),
       let threads = Int(fields[17]), let ticks = UInt64(fields[19])

@@ -164,5 +164,5 @@ extension ScenarioStep {
 
 extension Scenario {
   /// Whether its text is that of a library scenario. Having the name of one is not enough.
-  package var isFromLibrary: Bool { ScenarioLibrary.named(name)?.yaml == yaml }
+  package var isFromLibrary: Bool { ScenarioLibrary.yaml(of: name) == yaml }
 }

@@ -26,8 +26,15 @@ package enum ScenarioLibrary {
 
   /// The scenario with this name, in any letter case. It parses only that one, because most
   /// commands need no other, and parsing all of them would be most of their start-up time.
-  package static func named(_ name: String) -> Scenario? {
-    names.firstIndex { WrittenName.matches(name, $0) }.map { read(texts[$0]) }
+  package static func named(_ name: String) -> Scenario? { yaml(of: name).map(read) }
+
+  /// The library's spelling of a name in any letter case; nil if it has no such scenario.
+  package static func canonicalName(_ name: String) -> String? {
+    names.first { WrittenName.matches(name, $0) }
+  }
+
+  static func yaml(of name: String) -> String? {
+    names.firstIndex { WrittenName.matches(name, $0) }.map { texts[$0] }
   }
 
   /// No fault at all: the control.

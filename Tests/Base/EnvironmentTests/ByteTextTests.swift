@@ -14,6 +14,16 @@ import Testing
     #expect("abc".cut(atLast: "/") == nil)
   }
 
+  @Test(arguments: [("aab", true), ("ab", true), ("", true), ("abc", false), ("ba", false)])
+  func bytesAreFoundInARow(part: String, isFound: Bool) {
+    #expect("aaab".contains(bytes: part) == isFound)
+  }
+
+  @Test(arguments: [(" a~", true), ("", true), ("\u{1F}", false), ("\u{7F}", false), ("é", false)])
+  func printableASCII(text: String, isPrintable: Bool) {
+    #expect(text.isPrintableASCII == isPrintable)
+  }
+
   @Test(arguments: [
     ("a\r\nb\r\n", ["a", "b"]), ("a\n\nb", ["a", "", "b"]), ("", []), ("\n", [""]),
   ])

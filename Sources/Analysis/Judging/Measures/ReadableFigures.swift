@@ -125,6 +125,7 @@ package enum Readable {
 
   /// `text` without control characters, which could command a terminal or break a table.
   package static func printable(_ text: String) -> String {
+    if text.isPrintableASCII { return text }
     let scalars = text.unicodeScalars.map { scalar -> Unicode.Scalar in
       let isControl = scalar.value < 0x20 || (0x7F...0x9F).contains(scalar.value)
       return isControl || scalar.properties.generalCategory == .format ? " " : scalar

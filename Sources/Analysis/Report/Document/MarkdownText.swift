@@ -14,6 +14,8 @@ enum MarkdownText {
     return shown.joined(separator: " ")
   }
 
+  private static let special = Set("\\`*_<>|[]#~&$".unicodeScalars)
+
   private static func beginsList(_ word: Substring) -> Bool {
     let rest = word.drop(while: \.isNumber)
     return rest == word ? ["-", "+"].contains(word) : [".", ")"].contains(rest)
@@ -29,10 +31,10 @@ enum MarkdownText {
     let scalars = Array(word.unicodeScalars)
     for (index, scalar) in scalars.enumerated() {
       let beginsLink =
-        scalars[index...].starts(with: "://".unicodeScalars)
+        (scalar == ":" && scalars[index...].starts(with: "://".unicodeScalars))
         || (scalar == "." && index >= 3
           && scalars[index - 3..<index].allSatisfy("wW".unicodeScalars.contains))
-      if beginsLink || "\\`*_<>|[]#~&$".unicodeScalars.contains(scalar) { result.append("\\") }
+      if beginsLink || special.contains(scalar) { result.append("\\") }
       result.append(scalar)
     }
     return String(result)

@@ -35,14 +35,16 @@ struct ScriptParts {
   }
 
   private static func select(_ line: String, _ used: Set<String>) -> String? {
-    guard let match = line.wholeMatch(of: #/(.*)  # (if|unless) (\w+)/#) else { return line }
+    guard line.contains(byte: "#"), let match = line.wholeMatch(of: #/(.*)  # (if|unless) (\w+)/#)
+    else { return line }
     return used.contains(String(match.3)) == (match.2 == "if") ? String(match.1) : nil
   }
 
   private static func parts(of lines: [String]) -> [Part] {
     var parts: [Part] = []
+    let definition = #/(?:from \S+ )?(?:import |def )?(\w+)/#
     for line in lines {
-      if let match = line.prefixMatch(of: #/(?:from \S+ )?(?:import |def )?(\w+)/#) {
+      if let match = line.prefixMatch(of: definition) {
         parts.append(Part(name: String(match.1), lines: [line]))
       } else if !parts.isEmpty {
         parts[parts.count - 1].lines.append(line)
@@ -55,9 +57,8 @@ struct ScriptParts {
 
   /// The words of the code, without comments, documentation, plain strings and attributes.
   private static func names(in lines: [String]) -> Set<String> {
-    let code = lines.map { line in
-      line.replacing(#/ *""".*"""|\bf"|(?:[( ,\[])"(?:[^"\\]|\\.)*"|# .*|\.\w+/#, with: " ")
-    }
+    let ignored = #/ *""".*"""|\bf"|(?:[( ,\[])"(?:[^"\\]|\\.)*"|# .*|\.\w+/#
+    let code = lines.map { $0.replacing(ignored, with: " ") }
     return Set(
       code.flatMap { $0.split { !$0.isLetter && !$0.isNumber && $0 != "_" } }.map(String.init))
   }

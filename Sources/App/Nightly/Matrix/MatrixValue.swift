@@ -56,7 +56,7 @@ package struct MatrixValue: Sendable {
       isMap = true
     default: items = [try Self.scalar(reader)]
     }
-    if name == Self.scenario { items = items.map { ScenarioLibrary.named($0)?.name ?? $0 } }
+    if name == Self.scenario { items = items.map { ScenarioLibrary.canonicalName($0) ?? $0 } }
   }
 
   /// The text of a string, number or boolean.
@@ -95,7 +95,7 @@ package struct MatrixValue: Sendable {
     guard !names.isEmpty else { return [self] }
     return names.flatMap { written -> [MatrixValue] in
       guard WrittenName.matches(written, "all") else {
-        let name = ScenarioLibrary.named(written)?.name ?? written.trimmingSpace
+        let name = ScenarioLibrary.canonicalName(written) ?? written.trimmingSpace
         return [with([name], isOptional: isOptional)]
       }
       let library = ScenarioLibrary.portable.map(\.name).filter { $0 != ScenarioLibrary.none.name }

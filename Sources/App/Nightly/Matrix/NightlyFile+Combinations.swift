@@ -134,7 +134,7 @@ extension NightlyFile {
     var isPath = option.isPath
     switch option.name {
     case MatrixValue.scenario:
-      if ScenarioLibrary.named(text) != nil { return text }
+      if ScenarioLibrary.canonicalName(text) != nil { return text }
       guard hasSlash || text.contains(byte: ".") || Paths.isFile(full) else {
         let hint = NearestName.suggestion(for: text, among: ScenarioLibrary.names)
         throw failure(

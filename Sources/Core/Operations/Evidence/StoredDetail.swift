@@ -1,3 +1,5 @@
+import Environment
+
 /// Rewords the prose that histories and results store, for display.
 ///
 /// The stored phrases cannot change: they are part of the history's bytes, which the simulator's
@@ -33,7 +35,9 @@ package enum StoredDetail {
   /// `text` in the terms of RabbitMQ and Jepsen.
   package static func reworded(_ text: String) -> String {
     var shown = text
-    for phrase in phrases { shown = shown.replacing(phrase.stored, with: phrase.shown) }
+    for phrase in phrases where shown.contains(bytes: phrase.stored) {
+      shown = shown.replacing(phrase.stored, with: phrase.shown)
+    }
     return shown
   }
 }
