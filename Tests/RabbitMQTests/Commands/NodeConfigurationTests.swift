@@ -70,7 +70,9 @@ import Testing
     let bound = listener.endpoint.withSocketAddress { Glibc.bind(datagrams, $0, $1) }
     try #require(bound == 0)
 
-    let run = try await compare(productionFiles(port: listener.endpoint.port))
+    let run = try await SecretWatch(runsDirectory: scratch.file("runs")).expectNoLeak {
+      try await compare(productionFiles(port: listener.endpoint.port))
+    }
     try #require(run.ending == .exited(0), "\(run.output)\(run.errors)")
     var waiting = [listener.descriptor, datagrams].map {
       pollfd(fd: $0, events: Int16(POLLIN), revents: 0)

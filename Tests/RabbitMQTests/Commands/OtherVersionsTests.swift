@@ -3,6 +3,7 @@ import Hosts
 import Judging
 import Program
 import SystemControl
+import TestClusters
 import TestSupport
 import Testing
 
@@ -25,6 +26,19 @@ import Testing
     #expect(result.output.contains("4.0.5"), "\(result.output)")
     #expect(!result.output.contains("mirrored"), "\(result.output)")
     #expect(try changes().map(\.kind) == [.deliveryLimit, .netTick, .distribution, .resources])
+  }
+
+  @Test func aClusterOfRabbitMQ4IsJudgedOverTheProtocol() async throws {
+    try await TestCluster.run(nodes: 1, home: TestedRabbitMQ.home(of: "4.0.5")) { cluster in
+      let run = try await StoatProgram.run(
+        [
+          "compare", "--attach", cluster.uri, "--no-control", "--load", "5s",
+          "--runs-directory", scratch.file("a"),
+        ], timeout: .seconds(180))
+      #expect(run.ending == .exited(0), "\(run.output)\(run.errors)")
+      #expect(run.output.contains("4.0.5"), "\(run.output)")
+      #expect(run.output.contains("classic: valid, quorum: valid"), "\(run.output)")
+    }
   }
 
   private func changes() throws -> [SetupChange] {

@@ -18,6 +18,9 @@ package struct TestCluster: Sendable {
   /// `USER:PASSWORD`.
   package var login: String { "\(system.credentials.user):\(system.credentials.password)" }
 
+  /// The AMQP URI of the first node.
+  package var uri: String { "amqp://\(login)@\(endpoint.host):\(endpoint.port)" }
+
   package static func plan(nodes: Int) -> ClusterPlan {
     ClusterPlan(
       nodes: nodes, partitionHandling: .ignore, netTick: .seconds(5), bootDeadline: .seconds(120))

@@ -8,40 +8,22 @@ import TestClusters
 import TestSupport
 import Testing
 
-/// Attaching to a cluster that belongs to somebody else: here one of our own that plays its part.
-@Suite(.serialized) struct AttachTests {
-  private func uri(of cluster: TestCluster) -> String {
-    "amqp://\(cluster.login)@\(cluster.endpoint.host):\(cluster.endpoint.port)"
-  }
+extension LiveLiarTests {
+  /// `stoat compare --attach` on the shared node itself, without a lying proxy.
+  @Suite struct AttachTests {}
+}
 
+extension LiveLiarTests.AttachTests {
   @Test func onlyClientsAndTheirLinksAreTouched() async throws {
     let scratch = try ScratchDirectory()
-    try await TestCluster.run(nodes: 1) { cluster in
-      let (login, endpoint, uri) = (cluster.login, cluster.endpoint, uri(of: cluster))
-      try await expectRefusalsEndAtOnce(login, endpoint, scratch)
-      // Each run has its own queues, relay and directory.
-      try await withThrowingTaskGroup(of: Void.self) { group in
-        group.addTask { try await expectClientFaultsProved(uri, scratch) }
-        group.addTask { try await expectMoreThanThatNotExercised(uri, scratch) }
-        group.addTask { try await expectTLSIsSpoken(login, endpoint, scratch) }
-        try await group.waitForAll()
-      }
-    }
-  }
-
-  /// RabbitMQ 4 has no mirrored queues; its version is in the report. scripts/rabbitmq has unpacked
-  /// it before.
-  @Test func aClusterOfRabbitMQ4IsJudgedOverTheProtocol() async throws {
-    let scratch = try ScratchDirectory()
-    try await TestCluster.run(nodes: 1, home: TestedRabbitMQ.home(of: "4.0.5")) { cluster in
-      let run = try await StoatProgram.run(
-        [
-          "compare", "--attach", uri(of: cluster), "--no-control", "--load", "5s",
-          "--runs-directory", scratch.file("a"),
-        ], timeout: .seconds(180))
-      #expect(run.ending == .exited(0), "\(run.output)\(run.errors)")
-      #expect(run.output.contains("4.0.5"), "\(run.output)")
-      #expect(run.output.contains("classic: valid, quorum: valid"), "\(run.output)")
+    let cluster = try SharedCluster.current
+    try await expectRefusalsEndAtOnce(cluster.login, cluster.endpoint, scratch)
+    // Each run has its own queues, relay and directory.
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      group.addTask { try await expectClientFaultsProved(cluster.uri, scratch) }
+      group.addTask { try await expectMoreThanThatNotExercised(cluster.uri, scratch) }
+      group.addTask { try await expectTLSIsSpoken(cluster.login, cluster.endpoint, scratch) }
+      try await group.waitForAll()
     }
   }
 
