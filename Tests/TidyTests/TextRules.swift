@@ -11,7 +11,8 @@ extension Rule {
     ]
   ) { file in
     let needles = ["/" + "root/", "/" + "work/", "/" + "home/", "/tmp/" + "helpers"]
-    return file.lines.enumerated().flatMap { index, line in
+    let slash = UInt8(ascii: "/")
+    return file.lines.enumerated().filter { $1.utf8.contains(slash) }.flatMap { index, line in
       let inside = line.contains(".." + "/shared") ? [".." + "/shared"] : []
       let found = inside + needles.filter { names($0, in: line) }
       return found.map { (line: index + 1, what: $0) }

@@ -6,7 +6,8 @@ import Testing
 @Suite struct CopyTests {
   private func bytes(_ count: Int) -> [UInt8] {
     var draws = SeededGenerator(seed: UInt64(count))
-    return (0..<count).map { _ in UInt8(truncatingIfNeeded: draws.next()) }
+    let words: [UInt64] = (0...count / 8).map { _ in draws.next() }
+    return words.withUnsafeBytes { Array(UnsafeRawBufferPointer(rebasing: $0[..<count])) }
   }
 
   @Test(arguments: everyHost, everyHost)

@@ -12,10 +12,17 @@ import Testing
     var left = total
     while left > 0 {
       let size = min(left, Int(generator.draw(in: 1...60_000)))
-      try await plug.sendAll((0..<size).map { UInt8(truncatingIfNeeded: $0 &* size &+ left) })
+      try await plug.sendAll(chunk(size: size, left: left))
       left -= size
     }
     plug.finish()
+  }
+
+  /// Byte `i` is `i * size + left` modulo 256, so one period is computed and then copied.
+  private static func chunk(size: Int, left: Int) -> [UInt8] {
+    var bytes = (0..<256).map { UInt8(truncatingIfNeeded: $0 &* size &+ left) }
+    while bytes.count < size { bytes += bytes }
+    return Array(bytes[..<size])
   }
 
   /// Receives what `feed` sent, byte by byte the same, and the end; returns how much was right.
@@ -24,7 +31,7 @@ import Testing
     var left = total
     while left > 0 {
       let size = min(left, Int(generator.draw(in: 1...60_000)))
-      let expected = (0..<size).map { UInt8(truncatingIfNeeded: $0 &* size &+ left) }
+      let expected = chunk(size: size, left: left)
       guard try await plug.receive(size) == expected else { return total - left }
       left -= size
     }

@@ -43,7 +43,9 @@ struct StreamTests {
     let server = try await SSHServer(settings: settings)
     let session = try await server.open()
     let process = try await session.start("cat", timeout: .seconds(60))
-    let bytes = (0..<(8 << 20)).map { UInt8(truncatingIfNeeded: $0 &* 31 &+ $0 >> 8) }
+    var pattern = (0..<(1 << 16)).map { UInt8(truncatingIfNeeded: $0 &* 31 &+ $0 >> 8) }
+    while pattern.count < 8 << 20 { pattern += pattern }
+    let bytes = pattern
     async let sent = process.feed(bytes)
     let back = await process.read()
     #expect(await sent == bytes.count)

@@ -108,7 +108,7 @@ import Testing
 
   /// All that a workload does, and what has to come out, whatever the cuts.
   private func talk(_ conversation: inout Conversation) throws {
-    let big = (0..<4200).map { UInt8(truncatingIfNeeded: $0) }
+    let big = Self.bigBody
     #expect(conversation.session.isOpen)
     let declared = try conversation.perform(.declare(QueueDeclaration(queue: "q", durable: true)))
     #expect(declared == .ok(.declared(queue: "q", messageCount: 0, consumerCount: 0)))
@@ -181,6 +181,8 @@ import Testing
   private static func places(_ count: Int) -> [Int] {
     (1..<count).filter { $0 < 1500 || $0 > count - 1500 || $0 % 16 == 0 }
   }
+
+  private static let bigBody = (0..<4200).map { UInt8(truncatingIfNeeded: $0) }
 
   @Test func everySingleCut() throws {
     var whole = Conversation(.nowhere, seed: 0)

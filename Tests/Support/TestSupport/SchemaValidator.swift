@@ -1,4 +1,5 @@
 package import CanonicalJSON
+import Locks
 
 /// The keywords of JSON Schema 2020-12 that the project's schemas use, as the specification
 /// defines them. An unknown keyword is an error, so that none is silently ignored.
@@ -97,9 +98,19 @@ package struct SchemaValidator {
     switch keyword {
     case "minLength": text.unicodeScalars.count >= argument.number
     case "maxLength": text.unicodeScalars.count <= argument.number
-    case "pattern":
-      try text.firstMatch(of: Regex(argument.string).matchingSemantics(.unicodeScalar)) != nil
+    case "pattern": try Self.matches(text, pattern: argument.string)
     default: try Self.isKnown(keyword)
+    }
+  }
+
+  /// Compiling a pattern takes far longer than matching it.
+  private static let compiled = Lock<[String: Regex<AnyRegexOutput>]>([:])
+
+  private static func matches(_ text: String, pattern: String) throws -> Bool {
+    try compiled.withLock { compiled in
+      let regex = try compiled[pattern] ?? Regex(pattern).matchingSemantics(.unicodeScalar)
+      compiled[pattern] = regex
+      return text.contains(regex)
     }
   }
 
