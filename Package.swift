@@ -497,9 +497,6 @@ let targets: [Target] = [
     .unit, "Tests/Models/CheckerModels",
     ["Environment", "Operations", "HistoryFormats", "Harness", "Checkers", "Scans", "Stories"],
     optimized: true),
-  tests(
-    .unit, "Tests/Models/LinearizabilityModels", ["Environment", "Linearizability"], optimized: true
-  ),
   tests(.unit, "Tests/Models/RaftModels", ["Environment", "Raft"], optimized: true),
 
   // Tests
@@ -617,7 +614,7 @@ let targets: [Target] = [
     ["Environment", "Locks", "Operations", "HistoryFormats", "Hosts", "Store"]),
   tests(
     .unit, "Tests/Analysis/LinearizabilityTests",
-    ["Environment", "Locks", "HistoryFormats", "Linearizability", "LinearizabilityModels"]),
+    ["Environment", "Locks", "HistoryFormats", "Linearizability"], optimized: true),
   tests(
     .unit, "Tests/Analysis/ReportTests",
     [

@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Linearizability
-@testable import LinearizabilityModels
 
 /// The causes that counterexamples name.
 @Suite struct CounterexampleCauseTests {

@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Linearizability
-@testable import LinearizabilityModels
 
 /// Counterexamples that are right, and ones in which one thing is wrong.
 @Suite struct CounterexampleVerifierTests {

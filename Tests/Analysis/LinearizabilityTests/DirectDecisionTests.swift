@@ -3,7 +3,6 @@ import Glibc
 import Testing
 
 @testable import Linearizability
-@testable import LinearizabilityModels
 
 /// What is decided without a search, against a search through all orders. `STOAT_GENERAL_HISTORIES`
 /// says how many histories of each model are drawn.

@@ -1,8 +1,6 @@
 @testable import Linearizability
 import Testing
 
-@testable import LinearizabilityModels
-
 /// Histories in text, right and wrong ones, of each model that has a name.
 @Suite struct GeneralCheckTests {
   private func isLinearizable(_ model: ModelName, _ lines: [String]) throws -> Bool {

@@ -2,7 +2,6 @@ import HistoryFormats
 import Testing
 
 @testable import Linearizability
-@testable import LinearizabilityModels
 
 /// Files that are histories, and files that are none.
 @Suite struct GeneralHistoryTests {

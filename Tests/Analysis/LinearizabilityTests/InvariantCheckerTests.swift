@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Linearizability
-@testable import LinearizabilityModels
 
 /// The `counter` and `set-full` models.
 @Suite struct InvariantCheckerTests {

@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Linearizability
-@testable import LinearizabilityModels
 
 /// Keys, values, function names and model inference in Jepsen histories.
 @Suite struct JepsenMeaningTests {

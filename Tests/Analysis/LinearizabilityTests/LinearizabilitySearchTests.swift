@@ -2,7 +2,6 @@ import Environment
 import Testing
 
 @testable import Linearizability
-@testable import LinearizabilityModels
 
 /// The search and the sweep against a search without shortcuts, and within their bounds.
 @Suite struct LinearizabilitySearchTests {

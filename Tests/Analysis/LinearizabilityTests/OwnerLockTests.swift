@@ -2,7 +2,6 @@ import Environment
 import Testing
 
 @testable import Linearizability
-@testable import LinearizabilityModels
 
 /// The `owner-mutex` model, and the warning of `mutex` about releases by other processes.
 @Suite struct OwnerLockTests {

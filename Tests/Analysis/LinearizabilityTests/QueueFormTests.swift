@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Linearizability
-@testable import LinearizabilityModels
 
 /// Forms of a history that the general checker must not misread.
 @Suite struct QueueFormTests {

@@ -2,7 +2,6 @@ import Environment
 import Testing
 
 @testable import Linearizability
-@testable import LinearizabilityModels
 
 /// The reductions of the search and the sweep keep the verdict and save the steps they should.
 @Suite struct SearchReductionTests {
