@@ -14,11 +14,18 @@ extension BrokerRelease {
   /// How often a quorum queue redelivers a message unless it has its own limit; nil for no limit.
   package var defaultDeliveryLimit: Int? { has(.defaultDeliveryLimit) ? 20 : nil }
 
-  /// The series through which an upgrade from `earlier` must pass, in order.
+  /// The versions through which a rolling upgrade from `earlier` must pass, in order. Each is a
+  /// series, or the earliest release of its series that will do.
   package func upgradeStops(from earlier: BrokerRelease) -> [BrokerRelease] {
-    let row = RabbitMQFeature.earliestData.last { $0.series <= self }
+    stops(from: earlier, in: RabbitMQFeature.earliestPeers)
+  }
+
+  private func stops(from earlier: BrokerRelease, in table: RabbitMQFeature.UpgradeTable)
+    -> [BrokerRelease]
+  {
+    let row = table.last { $0.series <= self }
     guard let stop = row?.earliest, earlier < stop else { return [] }
-    return stop.upgradeStops(from: earlier) + [stop]
+    return stop.stops(from: earlier, in: table) + [stop]
   }
 
   /// Why nodes of this release cannot start on the data of `earlier`; nil if nothing is known
@@ -28,9 +35,9 @@ extension BrokerRelease {
   /// can be upgraded to 4.3 is in the notes for 4.3.0, and no node checks it.
   package func obstacle(toUpgradeFrom earlier: BrokerRelease) -> String? {
     guard earlier < self else { return "RabbitMQ \(self) is not newer than \(earlier)" }
-    let stops = upgradeStops(from: earlier)
-    if stops.isEmpty { return nil }
-    let path = ([earlier] + stops + [self]).map(\.description).joined(separator: " -> ")
+    if stops(from: earlier, in: RabbitMQFeature.earliestData).isEmpty { return nil }
+    let path = ([earlier] + upgradeStops(from: earlier) + [self]).map(\.description).joined(
+      separator: " -> ")
     return "RabbitMQ allows no upgrade from \(earlier) to \(self) in one step, only \(path)"
   }
 

@@ -34,6 +34,11 @@ package struct BrokerRelease: Hashable, Comparable, Sendable, CustomStringConver
   /// Such as `4.2` for `4.2.5`.
   package var series: BrokerRelease { BrokerRelease(numbers: Array(numbers.prefix(2))) }
 
+  /// For a series, a bound that follows all its releases; otherwise the release itself.
+  package var latestPatch: BrokerRelease {
+    self == series ? BrokerRelease(numbers: numbers + [.max]) : self
+  }
+
   /// Whether one is the other or its series.
   package func matches(_ other: BrokerRelease) -> Bool {
     zip(numbers, other.numbers).allSatisfy(==)

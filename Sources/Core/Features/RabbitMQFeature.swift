@@ -36,6 +36,8 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
   case shrinkBeforeForgetting
   /// A former leader's replica can stall for good after a partition (rabbitmq/ra#508).
   case stallingReplicas
+  /// A quorum queue from 3.13 can stop taking snapshots after a restart (rabbitmq-server#16974).
+  case stalledSnapshotsAfterUpgrade
 
   // Policies and arguments.
   /// A queue ignores a policy with a key that its type rejects, and applies one with an unknown
@@ -44,6 +46,7 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
   /// `apply-to` can name one queue type.
   case policiesPerQueueType
   case classicQueuesRejectMemoryLimits
+  case classicQueuesRejectConsumerTimeout
   case quorumLeaderLocator
   case classicLeaderLocator
   case masterLocator
@@ -61,6 +64,10 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
   case smallerMessageSizeLimit
   /// A consumer that times out is cancelled, and its channel stays open.
   case consumerTimeoutCancels
+  /// The lowest `frame_max` is 8192 instead of 4096.
+  case largerMinimumFrameSize
+  /// Dead-lettering continues the counts of an `x-death` header that a client published.
+  case republishedDeathCounts
 
   package var releases: ReleaseRange {
     switch self {
@@ -82,9 +89,11 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
     case .relaxedRedeclaration: .from([3, 11, 16])
     case .shrinkBeforeForgetting: .from([4, 2, 6])
     case .stallingReplicas: .before([4, 0, 7])
+    case .stalledSnapshotsAfterUpgrade: .from([4, 3], before: [4, 3, 4])
     case .policyKeyBlocklists: .from([3, 9])
     case .policiesPerQueueType: .from([3, 12])
     case .classicQueuesRejectMemoryLimits: .from([3, 12])
+    case .classicQueuesRejectConsumerTimeout: .from([4, 3, 2])
     case .quorumLeaderLocator: .from([3, 10])
     case .classicLeaderLocator: .from([4, 0])
     case .masterLocator: .before([4, 3])
@@ -95,6 +104,8 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
     case .globalPrefetch: .before([4, 3])
     case .smallerMessageSizeLimit: .from([4, 0])
     case .consumerTimeoutCancels: .from([4, 3])
+    case .largerMinimumFrameSize: .from([4, 1])
+    case .republishedDeathCounts: .before([4, 0])
     }
   }
 
@@ -104,9 +115,17 @@ package enum RabbitMQFeature: Hashable, Sendable, CaseIterable {
   /// The releases since the feature was removed.
   package var laterReleases: ReleaseRange { releases.end.map { .from($0) } ?? .before([]) }
 
+  typealias UpgradeTable = [(series: BrokerRelease, earliest: BrokerRelease)]
+
+  /// For each series, the earliest version from which RabbitMQ supports a rolling upgrade.
+  static let earliestPeers: UpgradeTable = [
+    ([3, 8], [3, 7, 18]), ([3, 9], [3, 8]), ([3, 10], [3, 9]), ([3, 11], [3, 10]),
+    ([3, 12], [3, 11, 18]), ([3, 13], [3, 12]), ([4, 0], [3, 13]), ([4, 3], [4, 2]),
+  ]
+
   /// For each series, the earliest one whose data it takes over. From 3.8 to 3.10 the documentation
   /// goes by way of 3.9, but a direct upgrade works.
-  static let earliestData: [(series: BrokerRelease, earliest: BrokerRelease)] = [
+  static let earliestData: UpgradeTable = [
     ([3, 11], [3, 10]), ([3, 12], [3, 11]), ([3, 13], [3, 12]), ([4, 0], [3, 13]),
     ([4, 3], [4, 2]),
   ]

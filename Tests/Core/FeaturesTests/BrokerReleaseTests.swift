@@ -48,10 +48,29 @@ import Testing
 
   @Test(arguments: [
     ("4.0.5", "4.3.6", "4.0.5 -> 4.2 -> 4.3.6"), ("3.13.7", "4.3.6", "3.13.7 -> 4.2 -> 4.3.6"),
-    ("3.10.8", "4.0.5", "3.10.8 -> 3.11 -> 3.12 -> 3.13 -> 4.0.5"),
-    ("3.8.9", "3.12.1", "3.8.9 -> 3.10 -> 3.11 -> 3.12.1"),
+    ("3.10.8", "4.0.5", "3.10.8 -> 3.11.18 -> 3.12 -> 3.13 -> 4.0.5"),
+    ("3.8.9", "3.12.1", "3.8.9 -> 3.9 -> 3.10 -> 3.11.18 -> 3.12.1"),
   ])
   func aRefusedUpgradeNamesItsPath(from: String, to: String, path: String) throws {
     #expect(try release(to).obstacle(toUpgradeFrom: release(from))?.hasSuffix(path) == true)
+  }
+
+  @Test(arguments: [
+    ("3.7.5", "3.9.29", "3.7.18 3.8"), ("3.8.9", "3.10.8", "3.9"), ("3.10.8", "3.11.5", ""),
+    ("3.11.17", "3.13.7", "3.11.18 3.12"), ("3.11.18", "3.12.13", ""), ("3.13.7", "4.2.5", ""),
+  ])
+  func stopsOfARollingUpgrade(from: String, to: String, stops: String) throws {
+    let found = try release(to).upgradeStops(from: release(from))
+    #expect(found.map(\.description).joined(separator: " ") == stops)
+  }
+
+  @Test(arguments: [
+    ("mqtt.default_user", "3.13.7", false), ("mqtt.default_user", "4.0", true),
+    ("mqtt.default_user", "4.3.6", true), ("ssl_options.cacerts.$name", "4.2.5", true),
+    ("default_queue_type", "3.13.2", true), ("default_queue_type", "3.13.3", false),
+    ("default_queue_type", "3.13", false), ("channel_max", "4.3.6", false),
+  ])
+  func removedConfKeys(key: String, version: String, isRemoved: Bool) throws {
+    #expect(try release(version).removedConfKeys.contains(key) == isRemoved)
   }
 }
