@@ -93,11 +93,21 @@ package struct QueueInventory: Sendable {
     survey.concerns = ConcernRule.concerns(
       about: route, hasMoves: all.contains(where: \.migration.isProposed))
     for section in ["exchanges", "bindings", "vhosts"] { _ = try file.section(section) }
+    survey.concerns += ConcernRule.concerns(aboutExchanges: file.entries("exchanges"), on: route)
     let links = QueueLinks(file, cohorts: all)
     survey.links = links.items
     if !links.isComplete {
       warnings.append("\(source.name) has too many routes to name every queue behind a link")
     }
+  }
+
+  /// The names of the shovels and federation upstreams that come from Topology Operator resources,
+  /// which keep their URIs in Secrets.
+  package var linksWithSecretURIs: [String] {
+    guard file.isFromManifest else { return [] }
+    let shovels = file.parameters(of: "shovel").filter { $0["value"]?["src-uri"] == nil }
+    let upstreams = file.parameters(of: "federation-upstream").filter { $0["value"]?["uri"] == nil }
+    return (shovels + upstreams).map { InstallationItem.name(of: $0.id.name, in: $0.vhost) }
   }
 
   /// The settings that test queues need to stand for a group.

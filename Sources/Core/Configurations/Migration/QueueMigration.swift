@@ -132,8 +132,14 @@ extension QueueSettings.Entry {
     return !isFederation && known?.needsPlugin != false
   }
 
-  /// Of an argument: whether RabbitMQ 4.3 refuses it for a classic queue.
-  var isDeniedFrom43: Bool {
-    key == "x-queue-master-locator" || (key == "x-queue-version" && value == .integer(1))
+  /// Of an argument: whether `release` no longer accepts it for a queue of this type.
+  func isDenied(for type: NamedPolicy.Target, on release: BrokerRelease) -> Bool {
+    switch key {
+    case "x-queue-master-locator": !release.has(.deprecatedArguments)
+    case "x-queue-version": value == .integer(1) && !release.has(.deprecatedArguments)
+    case "x-consumer-timeout":
+      type == .classic && release.latestPatch.has(.classicQueuesRejectConsumerTimeout)
+    default: false
+    }
   }
 }

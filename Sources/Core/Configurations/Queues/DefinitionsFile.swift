@@ -102,6 +102,9 @@ struct DefinitionsFile {
     (root["rabbitmq_version"] ?? root["rabbit_version"])?.string.flatMap(BrokerRelease.init(_:))
   }
 
+  /// Whether Stoat generated its text from a Kubernetes manifest.
+  var isFromManifest: Bool { source.firstLine == nil }
+
   var isOfOneVhost: Bool {
     guard case .array(let queues)? = root["queues"]?.value else { return false }
     return !queues.isEmpty && queues.allSatisfy { $0["vhost"] == nil }

@@ -90,7 +90,7 @@ import YAMLDocuments
     (
       "3.13.7", "4.2.5",
       "redeclaration global-prefetch exclusive-consumer cancel-on-ha-failover-in-place priority "
-        + "feature-flags max-message-size"
+        + "feature-flags max-message-size frame-max x-death"
     ),
     (
       "4.2.5", "4.3.6",

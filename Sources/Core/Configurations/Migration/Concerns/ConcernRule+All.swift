@@ -4,7 +4,7 @@ import Harness
 
 extension ConcernRule {
   /// Blockers come first, because they decide which other rules apply.
-  package static let all = blockers + changes + notes + clients + upgrades
+  package static let all = blockers + changes + notes + clients + upgrades + exchanges
 
   /// The settings that decide what happens to messages, whatever the queue type.
   private static let behaviour = [
@@ -85,10 +85,15 @@ extension ConcernRule {
       name: "denied-arguments", severity: .change, scope: .staying,
       releases: RabbitMQFeature.deprecatedArguments.laterReleases,
       text: """
-        RabbitMQ 4.3 refuses x-queue-master-locator and x-queue-version 1, even for classic queues.
+        RabbitMQ 4.3 refuses x-queue-master-locator and x-queue-version 1, even for classic queues. \
+        From 4.3.2 on, a classic queue also refuses x-consumer-timeout.
         """,
-      source: "release-notes/4.3.0.md", demonstration: "classic_arguments",
-      test: .queue { $0.queue.arguments.entries.filter(\.isDeniedFrom43).map(removal) }),
+      source: "release-notes/4.3.0.md, rabbit_classic_queue:capabilities/0",
+      demonstration: "classic_arguments",
+      test: .queue { subject in
+        subject.queue.arguments.entries.filter { $0.isDenied(for: .classic, on: subject.route.to) }
+          .map(removal)
+      }),
     ConcernRule(
       name: "priorities-clamped", severity: .change, scope: .moving,
       releases: RabbitMQFeature.twoQuorumPriorities.laterReleases,
@@ -271,7 +276,7 @@ extension ConcernRule {
   private static let upgrades = [
     ConcernRule(
       name: "upgrade-path", severity: .change, scope: .installation,
-      text: "An upgrade in place cannot skip these series; 4.3 upgrades only from 4.2.",
+      text: "An upgrade in place cannot skip these versions; 4.3 upgrades only from 4.2.",
       source: upgradeGuide, demonstration: nil,
       test: .installation { route in
         let lead = "Upgrade to \(route.stops.joined(separator: ", then to ")) first."
@@ -293,6 +298,65 @@ extension ConcernRule {
       text: "The default of max_message_size falls from 128 MiB to 16 MiB.",
       source: "deps/rabbit/Makefile", demonstration: "message_size",
       test: .installation("max-message-size", if: \.entersVersion4)),
+    ConcernRule(
+      name: "frame-size", severity: .note, scope: .installation,
+      releases: RabbitMQFeature.largerMinimumFrameSize.releases,
+      text: """
+        A client with a frame_max below 8192 cannot connect. Check your clients and rabbitmq.conf; \
+        amqplib for Node.js defaults to 4096 before 0.10.7.
+        """,
+      source: "release-notes/4.1.0.md", demonstration: nil,
+      test: .installation("frame-max") { !$0.from.has(.largerMinimumFrameSize) }),
+    ConcernRule(
+      name: "death-counts", severity: .note, scope: .installation,
+      releases: RabbitMQFeature.republishedDeathCounts.laterReleases,
+      text: """
+        The counts in x-death no longer grow when a client republishes a message, so a retry loop \
+        that relies on them never ends. Count the attempts in a header of your own.
+        """,
+      source: "release-notes/4.0.1.md", demonstration: nil,
+      test: .installation("x-death") { $0.from.has(.republishedDeathCounts) }),
+    ConcernRule(
+      name: "stalled-snapshots", severity: .change, scope: .installation,
+      releases: RabbitMQFeature.stalledSnapshotsAfterUpgrade.releases,
+      text: """
+        Do not upgrade in place to 4.3.0 to 4.3.3; choose 4.3.4 or later. Quorum queues that once \
+        ran on 3.13 can stop taking snapshots, so their logs keep growing (rabbitmq-server#16974).
+        """,
+      source: "release-notes/4.3.4.md", demonstration: nil,
+      test: .installation("target-version") { $0.from < $0.to }),
+  ]
+
+  private static let delayedExchangeType = "x-delayed-message"
+  /// The exchange types of the plugins that come with RabbitMQ.
+  private static let bundledExchangeTypes = [
+    "x-consistent-hash", "x-federation-upstream", "x-jms-topic", "x-local-random", "x-modulus-hash",
+    "x-random", "x-recent-history",
+  ]
+
+  private static let exchanges = [
+    ConcernRule(
+      name: "delayed-exchange", severity: .change, scope: .installation,
+      releases: RabbitMQFeature.mnesia.laterReleases,
+      text: """
+        The delayed message plugin needs Mnesia, so it does not run on RabbitMQ 4.3. Before the \
+        upgrade, replace it, for example by queues with a TTL and a dead letter exchange, and wait \
+        for the messages that it holds.
+        """,
+      source: "release-notes/4.3.0.md", demonstration: nil,
+      test: .exchangeType { $0 == delayedExchangeType }),
+    ConcernRule(
+      name: "community-exchange", severity: .note, scope: .installation,
+      releases: RabbitMQFeature.mnesia.laterReleases,
+      text: """
+        RabbitMQ 4.3 has no Mnesia, in which some community plugins keep their state. Check that \
+        the exchange's plugin supports 4.3.
+        """,
+      source: "release-notes/4.3.0.md", demonstration: nil,
+      test: .exchangeType { type in
+        type != delayedExchangeType && !RouteGraph.builtInTypes.contains(type)
+          && !bundledExchangeTypes.contains(type)
+      }),
   ]
 
   private static func differences(from old: QueueSettings, to new: QueueSettings) -> [Match] {

@@ -21,8 +21,12 @@ package struct ConcernRule: Sendable {
     let from: BrokerRelease
     let to: BrokerRelease
 
-    /// The series that an upgrade must pass through.
-    var stops: [String] { to.upgradeStops(from: from).map(\.description) }
+    /// The versions that an upgrade must pass through.
+    var stops: [String] {
+      to.upgradeStops(from: from).map {
+        $0 == $0.series ? "\($0)" : "\($0) or a later \($0.series)"
+      }
+    }
 
     /// The version on which a move in place creates the quorum queues.
     var conversion: BrokerRelease {
@@ -53,6 +57,8 @@ package struct ConcernRule: Sendable {
   enum Test: Sendable {
     case queue(@Sendable (Subject) -> [Match])
     case installation(@Sendable (Route) -> [Match])
+    /// Whether it applies to the exchanges of a type.
+    case exchangeType(@Sendable (String) -> Bool)
   }
 
   package let name: String
@@ -107,6 +113,24 @@ package struct ConcernRule: Sendable {
       if rule.releases.contains(route.to) { return test(route).map(rule.concern) }
       return rule.appliesOnlyInPlace(on: route)
         ? test(route).map { rule.concern($0, inPlaceOn: route) } : []
+    }
+  }
+
+  /// The concerns that the upgrade raises about exchanges, one for each type.
+  static func concerns(aboutExchanges exchanges: [DefinitionsFile.Item], on route: Route)
+    -> [MigrationConcern]
+  {
+    let rules = all.filter { $0.releases.contains(route.to) && !$0.releases.contains(route.from) }
+    return exchanges.grouped(by: { $0["type"]?.string }).flatMap { alike in
+      rules.compactMap { rule -> MigrationConcern? in
+        guard case .exchangeType(let applies) = rule.test, let type = alike[0]["type"]?.string,
+          applies(type)
+        else { return nil }
+        let first = InstallationItem.name(of: alike[0].id.name, in: alike[0].vhost)
+        let others = alike.count > 1 ? " and \(alike.count - 1) more" : ""
+        return rule.concern(
+          Match(key: type, lead: "This is the exchange type of \(first)\(others)."))
+      }
     }
   }
 

@@ -122,9 +122,9 @@ struct ProposedDefinitions: Sendable {
         if isFit {
           kept.append(JSONMember(member.name, moved.arguments[member.name]?.json ?? member.value))
         }
-      } else if inventory.target.has(.deprecatedArguments)
-        || !model.arguments.entries.contains(where: { $0.key == member.name && $0.isDeniedFrom43 })
-      {
+      } else if !model.arguments.entries.contains(where: {
+        $0.key == member.name && $0.isDenied(for: model.target, on: inventory.target)
+      }) {
         kept.append(member)
       }
     }
