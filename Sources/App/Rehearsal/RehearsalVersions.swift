@@ -27,8 +27,10 @@ struct RehearsalVersions {
   ) async throws {
     let named = try Self.release(input.rabbitmq, of: "--rabbitmq")
     let wanted = try Self.release(input.targetVersion, of: "--target-version")
-    let survey = try files.inventory(named: nil, fallback: named, target: wanted)?.survey
-    let exported = survey.flatMap { BrokerRelease($0.version) } ?? .assumed
+    let inventory = try files.inventory(named: nil, fallback: named, target: wanted)
+    let exported = inventory.flatMap { BrokerRelease($0.survey.version) } ?? .assumed
+    try ExportRequirements.check(exported, for: route)
+    if let inventory { try ExportRequirements.checkLinks(of: inventory) }
     if let named, named.series != exported.series {
       throw CommandFailure.usage(
         "the export is from RabbitMQ \(exported), but --rabbitmq is \(named); rehearse on the "
@@ -41,7 +43,7 @@ struct RehearsalVersions {
     }
     var systems = [targetSystem]
     for stop in route == .inPlace ? target.upgradeStops(from: source) : [] {
-      let (release, system) = try await Self.find(stop, notices: notices)
+      let (release, system) = try await Self.find(atLeast: stop, notices: notices)
       stops.append(release)
       systems.append(system)
     }
@@ -59,6 +61,16 @@ struct RehearsalVersions {
       throw CommandFailure.usage("\(option) takes a version such as 4.2.5")
     }
     return release
+  }
+
+  /// The newest installed version of the stop's series, unless that is older than the stop.
+  private static func find(atLeast stop: BrokerRelease, notices: Notices) async throws -> (
+    BrokerRelease, ResolvedSystem
+  ) {
+    let (release, system) = try await find(stop.series, notices: notices)
+    if release >= stop { return (release, system) }
+    if system.missingBroker != nil { return (stop, system) }
+    return try await find(stop, notices: notices)
   }
 
   /// The installed version that matches, which may be the distribution's package.
