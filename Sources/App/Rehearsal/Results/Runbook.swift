@@ -70,17 +70,19 @@ package struct Runbook {
     ]
   }
 
-  /// The concerns of the assessment that need the user's work. The steps move these queues too.
+  /// The settings and the concerns that need the user's work, whether or not their queues move.
   private var changes: [String] {
     let survey = plan.whole.survey
-    let ofQueues = survey.groups.filter { $0.readiness == .needsChanges }.flatMap { group in
+    let ofQueues = survey.groups.flatMap { group in
       group.concerns.filter { $0.severity == .change }.map { (concern: $0, group: group.id) }
     }
-    return ofQueues.grouped(by: \.concern).map { alike in
+    let queueChanges = ofQueues.grouped(by: \.concern).map { alike in
       let groups = Set(alike.map(\.group))
       let names = plan.whole.queues.filter { groups.contains($0.group) }.map(\.label)
       return "\(names.abridged), \(alike[0].concern.key): \(alike[0].concern.text)"
-    } + survey.concerns.map { "\($0.key): \($0.text)" }
+    }
+    let obstacles = BootObstacles(of: plan)
+    return obstacles.instructions + queueChanges + survey.concerns.map { "\($0.key): \($0.text)" }
   }
 
   private var usage: [Block] {
