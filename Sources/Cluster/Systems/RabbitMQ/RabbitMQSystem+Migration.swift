@@ -67,8 +67,9 @@ extension RabbitMQSystem {
     }
   }
 
-  /// Waits briefly for a shovel whose name has this prefix to transfer messages, and returns its
-  /// node. That must receive `count` publishes within two seconds.
+  /// Waits briefly for a transfer, and returns its node. A transfer is a shovel whose name has this
+  /// prefix, or a mover of the script's `stoat_keeper`. Within two seconds, the node's received
+  /// publishes and its movers' total must together grow by `count`.
   ///
   /// A transfer can be over before a signal arrives. With `suspending`, the channels of the node's
   /// shovels stop at once and for good, with the messages that they hold, so the caller must kill
@@ -77,11 +78,15 @@ extension RabbitMQSystem {
     async throws(SystemFailure) -> NodeID?
   {
     let expression = """
-      Running = fun(Node) -> case rpc:call(Node, rabbit_shovel_status, status, [], 1000) of
+      Shovelling = fun(Node) -> case rpc:call(Node, rabbit_shovel_status, status, [], 1000) of
         Shovels when is_list(Shovels) -> [Node || S <- Shovels, {_, Name} <- [element(1, S)],
           {running, _} <- [element(3, S)], string:prefix(Name, \(prefix.erlangBinary)) =/= nomatch];
         _ -> [] end end,
-      Received = fun(Node) -> lists:sum([maps:get(messages_received_total, Counters, 0)
+      Running = fun(Node) -> case rpc:call(Node, stoat_keeper, local_movers, [], 1000) of
+        [_ | _] -> [Node]; _ -> Shovelling(Node) end end,
+      Moved = fun(Node) -> case rpc:call(Node, stoat_keeper, local_total, [], 1000) of
+        Sum when is_integer(Sum) -> Sum; _ -> 0 end end,
+      Received = fun(Node) -> Moved(Node) + lists:sum([maps:get(messages_received_total, Counters, 0)
         || #{} = All <- [rpc:call(Node, rabbit_global_counters, overview, [], 1000)],
           Counters <- maps:values(All)]) end,
       Await = fun Await(Node, Total, Left) -> Left > 0 andalso Received(Node) < Total
