@@ -90,6 +90,7 @@ soak: test-build
 	scripts/soak/assess
 	scripts/soak/advice
 	scripts/soak/rehearsal
+	scripts/soak/migration
 	scripts/soak/applications
 	scripts/soak/attached
 	scripts/soak/systemd

@@ -57,35 +57,49 @@ FORKING = {
     ],
 }
 APP = shlex.join([sys.executable, str(Path(__file__).resolve().with_name("rejecting_app.py"))])
-DELETE = """
-delete_queues() {
-  for name in "${@:4}"; do run old rabbitmqctl delete_queue "$name"; done
+# It deletes the queues whatever they hold, and verifies nothing, so Stoat's own checks must notice.
+CARELESS = """
+replace_queues() {
+  for name in capture retry export; do run old rabbitmqctl delete_queue "$name"; done
   sleep 3
+  run old rabbitmqctl import_definitions "$files/$1"
 }
 """
+UNVERIFIED = """
+verify_step() { position=$2; }
+verify_queues() { :; }
+"""
+
+
+def adding(script, *edits):
+    return script.replace('main "$@"', "\n".join([*edits, 'main "$@"']))
+
+
+def replacing(script, old, new):
+    assert script.count(old) == 1, old
+    return script.replace(old, new)
 
 
 def forget_retry_queue(script):
     """It neither empties the retry queue nor waits for the others to stay empty."""
-    edits = f"batch_1=(/ capture export)\nawait_depth() {{ sleep 1; }}\n{DELETE}"
-    return script.replace('main "$@"', f'{edits}\nmain "$@"')
+    empty = "empty_queues() { patience=2 attempt old holding empty / capture export; }"
+    return adding(script, "batch_1=(/ capture export)", empty, CARELESS, UNVERIFIED)
 
 
 def without_acks(script):
-    return script.replace('<<"on-confirm">>', '<<"no-ack">>')
+    script = replacing(script, "NoAck = false", "NoAck = true")
+    return replacing(script, "|| Tag <- lists:sort(Tags)]", "|| Tag <- []]")
 
 
 def keep_shovel(script):
-    """It has no checks that would notice, so Stoat's own must."""
-    names = ["clear_parameters", "require_no_parameters", "require_no_consumers", "require_type"]
-    edits = "".join(f"{name}() {{ :; }}\n" for name in names)
-    return script.replace('main "$@"', f'{edits}{DELETE}\nmain "$@"')
+    return adding(script, "clear_parameters() { :; }", "await_pause() { :; }", CARELESS, UNVERIFIED)
 
 
 def drop_binding(script):
     """One of the two queues behind the dead-letter exchange does not get its binding back."""
-    skip = '{To, N} =:= {<<"queue">>, <<"alerts">>} orelse ok =='
-    return script.replace("ok = rabbit_binding:add(setel", f"{skip} rabbit_binding:add(setel")
+    binding = '{binding, {resource, <<"/">>, exchange, <<"failed">>}, <<>>, Queue, []}'
+    code = f'Queue = {{resource, <<"/">>, queue, <<"alerts">>}}, rabbit_binding:remove({binding}, <<>>).'
+    return adding(script, f"check_rebind_1() {{ run old rabbitmqctl eval '{code}'; }}", UNVERIFIED)
 
 
 def lost_what_its_log_lacks(runs):

@@ -8,6 +8,7 @@ A failing case keeps its logs in a directory under TMPDIR.
 
     CELERY_VENV        a virtual environment with Celery 5.5 or later, for the cases celery-*
     CELERY_TASKS       a file to use instead of migration_tasks.py
+    RABBITMQ_VERSIONS  another source and target, such as "3.10.8 4.3.6"
     REAL_RABBITMQCTL   if set, `rabbitmqctl eval` is not replaced by erl_call
 
 Exit codes: 0 all cases passed, 1 one failed, 2 wrong usage.

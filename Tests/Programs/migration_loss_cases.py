@@ -164,6 +164,22 @@ def republish(route, operator):
     app.expect_no_loss()
 
 
+def late_consumer(route, operator):
+    """The hook returns long before the consumer of a small drop-head queue runs again."""
+    app = operator.begin(route)
+    app.add_queue("orders", {"x-max-length": 20})
+    app.start_consumer("orders")
+    app.await_clients()
+    operator.export()
+    operator.at("pause-clients" if route == IN_PLACE else "stop-consumers", app.stop)
+    run = operator.migrate(timeout=SHORT_TIMEOUT)
+    app.send(Flow("orders"), 60)
+    app.start_consumer("orders")
+    operator.migrate().expect_success()
+    app.expect_no_loss()
+    run.expect_stop("orders.*consumers")
+
+
 def celery(route, operator):
     """Celery retries 50 moved tasks. A later task shows that the worker has got past them."""
     assert "CELERY_VENV" in os.environ, "set CELERY_VENV to a virtual environment with Celery 5.5"
@@ -211,6 +227,8 @@ CASES = {
     "late-queue": late_queue,
     "republish-in-place": partial(republish, IN_PLACE),
     "republish-blue-green": partial(republish, BLUE_GREEN),
+    "late-consumer-in-place": partial(late_consumer, IN_PLACE),
+    "late-consumer-blue-green": partial(late_consumer, BLUE_GREEN),
     "celery-in-place": partial(celery, IN_PLACE),
     "celery-blue-green": partial(celery, BLUE_GREEN),
     "unsynchronised-mirrors": unsynchronised_mirrors,

@@ -19,7 +19,7 @@ from migration_application import Application
 from single_node import LOOPBACK
 
 PROGRAMS = Path(__file__).resolve().parent
-SOURCE, TARGET = "3.13.7", "4.2.5"
+SOURCE, TARGET = os.environ.get("RABBITMQ_VERSIONS", "3.13.7 4.2.5").split()
 IN_PLACE, BLUE_GREEN = "in-place", "blue-green"
 MAX_RUN_SECONDS = 1800
 # MIGRATE_TIMEOUT for a run that should finish, and for one that should give up.

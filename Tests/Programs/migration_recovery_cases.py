@@ -1,5 +1,6 @@
 """Situations in which a migration can leave a cluster half changed."""
 
+import re
 import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -8,7 +9,8 @@ import pika
 from local_cluster import wait_for
 from migration_application import DEAD_LETTER_EXCHANGE
 from migration_clients import DEAD_LETTERS, EXCHANGE, Fate, Flow
-from migration_operator import IN_PLACE, SHORT_TIMEOUT
+from migration_clusters import erlang
+from migration_operator import IN_PLACE, PROGRAMS, SHORT_TIMEOUT
 
 MAX_DUPLICATES = 5
 
@@ -141,7 +143,28 @@ def ctrl_c(operator):
     assert run.says("keep running"), f"it did not say that transfers keep running; {run}"
 
 
+def stored_progress(operator):
+    """Progress of format 1 is read, as if these nodes had written it, and outranks an older one."""
+    begin(operator)
+    value = (PROGRAMS.parent / "Fixtures/migration-1/progress.txt").read_text().strip()
+    procedure = re.search(r"\nprocedure=(\w+)", (operator.procedure / "migrate.sh").read_text())[1]
+    code = f"""
+        "1:" ++ Text = "{value}",
+        Stored = binary_to_term(base64:decode(Text)),
+        Own = Stored#{{members := [node()], procedure := <<"{procedure}">>}},
+        [rabbit_runtime_parameters:set_global(
+             Name, <<"1:", (base64:encode(term_to_binary(Record)))/binary>>, <<>>)
+         || {{Name, Record}} <- [{{'migration.progress.10', Own}},
+                                 {{'migration.progress.9', Own#{{position := <<>>}}}}]]."""
+    erlang(operator.old.nodes[0], code)
+    run = operator.run("--list").expect_success()
+    assert run.says("done +empty-1") and run.says("to-do +replace-1"), run.output
+    run = operator.run("--until", "check").expect_success()
+    assert run.says("proof: orders in .*: 50 to a holding queue .counted at both ends"), run.output
+
+
 CASES = {
+    "stored-progress": stored_progress,
     "back-from-elsewhere": back_from_elsewhere,
     "resume-from-elsewhere": resume_from_elsewhere,
     "second-operator": second_operator,

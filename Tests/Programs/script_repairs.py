@@ -4,7 +4,7 @@
     script_repairs.py
 
 A former leader returns with entries that nobody else has, until a replica stalls (rabbitmq/ra#508).
-The script must replace those replicas and no other, and create a lost shovel again.
+The script must replace those replicas and no other, and start a lost transfer again.
 """
 
 import contextlib
@@ -30,8 +30,14 @@ def evaluate(node, code):
 
 def script(node, command):
     """Starts one of the script's commands."""
-    text = f"set -euo pipefail; . {ASSETS}/functions.sh; . {ASSETS}/driver.sh; {command}"
-    environment = node.environment() | {"MIGRATE_TIMEOUT": "90"}
+    text = f"""set -euo pipefail
+        for part in {ASSETS}/*.sh; do . "$part"; done
+        erlang_loader() {{ cat {ASSETS}/stoat_loader.erl; }}
+        erlang_modules() {{ cat {ASSETS}/*.erl; }}
+        procedure=repairs steps=(check)
+        run_steps() {{ {command}; }}
+        main"""
+    environment = node.environment() | {"MIGRATE_TIMEOUT": "90", "MIGRATE_STATE": node.directory}
     environment["PATH"] = f"{node.scripts}:{environment['PATH']}"
     return subprocess.Popen(["bash", "-c", text], env=environment, stdout=subprocess.PIPE, text=True)
 
@@ -113,7 +119,7 @@ def read(node, queues):
 def check_stalled_replicas(nodes):
     first, second, _ = nodes
     queues = [f"migration.backlog.{name}" for name in NAMES]
-    finish(script(first, f"create_holding_queues old / {' '.join(NAMES)}"))
+    finish(script(first, f"create_holding_queues / {' '.join(NAMES)}"))
     for queue in queues:
         replica = f"{{'%2F_{queue}', node()}}"
         evaluate(first, f"ra:transfer_leadership({replica}, {replica}).")
@@ -122,8 +128,8 @@ def check_stalled_replicas(nodes):
     own, theirs = depths(first), depths(second)
     stalled = {queue for queue in own if own[queue] != theirs[queue]}
     assert stalled, "no replica has stalled"
-    output = finish(script(first, f"move_messages old backlog queue / {' '.join(NAMES)}"))
-    assert "waiting" in output, "no shovel was served by a stalled replica"
+    output = finish(script(first, f"restore_queues / {' '.join(NAMES)}"))
+    assert "waiting" in output, "no transfer was served by a stalled replica"
     replaced = set(re.findall(f"stalled replica of (.*) in / on {first.name}", output))
     assert replaced == stalled and output.count("stalled replica") == len(stalled), output
     wait_for(lambda: depths(first) == depths(second), "the replicas to agree")
@@ -134,28 +140,28 @@ def check_stalled_replicas(nodes):
 def check_interrupted_replacement(first, second):
     """The script was killed after it had removed a replica."""
     place = f'<<"/">>, <<"{NAMES[1]}">>'
-    marker = f"'migration.replica', [{place}, <<\"{second.name}\">>], <<>>"
-    evaluate(first, f"rabbit_runtime_parameters:set_global({marker}).")
+    marker = f"#{{replica => {{{{{place}}}, '{second.name}'}}}}"
+    evaluate(first, f"put(options, #{{mode => old}}), stoat_record:store({marker}).")
     evaluate(first, f"ok = rabbit_quorum_queue:delete_member({place}, '{second.name}').")
-    assert NAMES[1] in finish(script(first, "replace_stalled_replicas old"))
+    assert NAMES[1] in finish(script(first, "replace_stalled_replicas"))
     wait_for(lambda: depths(first) == depths(second), "the replica")
-    assert "migration" not in first.ctl("list_global_parameters")
+    assert evaluate(first, "stoat_record:fetch(replica).") == "none"
     print("ok: finished an interrupted replacement")
 
 
-def check_lost_shovel(node):
+def check_lost_transfer(node):
     name = NAMES[0]
     confirmed = publish(node, [name], "again")
     with node.connect() as connection:
-        # It keeps the messages from the shovel, until that is gone.
+        # It keeps the messages from the transfer, until that is gone.
         connection.channel().basic_consume(name, lambda *_: None)
-        process = script(node, f"move_messages old queue backlog / {name}")
-        wait_for(lambda: "migration.from" in node.ctl("list_parameters"), "the shovel")
-        node.ctl("clear_parameter", "shovel", f"migration.from-queue.{name}")
+        process = script(node, f"empty_queues / {name}")
+        wait_for(lambda: "migrate.sh" in node.ctl("list_consumers"), "the transfer")
+        evaluate(node, "[amqp_connection:close(Pid) || Pid <- stoat_keeper:connections()].")
     assert "stalled" not in finish(process)
     moved = read(node, [f"migration.backlog.{name}"])
     assert {body for _, body in confirmed} == {body for _, body in moved}
-    print("ok: created a lost shovel again")
+    print("ok: started a lost transfer again")
 
 
 def main():
@@ -166,7 +172,7 @@ def main():
                 connection.channel().queue_declare(name, durable=True, arguments=QUORUM)
         check_stalled_replicas(nodes)
         check_interrupted_replacement(*nodes[:2])
-        check_lost_shovel(nodes[0])
+        check_lost_transfer(nodes[0])
 
 
 if __name__ == "__main__":

@@ -5,7 +5,8 @@ import Testing
 /// Runs a Python program of the checkout that starts RabbitMQ by itself, and expects it to succeed
 /// and print `text`. Its first argument is the path of `stoat`.
 func expectProgram(
-  _ path: String, _ arguments: [String] = [], prints text: String,
+  _ path: String, _ arguments: [String] = [], variables: [String: String] = [:],
+  prints text: String,
   sourceLocation: SourceLocation = #_sourceLocation
 ) async throws {
   let scratch = try ScratchDirectory()
@@ -13,7 +14,7 @@ func expectProgram(
   let program = ["python3", "-B", "\(ProjectFiles.root)/\(path)", StoatProgram.path("stoat")]
   let environment = [
     "PATH": "/usr/bin:/bin", "XDG_CACHE_HOME": TestedRabbitMQ.cache, "TMPDIR": scratch.path,
-  ]
+  ].merging(variables) { $1 }
   // SIGTERM comes first, so that the program stops its nodes.
   let command = Command("/usr/bin/timeout", ["900"] + program + arguments, environment: environment)
   let result = try await LocalHost().run(command, timeout: .seconds(960))

@@ -5,9 +5,6 @@ import Features
 import Program
 
 /// Builds the steps that move clients and messages to a second cluster.
-///
-/// Shovels carry the messages. Federation would need a key in every policy, and moves a backlog
-/// only while consumers wait for it.
 struct BlueGreenRoute {
   private typealias Step = Procedure.Step
 
@@ -20,29 +17,17 @@ struct BlueGreenRoute {
   private var consumers = Links()
   private var publishers = Links()
 
+  /// The commands for some of the user's shovels and upstreams.
   private struct Links {
     var save: [String] = []
-    var list: String?
-    var name = ""
-    var localEnds = ""
-
-    func stop(on cluster: String) -> [String] {
-      list.map { ["clear_parameters \(cluster) \($0)"] } ?? []
-    }
-
-    func start(on cluster: String) -> [String] {
-      list == nil
-        ? [] : ["restore_parameters \(cluster) \(name)" + (cluster == "new" ? localEnds : "")]
-    }
-
-    func areStarted(on cluster: String) -> [String] {
-      list.map { ["require_parameters \(cluster) \($0)"] } ?? []
-    }
+    var stopOnOld: [String] = []
+    var startOnOld: [String] = []
+    var startOnNew: [String] = []
+    var stopOnNew: [String] = []
   }
 
   init(_ topology: MigrationTopology, _ empty: Procedure) {
     (self.topology, procedure) = (topology, empty)
-    procedure.addExportCheck(of: topology)
     vhosts = procedure.list("vhosts", topology.vhosts)
     let carried = topology.queues.filter { !$0.isTemporary && $0.type != .stream }
     for (index, batch) in QueueBatch.perVhost(carried).enumerated() {
@@ -56,6 +41,8 @@ struct BlueGreenRoute {
     let definitions = addDefinitions()
     procedure.steps += [build, definitions, stop, consume, carry, publish, finish]
     procedure.lastMove = "finish"
+    let checks = [headroom, "[[ -z $old_uri ]] || require_rights \(queues.asBatches)"]
+    procedure.addPreflight(of: topology, checks: checks)
   }
 
   private mutating func links(_ links: [MigrationLink], named name: String) -> Links {
@@ -66,95 +53,121 @@ struct BlueGreenRoute {
         end?.vhost.map { [link.vhost, link.name, key, $0] } ?? []
       }
     }
+    let localEnds = ends.isEmpty ? "" : " " + procedure.list("ends_of_" + name, ends)
     return Links(
-      save: ["save_parameters old \(name) \(list)"], list: list, name: name,
-      localEnds: ends.isEmpty ? "" : " " + procedure.list("ends_of_" + name, ends))
+      save: ["save_parameters \(name) \(list)"], stopOnOld: ["clear_parameters \(name) \(list)"],
+      startOnOld: ["restore_parameters \(name)"],
+      startOnNew: ["install_parameters \(name)" + localEnds],
+      stopOnNew: ["uninstall_parameters \(list)"])
   }
 
-  private func each(_ command: String) -> [String] { queues.map { "\(command) \($0)" } }
+  /// Each command for every virtual host, before the next command.
+  private func each(_ commands: String...) -> [String] {
+    commands.flatMap { command in queues.map { "\(command) \($0)" } }
+  }
+
+  private var headroom: String { "require_headroom limited \(queues.asBatches)" }
+
+  private var newClusterChecks: [String] {
+    [
+      "require_cluster new \(procedure.nodes) \(topology.target)",
+      "require_rights \(queues.asBatches)", "require_new_cluster \(queues.asBatches)",
+    ]
+  }
 
   private var build: Step {
-    let plugins =
-      topology.links.contains { $0.kind != .shovel } ? " rabbitmq_federation" : ""
+    let plugins = topology.links.map {
+      $0.kind == .shovel ? "rabbitmq_shovel" : "rabbitmq_federation"
+    }
     let settings = topology.proposal.settings.map(ShellWord.quoted).joined(separator: " ")
     return Step(
       id: "build", title: "Build the new cluster",
-      reason: "It runs the shovels, so it must reach the AMQP port of the old one. The settings "
-        + "let clients declare their queues as before.",
+      reason: "It fetches the messages, so it must reach the AMQP port of the old one. The "
+        + "settings let clients declare their queues as before.",
       commands: [OperatorAction.buildCluster.line(settings)],
-      check: [
-        "require_cluster new \(procedure.nodes)", "require_version new \(topology.target)",
-        "require_plugins new rabbitmq_shovel" + plugins, "require_two_clusters",
-      ])
+      check: newClusterChecks + plugins.uniqued().map { "require_plugins new \($0)" })
   }
 
   private mutating func addDefinitions() -> Step {
     let sections = ["vhosts", "parameters", "policies", "queues", "exchanges", "bindings"]
     let file = procedure.file(
       "quorum-definitions.json", sections.map { ($0, topology.proposed($0)) })
-    let moving = QueueBatch.perVhost(topology.queues.filter(\.moves)).enumerated().map {
-      procedure.list("replaced_\($0 + 1)", $1.words)
-    }
     return Step(
       id: "import", title: "Import the definitions",
       reason: "The new cluster gets your topology with quorum queues, and the users of the old "
         + "one, which replace any of the same name. Queues that dead-letter get the "
-        + "at-least-once strategy.",
-      commands: ["import new \(file)", "copy_users"],
-      check: moving.map { "require_type new quorum queue \($0)" }
-        + ["require_same_bindings \(vhosts)"])
+        + "at-least-once strategy. Internal exchanges, which an export lacks, and newer bindings "
+        + "are copied from the old cluster.",
+      before: ["require_unchanged"],
+      commands: ["import_definitions \(file)", "copy_routes old new \(vhosts)"],
+      check: ["verify_queues new"], wayBack: ["leave_new_cluster"])
   }
 
   private var stop: Step {
-    Step(
+    var step = Step(
       id: "stop", title: "Stop the consumers",
-      reason: "They would compete with the shovels, which would change the order of messages. "
-        + "Publishers go on.",
-      commands: [OperatorAction.stopConsumers.line("old")] + consumers.save
-        + consumers.stop(on: "old"),
-      check: each("require_no_consumers old"),
-      wayBack: consumers.start(on: "old") + [OperatorAction.startConsumers.line("old")])
+      reason: "They would compete with the transfers, which would change the order of messages. "
+        + "Publishers go on. A queue that may reach its length limit is emptied into holding "
+        + "queues as soon as its consumers stop.")
+    step.before = ["require_unchanged", headroom, "verify_queues new"] + newClusterChecks
+    step.commands =
+      each("guard_limits") + [OperatorAction.stopConsumers.line("old")] + consumers.stopOnOld
+    step.check = each("await_pause old")
+    step.wayBack =
+      consumers.startOnOld + [OperatorAction.startConsumers.line("old")] + each("release_queues")
+    return step
   }
 
   private var consume: Step {
-    Step(
+    var step = Step(
       id: "consume", title: "Start the consumers on the new cluster",
-      reason: "They start before the messages arrive, so that no queue expires for lack of use.",
-      commands: [OperatorAction.startConsumers.line("new")] + consumers.start(on: "new"),
-      check: ["require_cluster new \(procedure.nodes)"] + consumers.areStarted(on: "new"),
-      wayBack: [OperatorAction.stopConsumers.line("new")] + consumers.stop(on: "new")
-        + each("move_messages new queue old"))
+      reason: "They start before the messages arrive, which keeps the queues short.")
+    step.commands =
+      ["copy_routes old new \(vhosts)", OperatorAction.startConsumers.line("new")]
+      + consumers.startOnNew
+    var back = [OperatorAction.stopConsumers.line("new")] + consumers.stopOnNew
+    back += ["await_no_clients new \(vhosts)"] + each("return_messages")
+    step.wayBack = back + ["require_nothing_left new \(vhosts)"]
+    return step
   }
 
   private var carry: Step {
     Step(
-      id: "carry", title: "Start the shovels",
+      id: "carry", title: "Start the transfers",
       reason: "They carry the backlog of each durable queue to the new cluster, and then all that "
-        + "arrives in the old one, so no queue has to be empty. The check waits until they have "
-        + "caught up with the publishers.",
-      commands: each("start_shovels new old queue"),
-      check: each("require_consumers old queue") + each("await_depth old 100 queue"),
-      wayBack: each("stop_shovels new old queue"), movesMessages: true)
+        + "arrives in the old one. A message leaves the old cluster only after the new one has "
+        + "confirmed it. The check waits until they have caught up with the publishers.",
+      before: ["verify_queues new"], commands: each("start_carrying"),
+      check: each("await_carried 100") + ["verify_queues new"],
+      wayBack: each("stop_transfers new"), movesMessages: true)
   }
 
   private var publish: Step {
-    Step(
+    var step = Step(
       id: "publish", title: "Move the publishers",
       reason: "They need no pause, but may overtake the last few messages in the old cluster. The "
-        + "check waits until no client is left there.",
-      commands: [OperatorAction.movePublishers.line("new")] + publishers.save
-        + publishers.start(on: "new") + publishers.stop(on: "old"),
-      check: ["require_no_clients old \(vhosts)"] + publishers.areStarted(on: "new"),
-      wayBack: [OperatorAction.movePublishers.line("old")] + publishers.start(on: "old")
-        + publishers.stop(on: "new"))
+        + "check waits until no client is left there.")
+    step.before = each("await_carried 100") + ["require_unchanged"]
+    step.commands = ["copy_routes old new \(vhosts)", OperatorAction.movePublishers.line("new")]
+    step.commands += publishers.save + publishers.startOnNew + publishers.stopOnOld
+    step.check = ["await_no_clients old \(vhosts)", "verify_queues new"]
+    step.wayBack =
+      ["copy_routes new old \(vhosts)", OperatorAction.movePublishers.line("old")]
+      + publishers.startOnOld + publishers.stopOnNew
+    return step
   }
 
   private var finish: Step {
-    Step(
-      id: "finish", title: "Stop the shovels",
-      reason: "The old cluster is then empty. Keep it for as long as you may want to go back.",
-      commands: each("await_depth old 0 queue") + each("stop_shovels new old queue"),
-      check: each("await_depth old 0 queue") + each("require_tidy new"),
-      wayBack: each("start_shovels new old queue"))
+    var step = Step(
+      id: "finish", title: "End the transfers",
+      reason: "The check looks at every queue of the old cluster, also at those that the export "
+        + "lacks. Keep that cluster for as long as you may want to go back.")
+    step.commands = ["await_no_clients old \(vhosts)"] + each("finish_carrying")
+    step.check =
+      each("require_empty") + [
+        "require_nothing_left old", "require_unchanged", "verify_queues new", "leave_new_cluster",
+      ]
+    step.wayBack = each("guard_limits", "await_pause old", "start_carrying")
+    return step
   }
 }

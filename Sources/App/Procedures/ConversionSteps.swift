@@ -12,9 +12,8 @@ struct ConversionSteps {
 
   private let number: Int
   private let vhost: String
-  /// All queues of the batch, and those of them that are replaced.
-  private let queues: String
-  private let moving: String
+  /// The list of all queues of the batch, including those that are not replaced.
+  let queues: String
   private let quorumFile: String
   private let classicFile: String
   private let shovels: PausedShovels
@@ -29,9 +28,6 @@ struct ConversionSteps {
     replicasCanStall = procedure.nodes > 2 && procedure.conversionRelease.has(.stallingReplicas)
     let replaced = QueueBatch(queues: batch.queues.filter(\.moves))
     queues = procedure.list("batch_\(number)", batch.words)
-    moving =
-      replaced.queues.count == batch.queues.count
-      ? queues : procedure.list("replaced_\(number)", replaced.words)
     let entries = replaced.queues.flatMap { proposed[[$0.vhost, $0.name]] ?? [] }
     quorumFile = procedure.file("quorum-\(number).json", [("queues", entries)])
     classicFile = procedure.file(
@@ -54,9 +50,9 @@ struct ConversionSteps {
       "hold", "Create the holding queues",
       "Each queue gets two quorum queues: one for its backlog, and one for what arrives during "
         + "the move. The cluster needs disk space for a second copy of the backlog.")
-    step.commands = ["create_holding_queues old \(queues)"]
-    step.check = ["backlog", "incoming"].map { "require_type old quorum \($0) \(queues)" }
-    step.wayBack = ["delete_holding_queues old \(queues)"]
+    step.before = ["require_headroom all \(queues)"]
+    step.commands = ["create_holding_queues \(queues)"]
+    step.wayBack = ["release_queues \(queues)"]
     return step
   }
 
@@ -65,11 +61,14 @@ struct ConversionSteps {
       "pause", "Pause consumers, and publishers that name a queue",
       "Publishers that use an exchange go on. Those that send to a queue by name, through the "
         + "default exchange, must pause: RabbitMQ confirms and drops their messages while the "
-        + "queue is deleted. So must any client that declares or binds these queues."
-        + shovels.reason)
-    step.commands = [OperatorAction.pauseClients.line(queues)] + shovels.stop
-    step.check = ["require_no_consumers old \(queues)"] + shovels.areStopped
-    step.wayBack = shovels.start + [OperatorAction.resumeClients.line(queues)]
+        + "queue is deleted. A queue with a length limit is emptied as soon as its consumers "
+        + "stop, so that it cannot overflow." + shovels.reason)
+    step.before = ["require_unchanged", "require_headroom all \(queues)"]
+    step.commands =
+      ["guard_limits \(queues)", OperatorAction.pauseClients.line(queues)] + shovels.stop
+    step.check = ["await_pause old \(queues)"]
+    step.wayBack =
+      shovels.start + [OperatorAction.resumeClients.line(queues), "restore_queues \(queues)"]
     return step
   }
 
@@ -77,23 +76,23 @@ struct ConversionSteps {
     var step = step(
       "divert", "Divert the bindings",
       "From now on, publishes and dead letters collect in the holding queues, so even a queue "
-        + "that never empties can be emptied.")
-    step.commands = ["move_bindings old queue incoming \(queues)"]
-    step.check = ["require_unbound old queue \(queues)"]
-    step.wayBack = Self.catchUp(queues) + Self.reconnect(queues)
+        + "that never empties can be emptied. A binding that a client adds is diverted too. The "
+        + "way back of the pause restores the bindings.")
+    step.commands = ["divert_bindings \(queues)"]
+    step.restart = pause.id
     return step
   }
 
   private var empty: Step {
     var step = step(
       "empty", "Move the backlog out",
-      "Shovels empty the queues. This takes as long as the backlog needs.")
-    step.commands = ["move_messages old queue backlog \(queues)"]
-    step.check = ["await_depth old 0 queue \(queues)"]
-    step.wayBack = [
-      "stop_shovels old queue backlog \(queues)", OperatorAction.resumeConsumers.line(queues),
-      "move_messages old backlog queue \(queues)",
-    ]
+      "A message leaves its queue only after the holding queue has confirmed it, and both are "
+        + "counted before and after. This takes as long as the backlog needs.")
+    step.commands = ["empty_queues \(queues)"]
+    step.wayBack =
+      ["stop_transfers old \(queues)", OperatorAction.resumeConsumers.line(queues)] + shovels.start
+      + ["refill_queues \(queues)"]
+    step.restart = pause.id
     step.movesMessages = true
     return step
   }
@@ -101,14 +100,11 @@ struct ConversionSteps {
   private var replace: Step {
     var step = step(
       "replace", "Replace the queues",
-      "A queue cannot change its type, so each is deleted and created again. Only an empty queue "
-        + "without consumers and bindings is deleted.")
-    step.commands = ["delete_queues old classic \(moving)", "import old \(quorumFile)"]
-    step.check = ["require_type old quorum queue \(moving)"]
-    step.wayBack = [
-      "move_messages old queue backlog \(queues)", "delete_queues old quorum \(moving)",
-      "import old \(classicFile)", "require_type old classic queue \(moving)",
-    ]
+      "A queue cannot change its type, so each is deleted and created again. Stray messages are "
+        + "moved first, and nothing is deleted until all queues are empty and unused.")
+    step.before = ["verify_queues old"]
+    step.commands = ["replace_queues \(quorumFile) \(queues)"]
+    step.wayBack = ["replace_queues \(classicFile) \(queues)"]
     return step
   }
 
@@ -117,20 +113,17 @@ struct ConversionSteps {
       "consume", "Resume the consumers",
       "They start before the messages return, which keeps their pause and the queues short.")
     step.commands = [OperatorAction.resumeConsumers.line(queues)] + shovels.start
-    step.check = ["require_type old quorum queue \(moving)"] + shovels.areStarted
-    step.wayBack =
-      [OperatorAction.pauseConsumers.line(queues)] + shovels.stop
-      + ["require_no_consumers old \(queues)"]
+    step.wayBack = [OperatorAction.pauseConsumers.line(queues)] + shovels.stop
     return step
   }
 
   private var refill: Step {
     var step = step(
       "refill", "Move the messages back",
-      "The backlog returns first, and then what has arrived since, which keeps their order.")
-    step.commands = ["move_messages old backlog queue \(queues)"] + Self.catchUp(queues).dropLast()
-    step.check = Self.catchUp(queues).suffix(1)
-    step.wayBack = ["incoming", "backlog"].map { "stop_shovels old \($0) queue \(queues)" }
+      "The backlog returns first, and then what has arrived since, which keeps their order. A "
+        + "queue with a length limit gets only as many as it has room for.")
+    step.commands = ["refill_queues \(queues)"]
+    step.wayBack = ["stop_transfers old \(queues)"]
     step.movesMessages = true
     return step
   }
@@ -139,7 +132,6 @@ struct ConversionSteps {
     var step = step(
       "publish", "Resume the publishers that name a queue", "The backlog is now ahead of them.")
     step.commands = [OperatorAction.resumePublishers.line(queues)]
-    step.check = ["require_type old quorum queue \(moving)"]
     step.wayBack = [OperatorAction.pausePublishers.line(queues)]
     return step
   }
@@ -149,28 +141,16 @@ struct ConversionSteps {
       "rebind", "Restore the bindings",
       "Publishes reach the quorum queues directly again, and may overtake the last few messages "
         + "in the holding queues, which are then deleted.")
-    step.commands = Self.reconnect(queues) + ["delete_holding_queues old \(queues)"]
+    step.commands = ["release_queues \(queues)"]
     if replicasCanStall {
-      step.commands.append("replace_stalled_replicas old")
+      step.commands.append("replace_stalled_replicas")
       step.reason +=
         " If a partition has stalled a replica of any quorum queue, it is removed and added again."
     }
-    step.check = ["require_tidy old \(queues)"]
-    step.wayBack = [
-      "stop_shovels old incoming queue \(queues)", "create_holding_queues old \(queues)",
-      "move_bindings old queue incoming \(queues)",
-    ]
+    step.wayBack = ["require_headroom all", "create_holding_queues", "divert_bindings"].map {
+      "\($0) \(queues)"
+    }
     return step
-  }
-
-  /// Lets the queues catch up with their holding queues, which publishers keep filling.
-  static func catchUp(_ queues: String) -> [String] {
-    ["start_shovels old incoming queue \(queues)", "await_depth old 100 incoming \(queues)"]
-  }
-
-  /// Returns the bindings to the queues, and the last messages.
-  static func reconnect(_ queues: String) -> [String] {
-    ["move_bindings old incoming queue \(queues)", "move_messages old incoming queue \(queues)"]
   }
 }
 
@@ -178,17 +158,12 @@ struct ConversionSteps {
 struct PausedShovels {
   private(set) var stop: [String] = []
   private(set) var start: [String] = []
-  private(set) var areStopped: [String] = []
-  private(set) var areStarted: [String] = []
   private(set) var reason = ""
 
   init(_ shovels: [MigrationLink], named name: String, in procedure: inout Procedure) {
     if shovels.isEmpty { return }
-    let list = procedure.list(name, shovels.words)
-    stop = ["save_parameters old \(name) \(list)", "clear_parameters old \(list)"]
-    start = ["restore_parameters old \(name)"]
-    areStopped = ["require_no_parameters old \(list)"]
-    areStarted = ["require_parameters old \(list)"]
+    stop = ["clear_parameters \(name) \(procedure.list(name, shovels.words))"]
+    start = ["restore_parameters \(name)"]
     reason =
       " These shovels are saved and removed, because a shovel creates a missing queue as a "
       + "classic one and drops messages for one that is down: "

@@ -10,13 +10,14 @@ struct InPlaceRoute {
 
   private(set) var procedure: Procedure
   private let topology: MigrationTopology
+  /// The lists of queues that have holding queues at the same time.
+  private var batches: [String] = []
 
   init(_ topology: MigrationTopology, _ empty: Procedure) {
     (self.topology, procedure) = (topology, empty)
     let conversion = procedure.conversionRelease
     let before = procedure.path.prefix { $0 != conversion }.count
     let classic = topology.queues.filter { $0.isClassic && !$0.isTemporary }
-    procedure.addExportCheck(of: topology)
     addPreparation()
     addUpgrades(
       Array(procedure.path[...before]), protecting: classic.filter { $0.type == .classic })
@@ -28,10 +29,13 @@ struct InPlaceRoute {
       let conversion = ConversionSteps(
         batch, number: index + 1, of: topology, proposed: proposed, in: &procedure)
       procedure.steps += conversion.steps
+      batches.append(conversion.queues)
     }
     procedure.lastMove = procedure.steps[procedure.steps.count - 1].id
     addPolicyRemoval()
     addUpgrades(Array(procedure.path[before...]), protecting: classic.filter { !$0.moves })
+    let checks = ["require_headroom all \(batches.asBatches)"] + UpgradeSteps.preflight(&procedure)
+    procedure.addPreflight(of: topology, checks: checks)
   }
 
   private mutating func addPreparation() {
@@ -40,32 +44,24 @@ struct InPlaceRoute {
     procedure.steps.append(
       Step(
         id: "prepare", title: "Prepare the nodes",
-        reason: "Shovels move the messages. The settings let clients declare their queues as "
-          + "before, also after a restart.",
+        reason: "The settings let clients declare their queues as before, also after a restart.",
         commands: [
           OperatorAction.prepareNodes.line(settings.map(ShellWord.quoted).joined(separator: " "))
-        ], check: ["require_plugins old rabbitmq_shovel"]))
+        ]))
   }
 
-  private mutating func addPolicies() {
+  /// The proposed policies that the export does not have.
+  private var addedPolicies: [JSONValue] {
     func name(_ entry: JSONValue) -> [String] {
       [entry.text("vhost") ?? "/", entry.text("name") ?? ""]
     }
-    let (own, operators) = (
-      Set(topology.policies(ofOperator: false).map(name)),
-      Set(topology.policies(ofOperator: true).map(name))
-    )
-    let added = topology.proposed("policies").filter { !own.contains(name($0)) }
-    let parameters = topology.proposed("parameters")
-    let file = procedure.file(
-      "policies.json",
-      [("vhosts", topology.proposed("vhosts")), ("parameters", parameters), ("policies", added)])
-    let all =
-      added.flatMap { ["policy"] + name($0) }
-      + parameters.filter { !operators.contains(name($0)) }.flatMap {
-        ["operator_policy"] + name($0)
-      }
-    let list = all.isEmpty ? nil : procedure.list("new_policies", all)
+    let own = Set(topology.policies(ofOperator: false).map(name))
+    return topology.proposed("policies").filter { !own.contains(name($0)) }
+  }
+
+  private mutating func addPolicies() {
+    let kept = ["vhosts", "parameters"].map { ($0, topology.proposed($0)) }
+    let file = procedure.file("policies.json", kept + [("policies", addedPolicies)])
     let isRelaxed = procedure.conversionRelease.has(.relaxedRedeclaration)
     procedure.steps.append(
       Step(
@@ -73,11 +69,21 @@ struct InPlaceRoute {
         reason: "A quorum queue ignores a policy with ha-mode, including its limits, so each gets "
           + "a copy. Queues that dead-letter get the at-least-once strategy. No classic "
           + "queue changes.",
-        commands: (isRelaxed ? ["relax_redeclaration old"] : []) + ["import old \(file)"],
-        check: [
-          list.map { "require_parameters old \($0)" } ?? "require_cluster old \(procedure.nodes)"
-        ],
-        wayBack: list.map { ["clear_parameters old \($0)"] } ?? []))
+        before: ["require_unchanged"],
+        commands: (isRelaxed ? ["allow_redeclaration \(file)"] : [])
+          + ["set_policies new_policies \(file)"],
+        wayBack: ["restore_parameters new_policies"]))
+  }
+
+  /// The copies of the mirroring policies, without the key that makes classic queues ignore them
+  /// before 4.0. An empty one still has to hide the policies below it, so it sets a default.
+  private var classicPolicies: [JSONValue] {
+    addedPolicies.filter { $0.text("apply-to") == "classic_queues" }.map { policy in
+      guard case .object(let members)? = policy["definition"] else { return policy }
+      let kept = members.filter { $0.name != "queue-leader-locator" }
+      return policy.replacing(
+        "definition", with: kept.isEmpty ? ["overflow": "drop-head"] : .object(kept))
+    }
   }
 
   /// The policies with keys that the target version has removed.
@@ -95,13 +101,14 @@ struct InPlaceRoute {
     }
     guard !words.isEmpty else { return }
     let list = procedure.list("old_policies", words)
+    let file = procedure.file("classic-policies.json", [("policies", classicPolicies)])
     procedure.steps.append(
       Step(
         id: "unmirror", title: "Remove the mirroring policies",
-        reason: "RabbitMQ \(topology.target) has no mirrored queues. The replacements from the "
-          + "step policies take over, and the queues that stay classic lose their mirrors.",
-        commands: ["save_parameters old policies \(list)", "clear_parameters old \(list)"],
-        check: ["require_no_parameters old \(list)"], wayBack: ["restore_parameters old policies"]))
+        reason: "RabbitMQ \(topology.target) has no mirrored queues. The queues that stay classic "
+          + "lose their mirrors, and keep the rest of their policies through copies.",
+        before: ["require_unchanged"], commands: ["set_policies old_policies \(file) \(list)"],
+        wayBack: ["restore_parameters old_policies"]))
   }
 
   /// `path` begins with the version that runs.
@@ -111,5 +118,6 @@ struct InPlaceRoute {
     guard path.count > 1 else { return }
     let upgrade = UpgradeSteps(path, protecting: queues, of: topology, in: &procedure)
     procedure.steps += upgrade.steps
+    batches += upgrade.batches
   }
 }

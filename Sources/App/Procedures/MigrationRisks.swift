@@ -24,6 +24,7 @@ struct MigrationRisks {
       add("The messages of streams are not carried over", durable.filter { $0.type == .stream })
     }
     addLimits(of: durable)
+    addRoutes(of: procedure, topology)
     if restarts {
       add(
         "Messages that these queues dead-letter while a node restarts may be lost. To prevent "
@@ -43,21 +44,41 @@ struct MigrationRisks {
 
   private mutating func addLimits(of queues: [MigrationTopology.Queue]) {
     add(
-      "The TTL of a message starts again when a shovel moves it, so retries come later",
-      queues.filter(\.isRetryQueue))
+      "Messages expire if the consumers pause for longer than the TTL, or need longer for the "
+        + "backlog. The TTL of a moved message starts again, so retries come later",
+      queues.filter { $0.settings["message-ttl"] != nil })
     add(
-      "Messages expire if the consumers pause for longer than the TTL",
-      queues.filter { $0.settings["message-ttl"] != nil && !$0.isRetryQueue })
+      "If more messages collect than the length limit allows, a step waits until consumers have "
+        + "made room. For a queue without consumers, --overflow lets the limit apply instead",
+      queues.filter(\.hasLengthLimit))
+  }
+
+  /// What the routes of messages lose.
+  private mutating func addRoutes(of procedure: Procedure, _ topology: MigrationTopology) {
+    let targets = Set(topology.queues.flatMap(\.deadLetterTargets))
     add(
-      "The oldest messages are dropped if the pause fills the queue to its length limit",
-      queues.filter(\.dropsAtLimit))
+      "The x-death counts of moved messages start again on RabbitMQ 4, and with them any retry "
+        + "budget that a client takes from that header",
+      topology.queues.filter {
+        procedure.conversionRelease >= [4, 0] && targets.contains($0.label)
+      })
+    let hashing = Set(
+      topology.exchanges.filter { ["x-consistent-hash", "x-modulus-hash"].contains($0.type) }
+        .map { [$0.vhost, $0.name] })
     add(
-      "A step waits until the consumers have made room, if the queue is at its length limit",
-      queues.filter { $0.hasLengthLimit && !$0.dropsAtLimit })
+      "A hash exchange assigns its keys anew when these queues are bound again, so messages of "
+        + "one key may go to another queue, and out of order",
+      names: topology.bindings.filter { hashing.contains([$0.vhost, $0.source]) }
+        .map(\.destination).uniqued())
+    let names = topology.exchanges.map(\.name) + topology.queues.map(\.name)
     add(
-      "The queue expires with its messages if it is unused for its expiry time, so do not wait "
-        + "that long between steps",
-      queues.filter { $0.settings["expires"] != nil })
+      "These names begin like those of the holding queues. The script treats them as yours, but "
+        + "a filter of your own for \"\(Procedure.prefix)\" would match both",
+      names: names.filter { $0.hasBytePrefix(Procedure.prefix) })
+    guard procedure.route == .inPlace else { return }
+    sentences.append(
+      "A client that binds its queue during the move gets the messages of about the next tenth "
+        + "of a second twice.")
   }
 
   private mutating func addLinks(of topology: MigrationTopology, isInPlace: Bool) {
@@ -79,7 +100,7 @@ struct MigrationRisks {
     add(
       "What these upstreams still hold for the old cluster is not delivered to the new one",
       names: links.filter { $0.kind == .upstream }.map(\.name))
-    let copied = ["users", "queues", "virtual-hosts"] + links.map(\.kind.rawValue)
+    let copied = ["users", "queues", "virtual-hosts", "bindings"] + links.map(\.kind.rawValue)
     add(
       "The new cluster lacks these, or has them in another form",
       names: topology.proposal.differences.filter { !copied.contains($0.kind) }.map {
@@ -89,10 +110,8 @@ struct MigrationRisks {
 
   private mutating func addClients(of procedure: Procedure, _ topology: MigrationTopology) {
     sentences.append(
-      "Some messages may be delivered twice or out of order. One that a shovel has moved starts "
-        + "any TTL of its own again. It keeps its routing key, but names an exchange "
-        + "that begins with \"\(Procedure.prefix)\"."
-    )
+      "Some messages may be delivered twice or out of order. A moved message keeps its exchange, "
+        + "routing key and properties. Its expiration and its delivery count start again.")
     if !procedure.conversionRelease.has(.relaxedRedeclaration) {
       sentences.append(
         "On RabbitMQ \(procedure.conversionRelease), a client that declares a moved queue must "

@@ -34,14 +34,12 @@ package enum OperatorAction: String, CaseIterable, Sendable {
   package var instruction: String {
     switch self {
     case .prepareNodes:
-      "On every node, run rabbitmq-plugins enable rabbitmq_shovel, and add any settings below to "
-        + "rabbitmq.conf. No restart is needed."
+      "On every node, add any settings below to rabbitmq.conf. No restart is needed."
     case .buildCluster:
-      "Build the new cluster with your plugins and rabbitmq_shovel, and with any settings below in "
-        + "rabbitmq.conf. Set NEW and OLD_URI."
+      "Build the new cluster with your plugins, and with any settings below in rabbitmq.conf. "
+        + "Set NEW and OLD_URI."
     case .pauseClients:
-      "Stop the consumers of these queues, the publishers that send to them by name, and any other "
-        + "client that declares or binds them."
+      "Stop the publishers that send to these queues by name, and the consumers of these queues."
     case .resumeClients: "Start all clients of these queues again."
     case .pauseConsumers: "Stop the consumers of these queues."
     case .resumeConsumers: "Start the consumers of these queues again."

@@ -20,13 +20,16 @@ package struct Procedure: Sendable {
     package let title: String
     /// What it does, and why.
     package var reason: String
-    /// What the script asks before it begins a step that cannot be undone.
-    package var approval: [String] = []
+    /// What the script asks and checks first. If that fails, the step has not begun.
+    package var before: [String] = []
     package var commands: [String] = []
+    /// In addition to the verification of all queues, which ends every step.
     package var check: [String] = []
     /// Nil if there is none.
     package var wayBack: [String]? = []
-    /// Whether its shovels move the messages of queues.
+    /// The earlier step from which a run goes forward after the way back has reached this one.
+    package var restart: String?
+    /// Whether it moves the messages of queues.
     package var movesMessages = false
   }
 
@@ -41,9 +44,9 @@ package struct Procedure: Sendable {
     var use: String { "\"${\(name)[@]}\"" }
   }
 
-  /// The prefix of the queues, exchanges and shovels that a procedure creates.
+  /// The prefix of the queues and policies that a procedure creates.
   package static let prefix = "migration."
-  /// An AMQP name has 255 bytes, and holding queues and their exchanges add a prefix.
+  /// An AMQP name has 255 bytes, and holding queues add a prefix.
   private static let longestName = 230
 
   package private(set) var route: Route
@@ -83,7 +86,7 @@ package struct Procedure: Sendable {
 
   /// What its steps and their ways back ask an operator to do.
   package var actions: [OperatorAction] {
-    let lines = steps.flatMap { $0.approval + $0.commands + ($0.wayBack ?? []) }.filter {
+    let lines = steps.flatMap { $0.before + $0.commands + ($0.wayBack ?? []) }.filter {
       $0.hasBytePrefix("operator ")
     }
     return OperatorAction.allCases.filter { action in
@@ -96,6 +99,11 @@ package struct Procedure: Sendable {
   package var largestBatch: Int? {
     let sizes = lists.filter { $0.name.hasBytePrefix("batch_") }.map(\.words.count)
     return sizes.max().flatMap(sizes.firstIndex).map { $0 + 1 }
+  }
+
+  /// Whether a procedure may give this name to a queue of its own.
+  package static func isHoldingQueue(_ name: String) -> Bool {
+    ["backlog.", "incoming."].contains { name.hasBytePrefix(prefix + $0) }
   }
 
   private static func checkNames(in topology: MigrationTopology) throws {
@@ -116,8 +124,8 @@ package struct Procedure: Sendable {
       if kind == "queue", name.utf8.count > longestName {
         problem = "has more than \(longestName) bytes, which leaves no room for a holding queue"
       }
-      if kind != "virtual host", name.hasBytePrefix(prefix) {
-        problem = "begins with \"\(prefix)\", which the procedure uses for its own objects"
+      if kind == "queue", isHoldingQueue(name) {
+        problem = "is that of a holding queue; finish or undo that migration, and export again"
       }
       guard let problem else { continue }
       throw CommandFailure(
@@ -138,20 +146,24 @@ package struct Procedure: Sendable {
     return name
   }
 
-  /// The first step of every route.
-  mutating func addExportCheck(of topology: MigrationTopology) {
-    let durable =
-      topology.queues.filter { !$0.isTemporary }.flatMap { [$0.declaredType, $0.vhost, $0.name] }
-      + topology.links.filter { $0.kind == .shovel }.words
-    steps.append(
-      Step(
-        id: "check", title: "Check the cluster",
-        reason:
-          "The procedure is for \(nodes == 1 ? "one node" : "\(nodes) nodes") with the "
-          + "version, the durable queues and the shovels of the export. This step changes nothing.",
-        check: [
-          "require_cluster old \(nodes)", "require_version old \(path[0])",
-          "require_export old \(list("exported", durable))",
-        ]))
+  /// Puts the first step before all others. `checks` are those of the route.
+  mutating func addPreflight(of topology: MigrationTopology, checks: [String]) {
+    let export = ExpectedDefinitions(topology, route: route)
+    files.append((ExpectedDefinitions.fileName, export.bytes))
+    let size = nodes == 1 ? "one node" : "\(nodes) nodes"
+    let step = Step(
+      id: "check", title: "Check the cluster",
+      reason: "The procedure is for \(size) with the version, queues, policies and shovels of the "
+        + "export. The step also checks the free disk space and memory and the limits max-queues "
+        + "and max-connections, and prints the backlog. migrate.sh --check does only this.",
+      check: [
+        "require_cluster old \(nodes) \(path[0])", "require_export \(ExpectedDefinitions.fileName)",
+      ] + checks)
+    steps.insert(step, at: 0)
   }
+}
+
+extension [String] {
+  /// Several lists of queues as the arguments of one command.
+  var asBatches: String { joined(separator: " '' ") }
 }

@@ -48,10 +48,9 @@ import Testing
   }
 
   @Test(arguments: ["in-place", "blue-green"])
-  func everyStepHasACheckAndTheTestedScriptIsTheSame(route: String) async throws {
+  func theTestedScriptIsTheSame(route: String) async throws {
     let plan = try await plan(route: route)
     let steps = plan.procedure.steps
-    #expect(steps.allSatisfy { !$0.check.isEmpty })
     #expect(Set(steps.map(\.id)).count == steps.count)
     #expect(plan.tested.steps.map(\.commands) == steps.map(\.commands))
     #expect(plan.tested.lists.map(\.line) == plan.procedure.lists.map(\.line))
@@ -72,10 +71,43 @@ import Testing
   }
 
   @Test(arguments: ["in-place", "blue-green"])
-  func theRunbookAndTheScriptOpenWithTheWarning(route: String) async throws {
-    let plan = try await plan(route: route)
-    for text in [plan.procedure.script, Runbook(plan, result: nil).document.markdown] {
-      #expect(text.prefix(400).contains(Procedure.warning))
+  func theClusterIsCheckedBeforeEachPauseAndEachFinalStep(route: String) async throws {
+    let guarded = try await plan(route: route).procedure.steps.filter { step in
+      ["pause", "stop", "protect", "unmirror", "flags", "upgrade"].contains(
+        where: step.id.hasPrefix)
+    }
+    #expect(!guarded.isEmpty && guarded.allSatisfy { $0.before.contains("require_unchanged") })
+  }
+
+  @Test func theScriptContainsEveryErlangModule() async throws {
+    let script = try await plan().procedure.script
+    let called = Set(
+      script.matches(of: /(stoat_[a-z_]+):|ask (?:old|new) ([a-z_]+)/).map {
+        $0.1.map(String.init) ?? "stoat_\($0.2 ?? "")"
+      })
+    #expect(called.count > 15 && called.allSatisfy { script.contains("\n-module(\($0)).") })
+  }
+
+  @Test func anUpgradeWithinASeriesHasStepsOfItsOwn() async throws {
+    let ids = try await plan(export([("a", [:])], version: "3.11.5")).procedure.steps.map(\.id)
+    #expect(Set(ids).count == ids.count && ids.count { $0.hasPrefix("flags-3-11") } == 2)
+  }
+
+  @Test func theRisksNameTheQueues() async throws {
+    let deadline: JSONValue = [
+      "x-message-ttl": 5000, "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "late",
+    ]
+    let ring: JSONValue = ["vhost": "/", "name": "ring", "type": "x-consistent-hash"]
+    let binding: JSONValue = [
+      "vhost": "/", "source": "ring", "destination": "shard", "destination_type": "queue",
+      "routing_key": "1",
+    ]
+    let export = export(
+      [("alerts", deadline), ("late", [:]), ("shard", [:])],
+      more: [JSONMember("exchanges", [ring]), JSONMember("bindings", [binding])])
+    let risks = try await plan(export, route: "blue-green").procedure.risks
+    for (topic, queue) in [("expire if", "alerts"), ("x-death", "late"), ("hash", "shard")] {
+      #expect(risks.contains { $0.contains(topic) && $0.hasSuffix(": \(queue).") }, "\(topic)")
     }
   }
 
@@ -100,8 +132,9 @@ import Testing
     let batch = try #require(
       ["batch_1", "batch_2"].compactMap { words($0, in: plan) }.first { $0.contains("z") })
     #expect(try #require(batch.firstIndex(of: "z")) < #require(batch.firstIndex(of: "q60")))
-    let replaced = plan.procedure.lists.filter { $0.name.hasPrefix("replaced") }.flatMap(\.words)
-    #expect(replaced.contains("q60") && !replaced.contains("z"))
+    let files = plan.procedure.files.filter { $0.name.hasPrefix("quorum-") }
+    let replaced = String(decoding: files.flatMap(\.bytes), as: UTF8.self)
+    #expect(replaced.contains("\"q60\"") && !replaced.contains("\"z\""))
   }
 
   @Test func anOldClusterIsUpgradedBeforeItsQueuesAreConverted() async throws {
@@ -173,7 +206,7 @@ import Testing
       try await words("shovels_1", in: plan(export(withShovel: value))) == ["shovel", "/", "s"])
   }
 
-  @Test(arguments: ["migration.a", "a\nb", String(repeating: "x", count: 240)])
+  @Test(arguments: ["migration.backlog.a", "a\nb", String(repeating: "x", count: 240)])
   func aNameThatTheScriptCannotHandleIsRefused(name: String) async {
     let error = await #expect(throws: CommandFailure.self) { try await plan(export([(name, [:])])) }
     #expect(error?.status == ExitStatus.corrupt)

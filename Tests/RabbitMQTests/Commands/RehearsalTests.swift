@@ -84,6 +84,21 @@ private struct RehearsalDirectory {
   }
 }
 
+/// scripts/soak/migration runs the other cases.
+@Suite struct MigrationScriptTests {
+  @Test func threeSituationsLoseNothing() async throws {
+    let versions = RehearsalDirectory.hasCondaForge ? "3.13.7 4.2.5" : "3.10.8 3.10.8"
+    let cases = ["stripped-policy", "raised-limit", "migration-exchange", "stored-progress"]
+    try await expectProgram(
+      "Tests/Programs/migration_cases.py", cases, variables: ["RABBITMQ_VERSIONS": versions],
+      prints: "ok: stored-progress")
+  }
+
+  @Test func everyFunctionThatItCallsExists() async throws {
+    try await expectProgram("Tests/Programs/migration_functions.py", prints: "ok: every function")
+  }
+}
+
 @Suite struct BadProcedureTests {
   @Test func aScriptThatForgetsARetryQueueIsCaught() async throws {
     try await expectProgram(

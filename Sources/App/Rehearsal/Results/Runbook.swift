@@ -25,7 +25,7 @@ package struct Runbook {
       scope:
         "\(procedure.route.rawValue), RabbitMQ \(versions), "
         + Readable.counted(procedure.nodes, "node"),
-      opening: [warning, answer, .text(result?.pauses)]
+      opening: [answer, .text(result?.pauses)]
         + (result.map { [.table($0.overview)] } ?? []),
       body: [
         .section(
@@ -37,10 +37,6 @@ package struct Runbook {
           procedure.steps.enumerated().map { step($1, number: $0 + 1) } + [lists]),
         .section("Queues", id: "queues", [.fold("Every queue of the export", [.table(queues)])]),
       ] + (result.map { [.section("The rehearsal", id: "rehearsal", $0.details)] } ?? []))
-  }
-
-  private var warning: Block {
-    .banner("Use this procedure on test clusters only", .bad, [.text(Procedure.warning)])
   }
 
   private var answer: Block {
@@ -101,9 +97,14 @@ package struct Runbook {
       .paragraph(
         RichText(
           markdown: "`migrate.sh` performs the steps below. It needs bash, the JSON files beside "
-            + "it, and RabbitMQ's CLI tools. It stops at the first failed check, and resumes where "
-            + "it stopped. Back up the nodes and export the definitions first.")),
-      .code(environment + ["./migrate.sh --list", "./migrate.sh"]),
+            + "it, and `rabbitmqctl`, which managed services such as Amazon MQ and CloudAMQP do "
+            + "not offer. Back up the nodes and export the definitions first. `--check` only "
+            + "reads the cluster.")),
+      .code(environment + ["./migrate.sh --check", "./migrate.sh"]),
+      .text(
+        "After every step, the script verifies the type, effective policy and bindings of the "
+          + "queues. It stops at the first failed check, and resumes where it stopped. In the end "
+          + "it prints how the transfer of each queue was proved."),
       .paragraph(
         RichText(
           markdown: "`--until STEP` stops after a step. `--back` undoes the steps, the last one "
@@ -130,7 +131,7 @@ package struct Runbook {
       case let lines?: part("Way back", lines)
       }
     let commands =
-      part("Commands", step.approval + step.commands) + part("Check", step.check) + back
+      part("Commands", step.before + step.commands) + part("Check", step.check) + back
     return .section(
       "\(number). \(step.id): \(step.title)",
       [

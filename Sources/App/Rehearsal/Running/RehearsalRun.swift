@@ -185,7 +185,7 @@ struct RehearsalRun {
       try await Task.sleep(for: .seconds(1))
       let queues = try await old.listQueues() + (new?.listQueues() ?? [])
       held = queues.filter {
-        followed.contains($0.place) || $0.name.hasBytePrefix(Procedure.prefix)
+        followed.contains($0.place) || Procedure.isHoldingQueue($0.name)
       }
       .reduce(0) { $0 + ($1.messages ?? 1) }
     } while held > 0 && recorder.idleTime < Self.drainPatience + .seconds(10)
@@ -198,7 +198,7 @@ struct RehearsalRun {
     let system = isBack ? old : new ?? old
     let listed = try await system.listQueues()
     let types = Dictionary(listed.map { ($0.place, $0.type) }) { first, _ in first }
-    var problems = listed.filter { $0.name.hasBytePrefix(Procedure.prefix) }.map {
+    var problems = listed.filter { Procedure.isHoldingQueue($0.name) }.map {
       "the holding queue \($0.place.label) was left"
     }
     // A run that ends early may end between two steps that need holding queues.

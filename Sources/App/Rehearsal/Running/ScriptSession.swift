@@ -86,7 +86,10 @@ final class ScriptSession: Sendable {
     let result = try await ending
     if result.succeeded { return nil }
     let last = try await LocalHost().lastLines(of: log, count: 1).last
-    return last.map { $0.removingBytePrefix("migrate.sh: ") ?? $0 } ?? "the script \(result.ending)"
+    guard let last else { return "the script \(result.ending)" }
+    // A timestamp comes first, except in the scripts of earlier releases.
+    let endings = [last, last.cut(atFirst: " ")?.after]
+    return endings.compactMap { $0?.removingBytePrefix("migrate.sh: ") }.first ?? last
   }
 
   private func execute(_ command: Command) async throws -> CommandResult {

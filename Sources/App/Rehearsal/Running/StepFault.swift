@@ -67,7 +67,7 @@ final class StepFault: Sendable {
     }
   }
 
-  /// In a step that moves messages, it hits the node of the first shovel, after a quarter of one
+  /// In a step that moves messages, it hits the node of the first transfer, after a quarter of one
   /// queue's backlog. In any other, it hits the first node of the old cluster, on which the
   /// script's commands run.
   private func inject(old: RabbitMQSystem, shovelsOn shovelling: RabbitMQSystem) async throws {
@@ -85,7 +85,7 @@ final class StepFault: Sendable {
     guard let node else { return }
     let system = movesMessages ? shovelling : old
     let subject = "\(node)" + (system === old ? "" : " of the new cluster")
-    let role = movesMessages ? ", which ran a shovel," : ""
+    let role = movesMessages ? ", which moved messages," : ""
     if injection.kind == .kill {
       try await kill(node, of: system, "Killed \(subject)\(role) in the step \(injection.step)")
     } else {

@@ -8,9 +8,13 @@ const char *_Nonnull stoat_debian_script(void);
 const char *_Nonnull stoat_dashboard_style(void);
 const char *_Nonnull stoat_dashboard_script(void);
 
-/// The texts of functions.sh and driver.sh in Sources/App/Procedures/Assets.
+/// The texts of the shell files, stoat_loader.erl and the other Erlang modules in
+/// Sources/App/Procedures/Assets.
 const char *_Nonnull stoat_migration_functions(void);
 const char *_Nonnull stoat_migration_driver(void);
+const char *_Nonnull stoat_migration_calls(void);
+const char *_Nonnull stoat_migration_loader(void);
+const char *_Nonnull stoat_migration_modules(void);
 
 /// The texts of run.sh and reproduce.py in Sources/App/BugReports/Assets.
 const char *_Nonnull stoat_reproduction_shell(void);

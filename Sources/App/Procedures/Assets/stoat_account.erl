@@ -1,0 +1,191 @@
+-module(stoat_account).
+%% Compares what the movers did with what the queues and the broker counted. A difference stops the
+%% script once, and makes every later run end with an error.
+-export([opening/3, settle/2, check_holding/1, watch/1, unwatch/1, check_drops/0]).
+-export([unexplained/2, stop_at_new_differences/0, print/1]).
+-import(stoat_command, [note/2, text/2, label/1]).
+-import(stoat_record, [fetch/1, store/1]).
+
+%% The sum of a count over one end of a transfer, or unknown.
+count(Key, Vhost, {Side, Names}, Views) ->
+    case maps:get(Side, Views) of
+        none -> unknown;
+        #{queues := Queues} ->
+            lists:sum([maps:get(Key, maps:get({Vhost, Name}, Queues, #{}), 0)
+                       || Name <- lists:flatten([Names])])
+    end.
+
+%% What a transfer starts from. Clients may still consume from the source of a guard.
+opening(#{vhost := Vhost, name := Name, from := {Side, _} = From, to := To, guard := Guard},
+        Views, IsCurrent) ->
+    #{earlier := Counters, queues := Queues} = maps:get(Side, Views),
+    #{ready => case IsCurrent andalso Guard =:= none of
+                   true -> count(ready, Vhost, From, Views);
+                   false -> 0
+               end,
+      held => case IsCurrent of true -> count(total, Vhost, To, Views); false -> unknown end,
+      source => maps:with([type, has_ttl], maps:get({Vhost, Name}, Queues, #{})),
+      counters => Counters, movers => maps:get(counters, maps:get(local, Views))}.
+
+%% Takes pairs of an ended transfer and its status.
+settle(Ended, Views) ->
+    Results = [{Transfer, judge(Transfer, Status, Views)} || {Transfer, Status} <- Ended],
+    Held = [{{Vhost, Holding}, count(total, Vhost, To, Views)}
+            || {#{vhost := Vhost, to := {local, Holding} = To} = Transfer, _} <- Ended,
+               is_only_filled(Transfer)],
+    store(#{transfers => maps:without([queue(Transfer) || {Transfer, _} <- Ended],
+                                      fetch(transfers)),
+            holding => maps:merge(fetch(holding), maps:from_list(Held)),
+            proofs => lists:foldl(fun add_proof/2, fetch(proofs), Results),
+            unexplained => fetch(unexplained) ++ [text("~ts: ~ts", [label(queue(Transfer)), Text])
+                || {Transfer, #{problems := Problems}} <- Results, Text <- Problems]}).
+
+queue(#{vhost := Vhost, name := Name}) -> {Vhost, Name}.
+
+%% Whether nothing consumes from the destination.
+is_only_filled(#{name := Name, to := {_, Destination}}) ->
+    Destination =/= Name andalso not fetch(is_carried).
+
+judge(#{vhost := Vhost, from := From, to := To, start := Start} = Transfer, Status, Views) ->
+    #{ready := Ready, held := Held, movers := Movers} = Start,
+    Confirmed = maps:get(moved, Status, 0),
+    %% A mover's count ends with its node.
+    IsWhole = not stoat_broker:has_restarted(Movers, maps:get(counters, maps:get(local, Views))),
+    Arrived = minus(count(total, Vhost, To, Views), Held),
+    Taken = minus(Ready, count(total, Vhost, From, Views)),
+    IsAtRest = is_only_filled(Transfer) andalso is_integer(Arrived),
+    Moved = if IsWhole -> Confirmed; IsAtRest -> Arrived; true -> unknown end,
+    Missing = case minus(Taken, Moved) of unknown -> 0; Difference -> max(0, Difference) end,
+    Expired = min(Missing, dropped(expired, Transfer, Views)),
+    HasRequeued = not IsWhole orelse maps:get(has_requeued, Status, false)
+        orelse maps:get(has_unacked, Status, false),
+    Problems =
+        [text("~b of ~b messages left the source, but were not moved", [Missing - Expired, Ready])
+         || Missing > Expired]
+        ++ [text("its holding queue confirmed ~b messages, but grew by ~b", [Confirmed, Arrived])
+            || IsAtRest, Arrived < Confirmed]
+        ++ [text("its transfer was interrupted, and ~b messages reached a delivery limit", [Count])
+            || HasRequeued, is_integer(maps:get(delivery_limit, Transfer)),
+               Count <- [dropped(delivery_limit, Transfer, Views)], Count > 0],
+    Proof = if
+        Problems =/= [] -> failed;
+        Moved =:= unknown -> restarted;
+        Arrived =:= Moved, Taken =:= Moved + Expired -> exact;
+        IsAtRest -> arrivals;
+        true -> confirms
+    end,
+    #{proof => Proof, expired => Expired, problems => Problems,
+      moved => case Moved of unknown -> Confirmed; _ -> Moved end}.
+
+minus(Left, Right) when is_integer(Left), is_integer(Right) -> Left - Right;
+minus(_, _) -> unknown.
+
+%% At most how many messages the source dropped for this reason. Holding queues drop none.
+dropped(Reason, #{name := Name, from := {Side, Names}, start := Start}, Views) ->
+    case {lists:member(Name, Names), maps:get(Side, Views), Start} of
+        {true, #{counters := Now}, #{counters := Before, source := #{type := Type} = Source}} ->
+            IsUncounted = stoat_broker:has_restarted(Before, Now)
+                orelse lists:member([], maps:values(Now)),
+            case Source of
+                #{has_ttl := true} when Reason =:= expired, IsUncounted -> maps:get(ready, Start);
+                _ -> stoat_broker:counted_since(Before, Now, fun(Why, Of, _) ->
+                         Why =:= Reason andalso Of =:= Type
+                     end)
+            end;
+        _ -> 0
+    end.
+
+add_proof({Transfer, #{proof := Proof, moved := Moved, expired := Expired}}, Proofs) ->
+    Direction = case Transfer of
+        #{from := {remote, _}} -> "to the new cluster";
+        #{to := {remote, _}} -> "to the old cluster";
+        #{name := Name, to := {_, Name}} -> "into the queue";
+        _ -> "to a holding queue"
+    end,
+    Entry = [{Direction, Proof, Moved, Expired}
+             || Moved + Expired > 0 orelse Proof =:= failed orelse Proof =:= restarted],
+    maps:update_with(queue(Transfer), fun(Earlier) -> Earlier ++ Entry end, Entry, Proofs).
+
+%% Before a holding queue is used again, it must still have what was moved into it.
+check_holding(#{queues := Queues}) ->
+    Filled = maps:to_list(maps:with(maps:keys(Queues), fetch(holding))),
+    [unexplained("~ts had ~b messages, and now has ~b", [label(Queue), Least, Total])
+     || not fetch(is_carried), {Queue, Least} <- Filled,
+        #{total := Total} <- [maps:get(Queue, Queues)], Total < Least],
+    stoat_record:add(holding, [{Queue, 0} || {Queue, _} <- Filled]).
+
+%% From now on, these queues must neither expire nor overflow.
+watch(Queues) ->
+    check_drops(),
+    stoat_record:add(watched, [{Queue, true} || Queue <- Queues]),
+    store(#{counters => stoat_broker:counters()}),
+    stoat_keeper:sync().
+
+unwatch(Queues) ->
+    check_drops(),
+    stoat_record:remove(watched, Queues),
+    stoat_keeper:sync().
+
+%% The broker does not say which queue overflowed. The suspects are those that were nearly full.
+check_drops() ->
+    fetch(watched) =:= #{} orelse begin
+        Now = stoat_broker:counters(),
+        Count = fun(Select) -> stoat_broker:counted_since(fetch(counters), Now, Select) end,
+        Suspects = [{overflow_counter(Found), Queue}
+                    || {_, Name} = Queue <- stoat_keeper:take_full(), stoat_broker:exists(Queue),
+                       maps:is_key(Queue, fetch(watched)),
+                       not maps:is_key(Name, fetch(overflowing)),
+                       Found <- [stoat_broker:lookup(Queue)],
+                       #{rejects := false} <- [stoat_broker:length_limit(Found)]],
+        [unexplained("the broker dropped or dead-lettered ~b messages at a length limit while "
+                     "these queues were nearly full: ~ts",
+                     [Dropped, lists:join(", ", [label(Queue)
+                                                 || {Of, Queue} <- Suspects, Of =:= Counter])])
+         || Counter <- proplists:get_keys(Suspects),
+            Dropped <- [Count(fun(Why, Type, Strategy) -> {Why, Type, Strategy} =:= Counter end)],
+            Dropped > 0],
+        Expired = Count(fun(Why, _, Strategy) -> {Why, Strategy} =:= {expired, disabled} end),
+        store(#{counters => Now, expired => fetch(expired) + Expired})
+    end.
+
+overflow_counter(Found) ->
+    HasExchange = lists:keymember(<<"x-dead-letter-exchange">>, 1, amqqueue:get_arguments(Found))
+        orelse maps:is_key(<<"dead-letter-exchange">>, stoat_broker:policy(Found)),
+    {overflow, amqqueue:get_type(Found), if HasExchange -> at_most_once; true -> disabled end}.
+
+unexplained(Format, Values) ->
+    store(#{unexplained => fetch(unexplained) ++ [text(Format, Values)]}).
+
+stop_at_new_differences() ->
+    case lists:nthtail(fetch(reported), fetch(unexplained)) of
+        [] -> ok;
+        [First | _] = New ->
+            store(#{reported => length(fetch(unexplained))}),
+            [note("unexplained: ~ts", [Text]) || Text <- New],
+            stoat_command:stop("messages may be lost: ~ts. To go on, run the script again", [First])
+    end.
+
+%% Returns the number of differences.
+print(_) ->
+    [note("proof: ~ts: ~ts", [label(Queue), describe(Entries)])
+     || {Queue, Entries} <- lists:sort(maps:to_list(fetch(proofs))),
+        Entries =/= [] orelse not fetch(is_carried)],
+    [note("expired: ~b messages, in all queues without a dead-letter exchange", [Count])
+     || Count <- [fetch(expired)], Count > 0],
+    [note("accepted: ~ts may have dropped messages at its length limit", [Name])
+     || Name <- maps:keys(fetch(overflowing))],
+    [note("accepted: ~ts", [Text]) || {_, Text} <- fetch(accepted)],
+    [note("unexplained: ~ts", [Text]) || Text <- fetch(unexplained)],
+    {text, integer_to_binary(length(fetch(unexplained)))}.
+
+describe([]) -> "no message had to be moved";
+describe(Entries) ->
+    lists:join("; ", [[text("~b ~s (~s)", [Moved, Direction, proof(Proof)]),
+                       [text(", and ~b expired first", [Expired]) || Expired > 0]]
+                      || {Direction, Proof, Moved, Expired} <- Entries]).
+
+proof(exact) -> "counted at both ends";
+proof(arrivals) -> "confirmed, and counted at the destination";
+proof(confirms) -> "confirmed while clients ran";
+proof(restarted) -> "confirmed; the count is incomplete, because a node restarted";
+proof(failed) -> "the counts differ".
