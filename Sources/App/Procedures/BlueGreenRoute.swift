@@ -61,9 +61,9 @@ struct BlueGreenRoute {
       stopOnNew: ["uninstall_parameters \(list)"])
   }
 
-  /// Each command for every virtual host, before the next command.
+  /// These commands, each for the queues of all virtual hosts.
   private func each(_ commands: String...) -> [String] {
-    commands.flatMap { command in queues.map { "\(command) \($0)" } }
+    commands.map { "\($0) \(queues.asBatches)" }
   }
 
   private var headroom: String { "require_headroom limited \(queues.asBatches)" }
@@ -109,7 +109,8 @@ struct BlueGreenRoute {
       reason: "They would compete with the transfers, which would change the order of messages. "
         + "Publishers go on. A queue that may reach its length limit is emptied into holding "
         + "queues as soon as its consumers stop.")
-    step.before = ["require_unchanged", headroom, "verify_queues new"] + newClusterChecks
+    step.before = newClusterChecks + ["verify_queues new", "require_unchanged", headroom]
+    step.before.append("require_safe_pause \(queues.asBatches)")
     step.commands =
       each("guard_limits") + [OperatorAction.stopConsumers.line("old")] + consumers.stopOnOld
     step.check = each("await_pause old")
@@ -167,7 +168,7 @@ struct BlueGreenRoute {
       each("require_empty") + [
         "require_nothing_left old", "require_unchanged", "verify_queues new", "leave_new_cluster",
       ]
-    step.wayBack = each("guard_limits", "await_pause old", "start_carrying")
+    step.wayBack = ["recreate_queues"] + each("guard_limits", "await_pause old", "start_carrying")
     return step
   }
 }

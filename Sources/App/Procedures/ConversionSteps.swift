@@ -63,7 +63,9 @@ struct ConversionSteps {
         + "default exchange, must pause: RabbitMQ confirms and drops their messages while the "
         + "queue is deleted. A queue with a length limit is emptied as soon as its consumers "
         + "stop, so that it cannot overflow." + shovels.reason)
-    step.before = ["require_unchanged", "require_headroom all \(queues)"]
+    step.before = [
+      "require_unchanged", "require_headroom all \(queues)", "require_safe_pause \(queues)",
+    ]
     step.commands =
       ["guard_limits \(queues)", OperatorAction.pauseClients.line(queues)] + shovels.stop
     step.check = ["await_pause old \(queues)"]

@@ -12,8 +12,11 @@ struct ExpectedDefinitions {
   private var sections = [JSONMember("version", 1)]
   /// The keys whose values were left out.
   private var hiddenKeys: Set<String> = []
+  /// The names of the queues with a length limit, by their labels.
+  private var limited: [String: String] = [:]
 
   init(_ topology: MigrationTopology, route: Procedure.Route) {
+    for queue in topology.queues where queue.hasLengthLimit { limited[queue.label] = queue.name }
     let queues = topology.queues.filter { !$0.isTemporary }.map { queue($0) }
     let policies = topology.policies(ofOperator: false).map { policy($0) }
     let operatorPolicies = topology.policies(ofOperator: true).map { operatorPolicy($0) }
@@ -43,6 +46,7 @@ struct ExpectedDefinitions {
       "vhost": .string(queue.vhost), "name": .string(queue.name),
       "arguments": withoutSecrets(queue.entry["arguments"])
         .replacing("x-queue-type", with: .string(queue.declaredType)),
+      "limited_targets": .texts(queue.deadLetterTargets.compactMap { limited[$0] }),
     ]
   }
 

@@ -45,7 +45,7 @@ struct MigrationRisks {
   private mutating func addLimits(of queues: [MigrationTopology.Queue]) {
     add(
       "Messages expire if the consumers pause for longer than the TTL, or need longer for the "
-        + "backlog. The TTL of a moved message starts again, so retries come later",
+        + "backlog. The TTL of a moved message starts again, so retries come later and together",
       queues.filter { $0.settings["message-ttl"] != nil })
     add(
       "If more messages collect than the length limit allows, a step waits until consumers have "
@@ -75,6 +75,7 @@ struct MigrationRisks {
       "These names begin like those of the holding queues. The script treats them as yours, but "
         + "a filter of your own for \"\(Procedure.prefix)\" would match both",
       names: names.filter { $0.hasBytePrefix(Procedure.prefix) })
+    sentences.append("A binding that a client removes during the move may come back.")
     guard procedure.route == .inPlace else { return }
     sentences.append(
       "A client that binds its queue during the move gets the messages of about the next tenth "
@@ -111,7 +112,8 @@ struct MigrationRisks {
   private mutating func addClients(of procedure: Procedure, _ topology: MigrationTopology) {
     sentences.append(
       "Some messages may be delivered twice or out of order. A moved message keeps its exchange, "
-        + "routing key and properties. Its expiration and its delivery count start again.")
+        + "routing key and properties. Its expiration and its delivery count start again, and "
+        + "its dead letter is no longer routed by its BCC keys.")
     if !procedure.conversionRelease.has(.relaxedRedeclaration) {
       sentences.append(
         "On RabbitMQ \(procedure.conversionRelease), a client that declares a moved queue must "

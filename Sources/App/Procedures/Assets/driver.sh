@@ -17,7 +17,8 @@ it asks on the terminal; without one it exits with 3, and --confirm then says th
 
 Options for when the script has stopped:
   --accept         go on despite the findings at which the last run stopped
-  --overflow QUEUE do not wait for room in this queue; its length limit may then drop messages
+  --overflow VHOST QUEUE
+                   do not wait for room in this queue; its length limit may then drop messages
   --unlock         take the lock from a script that has died on another machine
 
 Environment:
@@ -91,7 +92,8 @@ run_steps() {
   last=$(index_of "$last_step")
   [[ $position == begun* || $position == undoing* ]] || first=$((first + 1))
   if ((first == ${#steps[@]})); then
-    if uses_new_cluster; then check_finish; else verify_queues old; fi
+    # A forgotten publisher may have reached the old cluster since.
+    if uses_new_cluster; then first=$((first - 1)); else verify_queues old; fi
   fi
   for ((index = first; index <= last; index++)); do
     step=${steps[index]}
@@ -104,6 +106,7 @@ run_steps() {
     verify_step step "done $step"
   done
   print_account
+  require_no_differences
   say "Done up to $last_step."
 }
 
@@ -111,6 +114,7 @@ undo_steps() {
   local index step next
   index=$(index_of "${position#* }")
   if ((index < 0)); then
+    remove_progress
     say "This cluster has no step to undo."
     return
   fi
@@ -128,6 +132,9 @@ undo_steps() {
     verify_step undo "$next"
   done
   print_account
+  # Nothing that the operator has accepted applies to the next attempt.
+  [[ -n $position ]] || remove_progress
+  require_no_differences
   say "All steps${position:+ after ${position#* }} are undone."
 }
 
@@ -138,14 +145,17 @@ uses_new_cluster() {
   ((first >= 0 && ($(index_of "${position#* }") >= first || first_index >= first)))
 }
 
+# Sets $differences.
 print_account() {
-  local differences
   ask old account print
   differences=$value
   if uses_new_cluster; then
     ask new account print
     differences=$((differences + value))
   fi
+}
+
+require_no_differences() {
   ((differences == 0)) ||
     die "the steps have run, but messages may be lost; see \"unexplained\" above"
 }
@@ -186,13 +196,16 @@ check_only() {
   say "The check has passed. Nothing was changed."
 }
 
-clean_up() {
-  if uses_new_cluster; then
-    [[ $position == "done ${steps[-1]}" ]] || die "finish or undo the steps first"
-    ask new progress clean_up
-  fi
+remove_progress() {
+  ! uses_new_cluster || ask new progress clean_up
   ask old progress clean_up
   has_lock=0
+}
+
+clean_up() {
+  ! uses_new_cluster || [[ $position == "done ${steps[-1]}" ]] ||
+    die "finish or undo the steps first"
+  remove_progress
   say "The progress is removed."
 }
 
@@ -257,10 +270,15 @@ read_options() {
   action=run_steps last_step='' confirmed=0 accept=0 unlock=0 overflowing=()
   while (($#)); do
     case $1 in
-    --until | --overflow)
-      [[ -n ${2:-} ]] || die "$1 needs a name"
-      if [[ $1 == --until ]]; then last_step=$2; else overflowing+=("$2"); fi
+    --until)
+      [[ -n ${2:-} ]] || die "--until needs a step; --list shows them"
+      last_step=$2
       shift
+      ;;
+    --overflow)
+      (($# > 2)) || die "--overflow needs a virtual host and a queue"
+      overflowing+=("$2" "$3")
+      shift 2
       ;;
     --back) choose_action undo_steps ;;
     --check) choose_action check_only ;;
@@ -302,10 +320,7 @@ main() {
     mkdir -p "${MIGRATE_STATE:-state}" || die "set MIGRATE_STATE to a directory that you can write"
     log=${MIGRATE_STATE:-state}/migrate.log
     take_lock
-    if ((${#overflowing[@]})); then
-      ask old progress let_overflow "${overflowing[@]}"
-      ! uses_new_cluster || ask new progress let_overflow "${overflowing[@]}"
-    fi
+    ((${#overflowing[@]} == 0)) || ask old progress let_overflow "${overflowing[@]}"
   fi
   "$action"
 }

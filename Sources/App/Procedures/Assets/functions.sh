@@ -3,7 +3,7 @@
 # ---- The commands of the steps
 #
 # Each can be repeated after an interruption. CLUSTER is old or new. QUEUES is a virtual host
-# followed by names of queues, and BATCHES is several of those with '' between them. A PARAMETER is
+# followed by names of queues, or several such batches with '' between them. A PARAMETER is
 # a component, a virtual host and a name.
 
 # require_cluster CLUSTER COUNT VERSION: all its nodes run, without a partition or an alarm.
@@ -21,9 +21,12 @@ require_export() {
 # require_unchanged: only this script has changed them since, and there is no alarm.
 require_unchanged() { ask old preflight unchanged; }
 
-# require_headroom all|limited BATCHES: there is room for the holding queues of each batch, either
+# require_headroom all|limited QUEUES: there is room for the holding queues of each batch, either
 # for all its queues or for those that may reach a length limit.
 require_headroom() { ask old preflight headroom "$@"; }
+
+# require_safe_pause QUEUES: no queue would lose messages through the pause or the conversion.
+require_safe_pause() { ask old hazards check "$@"; }
 
 # verify_queues CLUSTER: each has the expected type, arguments, effective policy and bindings, and
 # none has overflowed. The old cluster is verified after every step.
@@ -114,10 +117,10 @@ require_feature_flags() { ask old upgrade feature_flags; }
 
 # ---- The commands for two clusters
 
-# require_rights BATCHES: the user of OLD_URI may move their messages in both directions.
+# require_rights QUEUES: the user of OLD_URI may move their messages in both directions.
 require_rights() { ask old blue_green check_rights "$@"; }
 
-# require_new_cluster BATCHES: it reaches the old one through OLD_URI, and has room for the backlog.
+# require_new_cluster QUEUES: it reaches the old one through OLD_URI, and has room for the backlog.
 require_new_cluster() {
   ask old blue_green summarize "$@"
   ask new blue_green check_new "$value"
@@ -185,17 +188,20 @@ finish_carrying() {
 # require_empty QUEUES: in the old cluster, unacked messages and holding queues included.
 require_empty() { ask old blue_green await_empty "$@"; }
 
+# recreate_queues: those of the old cluster that have expired.
+recreate_queues() { ask old blue_green recreate; }
+
 # return_messages QUEUES: moves their messages from the new cluster to holding queues in the old
 # one. It repeats, because a dead letter may reach a queue that was empty.
 return_messages() {
-  local names
+  local filled
   while true; do
     ask new blue_green list_filled "$@"
     [[ -n $value ]] || return 0
-    mapfile -t names <<<"$value"
-    ask old blue_green prepare_return "$1" "${names[@]}"
+    mapfile -t filled <<<"$value"
+    ask old blue_green prepare_return "${filled[@]}"
     ask new blue_green return "$value"
-    ask old blue_green view "$1" "${names[@]}"
+    ask old blue_green view "${filled[@]}"
     ask new blue_green finish "$value"
   done
 }

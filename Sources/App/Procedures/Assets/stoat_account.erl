@@ -1,7 +1,7 @@
 -module(stoat_account).
 %% Compares what the movers did with what the queues and the broker counted. A difference stops the
 %% script once, and makes every later run end with an error.
--export([opening/3, settle/2, check_holding/1, watch/1, unwatch/1, check_drops/0]).
+-export([opening/3, settle/2, check_holding/1]).
 -export([unexplained/2, stop_at_new_differences/0, print/1]).
 -import(stoat_command, [note/2, text/2, label/1]).
 -import(stoat_record, [fetch/1, store/1]).
@@ -67,8 +67,10 @@ judge(#{vhost := Vhost, from := From, to := To, start := Start} = Transfer, Stat
         ++ [text("its transfer was interrupted, and ~b messages reached a delivery limit", [Count])
             || HasRequeued, is_integer(maps:get(delivery_limit, Transfer)),
                Count <- [dropped(delivery_limit, Transfer, Views)], Count > 0],
+    MayOverflow = maps:is_key({Vhost, element(2, To)}, fetch(overflowing)),
     Proof = if
         Problems =/= [] -> failed;
+        MayOverflow -> overflow;
         Moved =:= unknown -> restarted;
         Arrived =:= Moved, Taken =:= Moved + Expired -> exact;
         IsAtRest -> arrivals;
@@ -114,45 +116,6 @@ check_holding(#{queues := Queues}) ->
         #{total := Total} <- [maps:get(Queue, Queues)], Total < Least],
     stoat_record:add(holding, [{Queue, 0} || {Queue, _} <- Filled]).
 
-%% From now on, these queues must neither expire nor overflow.
-watch(Queues) ->
-    check_drops(),
-    stoat_record:add(watched, [{Queue, true} || Queue <- Queues]),
-    store(#{counters => stoat_broker:counters()}),
-    stoat_keeper:sync().
-
-unwatch(Queues) ->
-    check_drops(),
-    stoat_record:remove(watched, Queues),
-    stoat_keeper:sync().
-
-%% The broker does not say which queue overflowed. The suspects are those that were nearly full.
-check_drops() ->
-    fetch(watched) =:= #{} orelse begin
-        Now = stoat_broker:counters(),
-        Count = fun(Select) -> stoat_broker:counted_since(fetch(counters), Now, Select) end,
-        Suspects = [{overflow_counter(Found), Queue}
-                    || {_, Name} = Queue <- stoat_keeper:take_full(), stoat_broker:exists(Queue),
-                       maps:is_key(Queue, fetch(watched)),
-                       not maps:is_key(Name, fetch(overflowing)),
-                       Found <- [stoat_broker:lookup(Queue)],
-                       #{rejects := false} <- [stoat_broker:length_limit(Found)]],
-        [unexplained("the broker dropped or dead-lettered ~b messages at a length limit while "
-                     "these queues were nearly full: ~ts",
-                     [Dropped, lists:join(", ", [label(Queue)
-                                                 || {Of, Queue} <- Suspects, Of =:= Counter])])
-         || Counter <- proplists:get_keys(Suspects),
-            Dropped <- [Count(fun(Why, Type, Strategy) -> {Why, Type, Strategy} =:= Counter end)],
-            Dropped > 0],
-        Expired = Count(fun(Why, _, Strategy) -> {Why, Strategy} =:= {expired, disabled} end),
-        store(#{counters => Now, expired => fetch(expired) + Expired})
-    end.
-
-overflow_counter(Found) ->
-    HasExchange = lists:keymember(<<"x-dead-letter-exchange">>, 1, amqqueue:get_arguments(Found))
-        orelse maps:is_key(<<"dead-letter-exchange">>, stoat_broker:policy(Found)),
-    {overflow, amqqueue:get_type(Found), if HasExchange -> at_most_once; true -> disabled end}.
-
 unexplained(Format, Values) ->
     store(#{unexplained => fetch(unexplained) ++ [text(Format, Values)]}).
 
@@ -170,10 +133,12 @@ print(_) ->
     [note("proof: ~ts: ~ts", [label(Queue), describe(Entries)])
      || {Queue, Entries} <- lists:sort(maps:to_list(fetch(proofs))),
         Entries =/= [] orelse not fetch(is_carried)],
-    [note("expired: ~b messages, in all queues without a dead-letter exchange", [Count])
-     || Count <- [fetch(expired)], Count > 0],
-    [note("accepted: ~ts may have dropped messages at its length limit", [Name])
-     || Name <- maps:keys(fetch(overflowing))],
+    Causes = #{expired => "expired", delivery_limit => "reached a delivery limit"},
+    [note("meanwhile, ~b messages ~s in the cluster's queues without a dead-letter exchange",
+          [Count, maps:get(Reason, Causes)])
+     || {Reason, Count} <- maps:to_list(fetch(dropped)), Count > 0],
+    [note("accepted: ~ts may have dropped messages at its length limit", [label(Queue)])
+     || Queue <- maps:keys(fetch(overflowing))],
     [note("accepted: ~ts", [Text]) || {_, Text} <- fetch(accepted)],
     [note("unexplained: ~ts", [Text]) || Text <- fetch(unexplained)],
     {text, integer_to_binary(length(fetch(unexplained)))}.
@@ -188,4 +153,5 @@ proof(exact) -> "counted at both ends";
 proof(arrivals) -> "confirmed, and counted at the destination";
 proof(confirms) -> "confirmed while clients ran";
 proof(restarted) -> "confirmed; the count is incomplete, because a node restarted";
+proof(overflow) -> "not proved, because of --overflow";
 proof(failed) -> "the counts differ".

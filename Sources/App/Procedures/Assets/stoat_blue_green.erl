@@ -1,7 +1,7 @@
 -module(stoat_blue_green).
 %% The commands for two clusters. They come in pairs: one returns a term from the first cluster, and
 %% the other takes it as its first argument on the second. The movers run in the new cluster.
--export([check_rights/1, summarize/1, check_new/1, describe/1, import/1]).
+-export([check_rights/1, summarize/1, check_new/1, describe/1, import/1, recreate/1]).
 -export([view/1, carry/1, await_carried/1, finish/1, list_filled/1, prepare_return/1, return/1]).
 -export([await_empty/1, retire/1, await_no_clients/1, require_nothing_left/1, unwatch/1]).
 -import(stoat_command, [wait/2, stop/2, note/2, text/2, label/1, decode/1]).
@@ -10,7 +10,7 @@
 %% On the old cluster: the user of OLD_URI must read the queues, and write for the way back.
 check_rights(Words) ->
     [check_rights(Parameters, Vhost, stoat_holding:existing(Batch))
-     || [Vhost | _] = Batch <- stoat_preflight:batches(Words),
+     || [Vhost | _] = Batch <- stoat_command:batches(Words),
         Parameters <- stoat_connections:parse(stoat_command:option(uris), Vhost)].
 
 check_rights(Parameters, Vhost, Queues) ->
@@ -37,7 +37,7 @@ summarize(Words) ->
              max_size => application:get_env(rabbit, max_message_size, infinity),
              backlog => [{Vhost, [{Queue, stoat_broker:depth(Queue)}
                                   || Queue <- stoat_holding:existing(Batch)]}
-                         || [Vhost | _] = Batch <- stoat_preflight:batches(Words)]}}.
+                         || [Vhost | _] = Batch <- stoat_command:batches(Words)]}}.
 
 check_new([Summary]) ->
     #{starts := Starts, names := Names, max_size := OldSize, backlog := Backlog} = decode(Summary),
@@ -79,10 +79,10 @@ import([Description, Json]) ->
     end,
     stoat_broker:import(maps:map(fun(_, Entries) -> lists:filter(HasVhost, Entries) end, Access)),
     stoat_definitions:expect_import(File, Record),
-    stoat_account:watch([{Vhost, Name}
-                         || {<<"queue">>, Vhost, Name} <- maps:keys(fetch(expected))]).
+    stoat_watch:watch([{Vhost, Name}
+                       || {<<"queue">>, Vhost, Name} <- maps:keys(fetch(expected))]).
 
-unwatch(_) -> stoat_account:unwatch(maps:keys(fetch(watched))).
+unwatch(_) -> stoat_watch:unwatch(maps:keys(fetch(watched))).
 
 %% Where the old cluster has the messages of a queue, oldest first.
 places({Vhost, Name} = Queue) ->
@@ -91,24 +91,28 @@ places({Vhost, Name} = Queue) ->
                 stoat_broker:exists({Vhost, Holding})]
         ++ [Name || stoat_broker:exists(Queue)].
 
+all_places(Arguments) -> [{Queue, places(Queue)} || Queue <- stoat_command:queues(Arguments)].
+
 %% On the old cluster. A queue that has a guard is read through its holding queues.
-view([Vhost | Names]) ->
+view(Arguments) ->
     stoat_broker:require_healthy(),
     stoat_record:store(#{is_carried => true}),
     stoat_keeper:sync(),
-    Places = [{{Vhost, Name}, places({Vhost, Name})} || Name <- Names],
-    View = stoat_transfers:view([{Vhost, Name} || {_, All} <- Places, Name <- All]),
-    {term, View#{sources => [{Queue, All -- [Name || maps:is_key(Queue, fetch(transfers))]}
+    Places = all_places(Arguments),
+    View = stoat_transfers:view([{Vhost, Name} || {{Vhost, _}, All} <- Places, Name <- All]),
+    {term, View#{shared => maps:with([consumed, overflowing, delay_queues], stoat_record:read()),
+                 sources => [{Queue, All -- [Name || maps:is_key(Queue, fetch(transfers))]}
                              || {{_, Name} = Queue, [_ | _] = All} <- Places]}}.
 
 queues(#{sources := Sources}) -> [Queue || {Queue, _} <- Sources].
 
 carry([Encoded]) ->
     stoat_broker:require_healthy(),
-    #{sources := Sources} = View = decode(Encoded),
+    #{sources := Sources, shared := Shared} = View = decode(Encoded),
+    stoat_record:store(Shared),
     stoat_transfers:start([{Queue, #{from => {remote, Names}, to => {local, Name}}}
                            || {{_, Name} = Queue, Names} <- Sources], View),
-    stoat_command:once(watched, fun() -> stoat_account:watch(queues(View)) end).
+    stoat_command:once(watched, fun() -> stoat_watch:watch(queues(View)) end).
 
 await_carried([Encoded, Slack]) ->
     View = decode(Encoded),
@@ -120,29 +124,39 @@ finish([Encoded]) ->
     View = decode(Encoded),
     stoat_transfers:finish(queues(View), View).
 
-await_empty([Vhost | Names]) ->
+await_empty(Arguments) ->
     stoat_broker:require_healthy(),
-    stoat_transfers:await_empty([{{Vhost, Name}, places({Vhost, Name})} || Name <- Names]).
+    stoat_transfers:await_empty(all_places(Arguments)).
 
 %% No consumer returns to the old cluster, so its queues get their bindings back at once.
-retire([Vhost | Names] = Arguments) ->
-    stoat_record:remove(diverted, [{Vhost, Name} || Name <- Names]),
+retire(Arguments) ->
+    stoat_record:remove(diverted, stoat_command:queues(Arguments)),
     stoat_holding:delete(Arguments).
 
-%% On the new cluster: the names of the queues that have messages or a transfer, as lines.
+%% A queue of the old cluster may have expired since its clients left.
+recreate(_) ->
+    stoat_broker:require_healthy(),
+    stoat_broker:import(#{queues => [
+        #{vhost => Vhost, name => Name, durable => true, auto_delete => false,
+          arguments => Arguments}
+        || {{<<"queue">>, Vhost, Name}, Arguments} <- maps:to_list(fetch(expected)),
+           not stoat_broker:exists({Vhost, Name})]}).
+
+%% On the new cluster: the queues that have messages or a transfer, with one argument per line.
 list_filled(Arguments) ->
     Queues = stoat_holding:existing(Arguments),
-    Filled = [Name || {_, Name} = Queue <- Queues,
-                      #{total := Total, dead := Dead} <- [stoat_broker:depth(Queue)],
-                      Total > Dead orelse maps:is_key(Queue, fetch(transfers))],
+    Filled = [[Vhost, "\n", Name, "\n"]
+              || {Vhost, Name} = Queue <- Queues,
+                 #{total := Total, dead := Dead} <- [stoat_broker:depth(Queue)],
+                 Total > Dead orelse maps:is_key(Queue, fetch(transfers))],
     Filled =:= [] andalso await_empty(Arguments),
     {text, iolist_to_binary(lists:join("\n", Filled))}.
 
 %% Messages return through holding queues, which refuse neither a user ID nor a long backlog.
-prepare_return([Vhost | Names] = Arguments) ->
+prepare_return(Arguments) ->
     stoat_broker:require_healthy(),
     stoat_broker:require_no_alarm(),
-    stoat_holding:create_for([{Vhost, Name} || Name <- Names]),
+    stoat_holding:create_for(stoat_command:queues(Arguments)),
     view(Arguments).
 
 return([Encoded]) ->

@@ -4,7 +4,7 @@
 -export([require_healthy/0, has_majority/0, alarm/0, require_no_alarm/0]).
 -export([resource/1, exists/1, lookup/1, name/1, type/1, is_lasting/1, queues/0]).
 -export([policy/1, setting/2, length_limit/1, delivery_limit/1, depth/1, total/1, consumers/1]).
--export([bindings/1, import/1, counters/0, counted_since/3, has_restarted/2]).
+-export([values/2, bindings/1, import/1, counters/0, counted_since/3, has_restarted/2]).
 -import(stoat_command, [wait/2, stop/2, label/1]).
 
 %% The user that RabbitMQ's log and events name.

@@ -2,7 +2,7 @@
 %% Runs one command of the script. A command is a function of a list of binaries. It is called again
 %% for as long as it waits, and again after an interruption, so it must be safe to repeat.
 -export([run/1, option/1, wait/2, stop/2, note/2, text/2, explain/1, label/1, decode/1]).
--export([once/2, seconds_since/1]).
+-export([batches/1, queues/1, once/2, seconds_since/1]).
 
 run(Request) ->
     Lines = lists:droplast(binary:split(base64:decode(Request), <<"\n">>, [global])),
@@ -74,6 +74,16 @@ explain(Error) ->
     re:replace(Printed, "://.*", "://...", [unicode, {return, binary}]).
 
 label({Vhost, Name}) -> text("~ts in ~ts", [Name, Vhost]).
+
+%% Splits arguments at the empty ones.
+batches([]) -> [];
+batches([<<>> | Rest]) -> batches(Rest);
+batches(Words) ->
+    {Batch, Rest} = lists:splitwith(fun(Word) -> Word =/= <<>> end, Words),
+    [Batch | batches(Rest)].
+
+%% Each batch is a virtual host followed by names.
+queues(Words) -> [{Vhost, Name} || [Vhost | Names] <- batches(Words), Name <- Names].
 
 %% What a command on the other cluster returned as {term, Term}.
 decode(Value) -> binary_to_term(base64:decode(Value)).

@@ -95,6 +95,10 @@ expect_export(File) ->
     Live = live(),
     stoat_record:store(#{
         expected => Live, hidden => maps:get(<<"hidden_keys">>, File),
+        dead_letter_targets => maps:from_list(
+            [{{Vhost, Name}, [{Vhost, Target} || Target <- Targets]}
+             || {Vhost, Name, #{<<"limited_targets">> := [_ | _] = Targets}}
+                    <- entries(<<"queues">>, File)]),
         converted => maps:from_list(
             [{{Vhost, Name}, Policy} || {Vhost, Name, #{<<"policy">> := Policy}}
                                             <- entries(<<"converted">>, File)])}),

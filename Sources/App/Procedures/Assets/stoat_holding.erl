@@ -1,10 +1,10 @@
 -module(stoat_holding).
 %% The holding queues of a queue: `backlog` gets its messages, and `incoming` its bindings. Commands
-%% take a virtual host and names of queues.
+%% take batches of queues.
 -export([name/2, at/2, existing/1, held/1, create/1, create_for/1, guard/1, await_pause/1]).
 -export([divert/1, move_bindings/3, empty/1, move_out/1, refill/1, rebind/1]).
 -export([delete/1, delete_queue/1]).
--import(stoat_command, [wait/2, stop/2, label/1]).
+-import(stoat_command, [wait/2, stop/2, label/1, queues/1]).
 -import(stoat_record, [fetch/1]).
 
 name(queue, Name) -> Name;
@@ -15,29 +15,29 @@ at(Place, {Vhost, Name}) -> {Vhost, name(Place, Name)}.
 both(Queues) -> [at(Place, Queue) || Queue <- Queues, Place <- [backlog, incoming]].
 
 %% The operator may have accepted that a queue is gone.
-existing([Vhost | Names]) ->
+existing(Arguments) ->
     stoat_broker:require_healthy(),
-    [{Vhost, Name} || Name <- Names, stoat_broker:exists({Vhost, Name})].
+    lists:filter(fun stoat_broker:exists/1, queues(Arguments)).
 
 %% Those that have holding queues.
-held([Vhost | Names]) ->
+held(Arguments) ->
     stoat_broker:require_healthy(),
-    [{Vhost, Name} || Name <- Names, maps:is_key(at(backlog, {Vhost, Name}), fetch(holding))].
+    [Queue || Queue <- queues(Arguments), maps:is_key(at(backlog, Queue), fetch(holding))].
 
 create(Arguments) -> create_for(existing(Arguments)).
 
 %% Objects are recorded before they are created, and nothing else is ever deleted.
 create_for([]) -> ok;
-create_for([{Vhost, _} | _] = Queues) ->
+create_for(Queues) ->
     New = [Queue || Queue <- both(Queues), not maps:is_key(Queue, fetch(holding))],
     [stop("~ts exists, but this script did not create it", [label(Queue)])
      || Queue <- New, stoat_broker:exists(Queue)],
-    shield(Vhost, [Name || {_, Name} <- New]),
+    [shield(Vhost, proplists:get_all_values(Vhost, New)) || Vhost <- proplists:get_keys(New)],
     stoat_record:add(holding, [{Queue, 0} || Queue <- New]),
     stoat_broker:import(#{queues => [
         #{vhost => Vhost, name => name(Place, Name), durable => true, auto_delete => false,
           arguments => arguments(Place, Name, stoat_broker:version(node()))}
-        || {_, Name} <- Queues, Place <- [backlog, incoming]]}),
+        || {Vhost, Name} <- Queues, Place <- [backlog, incoming]]}),
     lists:foreach(fun stoat_broker:depth/1, both(Queues)).
 
 %% Before 3.10, no message expires in a quorum queue.
@@ -83,13 +83,14 @@ guard(Arguments) ->
     Queues = existing(Arguments),
     {Limited, Others} = lists:partition(fun stoat_limits:is_in_reach/1, Queues),
     stoat_record:add(consumed, [{Queue, true}
-                                || Queue <- Limited, stoat_broker:consumers(Queue) > 0]),
+                                || Queue <- Queues, stoat_broker:consumers(Queue) > 0]),
+    stoat_record:add(delay_queues, stoat_hazards:delay_queues(Queues)),
     create_for(Limited),
     stoat_transfers:finish(Others, none),
     stoat_transfers:start([{Queue, (outward(Queue))#{guard => stoat_limits:guard(Queue)}}
                            || Queue <- Limited], none),
     Limited =:= [] orelse timer:sleep(500),
-    stoat_account:watch(Queues).
+    stoat_watch:watch(Queues).
 
 %% Unlike a guard, a diverted binding outlasts a restart of the whole cluster.
 await_pause(Arguments) ->
@@ -101,7 +102,7 @@ await_pause(Arguments) ->
 
 divert(Arguments) ->
     divert_queues(held(Arguments)),
-    stoat_account:watch(held(Arguments)).
+    stoat_watch:watch(held(Arguments)).
 
 divert_queues(Queues) ->
     stoat_record:add(diverted, [{Queue, true} || Queue <- Queues]),
@@ -122,16 +123,16 @@ empty(Arguments) -> move_out(held(Arguments)).
 move_out(Queues) ->
     stoat_transfers:move([{Queue, outward(Queue)} || Queue <- Queues, stoat_broker:exists(Queue)]).
 
-refill(Arguments) ->
-    Queues = held(Arguments),
+refill(Arguments) -> move_in(held(Arguments)).
+
+move_in(Queues) ->
     stoat_transfers:start([{Queue, inward(Queue)} || Queue <- Queues], none),
     stoat_transfers:await_caught_up(Queues, {100, none}).
 
 %% Returns the messages and the bindings to the queues.
-rebind([Vhost | Names] = Arguments) ->
+rebind(Arguments) ->
     Queues = held(Arguments),
-    Diverted = maps:keys(maps:with(Queues, fetch(diverted))),
-    refill([Vhost | [Name || {_, Name} <- Diverted]]),
+    move_in(maps:keys(maps:with(Queues, fetch(diverted)))),
     stoat_record:remove(diverted, Queues),
     stoat_command:once(undiverted, fun stoat_keeper:sync/0),
     [move_bindings(Queue, incoming, queue) || Queue <- Queues],
@@ -139,7 +140,7 @@ rebind([Vhost | Names] = Arguments) ->
     stoat_transfers:move([{Queue, (inward(Queue))#{from := {local, [
         Name || {_, Name} = Holding <- both([Queue]), stoat_broker:exists(Holding)]}}}
         || Queue <- Queues]),
-    stoat_account:unwatch([{Vhost, Name} || Name <- Names]).
+    stoat_watch:unwatch(queues(Arguments)).
 
 delete(Arguments) ->
     rebind(Arguments),

@@ -2,7 +2,8 @@
 %% A process on each node that does what the record asks for, also while no script runs. That of the
 %% first running node starts the movers, diverts the bindings that clients add, and keeps queues
 %% from expiring. It gives its code to a node that has restarted, and ends when there is no work.
--export([sync/0, sync_local/1, statuses/0, take_full/0, rows/1, uris/0, may_overflow/1]).
+-export([sync/0, sync_local/1, statuses/0, rows/1, uris/0, may_overflow/1, delay_queues/0]).
+-export([observe/1, take_observations/0]).
 -export([connections/0, update/2, local_status/1, local_movers/0, local_total/0]).
 
 %% Returns when every keeper has read the record. OLD_URI is kept only in memory.
@@ -42,7 +43,6 @@ start() ->
     (catch register(stoat_keeper, self())) =:= true orelse exit(normal),
     group_leader(whereis(init), self()),
     ets:new(stoat_keeper, [named_table, public]),
-    ets:insert(stoat_keeper, [{uris, <<>>}, {overflowing, #{}}]),
     loop(1, standby).
 
 %% Bindings are checked in every round, lengths in every fourth, and the rest once a second.
@@ -58,7 +58,7 @@ loop(Round, Work) ->
             #{diverted := Diverted} ->
                 [catch stoat_holding:move_bindings(Queue, queue, incoming)
                  || Queue <- maps:keys(Diverted)],
-                Round rem 4 =:= 0 andalso note_full(Work);
+                Round rem 4 =:= 0 andalso stoat_watch:sample_lengths(Work);
             _ -> ok
         end,
         if
@@ -73,15 +73,15 @@ reconcile() ->
     try
         true = rabbit:is_running(),
         #{transfers := Transfers, run := Run} = Record = stoat_record:reload(),
-        ets:insert(stoat_keeper, {overflowing, maps:get(overflowing, Record)}),
+        ets:insert(stoat_keeper, maps:to_list(maps:with([overflowing, delay_queues], Record))),
         Wanted = [Transfer || #{is_stopping := false} = Transfer <- maps:values(Transfers)],
         stop_others(Wanted, put(run, Run) =/= Run andalso Run =/= none),
         Keys = [transfers, diverted, watched],
         case lists:all(fun(Key) -> maps:get(Key, Record) =:= #{} end, Keys) of
-            true -> none;
+            true -> erase(held), none;
             false -> lead(Record, Wanted)
         end
-    catch _:_ -> standby
+    catch _:_ -> erase(held), standby
     end.
 
 stop_others(Wanted, IsNewRun) ->
@@ -95,9 +95,10 @@ lead(Record, Wanted) ->
     HasKeeper = fun(Node) -> is_pid(rpc:call(Node, erlang, whereis, [stoat_keeper], 5000)) end,
     {[First | _], Without} = lists:partition(HasKeeper, stoat_broker:running()),
     case First =:= node() andalso stoat_broker:has_majority() of
-        false -> standby;
+        false -> erase(held), standby;
         true ->
-            note_full(Record),
+            stoat_watch:sample_lengths(Record),
+            stoat_watch:sample_holding(Record),
             Statuses = statuses(),
             [start_mover(Transfer) || #{id := Id} = Transfer <- Wanted,
                                       not maps:get(is_alive, maps:get(Id, Statuses, #{}), false)],
@@ -122,12 +123,10 @@ keep_alive(Queue) ->
         {_, <<"quorum">>} -> rabbit_amqqueue:policy_changed(Found, Found)
     end.
 
-note_full(#{watched := Watched}) ->
-    [ets:insert(stoat_keeper, {{full, Queue}, true})
-     || Queue <- maps:keys(Watched), (catch stoat_limits:is_nearly_full(Queue)) =:= true].
+observe(Fact) -> ets:insert(stoat_keeper, {{observed, Fact}, true}).
 
-%% The queues that have been nearly full since the last call.
-take_full() -> lists:usort(gather(full)).
+%% What stoat_watch has observed since the last call.
+take_observations() -> lists:usort(gather(observed)).
 
 %% The state of each transfer, by its id, over all nodes on which it has run.
 statuses() ->
@@ -147,9 +146,9 @@ gather(Kind) ->
 connections() -> gather(connections).
 
 rows(connections) -> lists:append(ets:match(stoat_keeper, {'_', open, '$1'}));
-rows(full) ->
-    [Queue || [Queue] <- ets:match(stoat_keeper, {{full, '$1'}, '_'}),
-              ets:delete(stoat_keeper, {full, Queue})];
+rows(observed) ->
+    [Fact || [Fact] <- ets:match(stoat_keeper, {{observed, '$1'}, '_'}),
+             ets:delete(stoat_keeper, {observed, Fact})];
 rows(statuses) ->
     [begin IsAlive = is_process_alive(Pid), {Id, (local_status(Id))#{is_alive => IsAlive}} end
      || [Id, Pid] <- ets:match(stoat_keeper, {{mover, '$1'}, {'$2', '_'}})].
@@ -166,7 +165,9 @@ update(Id, Changes) ->
 
 uris() -> value(uris, <<>>).
 
-may_overflow(Name) -> maps:is_key(Name, value(overflowing, #{})).
+may_overflow(Queue) -> maps:is_key(Queue, value(overflowing, #{})).
+
+delay_queues() -> value(delay_queues, #{}).
 
 %% A rehearsal aims its faults with these two.
 local_movers() -> [Id || {Id, #{is_alive := true}} <- rows(statuses)].

@@ -2,7 +2,7 @@
 %% A message on its way between two queues. In a holding queue, one header carries all that must not
 %% take effect there: the expiration, the user ID and the routing. Its name contains a random token,
 %% so a client cannot forge it.
--export([from_delivery/2, wrap/2, unwrap/3, redeliveries/1]).
+-export([from_delivery/2, wrap/2, unwrap/3, redeliveries/1, has_expiration/1]).
 
 -record('basic.deliver', {consumer_tag, delivery_tag, redelivered, exchange, routing_key}).
 -record('P_basic', {content_type, content_encoding, headers, delivery_mode, priority,
@@ -20,6 +20,8 @@ from_delivery(#'basic.deliver'{} = Delivery, {amqp_msg, Properties, Body}) ->
 
 redeliveries(#{redeliveries := Count}) -> Count.
 
+has_expiration(#{properties := Properties}) -> Properties#'P_basic'.expiration =/= undefined.
+
 headers(#'P_basic'{headers = undefined}) -> [];
 headers(#'P_basic'{headers = Headers}) -> Headers.
 
@@ -32,7 +34,9 @@ field(Name, Table) ->
     end.
 
 wrap(#{exchange := Exchange, key := Key, properties := Properties} = Message, Token) ->
-    Original = base64:encode(term_to_binary({Exchange, Key, Properties})),
+    %% All headers must fit into one frame.
+    Options = [compressed || erlang:external_size(Properties) > 4096],
+    Original = term_to_binary({Exchange, Key, Properties}, Options),
     Headers = [{<<"x-migration-", Token/binary>>, longstr, Original}],
     Message#{properties := #'P_basic'{headers = Headers, delivery_mode = 2}}.
 
@@ -41,7 +45,7 @@ unwrap(#{properties := Properties} = Message, Token, Incoming) ->
     case header(<<"x-migration-", Token/binary>>, Properties) of
         undefined -> undo_expiry(Message, Incoming);
         Value ->
-            {Exchange, Key, Original} = binary_to_term(base64:decode(Value), [safe]),
+            {Exchange, Key, Original} = binary_to_term(Value, [safe]),
             Message#{exchange := Exchange, key := Key, properties := Original}
     end.
 

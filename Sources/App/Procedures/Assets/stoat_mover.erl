@@ -114,15 +114,17 @@ poll(#mover{channel = Channel, consumed = [{_, Name} | _], polled_at = Last} = M
 forward(#mover{buffer = []} = Mover) -> Mover#mover{moved_at = now_ms()};
 forward(#mover{transfer = #{id := Id, vhost := Vhost, to := {Side, Name}}} = Mover) ->
     Waited = now_ms() - Mover#mover.moved_at,
-    try
+    Fitting = fun() ->
         case Side of
             local -> stoat_limits:fitting({Vhost, Name}, Mover#mover.buffer, Waited);
             %% A refusal closes the channel, and the confirms before it may be lost.
             remote when Mover#mover.writer =:= none -> lists:sublist(Mover#mover.buffer, 1);
             remote -> Mover#mover.buffer
         end
-    of
-        Messages -> write(Messages, Mover)
+    end,
+    try stoat_limits:in_turn({Vhost, Name}, fun() -> write(Fitting(), Mover) end) of
+        #mover{writer = none} = Refused -> timer:sleep(500), Refused;
+        Next -> Next
     catch throw:{_, Reason} ->
         block(Id, Reason),
         timer:sleep(min(200, 5 + Waited div 4)),
@@ -143,7 +145,6 @@ write(Messages, #mover{transfer = #{id := Id}, channel = Channel, buffer = Buffe
             Mover#mover{buffer = Left, moved_at = now_ms()};
         Reason ->
             block(Id, text("the destination does not take its messages: ~ts", [Reason])),
-            timer:sleep(500),
             Mover#mover{buffer = Left, writer = none}
     end.
 

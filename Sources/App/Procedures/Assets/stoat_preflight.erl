@@ -1,6 +1,6 @@
 -module(stoat_preflight).
 %% The checks that come before a change. They only read the broker.
--export([cluster/1, plugins/1, export/1, unchanged/1, headroom/1, require_room/3, batches/1]).
+-export([cluster/1, plugins/1, export/1, unchanged/1, headroom/1, require_room/3]).
 -import(stoat_command, [stop/2, note/2, text/2, label/1]).
 -import(stoat_record, [fetch/1]).
 
@@ -31,7 +31,13 @@ export([Json]) ->
             Findings = stoat_definitions:expect_export(File) ++ stoat_routes:removed(File),
             [note("differs: ~ts", [Text]) || {_, Text} <- Findings],
             [stop("~ts; export and rehearse again", [Text]) || {_, Text} <- Findings],
-            stoat_definitions:expect_bindings()
+            stoat_definitions:expect_bindings(),
+            %% Only the file for blue-green has bindings, and that route pauses every consumer.
+            stoat_hazards:check_queues(
+                [Queue || {Queue, Found} <- Queues, stoat_broker:is_lasting(Found),
+                          stoat_broker:type(Found) =/= <<"stream">>,
+                          maps:is_key(<<"bindings">>, File)
+                              orelse maps:is_key(Queue, fetch(converted))])
     end.
 
 describe(Queue, Found) ->
@@ -54,13 +60,6 @@ unchanged(_) ->
     stoat_progress:report(
         lists:usort(stoat_definitions:differences() ++ stoat_definitions:queue_differences())).
 
-%% Splits arguments at the empty ones.
-batches([]) -> [];
-batches([<<>> | Rest]) -> batches(Rest);
-batches(Words) ->
-    {Batch, Rest} = lists:splitwith(fun(Word) -> Word =/= <<>> end, Words),
-    [Batch | batches(Rest)].
-
 %% Whether there is room for the holding queues of each batch. Scope is "all" or "limited".
 headroom([Scope | Words]) ->
     [begin
@@ -71,7 +70,7 @@ headroom([Scope | Words]) ->
          Connections = case Scope of <<"limited">> when Queues =/= [] -> 2; _ -> 1 end,
          require_room(Vhost, #{queues => 2 * length(New), connections => Connections},
                       lists:map(fun stoat_broker:depth/1, Queues))
-     end || [Vhost | _] = Batch <- batches(Words)].
+     end || [Vhost | _] = Batch <- stoat_command:batches(Words)].
 
 %% Depths are those of the queues whose messages arrive. A quorum queue keeps each message in the
 %% write-ahead log and in a segment on every member, and an index entry in memory.

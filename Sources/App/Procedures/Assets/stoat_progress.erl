@@ -71,15 +71,17 @@ mark(_) -> ok.
 
 set_asked([Action]) -> store(#{asked => Action}).
 
-let_overflow(Names) ->
-    stoat_record:add(overflowing, [{Name, true} || Name <- Names]),
-    stoat_keeper:sync().
+let_overflow([Vhost, Name | Rest]) ->
+    stoat_broker:lookup({Vhost, Name}),
+    stoat_record:add(overflowing, [{{Vhost, Name}, true}]),
+    let_overflow(Rest);
+let_overflow([]) -> stoat_keeper:sync().
 
 %% Comes after every step. Differences do not block the way back.
 verify([Direction]) ->
     stoat_broker:require_healthy(),
     stoat_keeper:sync(),
-    stoat_account:check_drops(),
+    stoat_watch:check(),
     Findings = stoat_definitions:queue_differences(),
     case Direction of
         <<"step">> -> report(Findings), stoat_account:stop_at_new_differences();

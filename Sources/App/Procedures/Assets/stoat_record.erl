@@ -16,13 +16,17 @@ defaults() ->
       holding => #{}, shields => #{},
       %% The work of stoat_keeper, by queue.
       transfers => #{}, diverted => #{}, watched => #{}, overflowing => #{},
-      %% The queues with a length limit that had consumers before the pause.
+      %% The queues that had consumers before the pause.
       consumed => #{},
       %% Whether another cluster takes messages from this one.
       is_carried => false,
       saved => #{}, nodes => #{}, replica => none,
+      %% See stoat_hazards.
+      dead_letter_targets => #{}, delay_queues => #{},
+      %% See stoat_watch.
+      counters => #{}, blamed => #{}, dropped => #{expired => 0, delivery_limit => 0},
       %% See stoat_account.
-      counters => #{}, proofs => #{}, unexplained => [], reported => 0, expired => 0}.
+      proofs => #{}, unexplained => [], reported => 0}.
 
 stored() ->
     lists:sort(

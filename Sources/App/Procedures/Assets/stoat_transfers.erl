@@ -15,7 +15,7 @@ view(Queues) ->
     Described = maps:from_list([{Queue, describe(Queue)}
                                 || Queue <- Queues, stoat_broker:exists(Queue)]),
     #{earlier => Before, queues => Described, counters => stoat_broker:counters(),
-      token => fetch(token), consumed => fetch(consumed), alarm => stoat_broker:alarm()}.
+      token => fetch(token), alarm => stoat_broker:alarm()}.
 
 describe(Queue) ->
     Found = stoat_broker:lookup(Queue),
@@ -68,7 +68,7 @@ transfer({Vhost, Name}, #{from := {Side, Names}} = Route, Views, IsCurrent) ->
         Route),
     Transfer#{start => stoat_account:opening(Transfer, Views, IsCurrent)}.
 
-stop([Vhost | Names]) -> finish([{Vhost, Name} || Name <- Names], none).
+stop(Arguments) -> finish(stoat_command:queues(Arguments), none).
 
 %% Ends the transfers of these queues, wherever they are, and accounts for them.
 finish(Queues, Remote) ->
@@ -155,19 +155,18 @@ await_dead_letters(Held) ->
 %% Waits until the backlog has moved and at most Slack newer messages are left. Remote is a moment
 %% old, so the script has to repeat the command with a new one.
 await_caught_up(Queues, {Slack, Remote}) ->
-    Slack > 0 andalso await_consumers(Queues, Remote),
+    Slack > 0 andalso await_consumers(Queues),
     Statuses = stoat_keeper:statuses(),
     wait_for([{Queue, Left} || {Queue, Transfer} <- current(Queues),
                                Left <- [left(Transfer, Remote)],
                                not is_caught_up(Transfer, status(Queue, Statuses), Left, Slack)]).
 
 %% A hook may return before the consumers run. Until they do, publishers must not reach the queue.
-await_consumers(Queues, none) -> await_consumers(Queues, #{consumed => fetch(consumed)});
-await_consumers(Queues, #{consumed := Consumed}) ->
+await_consumers(Queues) ->
     [wait("~ts has a length limit, and its consumers have not returned; to go on without them, "
-          "use --overflow ~ts", [label(Queue), Name])
-     || {_, Name} = Queue <- Queues, maps:is_key(Queue, Consumed),
-        not maps:is_key(Name, fetch(overflowing)), stoat_broker:consumers(Queue) =:= 0].
+          "use ~ts", [label(Queue), stoat_limits:option(Queue)])
+     || Queue <- Queues, maps:is_key(Queue, fetch(consumed)), stoat_limits:is_in_reach(Queue),
+        not maps:is_key(Queue, fetch(overflowing)), stoat_broker:consumers(Queue) =:= 0].
 
 left(#{vhost := Vhost, from := {Side, Names}}, Remote) ->
     Depths = case Side of
@@ -179,7 +178,7 @@ left(#{vhost := Vhost, from := {Side, Names}}, Remote) ->
 is_caught_up(#{vhost := Vhost, name := Name, start := #{ready := Backlog}},
              #{moved := Moved, blocked := Blocked, is_alive := true}, Left, Slack) ->
     Limit = stoat_broker:length_limit(stoat_broker:lookup({Vhost, Name})),
-    MayOverflow = maps:is_key(Name, fetch(overflowing)),
+    MayOverflow = maps:is_key({Vhost, Name}, fetch(overflowing)),
     if
         Slack > 0, MayOverflow, Limit =/= none -> true;
         Blocked =/= none -> false;
@@ -192,9 +191,9 @@ is_caught_up(#{vhost := Vhost, name := Name, start := #{ready := Backlog}},
 is_caught_up(_, _, _, _) -> false.
 
 note_running(_) ->
-    [stoat_command:note("the transfers of ~b queues keep running in the cluster. If all its nodes "
+    [stoat_command:note("transfers keep running in the cluster (queues: ~b). If all its nodes "
                         "restart, run the script again to start them", [Count])
      || Count <- [map_size(fetch(transfers))], Count > 0],
-    [stoat_command:note("new messages for ~b queues go to holding queues, until you finish or "
-                        "undo the steps", [Count])
+    [stoat_command:note("new messages go to holding queues until you finish or undo the steps "
+                        "(queues: ~b)", [Count])
      || Count <- [map_size(fetch(diverted))], Count > 0].

@@ -10,7 +10,7 @@ start(Side, Queue) ->
     Mover = self(),
     spawn(fun() ->
         put(mover, {Mover, monitor(process, Mover)}),
-        put(resource, stoat_broker:resource(Queue)),
+        put(queue, Queue),
         try serve(Queue, open(Side, Queue))
         catch
             throw:{_, Reason} when is_binary(Reason) -> exit(Reason);
@@ -118,11 +118,17 @@ size_in(Found, Version) ->
 await(Pending, [{settled, _, Tags} | Actions], State, Outcome) ->
     tell_confirmed(Tags -- (Tags -- Pending)),
     await(Pending -- Tags, Actions, State, Outcome);
-await(Pending, [Action | Actions], State, _) when element(1, Action) =:= rejected ->
-    await(Pending -- element(tuple_size(Action), Action), Actions, State, rejected);
+await(Pending, [Action | Actions], State, Outcome) when element(1, Action) =:= rejected ->
+    Tags = element(tuple_size(Action), Action),
+    case stoat_limits:may_discard(get(queue)) of
+        true -> await(Pending, [{settled, none, Tags} | Actions], State, Outcome);
+        false -> await(Pending -- Tags, Actions, State, rejected)
+    end;
 await(Pending, [_ | Actions], State, Outcome) -> await(Pending, Actions, State, Outcome);
 await([], [], State, ok) -> State;
-await([], [], _, rejected) -> fail(<<"it rejects them, as a full queue does">>);
+await([], [], _, rejected) ->
+    fail(stoat_command:text("it is full and rejects them; if no consumer will make room, use ~ts",
+                            [stoat_limits:option(get(queue))]));
 await(Pending, [], State, Outcome) ->
     receive
         {'$gen_cast', {queue_event, Name, Event}} ->
@@ -130,7 +136,7 @@ await(Pending, [], State, Outcome) ->
             await(Pending, Actions, Next, Outcome);
         %% Classic queues confirm like this until the feature flag stream_queue is enabled.
         {'$gen_cast', {confirm, _, _} = Event} ->
-            {Next, Actions} = handle(get(resource), Event, State),
+            {Next, Actions} = handle(stoat_broker:resource(get(queue)), Event, State),
             await(Pending, Actions, Next, Outcome);
         {'DOWN', _, _, _, _} -> fail(<<"it has stopped">>)
     after 15000 -> fail(<<"it has confirmed nothing for 15 s">>)

@@ -38,6 +38,7 @@ static const unsigned char migration_modules[] = {
 #embed "../../../App/Procedures/Assets/stoat_command.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_connections.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_definitions.erl" suffix(, '\n', )
+#embed "../../../App/Procedures/Assets/stoat_hazards.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_holding.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_keeper.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_limits.erl" suffix(, '\n', )
@@ -52,6 +53,7 @@ static const unsigned char migration_modules[] = {
 #embed "../../../App/Procedures/Assets/stoat_routes.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_transfers.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_upgrade.erl" suffix(, '\n', )
+#embed "../../../App/Procedures/Assets/stoat_watch.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_writer.erl" suffix(, '\n', )
 0};
 

@@ -86,7 +86,8 @@ extension RabbitMQSystem {
         [_ | _] -> [Node]; _ -> Shovelling(Node) end end,
       Moved = fun(Node) -> case rpc:call(Node, stoat_keeper, local_total, [], 1000) of
         Sum when is_integer(Sum) -> Sum; _ -> 0 end end,
-      Received = fun(Node) -> Moved(Node) + lists:sum([maps:get(messages_received_total, Counters, 0)
+      Received = fun(Node) -> Moved(Node)
+        + lists:sum([maps:get(messages_received_total, Counters, 0)
         || #{} = All <- [rpc:call(Node, rabbit_global_counters, overview, [], 1000)],
           Counters <- maps:values(All)]) end,
       Await = fun Await(Node, Total, Left) -> Left > 0 andalso Received(Node) < Total

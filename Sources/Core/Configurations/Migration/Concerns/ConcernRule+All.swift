@@ -85,8 +85,8 @@ extension ConcernRule {
       name: "denied-arguments", severity: .change, scope: .staying,
       releases: RabbitMQFeature.deprecatedArguments.laterReleases,
       text: """
-        RabbitMQ 4.3 refuses x-queue-master-locator and x-queue-version 1, even for classic queues. \
-        From 4.3.2 on, a classic queue also refuses x-consumer-timeout.
+        RabbitMQ 4.3 refuses x-queue-master-locator and x-queue-version 1, even for classic \
+        queues. From 4.3.2 on, a classic queue also refuses x-consumer-timeout.
         """,
       source: "release-notes/4.3.0.md, rabbit_classic_queue:capabilities/0",
       demonstration: "classic_arguments",
