@@ -17,6 +17,7 @@ Exit codes: 0 all cases passed, 1 one failed, 2 wrong usage.
 import sys
 
 import migration_check_cases
+import migration_client_cases
 import migration_limit_cases
 import migration_loss_cases
 import migration_recovery_cases
@@ -24,7 +25,7 @@ from migration_clusters import Pool
 from migration_operator import Operator, exit_on_signals, explain
 
 CASES = migration_check_cases.CASES | migration_recovery_cases.CASES | migration_loss_cases.CASES
-CASES |= migration_limit_cases.CASES
+CASES |= migration_limit_cases.CASES | migration_client_cases.CASES
 
 
 def passes(stoat, pool, name):

@@ -29,7 +29,10 @@ struct BlueGreenRoute {
   init(_ topology: MigrationTopology, _ empty: Procedure) {
     (self.topology, procedure) = (topology, empty)
     vhosts = procedure.list("vhosts", topology.vhosts)
-    let carried = topology.queues.filter { !$0.isTemporary && $0.type != .stream }
+    // A federation link empties its own queue, and runs until the publishers have moved.
+    let carried = topology.queues.filter {
+      !$0.isTemporary && $0.type != .stream && !$0.name.hasBytePrefix("federation: ")
+    }
     for (index, batch) in QueueBatch.perVhost(carried).enumerated() {
       queues.append(procedure.list("queues_\(index + 1)", batch.words))
     }
@@ -151,7 +154,9 @@ struct BlueGreenRoute {
     step.before = each("await_carried 100") + ["require_unchanged"]
     step.commands = ["copy_routes old new \(vhosts)", OperatorAction.movePublishers.line("new")]
     step.commands += publishers.save + publishers.startOnNew + publishers.stopOnOld
-    step.check = ["await_no_clients old \(vhosts)", "verify_queues new"]
+    step.check = [
+      "await_no_clients old \(vhosts)", "verify_queues new", "require_same_bindings \(vhosts)",
+    ]
     step.wayBack =
       ["copy_routes new old \(vhosts)", OperatorAction.movePublishers.line("old")]
       + publishers.startOnOld + publishers.stopOnNew
@@ -168,7 +173,7 @@ struct BlueGreenRoute {
       each("require_empty") + [
         "require_nothing_left old", "require_unchanged", "verify_queues new", "leave_new_cluster",
       ]
-    step.wayBack = ["recreate_queues"] + each("guard_limits", "await_pause old", "start_carrying")
+    step.wayBack = each("recreate_queues", "guard_limits", "await_pause old", "start_carrying")
     return step
   }
 }

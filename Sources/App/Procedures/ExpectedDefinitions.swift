@@ -17,7 +17,7 @@ struct ExpectedDefinitions {
 
   init(_ topology: MigrationTopology, route: Procedure.Route) {
     for queue in topology.queues where queue.hasLengthLimit { limited[queue.label] = queue.name }
-    let queues = topology.queues.filter { !$0.isTemporary }.map { queue($0) }
+    let queues = topology.queues.filter { !$0.isTemporary }.map { queue($0, in: topology) }
     let policies = topology.policies(ofOperator: false).map { policy($0) }
     let operatorPolicies = topology.policies(ofOperator: true).map { operatorPolicy($0) }
     add("queues", queues)
@@ -41,13 +41,29 @@ struct ExpectedDefinitions {
     return .object(members.filter { !$0.isSecret })
   }
 
-  private mutating func queue(_ queue: MigrationTopology.Queue) -> JSONValue {
+  private mutating func queue(_ queue: MigrationTopology.Queue, in topology: MigrationTopology)
+    -> JSONValue
+  {
     [
       "vhost": .string(queue.vhost), "name": .string(queue.name),
       "arguments": withoutSecrets(queue.entry["arguments"])
         .replacing("x-queue-type", with: .string(queue.declaredType)),
       "limited_targets": .texts(queue.deadLetterTargets.compactMap { limited[$0] }),
+      "shovels": .texts(queue.dropsAtLimit ? Self.shovels(into: queue, in: topology) : []),
     ]
+  }
+
+  /// The shovels that publish to the queue, or to an exchange to which it is bound.
+  private static func shovels(into queue: MigrationTopology.Queue, in topology: MigrationTopology)
+    -> [String]
+  {
+    topology.links.filter { link in
+      guard let end = link.destination, end.vhost == queue.vhost else { return false }
+      if let name = end.queue { return name == queue.name }
+      return topology.bindings.contains {
+        $0.vhost == queue.vhost && $0.source == end.exchange && $0.destination == queue.name
+      }
+    }.map(\.name)
   }
 
   private mutating func policy(_ policy: JSONValue) -> JSONValue {

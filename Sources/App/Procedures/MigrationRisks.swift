@@ -51,6 +51,10 @@ struct MigrationRisks {
       "If more messages collect than the length limit allows, a step waits until consumers have "
         + "made room. For a queue without consumers, --overflow lets the limit apply instead",
       queues.filter(\.hasLengthLimit))
+    add(
+      "A client that catches up after the pause may publish faster than usual, and overflow these "
+        + "queues",
+      queues.filter(\.dropsAtLimit))
   }
 
   /// What the routes of messages lose.
@@ -76,10 +80,16 @@ struct MigrationRisks {
         + "a filter of your own for \"\(Procedure.prefix)\" would match both",
       names: names.filter { $0.hasBytePrefix(Procedure.prefix) })
     sentences.append("A binding that a client removes during the move may come back.")
-    guard procedure.route == .inPlace else { return }
-    sentences.append(
-      "A client that binds its queue during the move gets the messages of about the next tenth "
-        + "of a second twice.")
+    switch procedure.route {
+    case .inPlace:
+      sentences.append(
+        "A client that binds its queue during the move gets the messages of about the next tenth "
+          + "of a second twice.")
+    case .blueGreen:
+      sentences.append(
+        "A queue or binding that a consumer adds in the new cluster, even a temporary one, gets "
+          + "no messages until the publishers have moved.")
+    }
   }
 
   private mutating func addLinks(of topology: MigrationTopology, isInPlace: Bool) {

@@ -139,6 +139,12 @@ copy_routes() {
   ask "$2" routes copy "$value"
 }
 
+# require_same_bindings VHOST...: the old cluster has each binding that the new one has.
+require_same_bindings() {
+  ask new routes subscriptions "$@"
+  ask old routes require_present "$value"
+}
+
 # save_parameters SET PARAMETER...: saves your shovels or upstreams as SET, and leaves them running.
 save_parameters() { ask old parameters save "$@"; }
 
@@ -188,8 +194,8 @@ finish_carrying() {
 # require_empty QUEUES: in the old cluster, unacked messages and holding queues included.
 require_empty() { ask old blue_green await_empty "$@"; }
 
-# recreate_queues: those of the old cluster that have expired.
-recreate_queues() { ask old blue_green recreate; }
+# recreate_queues QUEUES: those of the old cluster that have expired.
+recreate_queues() { ask old blue_green recreate "$@"; }
 
 # return_messages QUEUES: moves their messages from the new cluster to holding queues in the old
 # one. It repeats, because a dead letter may reach a queue that was empty.

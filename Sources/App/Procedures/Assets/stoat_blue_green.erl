@@ -134,13 +134,14 @@ retire(Arguments) ->
     stoat_holding:delete(Arguments).
 
 %% A queue of the old cluster may have expired since its clients left.
-recreate(_) ->
+recreate(Arguments) ->
     stoat_broker:require_healthy(),
+    Queues = stoat_command:queues(Arguments),
+    stoat_watch:watch(Queues),
     stoat_broker:import(#{queues => [
         #{vhost => Vhost, name => Name, durable => true, auto_delete => false,
-          arguments => Arguments}
-        || {{<<"queue">>, Vhost, Name}, Arguments} <- maps:to_list(fetch(expected)),
-           not stoat_broker:exists({Vhost, Name})]}).
+          arguments => maps:get({<<"queue">>, Vhost, Name}, fetch(expected))}
+        || {Vhost, Name} <- Queues, not stoat_broker:exists({Vhost, Name})]}).
 
 %% On the new cluster: the queues that have messages or a transfer, with one argument per line.
 list_filled(Arguments) ->
@@ -190,6 +191,7 @@ require_nothing_left([Cluster | Vhosts]) ->
                  {Vhost, Name} = Queue <- [stoat_broker:name(Found)],
                  Vhosts =:= [] orelse lists:member(Vhost, Vhosts),
                  stoat_broker:type(Found) =:= <<"stream">> orelse
+                     string:prefix(Name, "federation: ") =/= nomatch orelse
                      not (maps:is_key({<<"queue">>, Vhost, Name}, fetch(expected))
                           orelse maps:is_key(Queue, fetch(holding)))],
     [note("not moved: the stream ~ts", [label(Queue)]) || {Queue, <<"stream">>} <- Others],
@@ -200,5 +202,5 @@ require_nothing_left([Cluster | Vhosts]) ->
     [note("not moved: ~ts is temporary, and has ~b messages", [label(Queue), Total])
      || {Queue, Total} <- Temporary],
     stoat_progress:report(
-        [{{left, Queue}, text("~ts is not in the export, so its ~b messages stay in the ~s cluster",
+        [{{left, Queue}, text("~ts is not migrated, so its ~b messages stay in the ~s cluster",
                               [label(Queue), Total, Cluster])} || {Queue, Total} <- Lasting]).

@@ -99,6 +99,9 @@ expect_export(File) ->
             [{{Vhost, Name}, [{Vhost, Target} || Target <- Targets]}
              || {Vhost, Name, #{<<"limited_targets">> := [_ | _] = Targets}}
                     <- entries(<<"queues">>, File)]),
+        shovels => maps:from_list(
+            [{{Vhost, Name}, Shovels} || {Vhost, Name, #{<<"shovels">> := [_ | _] = Shovels}}
+                                             <- entries(<<"queues">>, File)]),
         converted => maps:from_list(
             [{{Vhost, Name}, Policy} || {Vhost, Name, #{<<"policy">> := Policy}}
                                             <- entries(<<"converted">>, File)])}),
@@ -154,9 +157,13 @@ routes(Queue) ->
 
 known_queues() -> [{Vhost, Name} || {<<"queue">>, Vhost, Name} <- maps:keys(fetch(expected))].
 
-%% Everything that was added, changed or removed.
+%% Everything that was added, changed or removed. The queue of a federation link comes and goes with
+%% that link.
 differences() ->
-    IsDefined = fun({Kind, _, _}, _) -> is_binary(Kind) end,
+    IsDefined = fun
+        ({<<"queue">>, _, <<"federation: ", _/binary>>}, _) -> false;
+        ({Kind, _, _}, _) -> is_binary(Kind)
+    end,
     compare(maps:filter(IsDefined, fetch(expected)), maps:filter(IsDefined, live())).
 
 %% The type, arguments, effective policy and bindings of the queues. While clients are paused, only
@@ -169,6 +176,7 @@ queue_differences() ->
     lists:flatmap(fun queue_differences/1, lists:sort(Queues))
         ++ lists:flatmap(fun holding_differences/1, maps:keys(fetch(holding))).
 
+queue_differences({_, <<"federation: ", _/binary>>}) -> [];
 queue_differences({Vhost, Name} = Queue) ->
     Expected = fetch(expected),
     case stoat_broker:exists(Queue) of

@@ -9,13 +9,14 @@ check(Arguments) -> check_queues(stoat_holding:existing(Arguments)).
 
 check_queues(Queues) ->
     require_room_for_retries(Queues),
-    stoat_progress:report(lists:flatmap(fun of_queue/1, Queues) ++ outside_senders(Queues)).
+    stoat_progress:report(
+        lists:flatmap(fun of_queue/1, Queues) ++ outside_senders(Queues) ++ shovel_targets()).
 
 of_queue(Queue) ->
     Found = stoat_broker:lookup(Queue),
     #{total := Total, ready := Ready, dead := Dead} = stoat_broker:depth(Queue),
     Unacked = Total - Ready - Dead,
-    HasConsumers = stoat_broker:consumers(Queue) > 0,
+    HasConsumers = is_consumed(Queue),
     Limit = stoat_broker:length_limit(Found),
     Conversion = [Policy || {ok, Policy} <- [maps:find(Queue, fetch(converted))],
                             stoat_broker:type(Found) =:= <<"classic">>],
@@ -32,11 +33,24 @@ of_queue(Queue) ->
                      "although clients keep declaring it"}
             || _ <- Conversion, Total > 0, not HasConsumers,
                is_integer(stoat_broker:setting(<<"expires">>, Found))]
+        ++ [{Key, text("gets ~s ~b from a policy for quorum queues, so its messages may expire",
+                       [Key, Later])}
+            || #{} = Policy <- Conversion,
+               {Key, Later} <- maps:to_list(maps:with([<<"message-ttl">>, <<"expires">>], Policy)),
+               Later < stoat_broker:setting(Key, Found)]
         ++ [{overflow, "rejects publishes at its limit, but as a quorum queue it follows its "
                        "policy's drop-head instead"}
             || #{<<"overflow">> := <<"drop-head">>} <- Conversion, Limit =/= none,
                <<"reject", _/binary>> <- stoat_broker:values(<<"overflow">>, Found)],
     [{{Kind, Queue}, text("~ts ~ts", [label(Queue), Text])} || {Kind, Text} <- Hazards].
+
+%% After its pause, a shovel delivers all that has collected at full speed.
+shovel_targets() ->
+    [{{shovel_target, Queue},
+      text("~ts has a small length limit, and drops messages when the shovel ~ts catches up after "
+           "its pause; raise the limit or set overflow to reject-publish", [label(Queue), Shovel])}
+     || {Queue, [Shovel | _]} <- maps:to_list(fetch(shovels)), stoat_broker:exists(Queue),
+        stoat_limits:drops_in_burst(stoat_broker:lookup(Queue))].
 
 %% A dead letter that names a queue is dropped while that queue is replaced. The senders in the
 %% export are emptied first, but temporary and newer ones are not.
@@ -52,16 +66,20 @@ outside_senders(Queues) ->
         lists:member(Target, Queues), stoat_broker:total(Sender) > 0].
 
 %% The TTL of moved messages starts again, so those of a queue without consumers all expire at once.
-%% Returns pairs of such a queue and the consumed queues that this burst could overflow.
+%% Returns pairs of such a queue and the queues that this burst could overflow. A target that is
+%% full and idle overflows anyway.
 delay_queues(Queues) ->
-    IsConsumed = fun(Queue) ->
-        maps:is_key(Queue, fetch(consumed)) orelse stoat_broker:consumers(Queue) > 0
-    end,
     [{Queue, Targets}
      || {Queue, All} <- maps:to_list(maps:with(Queues, fetch(dead_letter_targets))),
-        not IsConsumed(Queue),
+        not is_consumed(Queue),
         [_ | _] = Targets <- [[Target || Target <- All -- [Queue], stoat_broker:exists(Target),
-                                         stoat_limits:is_in_reach(Target), IsConsumed(Target)]]].
+                                         stoat_limits:is_in_reach(Target),
+                                         is_consumed(Target)
+                                             orelse not stoat_limits:is_full(Target)]]].
+
+is_consumed(Queue) ->
+    maps:is_key(Queue, fetch(consumed)) orelse stoat_broker:consumers(Queue) > 0
+        orelse stoat_clients:is_polled(Queue).
 
 %% A transfer fills a delay queue only as far as its targets have room, so it would never catch up.
 require_room_for_retries(Queues) ->

@@ -90,7 +90,8 @@ guard(Arguments) ->
     stoat_transfers:start([{Queue, (outward(Queue))#{guard => stoat_limits:guard(Queue)}}
                            || Queue <- Limited], none),
     Limited =:= [] orelse timer:sleep(500),
-    stoat_watch:watch(Queues).
+    stoat_watch:watch(Queues),
+    stoat_watch:add_bystanders().
 
 %% Unlike a guard, a diverted binding outlasts a restart of the whole cluster.
 await_pause(Arguments) ->
@@ -136,6 +137,7 @@ rebind(Arguments) ->
     stoat_record:remove(diverted, Queues),
     stoat_command:once(undiverted, fun stoat_keeper:sync/0),
     [move_bindings(Queue, incoming, queue) || Queue <- Queues],
+    stoat_clients:await_commits(both(Queues)),
     %% An interrupted deletion may have left only some holding queues.
     stoat_transfers:move([{Queue, (inward(Queue))#{from := {local, [
         Name || {_, Name} = Holding <- both([Queue]), stoat_broker:exists(Holding)]}}}

@@ -22,9 +22,10 @@ defaults() ->
       is_carried => false,
       saved => #{}, nodes => #{}, replica => none,
       %% See stoat_hazards.
-      dead_letter_targets => #{}, delay_queues => #{},
+      dead_letter_targets => #{}, delay_queues => #{}, shovels => #{},
       %% See stoat_watch.
-      counters => #{}, blamed => #{}, dropped => #{expired => 0, delivery_limit => 0},
+      counters => #{}, blamed => #{}, bystanders => #{},
+      dropped => #{expired => 0, delivery_limit => 0},
       %% See stoat_account.
       proofs => #{}, unexplained => [], reported => 0}.
 

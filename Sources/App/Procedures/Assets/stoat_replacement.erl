@@ -31,6 +31,7 @@ create(Entry) -> stoat_broker:import(#{queues => [Entry]}).
 await_rest(Queues) ->
     [wait("~ts has a consumer", [label(Queue)])
      || Queue <- Queues, stoat_broker:consumers(Queue) > 0],
+    stoat_clients:await_commits(Queues),
     case lists:filter(fun has_messages/1, Queues) of
         [] -> stoat_transfers:finish(Queues, none);
         _ -> put(has_strays, true), stoat_holding:move_out(Queues)

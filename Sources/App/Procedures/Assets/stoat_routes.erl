@@ -1,8 +1,10 @@
 -module(stoat_routes).
 %% Copies exchanges and bindings from one cluster to the other.
--export([list/1, copy/1, removed/1]).
+-export([list/1, copy/1, removed/1, subscriptions/1, require_present/1]).
 -import(stoat_command, [text/2, label/1, decode/1]).
 -import(stoat_record, [fetch/1]).
+
+is_of_broker(Name) -> re:run(Name, "^($|amq\\.rabbitmq\\.|federation: )") =/= nomatch.
 
 exchanges(Vhost) ->
     Items = [name, type, durable, auto_delete, internal, arguments],
@@ -14,12 +16,12 @@ exchanges(Vhost) ->
 list(Vhosts) ->
     Exchanges = [Exchange || Vhost <- Vhosts,
                              #{name := {_, _, _, Name}} = Exchange <- exchanges(Vhost),
-                             re:run(Name, "^($|amq\\.rabbitmq\\.|federation: )") =:= nomatch],
+                             not is_of_broker(Name)],
     ToExchanges = [Binding || #{name := Name} <- Exchanges,
                               Binding <- rabbit_binding:list_for_destination(Name)],
     ToQueues = [{binding, Source, Key, stoat_broker:resource({Vhost, Name}), Arguments}
                 || {<<"queue">>, Vhost, Name} <- maps:keys(fetch(expected)),
-                   Place <- [queue, incoming],
+                   not is_of_broker(Name), Place <- [queue, incoming],
                    {binding, Source, Key, _, Arguments}
                        <- stoat_broker:bindings(stoat_holding:at(Place, {Vhost, Name}))],
     {term, {Exchanges, ToExchanges ++ ToQueues}}.
@@ -59,6 +61,30 @@ has_binding({binding, Source, Key, Target, Arguments}) ->
                                <- rabbit_binding:list_for_destination(Target)])
     end),
     sets:is_element({Source, Key, stoat_definitions:plain(Arguments)}, Present).
+
+%% The bindings that lead to an exchange or to any lasting queue.
+subscriptions(Vhosts) ->
+    {term, [Binding || Vhost <- Vhosts,
+                       {binding, {_, _, _, Source}, _, {_, _, Kind, Name} = Target, _} = Binding
+                           <- rabbit_binding:list(Vhost),
+                       not is_of_broker(Source), not is_of_broker(Name),
+                       Kind =:= exchange orelse is_lasting(rabbit_amqqueue:lookup(Target))]}.
+
+is_lasting({ok, Found}) -> stoat_broker:is_lasting(Found);
+is_lasting(_) -> false.
+
+%% On the old cluster. A binding that a consumer added in the new one got nothing while the
+%% publishers were still here.
+require_present([Subscriptions]) ->
+    stoat_progress:report(
+        [{{new, Binding},
+          text("only the new cluster binds ~ts to ~ts with the key '~ts', so it has missed what "
+               "was published to the old one", [label({Vhost, Name}), Exchange, Key])}
+         || {binding, {_, _, _, Exchange} = Source, Key, {_, Vhost, _, Name}, Arguments} = Binding
+                <- decode(Subscriptions),
+            {ok, _} <- [rabbit_exchange:lookup(Source)], not has_binding(Binding),
+            Holding <- [stoat_broker:resource(stoat_holding:at(incoming, {Vhost, Name}))],
+            not has_binding({binding, Source, Key, Holding, Arguments})]).
 
 %% The bindings that the import would bring back.
 removed(File) ->

@@ -1,7 +1,7 @@
 -module(stoat_watch).
 %% Looks for messages that disappear outside of a transfer, while their queue is being migrated. The
 %% keeper takes samples, and the script compares them with the broker's counters after each step.
--export([watch/1, unwatch/1, check/0, sample_lengths/1, sample_holding/1]).
+-export([watch/1, add_bystanders/0, unwatch/1, check/0, sample_lengths/1, sample_holding/1]).
 -import(stoat_command, [text/2, label/1]).
 -import(stoat_record, [fetch/1, store/1]).
 
@@ -12,13 +12,23 @@ watch(Queues) ->
     store(#{counters => stoat_broker:counters()}),
     stoat_keeper:sync().
 
+%% Consumers that catch up may flood the queues to which they publish, also outside of the batch.
+add_bystanders() ->
+    store(#{bystanders => maps:from_list(
+        [{Queue, true} || Found <- stoat_broker:queues(), stoat_broker:is_lasting(Found),
+                          stoat_broker:type(Found) =/= <<"stream">>,
+                          stoat_limits:drops_in_burst(Found), Queue <- [stoat_broker:name(Found)],
+                          (catch stoat_limits:is_nearly_full(Queue)) =:= false,
+                          stoat_broker:consumers(Queue) > 0
+                              orelse stoat_clients:is_polled(Queue)])}).
+
 unwatch(Queues) ->
     check(),
     stoat_record:remove(watched, Queues),
     stoat_keeper:sync().
 
-sample_lengths(#{watched := Watched}) ->
-    [catch sample_length(Queue) || Queue <- maps:keys(Watched)].
+sample_lengths(#{watched := Watched, bystanders := Bystanders}) ->
+    [catch sample_length(Queue) || Queue <- maps:keys(maps:merge(Watched, Bystanders))].
 
 %% With consumers, a queue may reach its limit between two samples.
 sample_length(Queue) ->
@@ -67,7 +77,8 @@ check() ->
     end.
 
 is_guarded(Queue) ->
-    maps:is_key(Queue, fetch(watched)) andalso not maps:is_key(Queue, fetch(overflowing)).
+    (maps:is_key(Queue, fetch(watched)) orelse maps:is_key(Queue, fetch(bystanders)))
+        andalso not maps:is_key(Queue, fetch(overflowing)).
 
 %% The broker does not say which queue overflowed. A queue that was only near its limit is cleared
 %% if one that may overflow is at its own.

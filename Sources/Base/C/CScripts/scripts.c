@@ -35,6 +35,7 @@ static const unsigned char migration_modules[] = {
 #embed "../../../App/Procedures/Assets/stoat_account.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_blue_green.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_broker.erl" suffix(, '\n', )
+#embed "../../../App/Procedures/Assets/stoat_clients.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_command.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_connections.erl" suffix(, '\n', )
 #embed "../../../App/Procedures/Assets/stoat_definitions.erl" suffix(, '\n', )
