@@ -18,6 +18,7 @@ import sys
 
 import migration_check_cases
 import migration_client_cases
+import migration_definition_cases
 import migration_limit_cases
 import migration_loss_cases
 import migration_recovery_cases
@@ -26,6 +27,7 @@ from migration_operator import Operator, exit_on_signals, explain
 
 CASES = migration_check_cases.CASES | migration_recovery_cases.CASES | migration_loss_cases.CASES
 CASES |= migration_limit_cases.CASES | migration_client_cases.CASES
+CASES |= migration_definition_cases.CASES
 
 
 def passes(stoat, pool, name):

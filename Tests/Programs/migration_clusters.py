@@ -28,7 +28,7 @@ io:format("~s~n", [rabbit_json:encode(maps:from_list(
 def erl_call(node):
     cookie = (node.directory / ".erlang.cookie").read_text()
     target = ["-address", f"{LOOPBACK}:{node.peer_port}", "-c", cookie]
-    return [str(node.erlang / "erl_call"), *target, "-R", "-e", "-fetch_stdout"]
+    return [str(node.erlang / "erl_call"), *target, "-e", "-fetch_stdout"]
 
 
 def erlang(node, code):

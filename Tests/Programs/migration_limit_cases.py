@@ -49,18 +49,19 @@ def unsafe_pause(operator):
         BLUE_GREEN,
         orders={"x-max-length": 10},
         once={"x-queue-type": "quorum", "x-delivery-limit": 0},
-        leased={"x-expires": 600_000},
+        leased=TO_ORDERS | {"x-expires": 600_000},
     )
     with app.channel() as channel:
         by_name = TO_ORDERS | {"x-dead-letter-exchange": ""}
         channel.queue_declare("delay", exclusive=True, arguments=by_name)
         for queue in ("orders", "once"):
             channel.basic_consume(queue, lambda *_: None)
-        for queue in ("orders", "leased", "delay"):
+        for queue in ("orders", "delay"):
             app.send(Flow(queue, exchange=""), 15)
         run = operator.run("--check")
     for cause in ("orders.*15 unacked", "once.*limit of 0", "leased.*expir", "delay.*by name"):
         run.expect_stop(cause)
+    run.expect_stop("delay.*reply queue")
 
 
 def overflow_option(overflow, operator):

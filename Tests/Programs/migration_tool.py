@@ -26,7 +26,9 @@ io:format("~p~n", [Value]).
 def evaluate(erl_call, code, timeout=None):
     """Returns the exit code and the output that `rabbitmqctl eval` would have."""
     request = EVALUATE % base64.b64encode(code)
-    call = subprocess.run(erl_call, input=request, capture_output=True, check=False, timeout=timeout)
+    # With the name of a killed call, this one would get its output.
+    command = [*erl_call, "-h", f"call{os.urandom(6).hex()}"]
+    call = subprocess.run(command, input=request, capture_output=True, check=False, timeout=timeout)
     if call.stdout.endswith(SUCCESS):
         return 0, call.stdout.removesuffix(SUCCESS)
     if call.returncode:

@@ -8,6 +8,8 @@ import Program
 struct BlueGreenRoute {
   private typealias Step = Procedure.Step
 
+  private static let definitionsFile = "quorum-definitions.json"
+
   private(set) var procedure: Procedure
   private let topology: MigrationTopology
   /// One list for each virtual host with durable queues.
@@ -88,20 +90,21 @@ struct BlueGreenRoute {
       reason: "It fetches the messages, so it must reach the AMQP port of the old one. The "
         + "settings let clients declare their queues as before.",
       commands: [OperatorAction.buildCluster.line(settings)],
-      check: newClusterChecks + plugins.uniqued().map { "require_plugins new \($0)" })
+      check: newClusterChecks + ["require_unused \(Self.definitionsFile)"]
+        + plugins.uniqued().map { "require_plugins new \($0)" })
   }
 
   private mutating func addDefinitions() -> Step {
     let sections = ["vhosts", "parameters", "policies", "queues", "exchanges", "bindings"]
     let file = procedure.file(
-      "quorum-definitions.json", sections.map { ($0, topology.proposed($0)) })
+      Self.definitionsFile, sections.map { ($0, topology.proposed($0)) })
     return Step(
       id: "import", title: "Import the definitions",
       reason: "The new cluster gets your topology with quorum queues, and the users of the old "
         + "one, which replace any of the same name. Queues that dead-letter get the "
         + "at-least-once strategy. Internal exchanges, which an export lacks, and newer bindings "
         + "are copied from the old cluster.",
-      before: ["require_unchanged"],
+      before: ["require_unchanged", "require_unused \(file)"],
       commands: ["import_definitions \(file)", "copy_routes old new \(vhosts)"],
       check: ["verify_queues new"], wayBack: ["leave_new_cluster"])
   }
@@ -130,7 +133,8 @@ struct BlueGreenRoute {
       ["copy_routes old new \(vhosts)", OperatorAction.startConsumers.line("new")]
       + consumers.startOnNew
     var back = [OperatorAction.stopConsumers.line("new")] + consumers.stopOnNew
-    back += ["await_no_clients new \(vhosts)"] + each("return_messages")
+    back += ["await_no_clients new \(vhosts)", "copy_late_routes new old \(vhosts)"]
+    back += each("return_messages")
     step.wayBack = back + ["require_nothing_left new \(vhosts)"]
     return step
   }
@@ -155,7 +159,8 @@ struct BlueGreenRoute {
     step.commands = ["copy_routes old new \(vhosts)", OperatorAction.movePublishers.line("new")]
     step.commands += publishers.save + publishers.startOnNew + publishers.stopOnOld
     step.check = [
-      "await_no_clients old \(vhosts)", "verify_queues new", "require_same_bindings \(vhosts)",
+      "await_no_clients old \(vhosts)", "copy_late_routes old new \(vhosts)", "verify_queues new",
+      "require_same_bindings \(vhosts)",
     ]
     step.wayBack =
       ["copy_routes new old \(vhosts)", OperatorAction.movePublishers.line("old")]

@@ -20,6 +20,7 @@ struct ExpectedDefinitions {
     let queues = topology.queues.filter { !$0.isTemporary }.map { queue($0, in: topology) }
     let policies = topology.policies(ofOperator: false).map { policy($0) }
     let operatorPolicies = topology.policies(ofOperator: true).map { operatorPolicy($0) }
+    sections.append(JSONMember("route", .string(route.rawValue)))
     add("queues", queues)
     add("policies", policies)
     add("parameters", operatorPolicies + topology.exported("parameters").compactMap(Self.link))

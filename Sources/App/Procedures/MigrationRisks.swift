@@ -88,7 +88,8 @@ struct MigrationRisks {
     case .blueGreen:
       sentences.append(
         "A queue or binding that a consumer adds in the new cluster, even a temporary one, gets "
-          + "no messages until the publishers have moved.")
+          + "no messages until the publishers have moved. Until then, replies to callers in the "
+          + "old cluster are lost, so move RPC clients together with the consumers.")
     }
   }
 

@@ -78,13 +78,14 @@ attempt() {
 # ask CLUSTER MODULE FUNCTION [ARGUMENT...]: repeats an attempt while it waits, and calls
 # $while_waiting in between.
 ask() {
-  local deadline=$((SECONDS + timeout))
+  local deadline=$((SECONDS + timeout)) subject=${FUNCNAME[1]}
+  [[ $1 == old ]] || subject+=" on the new cluster"
   while true; do
     attempt "$@"
     [[ $answer != ok ]] || return 0
-    [[ $answer == wait ]] || die "${FUNCNAME[1]} failed: $value"
+    [[ $answer == wait ]] || die "$subject failed: $value"
     say "waiting: $value"
-    ((SECONDS < deadline)) || die "${FUNCNAME[1]} timed out: $value"
+    ((SECONDS < deadline)) || die "$subject timed out: $value"
     [[ -z ${while_waiting:-} ]] || "$while_waiting"
   done
 }

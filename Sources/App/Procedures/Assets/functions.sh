@@ -126,6 +126,13 @@ require_new_cluster() {
   ask new blue_green check_new "$value"
 }
 
+# require_unused FILE: its virtual hosts in the new cluster have no other queues, policies or
+# messages.
+require_unused() {
+  read_file "$1"
+  ask new blue_green require_unused "$json"
+}
+
 # import_definitions FILE: the new cluster gets the file, and the users of the old one.
 import_definitions() {
   read_file "$1"
@@ -137,6 +144,12 @@ import_definitions() {
 copy_routes() {
   ask "$1" routes list "${@:3}"
   ask "$2" routes copy "$value"
+}
+
+# copy_late_routes FROM TO VHOST...: the same after the publishers have moved, which is reported.
+copy_late_routes() {
+  ask "$1" routes list "${@:3}"
+  ask "$2" routes copy_late "$value"
 }
 
 # require_same_bindings VHOST...: the old cluster has each binding that the new one has.
@@ -175,6 +188,7 @@ await_carried() {
     ((SECONDS < deadline)) || die "await_carried timed out: $value"
     if ((SECONDS >= quiet_until)); then
       say "waiting: $value"
+      replace_stalled_replicas
       quiet_until=$((SECONDS + 10))
     fi
     sleep 0.5

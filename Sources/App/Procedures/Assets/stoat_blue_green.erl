@@ -1,7 +1,8 @@
 -module(stoat_blue_green).
 %% The commands for two clusters. They come in pairs: one returns a term from the first cluster, and
 %% the other takes it as its first argument on the second. The movers run in the new cluster.
--export([check_rights/1, summarize/1, check_new/1, describe/1, import/1, recreate/1]).
+-export([check_rights/1, summarize/1, check_new/1, require_unused/1, describe/1]).
+-export([import/1, recreate/1]).
 -export([view/1, carry/1, await_carried/1, finish/1, list_filled/1, prepare_return/1, return/1]).
 -export([await_empty/1, retire/1, await_no_clients/1, require_nothing_left/1, unwatch/1]).
 -import(stoat_command, [wait/2, stop/2, note/2, text/2, label/1, decode/1]).
@@ -63,6 +64,17 @@ require_old_cluster(Vhost, Names) ->
           || {<<"cluster_name">>, _, Other} <- Properties, not lists:member(Other, Names)]
      end || Uri <- binary:split(stoat_command:option(uris), <<",">>, [global])].
 
+%% It may belong to another application, or be left from an earlier export.
+require_unused([Json]) ->
+    lists:member(stoat_command:option(position),
+                 [<<>>, <<"begun check">>, <<"done check">>, <<"begun build">>, <<"done build">>])
+        andalso stoat_progress:report(
+            [{{foreign, Key},
+              text("the new cluster already has its own ~s ~ts. Policies would then apply to the "
+                   "wrong queues and may drop messages, and --back treats the whole virtual host "
+                   "as this migration's", [string:replace(Kind, "_", " "), label({Vhost, Name})])}
+             || {Kind, Vhost, Name} = Key <- stoat_definitions:foreign(rabbit_json:decode(Json))]).
+
 %% Users go from the old cluster to the new one, and into no file.
 describe(_) ->
     {term, {maps:with([users, permissions, topic_permissions],
@@ -73,7 +85,7 @@ import([Description, Json]) ->
     stoat_broker:require_healthy(),
     {Access, Record} = decode(Description),
     File = rabbit_json:decode(Json),
-    stoat_broker:import(File),
+    stoat_broker:import(File#{<<"bindings">> := stoat_routes:importable(File)}),
     HasVhost = fun(Entry) ->
         lists:all(fun rabbit_vhost:exists/1, maps:values(maps:with([vhost, <<"vhost">>], Entry)))
     end,

@@ -3,7 +3,7 @@
 %% Both are maps of facts. A key is {Kind, Vhost, Name}, and a value is as in a definitions file.
 -export([expect_export/1, expect_import/2, expect_queues/1, expect_parameters/1]).
 -export([differences/0, queue_differences/0, holding_policy/0, parameters_in/1, plain/1]).
--export([expect_bindings/0, is_overwritten/1]).
+-export([expect_bindings/0, is_overwritten/1, captured_by/1, foreign/1]).
 -import(stoat_command, [text/2, label/1]).
 -import(stoat_record, [fetch/1]).
 
@@ -94,7 +94,8 @@ expect_export(File) ->
         orelse stoat_command:stop("expected.json does not belong to this script", []),
     Live = live(),
     stoat_record:store(#{
-        expected => Live, hidden => maps:get(<<"hidden_keys">>, File),
+        expected => Live, route => maps:get(<<"route">>, File),
+        hidden => maps:get(<<"hidden_keys">>, File),
         dead_letter_targets => maps:from_list(
             [{{Vhost, Name}, [{Vhost, Target} || Target <- Targets]}
              || {Vhost, Name, #{<<"limited_targets">> := [_ | _] = Targets}}
@@ -198,6 +199,29 @@ holding_differences(Queue) ->
                  || stoat_broker:policy(stoat_broker:lookup(Queue)) =/= holding_policy()]
     end,
     [{{Text, Queue}, text("the holding queue ~ts ~s", [label(Queue), Text])} || Text <- Problem].
+
+%% The quorum queues that the export lacks, and to which these policies would add a setting.
+captured_by(Parameters) ->
+    [{{captured, Queue, Policy},
+      text("the new policy ~ts would also apply to ~ts, and may drop its messages",
+           [Policy, label(Queue)])}
+     || Found <- stoat_broker:queues(), stoat_broker:type(Found) =:= <<"quorum">>,
+        {Vhost, Name} = Queue <- [stoat_broker:name(Found)],
+        not maps:is_key({<<"queue">>, Vhost, Name}, fetch(expected)),
+        {{<<"policy">>, Its, Policy}, #{<<"pattern">> := Pattern} = Value} <- Parameters,
+        Its =:= Vhost, re:run(Name, Pattern) =/= nomatch,
+        lists:member(maps:get(<<"apply-to">>, Value), [<<"queues">>, <<"quorum_queues">>]),
+        essentials(maps:get(<<"definition">>, Value)) =/= #{}].
+
+%% The queues and policies that the file's virtual hosts have already, other than as in the file.
+foreign(File) ->
+    Vhosts = [Name || #{<<"name">> := Name} <- maps:get(<<"vhosts">>, File)],
+    Facts = file_facts(File),
+    [Key || {{Kind, Vhost, Name} = Key, Value} <- lists:sort(maps:to_list(live())),
+            lists:member(Kind, [<<"queue">>, <<"policy">>, <<"operator_policy">>]),
+            lists:member(Vhost, Vhosts),
+            maps:find(Key, Facts) /= {ok, Value}
+                orelse (Kind =:= <<"queue">> andalso stoat_broker:total({Vhost, Name}) > 0)].
 
 %% Whether a finding is about a queue or a mirroring policy that the script has yet to replace.
 is_overwritten({{Kind, Vhost, Name}, [_]}) when Kind =:= effective; Kind =:= <<"queue">> ->

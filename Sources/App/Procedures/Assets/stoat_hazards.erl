@@ -10,7 +10,8 @@ check(Arguments) -> check_queues(stoat_holding:existing(Arguments)).
 check_queues(Queues) ->
     require_room_for_retries(Queues),
     stoat_progress:report(
-        lists:flatmap(fun of_queue/1, Queues) ++ outside_senders(Queues) ++ shovel_targets()).
+        lists:flatmap(fun of_queue/1, Queues) ++ outside_senders(Queues) ++ shovel_targets()
+        ++ reply_queues(fetch(route))).
 
 of_queue(Queue) ->
     Found = stoat_broker:lookup(Queue),
@@ -29,9 +30,10 @@ of_queue(Queue) ->
         ++ [{redelivery, "has a delivery limit of 0, so it drops what its consumers have not acked "
                          "when they stop"}
             || HasConsumers, stoat_broker:delivery_limit(Found) =:= 0]
-        ++ [{expiry, "has messages, an expiry and no consumers; as a quorum queue, it may expire "
-                     "although clients keep declaring it"}
-            || _ <- Conversion, Total > 0, not HasConsumers,
+        ++ [{expiry, "has an expiry and no consumers; as a quorum queue, it may expire with its "
+                     "messages although clients keep declaring it"}
+            || _ <- Conversion, not HasConsumers,
+               Total > 0 orelse stoat_broker:values(<<"dead-letter-exchange">>, Found) =/= [],
                is_integer(stoat_broker:setting(<<"expires">>, Found))]
         ++ [{Key, text("gets ~s ~b from a policy for quorum queues, so its messages may expire",
                        [Key, Later])}
@@ -43,6 +45,19 @@ of_queue(Queue) ->
             || #{<<"overflow">> := <<"drop-head">>} <- Conversion, Limit =/= none,
                <<"reject", _/binary>> <- stoat_broker:values(<<"overflow">>, Found)],
     [{{Kind, Queue}, text("~ts ~ts", [label(Queue), Text])} || {Kind, Text} <- Hazards].
+
+%% A temporary queue without bindings can get messages only by name, as replies are sent.
+reply_queues(<<"in-place">>) -> [];
+reply_queues(<<"blue-green">>) ->
+    lists:ukeysort(1, [
+        {{replies, Vhost},
+         text("~ts looks like a reply queue; replies are lost while the consumers use the new "
+              "cluster and their callers the old one, so move the callers with the consumers",
+              [label(Queue)])}
+        || Found <- stoat_broker:queues(), not stoat_broker:is_lasting(Found),
+           {Vhost, _} = Queue <- [stoat_broker:name(Found)], stoat_broker:bindings(Queue) =:= [],
+           amqqueue:get_exclusive_owner(Found) =/= none
+               orelse (catch stoat_broker:consumers(Queue) > 0) =:= true]).
 
 %% After its pause, a shovel delivers all that has collected at full speed.
 shovel_targets() ->

@@ -16,6 +16,7 @@ set_policies([Set, Json | Removed]) ->
     stoat_broker:require_healthy(),
     Changes = stoat_definitions:parameters_in(rabbit_json:decode(Json))
         ++ [{Key, not_found} || Key <- keys(Removed)],
+    stoat_progress:report(stoat_definitions:captured_by(Changes)),
     remember(Set, [Key || {Key, _} <- Changes]),
     change(Changes),
     try stoat_progress:report(stoat_definitions:queue_differences())

@@ -32,11 +32,10 @@ export([Json]) ->
             [note("differs: ~ts", [Text]) || {_, Text} <- Findings],
             [stop("~ts; export and rehearse again", [Text]) || {_, Text} <- Findings],
             stoat_definitions:expect_bindings(),
-            %% Only the file for blue-green has bindings, and that route pauses every consumer.
             stoat_hazards:check_queues(
                 [Queue || {Queue, Found} <- Queues, stoat_broker:is_lasting(Found),
                           stoat_broker:type(Found) =/= <<"stream">>,
-                          maps:is_key(<<"bindings">>, File)
+                          fetch(route) =:= <<"blue-green">>
                               orelse maps:is_key(Queue, fetch(converted))])
     end.
 

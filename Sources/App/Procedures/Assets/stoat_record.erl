@@ -6,7 +6,7 @@
 
 %% A queue is {Vhost, Name}.
 defaults() ->
-    #{procedure => none, members => [], token => <<>>, number => 0,
+    #{procedure => none, route => none, members => [], token => <<>>, number => 0,
       %% The script that has the lock. A new cluster has no lock, and knows only which script runs.
       lock => none, run => none,
       position => <<>>, asked => <<>>,

@@ -1,6 +1,7 @@
 -module(stoat_routes).
 %% Copies exchanges and bindings from one cluster to the other.
--export([list/1, copy/1, removed/1, subscriptions/1, require_present/1]).
+-export([list/1, copy/1, copy_late/1, importable/1, removed/1]).
+-export([subscriptions/1, require_present/1]).
 -import(stoat_command, [text/2, label/1, decode/1]).
 -import(stoat_record, [fetch/1]).
 
@@ -33,6 +34,16 @@ copy([Routes]) ->
     stoat_progress:report(lists:flatmap(fun copy_binding/1, Bindings)),
     stoat_definitions:expect_bindings().
 
+%% For when the publishers have already arrived.
+copy_late([Routes]) ->
+    {_, Bindings} = decode(Routes),
+    Missing = [Binding || Binding <- Bindings, not has_binding(diverted(Binding))],
+    copy([Routes]),
+    [stoat_account:unexplained(
+         "~ts was bound to ~ts with the key '~ts' while the publishers moved, "
+         "and may have missed messages", [label({Vhost, Name}), Source, Key])
+     || {binding, {_, _, _, Source}, Key, {_, Vhost, _, Name}, _} <- Missing].
+
 copy_exchange(#{name := Name, type := Type, durable := Durable, auto_delete := AutoDelete,
                 internal := Internal, arguments := Arguments}) ->
     element(1, rabbit_exchange:lookup(Name)) =:= ok orelse
@@ -44,13 +55,16 @@ copy_exchange(#{name := Name, type := Type, durable := Durable, auto_delete := A
     [{{exchange, Name}, text("the ~ts differs between the clusters", [rabbit_misc:rs(Name)])}
      || Found /= [{Type, stoat_definitions:plain(Arguments)}]].
 
-%% An import may have given the arguments other AMQP types, so they are compared by value.
-copy_binding({binding, Source, Key, {resource, Vhost, Kind, Name} = Original, Arguments}) ->
-    Target = case Kind =:= queue andalso maps:is_key({Vhost, Name}, fetch(diverted)) of
-        true -> stoat_broker:resource(stoat_holding:at(incoming, {Vhost, Name}));
-        false -> Original
-    end,
-    Binding = {binding, Source, Key, Target, Arguments},
+%% The binding as this cluster has it while its queue is diverted.
+diverted({binding, Source, Key, {resource, Vhost, Kind, Name}, Arguments} = Binding) ->
+    Holding = stoat_broker:resource(stoat_holding:at(incoming, {Vhost, Name})),
+    case Kind =:= queue andalso maps:is_key({Vhost, Name}, fetch(diverted)) of
+        true -> {binding, Source, Key, Holding, Arguments};
+        false -> Binding
+    end.
+
+copy_binding({binding, Source, _, {_, _, _, Name}, _} = Original) ->
+    Binding = diverted(Original),
     [{Binding, text("cannot copy the binding from the ~ts to ~ts", [rabbit_misc:rs(Source), Name])}
      || not has_binding(Binding), (catch rabbit_binding:add(Binding, stoat_broker:actor())) =/= ok].
 
@@ -80,17 +94,20 @@ require_present([Subscriptions]) ->
         [{{new, Binding},
           text("only the new cluster binds ~ts to ~ts with the key '~ts', so it has missed what "
                "was published to the old one", [label({Vhost, Name}), Exchange, Key])}
-         || {binding, {_, _, _, Exchange} = Source, Key, {_, Vhost, _, Name}, Arguments} = Binding
+         || {binding, {_, _, _, Exchange} = Source, Key, {_, Vhost, _, Name}, _} = Binding
                 <- decode(Subscriptions),
-            {ok, _} <- [rabbit_exchange:lookup(Source)], not has_binding(Binding),
-            Holding <- [stoat_broker:resource(stoat_holding:at(incoming, {Vhost, Name}))],
-            not has_binding({binding, Source, Key, Holding, Arguments})]).
+            {ok, _} <- [rabbit_exchange:lookup(Source)], not has_binding(diverted(Binding))]).
+
+%% JSON loses the AMQP types of arguments, so bindings that have any are copied instead.
+importable(File) ->
+    [Entry || #{<<"arguments">> := Arguments} = Entry <- maps:get(<<"bindings">>, File, []),
+              Arguments =:= #{}].
 
 %% The bindings that the import would bring back.
 removed(File) ->
     [{Entry, text("the binding from ~ts to ~ts is missing", [Source, label({Vhost, Name})])}
      || #{<<"vhost">> := Vhost, <<"source">> := Source, <<"destination">> := Name,
           <<"destination_type">> := Kind, <<"routing_key">> := Key,
-          <<"arguments">> := Arguments} = Entry <- maps:get(<<"bindings">>, File, []),
+          <<"arguments">> := Arguments} = Entry <- importable(File),
         not has_binding({binding, rabbit_misc:r(Vhost, exchange, Source), Key,
                          rabbit_misc:r(Vhost, binary_to_atom(Kind, utf8), Name), Arguments})].

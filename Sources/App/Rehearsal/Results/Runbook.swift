@@ -61,7 +61,8 @@ package struct Runbook {
     guard procedure.route == .inPlace, !bugs.isEmpty else { return [] }
     return [
       "Until the upgrade is over, a crash or partition can hit a known bug of RabbitMQ, which may "
-        + "lose messages. The route blue-green uses only the target's quorum queues. "
+        + "lose messages. Blue-green creates quorum queues on the old version only for queues "
+        + "with a length limit, and for the way back. "
         + bugs.map { "\($0.title) (\($0.versions))." }.joined(separator: " ")
     ]
   }
