@@ -70,9 +70,10 @@ require_unused([Json]) ->
                  [<<>>, <<"begun check">>, <<"done check">>, <<"begun build">>, <<"done build">>])
         andalso stoat_progress:report(
             [{{foreign, Key},
-              text("the new cluster already has its own ~s ~ts. Policies would then apply to the "
-                   "wrong queues and may drop messages, and --back treats the whole virtual host "
-                   "as this migration's", [string:replace(Kind, "_", " "), label({Vhost, Name})])}
+              text("the new cluster already has its own ~s ~ts. Remove it if an earlier attempt "
+                   "left it. In a shared virtual host, policies may drop the wrong queue's "
+                   "messages, and --back waits for all clients",
+                   [string:replace(Kind, "_", " "), label({Vhost, Name})])}
              || {Kind, Vhost, Name} = Key <- stoat_definitions:foreign(rabbit_json:decode(Json))]).
 
 %% Users go from the old cluster to the new one, and into no file.

@@ -213,15 +213,16 @@ captured_by(Parameters) ->
         lists:member(maps:get(<<"apply-to">>, Value), [<<"queues">>, <<"quorum_queues">>]),
         essentials(maps:get(<<"definition">>, Value)) =/= #{}].
 
-%% The queues and policies that the file's virtual hosts have already, other than as in the file.
+%% The queues and policies that the file's virtual hosts have already, and that its import
+%% would not replace.
 foreign(File) ->
     Vhosts = [Name || #{<<"name">> := Name} <- maps:get(<<"vhosts">>, File)],
     Facts = file_facts(File),
     [Key || {{Kind, Vhost, Name} = Key, Value} <- lists:sort(maps:to_list(live())),
             lists:member(Kind, [<<"queue">>, <<"policy">>, <<"operator_policy">>]),
             lists:member(Vhost, Vhosts),
-            maps:find(Key, Facts) /= {ok, Value}
-                orelse (Kind =:= <<"queue">> andalso stoat_broker:total({Vhost, Name}) > 0)].
+            not maps:is_key(Key, Facts) orelse Kind =:= <<"queue">> andalso
+                (maps:get(Key, Facts) /= Value orelse stoat_broker:total({Vhost, Name}) > 0)].
 
 %% Whether a finding is about a queue or a mirroring policy that the script has yet to replace.
 is_overwritten({{Kind, Vhost, Name}, [_]}) when Kind =:= effective; Kind =:= <<"queue">> ->
@@ -240,12 +241,16 @@ compare(Expected, Live) ->
      || Key <- lists:usort(maps:keys(Expected) ++ maps:keys(Live)),
         Wanted <- [Visible(Key, Expected)], Found <- [Visible(Key, Live)], Wanted /= Found].
 
+describe({effective, Vhost, Name}, Wanted, Found) ->
+    Queue = stoat_broker:lookup({Vhost, Name}),
+    Sources = [[" (from ", Policy, ")"]
+               || Policy <- [rabbit_policy:name(Queue), rabbit_policy:name_op(Queue)],
+                  is_binary(Policy)],
+    text("the effective policy of ~ts~ts ~ts",
+         [label({Vhost, Name}), Sources, change(Wanted, Found)]);
 describe({Kind, Vhost, Name}, Wanted, Found) ->
-    Subject = case Kind of
-        effective -> "effective policy of";
-        _ -> string:replace(Kind, "_", " ")
-    end,
-    text("the ~s ~ts ~ts", [Subject, label({Vhost, Name}), change(Wanted, Found)]).
+    text("the ~s ~ts ~ts",
+         [string:replace(Kind, "_", " "), label({Vhost, Name}), change(Wanted, Found)]).
 
 change([], _) -> "is not in the export, so the script does not migrate it";
 change(_, []) -> "is missing";

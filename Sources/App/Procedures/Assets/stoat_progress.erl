@@ -94,14 +94,14 @@ complete([Direction, Position]) ->
 
 %% Stops at findings, each {Key, Text}, unless the operator has seen and accepted them.
 report(Findings) ->
-    [stop("~ts. The script would overwrite this change, so revert it, or go back with --back and "
-          "export again", [Text])
-     || {Key, Text} <- Findings, stoat_definitions:is_overwritten(Key)],
     Accepted = maps:from_list(fetch(accepted)),
     case [Finding || {Key, _} = Finding <- Findings, not maps:is_key(Key, Accepted)] of
         [] -> ok;
         [{_, First} | More] = Open ->
             [note("found: ~ts", [Text]) || More =/= [], {_, Text} <- Open],
+            [stop("~ts. The script would overwrite this change, so revert it, or go back with "
+                  "--back and export again", [Text])
+             || {Key, Text} <- Open, stoat_definitions:is_overwritten(Key)],
             store(#{printed => Open}),
             Count = [io_lib:format(" (and ~b more, listed above)", [length(More)]) || More =/= []],
             stop("~ts~s. Correct that and run the script again, or go back with --back. To go on "
