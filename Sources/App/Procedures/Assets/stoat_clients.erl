@@ -9,8 +9,17 @@ await_commits(Queues) ->
     Resources = lists:map(fun stoat_broker:resource/1, Queues),
     [stoat_command:wait("the channel ~ts has not committed its messages for these queues", [Name])
      || [{pid, Channel}, {name, Name}, {vhost, Vhost}, {messages_uncommitted, Count}]
-            <- rabbit_channel:info_all([pid, name, vhost, messages_uncommitted]),
+            <- lists:flatmap(fun channels/1, stoat_broker:members()),
         Count > 0, lists:keymember(Vhost, 1, Queues), may_reach(Channel, Resources)].
+
+%% A channel compares the caller's deadline with its own monotonic clock, so each node has to ask
+%% its own channels.
+channels(Node) ->
+    Items = [pid, name, vhost, messages_uncommitted],
+    case stoat_broker:call(Node, rabbit_channel, info_local, [Items]) of
+        Channels when is_list(Channels) -> Channels;
+        _ -> stoat_command:wait("a channel on ~s does not answer", [Node])
+    end.
 
 %% Only the channel's state has the routes. If it has an unknown form, any route is possible.
 may_reach(Channel, Resources) ->
