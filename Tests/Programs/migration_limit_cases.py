@@ -117,6 +117,51 @@ def purged(place, operator):
         run.expect_stop("unexplained: .*orders")
 
 
+def stall_transfer(operator, arguments, noise):
+    """Stops the script in a transfer that cannot connect, while `noise` other messages expire."""
+    app = begin(operator, IN_PLACE, orders=arguments)
+    limit = f"vhost-limits/{app.vhost}/max-connections"
+    channel = operator.enter_context(app.channel())
+    channel.confirm_delivery()
+
+    def stall():
+        operator.at("step empty-1", lambda: operator.old.api(limit, "PUT", {"value": 0}))
+        operator.migrate(timeout=BRIEF).expect_stop("orders.*messages to move")
+        channel.queue_declare("presence", exclusive=True, arguments={"x-message-ttl": 0})
+        for _ in range(noise):
+            channel.basic_publish("", "presence", b"")
+        channel.queue_delete("presence")
+
+    def resume():
+        operator.old.api(limit, "DELETE")
+        return operator.migrate()
+
+    return app, channel, stall, resume
+
+
+def purged_source(arguments, noise, unexplained, operator):
+    """Neither the expiry of other queues nor a TTL alone explains a purge."""
+    app, channel, stall, resume = stall_transfer(operator, arguments, noise)
+    app.send(Flow("orders"), 30)
+    stall()
+    channel.queue_purge("orders")
+    resume().expect_stop(f"unexplained: orders.* {unexplained} of 30 messages left the source")
+
+
+def expired_in_source(noise, operator):
+    """Messages with their own expiration expire behind others, which the transfer then takes."""
+    app, channel, stall, resume = stall_transfer(operator, {}, noise)
+    app.send(Flow("orders", properties={"expiration": "600000"} if noise else {}), 1)
+    brief = pika.BasicProperties(delivery_mode=2, expiration="1", type=Fate.ACK)
+    for _ in range(10):
+        channel.basic_publish(EXCHANGE, "orders", b"-1", brief)
+    stall()
+    run = resume().expect_success()
+    proof = "confirmed; expiry is assumed" if noise else "counted at both ends"
+    assert run.says(f"1 to a holding queue .{proof}.*and 10 expired first"), run.output
+    app.expect_no_loss()
+
+
 def ring_buffer(overflows, operator):
     """Another queue drops by design. That neither accuses this one nor hides its own overflow."""
     ring = {"x-queue-type": "quorum", "x-max-length": 1}
@@ -141,6 +186,10 @@ CASES = {
     "forgotten-publisher": forgotten_publisher,
     "purged-backlog": partial(purged, "backlog"),
     "purged-incoming": partial(purged, "incoming"),
+    "purged-beside-expiry": partial(purged_source, {}, 100, 30),
+    "purged-with-ttl": partial(purged_source, {"x-message-ttl": 600_000}, 10, 20),
+    "expired-in-source": partial(expired_in_source, 0),
+    "expired-beside-expiry": partial(expired_in_source, 100),
     "ring-buffer": partial(ring_buffer, False),
     "ring-buffer-and-overflow": partial(ring_buffer, True),
 }

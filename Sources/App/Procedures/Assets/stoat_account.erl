@@ -56,11 +56,13 @@ judge(#{vhost := Vhost, from := From, to := To, start := Start} = Transfer, Stat
     IsAtRest = is_only_filled(Transfer) andalso is_integer(Arrived),
     Moved = if IsWhole -> Confirmed; IsAtRest -> Arrived; true -> unknown end,
     Missing = case minus(Taken, Moved) of unknown -> 0; Difference -> max(0, Difference) end,
-    Expired = min(Missing, dropped(expired, Transfer, Views)),
+    {Expired, IsAssumed} = expired(Missing, Transfer, Status, Views),
     HasRequeued = not IsWhole orelse maps:get(has_requeued, Status, false)
         orelse maps:get(has_unacked, Status, false),
     Problems =
-        [text("~b of ~b messages left the source, but were not moved", [Missing - Expired, Ready])
+        [text("~b of ~b messages left the source, but were not moved~s",
+              [Missing - Expired, Ready, ["; neither it nor a moved message has a TTL"
+                                          || not may_expire(Transfer, Status)]])
          || Missing > Expired]
         ++ [text("its holding queue confirmed ~b messages, but grew by ~b", [Confirmed, Arrived])
             || IsAtRest, Arrived < Confirmed]
@@ -72,6 +74,7 @@ judge(#{vhost := Vhost, from := From, to := To, start := Start} = Transfer, Stat
         Problems =/= [] -> failed;
         MayOverflow -> overflow;
         Moved =:= unknown -> restarted;
+        IsAssumed -> assumed_expiry;
         Arrived =:= Moved, Taken =:= Moved + Expired -> exact;
         IsAtRest -> arrivals;
         true -> confirms
@@ -82,18 +85,35 @@ judge(#{vhost := Vhost, from := From, to := To, start := Start} = Transfer, Stat
 minus(Left, Right) when is_integer(Left), is_integer(Right) -> Left - Right;
 minus(_, _) -> unknown.
 
-%% At most how many messages the source dropped for this reason. Holding queues drop none.
+%% How many of the missing messages expired, and whether that is an assumption. The broker counts
+%% by queue type, so a larger count includes other queues. It then excuses only a source with a TTL.
+expired(0, _, _, _) -> {0, false};
+expired(Missing, Transfer, Status, Views) ->
+    Counted = dropped(expired, Transfer, Views),
+    IsCovered = Counted > Missing orelse is_uncounted(Transfer, Views),
+    case may_expire(Transfer, Status) of
+        _ when Counted =:= Missing -> {Missing, false};
+        true when IsCovered -> {Missing, true};
+        true -> {Counted, false};
+        false -> {0, false}
+    end.
+
+may_expire(#{name := Name, from := {_, Names}, start := #{source := Source}}, Status) ->
+    lists:member(Name, Names)
+        andalso (maps:get(has_ttl, Source, false) orelse maps:get(has_expiration, Status, false)).
+
+%% A restart resets a node's counters, and versions before 3.10 have none.
+is_uncounted(#{from := {Side, _}, start := #{counters := Before}}, Views) ->
+    #{counters := Now} = maps:get(Side, Views),
+    stoat_broker:has_restarted(Before, Now) orelse lists:member([], maps:values(Now)).
+
+%% What all queues of the source's type dropped for this reason. Holding queues drop none.
 dropped(Reason, #{name := Name, from := {Side, Names}, start := Start}, Views) ->
     case {lists:member(Name, Names), maps:get(Side, Views), Start} of
-        {true, #{counters := Now}, #{counters := Before, source := #{type := Type} = Source}} ->
-            IsUncounted = stoat_broker:has_restarted(Before, Now)
-                orelse lists:member([], maps:values(Now)),
-            case Source of
-                #{has_ttl := true} when Reason =:= expired, IsUncounted -> maps:get(ready, Start);
-                _ -> stoat_broker:counted_since(Before, Now, fun(Why, Of, _) ->
-                         Why =:= Reason andalso Of =:= Type
-                     end)
-            end;
+        {true, #{counters := Now}, #{counters := Before, source := #{type := Type}}} ->
+            stoat_broker:counted_since(Before, Now, fun(Why, Of, _) ->
+                Why =:= Reason andalso Of =:= Type
+            end);
         _ -> 0
     end.
 
@@ -153,5 +173,6 @@ proof(exact) -> "counted at both ends";
 proof(arrivals) -> "confirmed, and counted at the destination";
 proof(confirms) -> "confirmed while clients ran";
 proof(restarted) -> "confirmed; the count is incomplete, because a node restarted";
+proof(assumed_expiry) -> "confirmed; expiry is assumed, as the broker does not count it by queue";
 proof(overflow) -> "not proved, because of --overflow";
 proof(failed) -> "the counts differ".

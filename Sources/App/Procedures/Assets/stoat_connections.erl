@@ -1,7 +1,7 @@
 -module(stoat_connections).
 %% The connections of the movers, which share one per virtual host and side. The side `local` is
 %% this cluster, and `remote` is the old cluster as the new one reaches it through OLD_URI.
--export([open_channel/2, connect/3, parse/2, close_unused/1, is_own/1]).
+-export([open_channel/2, connect/3, parse/2, close_unused/1, is_own/1, uri_path/1]).
 -import(stoat_command, [stop/2]).
 
 name() -> {<<"connection_name">>, longstr, <<"migrate.sh">>}.
@@ -69,12 +69,14 @@ parse(Uris, Vhost) ->
 parse_one(Uri, Vhost) ->
     {ok, _} = application:ensure_all_started(amqp_client),
     [Address | Query] = string:split(Uri, "?"),
-    Path = [io_lib:format("%~2.16.0B", [Byte]) || <<Byte>> <= Vhost],
-    Whole = [re:replace(Address, "(?<=[^/])/$", ""), "/", Path, [["?", Part] || Part <- Query]],
+    Whole = [re:replace(Address, "(?<=[^/])/$", ""), uri_path(Vhost),
+             [["?", Part] || Part <- Query]],
     case catch amqp_uri:parse(binary_to_list(iolist_to_binary(Whole))) of
         {ok, Parameters} -> Parameters;
         _ -> refuse_uri()
     end.
+
+uri_path(Vhost) -> ["/" | [io_lib:format("%~2.16.0B", [Byte]) || <<Byte>> <= Vhost]].
 
 refuse_uri() ->
     stop("OLD_URI must have the form amqp://USER:PASSWORD@HOST:PORT, without a virtual host; "

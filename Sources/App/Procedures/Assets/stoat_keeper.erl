@@ -135,8 +135,8 @@ statuses() ->
     end, #{}, gather(statuses)).
 
 combine(#{is_alive := false} = Ended, #{is_alive := true} = Alive) -> combine(Alive, Ended);
-combine(#{moved := Moved} = Status, #{moved := More}) ->
-    Status#{moved := Moved + More, has_requeued := true}.
+combine(#{moved := Moved} = Status, #{moved := More} = Other) ->
+    maps:merge(Other, Status#{moved := Moved + More, has_requeued := true}).
 
 gather(Kind) ->
     lists:append([Rows || Node <- stoat_broker:running(),

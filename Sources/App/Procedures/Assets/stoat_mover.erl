@@ -88,8 +88,10 @@ take(#mover{channel = Channel, transfer = #{id := Id}, buffer = Buffer} = Mover,
     end.
 
 prepare(Delivery, Content, #mover{transfer = Transfer, consumed = Consumed}) ->
-    #{name := Name, token := Token, to := {_, Destination}} = Transfer,
+    #{id := Id, name := Name, token := Token, to := {_, Destination}} = Transfer,
     Message = stoat_message:from_delivery(Delivery, Content),
+    stoat_message:has_expiration(Message)
+        andalso stoat_keeper:update(Id, #{has_expiration => true}),
     case proplists:get_value(element(2, Delivery), Consumed) of
         Name when Destination =:= Name -> Message;
         Name -> stoat_message:wrap(Message, Token);

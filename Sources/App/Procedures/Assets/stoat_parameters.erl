@@ -61,10 +61,10 @@ install([Saved | Ends]) ->
 
 localize({<<"shovel">>, Vhost, Name} = Shovel, Value, [Vhost, Name, Key, Target | Ends]) ->
     Fields = rabbit_data_coercion:to_map(Value),
-    Path = [io_lib:format("%~2.16.0B", [Byte]) || <<Byte>> <= Target],
+    Local = iolist_to_binary(["amqp://", stoat_connections:uri_path(Target)]),
     case re:run(maps:get(Key, Fields), "://([^/]*@)?[^/@?][^/@]*($|[/?])") of
         nomatch -> localize(Shovel, Fields, Ends);
-        _ -> localize(Shovel, Fields#{Key := iolist_to_binary(["amqp:///", Path])}, Ends)
+        _ -> localize(Shovel, Fields#{Key := Local}, Ends)
     end;
 localize(Key, Value, [_, _, _, _ | Ends]) -> localize(Key, Value, Ends);
 localize(_, Value, []) -> Value.
