@@ -71,9 +71,10 @@ extension RabbitMQSystem {
   /// prefix, or a mover of the script's `stoat_keeper`. Within two seconds, the node's received
   /// publishes and its movers' total must together grow by `count`.
   ///
-  /// A transfer can be over before a signal arrives. With `suspending`, the channels of the node's
-  /// shovels stop at once and for good, with the messages that they hold, so the caller must kill
-  /// it.
+  /// A transfer can be over before a signal arrives. With `suspending`, the node's movers, their
+  /// writers and the channels of its shovels stop at once and for good, with the messages that they
+  /// hold, so the caller must kill it. Deliveries count towards `count`, because a mover without
+  /// acks takes a whole backlog before it publishes.
   package func nodeOfShovel(named prefix: String, afterPublishes count: Int, suspending: Bool)
     async throws(SystemFailure) -> NodeID?
   {
@@ -88,13 +89,16 @@ extension RabbitMQSystem {
         Sum when is_integer(Sum) -> Sum; _ -> 0 end end,
       Received = fun(Node) -> Moved(Node)
         + lists:sum([maps:get(messages_received_total, Counters, 0)
+          + maps:get(messages_delivered_total, Counters, 0)
         || #{} = All <- [rpc:call(Node, rabbit_global_counters, overview, [], 1000)],
           Counters <- maps:values(All)]) end,
       Await = fun Await(Node, Total, Left) -> Left > 0 andalso Received(Node) < Total
         andalso begin timer:sleep(10), Await(Node, Total, Left - 1) end end,
+      Transfers = fun(P) -> element(1, proc_lib:translate_initial_call(P)) =:= amqp_channel
+        orelse element(2, process_info(P, initial_call)) =:= {stoat_mover, run, 1}
+        orelse lists:keymember(mover, 1, element(2, process_info(P, dictionary))) end,
       Suspend = fun() -> [catch erlang:suspend_process(P) || P <- processes(),
-        {amqp_channel, _, _} <- [catch proc_lib:translate_initial_call(P)]],
-        timer:sleep(infinity) end,
+        (catch Transfers(P)) =:= true], timer:sleep(infinity) end,
       (fun Poll(0) -> <<>>; Poll(Left) -> case lists:flatmap(Running, [node() | nodes()]) of
         [First | _] -> Start = Received(First), Await(First, Start + \(count), 200),
           case Received(First) - Start >= \(count) of
