@@ -129,7 +129,7 @@ def check_stalled_replicas(nodes):
     stalled = {queue for queue in own if own[queue] != theirs[queue]}
     assert stalled, "no replica has stalled"
     output = finish(script(first, f"restore_queues / {' '.join(NAMES)}"))
-    assert "waiting" in output, "no transfer was served by a stalled replica"
+    assert "waiting" in output, f"no transfer was served by a stalled replica: {output}"
     replaced = set(re.findall(f"stalled replica of (.*) in / on {first.name}", output))
     assert replaced == stalled and output.count("stalled replica") == len(stalled), output
     wait_for(lambda: depths(first) == depths(second), "the replicas to agree")
@@ -166,7 +166,8 @@ def check_lost_transfer(node):
 
 def main():
     with contextlib.ExitStack() as stack:
-        nodes = start_cluster(stack, "3.13.7", 3, conf="")
+        # The movers run on the node with the first name, which must have the stalled replicas.
+        nodes = sorted(start_cluster(stack, "3.13.7", 3, conf=""), key=lambda node: node.name)
         with nodes[0].connect() as connection:
             for name in NAMES:
                 connection.channel().queue_declare(name, durable=True, arguments=QUORUM)

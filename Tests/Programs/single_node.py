@@ -9,8 +9,10 @@ The version is that of Debian's installed package, or one that `stoat rabbitmq i
 
 import base64
 import contextlib
+import itertools
 import json
 import os
+import random
 import shutil
 import signal
 import socket
@@ -27,6 +29,8 @@ import pika
 
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "stoat"
 LOOPBACK = "127.0.0.1"
+# Outside the ports of Stoat's nodes and the ephemeral ports of Linux.
+PORTS = [*range(10_000, 12_000), *range(29_000, 32_768)]
 START_SECONDS = 180
 
 
@@ -57,9 +61,14 @@ def resolved(version: str) -> str:
 
 
 def free_ports(count: int) -> list[int]:
-    with contextlib.ExitStack() as stack:
-        sockets = [stack.enter_context(socket.create_server((LOOPBACK, 0))) for _ in range(count)]
-        return [each.getsockname()[1] for each in sockets]
+    """Not ephemeral ones, which an outgoing connection may take while the node restarts."""
+
+    def is_free(port: int) -> bool:
+        with contextlib.suppress(OSError), socket.create_server((LOOPBACK, port)):
+            return True
+        return False
+
+    return list(itertools.islice(filter(is_free, random.sample(PORTS, len(PORTS))), count))
 
 
 class Node:
