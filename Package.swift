@@ -652,8 +652,8 @@ let targets: [Target] = [
     .unit, "Tests/App/OracleTests",
     [
       "Environment", "Operations", "Harness", "ClientLogic", "Scenarios", "Running", "Workloads",
-      "AMQP", "AMQPServer", "Hosts", "Raft", "Mirroring", "Broker", "Simulator", "Judging",
-      "Capabilities", "Planning", "Execution", "Generation",
+      "AMQP", "AMQPServer", "Hosts", "Raft", "Mirroring", "Broker", "Simulator", "Scans", "Judging",
+      "Capabilities", "Planning", "Execution", "Generation", "Store", "RunFiles", "TestSupport",
     ], optimized: true),
   tests(
     .unit, "Tests/App/NightlyTests",

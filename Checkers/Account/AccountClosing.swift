@@ -38,6 +38,7 @@ package struct AccountClosing {
       report.accounts[place].add(side)
       report.totals[place].add(side)
       report.totals[place].lateConfirms = count.late
+      report.totals[place].undecidedCopies = side.undecided.count
       report.totals[place].unaccounted = report.accounts[place].unaccounted.count
       guard let index = findings[queue] else { continue }
       report.findings[index] = judge(report.findings[index], report.accounts[place], adding: side)

@@ -9,30 +9,44 @@ extension ConfirmProtocol {
   /// Judges the numbers that were never answered.
   ///
   /// An answer was surely due if the deadline of the publish passed, its session lived to the end
-  /// of a run in which nothing disturbed the brokers, and a higher number was answered: the broker
+  /// with nothing in the way since the publish, and a higher number was answered: the broker
   /// had read the publish, because a channel keeps its order. What happened after the deadline may
   /// be what prevented a late answer, and so may the harness.
   mutating func judgeUnanswered() {
+    let effects = faults.effects
     for case let session? in sessions {
       let unanswered = session.unanswered.unanswered
+      if unanswered.isEmpty { continue }
+      let queue = index.header.queues[session.queue]
+      let obstacles = effects.only(
+        .disturbances + [.publishersBlocked],
+        in: fanOuts.contains(queue.id)
+          ? .cluster : faults.scope(of: queue, from: [session.owner.node]))
       queues[session.queue].unanswered += unanswered.count
       for (sequence, entry) in unanswered {
         if entry.claimed != nil {
           queues[session.queue].contradictions += 1
         } else if vacuity.isOver, !session.isLost {
-          judge(entry, sequence, of: session)
+          judge(entry, sequence, of: session, despite: obstacles)
         }
       }
     }
   }
 
   private mutating func judge(
-    _ entry: UnansweredPublishes.Entry, _ sequence: UInt64, of session: Session
+    _ entry: UnansweredPublishes.Entry, _ sequence: UInt64, of session: Session,
+    despite obstacles: FaultEffects
   ) {
     let due = entry.timedOutAt ?? entry.writtenAt + Self.patience
-    guard due <= now, due.nanoseconds < disturbance.from else { return }
+    var isExcused = due.nanoseconds >= disturbance.from
+    var isUndisturbed = disturbance.isNone
+    if rules >= .effects {
+      isExcused = obstacles.occur(from: entry.writtenAt, to: due)
+      isUndisturbed = !obstacles.occur(from: entry.writtenAt)
+    }
+    guard due <= now, !isExcused else { return }
     let isSure =
-      entry.timedOutAt != nil && disturbance.isNone && session.highestAnswered > sequence
+      entry.timedOutAt != nil && isUndisturbed && session.highestAnswered > sequence
       && lag.doubt(from: due, to: now, unseen: now - due) == nil
     guard isSure else {
       queues[session.queue].overdue += 1

@@ -54,11 +54,15 @@ package struct ConfirmProtocol: Checker {
   }
 
   let index: HistoryIndex
-  private let rules: RulesVersion
+  let rules: RulesVersion
   var vacuity: VacuityGuard
   var queues: [QueueState]
   private(set) var sessions: [Session?] = []
-  private(set) var disturbance = BrokerDisturbance()
+  /// Only rules before 4 use it.
+  private(set) var disturbance = BrokerDisturbance(rules: .account)
+  private(set) var faults: FaultEffectTracker
+  /// The queues whose publishes also reach others.
+  let fanOuts: [QueueID]
   private(set) var lag = HarnessLag()
   private(set) var now = Instant.zero
   private var operations = OperationWindow<OpenPublish>()
@@ -67,6 +71,8 @@ package struct ConfirmProtocol: Checker {
   package init(header: HistoryHeader, criteria: Criteria) {
     index = HistoryIndex(header: header)
     rules = criteria.rules
+    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
+    fanOuts = (criteria.liveness?.queues ?? []).filter { $0.options.fanOut != nil }.map(\.id)
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { _ in
       QueueState(violations: ViolationLog(limit: criteria.witnessLimit))
@@ -79,6 +85,7 @@ package struct ConfirmProtocol: Checker {
     now = event.at
     vacuity.observe(event.event)
     disturbance.observe(event)
+    faults.observe(event)
     switch event.event {
     case .sessionOpened(let opening): try open(opening)
     case .sessionLost(let session, _):

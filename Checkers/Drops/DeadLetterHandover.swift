@@ -9,20 +9,49 @@ import Operations
 /// been failing. A consumer's discard is evidence of that. A TTL or a limit is not: the failure may
 /// as well have lost the message before it was due.
 struct DeadLetterHandover {
-  /// How long a dead letter may take to reach the disk of its queue while nothing fails.
-  private static let transit: Int64 = 5_000_000_000
-
   /// The limits at which the queue dead-letters.
-  let source: QueueAllowance
-  let log: DropLog
+  private let source: QueueAllowance
+  private let log: DropLog
+  /// What can lose or delay a dead letter on its way; nil before rules 4.
+  private let hazards: (failures: FaultEffects, delays: FaultEffects)?
+
+  /// `ends` are the scopes of the queue and of its dead-letter queue.
+  init(source: QueueAllowance, between ends: [EffectScope], log: DropLog) {
+    self.source = source
+    self.log = log
+    // No link carries the dead letters between classic queues on one node.
+    let homes = ends.contains(where: \.nodes.isEmpty) ? nil : ends.flatMap(\.nodes)
+    let scopes = ends.map {
+      EffectScope(type: $0.type, queue: $0.queue, nodes: $0.nodes, peers: homes)
+    }
+    hazards = log.effects.map {
+      ($0.only(Exemption.deadLetterHandover.causes, in: scopes), $0.only([.delayed]))
+    }
+  }
 
   func explain(_ missing: MissingMessage, discardedAt: Int64?) -> ExemptionCount? {
+    guard let hazards else { return explainByEarlierRules(missing, discardedAt: discardedAt) }
+    guard let discardedAt = discardedAt.map(Instant.init(nanoseconds:)) else {
+      let mayBeLost = hazards.failures.occur(
+        from: Instant(nanoseconds: missing.invokedAt), to: Instant(nanoseconds: missing.goneAt))
+      guard mayBeLost, canBeDeadLettered(missing) else { return nil }
+      return ExemptionCount(.deadLetterHandover, count: 1, hasEvidence: false)
+    }
+    let causes = hazards.failures.during(
+      from: discardedAt, to: hazards.delays.arrival(ofSentAt: discardedAt))
+    if causes.isEmpty { return nil }
+    return ExemptionCount(
+      .deadLetterHandover, count: 1, hasEvidence: causes.contains { $0.verified != nil })
+  }
+
+  private func explainByEarlierRules(
+    _ missing: MissingMessage, discardedAt: Int64?
+  ) -> ExemptionCount? {
     guard !log.nodeDisturbance.isNone else { return nil }
     let settledAt = log.recoveredAt.map { $0 + source.detectionTime.nanoseconds } ?? .max
     if let discardedAt {
-      guard log.nodeDisturbance.from <= discardedAt + Self.transit, discardedAt <= settledAt else {
-        return nil
-      }
+      let arrival = discardedAt + FaultEffects.transit.nanoseconds
+      guard log.nodeDisturbance.from <= arrival, discardedAt <= settledAt else { return nil }
       return ExemptionCount(.deadLetterHandover, count: 1, hasEvidence: true)
     }
     guard missing.invokedAt <= settledAt, canBeDeadLettered(missing) else { return nil }

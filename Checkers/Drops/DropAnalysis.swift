@@ -180,7 +180,8 @@ struct DropAnalysis: Sendable {
   ) -> Int64? {
     let isDisturbed = !log.disturbance.isNone
     let stay = Duration.nanoseconds(goneAt - trace.invokedAt)
-    if allowance.canExpire(within: stay, isDisturbed: isDisturbed) || allowance.clientsCanLose
+    let mayBeEarly = isDisturbed || allowance.clockSkew > .zero && log.effects != nil
+    if allowance.canExpire(within: stay, isDisturbed: mayBeEarly) || allowance.clientsCanLose
       || allowance.policy.deliveryLimit != nil
     {
       return goneAt

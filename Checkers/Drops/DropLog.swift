@@ -118,8 +118,10 @@ struct DropLog: Sendable {
 
   private(set) var queues: [QueueExposure]
   private(set) var stops: [Stop] = []
-  private(set) var disturbance = BrokerDisturbance()
-  private(set) var nodeDisturbance = BrokerDisturbance(ignoresClientFaults: true)
+  private(set) var disturbance: BrokerDisturbance
+  private(set) var nodeDisturbance: BrokerDisturbance
+  /// What the faults did; nil until `finish`, and before rules 4, which use `stops` instead.
+  private(set) var effects: FaultEffects?
   /// The messages that reached a dead-letter witness.
   private(set) var witnessed: Set<MessageID> = []
   /// The latest fault or observed failure.
@@ -129,6 +131,7 @@ struct DropLog: Sendable {
   /// Whether a client was partitioned from its node, which only heartbeats reveal.
   private(set) var wereClientsCut = false
   private let index: HistoryIndex
+  private let rules: RulesVersion
   /// Consumes stay here after they end, because one may be written after its deadline.
   private var operations: [OperationID: Operation] = [:]
   private var dequeues: [OperationID] = []
@@ -136,12 +139,16 @@ struct DropLog: Sendable {
   private var sessionsLostAt: [SessionID: Int64] = [:]
   private var firstPausedAt = Int64.max
 
-  init(_ index: HistoryIndex) {
+  init(_ index: HistoryIndex, rules: RulesVersion) {
     self.index = index
+    self.rules = rules
+    disturbance = BrokerDisturbance(rules: rules)
+    nodeDisturbance = BrokerDisturbance(rules: rules, ignoresClientFaults: true)
     queues = Array(repeating: QueueExposure(), count: index.queueCount)
   }
 
-  mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
+  /// `quietFrom` is when the last disturbance settles, this event included.
+  mutating func observe(_ event: TimedEvent, quietFrom: Instant) throws(CheckerFailure) {
     let at = event.at.nanoseconds
     disturbance.observe(event)
     nodeDisturbance.observe(event)
@@ -157,7 +164,7 @@ struct DropLog: Sendable {
     case .sessionLost(let session, _) where !disturbance.isOver:
       sessionsLostAt[session] = at
       for queue in queues.indices { queues[queue].unsubscribe(session, at: at) }
-    case .fault(let fault): note(fault, at: at)
+    case .fault(let fault) where rules < .effects || event.at <= quietFrom: note(fault, at: at)
     case .broker(let seen) where !disturbance.isOver: try note(seen, at: at)
     default: break
     }
@@ -171,7 +178,12 @@ struct DropLog: Sendable {
   }
 
   /// Collects the dequeues that never got an answer; called once, after the last event.
-  mutating func finish() {
+  mutating func finish(under effects: FaultEffects) {
+    if rules >= .effects {
+      self.effects = effects
+      let settled = effects.only(.disturbances).incidents.map(\.settled).max()
+      recoveredAt = settled.flatMap { $0 == .never ? nil : $0.nanoseconds }
+    }
     for number in dequeues {
       guard let open = operations[number] else { continue }
       let lostAt = open.session.flatMap { sessionsLostAt[$0] }

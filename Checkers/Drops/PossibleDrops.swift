@@ -5,7 +5,8 @@ import Operations
 /// Tells checkers that do not follow single drops whether a queue can have dropped anything.
 struct PossibleDrops: Sendable {
   private let allowances: [QueueAllowance]
-  private var disturbance = BrokerDisturbance()
+  /// A clock fault can expire messages, so every fault counts.
+  private var disturbance = BrokerDisturbance(rules: .account)
   private var publishes: [QueueID: Int] = [:]
   private var firstPublish: Instant?
   private var now = Instant.zero

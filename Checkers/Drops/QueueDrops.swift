@@ -55,9 +55,9 @@ private struct FirstReceipts: Sendable {
 ///   publish was at most two net ticks after that (at least 30 s with `cut-clients`). Outside
 ///   quorum queues, a node or link failure counts like a lost session. An unanswered get explains
 ///   one message.
-/// - being transient, if it was not passed over before the first fault, and after its publish a
-///   node stopped or there was a partition under a handling other than `ignore`. For a classic
-///   queue only its own node counts.
+/// - being transient, if a node stopped between its publish and being passed over, or may have
+///   stopped in a partition under a handling other than `ignore`. For a classic queue only its own
+///   node counts.
 ///
 /// Each limit is the lowest of argument, policy and operator policy. Of a dead-letter chain only
 /// the last queue drops by policy; one that receives at-most-once dead letters is judged as with
@@ -94,6 +94,12 @@ struct QueueDrops: Sendable {
   private let latestInterruptions: [Int64]
   /// The last instant at which a message can have entered a node that then stopped.
   private let lastStop: Int64?
+  /// What can lose transient messages; nil before rules 4, which use `lastStop` and `ownStops`.
+  private let memoryLosses: FaultEffects?
+  /// The node of a classic queue; empty for other types.
+  private let holders: [NodeID]
+  /// From when on a node's clock may be wrong; `.max` before rules 4.
+  private let skewedFrom: Int64
 
   init(
     _ allowance: QueueAllowance, of place: Int, kind: QueueKind, in log: DropLog,
@@ -109,7 +115,9 @@ struct QueueDrops: Sendable {
     self.grace = grace
     unseen = UnseenDeliveries(exposure, in: log, grace: grace)
     settledAt = log.recoveredAt.map { $0 + grace } ?? Int64.max
-    let canSplit = kind == .mirrored && log.stops.contains(where: \.isPartition)
+    let canSplit =
+      kind == .mirrored && log.stops.contains(where: \.isPartition)
+      && log.effects?.only([.linkCut, .unrecordedCut, .leaderMoved]).incidents.isEmpty != true
     splitUntil = canSplit ? log.stops.map { $0.at + grace }.max() : nil
 
     let received = exposure.traces.filter { $0.deliveries > 0 }
@@ -143,6 +151,13 @@ struct QueueDrops: Sendable {
     }
     ownStops = stops.filter { $0.nodes.contains(where: holders.contains) }.map(\.at)
     lastStop = stops.map { $0.at + ($0.isPartition ? detection : 0) }.max()
+    self.holders = holders
+    memoryLosses =
+      log.effects?.only(
+        Exemption.transientMessages.causes,
+        in: EffectScope(type: kind, queue: allowance.queue, nodes: holders, peers: [])
+      ).endingWhenNodesAreDown
+    skewedFrom = log.effects?.only([.clockChanged]).incidents.first?.from.nanoseconds ?? .max
   }
 
   /// When a later message was received in place of one that no client ever received, or else when
@@ -168,9 +183,11 @@ struct QueueDrops: Sendable {
     let until = leftAt ?? missing.goneAt
     let isDisturbed = until >= disturbedFrom
     let stay = Duration.nanoseconds(until - missing.invokedAt)
-    if allowance.canExpire(within: stay, isDisturbed: isDisturbed) { return .messageTTL }
+    if allowance.canExpire(within: stay, isDisturbed: isDisturbed || until >= skewedFrom) {
+      return .messageTTL
+    }
     if leftAt == nil, canExceedDeliveryLimit(missing) { return .deliveryLimit }
-    if allowance.isTransient, isDisturbed, let lastStop, missing.invokedAt <= lastStop {
+    if allowance.isTransient, mayLoseMemory(from: missing.invokedAt, until: until) {
       return .transientMessages
     }
     return leftAt == nil && automaticAckCanLose(missing) ? Exemption.automaticAcks : nil
@@ -192,15 +209,33 @@ struct QueueDrops: Sendable {
   func hasEvidence(for missing: MissingMessage, wasFull: Bool) -> Bool {
     if witnessed.contains(missing.message) || isOverDeliveryLimit(missing) { return true }
     let leftAt = passedOver(missing)
-    let stop = lowerBound(ownStops, missing.invokedAt)
-    if allowance.isTransient, stop < ownStops.count,
-      ownStops[stop] <= (leftAt ?? missing.goneAt) + grace
+    if allowance.isTransient,
+      hasLostMemory(from: missing.invokedAt, until: (leftAt ?? missing.goneAt) + grace)
     {
       return true
     }
     guard !exposure.hasWitness, let leftAt, leftAt < nodesDisturbedFrom else { return false }
     return wasFull
       || allowance.canExpire(within: .nanoseconds(leftAt - missing.invokedAt), isDisturbed: false)
+  }
+
+  private func mayLoseMemory(from start: Int64, until end: Int64) -> Bool {
+    memoryLosses?.occur(from: Instant(nanoseconds: start), to: Instant(nanoseconds: end))
+      ?? (end >= disturbedFrom && start <= lastStop ?? .min)
+  }
+
+  /// Whether the node of a classic queue definitely stopped in this time.
+  private func hasLostMemory(from start: Int64, until end: Int64) -> Bool {
+    guard let memoryLosses else {
+      let stop = lowerBound(ownStops, start)
+      return stop < ownStops.count && ownStops[stop] <= end
+    }
+    return memoryLosses.incidents.contains { stop in
+      guard stop.effect == .nodeStopped, let verified = stop.verified,
+        stop.nodes.contains(where: holders.contains)
+      else { return false }
+      return start <= verified.lowerBound.nanoseconds && stop.from.nanoseconds <= end
+    }
   }
 
   private func isOverDeliveryLimit(_ missing: MissingMessage) -> Bool {
@@ -224,5 +259,16 @@ struct QueueDrops: Sendable {
 
   private func deliveries(of missing: MissingMessage) -> Int {
     exposure.places[missing.message].map { exposure.traces[$0].deliveries } ?? 0
+  }
+}
+
+extension FaultEffects {
+  /// A node loses its memory once, so its absence explains no later loss.
+  fileprivate var endingWhenNodesAreDown: FaultEffects {
+    var result = self
+    for (place, stop) in incidents.enumerated() where stop.effect == .nodeStopped {
+      if let down = stop.verified?.lowerBound { result.incidents[place].settled = down }
+    }
+    return result
   }
 }

@@ -6,15 +6,17 @@ import Operations
 ///
 /// A TTL and a length limit remove messages from the head of a queue, so messages that were never
 /// delivered from it reach the dead-letter queue in publish order. Only first deliveries to one
-/// channel are compared. A requeue or a discard may reorder messages, so nothing is compared once a
-/// delivery may have gone unseen: after a disturbance, or after a consumer of a source queue was
-/// cancelled, lost its session or got no answer to a get.
+/// channel are compared. A requeue or a discard may reorder messages, so a letter is excused if its
+/// delivery may have gone unseen: in a disturbance, or when a consumer of its source queue was
+/// cancelled, lost its session or got no answer to a get. Before rules 4, the first of these ended
+/// the comparison.
 struct DeadLetterOrder: Sendable {
   /// The first delivery of a dead letter.
   struct Letter: Sendable {
     var receipt: Receipt
     var slot: MessageSlot
     var publish: OperationID
+    var publishedAt: Instant
     var at: Instant
   }
 
@@ -31,8 +33,9 @@ struct DeadLetterOrder: Sendable {
   private let sources: Set<QueueID>
   private var receivers: [SessionID: QueueID] = [:]
   private var requests: [OperationID: QueueID] = [:]
-  /// By source: from when on it may have requeued a delivery that nobody saw.
-  private var unseenFrom: [QueueID: Instant] = [:]
+  private let rules: RulesVersion
+  /// By source: when it may have requeued a delivery that nobody saw, in order.
+  private var interruptions: [QueueID: [Instant]] = [:]
   private var latest: [Route: Letter] = [:]
   private var overtaken: [(letter: Letter, by: Letter, source: QueueID)] = []
   private var isOver = false
@@ -45,6 +48,7 @@ struct DeadLetterOrder: Sendable {
     }
     guard criteria.rules >= .account, !ordered.isEmpty else { return nil }
     sources = Set(ordered.map(\.id))
+    rules = criteria.rules
   }
 
   mutating func observe(_ event: TimedEvent) {
@@ -70,7 +74,9 @@ struct DeadLetterOrder: Sendable {
 
   /// Returns whether the letter was compared with an earlier one.
   mutating func add(_ letter: Letter, from source: QueueID, publisher: UInt32) -> Bool {
-    guard sources.contains(source), unseenFrom[source] == nil else { return false }
+    guard sources.contains(source), rules >= .effects || interruptions[source] == nil else {
+      return false
+    }
     let route = Route(publisher: publisher, source: source, consumer: letter.receipt.session)
     let last = latest[route]
     if let last, last.publish > letter.publish {
@@ -84,20 +90,26 @@ struct DeadLetterOrder: Sendable {
   /// The overtaken letters that no unseen requeue explains.
   var violations: [(letter: Letter, by: Letter)] {
     overtaken.compactMap { letter, later, source in
-      let isExplained = unseenFrom[source].map { letter.at + Self.noticeDelay >= $0 } ?? false
-      return isExplained ? nil : (letter, later)
+      mayBeUnseen(letter, in: source) ? nil : (letter, later)
     }
   }
 
+  func mayBeUnseen(_ letter: Letter, in source: QueueID) -> Bool {
+    let times = interruptions[source] ?? []
+    let since = rules >= .effects ? letter.publishedAt.earlier(by: FaultEffects.transit) : .always
+    let next = times.firstPlace { $0 < since }
+    return next < times.count && times[next] <= letter.at + Self.noticeDelay
+  }
+
   private mutating func interrupt(_ source: QueueID, at instant: Instant) {
-    if !isOver, unseenFrom[source] == nil { unseenFrom[source] = instant }
+    if !isOver { interruptions[source, default: []].append(instant) }
   }
 }
 
 extension Ledger {
   /// Takes the first delivery of a message from any queue.
   mutating func orderLetter(_ receipt: Receipt, _ slot: MessageSlot, at: Instant) {
-    guard isLetter(slot), !receipt.redelivered, disturbance.isNone,
+    guard isLetter(slot), !receipt.redelivered, disturbance.isNone || criteria.rules >= .effects,
       let origin = messages.slot(of: receipt.message)
     else { return }
     let published = messages[origin]
@@ -106,17 +118,29 @@ extension Ledger {
       !published.flags.contains(.seen), !published.flags.contains(.unordered)
     else { return }
     let letter = DeadLetterOrder.Letter(
-      receipt: receipt, slot: slot, publish: OperationID(published.operation), at: at)
+      receipt: receipt, slot: slot, publish: OperationID(published.operation),
+      publishedAt: Instant(nanoseconds: published.invokedAt), at: at)
     let queue = queues[source].description.id
-    if letterOrder?.add(letter, from: queue, publisher: published.session) == true {
+    guard letterOrder?.add(letter, from: queue, publisher: published.session) == true else {
+      return
+    }
+    if criteria.rules >= .effects,
+      letter.publishedAt <= quietFrom || letterOrder?.mayBeUnseen(letter, in: queue) == true
+    {
+      queues[target].unorderedLetters += 1
+    } else {
       queues[target].exercise.orderedPairs += 1
     }
   }
 
   /// Counts overtaken dead letters as violations of `channel-order` by the dead-letter queue.
-  mutating func reportOvertakenLetters() {
-    for (letter, later) in letterOrder?.violations ?? []
-    where disturbance.isAfter(letter.at.nanoseconds) {
+  mutating func reportOvertakenLetters(under effects: FaultEffects) {
+    func isExcused(_ letter: DeadLetterOrder.Letter) -> Bool {
+      guard criteria.rules >= .effects else { return !disturbance.isAfter(letter.at.nanoseconds) }
+      return effects.only(.disturbances, in: scopes(ofPathOf: letter.receipt.message))
+        .occur(from: letter.publishedAt, to: letter.at)
+    }
+    for (letter, later) in (letterOrder?.violations ?? []).filter({ !isExcused($0.letter) }) {
       mark(.outOfOrder, letter.slot)
       report(\.outOfOrder, of: Int(messages[letter.slot].queue)) {
         let consumer = $0.sessions.name(of: Int(letter.receipt.session.rawValue))

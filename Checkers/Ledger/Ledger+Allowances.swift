@@ -4,13 +4,13 @@ import Operations
 
 extension Ledger {
   /// Takes the messages that a policy or client choice explains out of the losses in `tallies`.
-  mutating func allowDrops(_ tallies: inout [Tally]) {
+  mutating func allowDrops(_ tallies: inout [Tally], under effects: FaultEffects) {
     guard var log = drops else {
       let explained = criteria.explainedLosses
       if !explained.isEmpty { allow(&tallies) { _, message in explained[message] } }
       return
     }
-    log.finish()
+    log.finish(under: effects)
     for place in queues.indices {
       let allowances = routes[place].compactMap { criteria.allowance(of: queues[$0].totals.queue) }
       queues[place].totals.allowsPolicyDrops = allowances.contains { $0.policy.canDrop }
@@ -32,7 +32,8 @@ extension Ledger {
     var explained: [MessageID: ExemptionCount] = [:]
     for source in criteria.atMostOnceSources {
       guard let place = try? index.place(of: source.queue) else { continue }
-      let handover = DeadLetterHandover(source: source, log: log)
+      let ends = routes[place].prefix(2).map { faults.scope(of: queues[$0].description) }
+      let handover = DeadLetterHandover(source: source, between: ends, log: log)
       for subject in tallies[place].lost + tallies[place].dropped + tallies[place].lostLetters {
         // What a consumer has received from the dead-letter queue was handed over.
         guard passage(of: subject.message, at: subject.slot).lastHop ?? 0 == 0,

@@ -22,7 +22,7 @@ extension Ledger {
   }
 
   /// Decides all fates and counts what only the end of the history shows.
-  mutating func close() throws(CheckerFailure) {
+  mutating func close(under effects: FaultEffects) throws(CheckerFailure) {
     var tallies = Array(repeating: Tally(), count: queues.count)
     let messages = self.messages
     messages.forEach { message, slot, state in
@@ -32,13 +32,13 @@ extension Ledger {
         passage, Tally.Subject(message: message, operation: state.operation, slot: slot), &tallies)
     }
     messages.forEachLetter { tallies[Int($0.queue)].count($0) }
-    allowDrops(&tallies)
+    allowDrops(&tallies, under: effects)
     countResends()
     for place in queues.indices {
       excuse(&tallies[place], of: place)
       try tallies[place].compare(with: queues[place].totals)
       queues[place].totals.held = held(of: place)
-      report(tallies[place], of: place)
+      report(tallies[place], of: place, under: effects)
     }
   }
 
@@ -140,7 +140,7 @@ extension Ledger {
     sessions.live.reduce(0) { $0 + sessions[$1].held.count(of: queue) }
   }
 
-  private mutating func report(_ tally: Tally, of place: Int) {
+  private mutating func report(_ tally: Tally, of place: Int, under effects: FaultEffects) {
     queues[place].totals[.failedYetDelivered].messages = tally.failed.count
     queues[place].totals[.droppedUnacknowledged].messages = tally.dropped.count
     queues[place].totals[.lostDeadLetter].messages = tally.lostLetters.count
@@ -153,10 +153,9 @@ extension Ledger {
         $0.witness(subject, to: proof, "never reached the dead-letter queue; \(emptied)")
       }
     }
-    for subject in tally.lost.sorted(by: { $0.operation < $1.operation }) {
+    for subject in inReportingOrder(tally.lost, of: place, goneAt: proof, under: effects) {
       report(\.lost, of: place) {
-        let date = $0.lossDates?.date(
-          confirmedAt: $0.messages[subject.slot].endedAt ?? proof, in: $0.queues[place].description)
+        let date = $0.lossDate(of: subject, in: place, goneAt: proof)
         let passed = date.map { "later messages had overtaken it by \($0.text); " } ?? ""
         return $0.witness(
           subject, to: date ?? proof, "was never delivered; \(passed)\(emptied)\(tally.lossDoubt)")
@@ -182,6 +181,30 @@ extension Ledger {
         return $0.witness(subject, to: seenAt, "definitely failed, but was delivered")
       }
     }
+  }
+
+  private func lossDate(of subject: Tally.Subject, in place: Int, goneAt: Instant) -> Instant? {
+    lossDates?.date(
+      confirmedAt: messages[subject.slot].endedAt ?? goneAt, in: queues[place].description)
+  }
+
+  /// In publish order, except that the first loss that no failure can explain gets a witness. The
+  /// witnesses decide whether a queue's losses are documented.
+  private func inReportingOrder(
+    _ lost: [Tally.Subject], of place: Int, goneAt: Instant, under effects: FaultEffects
+  ) -> [Tally.Subject] {
+    var sorted = lost.sorted { $0.operation < $1.operation }
+    let last = criteria.witnessLimit - 1
+    guard criteria.rules >= .effects, last > 0, last < sorted.count else { return sorted }
+    let causes = effects.only(
+      Exemption.documentedLoss.causes, in: faults.scope(of: queues[place].description))
+    let unexplained = sorted.firstIndex { subject in
+      !causes.occur(
+        from: Instant(nanoseconds: messages[subject.slot].invokedAt),
+        to: lossDate(of: subject, in: place, goneAt: goneAt) ?? goneAt)
+    }
+    if let unexplained, unexplained > last { sorted.swapAt(last, unexplained) }
+    return sorted
   }
 
   /// When a queue, and those that get its dead letters, were last proved empty.

@@ -177,6 +177,10 @@ extension Ledger {
     if isLetter(arrival.slot) { return }
     let publishedAt = messages[arrival.slot].invokedAt
     if queues[arrival.queue].cancels.explain(publishedAt: publishedAt) { return }
+    repetitions.append(
+      Repetition(
+        .flaggedFirst, of: arrival.receipt.message, arrival.slot, session: arrival.session,
+        at: arrival.at))
     report(\.flaggedFirst, of: arrival.queue) {
       $0.witness(
         arrival,
@@ -192,6 +196,9 @@ extension Ledger {
     let state = messages[slot]
     let isLetter = isLetter(slot)
     mark(isLetter ? .deadLetteredAgain : .unflagged, slot)
+    if isLetter {
+      repetitions.append(Repetition(.unflaggedLetter, of: message, slot, session: session, at: at))
+    }
     report(isLetter ? \.repeatedLetters : \.unflagged, of: Int(state.queue)) {
       Witness(
         message: message, operations: [OperationID(state.operation)], from: state.seenAt ?? at,

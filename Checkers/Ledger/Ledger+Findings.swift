@@ -26,15 +26,20 @@ extension Ledger {
         exercises: [Exercise(.deliveries, totals.deliveries)]),
       flaggedRedelivery(of: queue, confirmed: received),
       finding(
-        .noResurrection, of: queue, undisturbed(queue.resurrected, queue.deliveredAfterAck),
+        .noResurrection, of: queue,
+        sum(queue.resurrected, unexcused(queue.deliveredAfterAck, .afterAck, of: queue)),
         confirmed: received, untested: unsettledReason(of: queue),
-        doubt: unsettledDoubt(of: queue),
-        exercises: [Exercise(.settledAcks, exercise.settledAcks)]),
+        doubt: unsettledDoubt(of: queue), exercises: [Exercise(.settledAcks, exercise.settledAcks)]
+      ).exempting(
+        [ExemptionCount(.lostAck, count: queue.lostAcks, hasEvidence: true)],
+        under: criteria.rules),
       exclusiveHold(of: queue, confirmed: received),
       finding(
         .channelOrder, of: queue, queue.outOfOrder, confirmed: letterOrder == nil ? nil : received,
         untested: exercise.orderedPairs > 0
-          ? nil
+          ? criteria.untestedReason(
+            unjudged: queue.unorderedLetters, of: queue.unorderedLetters + exercise.orderedPairs,
+            "dead letters were published before a disturbance had ended, which can reorder them")
           : "no session received two messages from the same publishing session as first deliveries",
         exercises: [Exercise(.orderedPairs, exercise.orderedPairs)]),
     ].compactMap { $0 }
@@ -43,9 +48,9 @@ extension Ledger {
   private func flaggedRedelivery(of queue: QueueLedger, confirmed: Int) -> Finding {
     let repeats = Exercise(.repeats, queue.totals.repeats)
     let returns = Exercise(.deliveriesGivenBack, queue.exercise.returns)
+    let letters = unexcused(queue.repeatedLetters, .unflaggedLetter, of: queue)
     return finding(
-      .flaggedRedelivery, of: queue,
-      sum(undisturbed(queue.unflagged, queue.repeatedLetters), baselessFlags(of: queue)),
+      .flaggedRedelivery, of: queue, sum(sum(queue.unflagged, letters), baselessFlags(of: queue)),
       confirmed: confirmed,
       untested: repeats.count + returns.count > 0
         ? nil : "no message was redelivered, requeued or held by a lost session",
@@ -56,15 +61,16 @@ extension Ledger {
       under: criteria.rules)
   }
 
-  /// First deliveries that were flagged although nobody can have got the message before: nothing
-  /// disturbed the brokers, no session was lost, every get was answered, nothing came that may have
-  /// been any message, and nothing that came later may have been sent first.
+  /// First deliveries that were flagged although nobody can have got the message before: no
+  /// failure or lost session explains them, every get was answered, nothing came that may have been
+  /// any message, and nothing that came later may have been sent first.
   private func baselessFlags(of queue: QueueLedger) -> ViolationLog {
     let isHidden =
       queue.mayHideDeliveries || hasUnseenGets
       || queue.totals.unrecognised + queue.totals.foreign + queue.totals.undecided > 0
-    let isExplained = !disturbance.isNone || wasSessionLost || !isOver || isHidden
-    return isExplained ? ViolationLog(limit: 0) : queue.flaggedFirst
+    if isHidden || !isOver { return ViolationLog(limit: 0) }
+    if disturbance.isNone, !wasSessionLost { return queue.flaggedFirst }
+    return queue.unexplained[.flaggedFirst] ?? ViolationLog(limit: 0)
   }
 
   private var hasUnseenGets: Bool {
@@ -74,7 +80,8 @@ extension Ledger {
   private func exclusiveHold(of queue: QueueLedger, confirmed: Int) -> Finding {
     let holds = queue.exercise.holds
     return finding(
-      .exclusiveHold, of: queue, undisturbed(queue.overlaps, queue.letterOverlaps),
+      .exclusiveHold, of: queue,
+      sum(queue.overlaps, unexcused(queue.letterOverlaps, .heldLetter, of: queue)),
       confirmed: confirmed,
       untested: holds > 0
         ? nil : "no message was redelivered, and no two sessions consumed concurrently",
@@ -103,11 +110,14 @@ extension Ledger {
     return log
   }
 
-  /// What is surely wrong, and what is wrong where nothing was disturbed: an ack without an answer
-  /// may be lost with its session, and a message that is to be moved may be moved twice. Where the
-  /// history ends before the run was done, a loss may not be in it.
-  private func undisturbed(_ sure: ViolationLog, _ other: ViolationLog) -> ViolationLog {
-    !disturbance.isNone || disturbance.wasConsumerLost || !isOver ? sure : sum(sure, other)
+  var isUndisturbed: Bool { disturbance.isNone && !disturbance.wasConsumerLost && !wasSessionLost }
+
+  /// Those of `all` that nothing explains. A history that ends early may lack the explanation.
+  private func unexcused(
+    _ all: ViolationLog, _ kind: Repetition.Kind, of queue: QueueLedger
+  ) -> ViolationLog {
+    if disturbance.isNone, !disturbance.wasConsumerLost, isOver { return all }
+    return queue.unexplained[kind] ?? ViolationLog(limit: 0)
   }
 
   private func deadLetters(of queue: QueueLedger) -> Finding? {
@@ -164,7 +174,12 @@ extension Ledger {
   }
 
   private func unsettledReason(of queue: QueueLedger) -> String? {
-    guard queue.settlesAcks, queue.exercise.settledAcks == 0 else { return nil }
+    guard queue.settlesAcks else { return nil }
+    guard queue.exercise.settledAcks == 0 else {
+      return criteria.untestedReason(
+        unjudged: queue.exposedAcks, of: queue.exercise.finished,
+        "acks can have been lost in a failure")
+    }
     return "nothing happened after an ack that could have brought the message back"
   }
 

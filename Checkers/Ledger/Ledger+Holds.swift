@@ -31,7 +31,7 @@ extension Ledger {
     if !kind.isFinal { queues[Int(held.queue)].exercise.returns += 1 }
     guard held.slot != .none else { return }
     if messages[held.slot].holds < .max { messages[held.slot].holds -= 1 }
-    if kind.isFinal { finish(held, kind, at: at) }
+    if kind.isFinal { finish(held, kind, session: session, at: at) }
     // Events of the same instant may have happened in any order: a hold that ends when the other
     // one begins does not surely overlap it.
     for number in sessions[session].waitingLatestFirst {
@@ -45,12 +45,13 @@ extension Ledger {
     }
   }
 
-  private mutating func finish(_ held: HeldTag, _ kind: SettlementKind, at: Instant) {
+  private mutating func finish(_ held: HeldTag, _ kind: SettlementKind, session: Int, at: Instant) {
     if kind == .ack { messages[held.slot].flags.remove(.discarded) }
     guard !messages[held.slot].flags.contains(.finished) else { return }
     messages[held.slot].flags.insert(.finished)
     messages[held.slot].finishEpoch = queues[Int(held.queue)].epoch
     touched.add(held.slot, isFinish: true, at: at)
+    acks.add(held.slot, session: session, at: at)
     queues[Int(held.queue)].exercise.noteFinish()
     guard kind == .discard else { return }
     messages[held.slot].flags.insert(.discarded)
@@ -61,6 +62,7 @@ extension Ledger {
     _ message: MessageID, _ slot: MessageSlot, session: Int, at: Instant
   ) {
     mark(.deliveredAfterAck, slot)
+    repetitions.append(Repetition(.afterAck, of: message, slot, session: session, at: at))
     report(\.deliveredAfterAck, of: Int(messages[slot].queue)) {
       Witness(
         message: message, operations: [OperationID($0.messages[slot].operation)], from: at, to: at,

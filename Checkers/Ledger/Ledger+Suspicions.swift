@@ -121,6 +121,10 @@ extension Ledger {
     let operation = OperationID(messages[suspicion.slot].operation)
     let (earlier, later) = (Int(suspicion.sessions.earlier), Int(suspicion.sessions.later))
     mark(.overlappingHolds, suspicion.slot)
+    if isLetter(suspicion.slot) {
+      repetitions.append(
+        Repetition(.heldLetter, of: suspicion.message, suspicion.slot, session: later, at: at))
+    }
     report(isLetter(suspicion.slot) ? \.letterOverlaps : \.overlaps, of: queue) {
       Witness(
         message: suspicion.message, operations: [operation], from: at, to: at,

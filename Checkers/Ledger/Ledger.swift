@@ -4,8 +4,8 @@ package import Operations
 
 /// Follows every message from its publish to its last delivery and gives it one fate.
 ///
-/// Definitions are in docs/guarantees.md. It keeps 32 bytes a message, as many for each queue from
-/// which it came as a dead letter, and nothing else that grows with their number.
+/// Definitions are in docs/guarantees.md. It keeps 40 bytes a message, and as many for each queue
+/// from which it came as a dead letter.
 ///
 /// - A take is a dequeue without an ack. With M messages missing and K indeterminate takes, M - K
 ///   are lost; after an indeterminate drain, none is. An indeterminate get explains no loss,
@@ -13,12 +13,12 @@ package import Operations
 /// - If all nodes are healthy and none knows the queue, its messages count as gone. A later
 ///   delivery of an outstanding message refutes a confirmation of emptiness.
 /// - Dead-letter queues form a chain, which must be confirmed empty in order; cycles are not
-///   checked. A dead letter may be moved twice, so duplicates are violations only in undisturbed
-///   runs.
+///   checked. A dead letter may be moved twice, so duplicates are violations only if no failure
+///   explains them.
 /// - A duplicate without the `redelivered` flag is a violation if an earlier delivery also lacked
 ///   it, or if it was definitely sent after the first receipt; otherwise it is undecided. A first
-///   delivery with the flag is one only in an undisturbed run without a lost session or unanswered
-///   get, unless `CancelledDeliveries` explains it.
+///   delivery with the flag is one only if no failure, lost session or unanswered get explains it,
+///   nor `CancelledDeliveries`.
 /// - Two holds definitely overlap if both sessions were alive after the later receipt. Other
 ///   overlaps, and messages with over 64 holders, give unknown.
 package struct Ledger: AccountingChecker {
@@ -60,7 +60,13 @@ package struct Ledger: AccountingChecker {
   /// What is decided once the whole history is known: whether something disturbed the brokers, and
   /// which proofs of emptiness were wrong.
   var pending: [Suspicion] = []
-  var disturbance = BrokerDisturbance()
+  var disturbance: BrokerDisturbance
+  private(set) var faults: FaultEffectTracker
+  /// When the last disturbance so far had settled.
+  private(set) var quietFrom = Instant.always
+  var acks = AckLog()
+  /// What a failure or a lost consumer may explain, which is decided at the end.
+  var repetitions: [Repetition] = []
   /// Nil unless a policy or client choice allows a loss.
   private(set) var drops: DropLog?
   /// When messages were discarded, in nanoseconds; empty unless a queue dead-letters at most once.
@@ -92,16 +98,20 @@ package struct Ledger: AccountingChecker {
     index = HistoryIndex(header: header)
     routes = DeadLetterRoutes(index)
     self.criteria = criteria
+    disturbance = BrokerDisturbance(rules: criteria.rules)
+    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
     vacuity = VacuityGuard(criteria: criteria)
     queues = header.queues.map { QueueLedger(queue: $0, witnessLimit: criteria.witnessLimit) }
     messages = MessageStore(clientBound: index.clientBound, hops: routes.hops)
     if criteria.allowances.contains(where: \.canLose) || !criteria.atMostOnceSources.isEmpty {
-      drops = DropLog(index)
+      drops = DropLog(index, rules: criteria.rules)
     }
     if criteria.allowances.contains(where: \.resendsUnconfirmed) { resends = Resends() }
     timeouts = ConsumerTimeouts(criteria.consumerTimeouts)
     letterOrder = DeadLetterOrder(header: header, criteria: criteria)
-    if criteria.datesLosses { lossDates = LossDates(queues: header.queues.count) }
+    if criteria.datesLosses {
+      lossDates = LossDates(queues: header.queues.count, rules: criteria.rules)
+    }
   }
 
   /// Takes the next event.
@@ -169,9 +179,10 @@ package struct Ledger: AccountingChecker {
   @inline(__always)
   private mutating func take(_ event: TimedEvent) throws(CheckerFailure) {
     let at = event.at
-    try drops?.observe(event)
+    if faults.observe(event) { quietFrom = faults.settled(.disturbances) }
+    try drops?.observe(event, quietFrom: quietFrom)
     resends?.observe(event.event)
-    lossDates?.observe(event)
+    lossDates?.observe(event, quietFrom: quietFrom)
     timeouts?.observe(event)
     letterOrder?.observe(event)
     switch event.event {
@@ -182,7 +193,7 @@ package struct Ledger: AccountingChecker {
       try receive(delivery.receipt, from: index.place(of: delivery.queue), at: at)
     case .settled(let settlement): try settle(settlement, at: at)
     case .sessionOpened(let opening): try sessions.open(opening, at: at)
-    case .sessionLost(let session, _): try lose(session)
+    case .sessionLost(let session, _): try lose(session, at: at)
     case .broker(let event): try learn(event, at: at)
     case .fault: for place in queues.indices { queues[place].exercise.challenge() }
     case .phase(.done): isOver = true
@@ -205,8 +216,10 @@ package struct Ledger: AccountingChecker {
     try routes.validate()
     decideLiveSessions()
     decidePending()
-    reportOvertakenLetters()
-    try close()
+    let effects = faults.effects
+    reportOvertakenLetters(under: effects)
+    if criteria.rules >= .effects, isOver, !isUndisturbed { judgeRepetitions(under: effects) }
+    try close(under: effects)
     for queue in queues { try queue.totals.reconcile() }
     try reconcileLetters()
     var report = CheckerReport(
@@ -225,7 +238,7 @@ package struct Ledger: AccountingChecker {
     queues[queue][keyPath: log].add(kept)
   }
 
-  private mutating func lose(_ session: SessionID) throws(CheckerFailure) {
+  private mutating func lose(_ session: SessionID, at: Instant) throws(CheckerFailure) {
     let place = try sessions.place(of: session)
     // Sessions that the harness closes after the run tell nothing about the broker.
     guard !isOver, !sessions[place].isLost else { return }
@@ -236,11 +249,18 @@ package struct Ledger: AccountingChecker {
       if held.slot != .none, messages[held.slot].holds < .max { messages[held.slot].holds -= 1 }
     }
     endWaiting(of: place, isAlive: false)
+    // The broker may have sent a delivery to a consumer that never received one.
+    if sessions[place].sources.isEmpty, let owner = sessions[place].owner?.client,
+      let client = index.header.clients.first(where: { $0.id == owner && $0.role == .consumer })
+    {
+      queues[try index.place(of: client.queue)].consumerLosses.append(at)
+    }
     for queue in sessions[place].sources {
       queues[Int(queue)].consumers -= 1
+      queues[Int(queue)].consumerLosses.append(at)
       queues[Int(queue)].exercise.challenge()
     }
-    sessions.lose(place)
+    sessions.lose(place, at: at)
   }
 
   private mutating func disturb() {

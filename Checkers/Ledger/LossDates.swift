@@ -19,21 +19,25 @@ struct LossDates: Sendable {
   private static let transit = Duration.seconds(3)
   private static let markerSize = 16
 
-  private var periods = DisturbedPeriods(ignoresClientFaults: false)
+  /// Nil from rules 4 on, which use `quietFrom`.
+  private var periods: DisturbedPeriods?
+  private var quietFrom = Instant.always
   /// By the number of the queue.
   private var markers: [Marker?]
   private var passed: [[Marker]]
   private var nextMarker = Instant.zero
-  private var firstNodeFailure: Instant?
+  /// The latest fault that can excuse the loss of a classic queue; before rules 4, the first.
+  private var nodeFailure: Instant?
   private var lastDestruction: Instant?
 
-  init(queues: Int) {
+  init(queues: Int, rules: RulesVersion) {
+    if rules < .effects { periods = DisturbedPeriods(ignoresClientFaults: false) }
     markers = Array(repeating: nil, count: queues)
     passed = Array(repeating: [], count: queues)
   }
 
   @inline(__always)
-  mutating func observe(_ event: TimedEvent) {
+  mutating func observe(_ event: TimedEvent, quietFrom: Instant) {
     switch event.event {
     case .invoked(let invocation): invoke(invocation, at: event.at)
     case .delivered(let delivery):
@@ -41,7 +45,7 @@ struct LossDates: Sendable {
     case .completed(_, .ok(.message(let receipt))):
       for queue in markers.indices { receive(receipt.message, from: queue, at: event.at) }
     case .sessionLost, .completed(_, .info): interrupt(at: event.at)
-    case .fault, .broker: observeCluster(event)
+    case .fault, .broker: observeCluster(event, quietFrom: quietFrom)
     default: break
     }
   }
@@ -50,7 +54,7 @@ struct LossDates: Sendable {
   func date(confirmedAt: Instant, in queue: QueueDescription) -> Instant? {
     let number = Int(queue.id.rawValue)
     guard queue.deadLetters == nil, number < passed.count,
-      let fault = lastDestruction ?? (queue.kind == .quorum ? nil : firstNodeFailure),
+      let fault = lastDestruction ?? (queue.kind == .quorum ? nil : nodeFailure),
       let date = passed[number].first(where: { $0.publishedAt > confirmedAt })?.passedAt
     else { return nil }
     return date < fault ? date : nil
@@ -65,7 +69,7 @@ struct LossDates: Sendable {
       markers[queue]?.messages.append(message)
     }
     guard markers[queue] == nil, now >= nextMarker else { return }
-    guard periods.firstInstant(from: now) == nil else { return nextMarker = now + .seconds(1) }
+    guard isCalm(at: now) else { return nextMarker = now + .seconds(1) }
     markers[queue] = Marker(messages: [message], publishedAt: now)
   }
 
@@ -90,18 +94,23 @@ struct LossDates: Sendable {
     nextMarker = now + Self.transit
   }
 
-  private mutating func observeCluster(_ event: TimedEvent) {
-    let wasCalm = periods.firstInstant(from: event.at) == nil
-    periods.observe(event)
+  private func isCalm(at now: Instant) -> Bool {
+    periods.map { $0.firstInstant(from: now) == nil } ?? (quietFrom < now)
+  }
+
+  private mutating func observeCluster(_ event: TimedEvent, quietFrom: Instant) {
+    let wasCalm = isCalm(at: event.at)
+    periods?.observe(event)
+    self.quietFrom = quietFrom
     guard case .fault(let fault) = event.event else {
-      guard wasCalm, periods.firstInstant(from: event.at) != nil else { return }
+      guard wasCalm, !isCalm(at: event.at) else { return }
       // A failure without a fault is observed late, and may have begun at any time.
       interrupt(at: event.at)
       return passed = passed.map { _ in [] }
     }
     interrupt(at: event.at)
     guard fault.stage == .began, let kind = FaultKind(rawValue: fault.name) else { return }
-    if kind.disturbsClassicQueues { firstNodeFailure = firstNodeFailure ?? event.at }
+    if kind.disturbsClassicQueues, nodeFailure == nil || periods == nil { nodeFailure = event.at }
     if kind.destroysData { lastDestruction = event.at }
   }
 }

@@ -54,6 +54,15 @@ struct QueueLedger: Sendable {
   /// What looks like a missing flag or a double hold, and may be a message that was moved twice.
   var repeatedLetters: ViolationLog
   var letterOverlaps: ViolationLog
+  /// By kind: the repetitions of a disturbed run that nothing explains.
+  var unexplained: [Repetition.Kind: ViolationLog] = [:]
+  /// The acked messages that came back after a failure, and the acks that a failure can have lost.
+  var lostAcks = 0
+  var exposedAcks = 0
+  /// When its consumers lost their sessions, in order.
+  var consumerLosses: [Instant] = []
+  /// The dead letters whose order was not judged, because of a disturbance since their publish.
+  var unorderedLetters = 0
 
   init(queue: QueueDescription, witnessLimit: Int) {
     description = queue

@@ -7,6 +7,7 @@ struct LedgerSession: Sendable {
   /// Whose it is; nil if the history does not open it.
   var owner: SessionOpening?
   var isLost = false
+  var lostAt = Instant.never
   /// Since when what it receives can have been sent.
   var sending = EarliestSending()
   /// Whether a consumer was asked for.
@@ -106,8 +107,9 @@ struct SessionTable: Sendable {
   }
 
   /// Marks a session lost; its deliveries are the caller's to release first.
-  mutating func lose(_ place: Int) {
+  mutating func lose(_ place: Int, at: Instant) {
     sessions[place].isLost = true
+    sessions[place].lostAt = at
     sessions[place].held = HeldTags()
     sessions[place].sending.lose()
     sessions[place].sources = []

@@ -2,8 +2,8 @@ import Environment
 import Harness
 import Operations
 
-/// The periods in which a quorum queue may lose an ack, or take a node for unreachable and requeue
-/// the messages of sessions that stay open.
+/// Under rules before 4, the periods in which a quorum queue may lose an ack, or take a node for
+/// unreachable and requeue the messages of sessions that stay open.
 ///
 /// A period begins with a fault, a leader change or an observed failure. It ends `settlingTime`
 /// after the last of them, once every fault is undone and every node is back.

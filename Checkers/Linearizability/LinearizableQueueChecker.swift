@@ -11,7 +11,7 @@ package import Operations
 ///
 /// A message may come again if it was nacked, or unsettled when its session was lost. So may an
 /// acked one, unless the channel got a later reply before any disturbance. A quorum queue may also
-/// repeat a message if one of the `DisturbedPeriods` falls between its get and the proof of its
+/// repeat a message if a failure of the queue falls between its get and the proof of its
 /// ack, which is a later get on that channel that returns a message.
 package struct LinearizableQueueChecker: Checker {
   /// The name on the command line.
@@ -36,7 +36,8 @@ package struct LinearizableQueueChecker: Checker {
   private let hasBatches: Bool
   /// By session.
   private var loans: [SessionLoans] = []
-  private var disturbance = BrokerDisturbance()
+  private var disturbance: BrokerDisturbance
+  private var faults: FaultEffectTracker
   private let rules: RulesVersion
   private var periods: DisturbedPeriods
   private var drops: PossibleDrops
@@ -49,6 +50,8 @@ package struct LinearizableQueueChecker: Checker {
     vacuity = VacuityGuard(criteria: criteria)
     drops = PossibleDrops(criteria: criteria)
     rules = criteria.rules
+    disturbance = BrokerDisturbance(rules: rules)
+    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
     periods = DisturbedPeriods(ignoresClientFaults: criteria.rules >= .evidence)
     queues = header.queues.map { queue in
       PolledQueue(isJudged: index.lettersReason(queue) == nil, isQuorum: queue.kind == .quorum)
@@ -61,7 +64,7 @@ package struct LinearizableQueueChecker: Checker {
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
     disturbance.observe(event)
-    periods.observe(event)
+    if rules >= .effects { faults.observe(event) } else { periods.observe(event) }
     drops.observe(event)
     switch event.event {
     case .invoked(let invocation): try invoke(invocation, at: event.at)
@@ -106,9 +109,13 @@ package struct LinearizableQueueChecker: Checker {
     // An unplanned disturbance may have begun at any time.
     let (periods, isUnplanned) = (self.periods, disturbance.cameUnplanned)
     let isOver = vacuity.isOver
+    let effects = rules >= .effects ? faults.effects : nil
     for place in queues.indices {
+      let failures = effects?.only(
+        Exemption.requeuedMessages.causes, in: faults.scope(of: index.header.queues[place]))
       queues[place].finish(isOver: isOver) { start in
-        isUnplanned ? start : periods.firstInstant(from: start)
+        if let failures { return failures.firstInstant(from: start) }
+        return isUnplanned ? start : periods.firstInstant(from: start)
       }
       conclude(queues[place], index.header.queues[place], into: &report)
     }

@@ -70,7 +70,7 @@ struct ChurnAccount {
     let isAbsent = isHealthy && queue.audit == .absent
     let isEmptied = isHealthy && queue.audit == .emptied
     // A transient queue ends with its node, and an exclusive one with its connection.
-    if !queue.isDurable, mayHaveDisconnected(queue.node),
+    if !queue.isDurable, mayHaveDisconnected(queue),
       queue.audit == .absent || (!isEmptied && hazards.goneNodes.contains(queue.node))
     {
       return .dropped(.transientQueue)
@@ -90,8 +90,9 @@ struct ChurnAccount {
     return hazards.isBinding(declared) ? .lost : .unaccounted(.possiblyDropped(.undoneDeclare))
   }
 
-  private func mayHaveDisconnected(_ node: NodeID) -> Bool {
-    hazards.mayHaveReached(node) || (hazards.hadFault && nodesInDoubt.contains(node))
+  private func mayHaveDisconnected(_ queue: ChurnedQueue) -> Bool {
+    hazards.mayHaveReached(queue.node, since: queue.began)
+      || (hazards.hadFault && nodesInDoubt.contains(queue.node))
   }
 
   /// The policy or client choice that can remove a message from a queue without consumers.
@@ -107,7 +108,10 @@ struct ChurnAccount {
     let mayBeOldest =
       criteria.rules < .account || template.kind == .mirrored || !queue.keptPredecessor(of: message)
     if let capacity, mayBeOldest, queue.successors(of: message) >= capacity { return .lengthLimit }
-    return allowance.isTransient && hazards.hadNodeFailure ? .transientMessages : nil
+    let published = queue.published[message] ?? queue.began
+    return allowance.isTransient
+      && hazards.mayLoseMemory(of: template.kind, on: queue.node, since: published)
+      ? .transientMessages : nil
   }
 
   /// Why a correct queue must have dropped a message. Nobody consumes before the audit, so this

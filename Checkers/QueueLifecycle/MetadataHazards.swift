@@ -5,10 +5,13 @@ import Operations
 /// What happened in a run that lets a correct broker undo a declare or a delete.
 ///
 /// With Mnesia, both sides of a partition accept changes, and those of the side that restarts are
-/// discarded. A history cannot tell which side that was or when the split ended, so every change
-/// from the first possible split on is uncertain.
+/// discarded. A history cannot tell which side that was, so every change during a split is
+/// uncertain; before rules 4, every change from the first possible split on.
 struct MetadataHazards: Sendable {
-
+  private var faults: FaultEffectTracker
+  private let rules: RulesVersion
+  /// Nil until `finish`, and before rules 4.
+  private var effects: FaultEffects?
   private var firstFault: Instant?
   private var firstSplit: Instant?
   private var isDataDestroyed = false
@@ -22,7 +25,18 @@ struct MetadataHazards: Sendable {
   /// The nodes that any fault has named.
   private var targets: Set<NodeID> = []
 
+  init(header: HistoryHeader, criteria: Criteria) {
+    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
+    rules = criteria.rules
+  }
+
+  /// Called once, after the last event.
+  mutating func finish() {
+    if rules >= .effects { effects = faults.effects }
+  }
+
   mutating func observe(_ event: TimedEvent) {
+    faults.observe(event)
     switch event.event {
     case .fault(let fault):
       let kind = FaultKind(rawValue: fault.name)
@@ -53,17 +67,31 @@ struct MetadataHazards: Sendable {
 
   /// Whether a node stopped after an instant. A partition may cause that, but is no evidence of it.
   func wasStopped(_ node: NodeID, after instant: Instant) -> Bool {
-    lastStops[node].map { $0 >= instant } == true
+    guard let effects else { return lastStops[node].map { $0 >= instant } == true }
+    return effects.only([.nodeStopped]).incidents.contains {
+      $0.nodes.contains(node) && $0.verified?.lowerBound ?? .always >= instant
+    }
   }
 
-  /// Whether a fault or a failure can have reached a node or its client connections.
-  func mayHaveReached(_ node: NodeID) -> Bool {
-    firstSplit != nil || targets.contains(node) || lastStops[node] != nil
+  /// Whether a queue of this type on `node` can have lost its transient messages since an instant.
+  func mayLoseMemory(of type: QueueKind, on node: NodeID, since instant: Instant) -> Bool {
+    let scope = EffectScope(type: type, nodes: type == .plain ? [node] : [], peers: [])
+    return effects?.only(Exemption.transientMessages.causes, in: scope).occur(from: instant)
+      ?? hadNodeFailure
+  }
+
+  /// Whether a fault or a failure can have reached a node or its client connections since an
+  /// instant.
+  func mayHaveReached(_ node: NodeID, since instant: Instant) -> Bool {
+    let scope = EffectScope(type: .plain, nodes: [node])
+    return effects?.only(Exemption.transientQueue.causes, in: scope).occur(from: instant)
+      ?? (firstSplit != nil || targets.contains(node) || lastStops[node] != nil)
   }
 
   /// Whether a declare or delete that succeeded at this instant has to last.
   func isBinding(_ completed: Instant) -> Bool {
-    firstSplit.map { completed < $0 } ?? true
+    guard let effects else { return firstSplit.map { completed < $0 } ?? true }
+    return !effects.only(Exemption.metadataPartition.causes).occur(from: completed, to: completed)
   }
 
   /// Whether a queue may have had all its replicas on nodes whose data is gone. Only a quorum queue

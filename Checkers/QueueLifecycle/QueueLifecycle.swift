@@ -56,13 +56,14 @@ package struct QueueLifecycle: Checker {
   private let index: HistoryIndex
   private let criteria: Criteria
   private var vacuity: VacuityGuard
-  private var hazards = MetadataHazards()
+  private var hazards: MetadataHazards
   private var templates: [Template]
 
   /// A checker for one history.
   package init(header: HistoryHeader, criteria: Criteria) {
     index = HistoryIndex(header: header)
     self.criteria = criteria
+    hazards = MetadataHazards(header: header, criteria: criteria)
     vacuity = VacuityGuard(criteria: criteria)
     templates = header.queues.map { _ in Template() }
   }
@@ -72,7 +73,7 @@ package struct QueueLifecycle: Checker {
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
     switch event.event {
-    case .fault: hazards.observe(event)
+    case .fault, .phase: hazards.observe(event)
     case .broker(let broker):
       hazards.observe(event)
       try learn(broker, at: event.at)
@@ -106,6 +107,7 @@ package struct QueueLifecycle: Checker {
 
   /// What was found; called once, after the last event.
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
+    hazards.finish()
     var report = CheckerReport(findings: [], measures: [])
     for (description, template) in zip(index.header.queues, templates)
     where Guarantee.queueLifecycle.applies(to: description) {

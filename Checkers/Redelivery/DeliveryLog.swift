@@ -27,12 +27,13 @@ struct DeliveryLog: Sendable {
   var deliveries: [DeliveryRecord] = []
   var queues: [QueueDeliveries]
   var sessions: [DeliverySession] = []
-  private var disturbance = BrokerDisturbance()
+  private var disturbance: BrokerDisturbance
   var table = ValueTable()
   var operations = OperationWindow<OpenOperation>()
   var isOver = false
 
-  init(header: HistoryHeader) {
+  init(header: HistoryHeader, rules: RulesVersion = .current) {
+    disturbance = BrokerDisturbance(rules: rules)
     index = HistoryIndex(header: header)
     queues = header.queues.map { _ in QueueDeliveries() }
   }

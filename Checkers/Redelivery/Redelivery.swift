@@ -1,3 +1,4 @@
+import Environment
 package import Harness
 package import Operations
 
@@ -23,7 +24,7 @@ package struct Redelivery: Checker {
   package init(header: HistoryHeader, criteria: Criteria) {
     self.criteria = criteria
     vacuity = VacuityGuard(criteria: criteria)
-    log = DeliveryLog(header: header)
+    log = DeliveryLog(header: header, rules: criteria.rules)
     drops = PossibleDrops(criteria: criteria)
   }
 
@@ -52,7 +53,7 @@ package struct Redelivery: Checker {
         .feasibleChains, of: place, chains.violations,
         exercises: [Exercise(.repeats, chains.judged)],
         untested: chains.judged > 0
-          ? nil : "no message was redelivered before the first disruption"))
+          ? mostlyDisturbed : "no message was redelivered before the first disruption"))
     let spans = ReadySpans(of: queue, in: log)
     let hidden = HiddenHolds(of: queue, in: log)
     judgeEmpties(place, spans, hidden, letters: letters, into: &report)
@@ -147,12 +148,20 @@ package struct Redelivery: Checker {
         exercises: [
           Exercise(.returnsJudged, position.judgedReturns),
           Exercise(.placedDeliveries, position.placed),
-        ], untested: untested))
+        ], untested: untested ?? mostlyDisturbed))
     report.measures += [
       measure(.overtakingDeliveries, of: place, position.violations.count),
       measure(.overtaken, of: place, position.overtaken),
       measure(.mostOvertaken, of: place, position.most),
     ]
+  }
+
+  /// For the guarantees that are judged only until the first disturbance.
+  private var mostlyDisturbed: String? {
+    let judged = log.deliveries.firstPlace { $0.receivedAt < log.disturbedFrom }
+    return criteria.untestedReason(
+      unjudged: log.deliveries.count - judged, of: log.deliveries.count,
+      "deliveries followed the first disturbance, after which it is not checked")
   }
 
   private func policy(of place: Int) -> RequeuePolicy {

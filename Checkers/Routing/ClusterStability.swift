@@ -15,6 +15,10 @@ struct ClusterStability: Sendable {
     var stopped: Set<NodeID> = []
   }
 
+  enum Reach {
+    case reachable, uncertain, unreachable
+  }
+
   /// How long a healthy cluster may take to apply a change on all nodes. Khepri answers a client
   /// before its followers have applied the change.
   private static let propagation = Duration.seconds(2)
@@ -34,6 +38,10 @@ struct ClusterStability: Sendable {
   private var periods: [Disturbance] = []
   private var isDisturbed = false
   private(set) var interruptions = NodeInterruptions()
+  private(set) var faults: FaultEffectTracker
+  private let rules: RulesVersion
+  /// Nil until `concluded`, and before rules 4, which use `interruptions` instead.
+  private(set) var effects: FaultEffects?
 
   private(set) var powerLosses: [Instant] = []
   /// By then the run has undone some faults without an event.
@@ -41,9 +49,9 @@ struct ClusterStability: Sendable {
 
   init(header: HistoryHeader, criteria: Criteria) {
     nodes = header.nodes.count
-    let assumed = ClusterPlan(
-      nodes: nodes, partitionHandling: .ignore, netTick: .seconds(60), bootDeadline: .zero)
-    let plan = criteria.liveness ?? LivenessPlan(cluster: assumed, queues: [])
+    let plan = criteria.liveness ?? LivenessPlan(assumingNodes: nodes)
+    faults = FaultEffectTracker(header: header, plan: plan)
+    rules = criteria.rules
     netTick = plan.cluster.netTick
     partitionsStopNodes = plan.cluster.partitionHandling != .ignore
     condition = ClusterCondition(plan, nodes: header.nodes)
@@ -60,7 +68,47 @@ struct ClusterStability: Sendable {
     condition.faults.lastEvent ?? .zero <= now && disturbances(in: now...now).isEmpty
   }
 
+  /// The stability for queues of one type. From rules 4 on, its periods are those of the effects
+  /// that can delay or undo a binding.
+  func concluded(for type: QueueKind) -> ClusterStability {
+    guard rules >= .effects else { return self }
+    var stability = self
+    let all = faults.effects.incidents.filter {
+      $0.effect == .nodeStopped || $0.queueTypes.isEmpty || $0.queueTypes.contains(type)
+    }
+    stability.effects = FaultEffects(all)
+    stability.periods = []
+    for incident in all.sorted(by: { $0.from < $1.from }) { stability.add(incident) }
+    return stability
+  }
+
+  private mutating func add(_ incident: Incident) {
+    let causes: [FaultEffect] = [
+      .nodeStopped, .linkCut, .processCrashed, .leaderMoved, .diskFailed, .delayed, .dataDestroyed,
+    ]
+    guard causes.contains(incident.effect) else { return }
+    var ended = incident.ended
+    // The cluster goes on without a node that never returns.
+    if !incident.nodes.isEmpty, incident.nodes.allSatisfy(gone.contains), ended == .never {
+      ended = incident.from + netTick * 2
+    }
+    var period = Disturbance(start: incident.from, end: ended + netTick)
+    if let last = periods.last, last.end >= period.start {
+      period = periods.removeLast()
+      period.end = max(period.end, ended + netTick)
+    }
+    if [.linkCut, .diskFailed, .dataDestroyed].contains(incident.effect) { period.maySplit = true }
+    if incident.effect != .delayed { period.failsNodes = true }
+    if incident.effect == .dataDestroyed { period.destroysData = true }
+    if incident.effect == .nodeStopped { period.stopped.formUnion(incident.nodes) }
+    if powerLosses.contains(where: { period.start <= $0 && $0 <= period.end }) {
+      period.losesPower = true
+    }
+    periods.append(period)
+  }
+
   mutating func observe(_ event: TimedEvent) {
+    faults.observe(event)
     switch event.event {
     case .fault(let fault):
       condition.observe(event)
@@ -112,14 +160,40 @@ struct ClusterStability: Sendable {
     periods.filter { $0.start <= span.upperBound && $0.end >= span.lowerBound }
   }
 
-  /// Whether a channel on `node` may have been unable to reach a queue on `home`; nil stands for
-  /// any node.
-  func mayBeUnreachable(_ home: NodeID?, from node: NodeID, in span: ClosedRange<Instant>) -> Bool {
-    interruptions.during(span).contains { period in
-      guard let home else { return true }
-      if period.maySplit, home != node || partitionsStopNodes { return true }
-      return period.affected.contains(home) || period.affected.contains(node)
+  /// Whether a channel on `node` could reach a queue on `home`; nil stands for any node.
+  func reach(of home: NodeID?, from node: NodeID, in span: ClosedRange<Instant>) -> Reach {
+    guard let effects else {
+      let isInterrupted = interruptions.during(span).contains { period in
+        guard let home else { return true }
+        if period.maySplit, home != node || partitionsStopNodes { return true }
+        return period.affected.contains(home) || period.affected.contains(node)
+      }
+      return isInterrupted ? .unreachable : .reachable
     }
+    let scope = EffectScope(nodes: home.map { [$0] } ?? [], peers: [node])
+    let causes = effects.during(from: span.lowerBound, to: span.upperBound).filter {
+      Exemption.unreachableQueue.causes.contains($0.effect) && scope.includes($0)
+    }
+    let isCertain = causes.contains { incident in
+      guard let home, let verified = incident.verified,
+        verified.contains(span.lowerBound), verified.contains(span.upperBound)
+      else { return false }
+      let isSeparated = incident.nodes.contains(home) != incident.nodes.contains(node)
+      return incident.effect == .linkCut
+        ? isSeparated : incident.effect == .nodeStopped && incident.nodes.contains(home)
+    }
+    return isCertain ? .unreachable : causes.isEmpty ? .reachable : .uncertain
+  }
+
+  /// Whether a transient queue on `home` lasted through `span`; a failure deletes it.
+  func survival(ofTransientOn home: NodeID, in span: ClosedRange<Instant>) -> Reach {
+    guard let effects else { return interruptions.during(span).isEmpty ? .reachable : .unreachable }
+    let causes = effects.only(Exemption.unreachableQueue.causes)
+      .during(from: span.lowerBound, to: span.upperBound)
+    let isCertain = causes.contains {
+      $0.effect == .nodeStopped && $0.verified != nil && $0.nodes.contains(home)
+    }
+    return isCertain ? .unreachable : causes.isEmpty ? .reachable : .uncertain
   }
 
   /// Whether every node has applied a change that succeeded at `completed`.

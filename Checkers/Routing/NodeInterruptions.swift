@@ -2,7 +2,7 @@ import Environment
 import Harness
 import Operations
 
-/// The periods in which a node or a queue may have been out of reach.
+/// Under rules before 4, the periods in which a node or a queue may have been out of reach.
 ///
 /// Unlike a disturbance, one does not begin with an alarm, a clock fault or a fault of client
 /// connections. It lasts a further net tick only if nodes have to notice a silent peer.

@@ -6,7 +6,8 @@ import Operations
 ///
 /// A queue owes a message if its binding was certainly in force. The publishes are mandatory, so a
 /// message that was confirmed and not returned was also routed to at least one queue. If none
-/// received it, one of those that can have been bound lost it.
+/// received it, one of those that can have been bound lost it. A missing copy that a queue may not
+/// have owed is undecided.
 struct RoutingAccount {
   private typealias Placement = QueueAccount.Placement
 
@@ -16,9 +17,9 @@ struct RoutingAccount {
     var isBound: Bool
     /// When the queue had certainly delivered all that it had; nil if it was not audited.
     var audit: Instant?
-    /// What became of the message if it was routed to this queue.
-    var ifRouted: Placement
-    var mayBeUnreachable: Bool
+    /// What became of the message if it was routed to this queue; nil if that cannot be decided.
+    var ifRouted: Placement?
+    var reach: ClusterStability.Reach
   }
 
   private(set) var account: QueueAccount
@@ -49,8 +50,10 @@ struct RoutingAccount {
     for (id, span) in queue.confirmedFences where queue.received[id] == nil {
       let audit = queue.audit(after: span)
       if audit == nil, let last = queue.lastAudit, span.lowerBound <= last { continue }
-      let placement = outcome(
-        in: queue, since: span.lowerBound, audit: audit, isReplicated: isReplicated)
+      guard
+        let placement = outcome(
+          in: queue, since: span.lowerBound, audit: audit, isReplicated: isReplicated)
+      else { continue }
       if case .dropped = placement { continue }
       account.missing.append(.init(id, in: .bound(number: queue.number), placement))
       guard placement == .lost, let audit, account.witnesses.count < witnessLimit else { continue }
@@ -68,7 +71,7 @@ struct RoutingAccount {
     guard receivers > 0 || !candidates.isEmpty else { return }
     account.confirms += 1
     account.delivered += receivers
-    let isRoutedForSure = candidates.contains { $0.isBound && !$0.mayBeUnreachable }
+    let isRoutedForSure = candidates.contains { $0.isBound && $0.reach == .reachable }
     // The most harmless explanation decides: the message may have gone to that queue alone.
     let sole =
       receivers > 0 || isRoutedForSure
@@ -78,6 +81,8 @@ struct RoutingAccount {
         record(candidate.ifRouted, of: message, candidate, isSole: true)
       } else if candidate.isBound {
         record(placement(in: candidate), of: message, candidate, isSole: false)
+      } else if stability.effects != nil {
+        record(nil, of: message, candidate, isSole: false)
       }
     }
   }
@@ -85,18 +90,19 @@ struct RoutingAccount {
   private static func rank(_ candidate: Candidate) -> (Int, Int) {
     let bound = candidate.isBound ? 0 : 1
     return switch candidate.ifRouted {
-    case .dropped: (0, bound)
-    case .unaccounted: (1, bound)
-    case .lost: (2, bound)
+    case .dropped?, nil: (0, bound)
+    case .unaccounted?: (1, bound)
+    case .lost?: (2, bound)
     }
   }
 
   /// A classic queue gets nothing while its node is unreachable. A mirrored queue does, unless all
   /// its replicas are, which the history does not show.
-  private func placement(in candidate: Candidate) -> Placement {
-    guard candidate.mayBeUnreachable, queues[candidate.queue].isDurable else {
+  private func placement(in candidate: Candidate) -> Placement? {
+    guard candidate.reach != .reachable, queues[candidate.queue].isDurable else {
       return candidate.ifRouted
     }
+    if template.kind == .plain, candidate.reach == .uncertain { return nil }
     return Placement(.unreachableQueue, hasEvidence: template.kind == .plain)
   }
 
@@ -117,20 +123,19 @@ struct RoutingAccount {
     return Candidate(
       queue: index, isBound: isBound, audit: audit,
       ifRouted: outcome(in: queue, since: message.start, audit: audit, isReplicated: isReplicated),
-      mayBeUnreachable: !isReplicated
-        && stability.mayBeUnreachable(home, from: message.node, in: span))
+      reach: isReplicated ? .reachable : stability.reach(of: home, from: message.node, in: span))
   }
 
   private func outcome(
     in queue: BoundQueue, since start: Instant, audit: Instant?, isReplicated: Bool
-  ) -> Placement {
+  ) -> Placement? {
     let end = audit ?? Instant(nanoseconds: .max)
     let later = start...max(start, end)
     if !queue.isDurable {
       let hasEnded = audit == nil && !queue.owesAudit(since: start, stability)
-      if hasEnded || !stability.interruptions.during(later).isEmpty {
-        return .dropped(.transientQueue)
-      }
+      let survival = stability.survival(ofTransientOn: queue.home, in: later)
+      if hasEnded || survival == .unreachable { return .dropped(.transientQueue) }
+      if survival == .uncertain { return nil }
     } else if !isReplicated, stability.disturbances(in: later).contains(where: \.destroysData) {
       return .unaccounted(.possiblyDropped(.destroyedReplicas))
     }
@@ -138,9 +143,12 @@ struct RoutingAccount {
   }
 
   private mutating func record(
-    _ placement: Placement, of message: RoutedMessage, _ candidate: Candidate, isSole: Bool
+    _ placement: Placement?, of message: RoutedMessage, _ candidate: Candidate, isSole: Bool
   ) {
     let queue = queues[candidate.queue]
+    guard let placement else {
+      return account.undecided.append(.init(message.id, in: .bound(number: queue.number)))
+    }
     account.missing.append(.init(message.id, in: .bound(number: queue.number), placement))
     guard placement == .lost, let audit = candidate.audit, account.witnesses.count < witnessLimit
     else { return }

@@ -26,6 +26,8 @@ package struct RoutingChecker: Checker {
     /// Pairs of a message and a queue that it had to reach and did, and that it must not reach.
     var owed = 0
     var barred = 0
+    /// The pairs whose binding may or may not have been in force.
+    var uncertain = 0
     var unaudited = 0
     var destroyed = 0
     var isTestedAfterFaults = false
@@ -105,11 +107,17 @@ package struct RoutingChecker: Checker {
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
     var accounts: [QueueAccount] = []
     let findings = templates.map { template in
+      let stability = stability.concluded(for: template.description.kind)
       let empty = ViolationLog(limit: criteria.witnessLimit)
       var tally = Tally(misroutes: empty, losses: empty)
       for phantom in template.phantoms { tally.misroutes.add(phantom) }
+      var unjudged = 0
       for message in template.messages {
-        for queue in template.queues { check(message, queue, template.description, &tally) }
+        let before = tally.uncertain
+        for queue in template.queues {
+          check(message, queue, template.description, stability, &tally)
+        }
+        if tally.uncertain - before == max(1, template.queues.count) { unjudged += 1 }
       }
       if criteria.rules >= .account {
         let placed = RoutingAccount(
@@ -123,7 +131,10 @@ package struct RoutingChecker: Checker {
         .routing, of: template.description.id, tally.misroutes,
         confirmed: criteria.minimumConfirmed,
         exercises: [Exercise(.deliveries, tally.owed)],
-        untested: tally.untested,
+        untested: tally.untested
+          ?? criteria.untestedReason(
+            unjudged: unjudged, of: template.messages.count,
+            "messages were published while all their bindings were uncertain"),
         doubt: tally.unaudited == 0
           ? nil : "\(tally.unaudited, "message") may be in queues that were not audited"
       ).exempting(
@@ -137,14 +148,14 @@ package struct RoutingChecker: Checker {
 
   private func check(
     _ message: RoutedMessage, _ queue: BoundQueue, _ template: QueueDescription,
-    _ tally: inout Tally
+    _ stability: ClusterStability, _ tally: inout Tally
   ) {
     let received = queue.received[message.id]
     guard let end = message.end ?? received else { return }
     let span = message.start...max(message.start, end)
     let isReplicated = queue.isDurable && template.kind.usesMajority
     switch queue.route(of: message, during: span, isReplicated: isReplicated, stability) {
-    case .uncertain: break
+    case .uncertain: tally.uncertain += 1
     case .unbound:
       tally.barred += 1
       guard let received else { return }

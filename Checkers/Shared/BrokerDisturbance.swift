@@ -1,11 +1,12 @@
-import Harness
+package import Harness
 import Environment
 package import Operations
 
-/// Since when the brokers may do what only a disturbance excuses: the one definition for all
-/// checkers and explanations.
+/// Until when the brokers were undisturbed, for the rules that need an unbroken past, such as
+/// dating a delivery by its prefetch. `FaultEffects` decides what a later fault excuses.
 ///
-/// Brokers are disturbed from the first fault of the schedule on, whatever its stage. If before any
+/// Brokers are disturbed from the first fault on that has one of the `disturbances` as its effect,
+/// whatever its stage; before rules 4, from any fault on. If before that
 /// fault a node was seen down, out of service, started again or without sight of another one, a
 /// partition was reported, several nodes led a queue or its leader changed, nobody knows how long
 /// before that it began, so that all of the history counts as disturbed. What is seen before the
@@ -29,9 +30,11 @@ package struct BrokerDisturbance: Sendable {
   private var receiving: [Bool] = []
 
   private let ignoresClientFaults: Bool
+  private let rules: RulesVersion
 
   /// With `ignoresClientFaults`, it tells only since when the nodes themselves may have failed.
-  package init(ignoresClientFaults: Bool = false) {
+  package init(rules: RulesVersion = .current, ignoresClientFaults: Bool = false) {
+    self.rules = rules
     self.ignoresClientFaults = ignoresClientFaults
   }
 
@@ -77,6 +80,11 @@ package struct BrokerDisturbance: Sendable {
     if fault.stage == .skipped { return false }
     if fault.stage == .began { recounts += 1 }
     if ignoresClientFaults, fault.sparesNodes { return false }
+    if rules >= .effects, let kind = FaultKind(rawValue: fault.name),
+      !kind.effects.contains(where: [FaultEffect].disturbances.contains)
+    {
+      return false
+    }
     let isFirst = !hasFault
     hasFault = true
     // What was seen first stays: it disturbed them before.

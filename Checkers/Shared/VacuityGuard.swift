@@ -104,3 +104,10 @@ public struct VacuityGuard: Sendable {
     return nil
   }
 }
+
+extension Criteria {
+  /// The reason to call a guarantee not tested if most of its cases were beyond judgement.
+  func untestedReason(unjudged: Int, of total: Int, _ cases: String) -> String? {
+    rules >= .effects && unjudged * 2 > total ? "\(unjudged) of \(total) \(cases)" : nil
+  }
+}

@@ -44,6 +44,11 @@ package struct SingleActive: Checker {
     /// These count only if the brokers turn out to have been undisturbed at the time.
     var undisturbed: ViolationLog
     var disturbed: ViolationLog
+    /// What broke the lower limit, unless a failure that is observed later explains it.
+    var suspects: [Witness] = []
+    /// When the last failure that reached the queue had settled.
+    var quietFrom = Instant.always
+    var isQuiet = true
     var alternations = Alternations()
     var confirmed = 0
     var subscribers = 0
@@ -52,11 +57,14 @@ package struct SingleActive: Checker {
     var contested = 0
   }
 
+  private static let causes = Exemption.consumerFailover.causes
+
   private let index: HistoryIndex
   private let isNeeded: Bool
   private var vacuity: VacuityGuard
   private let rules: RulesVersion
   private var disturbance: BrokerDisturbance
+  private var faults: FaultEffectTracker
   private var queues: [QueueState]
   private var sessions: [SessionID: Session] = [:]
   private var operations = OperationWindow<OpenOperation>()
@@ -67,7 +75,8 @@ package struct SingleActive: Checker {
     index = HistoryIndex(header: header)
     isNeeded = !criteria.singleActiveQueues.isEmpty
     rules = criteria.rules
-    disturbance = BrokerDisturbance(ignoresClientFaults: criteria.rules >= .evidence)
+    disturbance = BrokerDisturbance(rules: rules, ignoresClientFaults: rules >= .evidence)
+    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
     vacuity = VacuityGuard(criteria: criteria)
     let log = ViolationLog(limit: criteria.witnessLimit)
     queues = header.queues.map { queue in
@@ -86,11 +95,12 @@ package struct SingleActive: Checker {
   /// What was found; called once, after the last event.
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
     try index.validate()
-    let findings = zip(index.header.queues, queues).map { finding(of: $0.id, $1) }
+    let findings = zip(index.header.queues, queues).map { finding(of: $0, $1) }
     return CheckerReport(findings: findings, measures: [])
   }
 
-  private func finding(of id: QueueID, _ queue: QueueState) -> Finding {
+  private func finding(of description: QueueDescription, _ queue: QueueState) -> Finding {
+    let id = description.id
     let exercises = [Exercise(.deliveries, queue.contested)]
     guard queue.isSingleActive else {
       return Finding(
@@ -102,6 +112,10 @@ package struct SingleActive: Checker {
     if !disturbance.cameUnplanned {
       log = queue.undisturbed
       log.add(queue.disturbed)
+    }
+    let failures = faults.effects.only(Self.causes, in: EffectScope(consumersOf: description))
+    for suspect in queue.suspects where !failures.occur(from: suspect.from, to: suspect.to) {
+      log.add(suspect)
     }
     let letters = index.receivesDeadLetters(id) ? queue.contested : 0
     return vacuity.finding(
@@ -117,6 +131,11 @@ package struct SingleActive: Checker {
     let recounts = disturbance.recounts
     if disturbance.observe(event) || disturbance.recounts != recounts {
       for place in queues.indices { queues[place].alternations.reset() }
+    }
+    if faults.observe(event) {
+      for (place, queue) in index.header.queues.enumerated() where queues[place].isSingleActive {
+        queues[place].quietFrom = faults.settled(Self.causes, in: EffectScope(consumersOf: queue))
+      }
     }
     switch event.event {
     case .invoked(let invocation): try invoke(invocation, at: event.at)
@@ -196,7 +215,11 @@ package struct SingleActive: Checker {
       publishedAt: publish?.at.nanoseconds ?? .min, recounts: recounts)
     guard queues[queue].isSingleActive else { return }
     if queues[queue].subscribers > 1 { queues[queue].contested += 1 }
-    let isUndisturbed = disturbance.isNone
+    let isUndisturbed = rules >= .effects ? queues[queue].quietFrom < at : disturbance.isNone
+    if rules >= .effects, queues[queue].isQuiet != isUndisturbed {
+      queues[queue].isQuiet = isUndisturbed
+      queues[queue].alternations.reset()
+    }
     // A consumer whose consume-ok is still on its way may already have displaced another.
     if isUndisturbed, queues[queue].unansweredConsumes > 0 { return }
     let sentAfter = sessions[receipt.session]?.sending.counted ?? .min
@@ -206,7 +229,9 @@ package struct SingleActive: Checker {
     let limit = isUndisturbed ? Self.undisturbedLimit : Self.disturbedLimit
     for steps in queues[queue].alternations.add(step, limit: limit) {
       let witness = self.witness(of: steps, queue: queue)
-      if isUndisturbed {
+      if isUndisturbed, rules >= .effects {
+        queues[queue].suspects.append(witness)
+      } else if isUndisturbed {
         queues[queue].undisturbed.add(witness)
       } else {
         queues[queue].disturbed.add(witness)

@@ -15,7 +15,7 @@ struct StreamAudit {
   private(set) var account: QueueAccount
   private let log: StreamLog
   /// Nil under earlier rules, which accepted every duplicate.
-  private let causes: StreamResendCauses?
+  private let explainsResend: ((ClosedRange<Instant>) -> Bool)?
   private let drainBegan: Instant?
   private let allowance: QueueAllowance?
   /// The final reads that reached the end.
@@ -34,7 +34,7 @@ struct StreamAudit {
     criteria: Criteria
   ) {
     self.log = log
-    self.causes = criteria.rules >= .account ? causes : nil
+    explainsResend = criteria.rules >= .account ? causes.explanation(for: log.queue) : nil
     self.drainBegan = drainBegan
     account = QueueAccount(queue: log.queue)
     (totals, damage) = (log.totals, log.damage)
@@ -120,7 +120,7 @@ struct StreamAudit {
 
   private mutating func checkDuplicate(_ message: Message) {
     let end = message.state == .confirmed ? message.confirmedAt : Instant(nanoseconds: .max)
-    guard causes?.explain(message.publishedAt...end, in: log.queue) == false else { return }
+    guard explainsResend?(message.publishedAt...end) == false else { return }
     damage.add(
       Witness(
         message: message.id, from: message.publishedAt, to: message.confirmedAt,

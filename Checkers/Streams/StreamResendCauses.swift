@@ -11,12 +11,15 @@ struct StreamResendCauses: Sendable {
   private static let detection = Duration.seconds(10)
 
   private var stability: ClusterStability
-  private var disturbance = BrokerDisturbance(ignoresClientFaults: true)
+  private let rules: RulesVersion
+  /// Only rules before 4 use this and `leaderChanges`.
+  private var disturbance = BrokerDisturbance(rules: .account, ignoresClientFaults: true)
   /// By stream: when it was seen with another leader than before.
   private var leaderChanges: [QueueID: [Instant]] = [:]
 
   init(header: HistoryHeader, criteria: Criteria) {
     stability = ClusterStability(header: header, criteria: criteria)
+    rules = criteria.rules
   }
 
   @inline(__always)
@@ -32,8 +35,15 @@ struct StreamResendCauses: Sendable {
     }
   }
 
-  /// Whether a writer may have changed while a publish was unconfirmed during `span`.
-  func explain(_ span: ClosedRange<Instant>, in stream: QueueID) -> Bool {
+  /// The test of whether a writer may have changed while a publish was unconfirmed during a span.
+  func explanation(for stream: QueueID) -> (ClosedRange<Instant>) -> Bool {
+    guard rules >= .effects else { return { explainByEarlierRules($0, in: stream) } }
+    let failures = stability.faults.effects.only(
+      .failures, in: EffectScope(type: .stream, queue: stream))
+    return { failures.occur(from: $0.lowerBound, to: $0.upperBound) }
+  }
+
+  private func explainByEarlierRules(_ span: ClosedRange<Instant>, in stream: QueueID) -> Bool {
     if disturbance.cameUnplanned { return true }
     if !stability.interruptions.during(span).isEmpty { return true }
     return (leaderChanges[stream] ?? []).contains { seen in

@@ -100,7 +100,8 @@ import Testing
         story.add(.broker(BrokerEvent(kind: .leader, node: NodeID(node), queue: QueueID(0))))
       }
     }
-    #expect(try overdue(after: change).judgement == .held)
+    #expect(try overdue(before: change).judgement == .held)
+    #expect(try overdue(after: change).judgement.name == "unknown")
     #expect(
       try overdue(after: { $0.add(.watched(HarnessWatch(loopLag: .seconds(2)))) }).judgement.name
         == "unknown")

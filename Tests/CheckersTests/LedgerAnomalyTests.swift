@@ -148,7 +148,7 @@ import Testing
     story.deliver(message, to: 3)
     story.lose(session: 3)
     #expect(try anomalies(story) == [.deliveredAfterAck])
-    #expect(story.check().judgement(.noResurrection) == .held)
+    #expect(story.check().judgement(.noResurrection)?.name == "not exercised")
   }
 
   @Test func aSessionOpenedAfterTheProofSettlesIt() throws {
@@ -164,7 +164,7 @@ import Testing
     #expect(try anomalies(story).contains(.resurrected))
   }
 
-  @Test func anUnsettledAckIsAViolationOnlyWithoutFaults() throws {
+  @Test func aLaterFaultDoesNotExcuseAReturningAck() throws {
     var story = Story()
     let message = story.publish()
     story.deliver(message)
@@ -177,7 +177,7 @@ import Testing
     var faulty = story
     faulty.fault(0, "kill", .proved)
     #expect(try anomalies(faulty) == [.redelivered, .deliveredAfterAck])
-    #expect(faulty.check().judgement(.noResurrection) == .held)
+    #expect(faulty.check().judgement(.noResurrection) == .violated)
   }
 
   @Test func anAckMayBeLostWithItsSession() throws {

@@ -22,22 +22,23 @@ import Testing
   }
 
   /// A message that was received as a dead letter by session 5.
-  private func moved() -> (Story, MessageID) {
+  private func moved(isFaulted: Bool = false) -> (Story, MessageID) {
     var story = Story(header: Story.letters)
+    if isFaulted { story.fault(0, "kill", .proved) }
     let message = story.publish()
     story.deliver(message, to: 5, queue: 1)
     return (story, message)
   }
 
-  @Test func aSecondCopyIsAViolationWhereNothingFailed() {
-    var (story, message) = moved()
+  @Test(arguments: [false, true]) func aSecondCopyNeedsAnEarlierFailure(isFaulted: Bool) {
+    var (story, message) = moved(isFaulted: isFaulted)
     story.settle(message, by: 5)
     story.deliver(message, to: 5, queue: 1)
     #expect(anomalies(story) == [.deliveredAfterAck, .deadLetteredAgain])
-    #expect(check(story).judgement(flags, 1) == .violated)
+    #expect(check(story).judgement(flags, 1) == (isFaulted ? .held : .violated))
     #expect(check(story).totals[1][.unflagged].messages == 0)
-    story.fault(0, "kill", .proved)
-    #expect(check(story).judgement(flags, 1) == .held)
+    story.fault(1, "kill", .proved)
+    #expect(check(story).judgement(flags, 1) == (isFaulted ? .held : .violated))
     #expect(anomalies(story) == [.deliveredAfterAck, .deadLetteredAgain])
   }
 
@@ -61,14 +62,13 @@ import Testing
     #expect(check(story).judgement(flags, 0) == .violated)
   }
 
-  @Test func twoHoldersOfOneQueueMayHaveTwoCopies() {
-    var (story, message) = moved()
+  @Test(arguments: [false, true]) func twoHoldersOfOneQueueMayHaveTwoCopies(isFaulted: Bool) {
+    var (story, message) = moved(isFaulted: isFaulted)
     story.open(session: 9, client: 5)
     story.deliver(message, to: 9, queue: 1)
     #expect(anomalies(story) == [.overlappingHolds, .deadLetteredAgain])
-    #expect(check(story).judgement(.exclusiveHold, 1) == .violated)
-    story.fault(0, "kill", .proved)
-    #expect(check(story).judgement(.exclusiveHold, 1) == .held)
+    story.fault(1, "kill", .proved)
+    #expect(check(story).judgement(.exclusiveHold, 1) == (isFaulted ? .held : .violated))
   }
 
   @Test func holdersOfDifferentQueuesDoNotOverlap() {
@@ -97,7 +97,7 @@ import Testing
     // Without a proof of the source it may have been moved once more.
     let open = story { $0.drained(1) }
     #expect(anomalies(open) == [.redelivered, .deliveredAfterAck])
-    #expect(check(open).judgement(.noResurrection, 1) == .held)
+    #expect(check(open).judgement(.noResurrection, 1)?.name == "not exercised")
     let swapped = story { story in
       story.drained(1)
       story.drained(0)

@@ -160,10 +160,10 @@ import Testing
 
   static let transientMessages: [([[Line]], QueueAccount.Placement)] = [
     ([filled, kill], .dropped(.transientMessages)),
-    ([filled, partition], .unaccounted(.possiblyDropped(.transientMessages))),
+    ([filled, partition], .lost),
     ([filled, partition, kill], .dropped(.transientMessages)),
     ([kill, filled], .unaccounted(.possiblyDropped(.transientMessages))),
-    ([filled, [.fault("kill", node: 2)]], .unaccounted(.possiblyDropped(.transientMessages))),
+    ([filled, [.fault("kill", node: 2)]], .lost),
     ([filled], .lost), ([filled, [.fault("crash-log-writer", node: 1)]], .lost),
   ]
 

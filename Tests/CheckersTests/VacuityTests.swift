@@ -77,7 +77,9 @@ import Testing
     var story = good()
     story.fault(3, "isolate", .began)
     story.fault(3, "isolate", .proved, "no byte passed")
-    #expect(reasons(story.check(Story.swift)) == ["held"])
+    // A mirror may lack any earlier ack.
+    let acks = "2 of 2 acks can have been lost in a failure"
+    #expect(reasons(story.check(Story.swift)) == [acks, "held"])
   }
 
   @Test func violationsStandWhateverElseIsMissing() {

@@ -24,7 +24,7 @@ def left_out(stored: Figures, kind: str, has_open_losses: bool) -> list[str]:
 
     With `has_open_losses`, the recount cannot tell a lost message from an unaccounted one.
     """
-    names = ["resent", "duplicated-by-resend"]
+    names = ["resent", "duplicated-by-resend", "undecided-copies"]
     if has_open_losses:
         names += [*LOSSES, *UNDRAINED, "undrained", "unaccounted"]
     if "dropped-after-delivery" in stored:

@@ -41,12 +41,24 @@ private struct GeneralRun {
     case .casRegister: return try check(CASRegister(initial: value))
     case .mutex: return try check(Lock(initial: initial.isHeld))
     case .ownerMutex: return try check(OwnerLock())
-    case .set: return try check(NumberSet(initial: numbers))
+    case .set: return try requiringFinalReads(check(NumberSet(initial: numbers)))
     case .fifo: return try check(FIFO(initial: numbers))
     case .kv: return try check(KeyValueStore(initial: initial.text))
     case .counter: return try checkCounter(from: Int128(initial.number ?? 0))
-    case .setFull: return try tally(SetFullChecker(initial: numbers, history: history))
+    case .setFull:
+      return try requiringFinalReads(tally(SetFullChecker(initial: numbers, history: history)))
     }
+  }
+
+  /// A set without violations is unknown if its adds can be lost unseen.
+  private mutating func requiringFinalReads(_ outcome: GeneralOutcome) throws(GeneralHistoryError)
+    -> GeneralOutcome
+  {
+    guard outcome.verdict == .linearizable, let reads = FinalReads(history) else { return outcome }
+    var outcome = outcome
+    let unread = try splitter.split(for: NumberSet()).reduce(0) { $0 + reads.unreadAdds(of: $1) }
+    if unread > 0 { outcome.verdict = .unknown(.unreadAdds(unread)) }
+    return outcome
   }
 
   private mutating func checkCounter(from initial: Int128) throws(GeneralHistoryError)

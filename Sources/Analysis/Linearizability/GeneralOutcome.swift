@@ -107,6 +107,9 @@ extension UndecidedReason {
     case .nothingObserved:
       "no successful operation observed a key after it was changed, so nothing was tested"
     case .nothingStable: "no element is stable: no final read contains an added element"
+    case .unreadAdds(let count):
+      "no final read succeeded, and \(count) acknowledged \(count == 1 ? "add was" : "adds were") "
+        + "never read"
     case .nothingChanged:
       "no operation that changes the state succeeded or is indeterminate, so nothing was tested"
     }

@@ -26,6 +26,8 @@ package enum UndecidedReason: Hashable, Sendable {
   case nothingObserved
   /// A set has no stable element.
   case nothingStable
+  /// No successful read of a set followed this many of its acknowledged adds.
+  case unreadAdds(Int)
 }
 
 /// Decides about any thing that has a model; its parts are judged one by one.

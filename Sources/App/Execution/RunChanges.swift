@@ -11,8 +11,9 @@ extension RecordedStage {
     let plan = stage.plan
     let retries = plan.queues.contains { $0.kind == .quorum && $0.options.deadLettersSurely }
     var changes = description.changes.filter { $0.kind != .deadLetterRetry || retries }
-    let isAttached = description.settings.contains { $0.name == EnvironmentSetting.attachedTo }
-    if !isAttached, let netTick = SetupChange(netTickOf: plan.cluster) { changes.append(netTick) }
+    if !description.isAttached, let netTick = SetupChange(netTickOf: plan.cluster) {
+      changes.append(netTick)
+    }
     if plan.hasStreams {
       changes.append(
         SetupChange(
@@ -48,4 +49,8 @@ extension RecordedStage {
     let more = keys.count > 3 ? [Readable.counted(keys.count - 3, "more setting")] : []
     return SetupChange(.leftOut, "left out " + Readable.list(keys.prefix(3) + more))
   }
+}
+
+extension SystemDescription {
+  var isAttached: Bool { settings.contains { $0.name == EnvironmentSetting.attachedTo } }
 }

@@ -70,6 +70,12 @@ struct RunStage: Sendable {
     let watch = await SelfWatch(
       loopLag: outcome.largestLag, system: system, before: figures, after: machine.figures())
     var warnings = outcome.warnings.map { RunWarning(.other, $0) }
+    if description.isAttached, description.name != "rabbitmq" {
+      let text =
+        "the broker is \(description.name), not RabbitMQ: it may ignore queue types and arguments, "
+        + "so the results need not describe the queue types that they name"
+      warnings.insert(RunWarning(.other, text), at: 0)
+    }
     warnings += (ending.trouble.map { [RunWarning(.historyWrite, $0)] } ?? [])
     do throws(StoreError) {
       let records = RunRecords(directory: directory)

@@ -48,7 +48,7 @@ package struct RunLength: Hashable, Sendable {
     let faults = (cluster.bootDeadline * 2 + cluster.netTick * 2) * plan.schedule.steps.count
     // Who hangs as the recovery ends is started once more, node by node.
     let recovery = deadlines.recovery + cluster.bootDeadline * 2 * cluster.nodes
-    let load = plan.load + plan.loadExtension
+    let load = plan.load + plan.loadExtension + LivenessPlan(plan).longestStuckClientWait
     let confirms = deadlines.confirm + LivenessPlan(plan).lateConfirmDeadline
     return setup + load + faults + confirms + recovery + deadlines.drain
       * LivenessPlan.drainExtension

@@ -55,7 +55,11 @@ package struct CheckedHistory {
   }
 
   private static func result(_ judged: Judged, _ path: String) -> RunResult {
-    RunResult(judged, in: path, reproduce: "\(ProgramName.quoted) check \(path)")
+    var result = RunResult(judged, in: path, reproduce: "\(ProgramName.quoted) check \(path)")
+    // A plan does not show whether Stoat set the cluster up, or attached to it.
+    result.recordedChanges =
+      (try? StoredResults.read(in: RunDirectory(existing: path)))?.run.changes ?? []
+    return result
   }
 }
 

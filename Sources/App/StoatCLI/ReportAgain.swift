@@ -69,6 +69,11 @@ struct ReportAgain: ParsableCommand {
       throw selection.emptiness
     }
     selection.complain()
+    let hasOwnWarning = expectation == nil && (format == .text || format == .markdown)
+    for run in runs where !hasOwnWarning {
+      guard let warning = run.result.rulesWarning else { continue }
+      Terminal.complain(Readable.printable("warning: \(run.source.name): \(warning)"))
+    }
     guard let expectation else { return say(runs, unfinished) }
     for place in runs.indices { runs[place].result.expectation = expectation }
     if format == .junit || format == .json {

@@ -61,20 +61,28 @@ struct Verify: AsyncParsableCommand {
         throw CommandFailure.usage("\(path): no such file or directory")
       }
       if paths.count > 1 { Terminal.say("== \(Readable.printable(path))") }
-      switch try await verify(path: path, signers: signers) {
-      case .some(true): Terminal.say("verified")
+      let points = try await verify(path: path, signers: signers)
+      let changes = points.flatMap(RunVerification.verdictChanges)
+      let isGood: Bool? = if let points { RunVerification.isGood(points) } else { false }
+      switch isGood {
+      case .some(true): Terminal.say("verified" + (changes.map { ", but " + $0 } ?? ""))
       case .some(false):
-        Terminal.say("verification failed")
+        Terminal.say("verification failed" + (changes.map { "; " + $0 } ?? ""))
         worst = ExitStatus.corrupt
       case .none:
-        Terminal.say("inconclusive: no check failed, but those marked ? could not be made")
+        Terminal.say(
+          "inconclusive: no check failed, but those marked ? could not be made"
+            + (changes.map { "; " + $0 } ?? ""))
         worst = max(worst, ExitStatus.unknown)
       }
     }
     return worst
   }
 
-  private static func verify(path: String, signers: AllowedSigners?) async throws -> Bool? {
+  /// Nil if the bundle is corrupt.
+  private static func verify(path: String, signers: AllowedSigners?) async throws
+    -> [RunVerification.Point]?
+  {
     guard Paths.isFile(path) else {
       let directory = try NightEvidence(at: path)?.directory ?? RunDirectory(existing: path)
       return try await show(directory, isBundle: false, signers: signers)
@@ -85,14 +93,14 @@ struct Verify: AsyncParsableCommand {
       }
     } catch let failure as CommandFailure where failure.status == ExitStatus.corrupt {
       Terminal.complain(failure.message)
-      return false
+      return nil
     }
   }
 
-  /// Prints the answer to each question, and returns `RunVerification.isGood`.
+  /// Prints the answer to each question.
   private static func show(
     _ directory: RunDirectory, isBundle: Bool, signers: AllowedSigners?
-  ) async throws -> Bool? {
+  ) async throws -> [RunVerification.Point] {
     let isNight = RunBundle.isNight(directory)
     let assessment = AssessmentFiles(at: directory.path)
     let rehearsal = RehearsalFiles(at: directory.path)
@@ -112,7 +120,7 @@ struct Verify: AsyncParsableCommand {
         Terminal.say("  \(mark(point.status)) \(Readable.printable(point.text))")
       }
     }
-    return RunVerification.isGood(points)
+    return points
   }
 
   private static func heading(_ question: RunVerification.Question, about subject: String) -> String

@@ -39,10 +39,21 @@ struct DeadLetterWalk {
   private let history: MessageTrails
   private let policies: [DropPolicy]
   private let liveness: LivenessPlan
+  /// By queue: what can lose its dead letters, and its transient messages. Empty before rules 4.
+  private var hazards: [QueueID: (letters: FaultEffects, memory: FaultEffects)] = [:]
   /// By queue, in the order of publishing: the earliest delivery of that message or a later one.
   private var overtakings: [QueueID: [(publishedAt: Instant, deliveredAt: Instant)]] = [:]
 
   init(_ history: MessageTrails, plan: TestPlan) {
+    if let faults = history.faults(under: plan) {
+      let effects = faults.effects
+      for queue in history.header.queues {
+        hazards[queue.id] = (
+          effects.only(Exemption.deadLetterHandover.causes, in: faults.scope(of: queue)),
+          effects.only(Exemption.transientMessages.causes, in: faults.scope(of: queue, from: []))
+        )
+      }
+    }
     self.history = history
     policies = plan.queues.map(\.dropPolicy)
     liveness = LivenessPlan(plan)
@@ -189,9 +200,18 @@ struct DeadLetterWalk {
     }
   }
 
+  /// Whether a queue can have lost its transient messages since an instant; nil before rules 4.
+  func mayLoseMemory(of queue: QueueID, since instant: Instant) -> Bool? {
+    hazards[queue]?.memory.occur(from: instant)
+  }
+
   /// Whether a node or a process of these queues can have been down or cut off, or not yet
   /// recovered, at some such time.
   private func hadFailure(of queues: [QueueID], from start: Instant, to end: Instant) -> Bool {
+    guard hazards.isEmpty else {
+      let arrival = end + max(FaultEffects.transit, liveness.cluster.netTick * 2)
+      return queues.contains { hazards[$0]?.letters.occur(from: start, to: arrival) == true }
+    }
     func overlaps(_ first: Instant, _ last: Instant) -> Bool {
       first <= end + liveness.cluster.netTick * 2 && start <= last + liveness.progressDeadline
     }

@@ -258,7 +258,8 @@ struct LossJudge {
         certain == nil ? .lostByEither : .lostInFlight, trail, of: exposure.program,
         "never arrived, after a failure at \(exposure.interruptedAt.inSeconds)")
     } else if facts.isTransient,
-      history.nodeFailures.contains(where: { $0.at + detection >= entered })
+      walk.mayLoseMemory(of: stay.queue, since: entered)
+        ?? history.nodeFailures.contains(where: { $0.at + detection >= entered })
     {
       explained[trail.id] = ExemptionCount(.transientMessages, count: 1, hasEvidence: true)
       if isMissing { add(.lostTransient, trail, "was confirmed and never delivered") }

@@ -61,6 +61,8 @@ package struct MessageTrails: Sendable {
   private(set) var lastNodeChange = Instant.zero
   /// When faults killed a process, and the queue type that it serves.
   private(set) var processKills: [(at: Instant, kind: QueueKind)] = []
+  /// The faults, polls and phases, from which the effects follow.
+  private var clusterEvents: [TimedEvent] = []
   private(set) var drainedAt: [QueueID: Instant] = [:]
   private(set) var purgedAt: [QueueID: Instant] = [:]
   private(set) var idleness = QueueIdleness()
@@ -90,6 +92,14 @@ package struct MessageTrails: Sendable {
 
   func program(of client: ClientID) -> Int {
     record.owners.dropFirst(Int(client.rawValue)).first ?? 0
+  }
+
+  /// What the faults did; nil before rules 4, which use `nodeFailures` and `processKills`.
+  func faults(under plan: TestPlan) -> FaultEffectTracker? {
+    guard plan.criteria.rules >= .effects else { return nil }
+    var tracker = FaultEffectTracker(header: header, plan: LivenessPlan(plan))
+    for event in clusterEvents { tracker.observe(event) }
+    return tracker
   }
 
   func name(of queue: QueueID) -> String { header.queues.first { $0.id == queue }?.name ?? "" }
@@ -131,8 +141,13 @@ package struct MessageTrails: Sendable {
       holdings[session.owner] -= session.held
       if session.held > 0 { awaitingAck[session.owner] = [] }
       sessions[id] = Session(owner: session.owner, lostAt: at)
-    case .fault(let fault): observe(fault, at: at)
-    case .broker(let event): observe(event, at: at)
+    case .fault(let fault):
+      clusterEvents.append(timed)
+      observe(fault, at: at)
+    case .broker(let event):
+      if event.kind != .queueOperation { clusterEvents.append(timed) }
+      observe(event, at: at)
+    case .phase(.drain): clusterEvents.append(timed)
     case .phase(.recovery):
       stoppedAt = at
       for queue in header.queues.map(\.id) where idleness.hasConsumer(queue) {

@@ -78,9 +78,11 @@ final class RecoveryWatch: Sendable {
     }
   }
 
+  var condition: ClusterCondition { state.withLock { $0.condition } }
+
   /// Why the load has not yet tested `progress`; nil once it has.
   func pendingObservation(at now: Instant) -> String? {
-    let condition = state.withLock { $0.condition }
+    let condition = condition
     guard condition.isPolled else { return nil }
     if let node = condition.absentNode { return "\(node) serves no clients yet" }
     let needed = plan.progressDeadline + LivenessPlan.margin

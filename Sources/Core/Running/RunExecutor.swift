@@ -71,6 +71,7 @@ package struct RunExecutor: Sendable {
     let triggers = Triggers(plan.schedule, queues: plan.queueDescriptions)
     let traffic = TrafficWatch(plan, clients: clients)
     let recovery = RecoveryWatch(plan)
+    let stuck = StuckClientWatch(plan, clients: clients.map(\.description))
     var paced = clients
     for index in paced.indices where paced[index].description.role == .publisher {
       paced[index].bursts = BurstTimer(of: paced[index].description.queue, in: plan)
@@ -85,6 +86,7 @@ package struct RunExecutor: Sendable {
       triggers.observe(event.event)
       traffic.observe(event.event)
       recovery.observe(event)
+      stuck?.observe(event)
       if case .broker(let broker) = event.event { changes.observe(broker) }
       switch event.event {
       case .fault, .broker, .phase: watch(.event(event))
@@ -97,7 +99,7 @@ package struct RunExecutor: Sendable {
     let phases = RunPhases(
       executor: self, pool: pool, clients: clients.map(\.description), triggers: triggers,
       faults: FaultState(plan.schedule),
-      traffic: traffic, recovery: recovery)
+      traffic: traffic, recovery: recovery, stuck: stuck)
     let warnings: [String]
     do {
       warnings = try await phases.run()

@@ -13,6 +13,7 @@ struct RunPhases: Sendable {
   let faults: FaultState
   let traffic: TrafficWatch
   let recovery: RecoveryWatch
+  let stuck: StuckClientWatch?
   /// What the nodes were seen to be, by the monitor and by those who wait for the cluster.
   private let states = NodeStateLog()
   private let rejection = FirstRejection()
@@ -151,6 +152,7 @@ struct RunPhases: Sendable {
       try await awaitLoad()
       if plan.schedule.hasOptionalSteps { try await awaitRepairAndConfirms() }
       if plan.loadExtension > .zero { try await extendLoad() }
+      try await awaitStuckClients()
       try await pool.enter(.recovery)
       try await group.waitForAll()
     }
@@ -207,6 +209,19 @@ struct RunPhases: Sendable {
       tellWaiting(for: reason, until: deadline)
       // A node can exit long after its disk fault was healed.
       if traffic.isScheduleDone { await faults.restartCrashedNodes(of: executor.system) }
+      try await clock.sleep(for: RunExecutor.pollInterval)
+    }
+  }
+
+  /// Keeps the clients running while one has not recovered, until `progress` can judge it.
+  private func awaitStuckClients() async throws {
+    guard let stuck, traffic.isScheduleDone else { return }
+    let deadline = Deadline(after: LivenessPlan(plan).longestStuckClientWait, from: clock.now())
+    defer { executor.watch(.waiting(nil)) }
+    while !deadline.hasPassed(at: clock.now()),
+      let reason = stuck.pendingReason(in: recovery.condition, at: clock.now())
+    {
+      tellWaiting(for: reason, until: deadline)
       try await clock.sleep(for: RunExecutor.pollInterval)
     }
   }

@@ -10,7 +10,7 @@ import Testing
 /// What is said of guarantees and figures is said of all of them.
 @Suite struct FactsTests {
   @Test func everyFigureHasARowInItsPlace() {
-    let added: [MeasureKey] = [.lateConfirms, .unaccounted]
+    let added: [MeasureKey] = [.lateConfirms, .unaccounted, .undecidedCopies]
     let keys = MeasureCatalogue.all.map(\.key)
     #expect(keys.filter { !added.contains($0) } == MeasureName.allCases.map { .whole($0) })
     #expect(added.allSatisfy { MeasureCatalogue.measure($0)?.key == $0 })

@@ -38,6 +38,10 @@ import Testing
       Measure(.recovery(.heal, FaultID(1), node: NodeID(2)), queue: QueueID(0), .uninterrupted),
       Measure(.recovery(.start, FaultID(3), node: NodeID(2)), queue: QueueID(0), .unfinished),
     ]
+    var crash = Incident(.processCrashed, from: .zero)
+    (crash.nodes, crash.queueTypes, crash.queue) = ([NodeID(1)], [.quorum], QueueID(0))
+    (crash.ended, crash.settled, crash.verified) = (.zero, .zero, Instant.zero ... .zero)
+    result.run.timeline.effects = FaultEffects([crash])
     let time = Duration.milliseconds(3)
     let times = LatencyPercentiles(
       count: 1, p50: time, p90: time, p95: time, p99: time, p999: time, max: time)

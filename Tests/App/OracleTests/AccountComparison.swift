@@ -10,7 +10,7 @@ import Workloads
 @testable import Simulator
 
 /// Compares the accounts of a run with the oracle, by message and queue:
-/// lost ⊆ true losses ⊆ lost ∪ unaccounted.
+/// lost ⊆ true losses ⊆ lost ∪ unaccounted ∪ undecided.
 struct AccountComparison {
   /// The true losses that earlier rules of the checkers overlooked, and the rest.
   enum LossKind: String, CaseIterable {
@@ -24,10 +24,10 @@ struct AccountComparison {
   enum Exception: Hashable {
     /// The account calls it dropped, and that drop was due.
     case dueRemoval(Oracle.Removal)
-    /// The account omits one copy of a routed message, whose binding clients could not rely on.
+    /// One copy of a routed message is undecided, and clients could not rely on its binding.
     case changedBinding
-    /// The account takes one copy of a routed message for never routed, and its classic queue's
-    /// node did stop while it held the copy.
+    /// One copy of a routed message is undecided, and its classic queue's node did stop while it
+    /// held the copy.
     case stoppedNode
   }
 
@@ -67,6 +67,7 @@ struct AccountComparison {
   private let firstFault: Instant?
   /// The entries that have not been compared yet.
   private var placements: [Key: QueueAccount.Placement] = [:]
+  private var undecided: Set<Key> = []
   /// By routed message, whose destination is left out.
   private var routed: [Key: [Key]] = [:]
 
@@ -75,6 +76,7 @@ struct AccountComparison {
     self.firstFault = firstFault
     fanOut = FanOutCopies(plan.clients ?? [])
     for account in accounts {
+      undecided.formUnion(account.undecided.map { Key(account.queue, $0.destination, $0.message) })
       for entry in account.missing {
         let key = Key(account.queue, entry.destination, entry.message)
         if placements.updateValue(entry.placement, forKey: key) != nil {
@@ -130,7 +132,8 @@ struct AccountComparison {
     let key = Key(template.id, .bound(number: 0), id)
     let found = routed[key, default: []].compactMap { placements.removeValue(forKey: $0) }
     // The account may suppose that it went only to another queue, which was allowed to drop it.
-    if found.allSatisfy(\.isDropped), !found.isEmpty, !copies.isEmpty {
+    let isUndecided = copies.contains { undecided.contains($0.key) }
+    if found.allSatisfy(\.isDropped), !found.isEmpty || isUndecided, !copies.isEmpty {
       let excused = copies.compactMap { exception(for: id, publish, in: $0.queue, nil, true) }
       if excused.count == copies.count { return exceptions[excused[0], default: 0] += 1 }
     }
@@ -152,10 +155,10 @@ struct AccountComparison {
         if let due = oracle.dueRemoval(of: id, publish, in: link) { return .dueRemoval(due) }
       }
     }
-    if placement == .dropped(.unreachableQueue), oracle.trace(of: id, in: queue).wasOnStoppedNode {
-      return .stoppedNode
+    guard isRouted, placement == nil, key(of: id, in: queue).map(undecided.contains) == true else {
+      return nil
     }
-    guard isRouted, placement == nil else { return nil }
+    if oracle.trace(of: id, in: queue).wasOnStoppedNode { return .stoppedNode }
     // A change takes time to reach all nodes and their disks, and a fault can delay or undo it.
     let start = min(publish.sent, firstFault ?? publish.sent) + .seconds(-5)
     return oracle.isRouted(publish, to: queue, byBindingsBefore: start) ? nil : .changedBinding

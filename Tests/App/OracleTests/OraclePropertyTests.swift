@@ -133,8 +133,12 @@ import Workloads
       let counts = trials.compactMap { $0.exceptions[exception] }
       if !counts.isEmpty { lines.append(line(name, counts)) }
     }
-    let passed = trials.filter(\.isValidDespiteLoss).map(\.seed)
-    lines.append("  Valid runs with either of the last two: \(passed.count) \(passed.prefix(10))")
+    lines += trials.filter(\.isValidDespiteLoss).map {
+      "  Seed \($0.seed) is valid, with the undecided copies \($0.exceptions)"
+    }
+    lines.append(
+      line("Acked messages that came back", trials.map(\.returnedAcks).filter { $0 > 0 }))
+    lines.append(line("Stuck publishers", trials.map(\.stalls).filter { $0 > 0 }))
     let perMille = unknown.count * 1_000 / max(1, useful)
     lines.append(
       "Unknown: \(unknown.count) of \(useful) honest runs at 10 messages/s or more without "

@@ -3,6 +3,7 @@ import Harness
 import Judging
 import Operations
 import Running
+import Scans
 import Scenarios
 
 @testable import Execution
@@ -23,6 +24,8 @@ struct OracleTrial: Sendable {
   /// Whether it is valid, although a routed message was lost with no legal drop due.
   let isValidDespiteLoss: Bool
   let confirmed: Int
+  let returnedAcks: Int
+  let stalls: Int
   let processorTime: Duration
   /// Whether it is honest, has at least 10 messages per second and no automatic acks.
   let mustBeUseful: Bool
@@ -38,12 +41,12 @@ struct OracleTrial: Sendable {
     let record = RunRecord(seed: plan.seed)
     let outcome = try Self.run(spec, probe: record.observe)
     let judged = try HistoryJudge.judge(outcome.history, plan: plan)
-    let firstFault = outcome.history.events.first { timed in
-      if case .fault = timed.event { true } else { false }
-    }
+    let faults = judged.run.timeline.faults.map(\.at)
     let comparison = AccountComparison(
       judged.run.queues.compactMap(\.account), with: Oracle(record, of: plan), plan: plan,
-      firstFault: firstFault?.at)
+      firstFault: faults.first)
+    let deliveries = DeliveryComparison(
+      judged.run.queues, with: record, plan: plan, lastFault: faults.last)
     let found = RunFindings(CompareResult(simulated: judged, outcome), for: .search)
 
     seed = drawn.seed
@@ -57,7 +60,9 @@ struct OracleTrial: Sendable {
     mustBeUseful = drawn.bug == nil && drawn.rate >= 10 && !drawn.hasAutomaticAcks
     doubt = found.verdict == .unknown ? found.inconclusive.map(Self.withoutNumbers) : nil
     features = Self.features(of: drawn)
-    problems = comparison.disagreements
+    returnedAcks = deliveries.returnedAcks
+    stalls = deliveries.stalls
+    problems = comparison.disagreements + deliveries.disagreements
     if !losses.isEmpty, judged.verdict == .valid {
       problems.insert("the run has a true loss, and is valid", at: 0)
     }

@@ -27,6 +27,8 @@ final class RunRecord {
     var firstReceived: Instant?
     var isTaken = false
     var isDiscarded = false
+    /// Whether a client received it after one had acked it.
+    var hasReturned = false
     /// Whether a replica removed it as acked.
     var isSettled = false
     var drop: DropReason?
@@ -112,6 +114,7 @@ final class RunRecord {
     case .received(let id, let queue):
       update(id, in: queue) {
         $0.receipts += 1
+        if $0.isTaken { $0.hasReturned = true }
         $0.firstReceived = $0.firstReceived ?? now
       }
     case .taken(let id, let queue): update(id, in: queue) { $0.isTaken = true }

@@ -166,6 +166,7 @@ struct EarlierResultsTests {
     try SmallFile.replace(directory.plan, with: Array(plan.canonicalText.utf8))
     var result = try CheckedHistory(ofDirectory: directory.path, requeuePolicy: policy).result
     result.rules = .possibility
+    result.run.judgement.timeline.effects = nil
     for index in result.run.queues[0].findings.indices {
       result.run.queues[0].findings[index].exemptions = []
     }

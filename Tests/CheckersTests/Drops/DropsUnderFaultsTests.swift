@@ -109,8 +109,8 @@ import Testing
     var story = Story()
     for _ in 0..<20 { story.publish(1, .info(.timeout)) }
     story.fault(0, "kill", .proved)
-    if hasRecovered { story.add(.broker(BrokerEvent(kind: .nodeUp, node: NodeID(1)))) }
-    story.wait(.seconds(15))
+    if hasRecovered { story.fault(1, "start", .proved) }
+    story.wait(.seconds(300))
     story.publish()
     story.pass(1)
     let found = try totals(story, DropPolicy(maxLength: 20))

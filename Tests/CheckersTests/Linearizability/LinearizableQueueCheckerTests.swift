@@ -150,7 +150,7 @@ import Testing
   }
 
   /// Letters in order: get and ack the message, prove the ack by a later get on its channel, inject
-  /// a fault, heal it, wait a minute, and get the message again.
+  /// a fault, heal it, wait five minutes, and get the message again.
   @Test(arguments: [
     ("gfr", Judgement.held), ("gfpr", .held), ("fgpr", .held), ("fhgpr", .held),
     ("fwgpr", .held), ("gfhwpr", .held), ("gpfr", .violated), ("grf", .violated),
@@ -167,7 +167,7 @@ import Testing
       case "p": story.get(other, client: 5)
       case "f": story.fault(UInt32(index), "isolate", .proved)
       case "h": story.fault(UInt32(index), "heal", .proved)
-      case "w": story.wait(.seconds(60))
+      case "w": story.wait(.seconds(300))
       default: story.get(message, client: 5, redelivered: true)
       }
     }

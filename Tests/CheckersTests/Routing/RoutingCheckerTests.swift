@@ -124,7 +124,6 @@ import Testing
         .unaccounted(.possiblyDropped(.destroyedReplicas))
       ),
       (.quorum, "subscribe bind publish fence", .lost),
-      (.quorum, "subscribe bind publish kill start wait fence", .dropped(.transientQueue)),
       (.quorum, "subscribe bind publish memory-alarm heal fence", .lost),
       (.quorum, "durable publish subscribe fence", .unaccounted(.noRule)),
     ] as [(QueueKind, String, QueueAccount.Placement?)])
@@ -143,17 +142,24 @@ import Testing
   /// The faults are aimed at n2, where the message is published. The net tick time is 60 s.
   @Test(
     arguments: [
-      ("kill start remote", .dropped(.unreachableQueue)), ("kill start shortly remote", .lost),
-      ("isolate heal shortly remote", .dropped(.unreachableQueue)),
+      ("kill start remote", nil), ("kill start shortly remote", .lost),
+      ("isolate remote heal", .dropped(.unreachableQueue)), ("isolate heal shortly remote", nil),
       ("isolate heal wait remote", .lost), ("memory-alarm heal remote", .lost),
       ("clock-jump remote heal", .lost), ("reset-clients remote", .lost),
-    ] as [(String, QueueAccount.Placement)])
+    ] as [(String, QueueAccount.Placement?)])
   func onlyAnInterruptionMakesAClassicQueueUnreachable(
-    steps: String, placement: QueueAccount.Placement
+    steps: String, placement: QueueAccount.Placement?
   ) {
     let script = "durable bind wait \(steps) elsewhere wait subscribe fence"
     let account = report(script, kind: .plain, checker: Ledger.self).accounts.first
-    #expect(account?.missing.map(\.placement) == [placement])
+    #expect(account?.missing.map(\.placement) == [placement].compactMap(\.self))
+    #expect(account?.undecided.count == (placement == nil ? 1 : 0))
+  }
+
+  @Test func aPeersFailureLeavesATransientCopyUndecided() throws {
+    let steps = "subscribe bind publish kill start wait fence"
+    let account = try #require(report(steps, kind: .quorum, checker: Ledger.self).accounts.first)
+    #expect(account.missing.isEmpty && account.undecided.count == 1)
   }
 
   @Test(arguments: [

@@ -55,9 +55,9 @@ import Testing
     #expect(try talk.findings() == [expected: 1])
   }
 
-  private func inject(_ fault: FaultKind, into talk: Conversation) {
+  private func inject(_ fault: FaultKind, _ stage: FaultStage = .began, into talk: Conversation) {
     let event = FaultEvent(
-      fault: FaultID(0), name: fault.rawValue, stage: .began, nodes: [NodeID(1)], detail: "")
+      fault: FaultID(0), name: fault.rawValue, stage: stage, nodes: [NodeID(1)], detail: "")
     talk.run.emit(.fault(event))
   }
 
@@ -78,6 +78,7 @@ import Testing
     let talk = try Conversation(arguments: Self.deadLettering(to: "dead"))
     try talk.declare("dead")
     inject(.kill, into: talk)
+    inject(.start, .proved, into: talk)
     talk.wait(300)
     for queue in ["q", "dead"] { try talk.subscribe(to: queue) }
     let message = try talk.publish("a")

@@ -45,9 +45,9 @@ import VirtualWorld
     #expect(event.stage == .unproved && event.detail.contains("whether n2 runs cannot be read"))
   }
 
-  @Test func oneResetDoesNotProveAll() throws {
+  @Test func oneResetVerifiesTheFault() throws {
     let event = try last(of: [.resetClients(.all)]) { $0.resetsOnlyFirst = true }
-    #expect(event.stage == .unproved && event.detail.contains("0 client connections of n5"))
+    #expect(event.stage == .proved && event.detail.contains("0 client connections of n5"))
     #expect(event.evidence?.figure(.resetConnections, of: NodeID(1)) ?? 0 > 0)
     #expect(event.evidence?.figure(.resetConnections, of: NodeID(5)) == 0)
     #expect(try last(of: [.resetClients(.all)]).stage == .proved)

@@ -1,12 +1,29 @@
+import Environment
 import Harness
 import Operations
 
 extension BrokerCrash {
-  /// Atoms in the exit reasons of processes whose disk failed, or whose peer or node went away.
-  private static let faultAtoms: Set<Substring> = [
-    "enospc", "eio", "erofs", "edquot", "wal_down", "noproc", "nodedown", "noconnection",
-    "shutdown", "killed", "timeout", "aborted", "node_not_running", "no_exists",
+  /// What makes a correct broker crash in this way.
+  enum Cause {
+    case diskError
+    /// A table or a server of the process's own node is gone.
+    case localService
+    /// A process or a node that it depends on is gone.
+    case lostPeer
+    case timeout
+    /// Only files that a fault has damaged.
+    case damagedData
+  }
+
+  private static let diskAtoms: Set<Substring> = ["enospc", "eio", "erofs", "edquot"]
+  private static let peerAtoms: Set<Substring> = [
+    "wal_down", "noproc", "nodedown", "noconnection", "shutdown", "killed", "aborted",
+    "node_not_running", "no_exists",
   ]
+  /// How far a log's timestamp may be from the time of the crash's cause.
+  private static let slack = Duration.seconds(3)
+  /// RabbitMQ's longest timeout of a call.
+  private static let longestCall = Duration.seconds(70)
   /// Their tables and servers disappear when a node stops or pauses.
   private static let nodeServices: Set<Substring> = ["ets", "dets", "mnesia", "persistent_term"]
   /// Prefixes of the modules through which a channel calls a queue, and of the classic queue's own
@@ -19,28 +36,62 @@ extension BrokerCrash {
 
   private var isOfChannel: Bool { process.hasPrefix("rabbit_channel:") }
 
-  /// Whether a correct broker can crash like this under faults. `report` is the whole log entry.
+  /// Whether an effect that can cause this crash reached its node in time. `record` is its log
+  /// entry.
+  func isExplained(_ record: BrokerRecord, by effects: FaultEffects) -> Bool {
+    guard let cause = cause(report: record.event.detail) else { return false }
+    let node = EffectScope(nodes: record.event.node.map { [$0] } ?? [], peers: [])
+    let causes: FaultEffects =
+      switch cause {
+      case .diskError: effects.only([.diskFailed], in: node)
+      case .localService: effects.only(.failures, in: node)
+      case .lostPeer: effects.only(.failures + [.connectionBroken])
+      case .timeout: effects.only(.disturbances)
+      case .damagedData:
+        // An erased replica also surprises the others.
+        effects.only(
+          [.diskDamaged],
+          in: effects.only([.dataDestroyed]).incidents.isEmpty ? node : EffectScope.cluster)
+      }
+    // The log of a node with a wrong clock has no usable timestamps.
+    if effects.only([.clockChanged], in: node).occur(from: .always) {
+      return causes.occur(from: .always)
+    }
+    return causes.occur(
+      from: record.at.earlier(by: cause == .timeout ? Self.longestCall : Self.slack),
+      to: record.at + Self.slack)
+  }
+
+  /// Whether a correct broker can crash like this under any fault, which sufficed before rules 4.
   func isExplainedByFaults(report: String, hasDamagedDisk: Bool) -> Bool {
+    cause(report: report).map { $0 != .damagedData || hasDamagedDisk } ?? false
+  }
+
+  /// Nil if no fault can cause it. `report` is the whole log entry.
+  private func cause(report: String) -> Cause? {
     let module: Substring = raisingFunction?.prefix(while: { $0 != ":" }) ?? ""
-    if Self.nodeServices.contains(module) { return true }
-    if isOfLostLeader { return true }
+    if Self.nodeServices.contains(module) { return module == "mnesia" ? .lostPeer : .localService }
+    if isOfLostLeader { return .lostPeer }
     // The state machine does no I/O, and its commands contain atoms such as `noconnection`.
     let isInStateMachine =
       module.hasPrefix("rabbit_fifo")
       || (module == "lists" || module == "maps") && report.contains("rabbit_fifo")
-    if isInStateMachine, !isOfChannel { return false }
+    if isInStateMachine, !isOfChannel { return nil }
     let atoms = reason.split { !$0.isLetter && $0 != "_" }
-    if atoms.contains(where: { Self.faultAtoms.contains($0) }) { return true }
-    if isOfLostReplica(atoms) { return true }
+    if atoms.contains("timeout") { return .timeout }
+    if atoms.contains(where: Self.peerAtoms.contains) || isOfLostReplica(atoms) { return .lostPeer }
+    if atoms.contains(where: Self.diskAtoms.contains) {
+      return isOfChannel ? .lostPeer : .diskError
+    }
     // A node that is stopping refuses to load an application.
-    if module == "application_controller", atoms.contains("terminating") { return true }
+    if module == "application_controller", atoms.contains("terminating") { return .localService }
     // An anonymous function at the top of the stack is not the `raisingFunction`.
     let top = report.firstMatch(of: #/,\s*\[\{([a-z]\w*),/#)?.output.1 ?? module
-    guard isOfChannel, Self.isQueueModule(top) else { return hasDamagedDisk }
+    guard isOfChannel, Self.isQueueModule(top) else { return .damagedData }
     // The stream coordinator has no majority. If it never answers again, the drain fails.
-    if atoms.contains("coordinator_unavailable") { return true }
+    if atoms.contains("coordinator_unavailable") { return .timeout }
     // A channel also exits with the error of a queue that it calls or is linked to.
-    return atoms.contains("error") || module.hasPrefix("gen")
+    return atoms.contains("error") || module.hasPrefix("gen") ? .lostPeer : nil
   }
 
   /// A dead-letter worker stops on purpose if its leader is gone before it has subscribed. The next

@@ -18,6 +18,10 @@ struct DocumentedLosses {
   private let includesSplits: Bool
   /// The power losses after which a majority of the nodes lacked their unsynced data.
   private let outages: [Instant]
+  /// What the faults did; nil before rules 4, and in the simulator, which names each loss's cause.
+  private let effects: FaultEffects?
+  /// The leader changes, which name the node of each classic queue.
+  private let leaders: [BrokerEvent]
 
   init(_ run: RunResult, includesSplits: Bool) {
     let began = run.timeline.faults.filter { $0.event.stage == .began }
@@ -36,6 +40,8 @@ struct DocumentedLosses {
     includesClassic = !run.identity.isOwnBroker
     self.includesSplits = includesSplits
     outages = Self.majorityOutages(in: run)
+    effects = run.identity.isSimulated ? nil : run.timeline.effects
+    leaders = run.timeline.brokerEvents.map(\.event).filter { $0.kind == .leader }
   }
 
   /// Power losses add up unless the replicas could catch up between them.
@@ -63,6 +69,19 @@ struct DocumentedLosses {
     return stalls.allSatisfy { $0.from >= powerLostAt && symptoms.contains($0.symptom) }
   }
 
+  /// Whether a failure reached the queue between the beginning of a violation and its end.
+  private func mayBeCaused(_ witness: Witness, in queue: QueueResult) -> Bool {
+    guard let effects else { return true }
+    // Churned and bound queues live on the nodes of their clients.
+    let hasHome = queue.kind == .plain && witness.message != nil && witness.message != .foreign
+    let home = leaders.filter { hasHome && $0.queue == queue.description.id }.compactMap(\.node)
+    let scope = EffectScope(type: queue.kind, queue: queue.description.id, nodes: home)
+    // A queue's inconsistency may show only after the failure that caused it.
+    let start = witness.message == nil ? .always : witness.from
+    return effects.only(Exemption.documentedLoss.causes, in: scope)
+      .occur(from: start, to: witness.to)
+  }
+
   /// Whether every violation of a guarantee by a queue is documented.
   func include(_ guarantee: Guarantee, of queue: QueueResult) -> Bool {
     if queue.kind == .stream {
@@ -76,7 +95,8 @@ struct DocumentedLosses {
       }
     }
     guard let failedFrom, queue.kind == .mirrored || (queue.kind == .plain && includesClassic),
-      let finding = queue.finding(guarantee), finding.witnesses.allSatisfy({ $0.to >= failedFrom })
+      let finding = queue.finding(guarantee), finding.witnesses.allSatisfy({ $0.to >= failedFrom }),
+      finding.witnesses.allSatisfy({ mayBeCaused($0, in: queue) })
     else { return false }
     if Self.splits.contains(guarantee) { return includesSplits && queue.kind == .mirrored }
     return queue.reportsOnlyLosses(guarantee)

@@ -6,12 +6,14 @@ struct RunExcuses {
   private let run: RunResult
   private let purpose: RunFindings.Purpose
   private let documented: DocumentedLosses
+  private let rules: RulesVersion
   /// The terms that can excuse something, each with whether it is met.
   private var terms: [(term: ExpectationTerm, isMet: Bool)] = []
 
   init(_ result: CompareResult, for purpose: RunFindings.Purpose) {
     run = result.run
     self.purpose = purpose
+    rules = result.rules
     documented = DocumentedLosses(run, includesSplits: purpose == .search)
     guard case .test = purpose else { return }
     terms = zip(result.expectation?.terms ?? [], result.outcomes ?? []).map { ($0, $1.isMet) }
@@ -62,7 +64,10 @@ struct RunExcuses {
     {
       return true
     }
-    guard case .unknown = judgement else { return false }
+    // An assessment reports how much is lost, so it needs to know that.
+    guard case .unknown = judgement, purpose != .assessment || rules < .effects else {
+      return false
+    }
     return queue.lacksEvidence(for: guarantee) && queue.hasOnlyPossibleDrops
       && isDocumented(guarantee, of: queue)
   }

@@ -107,10 +107,11 @@ extension RunResult {
     let faults = timeline.faults.map(\.event).filter { $0.stage == .began }
     let hasDamagedDisk = faults.contains { FaultKind(rawValue: $0.name)?.damagesDisk == true }
     let isDisturbed = !faults.isEmpty || timeline.hasOwnTrouble
-    return timeline.brokerEvents.map(\.event).filter { event in
-      guard let crash = BrokerCrash(event) else { return false }
+    return timeline.brokerEvents.filter { record in
+      guard let crash = BrokerCrash(record.event) else { return false }
+      if let effects = timeline.effects { return !crash.isExplained(record, by: effects) }
       return !isDisturbed
-        || !crash.isExplainedByFaults(report: event.detail, hasDamagedDisk: hasDamagedDisk)
-    }
+        || !crash.isExplainedByFaults(report: record.event.detail, hasDamagedDisk: hasDamagedDisk)
+    }.map(\.event)
   }
 }

@@ -30,6 +30,12 @@ package enum MeasureCatalogue {
       meaning: "confirmed, and not known to be delivered, dropped or lost; this includes drops "
         + "without evidence, and keeps a run from being valid"),
     ReportedMeasure(
+      .undecidedCopies, "undecided routed copies", shown: .whenAny,
+      meaning:
+        "routed messages that did not reach a queue whose binding was uncertain, or that may "
+        + "have been out of reach; they are neither lost nor dropped, and do not affect the verdict"
+    ),
+    ReportedMeasure(
       .deadLettered, "dead-lettered", shown: .whenAny,
       meaning: "confirmed and received only from the dead-letter queue"),
     ReportedMeasure(

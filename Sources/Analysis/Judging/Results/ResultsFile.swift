@@ -30,7 +30,7 @@ package enum ResultsFile {
     var result = try CompareResult(
       control: field("control", \.control, .optional(run(declared))),
       run: field("run", \.run, run(declared)))
-    result.rules = try field("rules_version", \.rules, rules, omitting: .possibility)
+    result.rules = try field("rules_version", \.rules, .rules, omitting: .possibility)
     _ = try field(
       RunExtensions.key, { RunExtensions(guarantees: $0.addedGuarantees) }, .record,
       omitting: RunExtensions())
@@ -39,9 +39,6 @@ package enum ResultsFile {
     }
     return result
   }
-
-  private static let rules = JSONCodec<RulesVersion>.converted(
-    .integer(in: 1...RulesVersion.current.rawValue), write: \.rawValue, read: RulesVersion.init)
 
   private static func run(_ declared: RunExtensions) -> JSONCodec<RunResult> {
     .object { field in
@@ -76,6 +73,8 @@ package enum ResultsFile {
       let warnings = try field("warnings", \.warnings, .list(warning))
       timeline.brokerCloses = try field(
         "broker_closes", \.timeline.brokerCloses, .list(close), omitting: [])
+      timeline.effects = try field(
+        "effects", \.timeline.effects, .optional(FaultEffects.codec), omitting: nil)
       var judgement = RunJudgement(
         queues: queues, schedule: schedule, timeline: timeline, warnings: warnings)
       judgement.traffic = traffic
@@ -172,7 +171,7 @@ package enum ResultsFile {
     FaultID($0)
   }
 
-  private static let node = JSONCodec<NodeID>.converted(
+  static let node = JSONCodec<NodeID>.converted(
     .string, expected: "a node such as \"n1\"", write: \.description,
     read: { $0.hasPrefix("n") ? UInt32($0.dropFirst()).map { NodeID($0) } : nil })
 }

@@ -68,7 +68,9 @@ extension QueueResult {
   package func figure(of measure: ReportedMeasure) -> MeasureValue? {
     if measure.isLossTotal, let losses { return .count(losses.total) }
     if measure.key == .unaccounted, let losses { return .count(losses.open) }
-    if measure.key == .lateConfirms, losses != nil { return .count(count(.lateConfirms) ?? 0) }
+    if measure.key == .lateConfirms || measure.key == .undecidedCopies, losses != nil {
+      return .count(count(measure.key) ?? 0)
+    }
     return measure.isOfWorstNode ? worstNode(measure.key) : figure(measure.key)
   }
 

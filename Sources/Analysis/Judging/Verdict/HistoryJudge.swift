@@ -26,6 +26,7 @@ package struct HistoryJudge: Sendable {
   private var timeline = RunTimeline()
   private var traffic: FaultTrafficTracker
   private var destroyed: DestroyedQueues
+  private var faults: FaultEffectTracker
   /// Nil for an imported history, whose times are not those of a publisher.
   private var latency: LatencyTracker?
   private let healedSteps: [FaultID: FaultID]
@@ -80,6 +81,7 @@ package struct HistoryJudge: Sendable {
       header: header, mayHaveFaults: imported?.hasFaults ?? true,
       applicationRules: plan.application == nil ? nil : plan.criteria.rules)
     destroyed = DestroyedQueues(plan, system: header.system)
+    faults = FaultEffectTracker(header: header, plan: liveness)
     if ImportedKnowledge(header) == nil { latency = LatencyTracker(header: header) }
     healedSteps = Dictionary(
       PlannedSchedule(plan.schedule).steps.compactMap { step in step.ends.map { (step.id, $0) } },
@@ -119,6 +121,7 @@ package struct HistoryJudge: Sendable {
       // Many queues fill the timeline before the logs are read. Other plans keep their results.
       timeline.observe(events, keepsLogLines: !plan.groups.isEmpty)
       destroyed.observe(events)
+      faults.observe(events)
     }
     latency?.observe(events)
     traffic.observe(events, ends: healedSteps)
@@ -154,6 +157,7 @@ package struct HistoryJudge: Sendable {
     let report = suite.conclude()
     latency?.confirm(late: suite.lateConfirms)
     timeline.dateLogLines(by: header)
+    if self.plan.criteria.rules >= .effects { timeline.effects = faults.effects.merged }
     let answers = report.answers.map { answer in
       var answer = answer
       answer.report = adapt(destroyed.excusing(answer.report))

@@ -66,7 +66,7 @@ struct MigrationSections {
       .note(
         .text(
           "An import skips a queue that exists, and deleting a queue loses what is on its way "
-            + "there. Follow the steps in Stoat's guide to migrating."))
+            + "there. stoat rehearse writes steps that avoid this, and tests them."))
     ]
   }
 

@@ -45,7 +45,7 @@ package struct RunReport {
     let verdict = RichText.text(result.verdictLine).toned(result.verdict.tone)
     let closing: [Block] = [
       .section("Reproduce", [.code([run.reproduce])]), .list(texts: expectation),
-      .paragraph(verdict),
+      .paragraph(verdict), .text(result.rulesWarning),
     ]
     let results = sections.filter { section in
       if case .section(_, let id?, _) = section {
@@ -109,9 +109,8 @@ package struct RunReport {
 
   private var opening: [Block] {
     let (summary, words, verdict) = (RunSummary(result), PlainSummary(result), result.verdict)
-    let answer: [RichText] = [summary.headline, run.identity.disclaimer].compactMap {
-      $0.map(RichText.text)
-    }
+    let answer: [RichText] = [summary.headline, result.rulesWarning, run.identity.disclaimer]
+      .compactMap { $0.map(RichText.text) }
     let meaning =
       verdict == .invalid
       ? "The verdict is invalid: it describes the tested system, not the test." : ""

@@ -28,6 +28,11 @@ struct SummaryTable {
     if types.contains(where: { ($0.losses?.open ?? 0) > 0 }) {
       rows.append(row("unaccounted") { Self.cell($0.losses?.open) })
     }
+    if let undecided = MeasureCatalogue.measure(.undecidedCopies),
+      types.contains(where: { $0.hasAny(undecided) })
+    {
+      rows.append(row(undecided.label) { FigureTable.cell(undecided, $0.figure(of: undecided)) })
+    }
     for fate in AllowedLosses.fates where types.contains(where: { $0.count(fate.measure) != nil }) {
       rows.append(allowed(fate))
     }

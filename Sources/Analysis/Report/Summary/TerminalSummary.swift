@@ -61,7 +61,11 @@ package struct TerminalSummary {
     let layout = SummaryLayout(style: style)
     let answer = layout.paragraph(summary.headline, tone: .strong, rest: "")
     let verdict = layout.paragraph(result.verdictLine, tone: result.verdict.tone)
-    return (answer + verdict).joined(separator: "\n")
+    return (answer + verdict + rulesWarning(layout)).joined(separator: "\n")
+  }
+
+  private func rulesWarning(_ layout: SummaryLayout) -> [String] {
+    result.rulesWarning.map { layout.paragraph($0, tone: .doubtful) } ?? []
   }
 
   /// Only paths and commands are longer than the width, and they have no colour codes.
@@ -77,7 +81,7 @@ package struct TerminalSummary {
     var opening: [String] = layout.isCompact ? [] : layout.paragraph(run.titleLine, tone: .faint)
     opening += layout.paragraph(oneOf: summary.headlineWordings, limit: 6, tone: .strong, rest: "")
     var closing = layout.paragraph(result.verdictLine, tone: result.verdict.tone)
-    closing += footer.lines(of: result, layout)
+    closing += rulesWarning(layout) + footer.lines(of: result, layout)
     let all: [[String]] = [
       opening, layout.lines(of: summary.table),
       findings.lines(layout, shown: shown, examples: examples),

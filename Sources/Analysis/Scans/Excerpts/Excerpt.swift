@@ -131,6 +131,9 @@ package struct Excerpt: Sendable {
     if rules.keeps.contains(.hiddenDeliveries), let lost = explainingLoss(chosen) {
       sessions.insert(lost)
     }
+    if rules.keeps.contains(.consumerLosses), disturbance.wasConsumerLost {
+      sessions.formUnion(sessionsLost(from: from, to: to + FaultEffects.transit))
+    }
     let faultsFrom = firstFault(before: from)
     let kept = chosen.filter { place in
       let atom = atoms[place]
@@ -143,6 +146,15 @@ package struct Excerpt: Sendable {
       }
     }
     return History(header: header, events: renumbered(kept.map { atoms[$0].timed }))
+  }
+
+  private func sessionsLost(from start: Instant, to end: Instant) -> [SessionID] {
+    atoms.compactMap { atom in
+      guard case .sessionLost(let session, _) = atom.timed.event,
+        start <= atom.timed.at, atom.timed.at <= end
+      else { return nil }
+      return session
+    }
   }
 
   /// Those on which the broker broke the protocol when the violation began.

@@ -1,5 +1,5 @@
 package import Environment
-import Harness
+package import Harness
 package import Operations
 
 /// When what happened in a run: phases, faults and broker events, collected from its history.
@@ -21,6 +21,8 @@ package struct RunTimeline: Hashable, Sendable {
   package var brokerCloses: [BrokerClose] = []
   /// By how much the harness, or one of its relays, was late at worst; nil if that is not known.
   package var worstLag: Duration?
+  /// What the faults and failures did; nil before rules 4.
+  package var effects: FaultEffects?
 
   /// A timeline of nothing.
   package init() {}

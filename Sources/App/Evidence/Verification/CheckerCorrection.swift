@@ -11,6 +11,8 @@ import Store
 /// Only these excuse a difference in `stoat verify`. Undoing a correction turns today's result into
 /// the earlier one. A change to what a checker counts or decides needs a new case here.
 enum CheckerCorrection: Hashable, Sendable {
+  // Made after the fifth release.
+  case effectRules
   // Made after the fourth release.
   case accountRules
   // Made after the third release.
@@ -26,23 +28,26 @@ enum CheckerCorrection: Hashable, Sendable {
   /// The first release wrote history format 1 and no digest of the history. The format of the
   /// history decides, not a version that the results or the environment claim.
   static func made(since recorded: CompareResult, historyFormat: Int) -> [CheckerCorrection] {
-    if recorded.rules >= .account { return [] }
-    if recorded.rules == .evidence { return [.accountRules] }
+    if recorded.rules >= .effects { return [] }
+    if recorded.rules == .account { return [.effectRules] }
+    if recorded.rules == .evidence { return [.effectRules, .accountRules] }
     guard historyFormat == 1, recorded.run.identity.historyDigest.isEmpty else {
       return [
-        .accountRules, .evidenceRules, .addedLiveness, .requeuePolicy, .timeLimits,
+        .effectRules, .accountRules, .evidenceRules, .addedLiveness, .requeuePolicy, .timeLimits,
         .unreachableHolders,
       ]
     }
     return [
-      .accountRules, .evidenceRules, .addedLiveness, .addedFigures, .recoveryTimes, .brokerEvents,
-      .shortLoad, .overtakingRules, .sendOrder, .unreachableHolders, .possibleLosses,
+      .effectRules, .accountRules, .evidenceRules, .addedLiveness, .addedFigures, .recoveryTimes,
+      .brokerEvents, .shortLoad, .overtakingRules, .sendOrder, .unreachableHolders, .possibleLosses,
       .exerciseRules, .witnessChoice,
     ]
   }
 
   var summary: String {
     switch self {
+    case .effectRules:
+      "a fault excuses only what it can cause, and a guarantee holds only if most of it was checked"
     case .accountRules:
       "a late confirm is a confirm, and every confirmed message must be accounted for"
     case .evidenceRules:
@@ -69,8 +74,8 @@ enum CheckerCorrection: Hashable, Sendable {
   /// recorded answer where the history has what the change was about, so it remains unconfirmed.
   var isReproduced: Bool {
     switch self {
-    case .accountRules, .evidenceRules, .addedLiveness, .requeuePolicy, .timeLimits, .addedFigures,
-      .recoveryTimes, .brokerEvents, .shortLoad:
+    case .effectRules, .accountRules, .evidenceRules, .addedLiveness, .requeuePolicy, .timeLimits,
+      .addedFigures, .recoveryTimes, .brokerEvents, .shortLoad:
       true
     case .exerciseRules, .overtakingRules, .sendOrder, .possibleLosses, .witnessChoice,
       .unreachableHolders:
@@ -81,6 +86,7 @@ enum CheckerCorrection: Hashable, Sendable {
   func undo(in result: inout CompareResult, of recheck: ResultRecheck) throws {
     // Reading results.json gives a term the earlier rule if it was recorded as not met.
     if self == .timeLimits { result.expectation = recheck.recorded.expectation }
+    if self == .effectRules { result.rules = .account }
     if self == .accountRules { result.rules = .evidence }
     if self == .evidenceRules { result.rules = .possibility }
     try undo(in: &result.run, of: recheck.run)
@@ -95,6 +101,7 @@ enum CheckerCorrection: Hashable, Sendable {
     switch self {
     case .requeuePolicy: try Self.requeueToTheBack(in: &result, of: run)
     case .timeLimits: break
+    case .effectRules: try Self.judgeWithoutEffects(&result, of: run)
     case .accountRules: try Self.judgeWithoutAccount(&result, of: run)
     case .evidenceRules: try Self.judge(&result, of: run, by: .possibility)
     case .unreachableHolders: Self.acceptRepeats(in: &result, recorded: run.recorded)
@@ -108,6 +115,16 @@ enum CheckerCorrection: Hashable, Sendable {
     case .sendOrder: first.acceptUnflaggedRepeats(in: &result)
     case .possibleLosses: first.acceptPossibleLosses(in: &result)
     case .witnessChoice: first.acceptWitnesses(in: &result)
+    }
+  }
+
+  private static func judgeWithoutEffects(_ result: inout RunResult, of run: RecheckedRun) throws {
+    let earlier = try judge(&result, of: run, by: .account)
+    result.judgement.application = earlier.application
+    for (place, queue) in earlier.queues.enumerated() {
+      result.queues[place].required = queue.required
+      result.queues[place].claimed = queue.claimed
+      result.queues[place].measures = queue.measures
     }
   }
 

@@ -17,7 +17,7 @@ struct ResultFacts {
   /// The keys of a run that follow from its plan and history.
   private static let runKeys = [
     "verdict", "seed", "plan_digest", "history_sha256", "cluster", "schedule", "queues", "phases",
-    "faults", "traffic", "broker_events", "omitted_broker_events", "application",
+    "faults", "traffic", "broker_events", "omitted_broker_events", "application", "effects",
   ]
   /// Releases stored a witness's `symptom` and an event's `violation` as part of their text.
   private static let proseKeys: Set<String> = [

@@ -41,6 +41,10 @@ struct ResultRecheck {
     today.rules = .current
     today.run = run.today
     today.control = control?.today ?? checked.result.control
+    if recorded.rules < .effects {
+      today.run.judgement.timeline.effects = nil
+      today.control?.judgement.timeline.effects = nil
+    }
     // Parsing the terms again gives them today's rules.
     if let terms = recorded.expectation?.text {
       today.expectation = try Expectation(parsing: terms, declared: recorded.addedGuarantees)

@@ -137,10 +137,12 @@ package struct RunCollection: Sendable {
   package func verifyRuns(_ names: [String], isBundle: Bool) -> [RunVerification.Point] {
     var (points, verified) = ([RunVerification.Point](), 0)
     var notes: [String: [String]] = [:]
+    var changes: [RunVerification.VerdictChange] = []
     for name in names {
       do {
         let checked = try RunVerification(of: run(name).path, isBundle: isBundle)
         if checked.isGood == true { verified += 1 }
+        changes += checked.points.flatMap(\.changedVerdicts)
         for point in checked.points where point.status != .passed {
           if point.status == .note {
             notes[point.text, default: []].append(name)
@@ -162,6 +164,7 @@ package struct RunCollection: Sendable {
       let subject = runs.count == 1 ? prefix + runs[0] : Readable.counted(runs.count, "run")
       points.add(.results, .note, "\(subject): \(text)")
     }
+    if !changes.isEmpty { points[points.count - 1].changedVerdicts = changes }
     return points
   }
 }

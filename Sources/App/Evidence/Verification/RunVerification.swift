@@ -24,11 +24,19 @@ package struct RunVerification: Sendable {
     case note
   }
 
+  /// A recorded verdict that today's rules do not give.
+  package struct VerdictChange: Hashable, Sendable {
+    var recorded: Verdict
+    var today: Verdict
+  }
+
   /// One line of the answer to a question.
   package struct Point: Hashable, Sendable {
     package var question: Question
     package var status: Status
     package var text: String
+    /// The runs about which it says that today's rules change their verdict.
+    package var changedVerdicts: [VerdictChange] = []
 
     package init(question: Question, status: Status, text: String) {
       self.question = question
@@ -64,6 +72,16 @@ package struct RunVerification: Sendable {
   package static func isGood(_ points: [Point]) -> Bool? {
     if points.contains(where: { $0.status == .failed }) { return false }
     return points.contains { $0.status == .unknown } ? nil : true
+  }
+
+  /// Such as `today's rules change the verdict from valid to invalid`; nil if they change none.
+  package static func verdictChanges(in points: [Point]) -> String? {
+    let all = points.flatMap(\.changedVerdicts)
+    let changes = all.grouped(by: \.self).map { same in
+      let runs = all.count == 1 ? "" : " of \(Readable.counted(same.count, "run"))"
+      return "the verdict\(runs) from \(same[0].recorded.rawValue) to \(same[0].today.rawValue)"
+    }
+    return changes.isEmpty ? nil : "today's rules change " + Readable.list(changes)
   }
 
   private mutating func add(_ question: Question, _ status: Status, _ text: String) {
@@ -111,6 +129,8 @@ package struct RunVerification: Sendable {
       text += ", except for those marked ?"
     }
     add(.results, .passed, text)
+    let change = VerdictChange(recorded: recheck.recorded.verdict, today: recheck.today.verdict)
+    if change.recorded != change.today { points[points.count - 1].changedVerdicts = [change] }
     for (correction, changes) in outcome.corrected { describe(correction, changes) }
     describeAddedGuarantees(of: recheck)
     verifyReports(of: recheck)
@@ -174,7 +194,7 @@ package struct RunVerification: Sendable {
       switch correction {
       case .addedFigures, .addedLiveness:
         change.computed == "violated" || change.place.hasSuffix("verdict")
-      case .accountRules: !change.place.contains(".witnesses[")
+      case .effectRules, .accountRules: !change.place.contains(".witnesses[")
       case .brokerEvents: change.place.hasSuffix("verdict")
       default: true
       }

@@ -21,6 +21,8 @@ package struct SeedTrial: Sendable {
   package let digest: String
   /// How many messages were confirmed.
   package let confirmed: Int
+  /// How many of them are not known to be delivered, dropped or lost.
+  package let unaccounted: Int
   /// How much virtual time passed.
   package let duration: Duration
   /// How much time of a processor the run took, the checkers included.
@@ -50,6 +52,7 @@ package struct SeedTrial: Sendable {
     complaints = run.findings.findings.filter { !$0.isExpected }.map { Complaint($0) }
     verdict = run.judged.verdict
     confirmed = run.judged.run.queues.reduce(0) { $0 + ($1.count(.confirmed) ?? 0) }
+    unaccounted = run.judged.run.queues.reduce(0) { $0 + $1.unaccounted }
     attributedLosses = SimulatedComparison.merged(run.queues.flatMap(\.causes))
     if case .success = outcome.ending { samples = QueueTrial.samples(of: run.queues, in: plan) }
     processorTime = Duration.ofThread - start

@@ -32,8 +32,10 @@ struct NightOverview {
 
   private var verdict: Block {
     if isRunning { return .banner("This night has not ended, and has no result yet.", .plain, []) }
-    let tone: Tone = summary.exitCode == 0 ? .good : summary.exitCode == 1 ? .bad : .doubtful
-    return .banner(summary.headline, tone, summary.gaps.map(RichText.text))
+    let doubts = summary.gaps + [summary.rulesWarning].compactMap(\.self)
+    let isPass = summary.exitCode == 0 && doubts.isEmpty
+    let tone: Tone = isPass ? .good : summary.exitCode == 1 ? .bad : .doubtful
+    return .banner(summary.headline, tone, doubts.map(RichText.text))
   }
 
   private var counts: Markup {

@@ -15,6 +15,7 @@ extension RunOutcome {
     held = found.held
     figures = run.queueTypes.map { Figures(measuring: $0) }
     changes = run.recordedChanges ?? []
+    rules = result.rules
   }
 }
 

@@ -69,6 +69,8 @@ package struct RunOutcome: Hashable, Sendable {
   package var figures: [Figures] = []
   /// What Stoat changed about the system; empty in the records of earlier releases.
   package var changes: [SetupChange] = []
+  /// The rules of its verdict; nil in the records of releases before rules 4.
+  package var rules: RulesVersion? = .current
 
   package init(verdict: Verdict, system: String, reproduce: String) {
     self.verdict = verdict

@@ -25,7 +25,7 @@ final class IndexTables {
     let query = try SQLiteStatement("PRAGMA user_version", in: database)
     var version: Int64 = 0
     while try query.step() { version = try query.integer() }
-    guard version == 0 || version == 2 else { throw SQLiteFailure() }
+    guard version == 0 || version == 3 else { throw SQLiteFailure() }
     if version == 0 { try Self.createTables(in: database) }
     self.database = database
   }
@@ -41,13 +41,13 @@ final class IndexTables {
           night TEXT, position INTEGER, cell TEXT, seed INTEGER, purpose TEXT, round INTEGER,
           state TEXT, started INTEGER, duration_ns INTEGER, directory TEXT, cluster_directory TEXT,
           errors TEXT, verdict TEXT, system TEXT, reproduce TEXT, has_control INTEGER,
-          inconclusive TEXT, findings TEXT, held TEXT, changes TEXT,
+          inconclusive TEXT, findings TEXT, held TEXT, changes TEXT, rules INTEGER,
           PRIMARY KEY (night, position));
         CREATE TABLE IF NOT EXISTS figures (
           night TEXT, position INTEGER, queue_type TEXT, confirmed INTEGER, lost INTEGER,
           duplicated INTEGER, outage_ns INTEGER, latency_ns INTEGER);
         CREATE INDEX IF NOT EXISTS figures_by_night ON figures (night);
-        PRAGMA user_version = 2;
+        PRAGMA user_version = 3;
         """)
     }
   }
@@ -80,7 +80,7 @@ final class IndexTables {
   func insert(_ night: Night, stamp: UInt64) throws {
     let id = night.plan.id.description
     let runs = try SQLiteStatement(
-      "INSERT INTO runs VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+      "INSERT INTO runs VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
       in: database)
     let figures = try SQLiteStatement(
       "INSERT INTO figures VALUES (?, ?, ?, ?, ?, ?, ?, ?)", in: database)
@@ -131,6 +131,7 @@ final class IndexTables {
     try row.bind(text: Self.list(outcome?.findings.map(RunOutcome.finding.write)))
     try row.bind(text: Self.list(outcome?.held.map { $0.json }))
     try row.bind(text: Self.list(outcome?.changes.map(SetupChange.codec.write)))
+    try row.bind(integer: outcome.map { Int64($0.rules?.rawValue ?? 0) })
   }
 
   private func bind(_ figures: RunOutcome.Figures, to row: SQLiteStatement) throws {
@@ -202,6 +203,7 @@ final class IndexTables {
     outcome.findings = try findings.list(row.optionalText())
     outcome.held = try held.list(row.optionalText())
     outcome.changes = try changes.list(row.optionalText())
+    outcome.rules = RulesVersion(rawValue: Int(try row.integer()))
     record.outcome = outcome
     return record
   }

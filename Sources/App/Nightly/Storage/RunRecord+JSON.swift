@@ -38,6 +38,7 @@ extension RunOutcome: JSONRecord {
     outcome.held = try field("held", \.held, .list(.record))
     outcome.figures = try field("figures", \.figures, .list(figures))
     outcome.changes = try field("changes", \.changes, SetupChange.listCodec, omitting: [])
+    outcome.rules = try field("rules_version", \.rules, .optional(.rules), omitting: nil)
     return outcome
   }
 

@@ -23,7 +23,7 @@ private enum SummaryDocument {
       "canary": .string(summary.canary.rawValue),
       "retries": .count(summary.retries),
       "gaps": .texts(summary.gaps),
-      "warnings": .texts(summary.warnings),
+      "warnings": .texts(summary.warnings + [summary.rulesWarning].compactMap(\.self)),
       "unused_acceptances": .array(summary.unusedAcceptances.map { .string($0.reason) }),
       "findings": .array(summary.findings.map { finding($0) }),
       "cells": .array(summary.cells.map { cell($0) }),

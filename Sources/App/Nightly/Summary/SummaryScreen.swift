@@ -34,7 +34,8 @@ struct SummaryScreen {
   private func document(showing shown: Int) -> Document {
     let night = summary.night
     let shard = night.status.shard.map { ", shard \($0)" } ?? ""
-    let title = "Night \(night.plan.id)\(shard): \(summary.resultWord)"
+    let rules = summary.rulesWarning == nil ? "" : " under earlier rules"
+    let title = "Night \(night.plan.id)\(shard): \(summary.resultWord)\(rules)"
     var facts: [String] = [
       Readable.counted(summary.cells.count, "configuration"),
       "took \(Readable.duration(night.status.elapsed))",
@@ -52,7 +53,11 @@ struct SummaryScreen {
       section("Other findings", others, showing: shown - failing.count), gaps, changes,
     ]
     return Document(
-      title, opening: [.text(summary.headline), .text(facts.joined(separator: ", ") + ".")],
+      title,
+      opening: [
+        .text(summary.headline), .text(summary.rulesWarning),
+        .text(facts.joined(separator: ", ") + "."),
+      ],
       body: body + footer)
   }
 

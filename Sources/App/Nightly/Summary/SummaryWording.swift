@@ -1,3 +1,4 @@
+import Harness
 import Judging
 
 extension TrackedFinding {
@@ -43,6 +44,15 @@ extension NightSummary {
     case 1: "failed"
     default: "incomplete"
     }
+  }
+
+  /// A warning if the rules of some verdicts have been corrected since; nil if all are today's.
+  var rulesWarning: String? {
+    let count = night.records.compactMap(\.outcome).count { $0.rules != .current }
+    guard count > 0 else { return nil }
+    return "\(Readable.counted(count, "run")) of this night \(count == 1 ? "was" : "were") checked "
+      + "under rules that have since been corrected, so a pass may be wrong. Run stoat verify on "
+      + "the night to see which verdicts change."
   }
 
   /// The answer in one sentence, most serious part first.

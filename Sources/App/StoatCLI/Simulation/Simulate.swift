@@ -28,8 +28,8 @@ struct Simulate: AsyncParsableCommand {
       With random faults, their policy and the partition handling also vary by seed unless options \
       set them. A mirrored loss fails a seed only if it has no known cause.
 
-      Exit codes: 0 no seed failed, 1 a seed failed; with --until-found, 0 if the planted bug is \
-      found and 1 if not.
+      Exit codes: 0 no seed failed, 1 a seed failed, 2 a seed has unaccounted messages or no seed \
+      was conclusive; with --until-found, 0 if the planted bug is found and 1 if not.
 
       Example:
         stoat simulate --seeds 100
@@ -105,7 +105,7 @@ struct Simulate: AsyncParsableCommand {
       try SmallFile.replace(output, with: Array(report.html.utf8))
       Terminal.say("report: \(output)")
     }
-    if console.failed > 0 { throw ExitCode(1) }
+    if console.exitCode != 0 { throw ExitCode(console.exitCode) }
   }
 
   /// Runs a failing seed again, into a run directory. Its failure stands even if this fails.

@@ -16,6 +16,8 @@ struct SimulationConsole {
   /// The first failing seeds, which get a run directory.
   private(set) var keptSeeds: [UInt64] = []
   private var inconclusive = 0
+  /// The seeds that did not fail, but have unaccounted messages.
+  private var unaccounted: [(seed: UInt64, messages: Int)] = []
   private var virtualTime = Duration.zero
   private var processorTime = Duration.zero
   private var causes: [SimulatedComparison.CauseCount] = []
@@ -38,10 +40,18 @@ struct SimulationConsole {
       if compares, !trial.samples.isEmpty { samples.append(trial.samples) }
       if !trial.complaints.isEmpty {
         fail(seed, trial.complaints.map(\.description), story: trial.story)
+      } else if trial.unaccounted > 0 {
+        unaccounted.append((seed, trial.unaccounted))
       } else if trial.verdict != .valid, trial.attributedLosses.isEmpty {
         inconclusive += 1
       }
     }
+  }
+
+  /// 1 if a seed failed; otherwise 2 if one has unaccounted messages, or none was conclusive.
+  var exitCode: Int32 {
+    if failed > 0 { return 1 }
+    return !unaccounted.isEmpty || inconclusive == seeds ? ExitStatus.unknown : 0
   }
 
   /// Prints the totals, and returns the comparison if one was asked for and any seed has figures.
@@ -59,7 +69,13 @@ struct SimulationConsole {
     if compares, samples.count < seeds {
       Terminal.say("\(seeds - samples.count) seeds are not compared: their losses are unknown")
     }
-    if inconclusive > 0, !compares {
+    if let first = unaccounted.map(\.seed).min() {
+      let messages = unaccounted.reduce(0) { $0 + $1.messages }
+      Terminal.say(
+        "inconclusive: \(Readable.counted(messages, "confirmed message")) unaccounted in "
+          + "\(Readable.counted(unaccounted.count, "seed")), such as seed \(first)")
+    }
+    if inconclusive > 0, !compares || inconclusive == seeds {
       Terminal.say(
         "\(inconclusive) of the passing seeds are inconclusive (verdict unknown), for example "
           + "because a fault targeted a node that was already down; all their confirmed messages "

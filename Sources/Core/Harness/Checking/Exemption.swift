@@ -23,6 +23,7 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
   case undoneDeclare = "undone-declare"
   case unreachableQueue = "unreachable-queue"
   case discarded
+  case lostAck = "lost-ack"
   case unroutedDeadLetter = "unrouted-dead-letter"
   // These leave the guarantee violated, and only keep it from failing a command.
   case documentedLoss = "documented-loss"
@@ -50,6 +51,7 @@ package enum Exemption: String, Hashable, Sendable, CaseIterable {
     case .transientQueue: ("message", "gone with a transient queue")
     case .undoneDeclare: ("message", "gone with a queue whose declare a partition undid")
     case .unreachableQueue: ("message", "not routed to a queue whose node was unreachable")
+    case .lostAck: ("message", "delivered again after a failure that can lose its ack")
     case .discarded: ("message", "rejected by a program, without a dead-letter exchange")
     case .unroutedDeadLetter: ("message", "dead-lettered to no queue")
     case .documentedLoss: ("violation", "documented for the queue type when nodes fail")
@@ -113,8 +115,10 @@ package enum RulesVersion: Int, Comparable, Sendable {
   case evidence = 2
   /// Every confirmed message is accounted for, however late its confirm was.
   case account = 3
+  /// A fault excuses only what its effects can cause, in the queues and at the times they reach.
+  case effects = 4
 
-  package static let current = account
+  package static let current = effects
 
   package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 }

@@ -20,6 +20,8 @@ package struct LedgerTotals: Hashable, Sendable {
   package var lateConfirms = 0
   /// Confirmed messages that are not known to be delivered, dropped or lost.
   package var unaccounted = 0
+  /// Routed copies that a queue did not receive, and may not have owed.
+  package var undecidedCopies = 0
   /// Publishes of which nobody can tell whether they happened.
   package var doubtful = 0
   /// Takes and drains of which nobody can tell what they took.
@@ -184,8 +186,11 @@ extension LedgerTotals {
       count(.unreturned, unreturned), count(.possibleOverlaps, possibleOverlaps),
       count(.takenInDoubt, takenInDoubt), count(.refutedProofs, refutedProofs),
     ]
-    for (key, value) in [(MeasureKey.unaccounted, unaccounted), (.lateConfirms, lateConfirms)]
-    where value > 0 {
+    let rare: [(MeasureKey, Int)] = [
+      (.unaccounted, unaccounted), (.lateConfirms, lateConfirms),
+      (.undecidedCopies, undecidedCopies),
+    ]
+    for (key, value) in rare where value > 0 {
       measures.append(Measure(key, queue: queue, .count(value)))
     }
     return measures

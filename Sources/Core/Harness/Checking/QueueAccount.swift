@@ -47,10 +47,24 @@ package struct QueueAccount: Hashable, Sendable {
     }
   }
 
+  /// One routed message in one queue.
+  package struct Copy: Hashable, Sendable {
+    package var message: MessageID
+    package var destination: Destination
+
+    package init(_ message: MessageID, in destination: Destination) {
+      self.message = message
+      self.destination = destination
+    }
+  }
+
   package var queue: QueueID
   /// Messages that a consumer acked or discarded, or that every final read of a stream found.
   package var delivered = 0
   package var missing: [Entry] = []
+  /// The copies of routed messages that a queue did not receive, and may not have owed: its binding
+  /// was uncertain, or it may have been out of reach. They do not count as confirmed.
+  package var undecided: [Copy] = []
   /// How many confirms it covers. A routed message has one, however many queues owed it.
   package var confirms = 0
   /// The first losses of churned and bound queues; the ledger reports those of the queue itself.
@@ -70,15 +84,18 @@ package struct QueueAccount: Hashable, Sendable {
   package mutating func add(_ other: QueueAccount) {
     delivered += other.delivered
     missing += other.missing
+    undecided += other.undecided
     confirms += other.confirms
     witnesses += other.witnesses
   }
 }
 
-// `MeasureName` is public and gains no cases. A queue has these two figures only above zero.
+// `MeasureName` is public and gains no cases. A queue has these figures only above zero.
 extension MeasureKey {
   /// Confirmed messages that are not known to be delivered, dropped or lost.
   package static let unaccounted = MeasureKey.other("unaccounted")
   /// Confirms that arrived after the deadline of their publish.
   package static let lateConfirms = MeasureKey.other("late-confirms")
+  /// Routed copies that a queue did not receive, and may not have owed.
+  package static let undecidedCopies = MeasureKey.other("undecided-copies")
 }

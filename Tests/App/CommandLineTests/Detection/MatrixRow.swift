@@ -106,6 +106,8 @@ extension MatrixRow {
       (kinds, workload) = ("classic,quorum", "{name: routing, set: {transient-per-node: 0}}")
     // The simulator runs no applications. Their rows are in MessageEndTests.
     case .discarded, .unroutedDeadLetter: return nil
+    // The matrix does not count duplicates as harm. Its rows are in PlantedFailureTests.
+    case .lostAck: return nil
     case .documentedLoss:
       (kinds, expectation) = ("mirrored,quorum", "quorum:confirmed>0")
       settings = "partition-handling: autoheal"

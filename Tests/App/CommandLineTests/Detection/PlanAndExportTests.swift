@@ -32,13 +32,6 @@ import Testing
     try #require(LocalHost().readText(scratch.file(file)), "\(file)")
   }
 
-  private func unpack(_ archive: String) async throws {
-    let command = Command(
-      "/bin/tar", ["--no-same-owner", "-xzf", Self.fixtures + archive],
-      environment: ["PATH": "/usr/bin:/bin"], workingDirectory: scratch.path)
-    try #require(await LocalHost().run(command, timeout: .seconds(60)).succeeded)
-  }
-
   @Test func thePlanBesideAHistoryAddsItsRequirements() async throws {
     // The load is too short to test the requirement.
     try await simulate(
@@ -130,15 +123,15 @@ import Testing
       ("42de577c/exports.tar.gz", 0, 2),
     ] as [(String, Int32, Int32)])
   func storedExportsOpen(archive: String, jsonl: Int32, edn: Int32) async throws {
-    try await unpack(archive)
+    try await scratch.unpack(archive)
     try await expectRun("check export.jsonl", exits: jsonl)
     try await expectRun("check export.edn", exits: edn)
   }
 
   @Test func theNightAndTheAssessmentOf8cb222e7Verify() async throws {
-    try await unpack("8cb222e7/nightly.tar.gz")
+    try await scratch.unpack("8cb222e7/nightly.tar.gz")
     try await expectRun("verify store/nights/first")
-    try await unpack("8cb222e7/assessment.tar.gz")
+    try await scratch.unpack("8cb222e7/assessment.tar.gz")
     try await expectRun("verify 2026-12-29-104334-assessment-1")
   }
 

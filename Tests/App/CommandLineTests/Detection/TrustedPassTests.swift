@@ -15,31 +15,13 @@ import Testing
 
   init() throws { scratch = try ScratchDirectory() }
 
-  private func scenario(_ lines: String...) throws {
-    try scratch.write(
-      "s.yaml", (["name: s", "summary: A test.", "net-tick: 2s"] + lines).joined(separator: "\n"))
-  }
-
-  /// The output in one line.
-  @discardableResult
-  private func expectRun(
-    _ line: String, exits code: Int32, at place: SourceLocation = #_sourceLocation
-  )
-    async throws -> String
-  {
-    let words = line.split(separator: " ").map(String.init)
-    let result = try await StoatProgram.run(words, in: scratch.path, timeout: .seconds(180))
-    let text = result.output + result.errors
-    #expect(result.ending == .exited(code), "\(text)", sourceLocation: place)
-    return text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-  }
-
   @Test func aNightWhoseFaultNeverStartedIsInconclusiveAndCanBeRebuilt() async throws {
-    try scenario(Self.noFault)
+    try scratch.writeScenario(Self.noFault)
     let options = "system: simulated, kinds: quorum, scenario: s.yaml, expect: 'quorum:confirmed>9'"
     try scratch.write("n.yaml", "seeds: [1]\noptions: {\(options)}")
     #expect(
-      try await expectRun("nightly n.yaml --night a", exits: 2).contains("1 inconclusive run"))
+      try await scratch.expectRun("nightly n.yaml --night a", exits: 2).contains(
+        "1 inconclusive run"))
     let records = "nightly/nights/a/records/"
     let names = LocalHost().directoryEntries(scratch.file(records))
     let record = records + (try #require(names.first { !$0.hasPrefix("canary") }))
@@ -52,116 +34,124 @@ import Testing
     let options = "system: simulated, kinds: quorum, plant-bug: [M1, M20], runs: 1, seed: 10"
     let accepted = "accepted: [{queue-type: quorum, guarantee: at-least-once, reason: Known.}]"
     try scratch.write("n.yaml", "explore: {budget: 1m, options: {\(options)}}\n\(accepted)")
-    let text = try await expectRun("nightly n.yaml -q", exits: 1)
+    let text = try await scratch.expectRun("nightly n.yaml -q", exits: 1)
     #expect(text.contains("quorum confirm-protocol") && text.contains("quorum at-least-once"))
   }
 
   @Test func anAcceptedStallDoesNotHideALoss() async throws {
-    try scenario("traffic: {auto-ack: true}", "tail: 1s", "steps: [\(Self.partition)]")
+    try scratch.writeScenario("traffic: {auto-ack: true}", "tail: 1s", "steps: [\(Self.partition)]")
     let options = "system: simulated, kinds: quorum, scenario: s.yaml, plant-bug: [M1, M11]"
     let accepted = "accepted: [{guarantee: eventual-drain, reason: Known.}]"
     try scratch.write("n.yaml", "seeds: [1]\noptions: {\(options)}\n\(accepted)")
-    #expect(try await expectRun("nightly n.yaml -q", exits: 2).contains("at-least-once unknown"))
+    #expect(
+      try await scratch.expectRun("nightly n.yaml -q", exits: 2).contains("at-least-once unknown"))
   }
 
   @Test func anAssessmentWithoutAFaultSaysSoFirst() async throws {
     let assess = "assess --system simulated --kinds quorum -q "
-    let text = try await expectRun(
+    let text = try await scratch.expectRun(
       assess + "--load 3s --scenario uncommitted-tail --budget 25s", exits: 2)
     #expect(text.contains("No fault was tested. The assessment is incomplete: 1 scenario skipped"))
-    #expect(try await expectRun(assess + "--budget 1s", exits: 2).contains("not RabbitMQ"))
+    #expect(try await scratch.expectRun(assess + "--budget 1s", exits: 2).contains("not RabbitMQ"))
   }
 
   @Test func twoConfirmsAreNoPass() async throws {
-    try scenario(
+    try scratch.writeScenario(
       "simulator: {sparse: 1}", "traffic: {rate: 0.2, producers: 1}", "load: 8s", "steps: []")
-    #expect(try await expectRun(Self.simulate, exits: 2).contains("The run is inconclusive"))
+    #expect(
+      try await scratch.expectRun(Self.simulate, exits: 2).contains("The run is inconclusive"))
   }
 
   @Test(arguments: ["p99", "end-to-end-p99"]) func aLatencyLimitCountsUnsentPublishes(
     figure: String
   ) async throws {
-    try scenario(
+    try scratch.writeScenario(
       "steps: [{at: 5s, fault: kill, target: all}, {after: 5s, fault: start, target: all}]")
-    try await expectRun(Self.simulate + " --expect quorum:\(figure)<10m", exits: 1)
-    try await expectRun(Self.simulate + " --expect quorum:p50<1s", exits: 0)
+    try await scratch.expectRun(Self.simulate + " --expect quorum:\(figure)<10m", exits: 1)
+    try await scratch.expectRun(Self.simulate + " --expect quorum:p50<1s", exits: 0)
   }
 
   @Test(arguments: [("10s", 0), ("1s", 2)] as [(String, Int32)])
   func aDrainGoesOnWhileTheBacklogShrinks(deadline: String, code: Int32) async throws {
-    try scenario(
+    try scratch.writeScenario(
       "simulator: {latency-ms: 20}", "traffic: {consumers: 1, prefetch: 1}",
       "deadlines: {drain: \(deadline)}", "load: 5s", "steps: []")
-    try await expectRun(Self.simulate, exits: code)
+    try await scratch.expectRun(Self.simulate, exits: code)
   }
 
   @Test func aHistoryIsCheckedWithThePlanBesideIt() async throws {
-    try scenario(
+    try scratch.writeScenario(
       "queue-args: {x-max-length: 5}", "traffic: {consumers: 1}", "load: 3s", "steps: []")
-    try await expectRun(Self.simulate, exits: 0)
+    try await scratch.expectRun(Self.simulate, exits: 0)
     #expect(
-      try await expectRun("check runs/latest/history.stoat", exits: 0).contains("(length-limit)"))
-    try await expectRun("verify runs/latest", exits: 0)
+      try await scratch.expectRun("check runs/latest/history.stoat", exits: 0).contains(
+        "(length-limit)"))
+    try await scratch.expectRun("verify runs/latest", exits: 0)
   }
 
   @Test func storedExemptionsAndWitnessesStillVerify() async throws {
     let fixture = ProjectFiles.root + "/Tests/Fixtures/rules-2.tar.gz"
-    try await expectRun("verify " + fixture, exits: 0)
-    let text = try await expectRun("check " + fixture, exits: 0)
+    try await scratch.expectRun("verify " + fixture, exits: 0)
+    let text = try await scratch.expectRun("check " + fixture, exits: 0)
     #expect(text.contains("messages dropped from a full queue") && text.contains("with 320"))
   }
 
   @Test func storedLateConfirmsStillVerify() async throws {
     let fixture = ProjectFiles.root + "/Tests/Fixtures/rules-3.tar.gz"
-    try await expectRun("verify " + fixture, exits: 0)
-    #expect(try await expectRun("check " + fixture, exits: 0).contains("after the timeout 19"))
+    try await scratch.expectRun("verify " + fixture, exits: 0)
+    #expect(
+      try await scratch.expectRun("check " + fixture, exits: 0).contains("after the timeout 19"))
   }
 
   @Test func lateConfirmsOfRoutedMessagesAreRecorded() async throws {
-    try scenario(
+    try scratch.writeScenario(
       "workload: {name: routing, set: {route-interval: 2s, bind-interval: 1h}}",
       "traffic: {rate: 3, producers: 1, consumers: 1}", "tail: 3s",
       "steps: [{at: 4s, fault: memory-alarm, target: n2}, {after: 25s, fault: heal}]")
     let expectation = " --expect quorum:late-confirms>15 --net-tick 30s"
-    #expect(try await expectRun(Self.simulate + expectation, exits: 0).contains("quorum: valid"))
+    #expect(
+      try await scratch.expectRun(Self.simulate + expectation, exits: 0).contains("quorum: valid"))
   }
 
   @Test func aNodeThatNeverReturnsDoesNotBlockTheWitness() async throws {
-    try scenario(
+    try scratch.writeScenario(
       "queue-args: {x-message-ttl: 1000, x-overflow: reject-publish, x-dead-letter-exchange: dlx,",
       "  x-dead-letter-strategy: at-least-once}", "tail: 6s",
       "steps: [{at: 3s, fault: kill-forever, target: n3}]")
-    let text = try await expectRun(Self.simulate + " --expect quorum:unaccounted=0", exits: 0)
+    let text = try await scratch.expectRun(
+      Self.simulate + " --expect quorum:unaccounted=0", exits: 0)
     #expect(text.contains("messages expired") && text.contains("quorum: valid"))
   }
 
   @Test func eachQueueOfAFanOutHasItsOwnWitness() async throws {
-    try scenario(
+    try scratch.writeScenario(
       "workload: {name: fan-out, set: {hold: 500ms}}", "queue-args: {x-max-length: 5}", "load: 5s",
       "steps: []")
     #expect(
-      try await expectRun(Self.simulate, exits: 0).contains("messages dropped from a full queue"))
+      try await scratch.expectRun(Self.simulate, exits: 0).contains(
+        "messages dropped from a full queue"))
   }
 
   @Test func manyConsumersDoNotAddUpToADeliveryLimit() async throws {
-    try scenario(
+    try scratch.writeScenario(
       "queue-args: {x-delivery-limit: 20}", "traffic: {consumers: 12, prefetch: 100}", "tail: 1s",
       "steps: [\(Self.partition)]")
-    try await expectRun(Self.simulate + " --plant-bug M1", exits: 1)
+    try await scratch.expectRun(Self.simulate + " --plant-bug M1", exits: 1)
   }
 
   @Test func aLaterWipeDoesNotExcuseALoss() async throws {
     try scratch.write("s.yaml", #require(MatrixRow(.destroyedReplicas)).yaml)
-    try await expectRun(Self.simulate + " --plant-bug M1", exits: 1)
-    try await expectRun("check --explain runs/latest", exits: 1)
+    try await scratch.expectRun(Self.simulate + " --plant-bug M1", exits: 1)
+    try await scratch.expectRun("check --explain runs/latest", exits: 1)
   }
 
   @Test func theTailCountsFromTheLastStep() async throws {
     let last = "{when: step 0 proved, within: 5m, fault: restart, target: n2}"
-    try scenario(
+    try scratch.writeScenario(
       "traffic: {rate: 30}", "tail: 6s", "steps: [{at: 2s, fault: restart, target: n3}, \(last)]")
-    try await expectRun(Self.simulate + " --rate 5", exits: 0)
-    let text = try await expectRun(Self.simulate + " --expect quorum:confirmed<600", exits: 0)
+    try await scratch.expectRun(Self.simulate + " --rate 5", exits: 0)
+    let text = try await scratch.expectRun(
+      Self.simulate + " --expect quorum:confirmed<600", exits: 0)
     #expect(text.contains("Verdict: valid") && text.contains("with 320 CONNECTION_FORCED"))
   }
 
@@ -177,7 +167,7 @@ import Testing
       return ["invoke", "ok"].map { "{:process 0 :type :\($0) :f :\(fields)}\n" }
     }
     try scratch.write("h.edn", lines.joined())
-    try await expectRun("check h.edn", exits: code)
+    try await scratch.expectRun("check h.edn", exits: code)
   }
 
   @Test(
@@ -187,14 +177,15 @@ import Testing
       #"{"name": "p\#($0)", "pattern": "\#(pattern)", "definition": {}}"#
     }
     try scratch.write("d.json", #"{"policies": [\#(policies.joined(separator: ","))]}"#)
-    #expect(try await expectRun("plan --definitions d.json", exits: code).contains("policy p0"))
+    #expect(
+      try await scratch.expectRun("plan --definitions d.json", exits: code).contains("policy p0"))
   }
 
   @Test func settingsThatWouldLookLikeLossAreLeftOutOrRefused() async throws {
-    let plan = try await expectRun(
+    let plan = try await scratch.expectRun(
       "plan --kinds quorum --policy delayed-retry-min=300000", exits: 0)
     #expect(plan.contains("delayed-retry-min") && !plan.contains("\"delayed-retry-min\": 300000"))
-    let refusal = try await expectRun(
+    let refusal = try await scratch.expectRun(
       "compare --kinds quorum --queue-arg delivery-limit=-1", exits: 64)
     #expect(refusal.contains("only in versions from 4.0"))
   }

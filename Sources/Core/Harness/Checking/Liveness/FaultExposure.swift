@@ -46,6 +46,11 @@ package struct FaultExposure: Sendable {
     kinds.contains(where: matches)
   }
 
+  /// Whether a step may be in force on this node, or on any.
+  func isInForce(_ id: FaultID, on node: NodeID?) -> Bool {
+    inForce.contains { entry in entry.id == id && node.map(entry.nodes.contains) ?? true }
+  }
+
   func isOutOfService(_ node: NodeID) -> Bool {
     inForce.contains { $0.nodes.contains(node) && $0.kind?.isConfinedToTarget == true }
   }

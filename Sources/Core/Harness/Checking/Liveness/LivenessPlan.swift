@@ -9,6 +9,10 @@ package struct LivenessPlan: Hashable, Sendable {
   package let queues: [QueuePlan]
   /// For each `heal` that names a step, that step.
   let healedSteps: [FaultID: FaultID]
+  /// The `slow-links` steps that may hold traffic back until a peer gives up.
+  let stallingSteps: [FaultID]
+  /// What the simulator does during the load, outside the schedule.
+  private(set) var unrecordedEffects: [FaultEffect] = []
   /// The longest time that a consumer takes to process a message.
   package private(set) var processingTime = Duration.zero
 
@@ -20,17 +24,39 @@ package struct LivenessPlan: Hashable, Sendable {
       if case .heal(let earlier?) = step.fault { healed[step.id] = earlier }
     }
     healedSteps = healed
+    stallingSteps = steps.filter { step in
+      guard case .slowLinks(_, let link) = step.fault else { return false }
+      return link.delay + link.jitter + link.stallFor >= cluster.netTick / 2
+        || link.bandwidth > 0 || link.packets.lost > 0
+    }.map(\.id)
+  }
+
+  /// What to assume of a history without a plan: RabbitMQ's defaults.
+  package init(assumingNodes nodes: Int) {
+    let cluster = ClusterPlan(
+      nodes: nodes, partitionHandling: .ignore, netTick: .seconds(60), bootDeadline: .zero)
+    self.init(cluster: cluster, queues: [])
   }
 
   package init(_ plan: TestPlan) {
     self.init(cluster: plan.cluster, queues: plan.queues, steps: plan.schedule.steps)
     let holds = plan.allGroups.flatMap(\.workload.settings.entries).filter { $0.name == "hold-ns" }
     processingTime = .nanoseconds(holds.map(\.value).max() ?? 0)
+    let simulator = plan.resolvedSimulator
+    let settings: [(FaultEffect, [SimulatorSetting])] = [
+      (.unrecordedCut, [.muteLeaders, .stalledMessages]), (.delayed, [.delayedMessages]),
+      (.publishersBlocked, [.memoryLimit]),
+    ]
+    unrecordedEffects = settings.filter { $0.1.contains { simulator[$0] != 0 } }.map(\.0)
   }
 
   /// How long a client of a healthy node may go without progress. It covers failure detection, an
   /// election and a reconnect, each of which can take more than a net tick.
   package var progressDeadline: Duration { cluster.netTick * 4 + .seconds(15) }
+
+  /// How long the load may go on for clients that have not recovered. A client's deadline starts
+  /// again when the cluster changes.
+  package var longestStuckClientWait: Duration { (progressDeadline + Self.margin) * 2 }
 
   /// How long after the last change of the cluster a run waits for overdue confirms. A channel may
   /// answer only once it has detected a failure and a new leader is elected.

@@ -98,7 +98,8 @@ struct SlowLinks: FaultAction {
   }
 }
 
-/// A node that is still coming back, and has no clients yet, loses them when they connect.
+/// Verified by any reset connection. A node that is still coming back, and has no clients yet,
+/// loses them when they connect.
 struct ResetClients: FaultAction {
   let step: ActiveStep
   var idle: [NodeID] = []
@@ -120,8 +121,9 @@ struct ResetClients: FaultAction {
     var before: [Int] = []
     for node in nodes { before.append(try await links.resetConnections(of: [node])) }
     try await links.resetClients(of: nodes)
+    let served = cluster.clients.map(\.node)
     return { [before] in
-      await cluster.poll(
+      var result = await cluster.poll(
         within: !step.isOptionalOrRepair ? cluster.patience : Duration.zero
       ) {
         () async throws(SystemFailure) in
@@ -133,11 +135,14 @@ struct ResetClients: FaultAction {
         if !missed.isEmpty { try await links.resetClients(of: missed) }
         let words = zip(nodes, counts).map { "\($1) client connections of \($0) were reset" }
         return VerificationResult(
-          !counts.isEmpty && missed.isEmpty, words.joined(separator: "; "),
+          missed.count < nodes.count && !missed.contains(where: served.contains),
+          words.joined(separator: "; "),
           FaultEvidence(
             figures: [FaultFigure(.resetConnections, Int64(counts.reduce(0, +)))]
               + zip(nodes, counts).map { FaultFigure(.resetConnections, Int64($1), of: $0) }))
       }
+      if result.evidence?.figure(.resetConnections) ?? 0 > 0 { result.isVerified = true }
+      return result
     }
   }
 }

@@ -1,0 +1,103 @@
+package import Environment
+package import Operations
+
+/// Derives the `FaultEffects` of a history from its faults and from the polls of its nodes.
+package struct FaultEffectTracker: Sendable {
+  private let plan: LivenessPlan
+  private let nodeCount: Int
+  private var planned: PlannedIncidents
+  private var observed: ObservedIncidents
+  private var unrecorded: [Incident] = []
+
+  /// Without a plan, it assumes RabbitMQ's default net tick time and partition handling.
+  package init(header: HistoryHeader, plan: LivenessPlan?) {
+    nodeCount = header.nodes.count
+    self.plan = plan ?? LivenessPlan(assumingNodes: nodeCount)
+    planned = PlannedIncidents(self.plan)
+    observed = ObservedIncidents(header: header, netTick: self.plan.cluster.netTick)
+  }
+
+  /// Takes the next event, and returns whether it can have changed the effects.
+  @discardableResult
+  @inlinable @inline(__always)
+  package mutating func observe(_ event: TimedEvent) -> Bool {
+    switch event.event {
+    case .fault, .broker, .phase: observeCluster(event)
+    default: false
+    }
+  }
+
+  package mutating func observe(_ events: Span<TimedEvent>) {
+    for place in events.indices { observe(events[place]) }
+  }
+
+  @usableFromInline
+  package mutating func observeCluster(_ event: TimedEvent) -> Bool {
+    switch event.event {
+    case .fault(let fault): planned.observe(fault, at: event.at)
+    case .broker(let seen) where seen.kind != .queueOperation && seen.kind != .logged:
+      observed.observe(seen, at: event.at, planned: FaultEffects(planned.incidents))
+      planned.isPolled = observed.isPolled
+    case .phase(.load): unrecorded = plan.unrecordedEffects.map { Incident($0, from: event.at) }
+    case .phase(.recovery):
+      let aftermath = PlannedIncidents.settlingTime * 2 + plan.cluster.netTick
+      for place in unrecorded.indices {
+        unrecorded[place].end(at: event.at, settlingFor: aftermath)
+      }
+    case .phase(.drain): planned.beginDrain(at: event.at)
+    default: return false
+    }
+    return true
+  }
+
+  /// Whether the history shows what the nodes did. If not, any of them may have failed unseen.
+  package var isPolled: Bool { observed.isPolled }
+
+  /// The scope of a queue that clients reach from `peers`, or from any node. A classic queue lives
+  /// on its leader alone.
+  package func scope(of queue: QueueDescription, from peers: [NodeID]? = nil) -> EffectScope {
+    let nodes = queue.kind == .plain ? observed.homes[queue.id] ?? [] : []
+    return EffectScope(type: queue.kind, queue: queue.id, nodes: nodes, peers: peers)
+  }
+
+  /// When the last of these effects had settled, as far as the history has come.
+  package func settled(_ effects: [FaultEffect], in scope: EffectScope = .cluster) -> Instant {
+    [planned.incidents, observed.incidents, unrecorded].joined().lazy
+      .filter { effects.contains($0.effect) && scope.includes($0) }.map(\.settled).max() ?? .always
+  }
+
+  package var effects: FaultEffects {
+    var all = planned.incidents + observed.incidents + unrecorded
+    if plan.cluster.partitionHandling != .ignore {
+      // The partition handling may restart any node, even between two polls.
+      for var stop in all where stop.effect == .linkCut || stop.effect == .unrecordedCut {
+        stop.effect = .nodeStopped
+        stop.nodes = []
+        stop.verified = nil
+        all.append(stop)
+      }
+    }
+    let stops = FaultEffects(all.filter { $0.effect == .nodeStopped })
+    return FaultEffects(all.flatMap { splitAtFailover($0, among: stops) })
+  }
+
+  /// While only a minority is down, quorum queues are affected until they have failed over. The
+  /// step that starts a node again is an incident of its own.
+  private func splitAtFailover(_ incident: Incident, among stops: FaultEffects) -> [Incident] {
+    guard incident.effect == .nodeStopped, let verified = incident.verified,
+      !planned.hasChangedMembers,
+      plan.queues.allSatisfy({ $0.groupSize == 0 || $0.groupSize >= nodeCount })
+    else { return [incident] }
+    let failover = verified.lowerBound + plan.cluster.netTick * 2 + PlannedIncidents.settlingTime
+    let others = stops.during(from: failover, to: incident.settled)
+    guard failover < incident.ended, !others.contains(where: \.nodes.isEmpty),
+      Set(others.flatMap(\.nodes)).count * 2 < nodeCount
+    else { return [incident] }
+    var quorum = incident
+    quorum.queueTypes = [.quorum]
+    quorum.end(at: failover, settlingFor: .zero)
+    var rest = incident
+    rest.queueTypes = [.plain, .mirrored, .stream]
+    return [quorum, rest]
+  }
+}

@@ -1,0 +1,100 @@
+import Hosts
+import Program
+import TestSupport
+import Testing
+
+/// No command passes with a stuck client or an unaccounted message, and old passes are marked.
+@Suite struct InconclusivePassTests {
+  private static let fixtures = ProjectFiles.root + "/Tests/Fixtures/"
+  private static let run = "--system simulated --kinds quorum --seed 1 --scenario s.yaml"
+  private static let corrected = "rules that have since been corrected"
+  private let scratch: ScratchDirectory
+
+  init() throws { scratch = try ScratchDirectory() }
+
+  @Test func theLoadWaitsForAStuckPublisher() async throws {
+    try scratch.writeScenario(
+      "traffic: {rate: 30}", "tail: 2s",
+      "steps: [{at: 4s, fault: memory-alarm, target: n1}, {after: 2s, fault: heal}]")
+    let stuck = "compare \(Self.run) --check-liveness --plant-bug stays-blocked"
+    let text = try await scratch.expectRun(stuck, exits: 1)
+    #expect(text.contains("Publishers on healthy nodes got no confirms in quorum queues;"))
+    let honest = try await scratch.expectRun("compare \(Self.run)", exits: 0)
+    #expect(honest.contains("lost none of 240 confirmed"), "a healthy run is not extended")
+  }
+
+  @Test func unaccountedMessagesAreInconclusiveInEveryCommand() async throws {
+    try scratch.writeScenario(
+      "queue-args: {x-message-ttl: 1000}", "traffic: {rate: 30, consumers: 0}", "tail: 4s",
+      "steps: [{at: 4s, fault: isolate, target: n1}, {after: 7s, fault: heal}]")
+    let options = "--kinds quorum --plant-bug M1 --scenario s.yaml"
+    let text = try await scratch.expectRun("simulate --seeds 2 \(options)", exits: 2)
+    #expect(text.contains("unaccounted in 2 seeds"))
+    try await scratch.expectRun("assess --system simulated -q \(options)", exits: 2)
+  }
+
+  @Test func aSimulationWithoutAConclusiveSeedIsInconclusive() async throws {
+    try scratch.writeScenario(
+      "steps: [{when: leader change of quorum, within: 5s, fault: restart, target: n1}]")
+    try await scratch.expectRun("simulate --kinds quorum --seeds 2 --scenario s.yaml", exits: 2)
+  }
+
+  @Test(arguments: ["set", "set-full"]) func aSetNeedsItsFinalRead(model: String) async throws {
+    func write(finalRead: String) throws {
+      let calls = [
+        ("add", ":ok :value 1", "1"), ("read", ":ok :value #{1}", "nil"),
+        ("add", ":ok :value 2", "2"), ("read", finalRead, "nil"),
+      ]
+      let lines = calls.map { function, result, argument in
+        "{:process 0 :f :\(function) :type :invoke :value \(argument)}\n"
+          + "{:process 0 :f :\(function) :type \(result)}\n"
+      }
+      try scratch.write("h.edn", lines.joined())
+    }
+    try write(finalRead: ":info :value nil")
+    let text = try await scratch.expectRun("check --model \(model) h.edn", exits: 2)
+    #expect(text.contains("1 acknowledged add was never read"))
+    let late =
+      "{:process 1 :f :add :type :invoke :value 3}\n{:process 1 :f :add :type :ok :value 3}"
+    try scratch.write("late.edn", Paths.text(of: scratch.file("h.edn")) + late)
+    try await scratch.expectRun("check --model \(model) late.edn", exits: 2)
+    try write(finalRead: ":ok :value #{1 2}")
+    try await scratch.expectRun("check --model \(model) h.edn", exits: 0)
+  }
+
+  @Test func oneResetConnectionVerifiesTheFault() async throws {
+    let options = "--kinds quorum --producers 1 --consumers 1 --rate 20 --seed 1"
+    try await scratch.expectRun(
+      "compare --system simulated --scenario reset-clients \(options)", exits: 0)
+  }
+
+  @Test func anHonestRoutingRunWithAPartitionIsConclusive() async throws {
+    let options = "--kinds quorum --workload routing --rate 10 --no-control --seed 1"
+    try await scratch.expectRun(
+      "compare --system simulated --scenario split-brain \(options)", exits: 0)
+  }
+
+  @Test func verifyEndsWithAChangedVerdict() async throws {
+    let text = try await scratch.expectRun(
+      "verify \(Self.fixtures)8cb222e7/letters.tar.gz", exits: 0)
+    #expect(text.hasSuffix("verified, but today's rules change the verdict from valid to invalid"))
+  }
+
+  @Test func onlyAReportUnderEarlierRulesHasAWarning() async throws {
+    let old = try await scratch.expectRun("report \(Self.fixtures)rules-3.tar.gz", exits: 0)
+    #expect(old.contains(Self.corrected))
+    let new = try await scratch.expectRun("report \(Self.fixtures)rules-4/run.tar.gz", exits: 0)
+    #expect(!new.contains(Self.corrected) && new.contains("undecided routed copies"))
+    let check = try await scratch.expectRun("verify \(Self.fixtures)rules-4/run.tar.gz", exits: 0)
+    #expect(check.hasSuffix("verified"))
+  }
+
+  @Test(arguments: [("8cb222e7", true), ("rules-4", false)])
+  func onlyANightUnderEarlierRulesHasAWarning(fixture: String, isOld: Bool) async throws {
+    try await scratch.unpack(fixture + "/nightly.tar.gz")
+    let text = try await scratch.expectRun("nightly --store store --rebuild", exits: 0)
+    let dashboard = try Paths.text(of: scratch.file("store/index.html"))
+    #expect(text.contains(Self.corrected) == isOld)
+    #expect(dashboard.contains(Self.corrected) == isOld)
+  }
+}
