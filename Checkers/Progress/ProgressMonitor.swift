@@ -71,7 +71,7 @@ struct ProgressMonitor: Sendable {
     let planned = Dictionary(plan.queues.map { ($0.id, $0) }) { first, _ in first }
     for queue in header.queues {
       guard let found = planned[queue.id] else { return nil }
-      queues.append(QueueProgress(found))
+      queues.append(QueueProgress(found, rules: rules))
       expectsNacks.append(
         rules >= .evidence
           ? rejecting.contains(found.options.fanOut ?? found.id) : !rejecting.isEmpty)

@@ -9,10 +9,14 @@ import Operations
 struct QueueProgress: Sendable {
   /// So many messages cannot all have gone to consumers whose connections are dead.
   private static let fewestUndelivered = 10
+  /// So many messages may be in flight to consumers that keep up.
+  private static let smallBacklog = 50
 
   let plan: QueuePlan
   let deliversToOneConsumer: Bool
   private let canDrop: Bool
+  /// Whether its consumers take turns even without a backlog.
+  private let takesTurns: Bool
   /// The nodes whose clients it has to serve.
   var healthyNodes: [NodeID] = []
   var consumers = 0
@@ -27,13 +31,16 @@ struct QueueProgress: Sendable {
   private var firstDeliveries = 0
   private var lastDelivery = Instant.zero
   private var backlogSince: Instant?
+  /// The last sample with more than a small backlog, and the deliveries until then.
+  private var largeBacklog = (at: Instant.zero, deliveries: 0)
   /// Confirmed messages that were published after the last delivery.
   private var undelivered = 0
   private var undeliveredSince: Instant?
 
-  init(_ plan: QueuePlan) {
+  init(_ plan: QueuePlan, rules: RulesVersion) {
     self.plan = plan
     deliversToOneConsumer = plan.deliversToOneConsumer
+    takesTurns = rules >= .effects && plan.kind == .quorum && !plan.deliversToOneConsumer
     canDrop = plan.dropPolicy.messageTTL != nil || plan.dropPolicy.hasLengthLimit
   }
 
@@ -69,6 +76,7 @@ struct QueueProgress: Sendable {
 
   mutating func sample(at now: Instant) {
     backlogSince = backlog > 0 ? backlogSince ?? now : nil
+    if backlog > Self.smallBacklog { largeBacklog = (now, deliveries) }
   }
 
   /// How a consumer that has been idle is starved, and since when; nil if it is not.
@@ -84,8 +92,15 @@ struct QueueProgress: Sendable {
       return isStarved ? (.starvedConsumer, idle.since) : nil
     }
     // Round-robin dispatch cannot pass over a consumer that often.
+    let turns = max(100, 10 * consumers)
+    let keptUpSince = max(idle.since, largeBacklog.at)
+    if takesTurns, now - keptUpSince >= deadline,
+      deliveries - max(idle.deliveries, largeBacklog.deliveries) >= turns + Self.smallBacklog
+    {
+      return (.starvedConsumer, keptUpSince)
+    }
     guard !deliversToOneConsumer, !hasUnlimitedConsumer, let backlogSince,
-      deliveries - idle.deliveries >= max(100, 10 * consumers)
+      deliveries - idle.deliveries >= turns
     else { return nil }
     let start = max(idle.since, backlogSince)
     return now - start >= deadline ? (.starvedConsumer, start) : nil

@@ -180,6 +180,20 @@ import Testing
     #expect(faulty.check().judgement(.noResurrection) == .violated)
   }
 
+  /// The classic queue is on n2, with its consumer. The story's faults hit n1.
+  @Test(arguments: [(2, true), (1, false)] as [(UInt32, Bool)])
+  func aThirdNodeCannotLoseTheAckOfAClassicQueue(home: UInt32, isViolated: Bool) {
+    var story = Story(header: Story.chain)
+    story.add(.broker(BrokerEvent(kind: .leader, node: NodeID(home), queue: QueueID(2))))
+    story.fault(0, "stop", .proved)
+    let message = story.publish(6)
+    for isRepeat in [false, true] {
+      story.deliver(message, to: 7, redelivered: isRepeat, queue: 2)
+      story.settle(message, by: 7)
+    }
+    #expect((story.check().judgement(.noResurrection, 2) == .violated) == isViolated)
+  }
+
   @Test func anAckMayBeLostWithItsSession() throws {
     var story = Story()
     let message = story.publish()

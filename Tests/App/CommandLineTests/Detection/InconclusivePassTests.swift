@@ -23,6 +23,16 @@ import Testing
     #expect(honest.contains("lost none of 240 confirmed"), "a healthy run is not extended")
   }
 
+  @Test(arguments: ["--rate 10", "--rate 30 --auto-ack"])
+  func aStarvedConsumerNeedsNoBacklog(traffic: String) async throws {
+    try scratch.writeScenario(
+      "steps: [{at: 5s, fault: isolate, target: n3}, {after: 12s, fault: heal}]")
+    let run = "compare \(Self.run) --no-control --check-liveness \(traffic)"
+    let text = try await scratch.expectRun(run + " --plant-bug stays-suspended", exits: 1)
+    #expect(text.contains("violated progress"))
+    #expect(try await !scratch.expectRun(run, exits: 0).contains("violated progress"))
+  }
+
   @Test func unaccountedMessagesAreInconclusiveInEveryCommand() async throws {
     try scratch.writeScenario(
       "queue-args: {x-message-ttl: 1000}", "traffic: {rate: 30, consumers: 0}", "tail: 4s",
