@@ -29,6 +29,7 @@ package struct ClusterRecovery: Checker {
   private let criteria: Criteria
   private var vacuity: VacuityGuard
   private var condition: ClusterCondition?
+  private var tracker: FaultEffectTracker
   private var lag = HarnessLag()
   /// When the drain ended; until then the nodes are polled.
   private var lastPoll: Instant?
@@ -45,12 +46,14 @@ package struct ClusterRecovery: Checker {
     unconditional.minimumConfirmed = 0
     vacuity = VacuityGuard(criteria: unconditional)
     condition = criteria.liveness.map { ClusterCondition($0, nodes: header.nodes) }
+    tracker = FaultEffectTracker(header: header, plan: criteria.liveness)
   }
 
   /// Takes the next event.
   @inline(__always)
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
+    tracker.observe(event)
     switch event.event {
     case .fault:
       condition?.observe(event)
@@ -152,9 +155,12 @@ package struct ClusterRecovery: Checker {
         }
       case .ignore: false
       }
+    let maySplit =
+      criteria.rules >= .effects
+      ? tracker.effects.only(Exemption.manualRecovery.causes).occur(from: .always)
+      : faults.includes(where: \.maySplitCluster)
     let mayBePartitioned =
-      condition.hasReportedPartition
-      || faults.includes { $0.maySplitCluster || $0.has(.resemblesPartition) }
+      condition.hasReportedPartition || maySplit || faults.includes { $0.has(.resemblesPartition) }
     if healsItself || !mayBePartitioned { return nil }
     return "\(cluster.partitionHandling.rawValue) does not promise to end this partition"
   }

@@ -55,9 +55,13 @@ private struct AckHazards {
     rollbacks = effects.only(causes, in: stored)
   }
 
-  /// When an ack of the interval that begins at `start` is stored, unless something fails.
-  func deadline(ofAckAt start: Instant) -> Instant {
-    delays.arrival(ofSentAt: start) + AckLog.resolution
+  /// When an ack of the interval that begins at `start` is stored, unless something fails. `node`
+  /// is the consumer's, or nil for any.
+  func deadline(ofAckAt start: Instant, on node: NodeID?) -> Instant {
+    let ownDelays = delays.incidents.filter {
+      $0.effect == .delayed || $0.nodes.isEmpty || node.map($0.nodes.contains) ?? true
+    }
+    return FaultEffects(ownDelays).arrival(ofSentAt: start) + AckLog.resolution
   }
 
   /// `node` is the consumer's, or nil for any. The ack of a classic queue passes no third node.
@@ -65,7 +69,7 @@ private struct AckHazards {
   {
     var path = scope
     path.peers = node.map { [$0] }
-    let due = min(end, deadline(ofAckAt: start))
+    let due = min(end, deadline(ofAckAt: start, on: node))
     return rollbacks.occur(from: start, to: end)
       || failures.incidents.contains {
         $0.overlaps(from: heldSince, to: due) && (node == nil || path.includes($0))
@@ -157,7 +161,7 @@ extension Ledger {
       return true
     }
     // A client learns late that its session is gone, but then receives nothing that was sent later.
-    return session.lostAt <= hazards.deadline(ofAckAt: ack.at) && session.isLost
+    return session.lostAt <= hazards.deadline(ofAckAt: ack.at, on: node) && session.isLost
       && session.sending.sure <= repetition.at.nanoseconds
   }
 

@@ -76,6 +76,9 @@ package struct LinearizableQueueChecker: Checker {
       loans[place].settle(settlement, at: event.at) { queues[$0.queue].end($0) }
     case .sessionLost(let session, _) where !vacuity.isOver:
       let place = try loans.place(of: session, adding: SessionLoans())
+      for loan in rules >= .effects ? loans[place].takeProvenAcks() : [] {
+        queues[loan.queue].exposeToRollback(loan)
+      }
       loans[place].lose(isDisturbed: !disturbance.isNone) { queues[$0.queue].end($0) }
     default: break
     }
@@ -245,7 +248,9 @@ package struct LinearizableQueueChecker: Checker {
           }
         }
       }
-      try queues[queue].end(dequeue, loan: loan, outcome, at: at)
+      // A queue that is down has nothing to hand out, and later requeues what it had not sent.
+      let isRefused = !isTake && outcome == .info(.channelClosed(code: 404)) && rules >= .effects
+      try queues[queue].end(dequeue, loan: loan, isRefused ? .fail(.notWritten) : outcome, at: at)
     case .drain(let queue, let drain, let client):
       if drains[client] == drain.operation { drains[client] = -1 }
       queues[queue].endDrain(drain, outcome, at: at)

@@ -16,6 +16,7 @@ struct SessionLoans: Sendable {
   private struct Settled: Sendable {
     var loan: Loan
     var at: Instant
+    var isFinal: Bool
   }
 
   private var held = HeldTags()
@@ -37,7 +38,7 @@ struct SessionLoans: Sendable {
   mutating func settle(_ settlement: Settlement, at: Instant, _ body: (Loan) -> Void) {
     while let tag = held.takeNext(of: settlement) {
       var loan = Loan(queue: Int(tag.queue), number: Int32(bitPattern: tag.slot.rawValue))
-      settled.append(Settled(loan: loan, at: at))
+      settled.append(Settled(loan: loan, at: at, isFinal: settlement.kind.isFinal))
       if settlement.kind.isFinal { continue }
       // Events of one instant may have happened in either order.
       loan.end = receivedAt < at ? .givenBack : .unknown
@@ -55,6 +56,15 @@ struct SessionLoans: Sendable {
       body(settled[passed].loan)
       passed += 1
     }
+  }
+
+  /// Takes out the acks that the queues had, which only a failure of a queue can undo.
+  mutating func takeProvenAcks() -> [Loan] {
+    let proven = settled[..<passed]
+    let requeued = proven.filter { !$0.isFinal }
+    settled.replaceSubrange(..<passed, with: requeued)
+    passed = requeued.count
+    return proven.filter(\.isFinal).map(\.loan)
   }
 
   /// The session is lost; calls `body` with each message that may go back with it, and may have

@@ -11,6 +11,8 @@ struct PolledQueue: Sendable {
     var receivedAt: Instant
     /// When a later reply on its channel showed that the queue had its settlement.
     var provenAt: Instant?
+    /// Whether a later failure can undo even a proven ack.
+    var mayRollBack = false
   }
 
   /// Stands for the value of a publish that was not recorded.
@@ -26,7 +28,7 @@ struct PolledQueue: Sendable {
   private(set) var isRecorded: Bool
   /// What became of each message that a get brought.
   private var loans: [QueueOperations.LoanEnd] = []
-  /// By loan; kept only for a quorum queue.
+  /// By loan.
   private var holds: [Hold] = []
   private let isQuorum: Bool
   /// Gets, takes and drains that found the queue empty.
@@ -54,15 +56,18 @@ struct PolledQueue: Sendable {
   /// its end. `disturbedFrom` gives the first disturbed instant from a time on.
   ///
   /// A quorum queue may requeue a message of an open session at a disturbed instant between its get
-  /// and the proof of its ack. That explains only the deliveries received after that instant.
+  /// and the proof of its ack. Other queues may do so later too, if the session was lost. That
+  /// explains only the deliveries received after that instant.
   mutating func finish(isOver: Bool, disturbedFrom: (Instant) -> Instant?) {
     guard isRecorded else { return }
     let loans = isOver ? loans : []
     let holds = self.holds
+    let isQuorum = self.isQuorum
     func mayBeRequeued(_ loan: Int32, before other: Int32) -> Bool {
       guard holds.indices.contains(Int(loan)) else { return false }
       let hold = holds[Int(loan)]
-      guard let earliest = disturbedFrom(hold.askedAt), earliest <= (hold.provenAt ?? earliest)
+      guard isQuorum || hold.mayRollBack, let earliest = disturbedFrom(hold.askedAt),
+        hold.mayRollBack || earliest <= (hold.provenAt ?? earliest)
       else { return false }
       return !holds.indices.contains(Int(other)) || earliest <= holds[Int(other)].receivedAt
     }
@@ -120,13 +125,19 @@ struct PolledQueue: Sendable {
   /// A get brought a message, which it may give back; the number of the loan.
   mutating func lend(askedAt: Instant, at: Instant) -> Int32 {
     loans.append(.kept)
-    if isQuorum { holds.append(Hold(askedAt: askedAt, receivedAt: at, provenAt: nil)) }
+    holds.append(Hold(askedAt: askedAt, receivedAt: at, provenAt: nil))
     return Int32(loans.count - 1)
   }
 
   /// The queue has shown that it had the settlement of a message.
   mutating func prove(_ loan: Loan, at: Instant) {
     if holds.indices.contains(Int(loan.number)) { holds[Int(loan.number)].provenAt = at }
+  }
+
+  /// The session of a proven ack is lost. Only a quorum queue has synced that ack.
+  mutating func exposeToRollback(_ loan: Loan) {
+    guard !isQuorum, holds.indices.contains(Int(loan.number)) else { return }
+    holds[Int(loan.number)].mayRollBack = true
   }
 
   /// A message that a get brought went back, or may have.

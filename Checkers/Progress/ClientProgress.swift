@@ -69,8 +69,14 @@ struct PublisherProgress: Sendable {
 
 /// Whether a consumer is ready for a delivery, and since when.
 struct ConsumerProgress: Sendable {
-  /// The first sample at which it was idle, and how many deliveries its queue had made by then.
-  private(set) var idle: (since: Instant, deliveries: Int)?
+  /// The first sample at which it was idle, and the counts of its queue then.
+  struct Idleness: Sendable {
+    let since: Instant
+    let deliveries: Int
+    let backlog: Int
+  }
+
+  private(set) var idle: Idleness?
   private var isSubscribed = false
   private var tags = HeldTags()
   /// How many deliveries it has not settled.
@@ -97,12 +103,12 @@ struct ConsumerProgress: Sendable {
   }
 
   /// A consumer that holds a message may be at its prefetch limit, so it is not idle.
-  mutating func sample(isOwed: Bool, deliveries: Int, at now: Instant) {
+  mutating func sample(isOwed: Bool, deliveries: Int, backlog: Int, at now: Instant) {
     guard isOwed, isSubscribed, held == 0 else {
       idle = nil
       return
     }
-    if idle == nil { idle = (now, deliveries) }
+    if idle == nil { idle = Idleness(since: now, deliveries: deliveries, backlog: backlog) }
   }
 
   mutating func restartClock() { idle = nil }

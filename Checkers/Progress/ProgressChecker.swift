@@ -13,20 +13,21 @@ package import Operations
 /// - No confirms: a publisher failed at least three times and got no confirm in any of its
 ///   sessions. Nacks count as progress if its own queue has `reject-publish`.
 /// - A quorum queue answered later publishes on the same open channel, but not this one.
-/// - A starved consumer holds nothing despite a backlog, while others got at least 100 messages and
-///   10 per consumer.
+/// - A starved consumer holds nothing, while others got at least 100 messages and 10 per consumer,
+///   or 50 more without a backlog.
 /// - No deliveries: nobody gets any of 10 newly confirmed messages, or of those counted as ready.
 ///   Only this applies with a single active consumer, while all nodes are healthy and nobody holds
 ///   a message.
 ///
-/// A quorum queue has to work even if Mnesia stays partitioned, but with a node down only if every
-/// node is a member. A classic or mirrored queue needs a healthy leader, no partition among the
-/// healthy nodes and no automatic sync; it is not checked after `wipe`, `replace-node`, `disk-full`
-/// or `disk-error`.
+/// A quorum queue has to work even if Mnesia stays partitioned, but with a node down only if that
+/// cannot cost it its majority. A classic or mirrored queue needs a healthy leader, no partition
+/// among the healthy nodes and no automatic sync; it is not checked after `wipe`, `replace-node`,
+/// `disk-full` or `disk-error`.
 ///
 /// Histories do not record alarms that the load raises, so a stall of all publishers gives unknown
 /// before the first fault, with a backlog of 10,000 messages, or with the user's own memory or disk
-/// limit. So does a harness lag of a quarter of the deadline.
+/// limit. So does a harness lag of a quarter of the deadline, and a client that never recovers from
+/// a stall that a later fault or low traffic kept from being judged.
 package struct ProgressChecker: Checker {
   /// The name on the command line.
   package static let name = "progress"
@@ -67,10 +68,11 @@ package struct ProgressChecker: Checker {
         }, measures: [])
     }
     let byQueue = Dictionary(grouping: monitor.stalls, by: \.queue)
+    let unrecovered = Dictionary(grouping: monitor.unrecovered, by: \.queue)
     let findings = monitor.queues.enumerated().map { place, queue in
       finding(
         of: queue, byQueue[place] ?? [], isPolled: monitor.condition.isPolled, deadline: deadline
-      ).exempting(
+      ).doubting(for: unrecovered[place]?.first?.witness).exempting(
         [
           ExemptionCount(.rejectedPublishes, count: monitor.acceptedNacks[place], hasEvidence: true)
         ], under: criteria.rules)
@@ -106,5 +108,18 @@ package struct ProgressChecker: Checker {
       exercises: [
         Exercise(.confirmedMessages, queue.confirmed), Exercise(.deliveries, queue.deliveries),
       ], untested: untested, doubt: doubt)
+  }
+}
+
+extension Finding {
+  /// Unknown, with the stall as its witness, unless it is violated anyway.
+  fileprivate func doubting(for stall: Witness?) -> Finding {
+    guard let stall, judgement != .violated else { return self }
+    var finding = self
+    finding.judgement = .unknown(
+      "a client had not recovered when the run ended, but a fault in force or low traffic may "
+        + "explain that: \(stall.text)")
+    finding.witnesses = [stall]
+    return finding
   }
 }

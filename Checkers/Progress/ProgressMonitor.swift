@@ -22,6 +22,10 @@ struct ProgressMonitor: Sendable {
     var publisher = PublisherProgress()
     var consumer = ConsumerProgress()
     var isReported = false
+    /// A stall that has not ended, although it is no violation so far.
+    var suspicion: Stall?
+    /// Whether it was owed progress when the load ended.
+    var wasOwedAtEnd = false
   }
   private struct OpenOperation: Sendable {
     enum Kind: Sendable { case publish, consume, other }
@@ -34,6 +38,10 @@ struct ProgressMonitor: Sendable {
   /// A backlog of this many messages may raise a memory alarm.
   private static let largeBacklog = 10_000
 
+  /// A client that makes no progress for this long is suspected.
+  private static let patience = Duration.seconds(5)
+
+  private let rules: RulesVersion
   private let index: HistoryIndex
   private let deadline: Duration
   /// By queue: whether a nack is a proper answer, because it or a queue with the same binding
@@ -59,6 +67,7 @@ struct ProgressMonitor: Sendable {
   init?(_ plan: LivenessPlan, header: HistoryHeader, rules: RulesVersion) {
     let index = HistoryIndex(header: header)
     self.index = index
+    self.rules = rules
     deadline = plan.progressDeadline
     let rejecting = Set(
       plan.queues.filter(\.dropPolicy.rejectsPublishes).map { $0.options.fanOut ?? $0.id })
@@ -84,6 +93,18 @@ struct ProgressMonitor: Sendable {
     }
   }
 
+  /// The clients that never recovered from a stall which could not be judged: a fault stayed in
+  /// force, or there was too little traffic.
+  var unrecovered: [Stall] {
+    clients.compactMap { client in
+      guard let stall = client.suspicion else { return nil }
+      let isQueueAtFault = stall.witness.symptom == .noDeliveries
+      if isQueueAtFault, queues[stall.queue].lastPush > stall.witness.to { return nil }
+      let isLong = stall.witness.to - stall.witness.from >= deadline
+      return isLong || !client.wasOwedAtEnd ? stall : nil
+    }
+  }
+
   @inline(__always)
   mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     let now = event.at
@@ -100,8 +121,10 @@ struct ProgressMonitor: Sendable {
     case .delivered(let delivery):
       let queue = try index.place(of: delivery.queue)
       queues[queue].deliver(delivery.receipt, at: now)
+      queues[queue].lastPush = now
       if let place = place(of: delivery.receipt.session) {
         clients[place].consumer.receive(delivery.receipt.tag)
+        clients[place].suspicion = nil
       }
     case .settled(let settlement):
       if let place = place(of: settlement.session) { clients[place].consumer.settle(settlement) }
@@ -190,6 +213,7 @@ struct ProgressMonitor: Sendable {
     case (.publish, .ok):
       queues[open.queue].confirm(publishedAt: open.invokedAt, at: now, calmSince: calmSince)
       clients[open.client].publisher.succeed()
+      clients[open.client].suspicion = nil
       lastConfirm = now
     case (.publish, _): clients[open.client].publisher.fail(at: now, calmSince: calmSince)
     case (.consume, .ok): clients[open.client].consumer.setSubscribed(true)
@@ -204,6 +228,7 @@ struct ProgressMonitor: Sendable {
     clients[place].publisher.receive(answer)
     guard answer.positive || expectsNacks[clients[place].queue] else { return }
     clients[place].publisher.succeed()
+    clients[place].suspicion = nil
     if answer.positive { lastConfirm = now } else { acceptedNacks[clients[place].queue] += 1 }
   }
 
@@ -230,15 +255,21 @@ struct ProgressMonitor: Sendable {
   private mutating func restartClocks() {
     sampledChange = condition.lastChange
     for place in queues.indices {
-      let healthy = condition.healthyNodes(for: queues[place].plan)
-      queues[place].healthyNodes = healthy
+      let plan = queues[place].plan
+      let isCurrent = rules >= .effects
+      queues[place].healthyNodes = condition.healthyNodes(
+        for: plan, by: isCurrent ? .certain : .beforeRules4)
+      queues[place].reachableNodes = condition.healthyNodes(
+        for: plan, by: isCurrent ? .possible : .beforeRules4)
       queues[place].restartClock()
     }
     // A publish to an exchange is confirmed only when all bound queues have taken it.
-    let blocked = queues.filter(\.healthyNodes.isEmpty).compactMap(\.plan.options.fanOut)
-    for place in queues.indices {
-      guard let group = queues[place].plan.options.fanOut, blocked.contains(group) else { continue }
-      queues[place].healthyNodes = []
+    for nodes in [\QueueProgress.healthyNodes, \.reachableNodes] {
+      let blocked = queues.filter { $0[keyPath: nodes].isEmpty }.compactMap(\.plan.options.fanOut)
+      for place in queues.indices
+      where queues[place].plan.options.fanOut.map(blocked.contains) == true {
+        queues[place][keyPath: nodes] = []
+      }
     }
     for place in clients.indices { clients[place].consumer.restartClock() }
   }
@@ -246,19 +277,38 @@ struct ProgressMonitor: Sendable {
   private mutating func sample(client place: Int, at now: Instant) {
     let queue = queues[clients[place].queue]
     let isHealthy = queue.healthyNodes.contains(clients[place].description.node)
+    let isReachable = queue.reachableNodes.contains(clients[place].description.node)
     // The active consumer may be working, or be on a node that cannot be reached.
     let mayWait =
       queue.deliversToOneConsumer
-      && (queue.isHeld || queue.healthyNodes.count < index.header.nodes.count)
+      && (queue.isHeld || queue.reachableNodes.count < index.header.nodes.count)
     clients[place].consumer.sample(
-      isOwed: isHealthy && !mayWait, deliveries: queue.offers, at: now)
-    guard isHealthy, !clients[place].isReported, let stall = stall(of: clients[place], at: now)
+      isOwed: isReachable && !mayWait, deliveries: queue.offers, backlog: queue.backlog, at: now)
+    if phase == .load, rules >= .effects {
+      clients[place].wasOwedAtEnd = isHealthy
+      if isReachable, let found = suspicion(of: clients[place], at: now) {
+        clients[place].suspicion = found
+      }
+    }
+    guard isHealthy, !clients[place].isReported,
+      let stall = stall(of: clients[place], at: now, deadline: deadline)
     else { return }
     clients[place].isReported = true
     stalls.append(stall)
   }
 
-  private func stall(of client: Client, at now: Instant) -> Stall? {
+  private func suspicion(of client: Client, at now: Instant) -> Stall? {
+    if let stall = stall(of: client, at: now, deadline: Self.patience) {
+      return stall.witness.symptom == .unansweredPublish ? nil : stall
+    }
+    guard let idle = client.consumer.idle, now - idle.since >= Self.patience,
+      queues[client.queue].hasPassedOver(idle)
+    else { return nil }
+    return makeStall(
+      .starvedConsumer, client, "received nothing while others did", from: idle.since, to: now)
+  }
+
+  private func stall(of client: Client, at now: Instant, deadline: Duration) -> Stall? {
     let calmSince = condition.lastChange
     if let start = client.publisher.stallStart(calmSince: calmSince, deadline: deadline) {
       var found = makeStall(.noConfirms, client, "kept publishing in vain", from: start, to: now)

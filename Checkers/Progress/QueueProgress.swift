@@ -9,8 +9,8 @@ import Operations
 struct QueueProgress: Sendable {
   /// So many messages cannot all have gone to consumers whose connections are dead.
   private static let fewestUndelivered = 10
-  /// So many messages may be in flight to consumers that keep up.
-  private static let smallBacklog = 50
+  /// So many messages may be dispatched before their confirm is recorded.
+  private static let unconfirmedMargin = 50
 
   let plan: QueuePlan
   let deliversToOneConsumer: Bool
@@ -19,11 +19,15 @@ struct QueueProgress: Sendable {
   private let takesTurns: Bool
   /// The nodes whose clients it has to serve.
   var healthyNodes: [NodeID] = []
+  /// Those, and the nodes whose clients it may be able to serve.
+  var reachableNodes: [NodeID] = []
   var consumers = 0
   /// Such a consumer can be assigned the whole backlog long before it receives it.
   var hasUnlimitedConsumer = false
   /// Whether a consumer held a message at the last sample.
   var isHeld = false
+  /// When it last delivered to a subscriber.
+  var lastPush = Instant.zero
   /// Whether it was under load for a whole deadline since the last fault.
   var isTested = false
   private(set) var confirmed = 0
@@ -31,8 +35,6 @@ struct QueueProgress: Sendable {
   private var firstDeliveries = 0
   private var lastDelivery = Instant.zero
   private var backlogSince: Instant?
-  /// The last sample with more than a small backlog, and the deliveries until then.
-  private var largeBacklog = (at: Instant.zero, deliveries: 0)
   /// Confirmed messages that were published after the last delivery.
   private var undelivered = 0
   private var undeliveredSince: Instant?
@@ -40,7 +42,7 @@ struct QueueProgress: Sendable {
   init(_ plan: QueuePlan, rules: RulesVersion) {
     self.plan = plan
     deliversToOneConsumer = plan.deliversToOneConsumer
-    takesTurns = rules >= .effects && plan.kind == .quorum && !plan.deliversToOneConsumer
+    takesTurns = rules >= .effects && plan.kind != .stream && !plan.deliversToOneConsumer
     canDrop = plan.dropPolicy.messageTTL != nil || plan.dropPolicy.hasLengthLimit
   }
 
@@ -76,12 +78,22 @@ struct QueueProgress: Sendable {
 
   mutating func sample(at now: Instant) {
     backlogSince = backlog > 0 ? backlogSince ?? now : nil
-    if backlog > Self.smallBacklog { largeBacklog = (now, deliveries) }
+  }
+
+  /// How many messages it has certainly dispatched to others since a consumer became idle. The
+  /// backlog of that time may have been assigned already.
+  private func dispatched(since idle: ConsumerProgress.Idleness) -> Int {
+    takesTurns ? deliveries - idle.deliveries - max(0, idle.backlog) : 0
+  }
+
+  /// Whether an idle consumer has missed a few turns, which may be too few for a violation.
+  func hasPassedOver(_ idle: ConsumerProgress.Idleness) -> Bool {
+    dispatched(since: idle) >= 3 * consumers + 10
   }
 
   /// How a consumer that has been idle is starved, and since when; nil if it is not.
   func starvation(
-    of idle: (since: Instant, deliveries: Int), at now: Instant, deadline: Duration
+    of idle: ConsumerProgress.Idleness, at now: Instant, deadline: Duration
   ) -> (symptom: LivenessSymptom, start: Instant)? {
     if let undeliveredSince {
       let start = max(idle.since, undeliveredSince)
@@ -93,11 +105,8 @@ struct QueueProgress: Sendable {
     }
     // Round-robin dispatch cannot pass over a consumer that often.
     let turns = max(100, 10 * consumers)
-    let keptUpSince = max(idle.since, largeBacklog.at)
-    if takesTurns, now - keptUpSince >= deadline,
-      deliveries - max(idle.deliveries, largeBacklog.deliveries) >= turns + Self.smallBacklog
-    {
-      return (.starvedConsumer, keptUpSince)
+    if now - idle.since >= deadline, dispatched(since: idle) >= turns + Self.unconfirmedMargin {
+      return (.starvedConsumer, idle.since)
     }
     guard !deliversToOneConsumer, !hasUnlimitedConsumer, let backlogSince,
       deliveries - idle.deliveries >= turns

@@ -14,8 +14,8 @@ struct ChurnAccount {
   private let mayExpire: (ChurnedQueue) -> Bool
   private let allowance: QueueAllowance?
   private let capacity: Int?
-  /// The nodes whose client had an indeterminate operation.
-  private let nodesInDoubt: Set<NodeID>
+  /// By node: the last indeterminate operation of its client.
+  private let lastDoubts: [NodeID: Instant]
 
   init(
     of queues: [ChurnedQueue], template: QueueDescription, hazards: MetadataHazards,
@@ -33,7 +33,9 @@ struct ChurnAccount {
       return criteria.rules < .account
         ? allowance.capacity : Self.capacity(under: allowance, of: template.kind, seenIn: queues)
     }
-    nodesInDoubt = Set(queues.filter(\.hadIndeterminate).map(\.node))
+    lastDoubts = Dictionary(
+      queues.compactMap { queue in queue.lastIndeterminate.map { (queue.node, $0) } },
+      uniquingKeysWith: max)
   }
 
   var account: QueueAccount {
@@ -91,8 +93,9 @@ struct ChurnAccount {
   }
 
   private func mayHaveDisconnected(_ queue: ChurnedQueue) -> Bool {
-    hazards.mayHaveReached(queue.node, since: queue.began)
-      || (hazards.hadFault && nodesInDoubt.contains(queue.node))
+    if hazards.mayHaveReached(queue.node, since: queue.began) { return true }
+    guard hazards.hadFault, let doubt = lastDoubts[queue.node] else { return false }
+    return criteria.rules < .effects || doubt >= queue.began
   }
 
   /// The policy or client choice that can remove a message from a queue without consumers.

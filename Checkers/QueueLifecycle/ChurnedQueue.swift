@@ -32,8 +32,8 @@ struct ChurnedQueue: Sendable {
   private(set) var audited = Instant.zero
   /// Whether a get was indeterminate, so that it may have taken any message.
   private(set) var mayHideMessages = false
-  /// Whether any operation was indeterminate, so that its client may have lost the connection.
-  private(set) var hadIndeterminate = false
+  /// When an operation was last indeterminate, so that its client may have lost the connection.
+  private(set) var lastIndeterminate: Instant?
   /// How many messages from before the audit it received.
   private(set) var leftovers = 0
   /// When each publish or probe that may have reached the queue was invoked.
@@ -79,7 +79,7 @@ struct ChurnedQueue: Sendable {
   mutating func observe(_ operation: ChurnOperation, at now: Instant) {
     if operation.stage == .invoke, let message = operation.message { published[message] = now }
     if operation.stage == .fail, let message = operation.message { published[message] = nil }
-    if operation.stage == .info { hadIndeterminate = true }
+    if operation.stage == .info { lastIndeterminate = now }
     switch (operation.function, operation.stage) {
     case (.declare, .ok), (.declareTransient, .ok):
       isDurable = operation.function == .declare

@@ -98,6 +98,7 @@ struct MetadataHazards: Sendable {
   /// that was declared in a whole cluster is known to have others.
   func mayHaveDestroyed(_ kind: QueueKind, declared: Instant) -> Bool {
     guard isDataDestroyed, let firstFault else { return false }
+    if effects?.only([.dataDestroyed]).occur(from: declared) == false { return false }
     return kind != .quorum || declared >= firstFault
   }
 }

@@ -99,14 +99,14 @@ extension DeliveryLog {
     if end == .requeued { sessions[session].returning.append(Int32(delivery)) }
   }
 
-  mutating func lose(_ session: SessionID) throws(CheckerFailure) {
+  mutating func lose(_ session: SessionID, at instant: Int64) throws(CheckerFailure) {
     let place = try place(of: session)
     // Sessions that the harness closes after the run tell nothing about the broker.
     guard !isOver, !sessions[place].isLost else { return }
     while let held = sessions[place].held.takeFirst(through: .max) {
       if held.slot != .none { deliveries[Int(held.slot.rawValue)].end = .abandoned }
     }
-    sessions[place].lose()
+    sessions[place].lose(at: instant)
   }
 
   /// A question was answered that went to the queue after deliveries that the same channel gave
@@ -119,7 +119,7 @@ extension DeliveryLog {
     guard !sessions[place].returning.isEmpty else { return }
     let returning = sessions[place].returning
     sessions[place].returning = []
-    if disturbedFrom != .max { return }
+    if disturbedFrom != .max, rules < .effects { return }
     for delivery in returning {
       if deliveries[Int(delivery)].endedAt < invokedAt, self.queue(of: delivery) == queue {
         var back = answer

@@ -31,8 +31,12 @@ struct DeliveryLog: Sendable {
   var table = ValueTable()
   var operations = OperationWindow<OpenOperation>()
   var isOver = false
+  /// Set in the log of a calm period after the first disturbance: when that period ends.
+  var laterPeriodEnd: Int64?
+  let rules: RulesVersion
 
   init(header: HistoryHeader, rules: RulesVersion = .current) {
+    self.rules = rules
     disturbance = BrokerDisturbance(rules: rules)
     index = HistoryIndex(header: header)
     queues = header.queues.map { _ in QueueDeliveries() }
@@ -41,6 +45,9 @@ struct DeliveryLog: Sendable {
   /// The brokers may have taken deliveries back by themselves from then on, in nanoseconds; `.max`
   /// if nothing disturbed them, `.min` if nobody knows since when something did.
   var disturbedFrom: Int64 { disturbance.from }
+
+  /// When the calm period that is being judged ends.
+  var calmUntil: Int64 { laterPeriodEnd ?? disturbedFrom }
 
   /// Takes the next event.
   @inline(__always)
@@ -58,7 +65,7 @@ struct DeliveryLog: Sendable {
       let place = try place(of: opening.session)
       sessions[place].owner = opening
       sessions[place].sending.noteLife(after: at)
-    case .sessionLost(let session, _): try lose(session)
+    case .sessionLost(let session, _): try lose(session, at: at)
     case .broker(let event): try learn(event, at: at)
     case .phase(.done): isOver = true
     case .answered, .returned, .fault, .watched, .phase: break

@@ -5,8 +5,8 @@ import Operations
 struct DeliverySession: Sendable {
   /// Whose it is; nil if the history does not open it.
   var owner: SessionOpening?
-  /// Lost before the run was done.
-  var isLost = false
+  /// When it was lost, in nanoseconds; nil unless that was before the run was done.
+  private(set) var lostAt: Int64?
   /// Since when what it receives can have been sent.
   var sending = EarliestSending()
   /// By tag the numbers of the deliveries that are not settled.
@@ -18,9 +18,11 @@ struct DeliverySession: Sendable {
   /// tag that a settlement of many settles too.
   var unseen: [UInt16] = []
 
+  var isLost: Bool { lostAt != nil }
+
   /// Forgets what is of no more use: the session is lost.
-  mutating func lose() {
-    isLost = true
+  mutating func lose(at instant: Int64) {
+    lostAt = instant
     sending.lose()
     held = HeldTags()
     returning = []

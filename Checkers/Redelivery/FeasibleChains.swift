@@ -9,15 +9,20 @@ import Operations
 /// sessions that held the message together and both lived on are exclusive-hold. What is left, and
 /// counted here alone, is a second delivery to the session that still holds the message, and a
 /// delivery that was surely sent while another session held it, to one that was lost right after.
-/// From the first sign of a disturbance on the brokers may take back what they like: a new master
-/// gives everything out again, a quorum queue what a node has that it cannot see.
+/// It judges calm periods only: a new master redelivers everything, and a quorum queue requeues
+/// what the consumers of an unreachable node hold.
 struct FeasibleChains: Sendable {
   private(set) var violations: ViolationLog
-  /// Messages that came again before anything disturbed the brokers.
+  /// Messages that were redelivered within a calm period.
   private(set) var judged = 0
 
   init(_ queue: QueueDeliveries, in log: DeliveryLog, witnessLimit: Int) {
     violations = ViolationLog(limit: witnessLimit)
+    add(queue, in: log)
+  }
+
+  /// Judges the messages of another calm period.
+  mutating func add(_ queue: QueueDeliveries, in log: DeliveryLog) {
     var chain = MessageChain()
     for number in queue.messages {
       let message = log.messages[Int(number)]
@@ -26,7 +31,7 @@ struct FeasibleChains: Sendable {
       var count = 0
       log.deliveries(of: message) { number, delivery in
         chain.add(Self.hold(number, delivery, in: log))
-        if delivery.receivedAt < log.disturbedFrom { count += 1 }
+        if delivery.receivedAt < log.calmUntil { count += 1 }
       }
       if count > 1 { judged += 1 }
       chain.forEachCollision { hold, other in
@@ -42,8 +47,8 @@ struct FeasibleChains: Sendable {
     let returned = delivery.end == .taken ? delivery.receivedAt : delivery.endedAt
     return MessageHold(
       delivery: number, session: delivery.session, sent: log.sent(delivery),
-      received: delivery.receivedAt, returned: min(returned, aliveUntil, log.disturbedFrom),
-      settled: min(returned, log.disturbedFrom),
+      received: delivery.receivedAt, returned: min(returned, aliveUntil, log.calmUntil),
+      settled: min(returned, log.calmUntil),
       isAlive: aliveUntil > delivery.receivedAt)
   }
 }

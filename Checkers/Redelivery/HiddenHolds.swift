@@ -18,8 +18,8 @@ struct HiddenHolds: Sendable {
     for hidden in queue.hidden where hidden.most > 0 {
       var since = hidden.since
       if hidden.session >= 0, log.aliveUntil(hidden.session) == .max {
-        if log.disturbedFrom == .max { continue }
-        since = max(since, log.disturbedFrom)
+        if log.calmUntil == .max { continue }
+        since = max(since, log.calmUntil)
       }
       steps.append((since, hidden.most))
     }

@@ -39,7 +39,7 @@ struct ReadySpans: Sendable {
         initial.append(ReadySpan(message: number, from: message.confirmedAt, to: first))
       }
     }
-    for done in queue.returns where done.doneAt < log.disturbedFrom {
+    for done in queue.returns where done.doneAt < log.calmUntil {
       let back = log.deliveries[Int(done.delivery)]
       var next = Int64.max
       log.deliveries(of: log.messages[Int(back.message)]) { number, delivery in

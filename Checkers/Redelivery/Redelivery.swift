@@ -18,6 +18,7 @@ package struct Redelivery: Checker {
   private var vacuity: VacuityGuard
   private var log: DeliveryLog
   private var drops: PossibleDrops
+  private var faults: FaultEffectTracker
 
   /// A checker for one history of queues that put back what is given back as the criteria say, or
   /// as their kinds declare.
@@ -26,6 +27,7 @@ package struct Redelivery: Checker {
     vacuity = VacuityGuard(criteria: criteria)
     log = DeliveryLog(header: header, rules: criteria.rules)
     drops = PossibleDrops(criteria: criteria)
+    faults = FaultEffectTracker(header: header, plan: criteria.liveness)
   }
 
   /// Takes the next event.
@@ -33,6 +35,7 @@ package struct Redelivery: Checker {
   package mutating func observe(_ event: TimedEvent) throws(CheckerFailure) {
     vacuity.observe(event.event)
     drops.observe(event)
+    faults.observe(event)
     try log.observe(event)
   }
 
@@ -40,25 +43,41 @@ package struct Redelivery: Checker {
   package mutating func conclude() throws(CheckerFailure) -> CheckerReport {
     try log.finish()
     var report = CheckerReport(findings: [], measures: [])
-    for place in log.queues.indices { conclude(place, into: &report) }
+    let effects = criteria.rules >= .effects ? faults.effects : nil
+    for place in log.queues.indices { conclude(place, under: effects, into: &report) }
     return report
   }
 
-  private func conclude(_ place: Int, into report: inout CheckerReport) {
+  private func conclude(
+    _ place: Int, under effects: FaultEffects?, into report: inout CheckerReport
+  ) {
     let (queue, description) = (log.queues[place], log.index.header.queues[place])
     let letters = log.index.lettersReason(description)
-    let chains = FeasibleChains(queue, in: log, witnessLimit: criteria.witnessLimit)
+    let later = effects.map {
+      log.laterCalmPeriods(
+        of: queue, between: $0.only(.disturbances, in: EffectScope(consumersOf: description)))
+    }
+    let periods = later?.periods ?? []
+    let mostlyDisturbed = later.flatMap { untestedReason(of: queue, judgedLater: $0.deliveries) }
+    var chains = FeasibleChains(queue, in: log, witnessLimit: criteria.witnessLimit)
+    for period in periods { chains.add(period.queue, in: period.log) }
     report.findings.append(
       finding(
         .feasibleChains, of: place, chains.violations,
         exercises: [Exercise(.repeats, chains.judged)],
         untested: chains.judged > 0
-          ? mostlyDisturbed : "no message was redelivered before the first disruption"))
+          ? mostlyDisturbed : "no message was redelivered \(calmTime)"))
     let spans = ReadySpans(of: queue, in: log)
     let hidden = HiddenHolds(of: queue, in: log)
     judgeEmpties(place, spans, hidden, letters: letters, into: &report)
     judgeEffects(place, letters: letters, into: &report)
-    judgePosition(place, spans, hidden, letters: letters, into: &report)
+    var position = requeuePosition(of: place, CalmPeriod(queue: queue, log: log), spans, hidden)
+    for period in periods {
+      let spans = ReadySpans(of: period.queue, in: period.log)
+      let hidden = HiddenHolds(of: period.queue, in: period.log)
+      position.add(requeuePosition(of: place, period, spans, hidden))
+    }
+    judge(position, of: place, letters: letters, mostlyDisturbed: mostlyDisturbed, into: &report)
   }
 
   private func judgeEmpties(
@@ -124,16 +143,21 @@ package struct Redelivery: Checker {
     ]
   }
 
-  private func judgePosition(
-    _ place: Int, _ spans: ReadySpans, _ hidden: HiddenHolds, letters: String?,
+  private func requeuePosition(
+    of place: Int, _ period: CalmPeriod, _ spans: ReadySpans, _ hidden: HiddenHolds
+  ) -> RequeuePosition {
+    RequeuePosition(
+      period.queue, spans, hidden, in: period.log, policy: policy(of: place),
+      witnessLimit: criteria.witnessLimit)
+  }
+
+  private func judge(
+    _ position: RequeuePosition, of place: Int, letters: String?, mostlyDisturbed: String?,
     into report: inout CheckerReport
   ) {
-    let position = RequeuePosition(
-      log.queues[place], spans, hidden, in: log, policy: policy(of: place),
-      witnessLimit: criteria.witnessLimit)
     var untested = letters
     if untested == nil, position.returned == 0 {
-      untested = "no message was requeued before the first disruption"
+      untested = "no message was requeued \(calmTime)"
     }
     if untested == nil, position.judgedReturns == 0 {
       untested = "no message was both requeued at a known time and redelivered"
@@ -156,12 +180,24 @@ package struct Redelivery: Checker {
     ]
   }
 
-  /// For the guarantees that are judged only until the first disturbance.
-  private var mostlyDisturbed: String? {
-    let judged = log.deliveries.firstPlace { $0.receivedAt < log.disturbedFrom }
+  private var calmTime: String {
+    criteria.rules >= .effects ? "outside a disturbance" : "before the first disruption"
+  }
+
+  /// For the guarantees that are judged only in calm periods.
+  private func untestedReason(of queue: QueueDeliveries, judgedLater: Int) -> String? {
+    guard log.disturbedFrom != .max else { return nil }
+    var total = 0
+    var early = 0
+    for number in queue.messages {
+      log.deliveries(of: log.messages[Int(number)]) { _, delivery in
+        total += 1
+        if delivery.receivedAt < log.disturbedFrom { early += 1 }
+      }
+    }
     return criteria.untestedReason(
-      unjudged: log.deliveries.count - judged, of: log.deliveries.count,
-      "deliveries followed the first disturbance, after which it is not checked")
+      unjudged: total - early - judgedLater, of: total,
+      "deliveries were of messages that a disturbance may have requeued")
   }
 
   private func policy(of place: Int) -> RequeuePolicy {

@@ -5,8 +5,7 @@ import Operations
 /// Looks for deliveries that overtook more messages than may have been away unseen, where the order
 /// in the queue is that of the publishes but for what a policy says of messages given back.
 ///
-/// It judges only what was received before anything disturbed the brokers: nobody says where a
-/// message goes that they take back by themselves.
+/// It judges calm periods only: the position of a message that a failure requeues is not specified.
 struct RequeuePosition: Sendable {
   private(set) var violations: ViolationLog
   /// Deliveries that were judged while something had been given back and was received again.
@@ -40,6 +39,16 @@ struct RequeuePosition: Sendable {
     report(overtakers, spans, log)
   }
 
+  /// Adds the result of a later calm period.
+  mutating func add(_ later: RequeuePosition) {
+    violations.add(later.violations)
+    returned += later.returned
+    judgedReturns += later.judgedReturns
+    placed += later.placed
+    most = max(most, later.most)
+    overtaken += later.overtaken
+  }
+
   private mutating func overtakers(
     of queue: QueueDeliveries, _ hidden: HiddenHolds, _ log: DeliveryLog
   ) -> [Overtaker] {
@@ -48,7 +57,7 @@ struct RequeuePosition: Sendable {
     for number in queue.messages {
       let message = log.messages[Int(number)]
       log.deliveries(of: message) { number, delivery in
-        if delivery.receivedAt >= log.disturbedFrom { return }
+        if delivery.receivedAt >= log.calmUntil { return }
         if delivery.end == .requeued { returned += 1 }
         let received = delivery.receivedAt
         let hiddenThen = hidden.most(at: received)

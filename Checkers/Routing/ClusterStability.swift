@@ -74,7 +74,9 @@ struct ClusterStability: Sendable {
     guard rules >= .effects else { return self }
     var stability = self
     let all = faults.effects.incidents.filter {
-      $0.effect == .nodeStopped || $0.queueTypes.isEmpty || $0.queueTypes.contains(type)
+      // The metadata store is affected whatever the queue type.
+      $0.effect == .nodeStopped || $0.effect == .linkCut || $0.queueTypes.isEmpty
+        || $0.queueTypes.contains(type)
     }
     stability.effects = FaultEffects(all)
     stability.periods = []

@@ -133,8 +133,10 @@ package struct SingleActive: Checker {
       for place in queues.indices { queues[place].alternations.reset() }
     }
     if faults.observe(event) {
+      let failures = faults.effects.only(Self.causes)
       for (place, queue) in index.header.queues.enumerated() where queues[place].isSingleActive {
-        queues[place].quietFrom = faults.settled(Self.causes, in: EffectScope(consumersOf: queue))
+        let own = failures.incidents.lazy.filter(EffectScope(consumersOf: queue).includes)
+        queues[place].quietFrom = own.map(\.settled).max() ?? .always
       }
     }
     switch event.event {

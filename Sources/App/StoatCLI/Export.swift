@@ -116,7 +116,10 @@ struct Export: ParsableCommand {
 
   /// The plan for the header of a JSONL export; nil if a check does not need it or cannot use it.
   private func embedding(_ plan: TestPlan?, in reader: HistoryReader) -> JSONValue? {
-    guard let plan, plan.isNeededToCheckHistory || changesVerdict(plan, of: reader) else {
+    guard let plan else { return nil }
+    // The plan's net tick time bounds what a fault excuses.
+    let boundsFaults = !plan.schedule.steps.isEmpty && plan.application == nil
+    guard boundsFaults || plan.isNeededToCheckHistory || changesVerdict(plan, of: reader) else {
       return nil
     }
     let line = HistoryLines.line(of: reader.header, promisesEnd: true, plan: plan.json)

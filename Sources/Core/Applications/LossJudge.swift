@@ -23,6 +23,8 @@ struct LossJudge {
   private let progressDeadline: Duration
   /// A queue sends to a consumer on a failed node until it detects the failure.
   private let detection: Duration
+  /// What can lose a publish without confirms; nil before rules 4.
+  private let disturbances: FaultEffects?
   private var exposures: [MessageTrails.Exposure]
   /// By queue: the last delivery of any message that has been judged so far.
   private var lastSurvivals: [QueueID: Instant] = [:]
@@ -40,6 +42,7 @@ struct LossJudge {
     walk = DeadLetterWalk(history, plan: plan)
     progressDeadline = LivenessPlan(plan).progressDeadline
     detection = plan.cluster.netTick * 2
+    disturbances = history.faults(under: plan)?.effects.only(.disturbances + [.publishersBlocked])
   }
 
   private var followsDeadLetters: Bool { history.record.version > 1 }
@@ -107,6 +110,10 @@ struct LossJudge {
   }
 
   private func wasNearFault(_ trail: MessageTrail) -> Bool {
+    if let disturbances {
+      return disturbances.occur(
+        from: trail.publishedAt.earlier(by: progressDeadline), to: trail.publishedAt + detection)
+    }
     guard let period = history.faultPeriod else { return false }
     return period.lowerBound <= trail.publishedAt + detection
       && trail.publishedAt <= period.upperBound + progressDeadline

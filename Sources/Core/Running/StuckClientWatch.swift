@@ -78,7 +78,7 @@ final class StuckClientWatch: Sendable {
         ? stall(ofPublisher: client, lastFault: condition.faults.lastEvent, at: now)
         : stall(ofConsumer: client, of: queue, in: current, at: now)
       guard let since, now - max(since, condition.lastChange) < observation,
-        condition.healthyNodes(for: queue).contains(client.node)
+        condition.healthyNodes(for: queue, by: .certain).contains(client.node)
       else { continue }
       return "\(description.role.rawValue) \(description.id) on \(client.node) has not recovered"
     }

@@ -146,6 +146,9 @@ import Testing
         symptom, ": client 1", from: .zero + .seconds(25), to: .zero + .seconds(60))
       // Releases stored only the text, and later ones may reword it.
       if isReleased { stall.symptom = nil } else { stall.text = "reworded" }
+      if isReleased, symptom == .starvedConsumer {
+        stall.text = "a consumer was starved beside a backlog: client 1"
+      }
       result.run.judgement.queues[0].findings[progress] = Finding(
         guarantee: .progress, queue: QueueID(0), judgement: .violated, violations: 1,
         witnesses: [stall])

@@ -11,7 +11,8 @@ import Testing
   @Test(arguments: [
     ("begin confirm", 1), ("begin confirm kill", 1), ("begin reset-clients confirm", 1),
     ("begin memory-alarm confirm", 1), ("begin kill confirm", 0), ("begin timeout kill", 0),
-    ("kill begin confirm", 0),
+    ("kill begin confirm", 0), ("restart begin confirm", 0), ("restart wait begin confirm", 1),
+    ("slow-links begin confirm", 1),
   ])
   func onlyAFailureBeforeTheConfirmExplainsADuplicate(script: String, violations: Int) {
     var header = Story.header
@@ -23,6 +24,7 @@ import Testing
       switch word {
       case "begin": message = story.begin()
       case "confirm": story.end(message)
+      case "wait": story.now = story.now + .seconds(300)
       case "timeout": story.end(message, .info(.timeout))
       default: story.fault(0, String(word), .proved)
       }

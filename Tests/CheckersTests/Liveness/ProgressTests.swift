@@ -34,9 +34,18 @@ import Testing
     #expect(report.judgement(.progress, 1 - flaw.queue) == .held)
   }
 
+  @Test(arguments: [LivenessStory.Flaw.noConfirms, .starvedConsumer, .noDeliveries])
+  func aStallThatOutlastsADelayIsUnknown(flaw: LivenessStory.Flaw) {
+    for fault in ["slow-disk", "slow-links"] {
+      let report = run(after: [fault], with: flaw).check()
+      #expect(report.judgement(.progress, flaw.queue)?.name == "unknown")
+      #expect(report.judgement(.progress, 1 - flaw.queue)?.name == "not exercised")
+    }
+  }
+
   @Test(
     arguments: LivenessStory.Flaw.allCases,
-    ["memory-alarm", "slow-disk", "disk-full", "slow-links", "bridge", "not-invented-yet"])
+    ["memory-alarm", "disk-full", "bridge", "not-invented-yet"])
   func someFaultsExcuseEveryNode(flaw: LivenessStory.Flaw, fault: String) {
     let report = run(after: [fault], with: flaw).check()
     #expect(report.judgement(.progress, flaw.queue)?.name == "not exercised")

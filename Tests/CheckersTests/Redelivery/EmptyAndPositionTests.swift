@@ -315,7 +315,7 @@ import Testing
     story.get(story.publish())
     #expect(
       try position(story).0.judgement
-        == .notExercised("no message was requeued before the first disruption"))
+        == .notExercised("no message was requeued outside a disturbance"))
   }
 
   @Test func nothingIsJudgedAfterADisturbance() throws {

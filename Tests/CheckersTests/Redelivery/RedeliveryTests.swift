@@ -140,7 +140,7 @@ import Testing
     story.fault(0, "isolate", .proved)
     #expect(
       check(story).judgement(.feasibleChains)
-        == .notExercised("no message was redelivered before the first disruption"))
+        == .notExercised("no message was redelivered outside a disturbance"))
     var other = Story()
     let message = other.publish()
     other.deliver(message)
@@ -148,6 +148,29 @@ import Testing
     other.deliver(message, redelivered: true)
     #expect(count(other, .feasibleChains) == 0)
     _ = early
+  }
+
+  /// Without a plan, a restart is over after four net ticks of 60 s and 15 s.
+  @Test(arguments: [(10, 0), (300, 1)])
+  func theTimeBetweenFaultsIsJudged(pause: Int, violations: Int) {
+    var story = Story()
+    story.fault(0, "restart", .proved)
+    story.now = story.now + .seconds(pause)
+    let (first, second) = (story.publish(), story.publish())
+    story.get(first)
+    story.settle(first, .requeue)
+    story.get(second)
+    story.get(first, redelivered: true)
+    let held = story.publish()
+    story.deliver(held, to: 3)
+    story.deliver(held, to: 3, redelivered: true)
+    story.now = story.now + .seconds(20)
+    story.fault(1, "restart", .proved)
+    var criteria = Story.criteria
+    criteria.requeuePolicy = .original
+    let report = CheckerSuite.check(story.history, criteria: criteria, checkers: [Redelivery.self])
+    #expect(report.finding(.feasibleChains, of: QueueID(0))?.violations == violations)
+    #expect(report.finding(.requeuePosition, of: QueueID(0))?.violations == violations)
   }
 
   /// What was wrong before the fault stays wrong.

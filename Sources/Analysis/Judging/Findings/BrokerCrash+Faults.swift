@@ -53,13 +53,13 @@ extension BrokerCrash {
           [.diskDamaged],
           in: effects.only([.dataDestroyed]).incidents.isEmpty ? node : EffectScope.cluster)
       }
-    // The log of a node with a wrong clock has no usable timestamps.
-    if effects.only([.clockChanged], in: node).occur(from: .always) {
-      return causes.occur(from: .always)
+    let latency = cause == .timeout ? Self.longestCall : Self.slack
+    // What a node logged while its clock was wrong can have any timestamp.
+    let mayBeMisdated = effects.only([.clockChanged], in: node).incidents.contains {
+      causes.occur(from: $0.from.earlier(by: latency), to: $0.settled)
     }
-    return causes.occur(
-      from: record.at.earlier(by: cause == .timeout ? Self.longestCall : Self.slack),
-      to: record.at + Self.slack)
+    return mayBeMisdated
+      || causes.occur(from: record.at.earlier(by: latency), to: record.at + Self.slack)
   }
 
   /// Whether a correct broker can crash like this under any fault, which sufficed before rules 4.

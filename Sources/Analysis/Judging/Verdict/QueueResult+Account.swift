@@ -22,7 +22,13 @@ extension QueueResult {
     return unaccounted <= possible.reduce(0) { $0 + $1.count }
   }
 
-  /// Makes the verdict depend on what the account found, unless the user waived `at-least-once`.
+  /// The finding about a client that had not recovered at the end, if that is no certain violation.
+  package var unrecoveredClient: Finding? {
+    finding(.progress).flatMap { $0.judgement != .violated && !$0.witnesses.isEmpty ? $0 : nil }
+  }
+
+  /// Makes the verdict depend on what the account found, unless the user waived `at-least-once`,
+  /// and on a stuck client where `progress` is claimed.
   /// `generatorVersion` is nil if the history has no plan.
   mutating func requireAccount(of queue: QueuePlan, generatorVersion: Int?) {
     // Before version 3, `dead-letter` itself left it out for at-most-once dead-lettering.
@@ -31,6 +37,10 @@ extension QueueResult {
     if wasOmitted || (claimed.contains(.atLeastOnce) && unaccounted > 0) {
       claimed.removeAll { $0 == .atLeastOnce }
       required.insert(.atLeastOnce, at: 0)
+    }
+    if claimed.contains(.progress), unrecoveredClient != nil {
+      claimed.removeAll { $0 == .progress }
+      required.append(.progress)
     }
     // Without a plan, nothing says that a dead letter may be lost.
     if generatorVersion == nil, count(.lostDeadLetter) ?? 0 > 0, !concerns(.deadLetters) {

@@ -25,7 +25,7 @@ struct Headline {
     let invariant = simulatorClause
     var clauses = invariant.map { [$0] } ?? []
     if !lossy.isEmpty { clauses.append(losses(of: lossy)) }
-    clauses += alwaysReported
+    clauses += alwaysReported + unrecoveredClients
     let isFirst = clauses.isEmpty
     let other = violations.first { violation in
       !violation.isAlwaysReported && (isFirst || violation.isRequired)
@@ -94,6 +94,11 @@ struct Headline {
       let text = first.isAboutCluster ? first.clause : "\(first.clause) in \(kinds) queues"
       return same.contains(where: \.isRequired) ? text : text + " (not required)"
     }
+  }
+
+  private var unrecoveredClients: [String] {
+    let stuck = types.filter { $0.queues.contains { $0.unrecoveredClient != nil } }
+    return stuck.isEmpty ? [] : ["a client of \(Self.names(stuck)) queues had not recovered"]
   }
 
   private func clause(about violation: DistinctViolation, isFirst: Bool) -> String {

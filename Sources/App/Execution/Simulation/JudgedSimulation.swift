@@ -116,7 +116,12 @@ struct JudgedSimulation {
         && $0.finding(.eventualDrain)?.judgement.verdict == .unknown
     }
     if isDraining { return [] }
-    return queues.filter { ($0.totals?.undrainedConfirmed ?? 0) != 0 }.map { queue in
+    // The account already calls these unknown.
+    let open = queues.filter { queue in
+      queue.finding(.atLeastOnce)?.exemptions.contains { $0.exemption == .destroyedReplicas }
+        != true
+    }
+    return open.filter { ($0.totals?.undrainedConfirmed ?? 0) != 0 }.map { queue in
       SimulatorViolation(
         name: SimulatorViolation.runCompletes,
         detail: "\(queue.description.name): not all confirmed messages are accounted for")

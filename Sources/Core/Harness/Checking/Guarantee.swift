@@ -198,7 +198,7 @@ extension GuaranteeFacts {
 
   fileprivate static let feasibleChains = GuaranteeFacts(
     promise: "a message is redelivered only after it was requeued",
-    needs: "a duplicate before any disturbance",
+    needs: "a duplicate outside a disturbance",
     violation: "# delivery was of a message that a consumer definitely still held.",
     "# deliveries were of messages that a consumer definitely still held.",
     excerpt: ExcerptRules(
@@ -222,7 +222,7 @@ extension GuaranteeFacts {
 
   fileprivate static let requeuePosition = GuaranteeFacts(
     promise: "requeued messages return to the expected position, and none is overtaken",
-    needs: "a requeue before any disturbance",
+    needs: "a requeue at a known time, outside a disturbance",
     violation: "# delivery overtook a ready message that was ahead of it in the queue.",
     "# deliveries overtook a ready message that was ahead of them in the queue.",
     excerpt: ExcerptRules(

@@ -23,14 +23,58 @@ import Testing
     #expect(honest.contains("lost none of 240 confirmed"), "a healthy run is not extended")
   }
 
-  @Test(arguments: ["--rate 10", "--rate 30 --auto-ack"])
+  /// At 20 messages a second, the partition's backlog ends within the deadline.
+  @Test(arguments: ["--rate 10", "--rate 20", "--rate 30 --auto-ack", "--rate 100 --prefetch 0"])
   func aStarvedConsumerNeedsNoBacklog(traffic: String) async throws {
     try scratch.writeScenario(
-      "steps: [{at: 5s, fault: isolate, target: n3}, {after: 12s, fault: heal}]")
+      "steps: [{at: 5s, fault: isolate, target: n3}, {after: 14s, fault: heal}]")
     let run = "compare \(Self.run) --no-control --check-liveness \(traffic)"
     let text = try await scratch.expectRun(run + " --plant-bug stays-suspended", exits: 1)
     #expect(text.contains("violated progress"))
     #expect(try await !scratch.expectRun(run, exits: 0).contains("violated progress"))
+  }
+
+  /// Progress is still owed under a short delay. Under the others the stall cannot be judged.
+  @Test(arguments: [
+    ("slow-links, target: n2, conditions: {delay: 20ms}", 1), ("memory-alarm, target: n1", 2),
+    ("slow-disk, target: n2, sync-delay: 5ms", 2),
+  ])
+  func aLastFaultThatStaysInForceHidesNoStuckConsumer(fault: String, code: Int) async throws {
+    try scratch.writeScenario(
+      "traffic: {rate: 30}",
+      "steps: [{at: 5s, fault: isolate, target: n3}, {after: 12s, fault: heal},",
+      "  {after: 15s, fault: \(fault)}]")
+    let run = "compare \(Self.run) --no-control --check-liveness"
+    let text = try await scratch.expectRun(run + " --plant-bug stays-suspended", exits: .init(code))
+    #expect(text.contains(code == 1 ? "was starved" : "client of quorum queues had not recovered"))
+    try await scratch.expectRun(run, exits: 0)
+  }
+
+  @Test func aNodeThatIsGoneHidesNoStuckPublisherOfASmallerGroup() async throws {
+    try scratch.writeScenario(
+      "nodes: 5", "traffic: {rate: 20}", "steps: [{at: 2s, fault: kill-forever, target: n5},",
+      "  {after: 8s, fault: memory-alarm, target: n1}, {after: 2s, fault: heal}]")
+    let run = "compare \(Self.run) --no-control --check-liveness --group-size 3"
+    try await scratch.expectRun(run + " --plant-bug stays-blocked", exits: 1)
+    try await scratch.expectRun(run, exits: 0)
+  }
+
+  @Test func aDamagedDiskAndALaterFaultExcuseNothingLongAfterBoth() async throws {
+    try scratch.writeScenario(
+      "traffic: {rate: 2}", "tail: 70s",
+      "steps: [{at: 5s, fault: disk-full, target: n3}, {after: 1s, fault: heal},",
+      "  {at: 28s, fault: isolate, target: leader}, {after: 14s, fault: heal}]")
+    let run = "compare \(Self.run) --no-control --check-liveness --workload single-active-consumer"
+    let text = try await scratch.expectRun(run + " --plant-bug two-active", exits: 1)
+    #expect(text.contains("violated single-active"))
+    try await scratch.expectRun(run, exits: 0)
+  }
+
+  @Test func anUnreadMirroredQueueOfALostNodeIsUnknown() async throws {
+    try scratch.writeScenario("tail: 30s", "steps: [{at: 15s, fault: kill-forever, target: n3}]")
+    let options = "--kinds mirrored --rate 5 --workload routing --set route-interval=1s --seed 2"
+    try await scratch.expectRun(
+      "compare --system simulated --no-control --scenario s.yaml \(options)", exits: 2)
   }
 
   @Test func unaccountedMessagesAreInconclusiveInEveryCommand() async throws {

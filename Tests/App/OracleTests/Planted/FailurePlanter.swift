@@ -2,37 +2,6 @@ import Environment
 import Harness
 import Operations
 
-/// A failure that no correct broker has in a calm cluster.
-enum PlantedFailure: String, CaseIterable {
-  case lostMessage = "lost message"
-  case lostLetter = "lost dead letter"
-  case lostCopy = "lost routed copy"
-  case lostTransient = "lost transient message"
-  case lostWithAutomaticAcks = "lost message with automatic acks"
-  case lostWithLimits = "lost message in a queue with limits"
-  case returningAck = "returning acked message"
-  case reorderedLetters = "reordered dead letters"
-  case stalledPublisher = "stalled publisher"
-  case missingTable = "crash on a missing table"
-  case missingProcess = "crash on a missing process"
-
-  var group: HonestRun.Group? {
-    switch self {
-    case .lostMessage, .returningAck: .plain
-    case .lostLetter, .stalledPublisher: .discarding
-    case .reorderedLetters: .expiring
-    case .lostCopy: .routing
-    case .lostTransient: .transient
-    case .lostWithAutomaticAcks: .automaticAcks
-    case .lostWithLimits: .limited
-    case .missingTable, .missingProcess: nil
-    }
-  }
-
-  /// The function in which its crash is raised.
-  var crashSite: String { self == .missingTable ? "ets:lookup/2" : "gen_statem:call/2" }
-}
-
 /// Edits failures into an honest history. Each happens on n1 within three seconds from `start`.
 struct FailurePlanter {
   private static let home = NodeID(1)
@@ -65,6 +34,10 @@ struct FailurePlanter {
     case .reorderedLetters: queue.deadLetters.map { reorder(in: $0) } ?? false
     case .stalledPublisher: stall(queue.id)
     case .missingTable, .missingProcess: crash(failure)
+    case .twoActiveConsumers: alternateConsumers(of: queue.id)
+    case .repeatedGet: repeatGet(from: queue.id)
+    case .vanishedQueue, .vanishedTransientQueue: loseQueue(churnedFrom: queue.id)
+    case .nodeStaysDown: stopLastNode()
     }
   }
 
@@ -176,6 +149,98 @@ struct FailurePlanter {
       return timed
     }
     return !operations.isEmpty
+  }
+
+  /// Every second delivery goes to the consumer that should wait.
+  private mutating func alternateConsumers(of queue: QueueID) -> Bool {
+    let all = deliveries(from: queue)
+    guard all.count >= 6, let (first, active) = all.first else { return false }
+    let clients = history.header.clients.filter { $0.queue == queue && $0.role == .consumer }
+    let waiting = clients.compactMap { client in
+      history.events[..<first].reversed().lazy.compactMap { timed -> SessionID? in
+        guard case .sessionOpened(let opening) = timed.event else { return nil }
+        return opening.client == client.id ? opening.session : nil
+      }.first
+    }.first { $0 != active.session }
+    guard let waiting else { return false }
+    for (tag, index) in zip(UInt64(1)..., stride(from: 1, to: all.count, by: 2)) {
+      let (place, original) = all[index]
+      guard let ack = settlement(of: original) else { continue }
+      let receipt = Receipt(
+        session: waiting, tag: tag, message: original.message, redelivered: false)
+      history.events[place].event = .delivered(Delivery(queue: queue, receipt: receipt))
+      history.events[ack].event = .settled(
+        Settlement(session: waiting, tag: tag, multiple: false, kind: .ack))
+    }
+    return true
+  }
+
+  /// A get that found the queue empty returns a message whose ack two later gets have proved.
+  private mutating func repeatGet(from queue: QueueID) -> Bool {
+    var calls: [OperationID: Invocation] = [:]
+    var received: [MessageID] = []
+    for (place, timed) in history.events.enumerated() where isInTime(timed.at) {
+      if case .invoked(let call) = timed.event, call.queue == queue { calls[call.operation] = call }
+      guard case .completed(let id, .ok(let answer)) = timed.event, let call = calls[id] else {
+        continue
+      }
+      if case .message(let receipt) = answer { received.append(receipt.message) }
+      guard answer == .empty, received.count >= 3 else { continue }
+      let session = SessionID(9_000 + queue.rawValue)
+      let receipt = Receipt(session: session, tag: 1, message: received[0], redelivered: true)
+      let opening = SessionOpening(session: session, client: call.client, node: Self.home)
+      let ack = Settlement(session: session, tag: 1, multiple: false, kind: .ack)
+      let events: [Event] = [
+        .sessionOpened(opening), .completed(id, .ok(.message(receipt))), .settled(ack),
+      ]
+      history.events.replaceSubrange(
+        place...place, with: events.map { TimedEvent(at: timed.at, $0) })
+      return true
+    }
+    return false
+  }
+
+  /// The audit does not find a queue that was declared on n1 in time and never deleted.
+  private mutating func loseQueue(churnedFrom template: QueueID) -> Bool {
+    let operations: [(place: Int, operation: ChurnOperation)] = history.events.indices.compactMap {
+      guard case .broker(let event) = history.events[$0].event, event.queue == template,
+        event.node == Self.home, case .churn(let operation)? = event.evidence
+      else { return nil }
+      return ($0, operation)
+    }
+    let own = Dictionary(grouping: operations, by: \.operation.number).sorted { $0.key < $1.key }
+      .map(\.value).first { own in
+        let beforeAudit = own.prefix { $0.operation.function != .probe }
+        return beforeAudit.allSatisfy { isInTime(history.events[$0.place].at) }
+          && beforeAudit.last.map { ($0.operation.function, $0.operation.stage) == (.publish, .ok) }
+            == true
+      }
+    guard let own else { return false }
+    for (place, operation) in own.reversed() {
+      if operation.function == .get {
+        history.events.remove(at: place)
+      } else if operation.function == .probe, operation.stage == .ok,
+        case .broker(var event) = history.events[place].event
+      {
+        var returned = operation
+        returned.stage = .returned
+        event.evidence = .churn(returned)
+        history.events[place].event = .broker(event)
+      }
+    }
+    return true
+  }
+
+  /// It is down from the start time until the end of the run.
+  private mutating func stopLastNode() -> Bool {
+    let node = history.header.nodes.last
+    history.events.removeAll { timed in
+      guard timed.at >= start, case .broker(let event) = timed.event else { return false }
+      return event.kind == .nodeState && event.node == node
+    }
+    let state = NodeState(hasProcess: false, isPortOpen: false)
+    insert([.broker(BrokerEvent(kind: .nodeState, node: node, evidence: .node(state)))], at: start)
+    return true
   }
 
   private mutating func crash(_ failure: PlantedFailure) -> Bool {

@@ -26,13 +26,38 @@ import Testing
     return [.kill, .restart, .diskFull].contains(fault) ? [NodeID(1), NodeID(2)] : [NodeID(1)]
   }
 
+  /// The wrong passes of the last release. Only these faults are also judged by its rules.
+  private static let known: [(FaultKind, PlantedFailure, DocumentedExcuses.Time)] = [
+    (.memoryAlarm, .lostLetter, .longAfter), (.slowLinks, .lostCopy, .during),
+    (.resetClients, .returningAck, .before),
+  ]
+
+  private static func honestRuns() throws -> [HonestRun] {
+    let short = try faults.flatMap { fault in
+      try targets(of: fault).map { try HonestRun(fault, on: $0) }
+    }
+    let mirrored: [FaultKind] = [
+      .memoryAlarm, .slowLinks, .clockJump, .resetClients, .crashLeader, .isolate, .kill, .diskFull,
+    ]
+    let long: [(FaultKind, String)] = [
+      (.isolate, "ignore"), (.isolate, "pause_minority"), (.isolate, "autoheal"),
+      (.pause, "ignore"), (.drain, "ignore"), (.kill, "ignore"), (.slowLinks, "ignore"),
+    ]
+    return try short + mirrored.map { try HonestRun($0, on: NodeID(1), .mirrored(seconds: 4)) }
+      + [FaultKind.kill, .drain].map { try HonestRun($0, on: NodeID(3), .mirrored(seconds: 40)) }
+      + long.map { try HonestRun($0, on: NodeID(3), .long($1)) }
+      + [FaultKind.kill, .isolate].map(HonestRun.init(stored:))
+  }
+
+  @Test func everyExemptionThatAFaultEnablesHasAPlantedFailure() {
+    for exemption in Exemption.allCases {
+      #expect(exemption.causes.isEmpty == (exemption.plantedFailure == nil), "\(exemption)")
+    }
+  }
+
   @Test func aFailurePassesOnlyWhereItsFaultCanCauseIt() async throws {
     let all = try await onOwnThread {
-      let simulated = try Self.faults.flatMap { fault in
-        try Self.targets(of: fault).map { try HonestRun(fault, on: $0) }
-      }
-      return try (simulated + [FaultKind.kill, .isolate].map(HonestRun.init(stored:))).flatMap {
-        run in
+      try Self.honestRuns().flatMap { run in
         try Self.combinations(of: run).map { (run.fault, run.target, $0) }
       }
     }
@@ -43,30 +68,36 @@ import Testing
     let earlier = all.filter { $0.2.passedUnderRules3 && !$0.2.isAllowed }
     print(
       "\(all.count) combinations: \(all.count { $0.2.isAllowed }) may be excused, "
-        + "\(all.count { $0.2.passes }) are; rules 3 pass \(earlier.count) others")
+        + "\(all.count { $0.2.passes }) are")
     for fault in Self.faults {
       let planted = Set(all.filter { $0.0 == fault }.map(\.2.failure))
       #expect(planted == Set(PlantedFailure.allCases), "\(fault) lacks failures")
     }
     // The test finds the wrong passes of the last release, and excuses what is documented.
-    let known: [(FaultKind, PlantedFailure, DocumentedExcuses.Time)] = [
-      (.memoryAlarm, .lostLetter, .longAfter), (.slowLinks, .lostCopy, .during),
-      (.resetClients, .returningAck, .before),
-    ]
-    for (fault, failure, time) in known {
+    for (fault, failure, time) in Self.known {
       #expect(earlier.contains { $0.0 == fault && $0.2.failure == failure && $0.2.time == time })
     }
-    #expect(all.contains { $0.0 == .crashLeader && $0.2.failure == .lostLetter && $0.2.passes })
+    let excused = Set(all.filter(\.2.passes).map(\.2.failure))
+    let neverExcused: [PlantedFailure] = [.lostWithAutomaticAcks, .lostWithLimits]
+    #expect(PlantedFailure.allCases.filter { !excused.contains($0) } == neverExcused)
   }
 
   private static func combinations(of run: HonestRun) throws -> [Combination] {
-    let offsets: [(DocumentedExcuses.Time, Int)] = [(.before, -30), (.during, 0), (.longAfter, 38)]
-    // A stall's timeouts would hide when the other failures happened.
-    let batches = [PlantedFailure.allCases.filter { $0 != .stalledPublisher }, [.stalledPublisher]]
-    return try offsets.flatMap { time, seconds in
-      try batches.flatMap { failures in
-        try combinations(of: failures, in: run, time, at: run.faultBegan + .seconds(seconds))
-      }
+    // These would hide or excuse the other failures.
+    let apart: [PlantedFailure] = [.stalledPublisher, .nodeStaysDown]
+    let together = PlantedFailure.allCases.filter { !apart.contains($0) }
+    var batches: [([PlantedFailure], DocumentedExcuses.Time, Int)] = [
+      (together, .before, -30), (together, .during, 0), (together, .longAfter, 38),
+    ]
+    switch run.variant {
+    case .short:
+      batches +=
+        batches.map { ([.stalledPublisher], $1, $2) } + [([.nodeStaysDown], .longAfter, 38)]
+    case .mirrored(seconds: 4): break
+    case .long, .mirrored: batches = [(together, .afterFailover, 25)]
+    }
+    return try batches.flatMap { failures, time, seconds in
+      try combinations(of: failures, in: run, time, at: run.faultBegan + .seconds(seconds))
     }
   }
 
@@ -83,14 +114,15 @@ import Testing
       }
     }
     let today = try result(of: planter.history, run.plan, by: .current)
-    let earlier = try result(of: planter.history, run.plan, by: .account)
+    let isKnown = known.contains { $0 == run.fault && failures.contains($1) && $2 == time }
+    let earlier = isKnown ? try result(of: planter.history, run.plan, by: .account) : nil
     return try planted.map { failure, queue in
       let isAllowed = DocumentedExcuses.allow(
         failure, of: queue.kind, time, fault: run.fault.rawValue, on: run.target)
       return Combination(
         failure: failure, type: queue.kind, time: time, isAllowed: try #require(isAllowed as Bool?),
         passes: today.passes(failure, in: queue),
-        passedUnderRules3: earlier.passes(failure, in: queue))
+        passedUnderRules3: earlier?.passes(failure, in: queue) ?? false)
     }
   }
 
@@ -131,6 +163,12 @@ import Testing
       case .returningAck: return judgement(.noResurrection) != .violated
       case .reorderedLetters: return judgement(.channelOrder, of: queue.deadLetters) != .violated
       case .stalledPublisher: return judgement(.progress) == .held
+      case .twoActiveConsumers: return judgement(.singleActive) != .violated
+      case .repeatedGet: return judgement(.linearizableBag) != .violated
+      case .vanishedQueue: return judgement(.queueLifecycle) != .violated
+      case .vanishedTransientQueue: return judgement(.atLeastOnce) == .held
+      case .nodeStaysDown:
+        return queues[0].finding(.clusterRecovers)?.exemptions.isEmpty == false
       case .missingTable, .missingProcess:
         return !findings.crashes.contains { $0.signature.crashSite == failure.crashSite }
       }

@@ -68,36 +68,14 @@ package struct FaultEffectTracker: Sendable {
 
   package var effects: FaultEffects {
     var all = planned.incidents + observed.incidents + unrecorded
-    if plan.cluster.partitionHandling != .ignore {
-      // The partition handling may restart any node, even between two polls.
-      for var stop in all where stop.effect == .linkCut || stop.effect == .unrecordedCut {
-        stop.effect = .nodeStopped
-        stop.nodes = []
-        stop.verified = nil
-        all.append(stop)
-      }
-    }
-    let stops = FaultEffects(all.filter { $0.effect == .nodeStopped })
-    return FaultEffects(all.flatMap { splitAtFailover($0, among: stops) })
+    all += all.compactMap(minorityFailures(among: all).restart)
+    let isOnEveryNode = plan.queues.allSatisfy { $0.groupSize == 0 || $0.groupSize >= nodeCount }
+    guard isOnEveryNode, !planned.hasChangedMembers else { return FaultEffects(all) }
+    return FaultEffects(all.flatMap(minorityFailures(among: all).splitAtFailover))
   }
 
-  /// While only a minority is down, quorum queues are affected until they have failed over. The
-  /// step that starts a node again is an incident of its own.
-  private func splitAtFailover(_ incident: Incident, among stops: FaultEffects) -> [Incident] {
-    guard incident.effect == .nodeStopped, let verified = incident.verified,
-      !planned.hasChangedMembers,
-      plan.queues.allSatisfy({ $0.groupSize == 0 || $0.groupSize >= nodeCount })
-    else { return [incident] }
-    let failover = verified.lowerBound + plan.cluster.netTick * 2 + PlannedIncidents.settlingTime
-    let others = stops.during(from: failover, to: incident.settled)
-    guard failover < incident.ended, !others.contains(where: \.nodes.isEmpty),
-      Set(others.flatMap(\.nodes)).count * 2 < nodeCount
-    else { return [incident] }
-    var quorum = incident
-    quorum.queueTypes = [.quorum]
-    quorum.end(at: failover, settlingFor: .zero)
-    var rest = incident
-    rest.queueTypes = [.plain, .mirrored, .stream]
-    return [quorum, rest]
+  private func minorityFailures(among incidents: [Incident]) -> MinorityFailures {
+    MinorityFailures(
+      incidents, in: plan.cluster, nodeCount: nodeCount, mirroredTerms: observed.mirroredTerms)
   }
 }

@@ -1,6 +1,14 @@
 import Environment
 import Operations
 
+/// The time for which polls showed a node as the leader of a queue.
+struct LeaderTerm: Sendable {
+  let queue: QueueID
+  let node: NodeID
+  let from: Instant
+  var until = Instant.never
+}
+
 /// The incidents that the polls of the nodes show, whether or not a step caused them.
 struct ObservedIncidents: Sendable {
   private struct Node: Sendable {
@@ -15,8 +23,10 @@ struct ObservedIncidents: Sendable {
 
   private struct Condition: Hashable, Sendable {
     var effect: FaultEffect
-    /// Nil for a partition that Mnesia reports.
+    /// Nil for any node.
     var node: NodeID?
+    /// Whether it is a partition that Mnesia reports.
+    var isReported = false
   }
 
   /// How long a poll may take to notice a change.
@@ -26,6 +36,8 @@ struct ObservedIncidents: Sendable {
   private(set) var isPolled = false
   /// By queue: every node that has led it.
   private(set) var homes: [QueueID: [NodeID]] = [:]
+  /// When which node was the last known leader of a mirrored queue.
+  private(set) var mirroredTerms: [LeaderTerm] = []
   private let netTick: Duration
   private let types: [QueueID: QueueKind]
   private var nodes: [Node]
@@ -78,13 +90,12 @@ struct ObservedIncidents: Sendable {
     func isStopped(_ node: NodeID) -> Bool {
       isPlanned(.nodeStopped, on: node) || isOpen(.nodeStopped, on: node)
     }
+    func isCut(_ node: NodeID) -> Bool { isPlanned(.linkCut, on: node) }
+    // A node that boots does not see its peers yet.
+    let missed = separatedNodes(by: \.unseen, preferring: { isStopped($0) || isCut($0) })
     var found: [Condition] = []
     for node in nodes {
-      // A node that boots does not see its peers yet.
-      let isMissed = nodes.contains {
-        $0.id != node.id && $0.state.unseen?.contains(node.id) == true
-          && (!isStopped($0.id) || isStopped(node.id))
-      }
+      let isMissed = missed.contains(node.id)
       let isDrained = isPlanned(.leaderMoved, on: node.id) && node.state.hasProcess != false
       if node.isDown && !isDrained || (isMissed || node.isSilent) && isStopped(node.id) {
         found.append(Condition(effect: .nodeStopped, node: node.id))
@@ -95,9 +106,29 @@ struct ObservedIncidents: Sendable {
         found.append(Condition(effect: .linkCut, node: node.id))
       }
     }
-    let isReported = nodes.contains { $0.state.partitioned?.isEmpty == false }
-    if isReported || isPartitioned && !isPolled { found.append(Condition(effect: .linkCut)) }
+    let wasCut = { node in
+      planned.incidents.contains { $0.effect == .linkCut && $0.nodes.contains(node) }
+    }
+    found += separatedNodes(by: \.partitioned, preferring: wasCut).map {
+      Condition(effect: .linkCut, node: $0, isReported: true)
+    }
+    if isPartitioned, !isPolled { found.append(Condition(effect: .linkCut, isReported: true)) }
     return found
+  }
+
+  /// One end of each link that a node reports as missing: the preferred end, or else the one with
+  /// more missing links. So the peers of an isolated node do not count as cut off from each other.
+  private func separatedNodes(
+    by missing: (NodeState) -> [NodeID]?, preferring isPreferred: (NodeID) -> Bool
+  ) -> [NodeID] {
+    let links = nodes.flatMap { node in
+      (missing(node.state) ?? []).filter { $0 != node.id }.map { (observer: node.id, peer: $0) }
+    }
+    func rank(_ node: NodeID) -> (Int, Int) {
+      (isPreferred(node) ? 1 : 0, links.count { $0.observer == node || $0.peer == node })
+    }
+    let ends = links.map { rank($0.observer) > rank($0.peer) ? $0.observer : $0.peer }
+    return nodes.map(\.id).filter(ends.contains)
   }
 
   private mutating func update(to found: [Condition], at now: Instant, _ planned: FaultEffects) {
@@ -111,7 +142,7 @@ struct ObservedIncidents: Sendable {
       let earliest = now.earlier(by: Self.detection + (isCut ? netTick * 2 : .zero))
       let cause = Self.cause(from: earliest, in: planned)
       // Mnesia reports a partition only once the nodes meet again.
-      let start = condition.node == nil ? cause ?? earliest : max(earliest, cause ?? earliest)
+      let start = condition.isReported ? cause ?? earliest : max(earliest, cause ?? earliest)
       var incident = Incident(condition.effect, from: start)
       incident.nodes = condition.node.map { [$0] } ?? []
       if nodes.contains(where: { $0.id == condition.node && $0.isDown }) {
@@ -130,6 +161,7 @@ struct ObservedIncidents: Sendable {
     if case .leaders(let all)? = event.evidence { found = all }
     homes[queue, default: []] += found.filter { homes[queue]?.contains($0) != true }
     let before = leaders.updateValue(found, forKey: queue)
+    if found != before, types[queue] == .mirrored { beginTerms(of: found, in: queue, at: now) }
     guard found != before, before != nil || found.count > 1 else { return }
     if let place = splits.removeValue(forKey: queue) {
       incidents[place].end(at: now, settlingFor: PlannedIncidents.settlingTime)
@@ -146,6 +178,13 @@ struct ObservedIncidents: Sendable {
       incident.end(at: now, settlingFor: PlannedIncidents.settlingTime)
     }
     incidents.append(incident)
+  }
+
+  private mutating func beginTerms(of found: [NodeID], in queue: QueueID, at now: Instant) {
+    for place in mirroredTerms.indices where mirroredTerms[place].queue == queue {
+      mirroredTerms[place].until = min(mirroredTerms[place].until, now)
+    }
+    mirroredTerms += found.map { LeaderTerm(queue: queue, node: $0, from: now) }
   }
 
   /// When the first step began that can have caused a failure since `start`. Such a failure is not

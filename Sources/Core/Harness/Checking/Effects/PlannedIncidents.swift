@@ -22,7 +22,7 @@ struct PlannedIncidents: Sendable {
   private static let heartbeatTimeout = Duration.seconds(30)
 
   private(set) var incidents: [Incident] = []
-  /// Whether a step has added, removed or erased a replica.
+  /// Whether a step has added, removed or replaced a replica.
   private(set) var hasChangedMembers = false
   /// Whether polls show when the nodes have recovered.
   var isPolled = false
@@ -66,10 +66,10 @@ struct PlannedIncidents: Sendable {
       // A fault of a later release may do anything.
       return incidents += FaultEffect.allCases.map { Incident($0, from: now) }
     }
-    if kind.has(.changesMembers) || kind.erasesData { hasChangedMembers = true }
+    if kind.has(.changesMembers) || kind == .replaceNode { hasChangedMembers = true }
     if kind.isRestoring { endVerification(undoneBy: kind, on: nodes, at: now) }
     let isByNode = kind.lasts && kind.endedBy != .heal && !nodes.isEmpty
-    let mayCut = plan.stallingSteps.contains(step.id)
+    let mayCut = plan.linkImpairments[step.id] == .stalling
     for effect in kind.effects + (mayCut ? [.linkCut] : []) {
       for targets in isByNode ? nodes.map({ [$0] }) : [nodes] {
         var incident = Incident(effect, from: now)

@@ -126,16 +126,22 @@ package struct ClusterCondition: Sendable {
   }
 
   /// The nodes whose clients a queue has to serve now; empty if it promises nothing.
-  package func healthyNodes(for queue: QueuePlan) -> [NodeID] {
+  package func healthyNodes(
+    for queue: QueuePlan, by standard: HealthStandard
+  ) -> [NodeID] {
     let group = nodes.filter { !faults.isOutOfService($0.id) }
-    guard !faults.affectsAllNodes, absentNode == nil, group.count * 2 > nodes.count,
-      queue.kind.usesMajority ? hasQuorum(queue, in: group) : hasLeader(queue, in: group)
+    guard !faults.affectsAllNodes(by: standard), absentNode == nil,
+      group.count * 2 > nodes.count,
+      queue.kind.usesMajority
+        ? hasQuorum(queue, in: group, standard) : hasLeader(queue, in: group)
     else { return [] }
     return group.map(\.id).filter { !faults.cutsClients(of: $0) }
   }
 
   /// Raft does not depend on Mnesia, so a partition that only Mnesia remembers is no excuse.
-  private func hasQuorum(_ queue: QueuePlan, in group: [Node]) -> Bool {
+  private func hasQuorum(
+    _ queue: QueuePlan, in group: [Node], _ standard: HealthStandard
+  ) -> Bool {
     let isEverywhere =
       (queue.groupSize == 0 || queue.groupSize >= nodes.count)
       && !faults.includes { $0 == .removeMember }
@@ -144,7 +150,12 @@ package struct ClusterCondition: Sendable {
     guard faults.wiped.isEmpty else {
       return isEverywhere && group.count == nodes.count && faults.wiped.count * 2 < nodes.count
     }
-    return group.count == nodes.count || (isEverywhere && !faults.includes(where: \.erasesData))
+    if group.count == nodes.count || standard == .possible { return true }
+    let survivesAnyway =
+      standard == .certain && queue.kind == .quorum
+      && (nodes.count - group.count) * 2 < queue.groupSize
+      && !faults.includes { $0 == .removeMember }
+    return (isEverywhere || survivesAnyway) && !faults.includes(where: \.erasesData)
   }
 
   /// Classic and mirrored queues need their leader, its data, and nodes that agree on who is up.

@@ -13,6 +13,7 @@ package struct FaultExposure: Sendable {
   }
 
   private let healedSteps: [FaultID: FaultID]
+  private let linkImpairments: [FaultID: LinkImpairment]
   /// In the order in which they began.
   private var inForce: [Entry] = []
   private var kinds: [FaultKind] = []
@@ -23,6 +24,7 @@ package struct FaultExposure: Sendable {
 
   init(_ plan: LivenessPlan) {
     healedSteps = plan.healedSteps
+    linkImpairments = plan.linkImpairments
   }
 
   /// The nodes that were killed forever.
@@ -37,8 +39,16 @@ package struct FaultExposure: Sendable {
   }
 
   /// Whether a fault is in force under which no node is expected to make progress.
-  var affectsAllNodes: Bool {
-    inForce.contains { $0.kind != .cutClients && $0.kind?.isConfinedToTarget != true }
+  func affectsAllNodes(by standard: HealthStandard) -> Bool {
+    inForce.contains { entry in
+      guard let kind = entry.kind else { return true }
+      if kind == .cutClients || kind.isConfinedToTarget { return false }
+      switch standard {
+      case .beforeRules4: return true
+      case .certain: return linkImpairments[entry.id] != .mild
+      case .possible: return kind.effects != [.delayed] && kind.effects != [.clockChanged]
+      }
+    }
   }
 
   /// Whether such a fault has begun so far.

@@ -9,8 +9,8 @@ package struct LivenessPlan: Hashable, Sendable {
   package let queues: [QueuePlan]
   /// For each `heal` that names a step, that step.
   let healedSteps: [FaultID: FaultID]
-  /// The `slow-links` steps that may hold traffic back until a peer gives up.
-  let stallingSteps: [FaultID]
+  /// By `slow-links` step.
+  let linkImpairments: [FaultID: LinkImpairment]
   /// What the simulator does during the load, outside the schedule.
   private(set) var unrecordedEffects: [FaultEffect] = []
   /// The longest time that a consumer takes to process a message.
@@ -20,15 +20,15 @@ package struct LivenessPlan: Hashable, Sendable {
     self.cluster = cluster
     self.queues = queues
     var healed: [FaultID: FaultID] = [:]
+    var impairments: [FaultID: LinkImpairment] = [:]
     for step in steps {
+      if case .slowLinks(_, let link) = step.fault {
+        impairments[step.id] = LinkImpairment(link, netTick: cluster.netTick)
+      }
       if case .heal(let earlier?) = step.fault { healed[step.id] = earlier }
     }
     healedSteps = healed
-    stallingSteps = steps.filter { step in
-      guard case .slowLinks(_, let link) = step.fault else { return false }
-      return link.delay + link.jitter + link.stallFor >= cluster.netTick / 2
-        || link.bandwidth > 0 || link.packets.lost > 0
-    }.map(\.id)
+    linkImpairments = impairments
   }
 
   /// What to assume of a history without a plan: RabbitMQ's defaults.

@@ -16,7 +16,7 @@ package enum LivenessSymptom: String, Sendable, CaseIterable {
     case .nodeDown: "a node did not rejoin the cluster"
     case .noConfirms: "publishers on healthy nodes got no confirms"
     case .unansweredPublish: "publishes on an open channel were never confirmed"
-    case .starvedConsumer: "a consumer was starved beside a backlog"
+    case .starvedConsumer: "a consumer was starved"
     case .noDeliveries: "no consumer received the waiting messages"
     }
   }
