@@ -39,6 +39,9 @@ struct ClusterStability: Sendable {
   private var isDisturbed = false
   private(set) var interruptions = NodeInterruptions()
   private(set) var faults: FaultEffectTracker
+  /// Without the simulator's own brief delays and cuts, which begin with the load and hold no
+  /// binding back for long.
+  private var recordedFaults: FaultEffectTracker
   private let rules: RulesVersion
   /// Nil until `concluded`, and before rules 4, which use `interruptions` instead.
   private(set) var effects: FaultEffects?
@@ -51,6 +54,7 @@ struct ClusterStability: Sendable {
     nodes = header.nodes.count
     let plan = criteria.liveness ?? LivenessPlan(assumingNodes: nodes)
     faults = FaultEffectTracker(header: header, plan: plan)
+    recordedFaults = faults
     rules = criteria.rules
     netTick = plan.cluster.netTick
     partitionsStopNodes = plan.cluster.partitionHandling != .ignore
@@ -73,14 +77,15 @@ struct ClusterStability: Sendable {
   func concluded(for type: QueueKind) -> ClusterStability {
     guard rules >= .effects else { return self }
     var stability = self
-    let all = faults.effects.incidents.filter {
-      // The metadata store is affected whatever the queue type.
-      $0.effect == .nodeStopped || $0.effect == .linkCut || $0.queueTypes.isEmpty
-        || $0.queueTypes.contains(type)
+    // The metadata store is affected whatever the queue type.
+    func isRelevant(_ incident: Incident) -> Bool {
+      incident.effect == .nodeStopped || incident.effect == .linkCut
+        || incident.queueTypes.isEmpty || incident.queueTypes.contains(type)
     }
-    stability.effects = FaultEffects(all)
+    stability.effects = FaultEffects(faults.effects.incidents.filter(isRelevant))
+    let recorded = recordedFaults.effects.incidents.filter(isRelevant)
     stability.periods = []
-    for incident in all.sorted(by: { $0.from < $1.from }) { stability.add(incident) }
+    for incident in recorded.sorted(by: { $0.from < $1.from }) { stability.add(incident) }
     return stability
   }
 
@@ -111,6 +116,7 @@ struct ClusterStability: Sendable {
 
   mutating func observe(_ event: TimedEvent) {
     faults.observe(event)
+    if case .phase(.load) = event.event {} else { recordedFaults.observe(event) }
     switch event.event {
     case .fault(let fault):
       condition.observe(event)

@@ -70,6 +70,7 @@ import Workloads
 
   static let rareSeeds: [UInt64] = [
     634,  // The reply to a get is lost.
+    1_727,  // Routed copies are lost while the simulator delays messages.
     2_465,  // A churned message is lost just before its TTL.
     5_765,  // Dead letters await their confirms during the drain.
     7_289,  // A second master overflows.

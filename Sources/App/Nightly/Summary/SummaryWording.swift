@@ -48,11 +48,10 @@ extension NightSummary {
 
   /// A warning if the rules of some verdicts have been corrected since; nil if all are today's.
   var rulesWarning: String? {
-    let count = night.records.compactMap(\.outcome).count { $0.rules != .current }
-    guard count > 0 else { return nil }
-    return "\(Readable.counted(count, "run")) of this night \(count == 1 ? "was" : "were") checked "
-      + "under rules that have since been corrected, so a pass may be wrong. Run stoat verify on "
-      + "the night to see which verdicts change."
+    let outcomes = night.records.compactMap(\.outcome)
+    guard outcomes.contains(where: { $0.rules != .current }) else { return nil }
+    return "Runs of this night were checked under rules that have since been corrected, so a pass "
+      + "may be wrong. Run stoat verify on the night to see which verdicts change."
   }
 
   /// The answer in one sentence, most serious part first.

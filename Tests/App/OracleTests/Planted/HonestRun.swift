@@ -142,13 +142,13 @@ struct HonestRun {
         + (arguments.map { ", queue-args: {\($0)}}" } ?? "}")
     }
     let fast = "hold: 1ms"
+    let slow = "hold: 600ms, prefetch: 1"
     let atMostOnce = "at-least-once: 0, message-ttl"
     let churn = "queues-per-node: 60, churn-interval: 1400ms, messages-per-queue: 1, \(fast)"
     return [
       group(types, "queue", fast),
       group(types, "dead-letter", "\(atMostOnce): 1h, discarded-per-mille: 900, \(fast)"),
-      group(
-        types, "dead-letter", "\(atMostOnce): 1s, discarded-per-mille: 0, hold: 600ms, prefetch: 1"),
+      group(types, "dead-letter", "\(atMostOnce): 1s, discarded-per-mille: 0, \(slow)"),
       group(
         "classic", "routing",
         "bind-interval: 1h, route-interval: 500ms, transient-per-node: 0, \(fast)"),
