@@ -26,7 +26,7 @@ DRAMATIQ = [PYTHON + "dramatiq actors --processes 1 --threads 2", PYTHON + "acto
 JARS = ":".join(f"/usr/share/java/{name}.jar" for name in ("amqp-client", "slf4j-api"))
 JAVA = f"java -XX:TieredStopAtLevel=1 -cp {JARS} Tests/Programs/Orders.java "
 LOSSES = ("lost-without-confirms", "never-resent", "lost-in-flight")
-HARMLESS = {"delivered-twice", "closed", "not-followed", "returned"}
+HARMLESS = {"delivered-twice", "closed", "not-followed", "returned", "untested"}
 # The queue type, the commands, and the findings that each program must have.
 CASES = {
     "pika": [

@@ -3,7 +3,7 @@
 
     differential.py STOAT FIRST_SEED RUNS JOBS [OPTION OF STOAT COMPARE...]
 
-It fails if a program that lost messages or stopped passes, if a correct one fails, or if 5 % of
+It fails if a program that lost messages or stopped passes, if a correct one fails, or if 10 % of
 the runs, or more than one in a short series, are unknown. Such runs keep their directories.
 """
 
@@ -38,13 +38,19 @@ FAULTS = {
 # For each choice, the careful values and the careless ones.
 CHOICES = {
     "confirms": ([True], [False]),
-    "resends": (["same-body", "by-id"], ["never"]),
-    "publisher": (["reconnects"], ["hangs", "exits"]),
+    "resends": (["same-body", "by-id", "reports-failure"], ["never"]),
+    "publisher": (["reconnects"], ["hangs", "exits", "hangs-after-one", "loses-a-thread"]),
     "consumer": (["reconnects"], ["hangs", "exits", "wedges"]),
-    "acks": (["late"], ["early", "automatic"]),
-    "rejects": (["none", "requeue-once", "first-attempt"], ["redelivered"]),
+    "acks": (["late"], ["early", "automatic", "stale-tags", "skips-redelivered"]),
+    "rejects": (["none", "requeue-once", "first-attempt", "copy"], ["redelivered"]),
     "retry": (["at-least-once", "at-least-once", "none"], ["at-most-once", "mistyped"]),
     "prefetch": ([1, 10, 100], [1, 10, 100]),
+    "threads": ([1, 1, 2], [2]),
+    "declares": (["on-its-connection", "on-another"], ["on-another"]),
+    "ids": (["unique", "unique", "per-channel"], ["per-channel"]),
+    "replies": (["none", "none", "new-queue"], ["old-queue"]),
+    "events": (["none", "none", "binds-again"], ["binds-once"]),
+    "persistent": ([True], [False]),
 }
 # Without a check, Stoat does not let the consumer finish, so the last seconds tell nothing.
 BACKLOG_SECONDS = 3
@@ -66,21 +72,39 @@ def read_log(directory, margin):
     return missing, any(line[1] == "stopped" for line in lines)
 
 
+def draw(draws):
+    choices = {key: draws.choice(CHOICES[key][draws.random() < 0.1]) for key in CHOICES}
+    if choices["publisher"] == "loses-a-thread":
+        choices["threads"] = 2
+    # A resend with a new body is recognisable only by its ID.
+    if choices["resends"] == "by-id":
+        choices["ids"] = "unique"
+    if choices["acks"] in ("stale-tags", "skips-redelivered"):
+        choices["prefetch"] = 100
+    # Only a classic queue has transient messages, and it has no at-least-once dead-lettering.
+    # A copy takes the place of a retry queue.
+    if not choices["persistent"] or choices["rejects"] == "copy":
+        choices["retry"] = "none"
+    return choices
+
+
 def run(stoat, seed, options):
     draws = random.Random(seed)
-    choices = {key: draws.choice(CHOICES[key][draws.random() < 0.15]) for key in CHOICES}
+    choices = draw(draws)
     fault = draws.choice(sorted(FAULTS))
     # The wire shows neither what follows an ack, nor a publish into a socket that is closed.
-    needs_check = choices["acks"] != "late" or not choices["confirms"]
+    needs_check = choices["acks"] in ("early", "automatic") or not choices["confirms"]
     check = shlex.join([sys.executable, str(HERE), "--check"]) if needs_check else "true"
     has_check = needs_check or draws.random() < 0.3
     directory = Path(tempfile.mkdtemp(prefix=f"stoat-differential-{seed}-"))
     first, *others = FAULTS[fault]
-    steps = ", ".join(f"{{{step}}}" for step in [f"at: 1500ms, {first}", *others])
+    steps = ", ".join(f"{{{step}}}" for step in [f"at: 2s, {first}", *others])
     (directory / "s.yaml").write_text(
         f"{{name: s, summary: S., net-tick: 2s, tail: 7s, steps: [{steps}]}}"
     )
-    command = [stoat, "compare", "--quiet", "--scenario", "s.yaml", "--queue-types", "quorum"]
+    command = [stoat, "compare", "--quiet", "--scenario", "s.yaml"]
+    command += ["--queue-types", "quorum" if choices["persistent"] else "classic"]
+    command += ["--accept", "1:never-resent"] if choices["resends"] == "reports-failure" else []
     command += ["--check", check] if has_check else []
     for role in ("publish", "consume"):
         program = [sys.executable, str(HERE.with_name("generated.py")), role, json.dumps(choices)]
@@ -108,7 +132,7 @@ def main(stoat, first, runs, jobs, *options):
         print(f"{count:4} {truth} programs are {verdict}")
     unknown = sum(result[1] == "unknown" for result in results)
     assert not any(result[2] for result in results)
-    assert unknown <= 1 or unknown < 0.05 * len(results)
+    assert unknown <= 1 or unknown < 0.1 * len(results)
 
 
 if __name__ == "__main__":

@@ -6,12 +6,14 @@
 import json
 import os
 import sys
+import threading
 import time
 
 import pika
 
 role, choices = sys.argv[1], json.loads(sys.argv[2])
-number, failures, requeued = 0, 0, set()
+ADDRESS = pika.URLParameters(os.environ["AMQP_URL"])
+requeued = set()
 
 
 def note(event, order=""):
@@ -28,17 +30,59 @@ def declare(channel):
         wait = {**common, "x-dead-letter-routing-key": back, "x-message-ttl": 300}
         channel.queue_declare("wait", durable=True, arguments=wait)
         arguments = {**common, "x-dead-letter-routing-key": "wait"}
+    channel.exchange_declare("events", "fanout", durable=True)
     channel.queue_declare("jobs", durable=True, arguments=arguments)
 
 
-def publish(connection, channel):
-    global number
-    if choices["confirms"]:
-        channel.confirm_delivery()
-    while True:
-        order = f"{os.getpid()}-{number}"
+class ExclusiveQueue:
+    def __init__(self, channel):
+        self.name = channel.queue_declare("", exclusive=True).method.queue
+        self.silent_rounds = 0
+        channel.basic_consume(self.name, self.receive, auto_ack=True)
+
+    def receive(self, *_):
+        self.silent_rounds = 0
+
+    def watch(self):
+        """A partition can delete the queue unnoticed, so a careful program starts again."""
+        self.silent_rounds += 1
+        if self.silent_rounds > 60:
+            raise pika.exceptions.AMQPError("the exclusive queue is silent")
+
+
+class Publisher:
+    def __init__(self, thread):
+        self.thread, self.number, self.reply_to = thread, 0, None
+
+    def work(self, connection, channel, failures):
+        if choices["confirms"]:
+            channel.confirm_delivery()
+        if choices["replies"] != "none":
+            queue = ExclusiveQueue(channel)
+            if choices["replies"] == "old-queue" and self.reply_to:
+                note("stopped")
+            else:
+                self.reply_to = queue.name
+        for sequence in range(1, sys.maxsize):
+            self.publish(channel, sequence)
+            if choices["events"] != "none":
+                channel.basic_publish("events", "", "event")
+            if choices["replies"] == "new-queue":
+                queue.watch()
+            if failures and choices["publisher"] == "hangs-after-one":
+                note("stopped")
+                connection.sleep(3600)
+            connection.sleep(0.04 * choices["threads"])
+
+    def publish(self, channel, sequence):
+        order = f"{os.getpid()}-{self.thread}-{self.number}"
         is_stamped = choices["resends"] == "by-id"
-        properties = pika.BasicProperties(delivery_mode=2, message_id=order if is_stamped else None)
+        unique = order if is_stamped else None
+        properties = pika.BasicProperties(
+            delivery_mode=2 if choices["persistent"] else 1,
+            message_id=str(sequence) if choices["ids"] == "per-channel" else unique,
+            reply_to=self.reply_to,
+        )
         try:
             channel.basic_publish(
                 "", "jobs", f"{order} {time.time()}" if is_stamped else order, properties
@@ -46,11 +90,10 @@ def publish(connection, channel):
         except pika.exceptions.AMQPError:
             if choices["resends"] == "never":
                 note("sent", order)
-                number += 1
+            self.number += choices["resends"] in ("never", "reports-failure")
             raise
         note("sent", order)
-        number += 1
-        connection.sleep(0.04)
+        self.number += 1
 
 
 def rejection(delivery, properties, order):
@@ -60,44 +103,92 @@ def rejection(delivery, properties, order):
         return False
     if rejects == "first-attempt" and is_hard and "x-death" not in (properties.headers or {}):
         return False
+    if rejects == "copy" and is_hard and "attempt" not in (properties.headers or {}):
+        return False
     if rejects == "requeue-once" and is_hard and order not in requeued:
         requeued.add(order)
         return True
     return None
 
 
-def consume(connection, channel):
-    acks = choices["acks"]
-    channel.basic_qos(prefetch_count=choices["prefetch"])
-    for delivery, properties, body in channel.consume("jobs", auto_ack=acks == "automatic"):
-        order = body.decode().split()[0]
-        if failures and choices["consumer"] == "wedges":
+class Consumer:
+    def __init__(self, thread):
+        self.thread, self.batch, self.has_bound = thread, [], False
+
+    def work(self, connection, channel, failures):
+        acks = choices["acks"]
+        channel.confirm_delivery()
+        if choices["events"] != "none":
+            queue = ExclusiveQueue(channel)
+            if choices["events"] == "binds-once" and self.has_bound:
+                note("stopped")
+            else:
+                channel.queue_bind(queue.name, "events")
+                self.has_bound = True
+        channel.basic_qos(prefetch_count=choices["prefetch"])
+        for delivery, properties, body in channel.consume("jobs", auto_ack=acks == "automatic"):
+            order = body.decode().split()[0]
+            if failures and choices["consumer"] == "wedges":
+                note("stopped")
+                continue
+            if choices["events"] == "binds-again" and not delivery.redelivered:
+                queue.watch()
+            if acks == "skips-redelivered" and delivery.redelivered:
+                note("stopped")
+                continue
+            requeue = None if acks == "automatic" else rejection(delivery, properties, order)
+            if requeue is not None:
+                if choices["rejects"] == "copy":
+                    properties.headers = {"attempt": 2}
+                    channel.basic_publish("", "jobs", body, properties)
+                channel.basic_reject(delivery.delivery_tag, requeue=requeue)
+                continue
+            if acks == "early":
+                channel.basic_ack(delivery.delivery_tag)
+            connection.sleep(0.02)
+            if properties.reply_to:
+                channel.basic_publish("", properties.reply_to, order)
+            if acks == "stale-tags":
+                self.ack_in_batches(channel, delivery.delivery_tag, order)
+                continue
+            note("handled", order)
+            if acks in ("late", "skips-redelivered"):
+                channel.basic_ack(delivery.delivery_tag)
+
+    def ack_in_batches(self, channel, tag, order):
+        """It keeps the batch over a reconnect, and stores it once the acks have held."""
+        self.batch.append((tag, order))
+        if len(self.batch) < 10:
+            return
+        for old_tag, _ in self.batch[:-1]:
+            channel.basic_ack(old_tag)
+        channel.queue_declare("jobs", passive=True)
+        for _, old_order in self.batch[:-1]:
+            note("handled", old_order)
+        del self.batch[:-1]
+
+
+def keep_working(worker):
+    for failures in range(sys.maxsize):
+        try:
+            if choices["declares"] == "on-another":
+                with pika.BlockingConnection(ADDRESS) as connection:
+                    declare(connection.channel())
+            with pika.BlockingConnection(ADDRESS) as connection:
+                channel = connection.channel()
+                if choices["declares"] == "on-its-connection":
+                    declare(channel)
+                worker.work(connection, channel, failures)
+        except pika.exceptions.AMQPError as error:
+            print(repr(error), flush=True)
+        reaction = choices["publisher" if role == "publish" else "consumer"]
+        if reaction in ("hangs", "exits") or (reaction == "loses-a-thread" and worker.thread == 1):
             note("stopped")
-            continue
-        requeue = None if acks == "automatic" else rejection(delivery, properties, order)
-        if requeue is not None:
-            channel.basic_reject(delivery.delivery_tag, requeue=requeue)
-            continue
-        if acks == "early":
-            channel.basic_ack(delivery.delivery_tag)
-        connection.sleep(0.02)
-        note("handled", order)
-        if acks == "late":
-            channel.basic_ack(delivery.delivery_tag)
+            time.sleep(0 if reaction == "exits" else 3600)
+            os._exit(1)
+        time.sleep(0.3)
 
 
-while True:
-    try:
-        with pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])) as connection:
-            channel = connection.channel()
-            declare(channel)
-            (publish if role == "publish" else consume)(connection, channel)
-    except pika.exceptions.AMQPError as error:
-        print(repr(error), flush=True)
-    failures += 1
-    reaction = choices["publisher" if role == "publish" else "consumer"]
-    if reaction in ("hangs", "exits"):
-        note("stopped")
-        time.sleep(3600 if reaction == "hangs" else 0)
-        sys.exit(1)
-    time.sleep(0.3)
+for thread in range(choices["threads"]):
+    worker = (Publisher if role == "publish" else Consumer)(thread)
+    threading.Thread(target=keep_working, args=[worker]).start()

@@ -12,7 +12,7 @@ import pika
 url = os.environ["AMQP_URL"]
 print("pid", os.getpid(), flush=True)
 if sys.argv[1] == "malformed":
-    for data in (b"GET / HTTP/1.0\r\n\r\n", b"AMQP\0\0\x09\x01\x01\0\0\xff\xff\xff\xf0junk"):
+    for data in (b"\r\n", b"AMQP\0\0\x09\x01\x01\0\0\xff\xff\xff\xf0junk"):
         with socket.create_connection(("127.0.0.1", urlparse(url).port)) as peer:
             peer.sendall(data)
             peer.recv(100)

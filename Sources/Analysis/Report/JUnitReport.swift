@@ -126,11 +126,16 @@ extension Suite {
     var cases = judged + [excusing(JUnitCase(wholeOf: run, suite: name))]
     if let failures = run.judgement.application?.findings(.invalid) {
       let lines = failures.map { "\($0.clause): \($0.example)" }
-      let test = JUnitCase(
-        className: name, name: "application",
-        state: failures.first.map {
-          .failed(kind: $0.kind.rawValue, message: $0.clause, lines: lines)
-        } ?? .passed)
+      var state = JUnitCase.State.passed
+      if let first = failures.first {
+        state = .failed(kind: first.kind.rawValue, message: first.clause, lines: lines)
+      } else if run.verdict != .valid, let answer = ApplicationAnswer.all(in: [run]).first {
+        state =
+          run.verdict == .unknown
+          ? .open(kind: "unknown", message: answer.text, lines: run.doubts)
+          : .skipped(message: answer.text)
+      }
+      let test = JUnitCase(className: name, name: "application", state: state)
       cases.append(excusing(test, failures.map(\.kind.signature)))
     }
     self.cases = cases

@@ -1,3 +1,4 @@
+import Applications
 import Judging
 import Operations
 
@@ -15,6 +16,15 @@ extension RunResult {
 
   /// One column per queue type.
   var typeColumns: [DataTable.Column] { kinds.map { .figure($0.displayName) } }
+
+  /// What was tested: the queues, or an application and its queue type.
+  var subjectInTitle: String {
+    guard let programs = judgement.application?.programs, let kind = applicationKind else {
+      return queuesInTitle
+    }
+    let names = Readable.list(programs.map { Readable.printable($0.name) })
+    return "The application (\(Readable.shortened(names, to: 60))) on \(kind.displayName) queues"
+  }
 
   /// What a title calls the queues: `Classic and quorum queues`, `10 quorum queues`.
   var queuesInTitle: String {

@@ -39,10 +39,18 @@ extension PlanOptions {
     if applications.isEmpty {
       if applicationOptions == ApplicationOptions() { return }
       throw CommandFailure.usage(
-        "setup, helper, check, start-in-order and accept are about programs: add --app")
+        "setup, helper, generator, check, start-in-order and accept are about programs: add --app")
     }
     if applicationOptions.commands.contains(where: \.trimmingSpace.isEmpty) {
-      throw CommandFailure.usage("--setup, --helper and --check take no empty command")
+      throw CommandFailure.usage("--setup, --helper, --generator and --check take no empty command")
+    }
+    for entry in applicationOptions.accepted {
+      guard let program = ApplicationOptions.parts(ofAccepted: entry).program,
+        !(1...applications.count).contains(program)
+      else { continue }
+      throw CommandFailure.usage(
+        "--accept \(entry): there is no program \(program); they count from 1 to "
+          + "\(applications.count), in the order of --app")
     }
     guard applications.count <= ApplicationPlan.mostPrograms,
       !applications.contains(where: \.trimmingSpace.isEmpty)

@@ -29,6 +29,14 @@ struct ApplicationArguments: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
+      A shell command that drives the programs, such as a load generator. It starts after them, \
+      and is stopped first; may be repeated. (default: none)
+      """, valueName: "command"))
+  var generator: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      """
       A shell command that runs once the programs have finished their backlog. The run fails \
       unless it exits with 0; may be repeated. (default: none)
       """, valueName: "command"))
@@ -39,6 +47,6 @@ struct ApplicationArguments: ParsableArguments {
 
   /// Only for options that come from the command line itself.
   func consent(isDryRun: Bool = false) {
-    ApplicationConsent.grant(app + setup + helper + check, all: allowApps || isDryRun)
+    ApplicationConsent.grant(app + setup + helper + generator + check, all: allowApps || isDryRun)
   }
 }

@@ -141,8 +141,8 @@ struct PlanArguments: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
-      Findings about --app that are intended, comma-separated: \
-      \(ApplicationOptions.acceptableFindings.joined(separator: ", ")). (default: none)
+      Findings about --app that are intended, comma-separated: such as discarded for all \
+      programs, or 2:never-resent for the second. (default: none)
       """, valueName: "findings"),
     completion: .list(ApplicationOptions.acceptableFindings))
   var accept: [String] = []
@@ -174,6 +174,7 @@ struct PlanArguments: ParsableArguments {
     input.applications = applications.app
     input.applicationOptions.setup = applications.setup
     input.applicationOptions.helpers = applications.helper
+    input.applicationOptions.generators = applications.generator
     input.applicationOptions.checks = applications.check
     input.applicationOptions.startsInOrder = startInOrder
     input.applicationOptions.accepted = accept

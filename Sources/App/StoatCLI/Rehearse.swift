@@ -121,6 +121,7 @@ struct Rehearse: AsyncParsableCommand {
     input.plan.applications = applications.app
     input.plan.applicationOptions.setup = applications.setup
     input.plan.applicationOptions.helpers = applications.helper
+    input.plan.applicationOptions.generators = applications.generator
     input.plan.applicationOptions.checks = applications.check
     (input.rabbitmq, input.targetVersion, input.route) = (rabbitmq, targetVersion, route)
     (input.inject, input.script) = (inject, script)

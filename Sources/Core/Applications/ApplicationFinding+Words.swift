@@ -20,16 +20,20 @@ extension ApplicationFinding.Kind {
     case .checkInconclusive: (nil, "gave no result")
     case .declaresClassic: ("declaration", "with x-queue-type classic")
     case .unsupported: (nil, "needs a feature that the embedded broker lacks")
+    case .unsupportedProtocol: (nil, "uses a protocol that Stoat cannot record")
+    case .helperFailed: (nil, "failed")
+    case .untouched: (nil, "met no fault")
+    case .untested: (nil, "was not tested")
     case .starved: (nil, "subscribed but received nothing")
     case .neverReconnected: (nil, "never reconnected")
-    case .neverConsumedAgain: (nil, "was connected but never consumed again")
+    case .neverConsumedAgain: (nil, "was connected but did not consume as before")
     case .stalled: (nil, "stopped publishing")
     case .exited: (nil, "exited")
     case .neverConnected: (nil, "never connected")
     case .malformedFrames: ("connection", "not recorded after malformed frames")
     case .unknownOutcome: ("message", "with an unknown outcome")
     case .unknownRecovery: (nil, "had not resumed all its work when the load ended")
-    case .unknownHandling: (nil, "may have discarded messages that were acked automatically")
+    case .unknownHandling: (nil, "may not have handled messages that were acked")
     case .deliveredTwice: ("message", "delivered twice")
     case .returned: ("message", "returned by the broker")
     case .closed: ("channel", "closed by the broker with an error")
@@ -63,6 +67,9 @@ extension ApplicationFinding.Kind {
     case .declaresClassic:
       "Remove the argument: RabbitMQ refuses it for a queue that has become a quorum queue."
     case .unsupported: "Run it on RabbitMQ: omit --system."
+    case .unsupportedProtocol: "Use AMQP 0-9-1 without TLS for the test, as $AMQP_URL does."
+    case .helperFailed: "Correct it, or restart it in its command."
+    case .untouched: "Use --scenario application, which reaches every connection."
     case .starved: "Check the names of its queues and bindings."
     case .neverReconnected: "Reconnect in a loop, or turn on automatic recovery."
     case .neverConsumedAgain:
@@ -72,12 +79,13 @@ extension ApplicationFinding.Kind {
     case .neverConnected: "Make it connect to $AMQP_URL, or run it as --setup or --helper."
     case .malformedFrames:
       "Use AMQP 0-9-1 without TLS, and let one thread at a time write to a connection."
-    case .unknownRecovery: "Keep it busy until the end, and use a longer --load, or none."
+    case .unknownRecovery:
+      "Keep it busy until the end or let it exit, and use a longer --load, or none."
     case .unknownHandling: "Ack manually, after processing."
     case .deliveredTwice: "Make the consumer idempotent."
     case .staysClassic: "Declare it durable."
     case .refused, .checkFailed, .checkInconclusive, .unknownOutcome, .returned, .closed,
-      .notFollowed, .finished, .ignoredSIGTERM:
+      .notFollowed, .finished, .ignoredSIGTERM, .untested:
       ""
     }
   }
@@ -101,6 +109,9 @@ extension ApplicationFinding.Cause {
     case .missingResource: "Declare what is missing, or create it with --definitions or --setup."
     case .queueExpiry: "Remove x-expires, or keep a consumer on the queue."
     case .missingAcks: "Ack each message after handling it. If that takes so long, extend the load."
+    case .staleTags: "Ack each delivery once, on its own channel, and forget its tag with that."
+    case .staleQueue:
+      "After a reconnect, declare and bind its temporary queues again, and use their new names."
     case .access: "Connect to $AMQP_URL, or create the user and virtual host with --definitions."
     }
   }

@@ -24,18 +24,21 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
     case stalled, exited
     case checkFailed = "check-failed"
     case declaresClassic = "declares-classic"
+    case unsupportedProtocol = "unsupported-protocol"
     case unsupported, starved
+    case helperFailed = "helper-failed"
     case checkInconclusive = "check-inconclusive"
     case neverConnected = "never-connected"
     case malformedFrames = "malformed-frames"
     case unknownOutcome = "unknown-outcome"
     case unknownRecovery = "unknown-recovery"
     case unknownHandling = "unknown-handling"
+    case untouched
     case deliveredTwice = "delivered-twice"
     case returned, closed
     case staysClassic = "stays-classic"
     case notFollowed = "not-followed"
-    case finished
+    case finished, untested
     case ignoredSIGTERM = "ignored-sigterm"
   }
 
@@ -48,6 +51,8 @@ package struct ApplicationFinding: Hashable, Sendable, JSONRecord {
     case access
     case missingAcks = "missing-acks"
     case queueExpiry = "queue-expiry"
+    case staleTags = "stale-tags"
+    case staleQueue = "stale-queue"
   }
 
   /// The most IDs that a finding keeps; `stoat check --explain` lists all.
@@ -107,13 +112,17 @@ extension ApplicationFinding.Kind {
       .stalled, .exited, .checkFailed, .declaresClassic:
       .invalid
     case .unsupported, .starved, .checkInconclusive, .neverConnected, .malformedFrames,
-      .unknownOutcome, .unknownRecovery, .unknownHandling:
+      .unknownOutcome, .unknownRecovery, .unknownHandling, .unsupportedProtocol, .helperFailed,
+      .untouched:
       .unknown
     case .deliveredTwice, .returned, .closed, .staysClassic, .notFollowed, .finished,
-      .ignoredSIGTERM:
+      .ignoredSIGTERM, .untested:
       .valid
     }
   }
+
+  /// Whether it ends the run, since all else may follow from it.
+  package var preventsTest: Bool { self == .unsupported || self == .unsupportedProtocol }
 
   /// Whether it counts messages that are gone.
   package var isLoss: Bool { verdict == .invalid && words.unit?.hasSuffix("message") == true }

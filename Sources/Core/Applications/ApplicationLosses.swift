@@ -40,7 +40,8 @@ package struct ApplicationLosses: Sendable {
       let audit = BacklogAudit(history, walk: judge.walk, plan: plan)
       audit.judge(adding: &findings)
       summary = ApplicationSummary(
-        retried: history.trails.count(where: \.wasRetried), backlogs: audit.backlogs,
+        retried: history.trails.count(where: \.wasRetried) + judge.retriedByCopy,
+        backlogs: audit.backlogs,
         owners: history.record.owners)
       includeGaps(of: history)
     }
@@ -50,12 +51,13 @@ package struct ApplicationLosses: Sendable {
       findings.removeAll { $0.kind == .unknownHandling }
     }
     // Whatever else went wrong may follow from the missing feature.
-    if findings.contains(where: { $0.kind == .unsupported }) {
-      findings.removeAll { $0.kind != .unsupported && $0.verdict != .valid }
+    if findings.contains(where: \.kind.preventsTest) {
+      findings.removeAll { !$0.kind.preventsTest && $0.verdict != .valid }
     }
-    let accepted = plan.application?.options.accepted ?? []
+    let options = plan.application?.options ?? ApplicationOptions()
     for index in findings.indices {
-      findings[index].isAccepted = accepted.contains(findings[index].kind.rawValue)
+      findings[index].isAccepted = options.accepts(
+        findings[index].kind.rawValue, of: findings[index].program)
     }
     let order = ApplicationFinding.Kind.allCases
     findings.sort {

@@ -72,7 +72,8 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
   package static let path = "apps/record.json"
 
   /// Version 1 knows nothing of dead letters, and has shorter entries in apps/publishes.bin.
-  package private(set) var version: Int64 = 2
+  /// Version 3 has more kinds of findings.
+  package private(set) var version: Int64 = 3
   package var programs: [Program] = []
   /// For each client of the history, its program, `drain` or `helper`.
   package var owners: [Int] = []
@@ -95,9 +96,10 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
   package var helper: Int { programs.count + 1 }
 
   package static let codec: JSONCodec<Self> = JSONCodec { record in
-    (record.version == 1 ? first : second).write(record)
+    formats[Int(record.version) - 1].write(record)
   } read: { reader in
-    try (reader.value["version"] == 1 ? first : second).read(reader)
+    let version = reader.value["version"]
+    return try formats[version == 1 ? 0 : version == 2 ? 1 : 2].read(reader)
   }
 
   /// Small enough to be added up.
@@ -107,7 +109,7 @@ package struct ApplicationRecord: Hashable, Sendable, JSONRecord {
     write: { .integer($0.nanoseconds) },
     read: { Instant(nanoseconds: try $0.integer(in: 0...Int64.max)) })
 
-  private static let (first, second) = (format(version: 1), format(version: 2))
+  private static let formats = [1, 2, 3].map(format)
 
   private static func format(version: Int64) -> JSONCodec<Self> {
     .object(StoredFormat("stoat-application", version: version)) { field in

@@ -20,6 +20,10 @@ struct LossJudge {
   private let plan: TestPlan
   private let labels: ApplicationLosses.LabelReader
   private let resends: ResendIndex
+  /// Nil before rules 4.
+  private var copies: RetryCopies?
+  /// The rejected messages that a copy has replaced.
+  private(set) var retriedByCopy = 0
   private let progressDeadline: Duration
   /// A queue sends to a consumer on a failed node until it detects the failure.
   private let detection: Duration
@@ -38,7 +42,8 @@ struct LossJudge {
     findings = history.record.findings
     exposures = history.exposures
     redeliveries = history.redeliveries.sorted { $0.held.upperBound < $1.held.upperBound }[...]
-    resends = ResendIndex(history)
+    resends = ResendIndex(history, rules: plan.criteria.rules)
+    if plan.criteria.rules >= .effects { copies = RetryCopies(history) }
     walk = DeadLetterWalk(history, plan: plan)
     progressDeadline = LivenessPlan(plan).progressDeadline
     detection = plan.cluster.netTick * 2
@@ -101,6 +106,9 @@ struct LossJudge {
     case .consumed: break
     case .dropped(let kind, let exemption, let queue, let text):
       explained[trail.id] = ExemptionCount(exemption, count: 1, hasEvidence: true)
+      if kind == .discarded, copies?.take(copyOf: trail, rejectedFrom: queue) == true {
+        return retriedByCopy += 1
+      }
       add(kind, trail, of: consumer(of: trail, in: queue), text)
     case .unknown(let text):
       explained[trail.id] = ExemptionCount(.deadLetterHandover, count: 1, hasEvidence: false)
@@ -129,8 +137,9 @@ struct LossJudge {
     _ trail: MessageTrail, in stay: Stay, _ resend: ResendIndex.Answer
   ) {
     let (queue, visit) = (stay.queue, trail[stay.queue])
-    // A program that received it and did not requeue it may have processed it.
-    let isMissing = visit.state != .held || visit.deliveredAt < stay.since
+    let isUnacked = visit.state == .held && visit.deliveredAt >= stay.since
+    // Before rules 4, a program was assumed to have processed what it received and did not requeue.
+    let isMissing = !isUnacked || plan.criteria.rules >= .effects
     guard trail.isConfirmed || isMissing else { return }
     guard let facts = trail.facts else {
       return add(.unknownOutcome, trail, "is missing from \(PublishFacts.path)")
@@ -139,7 +148,11 @@ struct LossJudge {
       return doubt(trail, in: stay, "may still be in the queue, which was not confirmed empty")
     }
     if history.purgedAt[queue] ?? .zero > trail.publishedAt {
-      return doubt(trail, in: stay, "is gone, but the queue was purged, unbound or deleted")
+      return doubt(
+        trail, in: stay,
+        plan.criteria.rules >= .effects
+          ? "is gone, but a purge, unbind, delete or stray ack may have removed it"
+          : "is gone, but the queue was purged, unbound or deleted")
     }
     let isNacked = trail.answer == .nacked
     if stay.mayNotHaveArrived {
@@ -158,6 +171,8 @@ struct LossJudge {
       judgeQueueExpiry(trail, in: queue, after: expiry)
     } else if trail.isConfirmed {
       judgeConfirmed(trail, facts, in: stay, isMissing: isMissing)
+    } else if isUnacked {
+      add(.unknownOutcome, trail, "was neither confirmed nor acked, and is gone after its delivery")
     } else {
       judgeUnconfirmed(trail, facts, resend)
     }
@@ -269,7 +284,8 @@ struct LossJudge {
         ?? history.nodeFailures.contains(where: { $0.at + detection >= entered })
     {
       explained[trail.id] = ExemptionCount(.transientMessages, count: 1, hasEvidence: true)
-      if isMissing { add(.lostTransient, trail, "was confirmed and never delivered") }
+      let fate = trail[stay.queue].state == .held ? "acked" : "delivered"
+      if isMissing { add(.lostTransient, trail, "was confirmed and never \(fate)") }
     } else if facts.passedTransientExchange,
       plan.nodes.allSatisfy(
         history.nodeFailures.filter { $0.at < entered }.flatMap(\.nodes).contains)
@@ -345,7 +361,7 @@ struct LossJudge {
     // A helper is not judged, but a program's message that it lost still needs an account.
     if owner >= history.record.drain, kind.verdict == .invalid,
       history.program(of: trail.id.client) < history.record.drain,
-      plan.application?.options.accepted.contains(kind.rawValue) != true
+      plan.application?.options.accepts(kind.rawValue, of: owner) != true
     {
       return add(.unknownOutcome, trail, "\(text) (\(kind.rawValue), by a helper)")
     }

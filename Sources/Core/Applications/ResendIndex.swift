@@ -1,4 +1,5 @@
 import Environment
+import Harness
 import Operations
 
 /// Tells by their digests which publishes were sent again.
@@ -29,6 +30,10 @@ struct ResendIndex {
     var publishes = 0
     /// By property: repeats of a message that had arrived, with no failure since.
     var repeats = Property.allCases.map { _ in 0 }
+    /// The identifiers that the program has given to different messages.
+    var reused: Set<Property> = []
+    /// When each publish that failed was sent, in order.
+    var failures: [Instant] = []
     var lastFailure = -1
     var lastConfirmed = Instant.zero
     var isAlwaysHolding = true
@@ -39,7 +44,7 @@ struct ResendIndex {
   private var repeated: Set<UInt64> = []
   private var tallies: [UInt64: Tally] = [:]
 
-  init(_ history: MessageTrails) {
+  init(_ history: MessageTrails, rules: RulesVersion) {
     self.history = history
     // Only a flow with a failure can have a resend.
     for trail in history.trails where trail.wasSent && !trail.isConfirmed {
@@ -50,8 +55,16 @@ struct ResendIndex {
       tally.publishes += 1
       for property in Property.allCases {
         guard let key = key(property, of: trail),
-          let earlier = latest.updateValue(Int32(index), forKey: key), earlier > tally.lastFailure
+          let earlier = latest.updateValue(Int32(index), forKey: key)
         else { continue }
+        guard earlier > tally.lastFailure else {
+          if rules >= .effects, property.isIdentifier,
+            Self.isAnotherMessage(trail, than: history.trails[Int(earlier)], after: tally.failures)
+          {
+            tally.reused.insert(property)
+          }
+          continue
+        }
         tally.repeats[property.rawValue] += 1
         repeated.insert(key)
       }
@@ -59,10 +72,23 @@ struct ResendIndex {
         tally.lastConfirmed = trail.publishedAt
       } else if trail.facts?.awaitsConfirm != false || !trail.wasSeen {
         tally.lastFailure = index
+        tally.failures.append(trail.publishedAt)
       }
       if !trail.wasPublishedWhileHolding { tally.isAlwaysHolding = false }
       tallies[flow(of: trail)] = tally
     }
+  }
+
+  /// Whether an ID comes again with another body, although its first message had arrived well
+  /// before the next failure and so needed no resend.
+  private static func isAnotherMessage(
+    _ trail: MessageTrail, than earlier: MessageTrail, after failures: [Instant]
+  ) -> Bool {
+    let hasArrived = earlier.isConfirmed || earlier.wasSeen && earlier.facts?.awaitsConfirm == false
+    guard hasArrived, earlier.facts?.bodyDigest != trail.facts?.bodyDigest,
+      let failure = failures.first(where: { $0 > earlier.publishedAt })
+    else { return false }
+    return earlier.completedAt + .milliseconds(500) < failure
   }
 
   func flow(of trail: MessageTrail) -> UInt64 {
@@ -83,7 +109,8 @@ struct ResendIndex {
   /// Whether different messages have this value, or a tenth of the flow repeats one.
   private func isAmbiguous(_ property: Property, of trail: MessageTrail) -> Bool {
     guard let tally = tallies[flow(of: trail)] else { return false }
-    return key(property, of: trail).map(repeated.contains) == true
+    return tally.reused.contains(property)
+      || key(property, of: trail).map(repeated.contains) == true
       || tally.repeats[property.rawValue] * 10 > tally.publishes
   }
 

@@ -16,10 +16,11 @@ enum ConfigurationSchema {
     JSONMember("app", words("Shell commands to run in place of the workload; needs --allow-apps.")),
     JSONMember("setup", words("Shell commands that run to their end before the programs start.")),
     JSONMember("helper", words("Shell commands that run beside the programs, and are not judged.")),
+    JSONMember("generator", words("Shell commands that drive the programs, and stop before them.")),
     JSONMember("check", words("Shell commands that run after the programs; exit codes count.")),
     JSONMember(
       "start-in-order", ScenarioSchema.flag("Start each program once the previous uses a queue.")),
-    JSONMember("accept", words("Findings about the programs that are intended.")),
+    JSONMember("accept", words("Intended findings, such as discarded; 2:discarded for program 2.")),
   ]
 
   private static let conf: JSONValue = [

@@ -21,7 +21,7 @@ package enum ScenarioLibrary {
       noFault, losingFaults, processFaults, networkFaults, fiveNodes, clientFaults, replicaFaults,
       topologyFaults, sustainedFaults, diskFaults, operatorFaults,
     ].joined())
-  private static let otherTexts = machineFaults + streamAndRoutingBugs
+  private static let otherTexts = machineFaults + streamAndRoutingBugs + [application]
   private static let texts = generalTexts + bugReproductions + otherTexts
 
   /// The scenario with this name, in any letter case. It parses only that one, because most

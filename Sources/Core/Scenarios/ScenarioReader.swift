@@ -53,7 +53,7 @@ struct ScenarioReader {
       "name", "summary", "nodes", "partition-handling", "net-tick", "mirroring", "group-size",
       "queues", "workload", "tail", "load", "extend-load", "steps", "expect", "traffic",
       "include-mirrored", "require", "not-require", "claim-liveness", "groups", "deadlines",
-      "simulator", "app", "setup", "helper", "check", "start-in-order", "accept",
+      "simulator", "app", "setup", "helper", "generator", "check", "start-in-order", "accept",
     ] + ConfigurationReader.members
   /// How names are written.
   static let namePattern = "[a-z][a-z0-9]*(-[a-z0-9]+)*"
@@ -122,14 +122,16 @@ struct ScenarioReader {
     var options = ApplicationOptions()
     options.setup = try commands("setup")
     options.helpers = try commands("helper")
+    options.generators = try commands("generator")
     options.checks = try commands("check")
     options.startsInOrder = try root.optional("start-in-order")?.bool() ?? false
     let names = ApplicationOptions.acceptableFindings
     for entry in try root.optional("accept")?.oneOrMany ?? [] {
       let text = try entry.string()
-      guard let name = names.first(where: { WrittenName.matches(text, $0) }) else {
+      guard let name = ApplicationOptions.canonical(accepted: text) else {
+        let finding = ApplicationOptions.parts(ofAccepted: text).finding
         throw entry.mismatch(
-          expected: names.alternatives + NearestName.suggestion(for: text, among: names))
+          expected: names.alternatives + NearestName.suggestion(for: finding, among: names))
       }
       options.accepted.append(name)
     }

@@ -76,7 +76,7 @@ import Testing
     #expect(try findings() == ["discarded"])
     let listed = try await stoat("check \(run()) --explain", exit: 1)
     #expect(listed.contains("order-9\tdiscarded\t2\torders") && !listed.contains("order-3\t"))
-    #expect(try text("report.html").contains("program 1: orders"))
+    #expect(try text("report.html").contains("program 1 (shop.py consume): orders"))
     try await stoat("replay \(run()) -q --allow-apps", exit: 1)
     try await stoat(command + " --allow-apps --accept discarded", exit: 0)
   }
@@ -88,6 +88,36 @@ import Testing
     #expect(try await stoat(command, apps: ["no-such-program"], exit: 69).contains("not found"))
     #expect(try await stoat(command + " --setup false", apps: ["true"], exit: 70).contains("setup"))
     #expect(try await stoat(command + " --check true", exit: 64).contains("add --app"))
+  }
+
+  @Test func anotherProtocolEndsTheRunWithItsName() async throws {
+    let client =
+      #"bash -c '{ printf "AMQP\003\001\0\0"; sleep 600; } >/dev/tcp/$AMQP_HOST/$AMQP_PORT'"#
+    let summary = try await stoat(
+      "compare -q --system embedded --scenario application --queue-types quorum", apps: [client],
+      exit: 2)
+    #expect(try findings() == ["unsupported-protocol"])
+    #expect(summary.spaceSeparatedWords.joined(separator: " ").contains("connected with AMQP 1.0"))
+    #expect(try text("junit.xml").contains(#/name="application"[^>]*>\s*<error/#))
+  }
+
+  @Test func aGeneratorStopsFirstAndAFailedHelperIsReported() async throws {
+    try write(
+      """
+      name: driven
+      summary: A test.
+      load: 2s
+      steps: []
+      helper: echo no database; exit 3
+      generator: $ROOT/Examples/Orders/publish.py --confirm
+      app: $ROOT/Examples/Orders/store.py
+      check: $ROOT/Examples/Orders/check.py
+      """, to: "s.yaml")
+    let command = "compare -q --system embedded --nodes 1 --queue-types quorum --scenario s.yaml"
+    let summary = try await stoat(command + " --allow-apps", exit: 2)
+    #expect(try findings() == ["helper-failed"] && summary.contains("no database"))
+    #expect(summary.contains("The programs left no backlog."))
+    #expect(try await stoat(command + " --accept 2:exited", exit: 64).contains("no program 2"))
   }
 
   @Test func theBrokerAnswersForAPlantedBug() async throws {
@@ -148,6 +178,9 @@ import Testing
     try await stoat("test plan.json -q --system embedded", apps: ["touch started"], exit: 2)
     #expect(FileManager.default.fileExists(atPath: scratch.file("started")))
     #expect(try await stoat("verify old.tar.gz", exit: 0).contains("follow from the plan"))
-    try await stoat("verify \(ProjectFiles.root)/Tests/Fixtures/application-2.tar.gz", exit: 0)
+    for version in [2, 3] {
+      let fixture = "\(ProjectFiles.root)/Tests/Fixtures/application-\(version).tar.gz"
+      try await stoat("verify \(fixture)", exit: 0)
+    }
   }
 }

@@ -334,5 +334,6 @@ struct PlanDigests {
     "sibling-unbind": 0xb710004a8e592279,
     "exclusive-partition": 0x7660829b8ed8fc04,
     "stream-leader-removed": 0xd7437151344497e8,
+    "application": 0x8a0ccd5cdf5926cf,
   ]
 }

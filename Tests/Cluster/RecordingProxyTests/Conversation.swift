@@ -111,6 +111,11 @@ final class Conversation {
     try client(.basic(.reject(deliveryTag: deliveryTag, requeue: requeue)))
   }
 
+  func inject(_ fault: String, on node: NodeID = NodeID(1)) {
+    run.observe(
+      FaultEvent(fault: FaultID(0), name: fault, stage: .began, nodes: [node], detail: ""))
+  }
+
   func failNode() { run.emit(.broker(BrokerEvent(kind: .nodeDown, node: NodeID(1)))) }
 
   /// The content as a dead letter from this queue.
@@ -127,13 +132,15 @@ final class Conversation {
 
   /// Returns the content as the program gets it.
   @discardableResult
-  func deliver(_ content: [UInt8], from queue: String = "q", acks: Bool = true) throws -> [UInt8] {
+  func deliver(
+    _ content: [UInt8], from queue: String = "q", acks: Bool = true, isRedelivered: Bool = false
+  ) throws -> [UInt8] {
     deliveryTag += 1
     try broker(
       .basic(
         .deliver(
           DeliverArguments(
-            consumerTag: queue, deliveryTag: deliveryTag, redelivered: false, exchange: "",
+            consumerTag: queue, deliveryTag: deliveryTag, redelivered: isRedelivered, exchange: "",
             routingKey: "q"))))
     let received = tap.pass(content, isFromClient: false, &run)
     if acks { try client(.basic(.ack(deliveryTag: deliveryTag, multiple: false))) }

@@ -15,7 +15,7 @@ import Testing
       ], in: scratch.path, timeout: .seconds(300))
     let summary = result.output.spaceSeparatedWords.joined(separator: " ")
     #expect(result.ending == .exited(1), "\(result.output)\(result.errors)")
-    #expect(summary.contains("did not survive: program 1 had 1 message rejected and discarded."))
+    #expect(summary.contains("Program 1 had 1 message rejected and discarded"))
     #expect(summary.contains("retries in vhost shop") && summary.contains("IDs: order-9"))
   }
 }

@@ -17,6 +17,12 @@ package struct ApplicationResult: Hashable, Sendable, JSONRecord {
   /// The messages that are gone through the programs' own choices, unless that is intended.
   package var lost: Int { findings(.invalid).filter(\.kind.isLoss).reduce(0) { $0 + $1.count } }
 
+  /// Such as `program 2 (consume.py)`.
+  package func label(of program: Int) -> String {
+    let name = programs.dropFirst(program).first.map { " (\(Readable.printable($0.name)))" }
+    return "program \(program + 1)" + (name ?? "")
+  }
+
   package func findings(_ verdict: Verdict) -> [ApplicationFinding] {
     findings.filter { $0.verdict == verdict }
   }
@@ -31,10 +37,18 @@ package struct ApplicationResult: Hashable, Sendable, JSONRecord {
 
 extension ApplicationFinding {
   /// Such as `program 1 had 12 messages lost without confirms`.
-  package var clause: String {
+  package var clause: String { clause(naming: "program \(program + 1)") }
+
+  /// The same with the program's name.
+  package func clause(in result: ApplicationResult?) -> String {
+    result.map { clause(naming: $0.label(of: program)) } ?? clause
+  }
+
+  private func clause(naming subject: String) -> String {
     let words = kind.words
+    if kind == .helperFailed { return "a helper or generator " + words.event }
     if kind == .checkFailed || kind == .checkInconclusive { return "the check " + words.event }
-    return "program \(program + 1) "
+    return subject + " "
       + (words.unit.map { "had \(Readable.counted(count, $0)) " } ?? "") + words.event
   }
 }
@@ -48,7 +62,7 @@ extension RunJudgement {
     }
     // A missing feature is the reason for all else.
     let unknown = application.findings(.unknown)
-    if unknown.first?.kind == .unsupported { doubts = [] }
+    if unknown.first?.kind.preventsTest == true { doubts = [] }
     doubts += unknown.map { "\($0.clause) (\($0.example))" }
     let followed = queues.compactMap { $0.count(.attempts) }.reduce(0, +)
     if followed < ApplicationPlan.fewestMessages {

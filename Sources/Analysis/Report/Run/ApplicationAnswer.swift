@@ -31,8 +31,8 @@ struct ApplicationAnswer {
     } else {
       let accepted = Self.merged(runs.flatMap(\.applicationFindings).filter(\.isAccepted))
       let followed = Readable.counted(runs.reduce(0) { $0 + $1.followedMessages }, "message")
-      let intended =
-        accepted.isEmpty ? "" : "as intended, \(Readable.list(accepted.map(\.clause))); otherwise "
+      let clauses = accepted.map { $0.clause(in: runs[0].judgement.application) }
+      let intended = accepted.isEmpty ? "" : "as intended, \(Readable.list(clauses)); otherwise "
       answer = "the application survived\(share(runs)): \(intended)none of \(followed) was lost"
     }
     return Readable.printable("On \(kind.displayName) queues, \(answer).")
@@ -44,7 +44,7 @@ struct ApplicationAnswer {
 
   private static func failures(of runs: [RunResult]) -> String {
     let findings = merged(runs.flatMap(\.applicationFindings).filter { $0.verdict == .invalid })
-    var clauses = findings.prefix(3).map(\.clause)
+    var clauses = findings.prefix(3).map { $0.clause(in: runs[0].judgement.application) }
     if findings.count > 3 { clauses.append(Readable.counted(findings.count - 3, "more finding")) }
     let lost = runs.reduce(0) { $0 + $1.lostByBroker }
     if lost > 0 {
@@ -58,7 +58,10 @@ struct ApplicationAnswer {
   private static func doubt(_ run: RunResult) -> String {
     let idle = run.judgement.traffic.contains { !$0.isMet }
     let finding = run.applicationFindings.first { $0.verdict == .unknown }
-    if let finding, !idle || finding.kind == .unsupported { return finding.clause }
+    if let finding, !idle || finding.kind.preventsTest {
+      let clause = finding.clause(in: run.judgement.application)
+      return finding.kind == .unsupportedProtocol ? "\(clause) (\(finding.example))" : clause
+    }
     return run.doubts.first ?? run.problems.first ?? "nothing was checked"
   }
 }

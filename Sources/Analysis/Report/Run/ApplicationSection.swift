@@ -21,9 +21,11 @@ struct ApplicationSection {
     program.recoveries == 0 ? nil : Readable.duration(program.longestRecovery)
   }
 
-  private static func title(of finding: ApplicationFinding) -> String {
+  private static func title(of finding: ApplicationFinding, in result: ApplicationResult? = nil)
+    -> String
+  {
     let name = finding.kind.rawValue + (finding.isAccepted ? ", accepted" : "")
-    return "\(Readable.sentence(finding.clause)) (\(name))"
+    return "\(Readable.sentence(finding.clause(in: result))) (\(name))"
   }
 
   private static func tone(of finding: ApplicationFinding) -> Tone {
@@ -68,7 +70,8 @@ struct ApplicationSection {
         [program.published, program.received, program.recoveries].map(Readable.count) + [
           Self.recovery(of: program) ?? Readable.absent
         ]
-      return [.link("\(index + 1)", to: "apps/\(index + 1).log"), .code(program.command)]
+      let name = "\(index + 1): \(Readable.printable(program.name))"
+      return [.link(name, to: "apps/\(index + 1).log"), .code(program.command)]
         + counts.map(RichText.text)
     }
     let columns: [DataTable.Column] =
@@ -77,7 +80,7 @@ struct ApplicationSection {
     return [
       .items(
         result.findings.map {
-          [RichText.strong(Self.title(of: $0)).toned(Self.tone(of: $0))]
+          [RichText.strong(Self.title(of: $0, in: result)).toned(Self.tone(of: $0))]
             + Self.details(of: $0).map(RichText.text)
         }),
       .table(DataTable("Programs, with links to their output", columns, rows: rows)),

@@ -65,7 +65,7 @@ package struct RunReport {
     let (identity, scenario) = (run.identity, Readable.shortened(run.schedule.name, to: 60))
     let scope = ["run \(identity.name)", "seed \(identity.seedText)", identity.startText]
     return Document(
-      "\(run.queuesInTitle) of \(identity.systemText) in the scenario “\(scenario)”",
+      "\(run.subjectInTitle) of \(identity.systemText) in the scenario “\(scenario)”",
       scope: scope.compactMap(\.self).joined(separator: " · "), opening: opening, details: sections)
   }
 

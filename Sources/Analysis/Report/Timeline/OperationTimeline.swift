@@ -52,7 +52,8 @@ struct OperationTimeline {
       let queue = run.queues.first(where: { $0.description.id == client.queue })
     else { return nil }
     let programs = application.programs.count
-    let name = owner < programs ? "program \(owner + 1)" : owner == programs ? "Stoat" : "helper"
+    let name =
+      owner < programs ? application.label(of: owner) : owner == programs ? "Stoat" : "helper"
     return "\(name): \(Readable.printable(queue.description.name))"
   }
 

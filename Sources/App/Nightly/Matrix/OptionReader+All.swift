@@ -30,8 +30,7 @@ extension OptionReader<RehearsalInput> {
   static var all: [Self] {
     let names = [
       "definitions", "rabbitmq-conf", "advanced-config", "plugin", "nodes", "net-tick", "app",
-      "setup",
-      "helper", "check",
+      "setup", "helper", "generator", "check",
     ]
     let plan = OptionReader<PlanInput>.ofComparisons + OptionReader<PlanInput>.shared
     return plan.filter { names.contains($0.option.name) }.map { $0.within(\RehearsalInput.plan) }
@@ -83,6 +82,7 @@ extension OptionReader<PlanInput> {
       .list("app", \.applications),
       .list("setup", \.applicationOptions.setup),
       .list("helper", \.applicationOptions.helpers),
+      .list("generator", \.applicationOptions.generators),
       .list("check", \.applicationOptions.checks),
       .flag("start-in-order", \.applicationOptions.startsInOrder),
       .list("accept", \.applicationOptions.accepted),

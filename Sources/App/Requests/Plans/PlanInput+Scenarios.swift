@@ -32,8 +32,9 @@ extension PlanInput {
     var given = applicationOptions
     let names = ApplicationOptions.acceptableFindings
     given.accepted = try given.accepted.flatMap(\.listItems).map { text in
-      try known("finding to accept", text, among: names) { written in
-        names.first { WrittenName.matches(written, $0) }
+      let finding = ApplicationOptions.parts(ofAccepted: text).finding
+      return try known("finding to accept", finding, among: names) { _ in
+        ApplicationOptions.canonical(accepted: text)
       }
     }
     options.applicationOptions = options.applicationOptions.overridden(by: given)

@@ -65,6 +65,7 @@ struct ChannelTap {
     case .queue(.purge(let queue, _)): consumer.purge(resolved(queue), &run)
     case .queue(.declare(let request)):
       lastQueue = request.queue
+      consumer.noteGap(request.queue, &run)
       if run.isModel, request.type == "stream" {
         run.note(.unsupported, of: program, "it declared a stream")
       }
@@ -105,9 +106,11 @@ struct ChannelTap {
     case .basic(.deliver(let delivery)):
       consumer.begin(
         consumer: delivery.consumerTag, tag: delivery.deliveryTag,
-        isRedelivered: delivery.redelivered)
+        isRedelivered: delivery.redelivered, route: (delivery.exchange, delivery.routingKey))
     case .basic(.getOk(let delivery)):
-      consumer.begin(consumer: nil, tag: delivery.deliveryTag, isRedelivered: delivery.redelivered)
+      consumer.begin(
+        consumer: nil, tag: delivery.deliveryTag, isRedelivered: delivery.redelivered,
+        route: (delivery.exchange, delivery.routingKey))
     case .basic(.getEmpty): consumer.answer(consumer: nil, &run)
     case .basic(.consumeOk(let tag)): consumer.answer(consumer: tag, &run)
     case .basic(.cancel(let tag, _)): consumer.cancel(tag, byBroker: true, &run)
@@ -128,6 +131,7 @@ struct ChannelTap {
         default: false
         }
       run.note(notice, of: program, isProbe: isProbe)
+      consumer.take(notice, &run)
       interrupt(because: "the broker closed a channel: \(notice.replyText)", &run)
       closeCode = notice.replyCode
     default: break

@@ -6,8 +6,8 @@ import Operations
 
 /// Turns the bytes of one connection into history events, and into the bytes to pass on.
 ///
-/// After bytes that are not AMQP 0-9-1, both directions pass unread, so that the broker answers as
-/// it would without the proxy.
+/// After a malformed frame, both directions pass unread, so that the broker answers as it would
+/// without the proxy. Another protocol is refused, because its deliveries would look like losses.
 struct ConnectionTap {
   private let program: Int
   private let node: NodeID
@@ -18,7 +18,13 @@ struct ConnectionTap {
   private var frameMax = FrameSplitter().frameMax
   private var virtualHost = "/"
   private var isOpen = false
+  /// Whether the program has asked to close it.
+  private var isClosing = false
   private var isOpaque = false
+  /// Whether the program has published or consumed on it.
+  private var isWorking = false
+  /// Whether it speaks another protocol, and has to be closed.
+  private(set) var isRefused = false
   private var heartbeat = Duration.seconds(Int32.max)
   private var lastFromBroker = Instant.zero
   private var brokerError: String?
@@ -26,6 +32,7 @@ struct ConnectionTap {
   init(program: Int, node: NodeID) { (self.program, self.node) = (program, node) }
 
   mutating func pass(_ bytes: [UInt8], isFromClient: Bool, _ run: inout Recording) -> [UInt8] {
+    if isRefused { return [] }
     var splitter =
       isFromClient
       ? exchange(&fromClient, with: FrameSplitter()) : exchange(&fromBroker, with: FrameSplitter())
@@ -36,8 +43,8 @@ struct ConnectionTap {
     if isFromClient, !expectedHeader.isEmpty {
       let start = bytes.prefix(expectedHeader.count)
       guard expectedHeader.starts(with: start) else {
-        giveUp("it did not begin with the header of AMQP 0-9-1", &run)
-        return bytes
+        refuse(opening: ProtocolHeader.bytes.dropLast(expectedHeader.count) + bytes, &run)
+        return []
       }
       output.octets(start)
       input.removeFirst(start.count)
@@ -131,6 +138,7 @@ struct ConnectionTap {
       run.programs[program].connections += 1
       run.programs[program].connectedAt = run.now
     case .connection(.close) where isFromClient:
+      isClosing = brokerError == nil
       for number in Array(channels.keys) where brokerError == nil {
         channels[number]?.isClosing = true
       }
@@ -144,10 +152,29 @@ struct ConnectionTap {
         ? ChannelTap(program: program, node: node, virtualHost: virtualHost) : nil
     default:
       if isFromClient {
+        if !isWorking { noteWork(method, &run) }
         channels[number]?.takeFromClient(method, &run)
       } else {
         channels[number]?.takeFromBroker(method, &run)
       }
+    }
+  }
+
+  private mutating func refuse(opening: [UInt8], _ run: inout Recording) {
+    isRefused = true
+    // A script that waits for the port to open may send an empty line.
+    if opening.allSatisfy("\r\n".utf8.contains) { return }
+    let subject = program < run.judged ? "it" : "a setup, helper or generator command"
+    let name = ForeignProtocol.name(ofOpening: opening)
+    run.note(.unsupportedProtocol, of: program, "\(subject) connected with \(name)")
+  }
+
+  private mutating func noteWork(_ method: Method, _ run: inout Recording) {
+    switch method {
+    case .basic(.publish), .basic(.consume), .basic(.get):
+      isWorking = true
+      run.reach.beginWork(of: program, on: node)
+    default: break
     }
   }
 
@@ -178,6 +205,10 @@ struct ConnectionTap {
       channel.close(because: reason, &run)
     }
     if isOpen { run.programs[program].connections -= 1 }
-    (channels, isOpen, isOpaque) = ([:], false, true)
+    if isWorking {
+      run.reach.endWork(of: program, on: node)
+      if run.faults != nil, !byClient, !isClosing { run.reach.reach(program) }
+    }
+    (channels, isOpen, isOpaque, isWorking) = ([:], false, true, false)
   }
 }

@@ -13,8 +13,19 @@ struct ConsumeTap {
     var session: Recording.Session?
     var operation: OperationID?
     var isGet = false
+    var isAutomatic = false
+    /// Set for a subscription to a queue that is not followed.
+    var subscription: SessionID?
 
     var role: ProgramWatch.Role { .consuming(session?.queue) }
+  }
+
+  private struct Unacked {
+    let tag: UInt64
+    let session: Recording.Session
+    let message: MessageID?
+
+    var key: UnsettledDeliveries.Key { UnsettledDeliveries.Key(session: session.id, tag: tag) }
   }
 
   var prefetch: UInt16 = 0
@@ -31,7 +42,14 @@ struct ConsumeTap {
   private var current: (source: Source, tag: UInt64, isRedelivered: Bool)?
   private var message: MessageID?
   private var remaining: UInt64 = 0
-  private var unacked: Deque<(tag: UInt64, session: Recording.Session, hasID: Bool)> = []
+  private var unacked: Deque<Unacked> = []
+  /// Of the delivery whose content is passing.
+  private var route = (exchange: "", key: "")
+  private var temporaries = TemporaryDeliveries()
+  private var highestTag: UInt64 = 0
+  /// Whether an ack has settled a delivery.
+  private var hasAcked = false
+  private var hasStrayAck = false
 
   init(_ sessions: ChannelSessions) { self.sessions = sessions }
 
@@ -42,19 +60,28 @@ struct ConsumeTap {
     return consumers.values.map(\.role) + [lastGet?.role].compactMap { isPolling ? $0 : nil }
   }
 
-  mutating func request(_ action: Action, from name: String, noAck: Bool, _ run: inout Recording) {
-    if run.isModel, name == "amq.rabbitmq.reply-to" {
+  /// Notes a queue that only RabbitMQ has.
+  func noteGap(_ queue: String, _ run: inout Recording) {
+    if run.isModel, queue.hasPrefix("amq.rabbitmq.reply-to") {
       run.note(.unsupported, of: program, "it used direct reply-to")
     }
+  }
+
+  mutating func request(_ action: Action, from name: String, noAck: Bool, _ run: inout Recording) {
+    noteGap(name, &run)
     let session = run.topology.follow(name, in: sessions.virtualHost).map {
       sessions.session(of: $0, noAck ? .consumeAutomatically : .consume, &run)
     }
     if let session, program < run.judged {
       run.topology.queues[Int(session.queue.rawValue)].hasConsumer = true
       run.programs[program].isConsumer = true
+      run.programs[program].flows.request(from: session.queue, at: run.now)
     }
     let source = Source(
-      session: session, operation: session.map { run.invoke(action, on: $0) }, isGet: action == .get
+      session: session, operation: session.map { run.invoke(action, on: $0) },
+      isGet: action == .get,
+      isAutomatic: noAck,
+      subscription: session == nil && action != .get ? run.newSubscription() : nil
     )
     requests.append(source)
     if action == .get { lastGet = (run.now, source.role) }
@@ -66,12 +93,25 @@ struct ConsumeTap {
     if let operation = source.operation.take() {
       run.emit(.completed(operation, .ok(tag == nil ? .empty : .accepted)))
     }
-    if let tag { consumers[tag] = source }
+    if let tag, consumers.updateValue(source, forKey: tag) == nil {
+      run.programs[program].flows.changeSubscriptions(to: source.session?.queue, by: 1)
+    }
     run.programs[program].resume(source.role, at: run.now)
+  }
+
+  /// The broker closes the channel.
+  mutating func take(_ notice: CloseNotice, _ run: inout Recording) {
+    if notice.isOfExclusiveConsumer, let role = requests.first?.role {
+      run.programs[program].resume(role, at: run.now)
+    }
+    // An old tag that is valid on this channel too has acked another message.
+    guard notice.isOfUnknownTag, hasAcked else { return }
+    run.note(.unknownHandling, of: program, cause: .staleTags, notice.replyText)
   }
 
   mutating func cancel(_ tag: String, byBroker: Bool, _ run: inout Recording) {
     guard let source = consumers.removeValue(forKey: tag) else { return }
+    run.programs[program].flows.changeSubscriptions(to: source.session?.queue, by: -1)
     cancelled.append((tag, source))
     if cancelled.count > 1_000 { cancelled.removeFirst() }
     if let session = source.session {
@@ -101,7 +141,10 @@ struct ConsumeTap {
   }
 
   /// `consumer` is nil for the answer to a `basic.get`.
-  mutating func begin(consumer: String?, tag: UInt64, isRedelivered: Bool) {
+  mutating func begin(consumer: String?, tag: UInt64, isRedelivered: Bool, route: (String, String))
+  {
+    self.route = route
+    highestTag = tag
     let source =
       if let consumer { consumers[consumer] ?? cancelled.last { $0.tag == consumer }?.source } else
       { requests.popFirst() }
@@ -143,7 +186,13 @@ struct ConsumeTap {
     } else {
       run.programs[program].noteDelivery(source.role)
     }
-    guard let session = source.session else { return }
+    guard let session = source.session else {
+      temporaries.receive(tag, by: route, on: source.subscription)
+      if source.isAutomatic {
+        temporaries.settle(tag, multiple: false, as: .ack, by: program, &run)
+      }
+      return
+    }
     if let message {
       let receipt = Receipt(
         session: session.id, tag: tag, message: message, redelivered: isRedelivered)
@@ -153,7 +202,10 @@ struct ConsumeTap {
     } else if let operation = source.operation {
       run.emit(.completed(operation, .ok(.empty)))
     }
-    unacked.append((tag, session, message != nil))
+    let delivery = Unacked(tag: tag, session: session, message: message)
+    unacked.append(delivery)
+    run.programs[program].deliveries.receive(
+      delivery.key, from: session.queue, isRedelivered: isRedelivered, at: run.now)
     run.programs[program].handling.receive(from: session.queue, at: run.now)
     guard session.use == .consumeAutomatically else { return }
     if !source.isGet, message != nil { mayHoldAckedMessages = true }
@@ -163,11 +215,16 @@ struct ConsumeTap {
   mutating func settle(
     _ tag: UInt64, multiple: Bool, as kind: SettlementKind, _ run: inout Recording
   ) {
+    if tag > highestTag, kind.isFinal { noteStrayAck(&run) }
+    temporaries.settle(tag, multiple: multiple, as: kind, by: program, &run)
     let settled = unacked.drop { !multiple && $0.tag < tag }.prefix {
       $0.tag <= tag || (multiple && tag == 0)
     }.indices
-    for (tag, session, hasID) in unacked[settled] {
-      if hasID {
+    for delivery in unacked[settled] {
+      let (tag, session) = (delivery.tag, delivery.session)
+      run.programs[program].deliveries.settle(delivery.key, delivery.message, as: kind, at: run.now)
+      if kind == .ack { noteAck(of: delivery, &run) }
+      if delivery.message != nil {
         run.emit(.settled(Settlement(session: session.id, tag: tag, multiple: false, kind: kind)))
       }
       run.programs[program].noteSettlement(
@@ -179,11 +236,33 @@ struct ConsumeTap {
     unacked.removeSubrange(settled)
   }
 
+  private mutating func noteAck(of delivery: Unacked, _ run: inout Recording) {
+    hasAcked = true
+    run.count(.consuming(from: .queue(delivery.session.queue)), of: program)
+    guard let message = delivery.message else { return }
+    for index in run.programs.indices { run.programs[index].deliveries.forget(message) }
+  }
+
+  /// A tag that the channel has not yet received may settle a delivery that is on its way. Such a
+  /// message must not count as the broker's loss.
+  private mutating func noteStrayAck(_ run: inout Recording) {
+    if hasStrayAck { return }
+    hasStrayAck = true
+    for queue in Set(consumers.values.compactMap(\.session?.queue)).sorted() { purge(queue, &run) }
+  }
+
   mutating func close(_ doubt: Doubt, because reason: String, _ run: inout Recording) {
     for case let operation? in [current?.source.operation] + requests.map(\.operation) {
       run.emit(.completed(operation, .info(doubt)))
     }
-    for delivery in unacked { run.programs[program].handling.abandon(delivery.session.queue) }
+    for delivery in unacked {
+      run.programs[program].handling.abandon(delivery.session.queue)
+      run.programs[program].deliveries.abandon(delivery.key)
+    }
+    for source in consumers.values {
+      run.programs[program].flows.changeSubscriptions(to: source.session?.queue, by: -1)
+    }
+    consumers.removeAll()
     unacked.removeAll()
     sessions.close(because: reason, run)
   }

@@ -17,10 +17,16 @@ struct ProgramWatch {
   struct Trouble {
     let kind: ApplicationFinding.Kind
     let since: Instant
-    let text: String
+    var text: String
     /// How long it may take beyond the progress deadline.
     var grace = Duration.zero
     var cause: ApplicationFinding.Cause?
+
+    /// Whether it is the one to report: a certain one before a possible one, and then the older.
+    func precedes(_ other: Trouble) -> Bool {
+      let isCertain = kind != .unknownRecovery
+      return isCertain == (other.kind != .unknownRecovery) ? since < other.since : isCertain
+    }
   }
 
   /// A channel that has been silent for longer is idle, and need not be opened again.
@@ -46,6 +52,8 @@ struct ProgramWatch {
   /// The time of its last publish or confirm.
   var lastProgress = Instant.zero
   var handling = MessageHandling()
+  var flows = ProgramFlows()
+  var deliveries = UnsettledDeliveries()
   private(set) var refusal: Refusal?
   private(set) var lastArrival: Instant?
   private var outage: Outage?

@@ -12,10 +12,12 @@ struct PublishTap {
   /// A publish in one of its queues.
   private struct Copy {
     let operation: OperationID
-    let queue: QueueID
+    let session: Recording.Session
     let sequence: UInt64
     var facts: PublishFacts
     var isReturned = false
+
+    var queue: QueueID { session.queue }
   }
 
   var mode = Mode.unconfirmed
@@ -59,6 +61,11 @@ struct PublishTap {
       (route.queues, route.doubt) = ([], "its header has no room for an ID")
     }
     run.programs[program].summary.published += 1
+    if route.isTemporary {
+      for destination in Flow.Destination.temporaries(exchange: exchange, key: key) {
+        run.count(.publishing(to: destination), of: program)
+      }
+    }
     if exchange.isEmpty { run.programs[program].namedQueues.formUnion(route.queues) }
     var facts = PublishFacts()
     facts.program = UInt8(program)
@@ -90,7 +97,7 @@ struct PublishTap {
       current.append(
         Copy(
           operation: run.invoke(.publish(facts.message), on: session, sequence: sequence),
-          queue: queue, sequence: sequence, facts: facts))
+          session: session, sequence: sequence, facts: facts))
     }
     let ids = current.map(\.facts.message)
     (remaining, digest) = (header.bodySize, Hasher())
@@ -177,14 +184,21 @@ struct PublishTap {
     for copy in current { store(copy.facts) }
     if current.isEmpty { return }
     if mode == .unconfirmed {
-      for copy in current { run.emit(.completed(copy.operation, .info(.timeout))) }
-      run.programs[program].noteArrival(at: run.now)
+      for copy in current {
+        run.emit(.completed(copy.operation, .info(.timeout)))
+        noteArrival(of: copy, &run)
+      }
     } else {
       unanswered.append(contentsOf: current)
       run.programs[program].unconfirmed += current.count
     }
     (lastPublish, run.programs[program].lastProgress) = (run.now, run.now)
     current.removeAll(keepingCapacity: true)
+  }
+
+  private func noteArrival(of copy: Copy, _ run: inout Recording) {
+    run.programs[program].noteArrival(at: run.now)
+    run.count(.publishing(to: .queue(copy.queue)), of: program, on: copy.session.id)
   }
 
   mutating func takeReturn(of ids: [MessageID], _ run: inout Recording) {
@@ -223,7 +237,7 @@ struct PublishTap {
       guard outcome.isConfirmed, !copy.isReturned else { continue }
       run.topology.queues[Int(copy.queue.rawValue)].confirmed += 1
       run.programs[program].lastProgress = run.now
-      run.programs[program].noteArrival(at: run.now)
+      noteArrival(of: copy, &run)
     }
     run.programs[program].unconfirmed -= answered.count
     unanswered.removeSubrange(answered)

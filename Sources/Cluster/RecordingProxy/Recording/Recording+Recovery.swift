@@ -6,12 +6,14 @@ import Operations
 extension Recording {
   func trouble(of program: Int) -> ProgramWatch.Trouble? {
     let lastAck = programs.prefix(judged).compactMap(\.handling.lastAck).max() ?? .zero
-    return programs[program].trouble(at: now, lastAck: lastAck) {
-      topology.queues[Int($0.rawValue)].plan.name
-    }
+    let outage = programs[program].trouble(at: now, lastAck: lastAck) { topology[$0].plan.name }
+    guard let flow = FlowAudit(program, in: self)?.trouble else { return outage }
+    guard var outage, !flow.precedes(outage) else { return flow }
+    if flow.kind != .refused, flow.cause != .missingAcks { outage.text += "; " + flow.text }
+    return outage
   }
 
-  var lacksFeature: Bool { findings.contains { $0.kind == .unsupported } }
+  var lacksFeature: Bool { findings.contains(where: \.kind.preventsTest) }
 
   /// Why a longer load could still change the result; nil if it could not.
   var pendingRecovery: String? {
@@ -49,6 +51,8 @@ extension Recording {
         findings.add(
           isFinal || program.hasExited ? trouble.kind : .unknownRecovery, of: index,
           cause: trouble.cause, trouble.text)
+      } else if faults != nil, let (kind, text) = reach.finding(about: index) {
+        findings.add(kind, of: index, text)
       }
     }
   }

@@ -29,8 +29,11 @@ struct Recording {
   }
 
   var early: [EarlyPublishes] = []
-  /// When the last fault event happened.
-  var lastFault: Instant?
+  /// Nil before the first fault.
+  private(set) var faults: FaultPeriod?
+  var reach = FaultReach()
+  /// Whether a generator or a helper that published has exited, so that programs may be idle.
+  var hasEndedLoad = false
   /// The time of the bytes that are being processed.
   var now = Instant.zero
   var phase = Phase.setup
@@ -53,6 +56,7 @@ struct Recording {
   private var sequences: [UInt32] = []
   private var nextOperation: UInt32 = 0
   private var nextSession: UInt32 = 0
+  private var nextSubscription: UInt32 = 0
 
   init(commands: [String], topology: Topology, sink: @escaping @Sendable (TimedEvent) -> Void) {
     (self.topology, self.sink, programs) = (
@@ -93,6 +97,28 @@ struct Recording {
     }
   }
 
+  var lastFault: Instant? { faults?.last }
+
+  mutating func observe(_ fault: FaultEvent) {
+    for index in 0..<judged where faults == nil {
+      programs[index].deliveries.noteFirstFault(at: now)
+      if programs[index].hasExited { reach.excuse(finished: index) }
+    }
+    faults = FaultPeriod(first: faults?.first ?? now, last: now)
+    reach.observe(fault, programs: judged)
+  }
+
+  /// Tells a subscription to a temporary queue from the others, in place of a session.
+  mutating func newSubscription() -> SessionID {
+    defer { nextSubscription &+= 1 }
+    return SessionID(nextSubscription)
+  }
+
+  /// Counts a message of a flow.
+  mutating func count(_ key: Flow.Key, of program: Int, on channel: SessionID? = nil) {
+    programs[program].flows.add(key, on: channel, at: now, faults)
+  }
+
   func emit(_ event: Event) { sink(TimedEvent(at: now, event)) }
 
   /// Ignores what the drain does, and what programs do while Stoat stops them.
@@ -102,7 +128,7 @@ struct Recording {
   ) {
     guard phase < .recovery else { return }
     // A missing feature spoils the run, whoever needs it.
-    let owner = kind == .unsupported && program >= judged ? 0 : program
+    let owner = kind.preventsTest && program >= judged ? 0 : program
     findings.add(kind, of: owner, cause: cause, "at \(now.inSeconds), \(example())")
   }
 

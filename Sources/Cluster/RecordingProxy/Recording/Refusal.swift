@@ -4,6 +4,9 @@ import Environment
 
 /// The errors with which the broker has answered a program since that last got work done.
 struct Refusal {
+  /// Fewer errors may be the effect of a failure, or first attempts.
+  static let minRepeats = 3
+
   /// The broker's own words.
   var text: String
   var cause: ApplicationFinding.Cause?
@@ -13,15 +16,14 @@ struct Refusal {
   let since: Instant
   var last: Instant
 
-  /// Whether it is more than the effect of a failure, or a first attempt.
-  var isRepeated: Bool { count >= 3 }
+  var isRepeated: Bool { count >= Self.minRepeats }
 }
 
 extension Recording {
   /// Keeps the broker's own error. One that no retry can get past is a finding at once. `isProbe`
   /// says whether it answers a passive declaration.
   mutating func note(_ notice: CloseNotice, of program: Int, isProbe: Bool = false) {
-    guard notice.replyCode >= 400 else { return }
+    guard notice.replyCode >= 400, !notice.isOfExclusiveConsumer else { return }
     let method = [notice.classID, notice.methodID]
     let isDeclareOrConsume = [[50, 10], [60, 10], [60, 20], [60, 70]].contains(method)
     let cause = notice.cause
@@ -30,6 +32,7 @@ extension Recording {
       || (isDeclareOrConsume && notice.replyCode == ReplyCode.preconditionFailed)
     let text = "\(notice.replyCode) \(notice.replyText)"
     note(isFinal ? .refused : .closed, of: program, cause: isFinal ? cause : nil, text)
+    programs[program].flows.add(notice, text: text, at: now, faults)
     let isOfPublishing = method == [60, 40]
     programs[program].note(
       Refusal(
@@ -39,8 +42,16 @@ extension Recording {
 }
 
 extension CloseNotice {
+  /// Whether it tells a standby that another consumer has the queue to itself.
+  var isOfExclusiveConsumer: Bool {
+    replyCode == ReplyCode.accessRefused && replyText.hasSuffix("in exclusive use")
+  }
+
+  var isOfUnknownTag: Bool { replyText.contains("unknown delivery tag") }
+
   /// RabbitMQ gives two of these only in words.
-  fileprivate var cause: ApplicationFinding.Cause? {
+  var cause: ApplicationFinding.Cause? {
+    if isOfUnknownTag { return .staleTags }
     if replyText.contains("transient_nonexcl_queues") { return .transientQueue }
     if replyText.contains("global qos") || replyText.contains("global_qos") {
       return .globalPrefetch

@@ -53,7 +53,8 @@ package final class ApplicationHost: ApplicationPool {
     var recording = Recording(commands: application.commands, topology: topology, sink: { _ in })
     recording.logins = logins
     recording.isModel = release == nil
-    proxy = ProxyServer(recording, loop: loop, clock: clock, endpoint: system.endpoint)
+    proxy = ProxyServer(
+      recording, loop: loop, clock: clock, preferred: plan.targetedNodes, endpoint: system.endpoint)
     commands = CommandSupervisor(application, proxy: proxy, token: token, directory: directory)
   }
 
@@ -143,6 +144,7 @@ package final class ApplicationHost: ApplicationPool {
       await commands.stopAll()
       return await proxy.close()
     }
+    await commands.stopGenerators()
     if !application.options.checks.isEmpty {
       await commands.stop(
         programs: proxy.record { run in programs.filter { !run.programs[$0].isConsumer } })
@@ -207,7 +209,7 @@ package final class ApplicationHost: ApplicationPool {
   package func observe(_ event: Event) {
     proxy.record { run in
       run.emit(event)
-      if case .fault = event { run.lastFault = run.now }
+      if case .fault(let fault) = event { run.observe(fault) }
     }
     guard case .broker(let change) = event, let node = change.node else { return }
     if change.kind == .nodeDown { proxy.downNodes.withLock { _ = $0.insert(node) } }

@@ -7,14 +7,22 @@ import Locks
 import Operations
 import SystemControl
 
-/// Starts, watches and ends the commands of an application: setup, helpers, programs and checks.
+/// Starts, watches and ends the commands of an application: setup, helpers, programs, generators
+/// and checks.
 final class CommandSupervisor: Sendable {
   private struct State {
     /// By program; nil before it has started, and while it is down.
     var groups: [Int: ProgramProcesses.Group] = [:]
     /// By the owner of the ports that they name.
     var variables: [Int: [String: String]] = [:]
-    var helpers: [ProgramProcesses.Group] = []
+    /// The helpers and generators that have not been seen to exit.
+    var helpers: [BackgroundCommand] = []
+  }
+
+  private struct BackgroundCommand {
+    let group: ProgramProcesses.Group
+    let log: String
+    let isGenerator: Bool
   }
 
   /// How long a setup or check command may take.
@@ -53,13 +61,23 @@ final class CommandSupervisor: Sendable {
       guard let failure = try await run(command, log: "setup-\(index + 1)") else { continue }
       throw SystemFailure(.failed, "the setup failed: \(failure.text)")
     }
-    for (index, command) in application.options.helpers.enumerated() {
-      let group = try start(command, of: others, log: "helper-\(index + 1)")
-      state.withLock { $0.helpers.append(group) }
-    }
+    try start(helpers: application.options.helpers, areGenerators: false)
     for batch in application.options.startsInOrder ? programs.map({ [$0] }) : [programs] {
       for program in batch { try start(program) }
+      if batch.last == programs.last {
+        try start(helpers: application.options.generators, areGenerators: true)
+      }
       try await awaitWork(of: batch, within: patience)
+    }
+  }
+
+  private func start(helpers commands: [String], areGenerators: Bool) throws {
+    for (index, command) in commands.enumerated() {
+      let log = "\(areGenerators ? "generator" : "helper")-\(index + 1)"
+      let group = try start(command, of: others, log: log)
+      state.withLock {
+        $0.helpers.append(BackgroundCommand(group: group, log: log, isGenerator: areGenerators))
+      }
     }
   }
 
@@ -109,6 +127,7 @@ final class CommandSupervisor: Sendable {
       try await Task.sleep(for: .milliseconds(100))
       try requireCommandsExist()
       noteExits()
+      if proxy.record({ $0.lacksFeature }) { return }
       let (programs, now, hasQueues) = proxy.record { run in
         (batch.map { run.programs[$0] }, run.now, !run.topology.queues.isEmpty)
       }
@@ -123,7 +142,7 @@ final class CommandSupervisor: Sendable {
     let current = state.withLock { $0 }
     let all =
       current.groups.map { ($0.value, "\($0.key + 1)") }
-      + current.helpers.enumerated().map { ($0.element, "helper-\($0.offset + 1)") }
+      + current.helpers.map { ($0.group, $0.log) }
     for (group, log) in all where Self.shellErrors.contains(processes.status(of: group) ?? 0) {
       throw SystemFailure(.unavailable, "a command could not be started: \(lastLine(of: log))")
     }
@@ -155,6 +174,18 @@ final class CommandSupervisor: Sendable {
   // MARK: Watching and ending
 
   func noteExits() {
+    for helper in state.withLock({ $0.helpers }) {
+      guard let status = processes.status(of: helper.group) else { continue }
+      state.withLock { $0.helpers.removeAll { $0.group == helper.group } }
+      let output = lastLine(of: helper.log)
+      proxy.record { run in
+        let isLoad = helper.isGenerator || run.programs[others].summary.published > 0
+        if isLoad, run.faults != nil { run.hasEndedLoad = true }
+        if status != 0 {
+          run.note(.helperFailed, of: 0, "\(helper.log) exited with \(status): \(output)")
+        }
+      }
+    }
     for (program, group) in state.withLock({ $0.groups }) {
       guard let status = processes.status(of: group) else { continue }
       proxy.record { run in
@@ -168,6 +199,14 @@ final class CommandSupervisor: Sendable {
             + "apps/\(program + 1).log")
       }
     }
+  }
+
+  func stopGenerators() async {
+    let generators = state.withLock { state in
+      defer { state.helpers.removeAll(where: \.isGenerator) }
+      return state.helpers.filter(\.isGenerator).map(\.group)
+    }
+    if !generators.isEmpty { await processes.stop(generators, grace: ProgramProcesses.grace) }
   }
 
   /// Stops these programs gracefully, at the end of the load.
@@ -211,6 +250,7 @@ extension CommandSupervisor: ProgramFaults {
       let watch = run.programs[program]
       guard run.phase < .recovery, !watch.hasExited, !watch.isInterrupted else { return false }
       run.programs[program].isInterrupted = true
+      run.reach.reach(program)
       if fault == .pause { return true }
       run.terminations.append(.init(of: program, at: run.now))
       return true

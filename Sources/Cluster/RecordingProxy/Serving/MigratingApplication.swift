@@ -124,6 +124,7 @@ package final class MigratingApplication: Sendable {
       run.phase = .recovery
       return application.commands.indices.filter { !run.programs[$0].isConsumer }
     }
+    await commands.stopGenerators()
     await commands.stop(programs: publishers)
   }
 

@@ -44,6 +44,7 @@ final class ProxyConnection: ChannelInboundHandler {
   private func forward(_ bytes: [UInt8], isFromClient: Bool) {
     guard let peer = isFromClient ? broker : client, peer.isActive else { return }
     let output = proxy.recordWithoutFlush { tap.pass(bytes, isFromClient: isFromClient, &$0) }
+    if tap.isRefused { return client.close(promise: nil) }
     // The peer need not wait for the history.
     peer.writeAndFlush(peer.allocator.buffer(bytes: output), promise: nil)
     proxy.flush()
@@ -53,6 +54,7 @@ final class ProxyConnection: ChannelInboundHandler {
     guard let node = candidates.first, client.isActive else { return client.close(promise: nil) }
     let bound = NIOLoopBound(self, eventLoop: client.eventLoop)
     let endpoint = proxy.endpoint(node)
+    proxy.recordWithoutFlush { $0.reach.connect(program, to: node) }
     ClientBootstrap(group: client.eventLoop).channelOption(.tcpOption(.tcp_nodelay), value: 1)
       .connect(host: endpoint.host, port: endpoint.port).whenComplete {
         bound.value.adopt(try? $0.get(), at: node)

@@ -17,6 +17,8 @@ final class ProxyServer: Sendable {
   let endpoint: @Sendable (NodeID) -> Endpoint
   /// The nodes that the monitor has last seen down; a balancing port tries them last.
   let downNodes = Lock<Set<NodeID>>([])
+  /// The nodes that faults will hit; a balancing port tries them first.
+  private let preferred: [NodeID]
   private let clock: MonotonicClock
   private let recording: Lock<Recording>
   /// The events that have yet to reach `sink`.
@@ -26,10 +28,11 @@ final class ProxyServer: Sendable {
   private let turns = Lock<[Int: Int]>([:])
 
   init(
-    _ recording: Recording, loop: any EventLoop, clock: MonotonicClock,
+    _ recording: Recording, loop: any EventLoop, clock: MonotonicClock, preferred: [NodeID] = [],
     endpoint: @escaping @Sendable (NodeID) -> Endpoint
   ) {
     self.recording = Lock(recording)
+    self.preferred = preferred
     (self.loop, self.clock, self.endpoint) = (loop, clock, endpoint)
     self.recording.withLock { run in
       run.sink = { [unowned self] event in pending.withLock { $0.append(event) } }
@@ -59,7 +62,7 @@ final class ProxyServer: Sendable {
     sink.withLock { sink in pending.withLock { exchange(&$0, with: []) }.forEach(sink.take) }
   }
 
-  /// Opens a port whose connections go to these nodes in turn.
+  /// Opens a port whose connections go to these nodes in turn, or to the preferred ones among them.
   func listen(for program: Int, nodes: [NodeID]) async throws -> Int {
     let listener = try await ServerBootstrap(group: loop).childChannelOption(
       .tcpOption(.tcp_nodelay), value: 1
@@ -77,11 +80,13 @@ final class ProxyServer: Sendable {
 
   private func order(_ nodes: [NodeID], for program: Int) -> [NodeID] {
     if nodes.count == 1 { return nodes }
+    let first = nodes.contains(where: preferred.contains) ? nodes.filter(preferred.contains) : nodes
     let turn = turns.withLock { turns in
       defer { turns[program, default: 0] += 1 }
-      return turns[program, default: 0] % nodes.count
+      return turns[program, default: 0] % first.count
     }
-    let (rotated, down) = (nodes[turn...] + nodes[..<turn], downNodes.withLock { $0 })
+    let rotated = first[turn...] + first[..<turn] + nodes.filter { !first.contains($0) }
+    let down = downNodes.withLock { $0 }
     return rotated.filter { !down.contains($0) } + rotated.filter(down.contains)
   }
 

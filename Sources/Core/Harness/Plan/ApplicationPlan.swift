@@ -27,15 +27,16 @@ package struct ApplicationPlan: Hashable, Sendable, JSONRecord {
     self.kind = kind
   }
 
-  /// Version 1 is written wherever it suffices, so that such plans keep their digests.
+  /// The earliest version that suffices is written, so that plans keep their digests.
   package static let codec: JSONCodec<Self> = JSONCodec { plan in
     let isPlain = plan == Self(commands: plan.commands, kind: plan.kind)
-    return (isPlain ? first : second).write(plan)
+    return formats[isPlain ? 0 : plan.options.fitsVersion2 ? 1 : 2].write(plan)
   } read: { reader in
-    try (reader.value["version"] == 1 ? first : second).read(reader)
+    let version = reader.value["version"]
+    return try formats[version == 1 ? 0 : version == 2 ? 1 : 2].read(reader)
   }
 
-  private static let (first, second) = (format(version: 1), format(version: 2))
+  private static let formats = [1, 2, 3].map(format)
 
   private static func format(version: Int64) -> JSONCodec<Self> {
     .object(StoredFormat("stoat-application-plan", version: version), isStrict: true) { field in

@@ -34,4 +34,37 @@ extension ScenarioLibrary {
     expect: "quorum:valid"
     """,
   ]
+
+  /// Every connection meets each of its faults, wherever it goes.
+  static let application = """
+    name: application
+    summary: For --app. Reset and silence every connection, and restart each node.
+    nodes: 3
+    tail: 8s
+    steps:
+      - at: 5s
+        fault: reset-clients
+        target: all
+      - after: 6s
+        fault: cut-clients
+        target: all
+      - after: 4s
+        fault: reset-clients
+        target: all
+      - after: 500ms
+        fault: heal
+      - after: 6s
+        fault: restart
+        target: n1
+      - when: step 4 proved
+        delay: 4s
+        within: 120s
+        fault: restart
+        target: n2
+      - when: step 5 proved
+        delay: 4s
+        within: 120s
+        fault: restart
+        target: n3
+    """
 }

@@ -1,0 +1,102 @@
+import Environment
+import Operations
+
+/// One kind of work that a program repeats: publishing to a destination, or consuming from it.
+struct Flow {
+  enum Destination: Hashable {
+    case queue(QueueID)
+    /// Reply, exclusive and other queues that are not followed, by the exchange that feeds them.
+    /// Their names change with each connection.
+    case temporary(exchange: String)
+    /// The part of those messages that has one routing key.
+    case binding(exchange: String, key: String)
+
+    /// Those that a message for temporary queues counts for. Reply queues have no lasting key.
+    static func temporaries(exchange: String, key: String) -> [Destination] {
+      [.temporary(exchange: exchange)]
+        + (exchange.isEmpty ? [] : [.binding(exchange: exchange, key: key)])
+    }
+  }
+
+  struct Key: Hashable {
+    let isPublishing: Bool
+    let destination: Destination
+
+    static func publishing(to destination: Destination) -> Key {
+      Key(isPublishing: true, destination: destination)
+    }
+
+    static func consuming(from destination: Destination) -> Key {
+      Key(isPublishing: false, destination: destination)
+    }
+  }
+
+  /// Bounds what a program with a channel per message can make the proxy remember.
+  private static let maxChannels = 1_000
+  /// A rate often varies by the first share without any cause, and rarely by the second.
+  private static let rateNoise = (usual: 0.05, largest: 0.15)
+
+  let key: Key
+  /// It counts the publishes that arrived, and the deliveries that were acked.
+  private(set) var pace = PaceComparison()
+  private var channelsBefore: [SessionID: Pace] = [:]
+  /// When each channel last worked, from the first fault on.
+  private var channelsAfter: [SessionID: Instant] = [:]
+
+  init(_ key: Key) { self.key = key }
+
+  mutating func add(on channel: SessionID?, at now: Instant, _ faults: FaultPeriod?) {
+    pace.add(at: now, faults)
+    guard let channel else { return }
+    if faults != nil {
+      if channelsAfter.count >= Self.maxChannels { channelsAfter.removeAll() }
+      channelsAfter[channel] = now
+    } else if channelsBefore.count < Self.maxChannels {
+      channelsBefore[channel, default: Pace()].add(at: now)
+    }
+  }
+
+  /// Whether it ran steadily until the first fault, and does not now.
+  func hasStopped(at now: Instant, _ faults: FaultPeriod) -> Bool {
+    let isSilent = now - pace.last > pace.before.patience
+    if pace.before.isPeriodic(until: faults.first) {
+      return pace.after(faults).count == 0 || isSilent
+    }
+    return pace.before.isSteady(until: faults.first)
+      && (!pace.after(faults).isSustained || isSilent)
+  }
+
+  /// Whether it has less than a tenth of its steady rate.
+  func hasSlowed(at now: Instant, _ faults: FaultPeriod) -> Bool {
+    pace.before.isSteady(until: faults.first)
+      && pace.after(faults).rate(until: now) * 10 < pace.before.rate(until: faults.first)
+  }
+
+  /// How many channels worked steadily before the faults, and how many do now; nil unless the
+  /// rate has fallen with them. A pool of channels may do the same work with fewer.
+  func lostChannels(at now: Instant, _ faults: FaultPeriod) -> (
+    before: Int, now: Int, isCertain: Bool
+  )? {
+    let steady = channelsBefore.values.filter { $0.isSteady(until: faults.first) }
+    guard let slowest = steady.map({ $0.rate(until: faults.first) }).min(),
+      let patience = steady.map(\.patience).max()
+    else { return nil }
+    let active = channelsAfter.values.count { $0 >= faults.last && now - $0 <= patience }
+    let before = pace.before.rate(until: faults.first)
+    let drop = before - pace.after(faults).rate(until: now)
+    guard active < steady.count, drop >= max(slowest / 2, before * Self.rateNoise.usual) else {
+      return nil
+    }
+    return (steady.count, active, drop >= before * Self.rateNoise.largest)
+  }
+
+  /// Such as `24.8/s before the first fault and 0.0/s after the last`.
+  func rates(at now: Instant, _ faults: FaultPeriod) -> String {
+    func text(_ rate: Double) -> String {
+      let tenths = Int((rate * 10).rounded())
+      return "\(tenths / 10).\(tenths % 10)/s"
+    }
+    return "\(text(pace.before.rate(until: faults.first))) before the first fault and "
+      + "\(text(pace.after(faults).rate(until: now))) after the last"
+  }
+}

@@ -1,0 +1,138 @@
+import Applications
+import Environment
+import Harness
+import Operations
+
+/// Compares what one program does after the last fault with what it did before the first.
+struct FlowAudit {
+  private typealias Trouble = ProgramWatch.Trouble
+
+  /// How long a message may take from its publish to its ack in a consumer that keeps up.
+  private static let transit = Duration.seconds(1)
+  /// A program may back off for so long between two errors.
+  private static let errorPause = Duration.seconds(10)
+
+  private let run: Recording
+  private let program: ProgramWatch
+  private let faults: FaultPeriod
+
+  /// Nil before the first fault, and for a program that has exited.
+  init?(_ program: Int, in run: Recording) {
+    guard let faults = run.faults, !run.programs[program].hasExited else { return nil }
+    self.run = run
+    self.program = run.programs[program]
+    self.faults = faults
+  }
+
+  /// The most serious difference.
+  var trouble: ProgramWatch.Trouble? {
+    let unsettled = program.deliveries.trouble(at: run.now) { run.topology[$0].plan.name }
+    let all: [Trouble?] =
+      program.flows.errors.map { trouble(with: $0) } + program.flows.flows.map { trouble(with: $0) }
+      + [unsettled]
+    return all.compactMap(\.self).min { $0.precedes($1) }
+  }
+
+  private func trouble(with errors: ProgramFlows.Errors) -> Trouble? {
+    let after = errors.pace.after(faults)
+    guard errors.pace.before.count == 0, after.count >= Refusal.minRepeats,
+      run.now - after.last < max(Self.errorPause, after.patience)
+    else { return nil }
+    let text =
+      "\(errors.text), \(after.count) times since the last fault and never before the first"
+    return Trouble(kind: .refused, since: after.first, text: text, cause: errors.cause)
+  }
+
+  private func trouble(with flow: Flow) -> Trouble? {
+    if case .queue(let queue) = flow.key.destination, !run.topology[queue].exists { return nil }
+    // A publisher may change its routing keys.
+    if case .binding = flow.key.destination, flow.key.isPublishing { return nil }
+    guard flow.hasStopped(at: run.now, faults) else { return trouble(withRunning: flow) }
+    guard let found = flow.key.isPublishing ? judge(publishing: flow) : judge(consuming: flow)
+    else { return nil }
+    let kind = flow.pace.before.isSustained ? found : .unknownRecovery
+    let isOfQueue = if case .queue = flow.key.destination { true } else { flow.key.isPublishing }
+    return Trouble(
+      kind: kind, since: max(flow.pace.last, faults.last),
+      text: "\(words(for: flow)), and stopped at \(flow.pace.last.inSeconds)",
+      cause: isOfQueue || kind == .unknownRecovery ? nil : .staleQueue)
+  }
+
+  private func trouble(withRunning flow: Flow) -> Trouble? {
+    if let lost = flow.lostChannels(at: run.now, faults) {
+      let kind: ApplicationFinding.Kind = flow.key.isPublishing ? .stalled : .neverConsumedAgain
+      return Trouble(
+        kind: lost.isCertain && !run.hasEndedLoad ? kind : .unknownRecovery, since: faults.last,
+        text: "\(words(for: flow)), on \(lost.now) of \(lost.before) channels")
+    }
+    // A program may also reconnect by itself, long after the last fault.
+    if case .queue(let queue) = flow.key.destination, !flow.key.isPublishing,
+      let since = program.flows.subscribedAt(queue), since > flow.pace.last,
+      program.deliveries.holdsAny(from: queue)
+    {
+      let text = "it subscribed again at \(since.inSeconds), and has acked nothing since"
+      return Trouble(kind: .unknownRecovery, since: since, text: text)
+    }
+    // A consumer's rate follows its input.
+    let setsItsRate = program.flows.flows.allSatisfy(\.key.isPublishing) && !run.hasEndedLoad
+    guard setsItsRate, flow.hasSlowed(at: run.now, faults) else { return nil }
+    return Trouble(kind: .unknownRecovery, since: faults.last, text: words(for: flow))
+  }
+
+  /// Nil if it has nothing to publish.
+  private func judge(publishing flow: Flow) -> ApplicationFinding.Kind? {
+    // A worker publishes only while it gets messages. Its input is judged by itself.
+    let endedWithInput = program.flows.flows.contains { input in
+      !input.key.isPublishing && input.hasStopped(at: run.now, faults)
+        && input.pace.last - flow.pace.last < flow.pace.before.patience
+        && flow.pace.last - input.pace.last < flow.pace.before.patience
+    }
+    if endedWithInput { return nil }
+    // One that ran again may have finished, although the program has not exited.
+    if flow.pace.after(faults).isSustained { return run.hasEndedLoad ? nil : .unknownRecovery }
+    return run.hasEndedLoad ? .unknownRecovery : .stalled
+  }
+
+  /// Nil if there is nothing to consume, or if it is a standby.
+  private func judge(consuming flow: Flow) -> ApplicationFinding.Kind? {
+    let since = max(flow.pace.last, faults.last)
+    let sources = run.programs.compactMap { source in
+      source.flows[.publishing(to: flow.key.destination)].map { ($0.pace, source.hasExited) }
+    }
+    let isFed = sources.contains { pace, _ in
+      pace.last > since + Self.transit && pace.after(faults).isSustained
+    }
+    guard case .queue(let queue) = flow.key.destination else {
+      // After a partition, a broker may drop a temporary queue without telling its consumer.
+      if isFed {
+        return program.flows.hasLostTemporaryQueue ? .neverConsumedAgain : .unknownRecovery
+      }
+      if case .binding = flow.key.destination { return nil }
+      let hasFinished = !sources.isEmpty && (sources.allSatisfy(\.1) || run.hasEndedLoad)
+      return hasFinished ? nil : .unknownRecovery
+    }
+    guard isFed else { return nil }
+    guard program.flows.isWaiting(for: queue, at: run.now),
+      !program.deliveries.holdsAny(from: queue)
+    else { return .neverConsumedAgain }
+    // A subscriber that gets nothing may be the broker's fault.
+    return run.topology[queue].settledAt > since + Self.transit ? nil : .unknownRecovery
+  }
+
+  private func words(for flow: Flow) -> String {
+    let destination =
+      switch flow.key.destination {
+      case .queue(let queue): run.topology[queue].plan.name
+      case .temporary(exchange: ""): "reply queues"
+      case .binding(let exchange, let key):
+        "temporary queues of the exchange \"\(exchange)\" with the routing key \"\(key)\""
+      case .temporary(let exchange): "temporary queues of the exchange \"\(exchange)\""
+      }
+    return "it \(flow.key.isPublishing ? "published to" : "consumed from") \(destination) at "
+      + flow.rates(at: run.now, faults)
+  }
+}
+
+extension Topology {
+  subscript(id: QueueID) -> Queue { queues[Int(id.rawValue)] }
+}

@@ -1,0 +1,38 @@
+import DequeModule
+import Operations
+
+/// The unacked deliveries of one channel from queues that are not followed. They count for their
+/// flows once they are acked.
+struct TemporaryDeliveries {
+  private struct Unacked {
+    let tag: UInt64
+    let destinations: [Flow.Destination]
+    let subscription: SessionID?
+  }
+
+  private static let maxUnacked = 100_000
+
+  private var unacked: Deque<Unacked> = []
+
+  mutating func receive(
+    _ tag: UInt64, by route: (exchange: String, key: String), on subscription: SessionID?
+  ) {
+    if unacked.count == Self.maxUnacked { unacked.removeFirst() }
+    let destinations = Flow.Destination.temporaries(exchange: route.exchange, key: route.key)
+    unacked.append(Unacked(tag: tag, destinations: destinations, subscription: subscription))
+  }
+
+  mutating func settle(
+    _ tag: UInt64, multiple: Bool, as kind: SettlementKind, by program: Int, _ run: inout Recording
+  ) {
+    let settled = unacked.drop { !multiple && $0.tag < tag }.prefix {
+      $0.tag <= tag || (multiple && tag == 0)
+    }.indices
+    for delivery in unacked[settled] where kind == .ack {
+      for destination in delivery.destinations {
+        run.count(.consuming(from: destination), of: program, on: delivery.subscription)
+      }
+    }
+    unacked.removeSubrange(settled)
+  }
+}
