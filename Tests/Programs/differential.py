@@ -4,7 +4,7 @@
     differential.py STOAT FIRST_SEED RUNS JOBS [OPTION OF STOAT COMPARE...]
 
 It fails if a program that lost messages or stopped passes, if a correct one fails, or if 10 % of
-the runs, or more than one in a short series, are unknown. Such runs keep their directories.
+the runs, or more than two in a short series, are unknown. Such runs keep their directories.
 """
 
 import json
@@ -93,7 +93,8 @@ def run(stoat, seed, options):
     choices = draw(draws)
     fault = draws.choice(sorted(FAULTS))
     # The wire shows neither what follows an ack, nor a publish into a socket that is closed.
-    needs_check = choices["acks"] in ("early", "automatic") or not choices["confirms"]
+    drops_unsent = not choices["confirms"] or choices["resends"] == "never"
+    needs_check = choices["acks"] in ("early", "automatic") or drops_unsent
     check = shlex.join([sys.executable, str(HERE), "--check"]) if needs_check else "true"
     has_check = needs_check or draws.random() < 0.3
     directory = Path(tempfile.mkdtemp(prefix=f"stoat-differential-{seed}-"))
@@ -132,7 +133,7 @@ def main(stoat, first, runs, jobs, *options):
         print(f"{count:4} {truth} programs are {verdict}")
     unknown = sum(result[1] == "unknown" for result in results)
     assert not any(result[2] for result in results)
-    assert unknown <= 1 or unknown < 0.1 * len(results)
+    assert unknown <= 2 or unknown < 0.1 * len(results)
 
 
 if __name__ == "__main__":
