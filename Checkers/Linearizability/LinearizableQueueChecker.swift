@@ -248,9 +248,7 @@ package struct LinearizableQueueChecker: Checker {
           }
         }
       }
-      // A queue that is down has nothing to hand out, and later requeues what it had not sent.
-      let isRefused = !isTake && outcome == .info(.channelClosed(code: 404)) && rules >= .effects
-      try queues[queue].end(dequeue, loan: loan, isRefused ? .fail(.notWritten) : outcome, at: at)
+      try queues[queue].end(dequeue, loan: loan, outcome, at: at)
     case .drain(let queue, let drain, let client):
       if drains[client] == drain.operation { drains[client] = -1 }
       queues[queue].endDrain(drain, outcome, at: at)

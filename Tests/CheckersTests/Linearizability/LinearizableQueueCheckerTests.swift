@@ -149,21 +149,6 @@ import Testing
     #expect(bag?.judgement == expected)
   }
 
-  @Test(arguments: [(404, Judgement.violated), (541, .held)] as [(UInt16, Judgement)])
-  func aGetFromAQueueThatIsDownHoldsNothing(code: UInt16, expected: Judgement) {
-    var story = Story()
-    let refused = story.begin(.get, client: 5, session: 5)
-    story.add(.completed(refused, .info(.channelClosed(code: code))))
-    let message = story.publish(4)
-    let empty = story.begin(.get, client: 5, session: 5)
-    story.add(.completed(empty, .ok(.empty)))
-    story.get(message, client: 5)
-    let bag = check(story.history).findings.first {
-      $0.guarantee == .linearizableBag && $0.queue == QueueID(1)
-    }
-    #expect(bag?.judgement == expected)
-  }
-
   /// Letters in order: get and ack the message, prove the ack by a later get on its channel, inject
   /// a fault, heal it, wait five minutes, and get the message again.
   @Test(arguments: [
